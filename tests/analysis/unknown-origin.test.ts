@@ -33,3 +33,17 @@ it.each(["kafka.producer({ transactionalId: 't' })", 'create(options)'])(
     expect(rulesOf(pump('console.error(error);'))).toContain('require-application-recoverable-path');
   },
 );
+
+it('recognises a call that only an error of the client leads to', () => {
+  const code = `export async function publish(producer, record) {
+  await producer.beginTransaction();
+  await producer.send(record).catch((error) => {
+    if (error.name !== 'TimeoutException') throw error;
+    return producer.send(record);
+  });
+  await producer.commitTransaction();
+}`;
+
+  expect(rulesOf(code)).toContain('no-transactional-send-retry');
+  expect(rulesOf(code)).not.toContain('no-commit-after-failed-send');
+});

@@ -69,7 +69,7 @@ export class KafkaHost implements Host {
       this.#creations,
       options.settings.modules.map(({ client }) => client),
     );
-    this.inference = new Inference(m);
+    this.inference = new Inference(m, options.assumptions);
     this.resolved = options.resolved;
     this.events = options.observer;
   }
@@ -124,10 +124,12 @@ export class KafkaHost implements Host {
   /** The call again, on a receiver that has the shape which an earlier run has inferred for it. */
   #callInferred(callee: Term, call: Invocation): Outcome[] | undefined {
     const { m } = this;
-    const shape = this.options.assumptions.get(call.site.at);
     const [receiver] = callee.args;
     const name = fieldNameOf(callee);
-    if (!shape || receiver?.kind !== 'term' || name === undefined || shapeOf(receiver)?.is === 'client') {
+    if (receiver?.kind !== 'term' || name === undefined) return undefined;
+    const shape =
+      shapeOf(receiver)?.is === 'client' ? undefined : this.inference.shapeAt(call.site.at, receiver, name);
+    if (!shape) {
       this.inference.note(callee, call);
       return undefined;
     }

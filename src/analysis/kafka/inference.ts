@@ -83,8 +83,24 @@ function namesException({ project }: Machine, frame: Frame | undefined): boolean
 
 export class Inference {
   readonly #usages = new Map<Value, Usage>();
+  /** The receivers to which this run has applied an assumption. */
+  readonly #shapes = new Map<Value, Shape>();
 
-  constructor(private readonly m: Machine) {}
+  /** @param assumed - The assumptions that an earlier run has inferred. */
+  constructor(
+    private readonly m: Machine,
+    private readonly assumed: Assumptions,
+  ) {}
+
+  /**
+   * The shape that is assumed for the receiver of a call. The earlier run had no client errors, so it may have missed a call in
+   * an error handler. Such a call gets the shape of the other calls on its receiver.
+   */
+  shapeAt(at: Location, receiver: Term, name: string): Shape | undefined {
+    const shape = this.assumed.get(at) ?? (OF_INTEREST.has(name) ? this.#shapes.get(receiver) : undefined);
+    if (shape) this.#shapes.set(receiver, shape);
+    return shape;
+  }
 
   /** The receiver of the `transaction()` call that a value is the result of. */
   #producerOf(value: Value | undefined): Value | undefined {
