@@ -13,13 +13,14 @@ export const GUARDED = newMark();
 
 /**
  * Whether awaiting a value may wait for a lock: it is a promise that other code settles, or an unknown value from the project's
- * own code.
+ * own code. After a caught exception, such a promise is taken to be the delay before a retry. A real lock is also awaited on the
+ * path without the exception.
  */
 const isUnknownWait = (state: State, value: Value): boolean =>
   !isRequestBody(value) &&
   (value.kind === 'term'
     ? libraryNameOf(value) === undefined && shapeOf(value)?.is !== 'promise' && value.op !== 'resource'
-    : state.get(value)?.kind === 'deferred');
+    : state.get(value)?.kind === 'deferred' && !state.hasCaught);
 
 /** Whether a wait follows a begin in the same invocation, so that it cannot hold back the begin of another. */
 const isAfterOwnBegin = ({ sessions, pending }: State, wait: Site): boolean =>

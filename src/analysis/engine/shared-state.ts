@@ -129,11 +129,28 @@ function assignedValues(m: Machine, { address, field, writers, closureOf }: Shar
   return [...found].slice(0, MAX_CANDIDATES);
 }
 
+/**
+ * The unknown value that replaces `before` in a location which a skipped function may assign. It records a `null` or `undefined`,
+ * so that a lazily created producer is still found after `app.post(path, handler)` has made its variable unknown.
+ */
+export const forgotten = (m: Machine, before: Value | undefined, address: Value, name = ''): Value =>
+  m.values.term('shared', before && isNullish(before) ? [address, before] : [address], {
+    name,
+    flags: Flag.Shared,
+  });
+
+/** The `null` or `undefined` that {@link forgotten} has recorded for this location, or else the value itself. */
+const beforeForgetting = (value: Value, address: Value): Value =>
+  value.kind === 'term' && value.op === 'shared' && value.args[0] === address
+    ? (value.args[1] ?? value)
+    : value;
+
 const candidates = oncePer<Machine, [], Map<Value, readonly Value[]>>(() => new Map());
 
 /** The values that a shared location can hold when an entry point starts. */
 export function initialValues(m: Machine, location: SharedLocation): readonly Value[] {
-  const { address, field, initial = m.values.undefined, writers, shape } = location;
+  const { address, field, initial: published = m.values.undefined, writers, shape } = location;
+  const initial = writers.length > 0 ? beforeForgetting(published, address) : published;
   if (writers.length === 0 && location.initial && !(isNullish(initial) && shape)) return [initial];
   // A function that other code reassigns, as in `let onError = () => {}`, is only a default, so its value is unknown.
   const isHook = initial.kind === 'closure' && !m.project.isRelevant(initial.fn);

@@ -7,11 +7,12 @@ import { isEmptyCollection, opened, withField } from '../domain/heap.js';
 import { capturedCells, isTracked, reachable } from '../domain/reachability.js';
 import { contains } from '../domain/sites.js';
 import type { State } from '../domain/state.js';
-import { Flag, type Closure, type Value } from '../domain/values.js';
+import type { Closure, Value } from '../domain/values.js';
 import type { IrFunction, IrModule } from '../ir/instructions.js';
 import { reachableFrom } from '../../support/work-list.js';
 import { setterField } from './keys.js';
 import type { Machine } from './machine.js';
+import { forgotten } from './shared-state.js';
 
 /** The methods that change the size of an array, a set or a map. */
 const RESIZING = ['push', 'unshift', 'pop', 'shift', 'splice', 'add', 'set', 'delete', 'clear'];
@@ -63,9 +64,6 @@ const isData = (m: Machine, state: State, value: Value | undefined): boolean =>
     state.get(value)?.kind !== 'deferred' &&
     ![...reachable(m.values, state, [value], 'data')].some(isTracked));
 
-const unknownAt = (m: Machine, address: Value, name = ''): Value =>
-  m.values.term('shared', [address], { name, flags: Flag.Shared });
-
 /** Makes an object's fields unknown if their names pass `test` and they hold only untracked data. */
 export function forgetFields(
   m: Machine,
@@ -75,7 +73,7 @@ export function forgetFields(
 ): void {
   for (const [name, value] of state.heap.get(address)?.fields ?? []) {
     const object = test(name) && isData(m, state, value) ? state.heap.get(address) : undefined;
-    if (object) state.set(address, withField(object, name, unknownAt(m, address, name)));
+    if (object) state.set(address, withField(object, name, forgotten(m, value, address, name)));
   }
 }
 
@@ -89,7 +87,7 @@ function allowFields(m: Machine, state: State, address: Value, names: Iterable<s
     if (object?.kind !== 'record' || object.isOpen || object.fields.has(name)) continue;
     if (!object.prototype) state.set(address, { ...object, isOpen: true });
     else if (!state.get(object.prototype)?.fields.has(name))
-      state.set(address, withField(object, name, unknownAt(m, address, name)));
+      state.set(address, withField(object, name, forgotten(m, m.values.undefined, address, name)));
   }
 }
 
@@ -109,7 +107,7 @@ export function forgetWrites(m: Machine, state: State, callee: Value, given: rea
       const cell = state.heap.get(address);
       const value = cell?.items[0];
       if (cell && writes.variables[index] && isData(m, state, value))
-        state.set(address, { ...cell, items: [unknownAt(m, address)] });
+        state.set(address, { ...cell, items: [forgotten(m, value, address)] });
       else if (value?.kind === 'object') {
         roots.push(value);
         // A captured empty collection may be filled in ways that `writesOf` does not detect, so its contents become unknown.
