@@ -11,6 +11,7 @@ export default {
     'tests/programs/**/*.{js,cjs,mjs,ts}',
     'scripts/bench/*-process.ts',
     'src/deferred.ts',
+    '.eslint-doc-generatorrc.js',
     'examples/*/src/**/*.{js,ts}',
     'examples/monorepo/packages/*/src/**/*.ts',
     'tests/fixtures/typed/**/*.ts',

@@ -89,13 +89,15 @@ export const parsedFiles = oncePer((_analysis: Analysis, parse: FixContext['pars
 export function definitionOf({ analysis, sourceCode, parse }: FixContext, { source, node }: Code): Code {
   const local = { source, node: resolved(source, node) };
   const binding = variableOf(source, local.node)?.identifiers[0]?.parent;
-  const isRequired = binding?.type === T.Property && binding.parent.parent?.type === T.VariableDeclarator;
+  const isRequired = binding?.type === T.Property && binding.parent.parent.type === T.VariableDeclarator;
   const name = binding?.type === T.ImportSpecifier ? binding.imported : isRequired ? binding.key : undefined;
   const specifier = name && source === sourceCode ? importedFrom(source, local.node) : undefined;
   const file = specifier && analysis.fileOf(specifier);
   const other = file ? parsedFiles(analysis, parse)(file) : undefined;
   const variable = other?.scopeManager?.scopes
-    .flatMap(({ block, set }) => (block.type === T.Program && set.get(lastNameOf(name ?? node) ?? '')) || [])
+    .flatMap(({ block, set }) =>
+      block.type === T.Program ? (set.get(lastNameOf(name ?? node) ?? '') ?? []) : [],
+    )
     .find((one) => isDeclaredAsExport(one) || one.references.some(({ identifier }) => isExport(identifier)));
   const [declared] = variable?.identifiers ?? [];
   return other && declared ? { source: other, node: resolved(other, declared) } : local;
@@ -104,7 +106,7 @@ export function definitionOf({ analysis, sourceCode, parse }: FixContext, { sour
 /** `export { name }` or `module.exports = { name }`. */
 const isExport = ({ parent }: TSESTree.Node): boolean =>
   parent?.type === T.ExportSpecifier ||
-  (parent?.type === T.Property && parent.shorthand && parent.parent.parent?.type === T.AssignmentExpression);
+  (parent?.type === T.Property && parent.shorthand && parent.parent.parent.type === T.AssignmentExpression);
 
 /** The function of the project that a callee or an argument stands for. */
 export function functionOf(context: FixContext, code: Code): Code | undefined {

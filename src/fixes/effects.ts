@@ -105,7 +105,10 @@ export function effectsOf(
     const operations =
       frame.source === context.sourceCode ? directOperationsAt(context, call) : new Set<Operation>();
     const callee = operations.size > 0 ? undefined : functionAt(call.callee, frame);
-    if (callee) return enter({ ...callee, caller: { fn: callee.node, call, frame } });
+    if (callee) {
+      enter({ ...callee, caller: { fn: callee.node, call, frame } });
+      return;
+    }
     for (const effect of operations.size > 0 ? operations : effectsOfCall(call, frame)) effects.add(effect);
     enterCallbacks(call, frame);
   }
@@ -227,10 +230,7 @@ function isCaughtError(expression: TSESTree.Node, frame: Frame): boolean {
   const node = unwrapped(expression);
   if (node.type === T.MemberExpression) return isCaughtError(node.object, frame);
   const owner = variableOf(frame.source, node)?.defs[0]?.node;
-  return (
-    owner !== undefined &&
-    (owner.type === T.CatchClause || rejectionHandlerOf(owner.parent ?? owner) === owner)
-  );
+  return owner !== undefined && (owner.type === T.CatchClause || rejectionHandlerOf(owner.parent) === owner);
 }
 
 /** Whether an expression is `console.warn`, or such a method of a logger from a known package. */

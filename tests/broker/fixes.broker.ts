@@ -85,9 +85,7 @@ describe('the cases', () => {
   it.each([...new Set(FIX_CASES.map(({ rule }) => rule))])('cover every suggestion of %s', (rule) => {
     const { messages } = rules[rule as keyof typeof rules].meta;
     // A report describes the code, and a suggestion is an imperative.
-    const suggestions = Object.entries<string>(messages).filter(
-      ([, text]) => !/^(?:This|\{\{)/.test(text),
-    );
+    const suggestions = Object.entries<string>(messages).filter(([, text]) => !/^(?:This|\{\{)/.test(text));
     const kinds = OFFERS.filter((offer) => offer.rule === rule).map(({ kind }) => kind);
 
     expect(kinds).toEqual(expect.arrayContaining(suggestions.map(([id]) => id)));

@@ -7,10 +7,9 @@ import {
   isInLoop,
 } from '../../support/syntax/enclosing.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
-import { alwaysLeaves, exitsOf, type Exit } from '../../support/syntax/exits.js';
+import { alwaysLeaves, exitsOf } from '../../support/syntax/exits.js';
 import type { Handler } from '../../support/syntax/node-kinds.js';
 import { parametersOf } from '../../support/syntax/parameters.js';
-import { lastNameOf } from '../../support/syntax/static-name.js';
 import { isMutated, isAwaited } from '../../support/syntax/usage.js';
 import { isParameter, resolved, variableOf } from '../../support/syntax/variables.js';
 import { someNode } from '../../support/syntax/walk.js';
@@ -26,7 +25,6 @@ import {
 import { reaches } from '../calls.js';
 import type { FixContext } from '../candidate.js';
 import { namesIn } from '../editing/names.js';
-import { isThrowOf } from '../editing/statements.js';
 import { doesOnly, mayDo, PASSIVE } from '../effects.js';
 import { hasOtherFailures } from './failures.js';
 import { explainsSwallowing } from './prose.js';
@@ -40,17 +38,6 @@ export const attemptOf = ({ parent }: Handler): TSESTree.Node =>
 
 export const errorOf = (handler: Handler): TSESTree.Node | null | undefined =>
   handler.type === T.CatchClause ? handler.param : parametersOf(handler)[0];
-
-/** Whether each exit of a handler throws its error, alone or together with that of the abort. */
-export const onlyRethrows = (handler: Handler): boolean =>
-  exitsOf([handler.body]).every(
-    (exit) => isThrowOf(exit, lastNameOf(errorOf(handler) ?? handler) ?? '') || throwsBoth(exit),
-  );
-
-const throwsBoth = (exit: Exit): boolean =>
-  exit.type === T.ThrowStatement &&
-  exit.argument.type === T.NewExpression &&
-  lastNameOf(exit.argument.callee) === 'AggregateError';
 
 export const alwaysThrows = (block: TSESTree.BlockStatement): boolean =>
   alwaysLeaves(block) && exitsOf(block.body).every(({ type }) => type === T.ThrowStatement);
