@@ -282,7 +282,7 @@ function recoveryLeftBy(
   verdict?: Verdict,
 ): Applicability {
   const { kind, call, isInConsumer } = of.finding;
-  if (hasReason(found, KEPT_PRODUCER, STAYS_UP) || REMOVALS.includes(kind)) return SAFE;
+  if (hasReason(found, KEPT_PRODUCER, STAYS_UP) || !HANDLER_FIXES.includes(kind)) return SAFE;
   const [start, end] = (
     kind === 'swallowed' && resolves.length === 1 ? call : (enclosingFunction(call) ?? call)
   ).range;
@@ -290,7 +290,13 @@ function recoveryLeftBy(
   return isInConsumer ? STILL_CONSUMING : STILL_BROKEN;
 }
 
-const REMOVALS: readonly Finding['kind'][] = ['resend', 'abort-loop', 'abortable-test', 'dead-test'];
+/** The findings whose fixes change how a handler deals with a failure. */
+const HANDLER_FIXES: readonly Finding['kind'][] = [
+  'abort-after-commit',
+  'commit-after-failed-send',
+  'missing-rewind',
+  'swallowed',
+];
 
 /** Splits changes into batches that ESLint can apply in one pass: within a batch no two of them touch. */
 function disjointBatches<Item extends { readonly change: Change }>(items: readonly Item[]): Item[][] {

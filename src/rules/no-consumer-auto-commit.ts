@@ -11,7 +11,7 @@ export const noConsumerAutoCommit = createRule({
     messages: {
       enabled:
         'This consumer also commits its offsets automatically, outside the transaction, so an abort can lose input. Set `{{setting}}` in {{place}}.',
-      switchOff: 'Set `{{setting}}`.',
+      switchOff: 'Set `{{setting}}`.{{remaining}}',
     },
   },
   kinds: ['auto-commit'],

@@ -15,7 +15,7 @@ export const noOperationOutsideTransaction = createRule({
         '{{client}} rejects sends on the producer while the transaction begun {{at}} is open. Send through the transaction.',
       consumer:
         'This commits offsets through the consumer, so they stay committed if the transaction begun {{at}} aborts. Send the offsets through the transaction.',
-      sendInside: 'Send through `{{name}}`.',
+      sendInside: 'Send through `{{name}}`.{{remaining}}',
     },
   },
   kinds: ['outside'],

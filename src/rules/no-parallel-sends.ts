@@ -14,7 +14,7 @@ export const noParallelSends = createRule({
         '{{client}} can lose or duplicate records when sends of one transaction overlap. Await each {{method}} before the next, or send all records in one call.',
       parallelBefore:
         '{{client}} before {{safeSince}} loses records when sends of one transaction overlap. Await each {{method}} before the next, send all records in one call, or upgrade.',
-      inTurn: 'Await each send before the next.',
+      inTurn: 'Await each send before the next.{{remaining}}',
     },
   },
   kinds: ['parallel-sends'],

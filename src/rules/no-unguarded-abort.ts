@@ -11,7 +11,7 @@ export const noUnguardedAbort = createRule({
     messages: {
       unguarded:
         "If this abort fails, its error replaces the original error from {{place}}. Catch the abort's error, or throw both in an AggregateError.",
-      guard: "Log the abort's error, and go on with the original one.",
+      guard: "Log the abort's error, and go on with the original one.{{remaining}}",
     },
   },
   kinds: ['unguarded-abort'],

@@ -15,7 +15,7 @@ export const requireNextOffset = createRule({
         "This sends a consumed record's own offset, so a restart would process the record again. Send its topic, its partition and its offset plus one.",
       appendedDigit:
         "{{client}} gives offsets as strings, so `+ 1` appends a digit: '41' becomes '411'. Convert the offset to a number before adding one.",
-      addOne: 'Add one to the offset.',
+      addOne: 'Add one to the offset.{{remaining}}',
     },
   },
   kinds: ['raw-offset'],

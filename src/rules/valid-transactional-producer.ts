@@ -21,8 +21,8 @@ export const validTransactionalProducer = createRule({
         'Once this transactional id has been used, the broker refuses every new {{client}} producer with PRODUCER_FENCED, as after a restart. Set `{{settings}}`.',
       longTimeout:
         "`{{setting}}` is above the transaction's time-out of {{limit}} ms, so {{client}} refuses to connect this producer. Remove the setting, or raise `transaction.timeout.ms`.",
-      setAll: 'Set `{{settings}}`.',
-      setRequired: 'Set `{{setting}}: {{value}}`.',
+      setAll: 'Set `{{settings}}`.{{remaining}}',
+      setRequired: 'Set `{{setting}}: {{value}}`.{{remaining}}',
     },
   },
   kinds: ['invalid-producer'],

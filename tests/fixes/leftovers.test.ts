@@ -87,3 +87,22 @@ it('points to a comment that stood above a removed test', () => {
     'complete: Remove the check and its branch. Check the comment above the removed code.',
   );
 });
+
+it('names the condition of an editor fix that adds one to an offset', () => {
+  const code = `import { Kafka } from 'kafkajs';
+const kafka = new Kafka({ brokers: ['kafka:9092'] });
+const producer = kafka.producer({ transactionalId: 'orders', idempotent: true, maxInFlightRequests: 1 });
+await kafka.consumer({ groupId: 'orders' }).run({
+  autoCommit: false,
+  async eachBatch({ batch: { topic, partition, messages } }) {
+    const tx = await producer.transaction();
+    const partitions = [{ partition, offset: messages[0].offset }];
+    await tx.sendOffsets({ consumerGroupId: 'orders', topics: [{ topic, partitions }] });
+    await tx.commit();
+  },
+});`;
+
+  expect(offersOf(code, 'app.js', /next-offset/)[0]?.summary).toBe(
+    'partial: Add one to the offset. Check that this is always the offset of a processed record.',
+  );
+});
