@@ -190,6 +190,7 @@ export const FIX_CASES: readonly FixCase[] = [
     ['a loop, and a new producer', 'kafkajs', kafkajs.replacing(kafkajs.transaction(kafkajs.retryLoop))],
     ['a resend, and an exit', 'platformatic', platformatic.exiting(platformatic.transaction(platformatic.resend))],
     ['a loop', 'confluent', confluent.keeping(confluent.transaction(confluent.retryLoop))],
+    ['a resend that cannot run, beside other work', 'confluent', confluent.exiting(confluent.transaction(`try {\nstructuredClone(value);\n${confluent.send}\n} catch (error) {\nif (!error.retriable) throw error;\n${confluent.send}\n}`))],
     ['a resend, for unknown callers', 'confluent', confluent.exporting(confluent.transaction(confluent.resend))],
     ["a loop on the caller's producer", 'kafkajs', borrowing(kafkajs.transaction(kafkajs.retryLoop))],
     ["a resend on the caller's producer", 'kafkajs', borrowing(kafkajs.transaction(kafkajs.resend))],
