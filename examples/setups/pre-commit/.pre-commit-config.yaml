@@ -1,6 +1,6 @@
 repos:
   - repo: REPOSITORY_URL
-    rev: 9bc424cb668e002844934dcd5c4f2570c014f7b4
+    rev: 1b1c81a9e588a79896d530ef3150d4427afb795c
     hooks:
       - id: kafka-transactions
         args: [--fix]
