@@ -294,6 +294,7 @@ function recoveryLeftBy(
 const HANDLER_FIXES: readonly Finding['kind'][] = [
   'abort-after-commit',
   'commit-after-failed-send',
+  'left-open',
   'missing-rewind',
   'swallowed',
 ];

@@ -27,7 +27,7 @@ export const noFloatingTransactionCall = createRule({
       awaitAll: 'Await the promises with `Promise.all`.{{remaining}}',
       loop: 'Replace `{{name}}` with a `for...of` loop.{{remaining}}',
       makeAsync: 'Make the function async and add `await`.{{remaining}}',
-      waitThenAbort: 'Await the result. You still need to abort the transaction if it fails.{{remaining}}',
+      waitThenAbort: 'Await the result; you still need to abort the transaction if it fails.{{remaining}}',
     },
   },
   kinds: ['floating'],

@@ -19,14 +19,14 @@ export const requireTransactionEnd = createRule({
       again: 'This transaction is still open when the next one begins {{at}}. Commit or abort it first.',
       refusedCommit:
         'After {{error}} from this commit, the transaction is still open when the next one begins {{at}}. Abort it first.',
-      abortBefore: 'Abort the transaction before leaving.{{remaining}}',
+      abortBefore: 'Abort the transaction before leaving.',
       wrap: 'Abort the transaction if anything fails before the commit.{{remaining}}',
-      beginBefore: 'Begin the transaction before the `try`.{{remaining}}',
+      beginBefore: 'Begin the transaction before the `try`.',
       beginBeforeThenCommit:
-        'Begin the transaction before the `try`. You still need to move the commit after it.{{remaining}}',
-      assign: 'Assign to the outer `{{name}}`, which the `catch` uses.{{remaining}}',
+        'Begin the transaction before the `try`. You still need to move the commit after it.',
+      assign: 'Assign to the outer `{{name}}`, which the `catch` uses.',
       assignThenCommit:
-        'Assign to the outer `{{name}}`, which the `catch` uses. You still need to move the commit after the `try`.{{remaining}}',
+        'Assign to the outer `{{name}}`, which the `catch` uses. You still need to move the commit after the `try`.',
     },
   },
   kinds: ['left-open'],

@@ -22,9 +22,8 @@ export const validTransactionCall = createRule({
       missingProperty: 'There is no `{{absent}}` on that object, so {{method}} gets `undefined`. {{advice}}',
       noGroup:
         '`consumerGroupId` has no value here, so {{method}} fails. Pass the `groupId` that the consumer was created with.',
-      rename: 'Call `{{name}}()` instead.{{remaining}}',
-      renameThenRest:
-        'Call `{{name}}()` instead. This uncovers another problem, which is then reported.{{remaining}}',
+      rename: 'Call `{{name}}()` instead.',
+      renameThenRest: 'Call `{{name}}()` instead. This uncovers another problem, which is then reported.',
     },
   },
   kinds: ['invalid-call'],

@@ -119,7 +119,12 @@ export function publish(message, consumer, done) {
       errors: [
         {
           messageId: 'rawOffset',
-          suggestions: [{ messageId: 'addOne', desc: 'Add one to the offset.' }],
+          suggestions: [
+            {
+              messageId: 'addOne',
+              desc: 'Add one to the offset. Check that this is always the offset of a processed record.',
+            },
+          ],
         },
       ],
     },
@@ -139,7 +144,7 @@ export async function publish({ topic, partition, message }) {
           suggestions: [
             {
               messageId: 'addOne',
-              desc: 'Add one to the offset.',
+              desc: 'Add one to the offset. Check that this is always the offset of a processed record.',
               output: kafkajs(`
 export async function publish({ topic, partition, message }) {
   const transaction = await producer.transaction();

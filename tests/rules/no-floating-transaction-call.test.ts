@@ -128,7 +128,7 @@ export async function publish(messages) {
           suggestions: [
             {
               messageId: 'waitThenAbort',
-              desc: 'Await the result. You still need to abort the transaction if it fails.',
+              desc: 'Await the result; you still need to abort the transaction if it fails.',
               output: kafkajs(`
 export async function publish(messages) {
   const transaction = await producer.transaction();
@@ -285,7 +285,7 @@ export async function publish(batches) {
           suggestions: [
             {
               messageId: 'waitThenAbort',
-              desc: 'Await the result. You still need to abort the transaction if it fails.',
+              desc: 'Await the result; you still need to abort the transaction if it fails.',
               output: kafkajs(`
 export async function publish(batches) {
   const transaction = await producer.transaction();
@@ -321,7 +321,7 @@ export async function publish(batches) {
           suggestions: [
             {
               messageId: 'waitThenAbort',
-              desc: 'Await the result. You still need to abort the transaction if it fails.',
+              desc: 'Await the result; you still need to abort the transaction if it fails.',
               output: platformatic(`
 export async function publish(batches) {
   const transaction = await producer.beginTransaction();
