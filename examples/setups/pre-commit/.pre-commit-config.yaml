@@ -1,6 +1,6 @@
 repos:
   - repo: REPOSITORY_URL
-    rev: 1b1c81a9e588a79896d530ef3150d4427afb795c
+    rev: 54ef03e7181109fcc163a0de840f82e03773a619
     hooks:
       - id: kafka-transactions
         args: [--fix]
