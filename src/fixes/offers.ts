@@ -65,11 +65,12 @@ type Chosen<Ids extends string> = readonly [Option<Ids>, TSESLint.ReportFixFunct
 const MAX_BATCHES = 16;
 
 /**
- * How many steps all rules together may spend on verifying suggestions in one file. Later findings get suggestions once the
- * earlier ones are fixed.
+ * How many steps all rules together may spend on verifying suggestions in one file, besides parsing it `FREE_PARSES` times.
+ * Later findings get suggestions once the earlier ones are fixed.
  */
 const MAX_SUGGESTION_STEPS = 30_000;
 const MAX_REPAIR_STEPS = 100_000;
+const FREE_PARSES = 5;
 
 /** The steps that verification has used in a file, and its cached results. */
 interface FileState {
@@ -117,7 +118,8 @@ function verdictOn(
   };
   const known = state.verdicts.get(keyOf(proposal));
   const isSuggested = !batch.every(isSafe);
-  const limit = batch.every(({ isRepair }) => isRepair) ? MAX_REPAIR_STEPS : MAX_SUGGESTION_STEPS;
+  const steps = batch.every(({ isRepair }) => isRepair) ? MAX_REPAIR_STEPS : MAX_SUGGESTION_STEPS;
+  const limit = steps + FREE_PARSES * context.sourceCode.ast.tokens.length;
   const allowed = isSuggested && !isArithmetic(proposal) ? limit - state.suggestionSteps : Infinity;
   const left = Math.min(allowed, analysis.budget.left - state.steps);
   if (known || left <= 0 || expectedCost(proposal, analysis, context.sourceCode) > left) return known;

@@ -12,8 +12,8 @@ import { resolved, variableOf } from '../../support/syntax/variables.js';
 import { nodesIn } from '../../support/syntax/walk.js';
 import { OTHER_FILES_CALL, SAFE, type Applicability } from '../applicability.js';
 import type { FixContext, Source } from '../candidate.js';
-import { isCommonJsExport } from '../verification/relevant-text.js';
 import { bound, isGivenToConsumer } from './consumers.js';
+import { isCommonJsExport } from './modules.js';
 
 /** Whether other files can call the function around a node, directly or through other functions of this file. */
 function isExposed(context: FixContext, node: TSESTree.Node, seen = new Set<FunctionNode>()): boolean {

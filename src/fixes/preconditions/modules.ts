@@ -9,12 +9,17 @@ import { globalPathOf } from '../../support/syntax/variables.js';
 import { nodesIn } from '../../support/syntax/walk.js';
 import { parsedFiles } from '../calls.js';
 import type { FixContext, Source } from '../candidate.js';
-import { isCommonJsExport } from '../verification/relevant-text.js';
 
 const isKnownPackage = (specifier: string): boolean =>
   isBuiltin(specifier) ||
   isClientPackage(specifier) ||
   LIBRARIES.some(({ exports }) => Object.keys(exports).some((name) => name.startsWith(`${specifier}:`)));
+
+/** `module.exports = ...` or `exports.x = ...`. */
+export const isCommonJsExport = (source: Source, statement: TSESTree.Node): boolean =>
+  statement.type === T.ExpressionStatement &&
+  statement.expression.type === T.AssignmentExpression &&
+  ['module', 'exports'].includes(source.getFirstToken(statement)?.value ?? '');
 
 /** Whether loading a module is shown to have no effect: it is a known package, or a file that only declares and exports. */
 export function isPureModule({ analysis, parse }: FixContext, specifier: string): boolean {

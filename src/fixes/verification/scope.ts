@@ -14,8 +14,6 @@ export interface Scope {
   readonly entryPoints: readonly EntryPoint[];
   /** The offsets of the functions that are not run as entry points. */
   readonly skipped: ReadonlySet<number>;
-  /** The offsets of the functions that only other entry points execute. */
-  readonly idle: ReadonlySet<number>;
 }
 
 /** These findings combine what several entry points do. */
@@ -28,11 +26,7 @@ const EXCUSABLE: readonly FindingKind[] = ['dead-test', 'abortable-test', 'swall
 export const mayExcuse = ({ skipped }: Scope, newKinds: ReadonlySet<FindingKind>): boolean =>
   skipped.size > 0 && EXCUSABLE.some((kind) => newKinds.has(kind));
 
-export const wholeFile = ({ entryPoints }: Analysis): Scope => ({
-  entryPoints,
-  skipped: new Set(),
-  idle: new Set(),
-});
+export const wholeFile = ({ entryPoints }: Analysis): Scope => ({ entryPoints, skipped: new Set() });
 
 /** The entry points of an analysis, by the functions that they execute and register. */
 const indexOf = oncePer(({ entryPoints, errorTests }: Analysis) => {
@@ -92,6 +86,6 @@ export function scopeOf(proposal: Proposal, analysis: Analysis, source: Source):
   const others = analysis.entryPoints.flatMap((entry) =>
     selected.has(entry) ? [] : (entry.node?.range[0] ?? []),
   );
-  // Without its callers, an idle function would become an entry point.
-  return { entryPoints: [...selected], skipped: new Set([...others, ...idle]), idle: new Set(idle) };
+  // Without its callers, a function that only the others execute would become an entry point.
+  return { entryPoints: [...selected], skipped: new Set([...others, ...idle]) };
 }

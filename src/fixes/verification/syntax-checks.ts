@@ -1,13 +1,11 @@
 /* Checks of a changed text that need no analysis. */
 import { AST_NODE_TYPES as T } from '../../support/syntax/estree.js';
 import { oncePer } from '../../support/memoize.js';
-import { topLevelOf } from '../../support/syntax/enclosing.js';
 import { alwaysLeaves } from '../../support/syntax/exits.js';
 import { walk } from '../../support/syntax/walk.js';
 import type { Source } from '../candidate.js';
 import type { ChangedText } from '../editing/change.js';
 import { isFirstOnLine, lineStart } from '../editing/layout.js';
-import { isCommonJsExport } from './relevant-text.js';
 
 /** Whether a statement is unreachable that is new or was reachable before. */
 const addsUnreachableCode = (before: Source, after: Source, changed: ChangedText): boolean =>
@@ -77,11 +75,6 @@ const declarationsIn = oncePer((source: Source): ReadonlyMap<number, number | un
   const declarations = new Map<number, number | undefined>();
   for (const scope of source.scopeManager?.scopes ?? [])
     for (const { identifier, resolved } of scope.references)
-      // `module.exports = { a, b }` is kept in a text that leaves `b` out.
-      if (scope.block.type !== T.Program || !isCommonJsExport(source, topLevelOf(identifier)))
-        declarations.set(
-          identifier.range[0],
-          (resolved?.identifiers[0] ?? resolved?.defs[0]?.name)?.range[0],
-        );
+      declarations.set(identifier.range[0], (resolved?.identifiers[0] ?? resolved?.defs[0]?.name)?.range[0]);
   return declarations;
 });

@@ -16,12 +16,11 @@ import {
 } from '../applicability.js';
 import { endsAsAutofix } from '../autofixes.js';
 import type { Context, Proposal, Source } from '../candidate.js';
-import { isConsistent } from '../editing/change.js';
+import { ChangedText, isConsistent } from '../editing/change.js';
 import { compareFindings } from './compare-findings.js';
 import { safetyOfKeptProducer } from './dead-producers.js';
 import { breakagesOf, outcomesOf, safetyOfBreakages, safetyOfFailure, unrecoveredCalls } from './recovery.js';
 import { redeliveriesOf, safetyOfRedeliveries } from './redelivery.js';
-import { relevantText } from './relevant-text.js';
 import { hasPrivateParser, reparsed } from './reparsed.js';
 import { concernedBy, mayExcuse, scopeOf, wholeFile, type Scope } from './scope.js';
 import { keepsBindings, SYNTAX_FAULTS } from './syntax-checks.js';
@@ -83,7 +82,7 @@ function verifyIn(
 ): Verdict {
   const { sourceCode } = context;
   const { change, resolves, rebinds } = proposal;
-  const changed = relevantText(sourceCode, analysis, change, scope.idle);
+  const changed = new ChangedText(sourceCode.text, change);
   const source = reparsed(changed.text, context);
   let cost = (source ?? sourceCode).ast.tokens.length;
   if (!source) return bareVerdict(canReparse(sourceCode, context) ? UNRESOLVED : NEEDS_REVIEW, cost);
