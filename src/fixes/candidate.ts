@@ -32,8 +32,6 @@ export interface Candidate<MessageIds extends string> {
   readonly isRepair?: boolean;
   /** It makes a name refer to another variable on purpose, so verification skips the check that bindings stay the same. */
   readonly rebinds?: boolean;
-  /** It is suggested only if no earlier candidate is. This does not stop it from being the autofix. */
-  readonly isLastResort?: boolean;
   /** The message if it becomes a suggestion. */
   readonly messageId: MessageIds;
   readonly data?: Readonly<Record<string, string>>;
@@ -41,18 +39,14 @@ export interface Candidate<MessageIds extends string> {
    * The messages to use instead when the change uncovers another mistake, by its kind. Each says what remains to be done. A change that
    * leads to a kind without a message is not suggested.
    */
-  readonly followUps?: Readonly<Partial<Record<FindingKind | 'any', MessageIds>>>;
+  readonly followUps?: Readonly<Partial<Record<FindingKind, MessageIds>>>;
 }
 
 /** A candidate without its message, which the rule adds. */
 export type Unnamed = Omit<Candidate<never>, 'messageId'>;
 
 export const named = <Id extends string>(messageId: Id, candidates: readonly Unnamed[]): Candidate<Id>[] =>
-  alternatives<Id>(candidates.map((one) => ({ ...one, messageId })));
-
-/** Marks candidates as alternatives: only the first that passes verification is suggested. */
-export const alternatives = <Ids extends string>(candidates: readonly Candidate<Ids>[]): Candidate<Ids>[] =>
-  candidates.map((candidate) => ({ ...candidate, isLastResort: true }));
+  candidates.map((one) => ({ ...one, messageId }));
 
 /** Lowers the tier of each candidate to a limit. */
 export const limited = <One extends Pick<Candidate<string>, 'applicability'>>(

@@ -39,27 +39,23 @@ import { outdatesComment } from './preconditions/comments.js';
 import { propagationFrom } from './preconditions/rejection.js';
 import { isImportedFile, compileTargetOf } from './target.js';
 import { reparsed } from './verification/reparsed.js';
-import { bareVerdict, expectedCost, isArithmetic, verify, type Verdict } from './verification/verify.js';
+import { bareVerdict, expectedCost, verify, type Verdict } from './verification/verify.js';
 
-/** What a report offers. */
+/** What a report offers: an autofix, one suggestion, or a reason for neither. */
 export interface Offer<MessageIds extends string> {
-  readonly fix: TSESLint.ReportFixFunction | null;
+  readonly fix?: TSESLint.ReportFixFunction;
   /** What the autofix does. */
   readonly description?: Pick<Candidate<MessageIds>, 'messageId' | 'data'> | undefined;
-  readonly suggest: {
+  readonly suggest?: {
     readonly descriptor: TSESLint.SuggestionReportDescriptor<MessageIds>;
     readonly tier: Applicability['tier'];
   }[];
-  /** Why the report has neither an autofix nor a suggestion. */
-  readonly refusal: string | undefined;
+  readonly refusal?: string | undefined;
 }
 
 /** A candidate together with its finding. */
 type Option<MessageIds extends string> = Candidate<MessageIds> &
   Proposal & { readonly of: FixContext; readonly applicability: Applicability; readonly cleanUp: Change };
-
-/** An autofix, and the option that it applies. */
-type Chosen<Ids extends string> = readonly [Option<Ids>, TSESLint.ReportFixFunction];
 
 /** The analyses that one rule may spend on batches in one file: enough to isolate a failing change among a hundred. */
 const MAX_BATCHES = 16;
@@ -120,7 +116,7 @@ function verdictOn(
   const isSuggested = !batch.every(isSafe);
   const steps = batch.every(({ isRepair }) => isRepair) ? MAX_REPAIR_STEPS : MAX_SUGGESTION_STEPS;
   const limit = steps + FREE_PARSES * context.sourceCode.ast.tokens.length;
-  const allowed = isSuggested && !isArithmetic(proposal) ? limit - state.suggestionSteps : Infinity;
+  const allowed = isSuggested ? limit - state.suggestionSteps : Infinity;
   const left = Math.min(allowed, analysis.budget.left - state.steps);
   if (known || left <= 0 || expectedCost(proposal, analysis, context.sourceCode) > left) return known;
   const verdict = orElse(() => verify(proposal, analysis, context), bareVerdict);
@@ -175,8 +171,8 @@ function optionOf<Ids extends string>(candidate: Candidate<Ids>, of: FixContext)
 }
 
 /**
- * Chooses what to offer for each finding. The first safe candidate that passes verification is the autofix. Without one, the candidates
- * that remove the finding are suggestions, provided that they add no finding or say what remains to be done.
+ * Chooses what to offer for each finding. The first safe candidate that passes verification is the autofix. Without one, the first
+ * candidate that removes the finding is suggested, provided that it adds no finding or says what remains to be done.
  *
  * @param generate - Gives the candidates for a finding, best first.
  */
@@ -201,77 +197,62 @@ export function offersFor<Ids extends string>(
     const isOwn = !finding.remote && analysis.findings.includes(finding);
     orElse<unknown>(
       () => options.set(finding, isOwn ? generate(of).map((candidate) => optionOf(candidate, of)) : []),
-      ({ reasons }) => offers.set(finding, { fix: null, suggest: [], refusal: reasons[0]?.text }),
+      ({ reasons }) => offers.set(finding, { refusal: reasons[0]?.text }),
     );
   }
-  const fixes = new Map<Finding, Chosen<Ids>>();
   const pending = disjointBatches([...options.values()].flatMap((all) => all.find(isSafe) ?? []));
   for (let count = 0; count < MAX_BATCHES && pending.length > 0; count++) {
     const batch = pending.shift() ?? [];
     const verdict = verdictOn(batch, analysis, context);
     const half = Math.ceil(batch.length / 2);
     if (verdict && isSafe(verdict))
-      for (const chosen of autofixes(batch, analysis, context)) fixes.set(chosen[0].of.finding, chosen);
+      for (const [finding, offer] of autofixes(batch, analysis, context)) offers.set(finding, offer);
     else if (verdict && batch.length > 1) pending.unshift(batch.slice(0, half), batch.slice(half));
   }
 
   const isUntried = (option: Option<Ids>): boolean =>
     !isSafe(option) && !option.rebinds && !stateOf(analysis).verdicts.has(keyOf(option));
   const firsts = [...options].flatMap(([finding, all]) =>
-    fixes.has(finding) ? [] : (all.find(({ applicability }) => applicability.tier !== 'none') ?? []),
+    offers.has(finding) ? [] : (all.find(({ applicability }) => applicability.tier !== 'none') ?? []),
   );
   for (const batch of disjointBatches(firsts.filter(isUntried))) verdictOn(batch, analysis, context);
   for (const [finding, all] of options)
-    offers.set(finding, offerAmong(finding, all, fixes.get(finding), context));
+    if (!offers.has(finding)) offers.set(finding, offerAmong(finding, all, context));
   return offers;
 }
 
-/** Tries the options of one finding in turn. */
+/** Offers the first option of a finding that passes verification. */
 function offerAmong<Ids extends string>(
   finding: Finding,
   options: readonly Option<Ids>[],
-  known: Chosen<Ids> | undefined,
   context: Context,
 ): Offer<Ids> {
-  let chosen = known;
-  let suggest: Offer<Ids>['suggest'] = [];
   let refusal: Applicability | undefined;
   for (const option of options) {
-    const { of, change, data, followUps = {}, isLastResort } = option;
-    if (chosen || (isLastResort && suggest.length > 0)) continue;
-    const verdict =
-      option.applicability.tier === 'none' ? undefined : verdictOn([option], of.analysis, context);
-    const messages = [...(verdict?.newKinds ?? [])].map((kind) => followUps[kind] ?? followUps.any);
+    const { of, change, cleanUp, data, followUps = {}, applicability } = option;
+    const verdict = applicability.tier === 'none' ? undefined : verdictOn([option], of.analysis, context);
+    const messages = [...(verdict?.newKinds ?? [])].map((kind) => followUps[kind]);
     const found = weakest(
-      option.applicability,
+      applicability,
       verdict?.applicability ?? TOO_COSTLY,
       messages.includes(undefined) ? UNRESOLVED : SAFE,
     );
-    if (found.tier === 'none') refusal = !refusal || refusal === UNRESOLVED ? found : refusal;
-    else if (found.tier === 'autofix') [chosen, suggest] = [autofixes([option], of.analysis, context)[0], []];
-    else {
-      const all = weakest(found, recoveryLeftBy(option, found, verdict));
-      const remaining = all.reasons.map(({ text }) => ` ${text}`).join('');
-      const edits = fixOf([...change, ...option.cleanUp], of.sourceCode);
-      const descriptor = {
-        messageId: messages[0] ?? option.messageId,
-        data: { ...data, remaining },
-        fix: edits,
-      };
-      suggest.push({ descriptor, tier: all.tier });
+    const [chosen] = found.tier === 'autofix' ? autofixes([option], of.analysis, context) : [];
+    if (chosen) return chosen[1];
+    if (found.tier !== 'none') {
+      const { tier, reasons } = weakest(found, recoveryLeftBy(option, found, verdict));
+      const remaining = reasons.map(({ text }) => ` ${text}`).join('');
+      const fix = fixOf([...change, ...cleanUp], of.sourceCode);
+      const descriptor = { messageId: messages[0] ?? option.messageId, data: { ...data, remaining }, fix };
+      return { suggest: [{ descriptor, tier }] };
     }
+    if (!refusal || refusal === UNRESOLVED) refusal = found;
   }
-  const { reasons } =
-    refusal ??
-    (finding.remote
-      ? OTHER_FILE
-      : finding.kind === 'abort-after-commit' &&
-          finding.client === 'kafkajs-like' &&
-          !compileTargetOf(context).client
-        ? UNKNOWN_CLIENT
-        : OTHER_SHAPE);
-  const [description, fix = null] = chosen ?? [];
-  return { fix, description, suggest, refusal: fix || suggest.length > 0 ? undefined : reasons[0]?.text };
+  const { kind, client, remote } = finding;
+  const needsClient =
+    kind === 'abort-after-commit' && client === 'kafkajs-like' && !compileTargetOf(context).client;
+  const { reasons } = refusal ?? (remote ? OTHER_FILE : needsClient ? UNKNOWN_CLIENT : OTHER_SHAPE);
+  return { refusal: reasons[0]?.text };
 }
 
 /**
@@ -325,7 +306,7 @@ function autofixes<Ids extends string>(
   batch: readonly Option<Ids>[],
   analysis: Analysis,
   { sourceCode: source }: Context,
-): Chosen<Ids>[] {
+): [Finding, Offer<Ids>][] {
   const { sharedUnits } = stateOf(analysis);
   const units = batch.map(({ change }) => unitOf(source, spanOf(change)));
   const shared = new Set(
@@ -336,7 +317,8 @@ function autofixes<Ids extends string>(
     const unit = units[index] ?? source.ast;
     const bounds =
       shared.has(unit) || unit === source.ast ? [] : unit.range.map((offset) => inserted(offset));
-    return [option, fixOf([...bounds, ...option.change, ...option.cleanUp], source)];
+    const fix = fixOf([...bounds, ...option.change, ...option.cleanUp], source);
+    return [option.of.finding, { fix, description: option }];
   });
 }
 

@@ -42,7 +42,7 @@ export interface RuleParts<MessageIds extends string> {
   readonly kinds: readonly FindingKind[];
   /** `ofDetail` is the message that is named after the finding's detail, if there is one: `noId` for `no-id`. */
   readonly message: (finding: Finding, ofDetail: MessageIds | undefined) => Message<NoInfer<MessageIds>>;
-  /** The changes that may resolve a finding, best first. A safe one becomes the autofix, the others suggestions. */
+  /** The changes that may resolve a finding, best first. The first that passes verification is offered. */
   readonly candidates?: (context: FixContext) => readonly Candidate<NoInfer<MessageIds>>[];
 }
 

@@ -33,7 +33,6 @@ export const noAbortAfterCommit = createRule({
       doneInConsumer:
         'This abort can run after the commit {{at}} has succeeded. Abort only before the commit, and let no later error reach the consumer, which would repeat the output.',
       moveCommit: 'Move the commit after the `try`.{{remaining}}',
-      removeAbort: 'Remove the abort.{{remaining}}',
       ...WHOLE_HANDLER_MESSAGES,
       rethrowEnded: 'Rethrow `{{name}}` instead of aborting once the commit has started.{{remaining}}',
       resumeCommit: 'Repeat a commit that times out, and abort only a commit that is refused.{{remaining}}',

@@ -15,10 +15,7 @@ export const noCommitAfterFailedSend = createRule({
       offsets:
         'The commit {{at}} runs even if {{call}} fails with {{error}}, so the input can be processed twice. Abort the transaction instead.',
       rethrow: 'Rethrow `{{name}}`.{{remaining}}',
-      abortAndThrow: 'Abort the transaction and rethrow `{{name}}`.{{remaining}}',
       removeCatch: 'Remove the handler so that the error propagates.{{remaining}}',
-      inTurn: 'Await each send before the next, so that a failure propagates.{{remaining}}',
-      all: 'Use `Promise.all`, which rejects if a send fails.{{remaining}}',
     },
   },
   kinds: ['commit-after-failed-send'],

@@ -24,7 +24,6 @@ export const noFloatingTransactionCall = createRule({
       unhandled:
         'Nothing awaits this callback, so an error from {{call}} becomes an unhandled rejection. Catch it in the callback, {{advice}}',
       await: 'Add `await`.{{remaining}}',
-      awaitAll: 'Await the promises with `Promise.all`.{{remaining}}',
       loop: 'Replace `{{name}}` with a `for...of` loop.{{remaining}}',
       makeAsync: 'Make the function async and add `await`.{{remaining}}',
       waitThenAbort: 'Await the result; you still need to abort the transaction if it fails.{{remaining}}',

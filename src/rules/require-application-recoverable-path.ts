@@ -27,7 +27,6 @@ export const requireApplicationRecoverablePath = createRule({
       removeCatch: 'Remove the handler so that the error propagates.{{remaining}}',
       ...WHOLE_HANDLER_MESSAGES,
       exitCode: 'Set a non-zero exit code.{{remaining}}',
-      callBack: 'Pass `{{name}}` to the callback.{{remaining}}',
     },
   },
   kinds: ['swallowed'],

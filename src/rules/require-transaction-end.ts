@@ -24,9 +24,6 @@ export const requireTransactionEnd = createRule({
       beginBefore: 'Begin the transaction before the `try`.',
       beginBeforeThenCommit:
         'Begin the transaction before the `try`. You still need to move the commit after it.',
-      assign: 'Assign to the outer `{{name}}`, which the `catch` uses.',
-      assignThenCommit:
-        'Assign to the outer `{{name}}`, which the `catch` uses. You still need to move the commit after the `try`.',
     },
   },
   kinds: ['left-open'],

@@ -1,4 +1,3 @@
-import { ownMethod } from '../fixes/rules/valid-transaction-call.js';
 import { createRule } from './create-rule.js';
 
 export const validTransactionCall = createRule({
@@ -22,8 +21,6 @@ export const validTransactionCall = createRule({
       missingProperty: 'There is no `{{absent}}` on that object, so {{method}} gets `undefined`. {{advice}}',
       noGroup:
         '`consumerGroupId` has no value here, so {{method}} fails. Pass the `groupId` that the consumer was created with.',
-      rename: 'Call `{{name}}()` instead.',
-      renameThenRest: 'Call `{{name}}()` instead. This uncovers another problem, which is then reported.',
     },
   },
   kinds: ['invalid-call'],
@@ -37,5 +34,4 @@ export const validTransactionCall = createRule({
       },
     };
   },
-  candidates: ownMethod,
 });

@@ -223,10 +223,6 @@ export const FIX_CASES: readonly FixCase[] = [
     ['a branch for fencing, around other code', 'kafkajs', kafkajs.exporting(fencing('globalThis.validate?.(value);\n'))],
     ['the shape of the manual, in a consumer', 'kafkajs', MANUAL_CONSUMER.replace('await notify(message);\n', '').replace('abort();\nthrow error;', 'abort();')],
     ['eachMessage, and an exit', 'kafkajs', pipeline('process.exit(1);')],
-    ['a function with a callback', 'platformatic', {
-      code: `${platformatic.head}\nexport async function save(value, done) {\n${platformatic.transaction(platformatic.send).replace(COMMIT, 'transaction.commit((error) => {\nif (error) console.error(error);\ndone(null);\n});')}\n}`,
-      withCaller: (code) => `${code}\nexport const publish = (value) => new Promise((resolve, reject) => save(value, (error) => resolve({ error })).catch(reject));`,
-    }],
     ['a script', 'kafkajs', {
       code: `${kafkajs.head.replace(CALLS.kafkajs.connect, '')}\nasync function main() {\n${CALLS.kafkajs.connect}\nconst value = process.argv[2];\n${kafkajs.transaction(kafkajs.send)}\n}\nmain().catch((error) => {\nconsole.error(error);\n});`,
       // Each record is a run of the script, after its import.
@@ -235,9 +231,7 @@ export const FIX_CASES: readonly FixCase[] = [
   ]),
   ...casesOf('no-abort-after-commit', [
     ['a commit in the try', 'kafkajs', kafkajs.replacing(commitInTry('await transaction.abort();\nthrow error;'))],
-    ['a commit in a try of its own', 'kafkajs', kafkajs.replacing(kafkajs.transaction(kafkajs.send).replace(COMMIT, `try {\n${COMMIT}\n} catch (error) {\nawait transaction.abort();\nconsole.error(error);\nthrow error;\n}`))],
     ['a commit in the try, and another error', 'kafkajs', kafkajs.replacing(commitInTry(`await transaction.abort();\nthrow new Error('Not published', { cause: error });`))],
-    ['a commit in a try of its own, and a close', 'kafkajs', kafkajs.replacing(kafkajs.transaction(kafkajs.send).replace(COMMIT, `try {\n${COMMIT}\n} catch (error) {\nawait transaction.abort();\nawait producer.disconnect();\nthrow error;\n}`))],
     ['a flag that is read later', 'kafkajs', kafkajs.replacing(`${kafkajs.start}\nlet isDone = false;\ntry {\n${kafkajs.send}\n${COMMIT}\nisDone = true;\n} finally {\nif (!isDone) await transaction.abort();\n}\nconsole.info(isDone);`)],
     ['a handler that falls through', 'kafkajs', kafkajs.exporting(commitInTry('await transaction.abort().catch(() => {});'))],
     ['an abort in a helper', 'kafkajs', `${kafkajs.replacing(commitInTry('console.error(error);\nawait undo(transaction);\nthrow error;'))}\nasync function undo(transaction) {\nawait transaction.abort();\n}`],
@@ -250,7 +244,6 @@ export const FIX_CASES: readonly FixCase[] = [
     ['a commit to resume', 'rdkafka', keepingRdkafka(`try {\n${RDKAFKA_SEND}\n${rdkafkaCall('commitTransaction')}\n} catch (error) {\n${rdkafkaCall('abortTransaction')}\nthrow error;\n}`)],
     ['a whole handler, for unknown callers', 'kafkajs', kafkajs.relaying(commitInTry(LOG_AND_ABORT))],
     ['a whole handler', 'confluent', confluent.relaying(commitInTry(LOG_AND_ABORT, confluent))],
-    ['a callback of the commit', 'rdkafka', keepingRdkafka(`${RDKAFKA_SEND}\nawait new Promise((resolve, reject) => producer.commitTransaction((error) => {\nif (!error) return resolve();\nproducer.abortTransaction(() => reject(error));\n}));`)],
   ]),
 ];
 
@@ -302,14 +295,26 @@ function listedChanges(profile: 'confluent' | 'rdkafka'): FixCase[] {
   }));
 }
 
-export const LISTED_CASES: readonly FixCase[] = [...listedChanges('confluent'), ...listedChanges('rdkafka')];
+/** A resend behind a test that is never true with its client, in a service that keeps its producer. */
+function deadResend(profile: keyof typeof CALLS, test: string): Cases[number] {
+  const { keeping, transaction, send } = dialectOf(profile);
+  const resend = `try {\n${send}\n} catch (error) {\nif (!(${test})) throw error;\n${send}\n}`;
+  return ['listed: remove a dead resend', profile, keeping(transaction(resend))];
+}
+
+export const LISTED_CASES: readonly FixCase[] = [
+  ...listedChanges('confluent'),
+  ...listedChanges('rdkafka'),
+  ...casesOf('no-transactional-send-retry', [
+    deadResend('kafkajs', "error.type === 'REQUEST_TIMED_OUT'"),
+    deadResend('platformatic', "error.name === 'TimeoutException'"),
+  ]),
+];
 
 /** Only the removals are autofixes. */
-export const AUTOFIX_CASES = LISTED_CASES.filter(
-  ({ name }) => name === 'listed: remove a branch' || name === 'listed: remove a resend',
-);
+export const AUTOFIX_CASES = LISTED_CASES.filter(({ name }) => name.startsWith('listed: remove'));
 
-/** Mistakes for which every change could do harm. */
+/** Mistakes that get no change, most of them because every change could do harm. */
 // prettier-ignore
 export const WITHHELD_CASES: readonly FixCase[] = [
   ...casesOf('no-transactional-send-retry', [
@@ -320,10 +325,17 @@ export const WITHHELD_CASES: readonly FixCase[] = [
     ['a second abort', 'rdkafka', rdkafka(`try {\n${RDKAFKA_SEND}\n} catch (error) {\n${twice(rdkafkaCall('abortTransaction'))}\nthrow error;\n}\n${rdkafkaCall('commitTransaction')}`)],
   ]),
   ...casesOf('require-application-recoverable-path', [
+    ['a function with a callback', 'platformatic', {
+      code: `${platformatic.head}\nexport async function save(value, done) {\n${platformatic.transaction(platformatic.send).replace(COMMIT, 'transaction.commit((error) => {\nif (error) console.error(error);\ndone(null);\n});')}\n}`,
+      withCaller: (code) => `${code}\nexport const publish = (value) => new Promise((resolve, reject) => save(value, (error) => resolve({ error })).catch(reject));`,
+    }],
     ['eachMessage, and a new producer', 'kafkajs', pipeline(kafkajs.replace)],
   ]),
   ...casesOf('no-abort-after-commit', [
     ['the shape of the manual, in a consumer', 'kafkajs', MANUAL_CONSUMER],
+    ['a commit in a try of its own', 'kafkajs', kafkajs.replacing(kafkajs.transaction(kafkajs.send).replace(COMMIT, `try {\n${COMMIT}\n} catch (error) {\nawait transaction.abort();\nconsole.error(error);\nthrow error;\n}`))],
+    ['a commit in a try of its own, and a close', 'kafkajs', kafkajs.replacing(kafkajs.transaction(kafkajs.send).replace(COMMIT, `try {\n${COMMIT}\n} catch (error) {\nawait transaction.abort();\nawait producer.disconnect();\nthrow error;\n}`))],
+    ['a callback of the commit', 'rdkafka', keepingRdkafka(`${RDKAFKA_SEND}\nawait new Promise((resolve, reject) => producer.commitTransaction((error) => {\nif (!error) return resolve();\nproducer.abortTransaction(() => reject(error));\n}));`)],
     ['a commit to resume', 'platformatic', platformatic.keeping(commitInTry(ABORT_AND_THROW, platformatic))],
     ['a commit to resume, on an unknown producer', 'kafkajs', untyped(kafkajs)],
     ['a commit to resume, on an unknown producer', 'confluent', untyped(confluent)],
@@ -332,9 +344,6 @@ export const WITHHELD_CASES: readonly FixCase[] = [
 
 /** Parallel sends, which the suggestions send in turn. */
 export const IN_TURN_CASES: readonly FixCase[] = [
-  ...casesOf('no-commit-after-failed-send', [
-    ['allSettled', 'platformatic', mapping(platformatic, 'await Promise.allSettled')],
-  ]),
   ...casesOf('no-floating-transaction-call', [['a dropped map', 'kafkajs', mapping(kafkajs, 'void ')]]),
 ];
 

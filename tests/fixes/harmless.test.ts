@@ -156,11 +156,11 @@ describe('an abort', () => {
     retrying(''),
   );
 
-  it('is skipped without braces in a file that omits them', () => {
+  it('is skipped on the line that it shares with other statements', () => {
     const code = `${KAFKAJS}\n${supervised(exported(`if (!m) return; ${transaction('console.warn(e); await tx.abort().catch(console.warn); throw e;')}`))}`;
 
     expect(offersOf('no-abort-after-commit', code)).toEqual([
-      expect.stringContaining('if (tx.isActive()) await tx.abort().catch(console.warn);'),
+      expect.stringContaining('if (tx.isActive()) { await tx.abort().catch(console.warn); }'),
     ]);
   });
 });

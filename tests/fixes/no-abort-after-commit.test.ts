@@ -548,43 +548,38 @@ export async function publish(messages) {
       ],
     },
     {
-      name: 'removes an abort that has nothing else to abort, with the try',
-      diff: service(`
- export async function finish(transaction) {
-   const own = await producer.transaction();
-   await own.send({ topic: 'orders', messages: [] });
--  try {
--    await own.commit();
--  } catch (error) {
--    await own.abort();
--    throw error;
--  }
-+  await own.commit();
- }
+      name: 'offers nothing where the try holds only the commit',
+      code: service(`
+export async function finish(transaction) {
+  const own = await producer.transaction();
+  await own.send({ topic: 'orders', messages: [] });
+  try {
+    await own.commit();
+  } catch (error) {
+    await own.abort();
+    throw error;
+  }
+}
 `),
-      errors: [
-        { messageId: 'ended', suggestions: [{ messageId: 'removeAbort', desc: 'Remove the abort.' }] },
-      ],
+      errors: [{ messageId: 'ended' }],
     },
     {
-      name: 'removes an abort, but not the log',
-      diff: service(`
- export async function finish() {
-   const own = await producer.transaction();
-   await own.send({ topic: 'orders', messages: [] });
-   try {
-     await own.commit();
-   } catch (error) {
-     // The commit failed.
-     console.error(error);
--    await own.abort();
-     throw error;
-   }
- }
+      name: 'offers nothing where the try holds only the commit, and the handler logs',
+      code: service(`
+export async function finish() {
+  const own = await producer.transaction();
+  await own.send({ topic: 'orders', messages: [] });
+  try {
+    await own.commit();
+  } catch (error) {
+    // The commit failed.
+    console.error(error);
+    await own.abort();
+    throw error;
+  }
+}
 `),
-      errors: [
-        { messageId: 'ended', suggestions: [{ messageId: 'removeAbort', desc: 'Remove the abort.' }] },
-      ],
+      errors: [{ messageId: 'ended' }],
     },
     {
       name: 'offers nothing where a rollback would then follow a commit in doubt',
@@ -604,24 +599,23 @@ export async function finish(database) {
       errors: [{ messageId: 'ended' }],
     },
     {
-      name: 'suggests removing the abort from a catch that closes the producer',
-      diff: service(`
- export async function finish() {
-   const own = await producer.transaction();
-   await own.send({ topic: 'orders', messages: [] });
-   try {
-     await own.commit();
-   } catch (error) {
--    await own.abort();
-     await producer.disconnect();
-     throw error;
-   }
- }
+      name: 'offers nothing where the try holds only the commit, and the handler closes the producer',
+      code: service(`
+export async function finish() {
+  const own = await producer.transaction();
+  await own.send({ topic: 'orders', messages: [] });
+  try {
+    await own.commit();
+  } catch (error) {
+    await own.abort();
+    await producer.disconnect();
+    throw error;
+  }
+}
 `),
       errors: [
         {
           messageId: 'ended',
-          suggestions: [{ messageId: 'removeAbort', desc: 'Remove the abort.' }],
         },
       ],
     },
@@ -662,21 +656,18 @@ export async function finish(database) {
       ],
     },
     {
-      name: 'removes the handler of a commit that does nothing but abort',
-      diff: service(`
- export async function finish() {
-   const own = await producer.transaction();
-   await own.send({ topic: 'orders', messages: [] });
--  await own.commit().catch(async (error) => {
--    await own.abort().catch(() => {});
--    throw error;
--  });
-+  await own.commit();
- }
+      name: 'offers nothing for an abort in the .catch() of the commit',
+      code: service(`
+export async function finish() {
+  const own = await producer.transaction();
+  await own.send({ topic: 'orders', messages: [] });
+  await own.commit().catch(async (error) => {
+    await own.abort().catch(() => {});
+    throw error;
+  });
+}
 `),
-      errors: [
-        { messageId: 'ended', suggestions: [{ messageId: 'removeAbort', desc: 'Remove the abort.' }] },
-      ],
+      errors: [{ messageId: 'ended' }],
     },
     {
       name: 'keeps the meaning of a flag that others read',

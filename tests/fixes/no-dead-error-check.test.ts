@@ -223,76 +223,64 @@ new RuleTester().run('fixes of no-dead-error-check', noDeadErrorCheck, {
     },
     {
       name: 'names the table that the client has, where it is taken out',
-      diff: `
- import { KafkaJS } from '@confluentinc/kafka-javascript';
--const { Kafka, ErrorCode } = KafkaJS;
-+const { Kafka, ErrorCodes: ErrorCode } = KafkaJS;
- const producer = new Kafka({}).producer({ kafkaJS: { transactionalId: 'orders' } });
- export async function finish() {
-   try {
-     await producer.commit();
-   } catch (error) {
-     if (error.code === ErrorCode.ERR__FENCED) process.exit(1);
-     throw error;
-   }
- }
+      code: `
+import { KafkaJS } from '@confluentinc/kafka-javascript';
+const { Kafka, ErrorCode } = KafkaJS;
+const producer = new Kafka({}).producer({ kafkaJS: { transactionalId: 'orders' } });
+export async function finish() {
+  try {
+    await producer.commit();
+  } catch (error) {
+    if (error.code === ErrorCode.ERR__FENCED) process.exit(1);
+    throw error;
+  }
+}
 `,
       errors: [
         {
           messageId: 'throws',
           message:
             '@confluentinc/kafka-javascript exports no such table of codes, so `ErrorCode.ERR__FENCED` throws a TypeError. Use `ErrorCodes`.',
-          suggestions: [
-            { messageId: 'table', desc: 'Use `ErrorCodes`, then review the branch that becomes reachable.' },
-          ],
         },
       ],
     },
     {
       name: 'names the table that the client has, where it is read',
-      diff: confluent(`
- export async function finish() {
-   try {
-     await producer.commit();
-   } catch (error) {
--    if (error.code === KafkaJS.ErrorCode.ERR__FENCED) process.exit(1);
-+    if (error.code === KafkaJS.ErrorCodes.ERR__FENCED) process.exit(1);
-     throw error;
-   }
- }
+      code: confluent(`
+export async function finish() {
+  try {
+    await producer.commit();
+  } catch (error) {
+    if (error.code === KafkaJS.ErrorCode.ERR__FENCED) process.exit(1);
+    throw error;
+  }
+}
 `),
       errors: [
         {
           messageId: 'throws',
           message:
             '@confluentinc/kafka-javascript exports no such table of codes, so `ErrorCode.ERR__FENCED` throws a TypeError. Use `ErrorCodes`.',
-          suggestions: [
-            { messageId: 'table', desc: 'Use `ErrorCodes`, then review the branch that becomes reachable.' },
-          ],
         },
       ],
     },
     {
-      name: 'only suggests where a test that comes alive lets an abort follow the commit',
-      diff: confluent(`
- export async function finish() {
-   try {
-     await producer.commit();
-   } catch (error) {
--    if (error.code !== KafkaJS.ErrorCode.ERR__FENCED) await producer.abort().catch(() => {});
-+    if (error.code !== KafkaJS.ErrorCodes.ERR__FENCED) await producer.abort().catch(() => {});
-     throw error;
-   }
- }
+      name: 'does not remove a test that throws, although it is never true',
+      code: confluent(`
+export async function finish() {
+  try {
+    await producer.commit();
+  } catch (error) {
+    if (error.code !== KafkaJS.ErrorCode.ERR__FENCED) await producer.abort().catch(() => {});
+    throw error;
+  }
+}
 `),
       errors: [
         {
           messageId: 'throws',
           message:
             '@confluentinc/kafka-javascript exports no such table of codes, so `ErrorCode.ERR__FENCED` throws a TypeError. Use `ErrorCodes`.',
-          suggestions: [
-            { messageId: 'table', desc: 'Use `ErrorCodes`, then review the branch that becomes reachable.' },
-          ],
         },
       ],
     },

@@ -83,13 +83,15 @@ new RuleTester().run('fixes of no-floating-transaction-call', noFloatingTransact
       ],
     },
     {
-      name: 'awaits all that a map makes, where sends may overlap',
+      name: 'turns a map into a loop, also where sends may overlap',
       diff: confluent(`
  export async function publish(messages) {
    const transaction = await producer.transaction();
    try {
 -    messages.map(async (message) => transaction.send({ topic: 'orders', messages: [message] }));
-+    await Promise.all(messages.map(async (message) => transaction.send({ topic: 'orders', messages: [message] })));
++    for (const message of messages) {
++      await transaction.send({ topic: 'orders', messages: [message] });
++    }
    } catch (error) {
      await transaction.abort().catch(() => {});
      throw error;
@@ -100,7 +102,7 @@ new RuleTester().run('fixes of no-floating-transaction-call', noFloatingTransact
       errors: [
         {
           messageId: 'dropped',
-          suggestions: [{ messageId: 'awaitAll', desc: 'Await the promises with `Promise.all`.' }],
+          suggestions: [{ messageId: 'loop', desc: 'Replace `map` with a `for...of` loop.' }],
         },
       ],
     },
@@ -240,12 +242,14 @@ export function publish(messages) {
       ],
     },
     {
-      name: 'offers to wait for all at the top level, where sends may overlap',
+      name: 'turns a map into a loop at the top level',
       diff: confluent(`
  const transaction = await producer.transaction();
  try {
 -  [1, 2].map(async (value) => transaction.send({ topic: 'orders', messages: [{ value }] }));
-+  await Promise.all([1, 2].map(async (value) => transaction.send({ topic: 'orders', messages: [{ value }] })));
++  for (const value of [1, 2]) {
++    await transaction.send({ topic: 'orders', messages: [{ value }] });
++  }
  } catch (error) {
    await transaction.abort().catch(() => {});
    throw error;
@@ -255,7 +259,7 @@ export function publish(messages) {
       errors: [
         {
           messageId: 'dropped',
-          suggestions: [{ messageId: 'awaitAll', desc: 'Await the promises with `Promise.all`.' }],
+          suggestions: [{ messageId: 'loop', desc: 'Replace `map` with a `for...of` loop.' }],
         },
       ],
     },

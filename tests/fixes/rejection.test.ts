@@ -25,9 +25,7 @@ describe('a swallowed error is rethrown', () => {
     `${CONSUMER}.run({ eachMessage: place });`,
     `${CONSUMER}.run({ eachBatch: (m) => place(m) });`,
     callback('await place(m); console.info(m);'),
-    callback('await Promise.all(m.map((one) => place(one)));'),
     callback('try { await place(m); } finally { library.lock.release(); }'),
-    `async function timed(work) { await work(); }\n${callback('await timed(() => place(m));')}`,
   ])('by a suggestion in a consumer, which the help tells to exit: %s', (use) => {
     expect(offerIn(program(use))).toBe('suggestion');
   });
@@ -94,6 +92,13 @@ describe('a swallowed error is rethrown', () => {
     `${RETHROWS} export const start = (m) => { run(m); };`,
     callback('try { await place(m); } catch (e) { library.stop(e); return; } library.lock.release();'),
   ])('not at all when a caller would be harmed: %s', (use) => {
+    expect(offerIn(program(use))).toBe('nothing');
+  });
+
+  it.each([
+    callback('await Promise.all(m.map((one) => place(one)));'),
+    `async function timed(work) { await work(); }\n${callback('await timed(() => place(m));')}`,
+  ])('not at all where the rejection cannot be followed: %s', (use) => {
     expect(offerIn(program(use))).toBe('nothing');
   });
 

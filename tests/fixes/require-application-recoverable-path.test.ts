@@ -467,25 +467,18 @@ export async function finish() {
       ],
     },
     {
-      name: 'offers to call back with the error',
-      diff: rdkafka(`
- export function start(done) {
-   producer.initTransactions(10000, (error) => {
-     if (error) console.error(error);
--    done(null);
-+    done(error);
-   });
- }
+      name: 'offers nothing in an error-first callback',
+      code: rdkafka(`
+export function start(done) {
+  producer.initTransactions(10000, (error) => {
+    if (error) console.error(error);
+    done(null);
+  });
+}
 `),
       errors: [
         {
           messageId: 'swallowed',
-          suggestions: [
-            {
-              messageId: 'callBack',
-              desc: 'Pass `error` to the callback. A broken producer must still be recreated.',
-            },
-          ],
         },
       ],
     },

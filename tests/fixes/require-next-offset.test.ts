@@ -55,7 +55,15 @@ new RuleTester().run('fixes of require-next-offset', requireNextOffset, {
  }
 `),
       errors: [
-        { messageId: 'rawOffset', suggestions: [{ messageId: 'addOne', desc: 'Add one to the offset.' }] },
+        {
+          messageId: 'rawOffset',
+          suggestions: [
+            {
+              messageId: 'addOne',
+              desc: 'Add one to the offset. Check that this is always the offset of a processed record.',
+            },
+          ],
+        },
       ],
     },
     {
@@ -87,7 +95,15 @@ export const one = BigInt(1);
  }
 `),
       errors: [
-        { messageId: 'rawOffset', suggestions: [{ messageId: 'addOne', desc: 'Add one to the offset.' }] },
+        {
+          messageId: 'rawOffset',
+          suggestions: [
+            {
+              messageId: 'addOne',
+              desc: 'Add one to the offset. Check that this is always the offset of a processed record.',
+            },
+          ],
+        },
       ],
     },
     {
@@ -175,7 +191,15 @@ export async function publish({ topic, partition, message }) {
  }
 `),
       errors: [
-        { messageId: 'rawOffset', suggestions: [{ messageId: 'addOne', desc: 'Add one to the offset.' }] },
+        {
+          messageId: 'rawOffset',
+          suggestions: [
+            {
+              messageId: 'addOne',
+              desc: 'Add one to the offset. Check that this is always the offset of a processed record.',
+            },
+          ],
+        },
       ],
     },
   ],

@@ -275,10 +275,7 @@ describe('passing on the error of a send', () => {
     ${inTransaction(work)}`;
 
   itFixesOnly('no-commit-after-failed-send', program, {
-    suggested: [
-      [`await Promise.allSettled([tx.send(m), tx.send(o)]);`],
-      [`try { await tx.send(m); } catch (e) { console.warn(e); }`],
-    ],
+    suggested: [[`try { await tx.send(m); } catch (e) { console.warn(e); }`]],
     unsafe: [
       [
         `for (const r of m) {
@@ -290,6 +287,7 @@ describe('passing on the error of a send', () => {
         }
       }`,
       ],
+      [`await Promise.allSettled([tx.send(m), tx.send(o)]);`],
       [`await Promise.allSettled([tx.send(m), o.warmCache()]);`],
       [`try { await tx.send(m); await o.bestEffort(); } catch (e) { console.warn(e); }`],
       [`await tx.send(m).catch(() => void o.mark());`],
@@ -479,13 +477,12 @@ describe('passing on the error of a send beside other work', () => {
   const STARTED = 'const jobs = [tx.send(m)]; jobs.push(tx.send(o)); await Promise.allSettled(jobs);';
 
   itFixesOnly('no-commit-after-failed-send', (work) => `${KAFKAJS}\n${inTransaction(work)}`, {
-    suggested: [['await Promise.allSettled([tx.send(m), tx.send(o)]);']],
     unsafe: [[STARTED]],
   });
 
   itFixesOnly('no-commit-after-failed-send', (work) => `${CONFLUENT}\n${inTransaction(work)}`, {
-    suggested: [[STARTED]],
     unsafe: [
+      [STARTED],
       ['const jobs = [tx.send(m)]; jobs.push(o.cache.warm()); await Promise.allSettled(jobs);'],
       ['const jobs = [tx.send(m), o.cache.warm()]; await Promise.allSettled(jobs);'],
       [

@@ -316,3 +316,17 @@ it('verifies a change that two reports offer once', () => {
   expect(messages.map(({ suggestions }) => suggestions?.length)).toEqual([1, 1]);
   expect(readings).toBe(2);
 });
+
+it('suggests a change for each of several mistakes in a file with much other code', () => {
+  const table = `export const table = [${'0, '.repeat(20_000)}];`;
+  const publishers = ['first', 'second', 'third'].map((name) =>
+    code.slice(code.indexOf('export async')).replace('publish', name),
+  );
+  const messages = lint(
+    kafkajs(`\n${table}\n${publishers.join('\n')}`),
+    {},
+    { 'kafka-transactions/no-abort-after-commit': 'error' },
+  );
+
+  expect(messages.map(({ suggestions }) => suggestions?.length)).toEqual([1, 1, 1]);
+});

@@ -312,7 +312,9 @@ export async function finish() {
   try {
     canAbort = false;
     await commit().catch((commitError: { isRetriable?: boolean; isTxnRequiresAbort?: boolean }) => {
-      if (commitError.isRetriable) return commit();
+      if (commitError.isRetriable) {
+        return commit();
+      }
       canAbort = commitError.isTxnRequiresAbort === true;
       throw commitError;
     });
@@ -346,23 +348,6 @@ export function finish(done) {
           column: 23,
           endLine: 4,
           endColumn: 74,
-          suggestions: [
-            {
-              messageId: 'checkActive',
-              desc: 'Abort only if `error.isTxnRequiresAbort`. A broken producer must still be recreated.',
-              output: rdkafka(`
-export function finish(done) {
-  producer.commitTransaction(10000, (error) => {
-    if (error) {
-      if (!error.isTxnRequiresAbort) return done(error);
-      return producer.abortTransaction(10000, () => done(error));
-    }
-    done();
-  });
-}
-`),
-            },
-          ],
         },
       ],
     },

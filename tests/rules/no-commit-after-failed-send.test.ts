@@ -158,25 +158,6 @@ export async function publish(messages) {
           column: 5,
           endLine: 6,
           endColumn: 18,
-          suggestions: [
-            {
-              messageId: 'abortAndThrow',
-              desc: 'Abort the transaction and rethrow `error`. Check that every caller handles the rejection and still cleans up. A broken producer must still be recreated.',
-              output: kafkajs(`
-export async function publish(messages) {
-  const transaction = await producer.transaction();
-  try {
-    await transaction.send({ topic: 'orders', messages });
-  } catch (error) {
-    console.warn(error);
-    await transaction.abort().catch((abortError: unknown) => console.error('Failed to abort the transaction:', abortError));
-    throw error;
-  }
-  await transaction.commit();
-}
-`),
-            },
-          ],
         },
       ],
     },
@@ -204,27 +185,6 @@ export async function publish(batches) {
           column: 7,
           endLine: 7,
           endColumn: 20,
-          suggestions: [
-            {
-              messageId: 'abortAndThrow',
-              desc: 'Abort the transaction and rethrow `error`. Check that every caller handles the rejection and still cleans up. A broken producer must still be recreated.',
-              output: confluent(`
-export async function publish(batches) {
-  await producer.transaction();
-  for (const messages of batches) {
-    try {
-      await producer.send({ topic: 'orders', messages });
-    } catch (error) {
-      console.warn('skipped', error);
-      await producer.abort().catch((abortError: unknown) => console.error('Failed to abort the transaction:', abortError));
-      throw error;
-    }
-  }
-  await producer.commit();
-}
-`),
-            },
-          ],
         },
       ],
     },
@@ -292,23 +252,6 @@ export async function publish(messages, offsets) {
           column: 48,
           endLine: 5,
           endColumn: 58,
-          suggestions: [
-            {
-              messageId: 'rethrow',
-              desc: 'Rethrow `error`. The transaction must still be aborted. Check that every caller handles the rejection and still cleans up. Check that no record always fails, as one that is too large does: it would now stop the consumer. The process must still exit if the producer breaks.',
-              output: kafkajs(`
-export async function publish(messages, offsets) {
-  const transaction = await producer.transaction();
-  await transaction.send({ topic: 'orders', messages });
-  await transaction.sendOffsets(offsets).catch((error) => {
-    console.warn(error);
-    throw error;
-  });
-  await transaction.commit();
-}
-`),
-            },
-          ],
         },
       ],
     },

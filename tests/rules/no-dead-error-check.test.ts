@@ -275,16 +275,15 @@ export async function finish() {
     },
     {
       name: 'reads a table that the Confluent client does not export',
-      diff: confluent(`
- export async function finish() {
-   try {
-     await producer.commit();
-   } catch (error) {
--    if (error.code === KafkaJS.ErrorCode.ERR__FENCED) await producer.disconnect();
-+    if (error.code === KafkaJS.ErrorCodes.ERR__FENCED) await producer.disconnect();
-     throw error;
-   }
- }
+      code: confluent(`
+export async function finish() {
+  try {
+    await producer.commit();
+  } catch (error) {
+    if (error.code === KafkaJS.ErrorCode.ERR__FENCED) await producer.disconnect();
+    throw error;
+  }
+}
 `),
 
       errors: [
@@ -296,9 +295,6 @@ export async function finish() {
           column: 9,
           endLine: 6,
           endColumn: 53,
-          suggestions: [
-            { messageId: 'table', desc: 'Use `ErrorCodes`, then review the branch that becomes reachable.' },
-          ],
         },
       ],
     },

@@ -312,21 +312,6 @@ export function finish(done) {
           column: 37,
           endLine: 3,
           endColumn: 47,
-
-          suggestions: [
-            {
-              messageId: 'callBack',
-              desc: 'Pass `error` to the callback. A broken producer must still be recreated.',
-              output: rdkafka(`
-export function finish(done) {
-  producer.commitTransaction(10000, (error) => {
-    if (error) console.error(error);
-    done(error);
-  });
-}
-`),
-            },
-          ],
         },
       ],
     },

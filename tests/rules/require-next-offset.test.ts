@@ -322,7 +322,7 @@ await consumer.run({
           suggestions: [
             {
               messageId: 'addOne',
-              desc: 'Add one to the offset.',
+              desc: 'Add one to the offset. Check that this is always the offset of a processed record.',
               output: kafkajs(`
 const consumer = new Kafka({}).consumer({ groupId: 'orders' });
 await consumer.run({
@@ -403,7 +403,7 @@ consumer.on('data', (message) => {
           suggestions: [
             {
               messageId: 'addOne',
-              desc: 'Add one to the offset.',
+              desc: 'Add one to the offset. Check that this is always the offset of a processed record.',
               output: rdkafka(`
 const consumer = new Kafka.KafkaConsumer({ 'group.id': 'orders' });
 consumer.on('data', (message) => {
@@ -469,7 +469,7 @@ export class Orders {
           suggestions: [
             {
               messageId: 'addOne',
-              desc: 'Add one to the offset.',
+              desc: 'Add one to the offset. Check that this is always the offset of a processed record.',
               output: nestjs(`
 import { KafkaContext } from '@nestjs/microservices';
 export class Orders {

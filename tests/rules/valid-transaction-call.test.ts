@@ -237,19 +237,6 @@ export async function publish(messages) {
           column: 9,
           endLine: 5,
           endColumn: 40,
-          suggestions: [
-            {
-              messageId: 'rename',
-              desc: 'Call `commit()` instead.',
-              output: kafkajs(`
-export async function publish(messages) {
-  const transaction = await producer.transaction();
-  await transaction.send({ topic: 'orders', messages });
-  await transaction.commit();
-}
-`),
-            },
-          ],
         },
       ],
     },
@@ -360,21 +347,6 @@ export async function forward(consumer, topic, messages) {
           column: 9,
           endLine: 5,
           endColumn: 90,
-
-          suggestions: [
-            {
-              messageId: 'renameThenRest',
-              desc: 'Call `sendOffsets()` instead. This uncovers another problem, which is then reported.',
-              output: confluent(`
-export async function forward(consumer, topic, messages) {
-  await producer.transaction();
-  await producer.send({ topic: 'orders', messages });
-  await producer.sendOffsets([{ topic, partition: 0, offset: 1 }], consumer);
-  await producer.commit();
-}
-`),
-            },
-          ],
         },
       ],
     },

@@ -4,7 +4,7 @@ import type * as eslint from 'eslint';
 type ESLintModule = typeof eslint;
 
 /** What lints a text without reading a configuration file. */
-export type LinterClasses = Pick<ESLintModule, 'Linter' | 'SourceCode'>;
+export type LinterClasses = Pick<ESLintModule, 'Linter'>;
 
 /** The ESLint that a file would import; undefined if there is none, or if it is older than 8.57, which added `loadESLint`. */
 export function installedESLint(from: string = import.meta.url): ESLintModule | undefined {
@@ -18,13 +18,7 @@ export function installedESLint(from: string = import.meta.url): ESLintModule | 
   return found.loadESLint && found;
 }
 
-/** The package's own copy exports only `Linter`. */
-function bundledClasses(): LinterClasses {
-  const { Linter } = createRequire(import.meta.url)('#vendor/linter') as Pick<ESLintModule, 'Linter'>;
-  const linter = new Linter();
-  linter.verify('', {});
-  return { Linter, SourceCode: linter.getSourceCode().constructor as ESLintModule['SourceCode'] };
-}
+const bundledClasses = (): LinterClasses => createRequire(import.meta.url)('#vendor/linter') as LinterClasses;
 
 let classes: LinterClasses | undefined;
 

@@ -1,5 +1,4 @@
 /* Builds the `.catch(…)` that logs a failed abort, so that the handler around it continues with the original error. */
-import { methodsOf, type ClientId } from '../../clients/index.js';
 import { enclosingCatch, enclosingFunction } from '../../support/syntax/enclosing.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
 import { calledMethod } from '../../support/syntax/static-name.js';
@@ -10,15 +9,7 @@ import { inserted, type Change } from './change.js';
 import { layoutOf } from './layout.js';
 import { namesIn } from './names.js';
 
-/** Whether a client has an `abort()` method. node-rdkafka has `abortTransaction`, which takes a callback. */
-export const hasAbortMethod = (client: ClientId): boolean =>
-  methodsOf(client, 'abort').some(({ name }) => name === 'abort');
-
-const MESSAGES = {
-  abort: 'Failed to abort the transaction:',
-  connect: 'Failed to connect the new producer:',
-  disconnect: 'Failed to disconnect the old producer:',
-};
+const MESSAGE = 'Failed to abort the transaction:';
 
 /** Whether a path such as `this.logger` has the same value at another place of its function. */
 function isAvailableAt(source: Source, path: TSESTree.Node, place: TSESTree.Node): boolean {
@@ -42,16 +33,12 @@ function logFunctionOf(
   const callee = sourceCode.getText(call.callee) + (call.optional ? '?.' : '');
   if (callee.startsWith('console.')) return 'console.error';
   const name = calledMethod(call)?.name;
-  if (name === undefined) {
-    const [first] = call.arguments;
-    return first?.type === T.TemplateLiteral || first?.type === T.Literal ? callee : undefined;
-  }
   if (name === 'error' || name === 'warn') return callee;
   return name === 'info' || name === 'debug' ? callee.replace(/\w+(?=(\?\.)?$)/, 'error') : undefined;
 }
 
 /** The logger of the handler around a place, or else of its `try` block or its function, or else the console. */
-export function logFunctionAt(context: FixContext, place: TSESTree.Node): string | undefined {
+function logFunctionAt(context: FixContext, place: TSESTree.Node): string | undefined {
   const { sourceCode } = context;
   const fn = enclosingFunction(place);
   const found: string[] = [];
@@ -65,23 +52,17 @@ export function logFunctionAt(context: FixContext, place: TSESTree.Node): string
   return found[0] ?? (isGlobalName(sourceCode, 'console', place) ? 'console.error' : undefined);
 }
 
-/** The `.catch(...)` to append to the call of a method at a place. Undefined if a name that it needs is taken. */
-export function guardOf(
-  context: FixContext,
-  place: TSESTree.Node,
-  method: keyof typeof MESSAGES = 'abort',
-): string | undefined {
+/** The `.catch(...)` to append to an abort at a place. Undefined if a name that it needs is taken. */
+export function guardOf(context: FixContext, place: TSESTree.Node): string | undefined {
   const { sourceCode, target } = context;
   const taken = namesIn(sourceCode, enclosingCatch(place) ?? place);
-  const name = [`${method}Error`, `${method}Failure`].find((free) => !taken.has(free));
+  const name = ['abortError', 'abortFailure'].find((free) => !taken.has(free));
   const log = logFunctionAt(context, place);
   if (name === undefined || log === undefined) return undefined;
   const { quote } = layoutOf(sourceCode);
   // pino expects the error before the message and winston after it, but every logger accepts a single string.
   const entry =
-    log === 'console.error'
-      ? `${quote}${MESSAGES[method]}${quote}, ${name}`
-      : `\`${MESSAGES[method]} \${String(${name})}\``;
+    log === 'console.error' ? `${quote}${MESSAGE}${quote}, ${name}` : `\`${MESSAGE} \${String(${name})}\``;
   // If the transaction has the type `any`, a parameter without a type is an error under `noImplicitAny`.
   return `.catch((${name}${target.isTyped ? ': unknown' : ''}) => ${log}(${entry}))`;
 }

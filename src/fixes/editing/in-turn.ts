@@ -1,6 +1,4 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
-import type { Finding } from '../../analysis/result.js';
-import { profileOf } from '../../clients/index.js';
 import { hasOwnThis } from '../../support/syntax/own-this.js';
 import { exitsOf } from '../../support/syntax/exits.js';
 import { isFunction, type FunctionNode } from '../../support/syntax/node-kinds.js';
@@ -10,11 +8,7 @@ import { isReassigned } from '../../support/syntax/variables.js';
 import type { Source } from '../candidate.js';
 import { replaced, type Change, type Piece } from './change.js';
 import { indentAt, layoutOf, moved } from './layout.js';
-import { keepingComments, listOf, onlyExpression, withParentheses } from './statements.js';
-
-/** Whether the sends of a finding may be in flight together, whichever release of its client is installed. */
-export const allowsParallelSends = ({ client }: Finding): boolean =>
-  client !== 'kafkajs-like' && profileOf(client).behaviour.parallelSends === 'safe';
+import { keepingComments, listOf, onlyExpression } from './statements.js';
 
 /**
  * Replaces a statement with code that awaits one call at a time.
@@ -60,22 +54,10 @@ function asLoop(source: Source, call: TSESTree.Node, indent: string): Piece[] | 
   const [fn, thisArgument] = call.type === T.CallExpression ? call.arguments : [];
   if (!receiver || !fn || !isFunction(fn) || hasOwnThis(source, fn) || thisArgument || wrapped(call) !== call)
     return undefined;
-  const [item, index] = fn.params.map((one): Piece => [
-    one.range[0],
-    ('typeAnnotation' in one ? one.typeAnnotation?.range[0] : undefined) ?? one.range[1],
-  ]);
-  // `map` belongs to arrays, so its second parameter is an index. `forEach` may be that of a Map or a Set, where it is not.
-  const maxParameters = name === 'map' ? 2 : name === 'forEach' ? 1 : 0;
+  const [item, index] = fn.params;
   const body = loopBody(source, fn, indent);
-  if (
-    !item ||
-    !body ||
-    fn.params.length > maxParameters ||
-    source.getDeclaredVariables(fn).some(isReassigned)
-  )
-    return undefined;
-  const head = index
-    ? ['[', index, ', ', item, '] of Array.from(', withParentheses(source, receiver), '.entries())']
-    : [item, ' of ', receiver.range];
-  return ['for (const ', ...head, ') ', ...body];
+  if (!item || index || !body || (name !== 'map' && name !== 'forEach')) return undefined;
+  if (source.getDeclaredVariables(fn).some(isReassigned)) return undefined;
+  const end = ('typeAnnotation' in item ? item.typeAnnotation?.range[0] : undefined) ?? item.range[1];
+  return ['for (const ', [item.range[0], end], ' of ', receiver.range, ') ', ...body];
 }

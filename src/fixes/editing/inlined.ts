@@ -1,15 +1,14 @@
 import { enclosingFunction, enclosingTry } from '../../support/syntax/enclosing.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
 import { alwaysLeaves, exitsOf } from '../../support/syntax/exits.js';
-import { isEmptyBlock, isFunction, type FunctionNode } from '../../support/syntax/node-kinds.js';
+import type { FunctionNode } from '../../support/syntax/node-kinds.js';
 import { hasOwnThis } from '../../support/syntax/own-this.js';
 import { discardOf } from '../../support/syntax/promise-chain.js';
 import { isAwaited } from '../../support/syntax/usage.js';
 import type { Source } from '../candidate.js';
-import { isKept, replaced, type Change, type Edit } from './change.js';
-import { layoutOf } from './layout.js';
+import { isKept, type Change, type Edit } from './change.js';
 import { hoisted } from './removal.js';
-import { appended, awaitingStatement, onlyExpression, ownerEndedBy } from './statements.js';
+import { awaitingStatement, onlyExpression, ownerEndedBy } from './statements.js';
 
 /**
  * Puts the body of a callback in the place of the call that runs it, with some edits inside.
@@ -39,15 +38,11 @@ export function inlined(
     return !fn.async || isWaitedFor || isPromise ? hoisted(source, call, value, edits) : undefined;
   }
   if (fn.async && !isWaitedFor) return undefined;
-  if (!statement) return isFunction(call.parent ?? call) ? hoisted(source, call, fn.body, edits) : undefined;
+  if (!statement) return undefined;
   if (!returns && !isResultUsed) return hoisted(source, statement, fn.body, edits);
   // `return send()` without an `await` would escape a `try` around the call.
   if ((returns && enclosingTry(statement)) || fn.body.type !== T.BlockStatement) return undefined;
   const isLast = ownerEndedBy(statement) === owner;
-  if (!isResultUsed)
-    return isLast && !isAwaited(call) ? hoisted(source, statement, fn.body, edits) : undefined;
-  if (isLast || alwaysLeaves(fn.body)) return hoisted(source, statement, fn.body, edits);
-  return isEmptyBlock(fn.body)
-    ? replaced(statement.range, `return${layoutOf(source).semicolon}`)
-    : hoisted(source, statement, fn.body, [...edits, appended(source, fn.body, 'return')]);
+  const endsAlike = isResultUsed ? isLast || alwaysLeaves(fn.body) : isLast && !isAwaited(call);
+  return endsAlike ? hoisted(source, statement, fn.body, edits) : undefined;
 }

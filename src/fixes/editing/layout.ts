@@ -12,8 +12,6 @@ export interface Layout {
   readonly quote: "'" | '"';
   /** The statement terminator. */
   readonly semicolon: ';' | '';
-  /** Whether a branch of one statement has braces. */
-  readonly hasBraces: boolean;
 }
 
 /** The conventions that most of a file follows. */
@@ -22,7 +20,6 @@ export const layoutOf = oncePer((source: Source): Layout => ({
   newline: source.text.includes('\r\n') ? '\r\n' : '\n',
   quote: quoteOf(source),
   semicolon: endsWithSemicolons(source) ? ';' : '',
-  hasBraces: prefersBraces(source),
 }));
 
 /** The most common increase in indentation from one line to the next. */
@@ -51,16 +48,6 @@ function endsWithSemicolons({ ast, visitorKeys, text }: Source): boolean {
   walk(ast, visitorKeys, ({ type, range }) => {
     if (type === T.ExpressionStatement || type === T.ReturnStatement || type === T.ThrowStatement)
       balance += text[range[1] - 1] === ';' ? 1 : -1;
-  });
-  return balance >= 0;
-}
-
-function prefersBraces({ ast, visitorKeys }: Source): boolean {
-  let balance = 0;
-  walk(ast, visitorKeys, (node) => {
-    if (node.type !== T.IfStatement) return;
-    const { consequent } = node;
-    balance += consequent.type !== T.BlockStatement ? -1 : consequent.body.length === 1 ? 1 : 0;
   });
   return balance >= 0;
 }

@@ -1,12 +1,12 @@
 /* Reduces a loop to one pass, which is written `do ... while (false)` until the simplifier has removed its jumps. */
 import { constantOf } from '../../support/syntax/constants.js';
-import { contains, enclosingFunction } from '../../support/syntax/enclosing.js';
+import { contains } from '../../support/syntax/enclosing.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
 import { alwaysLeaves, exitsOf } from '../../support/syntax/exits.js';
 import { isBoolean, type LoopNode } from '../../support/syntax/node-kinds.js';
 import { calledMethod } from '../../support/syntax/static-name.js';
 import { isWritten } from '../../support/syntax/usage.js';
-import { globalPathOf, resolved, usesOf, variableOf } from '../../support/syntax/variables.js';
+import { resolved, usesOf, variableOf } from '../../support/syntax/variables.js';
 import { nodesIn } from '../../support/syntax/walk.js';
 import type { Source } from '../candidate.js';
 import { inserted, replaced, type Change } from './change.js';
@@ -55,23 +55,6 @@ export function alwaysEnds(source: Source, loop: LoopNode, code: TSESTree.Statem
   return ends(code) && !exitsOf([code]).some(({ type }) => type === T.ContinueStatement);
 }
 
-export const readsClock = (source: Source, code: TSESTree.Node): boolean =>
-  nodesIn(source, code).some(
-    (one) => one.type === T.MemberExpression && globalPathOf(source, one) === 'Date.now',
-  );
-
-/** Whether a test compares the clock with a time that the function has read from it. A caller's deadline may have passed already. */
-const hasOwnDeadline = (source: Source, test: TSESTree.Node): boolean =>
-  readsClock(source, test) &&
-  nodesIn(source, test).some((one) => {
-    const value = resolved(source, one);
-    return (
-      !contains(test, value) &&
-      enclosingFunction(value) === enclosingFunction(test) &&
-      readsClock(source, value)
-    );
-  });
-
 /** Whether a variable controls a loop: it is declared in or beside the loop, and is assigned only inside it. */
 export function isControl(source: Source, loop: LoopNode, name: TSESTree.Node): boolean {
   const { block } = variableOf(source, name)?.scope ?? {};
@@ -88,7 +71,6 @@ export function isControl(source: Source, loop: LoopNode, name: TSESTree.Node): 
 export function singlePass(source: Source, loop: LoopNode): Change | undefined {
   const isOwn = (test: TSESTree.Node): boolean =>
     test.type === T.Literal ||
-    hasOwnDeadline(source, test) ||
     nodesIn(source, test).some(
       (one) =>
         isControl(source, loop, one) &&

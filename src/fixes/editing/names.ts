@@ -3,7 +3,9 @@ import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.
 import type { FunctionNode } from '../../support/syntax/node-kinds.js';
 import { parametersOf } from '../../support/syntax/parameters.js';
 import { lastNameOf } from '../../support/syntax/static-name.js';
-import { nodesIn, someNode, walk } from '../../support/syntax/walk.js';
+import { isWritten } from '../../support/syntax/usage.js';
+import { usesOf } from '../../support/syntax/variables.js';
+import { nodesIn } from '../../support/syntax/walk.js';
 import type { Source } from '../candidate.js';
 import { inserted, replaced, type Change, type Edit } from './change.js';
 
@@ -20,18 +22,12 @@ export function substituted(use: TSESTree.Node, text: string): Edit {
 /** The names that say that a parameter is not used. */
 const UNUSED = /^(?:_|ignored?$|unused$)/;
 
-/** A name for a caught error that a node does not use. Prefers the one that the file's other handlers use. */
+/** A name for a caught error that a node does not use. */
 function freeErrorName(source: Source, node: TSESTree.Node): string {
   const taken = namesIn(source, node);
-  const used = new Map<string, number>();
-  walk(source.ast, source.visitorKeys, (at) => {
-    if (at.type === T.CatchClause && at.param?.type === T.Identifier && !UNUSED.test(at.param.name))
-      used.set(at.param.name, (used.get(at.param.name) ?? 0) + 1);
-  });
-  const usual = [...used].sort((a, b) => b[1] - a[1]).map(([name]) => name);
-  const names = [...usual.slice(0, 1), 'error', 'err', 'cause', 'failure'];
-  for (let number = 2; names.every((name) => taken.has(name)); number++) names.push(`error${number}`);
-  return names.find((name) => !taken.has(name)) ?? 'error';
+  let name = taken.has('error') ? 'err' : 'error';
+  for (let number = 2; taken.has(name); number++) name = `error${number}`;
+  return name;
 }
 
 /** Whether some nodes use a variable that others declare. */
@@ -68,12 +64,8 @@ export function errorNameOf(
     const free = freeErrorName(source, handler);
     return { name: free, binding: [replaced([param.range[0], param.range[0] + name.length], free)] };
   }
-  const isChanged = someNode(
-    handler.body,
-    source.visitorKeys,
-    (node) =>
-      (node.type === T.AssignmentExpression && node.left.type === T.Identifier && node.left.name === name) ||
-      (node.type === T.VariableDeclarator && node.id.type === T.Identifier && node.id.name === name),
-  );
+  const isShadowed = (one: TSESTree.Node): boolean =>
+    one.type === T.VariableDeclarator && lastNameOf(one.id) === name;
+  const isChanged = usesOf(source, param).some(isWritten) || nodesIn(source, handler.body).some(isShadowed);
   return isChanged ? undefined : { name, binding: [] };
 }

@@ -128,10 +128,8 @@ export function separatorBefore(
 
 /** The lines of an `if` around one statement. */
 export function conditional(source: Source, test: string, statement: string): string[] {
-  const { indent, semicolon, hasBraces } = layoutOf(source);
-  return hasBraces
-    ? [`if (${test}) {`, indent + statement + semicolon, '}']
-    : [`if (${test}) ${statement}${semicolon}`];
+  const { indent, semicolon } = layoutOf(source);
+  return [`if (${test}) {`, indent + statement + semicolon, '}'];
 }
 
 /**
@@ -201,16 +199,6 @@ const separatorAfter = (source: Source, statement: TSESTree.Node, semicolon: str
   return last === ';' || (last === '}' && semicolon === ';') ? '' : ';';
 };
 
-/** Whether some statements declare block-scoped names. */
-export const declaresNames = (statements: StatementList): boolean =>
-  statements.some(
-    (statement) =>
-      statement.type === T.FunctionDeclaration ||
-      statement.type === T.ClassDeclaration ||
-      (statement.type === T.VariableDeclaration && statement.kind !== 'var') ||
-      statement.type.startsWith('TS'),
-  );
-
 /** Whether a statement is a `using` declaration, whose value is disposed of where its block ends. */
 export const isUsing = (statement: TSESTree.Node): boolean =>
   statement.type === T.VariableDeclaration && statement.kind.includes('using');
@@ -241,17 +229,13 @@ export function statementsBefore(node: TSESTree.Node, from: number): StatementLi
   return node.parent ? [...statementsBefore(node.parent, from), ...siblings] : siblings;
 }
 
-/** The expression with which a function ends. */
-export function lastExpression({ body }: FunctionNode): TSESTree.Expression | undefined {
-  if (body.type !== T.BlockStatement) return body;
-  const last = body.body.at(-1);
-  if (last?.type === T.ReturnStatement) return last.argument ?? undefined;
-  return last?.type === T.ExpressionStatement ? last.expression : undefined;
-}
-
 /** The expression of a function whose body consists of nothing else. */
-export const onlyExpression = (fn: FunctionNode): TSESTree.Expression | undefined =>
-  fn.body.type === T.BlockStatement && fn.body.body.length > 1 ? undefined : lastExpression(fn);
+export function onlyExpression({ body }: FunctionNode): TSESTree.Expression | undefined {
+  if (body.type !== T.BlockStatement) return body;
+  const only = body.body.length === 1 ? body.body[0] : undefined;
+  if (only?.type === T.ReturnStatement) return only.argument ?? undefined;
+  return only?.type === T.ExpressionStatement ? only.expression : undefined;
+}
 
 export const bodyOf = (branch: TSESTree.Statement): StatementList =>
   branch.type === T.BlockStatement ? branch.body : [branch];

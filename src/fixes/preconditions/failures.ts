@@ -32,11 +32,6 @@ function isPresent(context: FixContext, expression: TSESTree.Node): boolean {
   const { sourceCode, finding } = context;
   const node = unwrapped(expression);
   if (finding.isInConsumer && GIVEN.test(lastNameOf(node) ?? '')) return true;
-  if (node.type === T.ObjectPattern)
-    return (
-      finding.isInConsumer &&
-      node.properties.every((one) => 'key' in one && GIVEN.test(lastNameOf(one.key) ?? ''))
-    );
   if (node.type === T.LogicalExpression) return node.operator !== '&&' && isPresent(context, node.right);
   if (node.type === T.CallExpression)
     return (
@@ -89,11 +84,8 @@ function requiredBy(context: FixContext, node: TSESTree.Node): readonly TSESTree
       : [node.value];
   if (node.type === T.ForOfStatement) return [node.right];
   if (node.type === T.SpreadElement) return node.parent.type === T.ObjectExpression ? [] : [node.argument];
-  if (node.type === T.ObjectPattern || node.type === T.ArrayPattern) {
-    const owner = node.parent.parent?.parent;
-    const init = node.parent.type === T.VariableDeclarator ? node.parent.init : node;
-    return [init ?? (owner?.type === T.ForOfStatement && context.finding.isInConsumer ? owner.right : node)];
-  }
+  if (node.type === T.ObjectPattern || node.type === T.ArrayPattern)
+    return [(node.parent.type === T.VariableDeclarator && node.parent.init) || node];
   if (node.type !== T.CallExpression && node.type !== T.NewExpression) return [];
   const global = globalPathOf(context.sourceCode, node.callee);
   return global === undefined || TOTAL.test(global) ? [] : node.arguments;

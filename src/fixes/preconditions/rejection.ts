@@ -7,14 +7,13 @@ import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.
 import { exitsOf } from '../../support/syntax/exits.js';
 import { declaredFunction, referencesTo } from '../../support/syntax/function-references.js';
 import { isHandler, isLoop, type FunctionNode } from '../../support/syntax/node-kinds.js';
-import { parametersOf } from '../../support/syntax/parameters.js';
 import {
   discardOf,
   isChainCall,
   nextInChain,
   rejectionHandlerOf,
 } from '../../support/syntax/promise-chain.js';
-import { calledMethod, lastNameOf } from '../../support/syntax/static-name.js';
+import { lastNameOf } from '../../support/syntax/static-name.js';
 import { wrapped } from '../../support/syntax/unwrapped.js';
 import { globalPathOf, variableOf } from '../../support/syntax/variables.js';
 import {
@@ -129,12 +128,6 @@ function rejectionOf(context: Search, promise: TSESTree.Node, callers: Callers):
     case T.ReturnStatement:
     case T.ArrowFunctionExpression:
       return fn ? rejectionBy(context, fn, callers) : UNHANDLED;
-    case T.ArrayExpression:
-      return rejectionOf(context, parent, callers);
-    case T.CallExpression:
-      return globalPathOf(context.sourceCode, parent.callee) === 'Promise.all'
-        ? rejectionOf(context, parent, callers)
-        : UNHANDLED;
     default:
       // `main();`, in a file that does nothing else.
       return !fn && discardOf(node) && context.analysis.entryPoints.length === 1 ? ENDS_SCRIPT : UNHANDLED;
@@ -164,16 +157,11 @@ function rejectionBy(context: Search, fn: FunctionNode, callers: Callers): Appli
   const more = new Set(callers).add(fn);
   // A function without a reference may be called by another script.
   if (!references?.length) return rejectionToUnknown(context);
-  return weakest(...references.map((reference) => rejectionAt(context, fn, reference, more)));
+  return weakest(...references.map((reference) => rejectionAt(context, reference, more)));
 }
 
 /** Follows one reference to a function that now rejects: a call of it, or its use as a callback. */
-function rejectionAt(
-  context: Search,
-  fn: FunctionNode,
-  reference: TSESTree.Node,
-  callers: Callers,
-): Applicability {
+function rejectionAt(context: Search, reference: TSESTree.Node, callers: Callers): Applicability {
   const use = bound(reference);
   const { parent } = use;
   if (parent?.type !== T.CallExpression)
@@ -182,22 +170,11 @@ function rejectionAt(
         ? STOPS
         : STOPS_CONSUMER
       : rejectionToUnknown(context);
-  if (parent.callee === use || isChainCall(parent) || calledMethod(parent)?.name === 'map')
-    return rejectionOf(context, parent, callers);
-  const callee = localCallee(context, parent);
-  const parameter = callee && parametersOf(callee)[parent.arguments.findIndex((one) => one === use)];
-  const reads = parameter && variableOf(context.sourceCode, parameter)?.references;
+  if (parent.callee === use || isChainCall(parent)) return rejectionOf(context, parent, callers);
   // `withLock(task)`: if the analysis has seen the wrapper run the task, assume that it rejects when the task does.
   const isWrapper =
     context.analysis.operationsAt(parent).size > 0 &&
     !discardOf(parent) &&
     !globalPathOf(context.sourceCode, parent.callee);
-  if (!reads) return isWrapper ? rejectionOf(context, parent, callers) : UNHANDLED;
-  // The callback is passed to a function of this file. Follow its uses there, and then this call, but not that function's other
-  // callers.
-  const inside = new Set(callers).add(callee);
-  const uses = callers.has(callee)
-    ? []
-    : reads.map(({ identifier }) => rejectionAt(context, fn, identifier, inside));
-  return weakest(...uses, rejectionOf(context, parent, callers));
+  return isWrapper && !localCallee(context, parent) ? rejectionOf(context, parent, callers) : UNHANDLED;
 }

@@ -7,7 +7,7 @@ import { siblingsAfter } from '../editing/statements.js';
 import { mayDo } from '../effects.js';
 
 /** Whether code may change something outside its function, other than through the client. */
-export const hasExternalEffects = (context: FixContext, code: TSESTree.Node): boolean =>
+const hasExternalEffects = (context: FixContext, code: TSESTree.Node): boolean =>
   mayDo(context, code, 'unknown', 'write', 'exit');
 
 /**

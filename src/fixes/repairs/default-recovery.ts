@@ -23,14 +23,12 @@ import {
   type Applicability,
 } from '../applicability.js';
 import type { FixContext, Source, Unnamed } from '../candidate.js';
-import { inserted, removed, replaced, spanOf, textOf, type Change, type Edit } from '../editing/change.js';
+import { replaced, textOf, type Change } from '../editing/change.js';
 import { defaultOf } from '../editing/default-of.js';
-import { indentAt, moved } from '../editing/layout.js';
+import { moved } from '../editing/layout.js';
 import {
   bodyOf,
-  endOfLineComments,
   isSameCode,
-  listOf,
   siblingsAfter,
   statementsBefore,
   type StatementList,
@@ -150,11 +148,12 @@ export function defaultRecovery(context: FixContext): Unnamed[] {
       code.some((twin) => isSameCode(sourceCode, [twin], [one])),
   };
   const autofix = { is: 'make-default', branch } as const;
-  const direct = !canForce(context, condition)
-    ? undefined
-    : branch.type === T.IfStatement
-      ? unconditional(sourceCode, branch, forced(condition, value), own, code)
-      : relabelled(branch, own.length === code.length);
+  const isWhole = own.length === code.length && canForce(context, condition);
+  const direct =
+    isWhole &&
+    (branch.type === T.SwitchCase
+      ? relabelled(branch)
+      : !hidesLaterTest(branch, code) && [forced(condition, value)]);
   const copy = value && condition === branch.test && copied(sourceCode, branch, own);
   const repairs = [
     ...(direct ? [{ ...common, change: direct, autofix }] : []),
@@ -163,37 +162,16 @@ export function defaultRecovery(context: FixContext): Unnamed[] {
   return finished(context, repairs).slice(0, 1);
 }
 
-/**
- * Makes the recovery unconditional: removes the test, or moves the recovery out of the branch if a log line stays there.
- * Undefined if a later `else if` would become unreachable.
- */
-function unconditional(
-  source: Source,
-  branch: TSESTree.IfStatement,
-  force: Edit,
-  own: StatementList,
-  code: StatementList,
-): Change | undefined {
-  const later =
-    code[0] && contains(branch.consequent, code[0])
-      ? [branch.alternate, ...(alwaysLeaves(branch.consequent) ? siblingsAfter(branch) : [])]
-      : [];
-  if (later.some((one) => one?.type === T.IfStatement)) return undefined;
-  const message = code.at(-own.length - 1);
-  if (!message) return [force];
-  if (branch.alternate || !listOf(branch) || force.range !== branch.test.range) return undefined;
-  const range: TSESTree.Range = [
-    endOfLineComments(source, message.range[1]),
-    endOfLineComments(source, spanOf(own)[1]),
-  ];
-  return [
-    removed(range),
-    inserted(branch.range[1], ...moved(source, range, indentAt(source, branch.range[0]))),
-  ];
-}
+/** Whether removing the test of a branch would make a later `if` unreachable. */
+const hidesLaterTest = (branch: TSESTree.IfStatement, [first]: StatementList): boolean =>
+  first !== undefined &&
+  contains(branch.consequent, first) &&
+  [branch.alternate, ...(alwaysLeaves(branch.consequent) ? siblingsAfter(branch) : [])].some(
+    (one) => one?.type === T.IfStatement,
+  );
 
-const relabelled = ({ parent, test, range }: TSESTree.SwitchCase, isWhole: boolean): Change | undefined =>
-  isWhole && test && parent.cases.every((one) => one.test) && parent.cases.at(-1)?.test === test
+const relabelled = ({ parent, test, range }: TSESTree.SwitchCase): Change | undefined =>
+  test && parent.cases.every((one) => one.test) && parent.cases.at(-1)?.test === test
     ? [replaced([range[0], test.range[1]], 'default')]
     : undefined;
 

@@ -2,7 +2,6 @@
 import { contains, enclosingCatch, enclosingFunction, enclosingTry } from '../../support/syntax/enclosing.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
 import { exitsOf } from '../../support/syntax/exits.js';
-import { declaredFunction } from '../../support/syntax/function-references.js';
 import { isFunction, isHandler, type Handler } from '../../support/syntax/node-kinds.js';
 import {
   discardOf,
@@ -11,7 +10,7 @@ import {
   rejectionHandlerOf,
 } from '../../support/syntax/promise-chain.js';
 import { assigneeOf, isCalled, isWritten } from '../../support/syntax/usage.js';
-import { globalPathOf, isParameter, usesOf, variableOf } from '../../support/syntax/variables.js';
+import { globalPathOf, usesOf, variableOf } from '../../support/syntax/variables.js';
 import { nodesIn } from '../../support/syntax/walk.js';
 import type { FixContext } from '../candidate.js';
 import { replaced, type Edit } from '../editing/change.js';
@@ -55,7 +54,6 @@ function handled(
   if (
     onlyLogs &&
     (isNeedless || (isLogged && (!body || doesOnly(context, body, 'log')))) &&
-    styleOf(context) !== 'callback' &&
     statement &&
     statement.type !== T.ReturnStatement
   )
@@ -75,19 +73,12 @@ function handled(
     : hoisted(sourceCode, code, second.body, edits);
 }
 
-/** If the second call has its own `try`, `.catch()` or callback, returns that construct and its handler. */
+/** If the second call has its own `try` or `.catch()`, returns that construct and its handler. */
 function guardAround(
   context: FixContext,
   handler: Handler,
   call: TSESTree.CallExpression,
 ): readonly [TSESTree.Node, TSESTree.Node | null | undefined] | undefined {
-  if (styleOf(context) === 'callback' && isFunction(handler) && !isChainCall(handler.parent))
-    return [
-      call,
-      call.arguments
-        .slice(-1)
-        .find((one) => declaredFunction(context.sourceCode, one) ?? isParameter(context.sourceCode, one)),
-    ];
   const next = nextInChain(call);
   if (next) return [next, nextInChain(next) ? undefined : rejectionHandlerOf(next)];
   const attempt = enclosingTry(call);
@@ -154,7 +145,7 @@ export function withoutSecondCall(
     enclosingFunction(call) === enclosingFunction(handler.body) &&
     (!isFunction(handler) || isChainCall(handler.parent));
   const edit = code
-    ? second && !(isRecursive && code === call) && handled(context, handler, code, second, error.name)
+    ? second && handled(context, handler, code, second, error.name)
     : isInline && thrown(context, call, error.name);
   const failed: Repair[] = edit
     ? [

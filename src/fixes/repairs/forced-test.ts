@@ -10,7 +10,7 @@ import { RUNS_RECOVERY, SAFE, weakest } from '../applicability.js';
 import type { FixContext, Source } from '../candidate.js';
 import { replaced, type Edit } from '../editing/change.js';
 import { decided, isTested, withoutTest } from '../editing/dead-branch.js';
-import { readsClock, stepOf } from '../editing/loops.js';
+import { stepOf } from '../editing/loops.js';
 import { bodyOf, isRethrow, statementsAfter, statementsBefore } from '../editing/statements.js';
 import { isResponse } from '../preconditions/after-abort.js';
 import { operationsIn } from '../calls.js';
@@ -21,7 +21,7 @@ import { canForce, newExitOf, type Repair } from './repair.js';
 export const forced = (test: TSESTree.Node, value: boolean): Edit => replaced(test.range, String(value));
 
 /**
- * Finds the tests of a retry limit, such as `attempt < 3` or `Date.now() > deadline`, each with its value in the last attempt.
+ * Finds the tests of a retry limit, such as `attempt < 3`, each with its value in the last attempt.
  *
  * @param steps - Expressions that may advance a counter of attempts.
  */
@@ -32,7 +32,6 @@ export function limitsIn(
 ): Map<TSESTree.Node, boolean> {
   const counters = steps.map(stepOf).filter((one) => one !== undefined);
   const rises = (side: TSESTree.Node): boolean | undefined =>
-    (counters.length === 0 && readsClock(source, side)) ||
     counters.find(([name]) => usesOf(source, name).some((use) => contains(side, use)))?.[1];
   const limits = new Map<TSESTree.Node, boolean>();
   for (const node of code.flatMap((one) => nodesIn(source, one))) {

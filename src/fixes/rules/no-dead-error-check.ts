@@ -1,28 +1,28 @@
-import { membersOf, type ErrorVariant } from '../../clients/index.js';
+import type { ErrorVariant } from '../../clients/index.js';
 import { variantsIn, variantTable } from '../../analysis/domain/variants.js';
 import { isAlternative } from '../../support/syntax/alternatives.js';
 import { closeNames } from '../../support/syntax/close-names.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
-import { lastNameOf, memberName } from '../../support/syntax/static-name.js';
-import { variableOf } from '../../support/syntax/variables.js';
+import { memberName } from '../../support/syntax/static-name.js';
 import { isRowId, rowByProtocolCode, rowByProtocolName, type RowId } from '../../taxonomy/index.js';
 import { weakest } from '../applicability.js';
 import { safetyForOtherFiles } from '../preconditions/callers.js';
-import { alternatives, limited, type Candidate, type FixContext, type Source } from '../candidate.js';
-import { inserted, replaced, type Edit } from '../editing/change.js';
+import { limited, type Candidate, type FixContext } from '../candidate.js';
+import { inserted, replaced } from '../editing/change.js';
 import { withoutTest, type Removal } from '../editing/dead-branch.js';
 import { losesComment } from '../editing/statements.js';
 import { doesOnly, PASSIVE } from '../effects.js';
 import { safetyOfReaching } from '../preconditions/handlers.js';
 
-type MessageIds = 'spell' | 'askCause' | 'find' | 'table' | 'removeTest';
+type MessageIds = 'spell' | 'askCause' | 'find' | 'removeTest';
 
 /** Rewrites an error test that is never true to what it was meant to test, or removes it. */
 export function liveTest(context: FixContext): Candidate<MessageIds>[] {
   const { finding } = context;
   // Correcting the test would start a resend or a second abort.
-  if (finding.detail === 'repeats') return alternatives(removal(context));
-  if (finding.quoted?.['property'] === 'throws') return table(context);
+  if (finding.detail === 'repeats') return removal(context);
+  // The test reads a table of codes that does not exist. It is not false: it throws.
+  if (finding.quoted?.['property'] === 'throws') return [];
   const live = [...respelled(context), ...withoutTypo(context), ...testsNestedError(context)];
   // The branch will run for errors that have never reached it.
   const branch = live.length > 0 ? withoutDeadTest(context)?.dropped : [];
@@ -34,7 +34,7 @@ export function liveTest(context: FixContext): Candidate<MessageIds>[] {
         safetyForOtherFiles(context),
       ),
     ),
-    ...alternatives(removal(context)),
+    ...removal(context),
   ];
 }
 
@@ -181,44 +181,4 @@ function testsNestedError(context: FixContext): Candidate<MessageIds>[] {
       data: { property },
     },
   ];
-}
-
-/** Corrects the name of the client's table of error codes. */
-function table(context: FixContext): Candidate<MessageIds>[] {
-  const { finding, sourceCode } = context;
-  const constant = finding.quoted?.['spelling']?.split('.').at(-1);
-  const operands =
-    finding.node.type === T.BinaryExpression ? [finding.node.left, finding.node.right] : [finding.node];
-  const node = operands.find((operand) => lastNameOf(operand) === constant);
-  if (node?.type !== T.MemberExpression) return [];
-  const access = node.object;
-  const wrong = lastNameOf(access);
-  const right = wrong === undefined ? undefined : similarTable(finding.client, wrong);
-  if (wrong === undefined || right === undefined) return [];
-  const edit = renamed(sourceCode, access, right);
-  return edit
-    ? [{ change: [edit], messageId: 'table', data: { name: right }, followUps: { any: 'table' } }]
-    : [];
-}
-
-/** Makes a member expression, or the declaration of an imported name, read another property. */
-function renamed(source: Source, access: TSESTree.Node, name: string): Edit | undefined {
-  if (access.type === T.MemberExpression)
-    return access.computed ? undefined : replaced(access.property.range, name);
-  const declaration = variableOf(source, access)?.defs[0]?.name.parent;
-  if (declaration?.type === T.Property)
-    return replaced(declaration.range, `${name}: `, declaration.value.range);
-  return declaration?.type === T.ImportSpecifier
-    ? replaced(declaration.range, `${name} as `, declaration.local.range)
-    : undefined;
-}
-
-/**
- * The client's table of error codes with a similar name, such as `ErrorCodes` for `ErrorCode`. Undefined unless there is exactly
- * one.
- */
-export function similarTable(client: FixContext['finding']['client'], wrong: string): string | undefined {
-  const names = new Set(membersOf(client).flatMap(({ name, member }) => (member.is === 'codes' ? name : [])));
-  const similar = [...names].filter((name) => name.startsWith(wrong) || wrong.startsWith(name));
-  return similar.length === 1 ? similar[0] : undefined;
 }

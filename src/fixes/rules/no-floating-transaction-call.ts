@@ -9,14 +9,13 @@ import {
   rejectionHandlerOf,
 } from '../../support/syntax/promise-chain.js';
 import { calledMethod } from '../../support/syntax/static-name.js';
-import { isGlobalName } from '../../support/syntax/variables.js';
 import type { Candidate, FixContext } from '../candidate.js';
 import { guarded } from '../editing/abort-guard.js';
 import { inserted, replaced, type Change } from '../editing/change.js';
-import { allowsParallelSends, inTurn } from '../editing/in-turn.js';
+import { inTurn } from '../editing/in-turn.js';
 import { skipsCleanup } from '../preconditions/skipped-work.js';
 
-type MessageIds = 'await' | 'awaitAll' | 'loop' | 'makeAsync' | 'waitThenAbort';
+type MessageIds = 'await' | 'loop' | 'makeAsync' | 'waitThenAbort';
 
 /** Awaits the promise of an operation where it is discarded. */
 export const awaited = (context: FixContext): Candidate<MessageIds>[] =>
@@ -56,7 +55,7 @@ function awaiting(
   call: TSESTree.CallExpression,
   place: Discard,
 ): Candidate<MessageIds> | undefined {
-  const { finding, sourceCode } = context;
+  const { sourceCode } = context;
   const [start] = place.range;
   const isVoid = place.type === T.UnaryExpression;
   const wait = isVoid ? replaced([start, start + 'void'.length], 'await') : inserted(start, 'await ');
@@ -64,12 +63,6 @@ function awaiting(
   if (nextInChain(call)) return { change: [wait], messageId: 'await' };
   if (name !== 'map' && name !== 'forEach')
     return { change: [wait, ...guardFor(context, call)], messageId: 'await' };
-  if (name === 'map' && allowsParallelSends(finding) && isGlobalName(sourceCode, 'Promise', call))
-    return {
-      change: [wait, replaced(call.range, 'Promise.all(', call.range, ')')],
-
-      messageId: 'awaitAll',
-    };
   const change = inTurn(sourceCode, call, isVoid ? place.parent : place);
   return change && { change, messageId: 'loop', data: { name } };
 }

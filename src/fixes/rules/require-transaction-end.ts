@@ -1,12 +1,11 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
-import { profileOf } from '../../clients/index.js';
+import { methodsOf } from '../../clients/index.js';
 import { contains, enclosingCatch, enclosingFunction, enclosingTry } from '../../support/syntax/enclosing.js';
-import { exitsOf, type Exit } from '../../support/syntax/exits.js';
-import { unwrapped } from '../../support/syntax/unwrapped.js';
-import { variableOf } from '../../support/syntax/variables.js';
-import { walk } from '../../support/syntax/walk.js';
+import { exitsOf, isJump, type Exit } from '../../support/syntax/exits.js';
+import { assigneeOf } from '../../support/syntax/usage.js';
+import { isGlobalName, usesOf } from '../../support/syntax/variables.js';
 import type { Candidate, FixContext } from '../candidate.js';
-import { guardOf, hasAbortMethod } from '../editing/abort-guard.js';
+import { guardOf } from '../editing/abort-guard.js';
 import { inserted, replaced, type Change } from '../editing/change.js';
 import { indentAt, isFirstOnLine, layoutOf, moved } from '../editing/layout.js';
 import { namesIn, sharesVariables } from '../editing/names.js';
@@ -18,12 +17,12 @@ import {
   prepended,
   rangeWithComments,
   removedWithLine,
+  siblingsAfter,
   statementsBefore,
 } from '../editing/statements.js';
-import { performs } from '../calls.js';
+import { operationsIn, performs } from '../calls.js';
 
-type MessageIds =
-  'abortBefore' | 'wrap' | 'beginBefore' | 'beginBeforeThenCommit' | 'assign' | 'assignThenCommit';
+type MessageIds = 'abortBefore' | 'wrap' | 'beginBefore' | 'beginBeforeThenCommit';
 
 /** Suggestions for a transaction that is left open. */
 export function transactionEnd(context: FixContext): Candidate<MessageIds>[] {
@@ -33,70 +32,37 @@ export function transactionEnd(context: FixContext): Candidate<MessageIds>[] {
   if (context.reported.some(({ kind, node }) => kind === 'floating' && contains(owner, node))) return [];
   const begin = beginningOf(context);
   if (!begin) return [];
-  const declared = [assigned, beganBefore]
-    .map((generate) => generate(context, begin))
-    .find(({ length }) => length > 0);
-  return declared ?? [...abortedBefore(context, begin), ...wrappedInTry(context, begin)];
+  const attempt = enclosingTry(begin.statement);
+  // If an outer variable has the same name, the `catch` probably aborts that one. Moving the begin would declare the name twice.
+  if (attempt && !isGlobalName(context.sourceCode, begin.handle.name, attempt)) return [];
+  const declared = beganBefore(context, begin);
+  return declared.length > 0 ? declared : [...abortedBefore(context, begin), ...wrappedInTry(context, begin)];
 }
 
-/** Where a transaction begins, and the call that aborts it. */
+/** The statement `const transaction = await producer.transaction()`, and the call that aborts that transaction. */
 interface Beginning {
   readonly statement: TSESTree.Statement;
-  /** The variable of the transaction, if the client returns one. */
-  readonly handle: TSESTree.Identifier | undefined;
-  /** `transaction.abort()` */
+  readonly handle: TSESTree.Identifier;
   readonly abort: string;
 }
 
-function beginningOf({ finding, sourceCode }: FixContext): Beginning | undefined {
-  const { node, client } = finding;
+function beginningOf({ finding: { node, client } }: FixContext): Beginning | undefined {
   const statement = enclosingStatement(node);
-  if (
-    !statement ||
-    isUsing(statement) ||
-    node.type !== T.CallExpression ||
-    node.parent.type !== T.AwaitExpression
-  )
-    return undefined;
-  const target = node.parent.parent;
-  if (!hasAbortMethod(client)) return undefined;
-  const handle =
-    target.type === T.VariableDeclarator && target.id.type === T.Identifier ? target.id : undefined;
-  if (handle) return { statement, handle, abort: `${handle.name}.abort()` };
-  const callee = unwrapped(node.callee);
-  const onProducer = profileOf(client).behaviour.operationsOn === 'producer';
-  return onProducer && callee.type === T.MemberExpression
-    ? { statement, handle: undefined, abort: `${sourceCode.getText(callee.object)}.abort()` }
+  const handle = node.parent?.type === T.AwaitExpression ? assigneeOf(node) : undefined;
+  // node-rdkafka has no `abort()`. Its `abortTransaction` takes a callback.
+  const hasAbort = methodsOf(client, 'abort').some(({ name }) => name === 'abort');
+  return statement?.type === T.VariableDeclaration &&
+    !isUsing(statement) &&
+    handle?.type === T.Identifier &&
+    hasAbort
+    ? { statement, handle, abort: `${handle.name}.abort()` }
     : undefined;
-}
-
-/** Removes the `const` that shadows the variable which the `catch` reads. */
-function assigned(context: FixContext, { statement, handle }: Beginning): Candidate<MessageIds>[] {
-  if (!handle || statement.type !== T.VariableDeclaration || statement.declarations.length !== 1) return [];
-  if (statement.kind === 'var' || handle.typeAnnotation) return [];
-  const own = variableOf(context.sourceCode, handle);
-  for (let scope = own?.scope.upper; scope && scope !== own?.scope.variableScope.upper; scope = scope.upper) {
-    const outer = scope.set.get(handle.name);
-    const definition = outer?.defs[0]?.node;
-    if (definition?.type !== T.VariableDeclarator || definition.init) continue;
-    return [
-      {
-        change: [replaced([statement.range[0], handle.range[0]], '')],
-        rebinds: true,
-        messageId: 'assign',
-        data: { name: handle.name },
-        followUps: { 'abort-after-commit': 'assignThenCommit' },
-      },
-    ];
-  }
-  return [];
 }
 
 /** Moves the begin before the `try` whose `catch` uses the transaction. */
 function beganBefore({ sourceCode }: FixContext, { statement, handle }: Beginning): Candidate<MessageIds>[] {
   const attempt = statement.parent.parent;
-  if (!handle || attempt?.type !== T.TryStatement || attempt.block.body[0] !== statement || !listOf(attempt))
-    return [];
+  if (attempt?.type !== T.TryStatement || attempt.block.body[0] !== statement || !listOf(attempt)) return [];
   if (!attempt.handler || !namesIn(sourceCode, attempt.handler).has(handle.name)) return [];
   if (!isFirstOnLine(sourceCode, statement.range[0]) || !isFirstOnLine(sourceCode, attempt.range[0]))
     return [];
@@ -117,49 +83,36 @@ function beganBefore({ sourceCode }: FixContext, { statement, handle }: Beginnin
   ];
 }
 
-/** With more exits than this, there is no suggestion for each single one. */
-const MAX_EXITS = 5;
-
-/** Inserts an abort before an exit. */
-function abortedBefore(context: FixContext, begin: Beginning): Candidate<MessageIds>[] {
-  const { sourceCode } = context;
-  const { statement, handle, abort } = begin;
-  const fn = enclosingFunction(statement);
-  if (!fn?.async || fn.body.type !== T.BlockStatement) return [];
-  const scope = handle && variableOf(sourceCode, handle)?.scope.block;
-  const all = exitsOf(fn.body.body);
+/** Inserts an abort before each statement that leaves the block of the transaction while it is open. */
+function abortedBefore(
+  context: FixContext,
+  { statement, handle, abort }: Beginning,
+): Candidate<MessageIds>[] {
+  if (!enclosingFunction(statement)?.async) return [];
+  // After `return transaction` or `this.open = transaction`, other code ends it.
+  const handovers = usesOf(context.sourceCode, handle).filter(
+    (use) =>
+      use.parent?.type !== T.MemberExpression && context.analysis.operationsAt(use.parent ?? use).size === 0,
+  );
+  const ends = (code: TSESTree.Node): boolean =>
+    handovers.some((use) => contains(code, use)) ||
+    operationsIn(context, code).some((one) => one === 'abort' || one === 'commit');
+  const isOpenAt = (exit: Exit): boolean => ![...statementsBefore(exit, statement.range[1]), exit].some(ends);
   // Do not abort before `continue` in a function that resends: the analysis could not tell whether the changed loop ever ends.
-  const mayContinue = !context.analysis.findings.some(
-    ({ kind, node }) => kind === 'resend' && contains(fn, node),
+  const resends = context.reported.some(
+    ({ kind, node }) => kind === 'resend' && enclosingFunction(node) === enclosingFunction(statement),
   );
-  walk(fn.body, sourceCode.visitorKeys, (node) => {
-    if (mayContinue && node.type === T.ContinueStatement && enclosingFunction(node) === fn) all.push(node);
-  });
-  const exits = all.filter(
-    (exit) =>
-      exit.range[0] > statement.range[1] &&
-      (!scope || contains(scope, exit)) &&
-      ![...statementsBefore(exit, statement.range[1]), exit].some((one) =>
-        performs(context, one, 'abort', 'commit'),
-      ),
-  );
-  const candidate = (chosen: readonly Exit[], isLastResort: boolean): Candidate<MessageIds> => ({
-    change: chosen.flatMap((exit) => withAbort(context, exit, abort)),
-    isLastResort,
-    messageId: 'abortBefore',
-  });
-  const last = exits.filter((exit) => !leadsToAnother(exit, exits));
-  return [
-    ...(exits.length > MAX_EXITS ? [] : exits.map((exit) => candidate([exit], false))),
-    ...(exits.length > 1 ? [candidate(last, true)] : []),
-  ];
+  const change = exitsOf(siblingsAfter(statement))
+    .filter((exit) => isOpenAt(exit) && !isCaught(exit) && !(resends && isJump(exit)))
+    .flatMap((exit) => withAbort(context, exit, abort));
+  return change.length > 0 ? [{ change, messageId: 'abortBefore' }] : [];
 }
 
-/** Whether an exit throws to a `catch` with another exit. An abort before both would run twice. */
-function leadsToAnother(exit: Exit, exits: readonly Exit[]): boolean {
+/** Whether an exit throws to a `catch` of its function. The abort belongs there. */
+function isCaught(exit: Exit): boolean {
   let attempt = exit.type === T.ThrowStatement ? enclosingTry(exit) : undefined;
   while (attempt && !attempt.handler) attempt = enclosingTry(attempt);
-  return exits.some((other) => attempt?.handler && contains(attempt.handler, other));
+  return attempt !== undefined;
 }
 
 /** Inserts an abort before a statement. It must not replace the error being handled or about to be thrown, nor keep a handler from returning. */

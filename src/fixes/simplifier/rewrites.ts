@@ -9,14 +9,14 @@ import { isWritten } from '../../support/syntax/usage.js';
 import { globalPathOf, usesOf } from '../../support/syntax/variables.js';
 import { nodesIn } from '../../support/syntax/walk.js';
 import type { Source } from '../candidate.js';
-import { inserted, removed, replaced, spanOf, type Change, type Piece } from '../editing/change.js';
+import { replaced, spanOf, type Change } from '../editing/change.js';
 import { decided, isTested, withoutItem, withoutTest, type IsPure } from '../editing/dead-branch.js';
-import { indentAt, lineBreakAt, moved } from '../editing/layout.js';
+import { indentAt, moved } from '../editing/layout.js';
 import { alwaysEnds, headOf, isSinglePass, singlePass } from '../editing/loops.js';
+import { sharesVariables } from '../editing/names.js';
 import { deleted, hoisted, withoutHandler } from '../editing/removal.js';
 import {
   bodyOf,
-  declaresNames,
   isRethrow,
   isSameCode,
   isUsing,
@@ -27,7 +27,6 @@ import {
   removedWithLine,
   siblingBefore,
   siblingsAfter,
-  withParentheses,
 } from '../editing/statements.js';
 import { attemptOf, errorOf } from '../preconditions/handlers.js';
 import type { Target } from '../target.js';
@@ -60,46 +59,20 @@ const mergeBranches: Rewrite = (source, node, { isPure }) => {
       isPure(node.test) && [hoisted(source, node, node.alternate)]
     );
   if (node.type !== T.IfStatement || !isPure(node.test)) return undefined;
-  const { test, consequent, alternate } = node;
+  const { consequent, alternate } = node;
   if (alternate && isEmptyBlock(alternate)) return [deleted(source, alternate)];
-  if (alternate && isEmptyBlock(consequent))
-    return [
-      replaced(test.range, ...negated(source, test)),
-      removed([consequent.range[0], alternate.range[0]]),
-    ];
   if (alternate)
     return isSameCode(source, bodyOf(consequent), bodyOf(alternate)) && [hoisted(source, node, alternate)];
   const isRepeated = alwaysLeaves(consequent) && isSameCode(source, bodyOf(consequent), siblingsAfter(node));
   return (isRepeated || isEmptyBlock(consequent)) && [deleted(source, node)];
 };
 
-/** Moves the statement with which both sides of an `if` end out of it. */
-const mergeEnds: Rewrite = (source, node) => {
-  if (node.type !== T.IfStatement || !listOf(node)) return undefined;
-  const [own, other] = [node.consequent, node.alternate].map((side) => side && bodyOf(side).at(-1));
-  const following = siblingsAfter(node);
-  if (!own || (other && declaresNames(bodyOf(node.consequent)))) return undefined;
-  if (other)
-    return (
-      isSameCode(source, [own], [other]) && [
-        deleted(source, own),
-        deleted(source, other),
-        inserted(
-          node.range[1],
-          lineBreakAt(source, node),
-          ...moved(source, other.range, indentAt(source, node.range[0])),
-        ),
-      ]
-    );
-  // In an error-first callback, `return done()` and `done()` are the same, because the result is ignored.
-  const fn = ownerEndedBy(following[0] ?? node);
-  const isCallback = fn && isFunction(fn) && !fn.async && 'arguments' in fn.parent && !isChainCall(fn.parent);
-  const ends = [own, ...(isCallback && own.type === T.ReturnStatement && own.argument ? [own.argument] : [])];
-  return (
-    alwaysLeaves(own) &&
-    !declaresNames(bodyOf(node.consequent)) &&
-    ends.some((one) => isSameCode(source, [one], following)) && [deleted(source, own)]
-  );
+/** Removes the exit with which a branch ends, if the same exit follows the `if`. */
+const mergeExits: Rewrite = (source, node) => {
+  const branch = node.type === T.IfStatement && !node.alternate ? bodyOf(node.consequent) : [];
+  const exit = branch.at(-1);
+  if (!exit || !alwaysLeaves(exit) || sharesVariables(source, branch, [exit])) return undefined;
+  return isSameCode(source, [exit], siblingsAfter(node)) && [deleted(source, exit)];
 };
 
 /** Removes a case that does what the default does, and a `switch` that has nothing else. */
@@ -126,13 +99,6 @@ const mergeCases: Rewrite = (source, node, { isPure }) => {
   );
 };
 
-function negated(source: Source, test: TSESTree.Node): Piece[] {
-  if (test.type === T.UnaryExpression && test.operator === '!') return [test.argument.range];
-  if (test.type === T.BinaryExpression && test.operator === '===')
-    return [withParentheses(source, test.left), ' !== ', withParentheses(source, test.right)];
-  return 'left' in test || 'test' in test ? ['!(', test.range, ')'] : ['!', test.range];
-}
-
 /** Removes a handler that only rethrows, or whose `try` is empty. */
 const removeHandler: Rewrite = (source, node) => {
   if (!isHandler(node)) return undefined;
@@ -158,20 +124,11 @@ const removeLoop: Rewrite = (source, node, { isPure }) => {
   if (!isLoop(node)) return undefined;
   if (isSinglePass(node)) return !exitsOf([node.body]).some(isJump) && [hoisted(source, node, node.body)];
   if (!alwaysEnds(source, node, node.body)) return undefined;
-  const jumps = exitsOf([node.body]).filter(isJump);
   // The update of a `for` does not run if its body always leaves.
   const head = headOf(node).filter(
     (one) => !('update' in node && one === node.update && alwaysLeaves(node.body)),
   );
-  const isIf =
-    node.type === T.WhileStatement && jumps.every((jump) => !jump.label && ownerEndedBy(jump) === node);
-  return (
-    (head.every(isPure) ? singlePass(source, node) : undefined) ??
-    (isIf && [
-      replaced([node.range[0], node.range[0] + 'while'.length], 'if'),
-      ...jumps.map((jump) => deleted(source, jump)),
-    ])
-  );
+  return head.every(isPure) && singlePass(source, node);
 };
 
 /** Removes a variable that is only assigned. */
@@ -233,7 +190,7 @@ export const REWRITES = [
   foldConstant,
   removeDeadCode,
   mergeBranches,
-  mergeEnds,
+  mergeExits,
   mergeCases,
   removeHandler,
   removeJump,

@@ -7,7 +7,6 @@ import { oncePer } from '../../support/memoize.js';
 import type { FindingKind } from '../../analysis/checks/finding-kind.js';
 import {
   NEEDS_REVIEW,
-  SAFE,
   safeIf,
   TOO_COSTLY,
   UNRESOLVED,
@@ -53,15 +52,11 @@ export function verify(proposal: Proposal, analysis: Analysis, context: Context)
   const baseline = baselineOf(analysis, context);
   if (!baseline) return bareVerdict(NEEDS_REVIEW);
   const scope = scopeOf(proposal, baseline.analysis, baseline.source);
-  const verdict = verifyIn(scope, proposal, baseline, analysis, context);
+  const verdict = verifyIn(scope, proposal, baseline, context);
   if (!mayExcuse(scope, verdict.newKinds)) return verdict;
-  const thorough = verifyIn(wholeFile(baseline.analysis), proposal, baseline, analysis, context);
+  const thorough = verifyIn(wholeFile(baseline.analysis), proposal, baseline, context);
   return { ...thorough, cost: verdict.cost + thorough.cost };
 }
-
-/** Adding one to an offset changes no path, so another analysis would only repeat the first. */
-export const isArithmetic = ({ resolves }: Proposal): boolean =>
-  resolves.every(({ kind }) => kind === 'raw-offset');
 
 /** About how many steps the analysis of a changed text takes. */
 export function expectedCost(proposal: Proposal, analysis: Analysis, source: Source): number {
@@ -73,13 +68,7 @@ const stepsOf = oncePer((entryPoints: readonly EntryPoint[]) =>
   entryPoints.reduce((sum, { steps }) => sum + steps, 1),
 );
 
-function verifyIn(
-  scope: Scope,
-  proposal: Proposal,
-  baseline: Baseline,
-  analysis: Analysis,
-  context: Context,
-): Verdict {
+function verifyIn(scope: Scope, proposal: Proposal, baseline: Baseline, context: Context): Verdict {
   const { sourceCode } = context;
   const { change, resolves, rebinds } = proposal;
   const changed = new ChangedText(sourceCode.text, change);
@@ -89,8 +78,6 @@ function verifyIn(
   const capturesName = !rebinds && !keepsBindings(baseline.source, source, changed);
   if (capturesName || SYNTAX_FAULTS.some((hasFault) => hasFault(baseline.source, source, changed)))
     return bareVerdict(UNRESOLVED, cost);
-  if (isArithmetic(proposal) && baseline.analysis === analysis && analysis.complete)
-    return bareVerdict(SAFE, cost);
 
   const skips = (offset: number): boolean => scope.skipped.has(changed.oldOffset(offset) ?? -1);
   const after = analyse(source, context, { skips });

@@ -31,9 +31,4 @@ export const LEFT_TO_DO: Readonly<Record<string, Left>> = {
     breaks: ['aborted-after-commit'],
     why: 'The catch knew of no transaction, and now aborts after a failed commit, too.',
   },
-  'valid-transaction-call renameThenRest': {
-    brings: ['invalid-call'],
-    breaks: [],
-    why: 'The arguments of a method that does not exist were not checked.',
-  },
 };

@@ -9,7 +9,7 @@ import { ASSUMES_ABORT, LOGS_ABORT_ERROR, SAFE } from '../../applicability.js';
 import { limited, type Candidate, type FixContext, type Source } from '../../candidate.js';
 import { guarded } from '../../editing/abort-guard.js';
 import { replaced, type Change } from '../../editing/change.js';
-import { indentAt, isFirstOnLine, layoutOf, moved } from '../../editing/layout.js';
+import { indentAt, isFirstOnLine, moved } from '../../editing/layout.js';
 import { errorNameOf } from '../../editing/names.js';
 import {
   awaitingStatement,
@@ -85,14 +85,13 @@ export function skipping(source: Source, { statement, condition }: LateAbort, ed
     ];
   }
   const inside = edits.filter((edit) => range[0] < edit.range[0] && edit.range[1] <= range[1]);
-  const isOneLine = !layoutOf(source).hasBraces && inside.length === 0 && loc.start.line === loc.end.line;
   const isAlone =
     range[1] > statement.range[1] ||
     (isFirstOnLine(source, range[0]) && source.getTokenAfter(statement)?.loc.start.line !== loc.end.line);
   const block = isAlone
     ? inBlock(source, range, inside)
     : ['{ ', ...moved(source, range, indentAt(source, range[0]), inside), ' }'];
-  const pieces = [`if (${test}) `, ...(isOneLine ? [range] : block)];
+  const pieces = [`if (${test}) `, ...block];
   // Without braces, an `else` that follows would belong to the new `if`.
   const edit = replaced(range, ...(listOf(statement) ? pieces : ['{ ', ...pieces, ' }']));
   return [...change, ...edits.filter((other) => !inside.includes(other)), edit];
@@ -114,6 +113,12 @@ export function conditionalAbort(
   if (!abort) return [];
   const { test, resumes } = abort.condition;
   const handler = handlerOf(finding);
+  // Where the commit is all that can fail, the abort could never run again.
+  const { call, related: commit = call } = finding;
+  const isCommitAlone =
+    handler?.parent.block.body.every((one) => one === awaitingStatement(commit)) ??
+    contains(chainEnd(commit), finding.node);
+  if (isCommitAlone && !resumes) return [];
   const endsHandler = handler && abort.mayThrow;
   const rest = [...new Set([abort.statement, finding.node].flatMap(restAfter))];
   // If the handler sends a response after the abort, an early rethrow would leave the request unanswered.
@@ -133,15 +138,12 @@ export function conditionalAbort(
  * before.
  */
 function throwing(
-  { sourceCode: source, finding: { call, related: commit = call } }: FixContext,
+  { sourceCode: source }: FixContext,
   { statement, condition }: LateAbort,
   handler: TSESTree.CatchClause,
 ): Candidate<'rethrowEnded' | 'resumeCommit'>[] {
   const named = errorNameOf(source, handler);
-  // Where the commit is all that can fail, the rest of the handler would be dead code.
-  const isCommitAlone =
-    !condition.resumes && handler.parent.block.body.every((one) => one === awaitingStatement(commit));
-  if (!named || !contains(handler, statement) || isCommitAlone) return [];
+  if (!named || !contains(handler, statement)) return [];
   const { name, binding } = named;
   const { test, resumes } = condition;
   const isEnded = test.includes('?.') ? `${test} === false` : `!${test}`;
