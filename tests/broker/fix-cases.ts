@@ -307,7 +307,7 @@ export const LISTED_CASES: readonly FixCase[] = [
   ...listedChanges('rdkafka'),
   ...casesOf('no-transactional-send-retry', [
     deadResend('kafkajs', "error.type === 'REQUEST_TIMED_OUT'"),
-    deadResend('platformatic', "error.name === 'TimeoutException'"),
+    deadResend('platformatic', "error.code === 'REQUEST_TIMED_OUT'"),
   ]),
 ];
 

@@ -31,7 +31,9 @@ const GIVEN = /^(batch|messages?|topic|partition|offset|lastOffset)$/;
 function isPresent(context: FixContext, expression: TSESTree.Node): boolean {
   const { sourceCode, finding } = context;
   const node = unwrapped(expression);
-  if (finding.isInConsumer && GIVEN.test(lastNameOf(node) ?? '')) return true;
+  const names =
+    node.type === T.ObjectPattern ? node.properties.map((one) => ('key' in one ? one.key : one)) : [node];
+  if (finding.isInConsumer && names.every((name) => GIVEN.test(lastNameOf(name) ?? ''))) return true;
   if (node.type === T.LogicalExpression) return node.operator !== '&&' && isPresent(context, node.right);
   if (node.type === T.CallExpression)
     return (
