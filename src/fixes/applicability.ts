@@ -86,7 +86,10 @@ export const PASSES_WORK_ON = of(
   'none',
   'The handler responds or passes the work on, which a change could make happen twice.',
 );
-export const DELIBERATE = of('none', 'A comment says that the handler ignores errors on purpose.');
+export const DELIBERATE = of(
+  'none',
+  'A comment or log line says that the handler ignores errors on purpose.',
+);
 export const STOPS = of(
   'none',
   "The handler also gets the application's own errors, which a rethrow or an exit could make fatal.",

@@ -19,7 +19,7 @@ export const requireTransactionEnd = createRule({
       again: 'This transaction is still open when the next one begins {{at}}. Commit or abort it first.',
       refusedCommit:
         'After {{error}} from this commit, the transaction is still open when the next one begins {{at}}. Abort it first.',
-      abortBefore: 'Abort the transaction before leaving.',
+      abortBefore: 'Abort the transaction before leaving.{{remaining}}',
       wrap: 'Abort the transaction if anything fails before the commit.{{remaining}}',
       beginBefore: 'Begin the transaction before the `try`.',
       beginBeforeThenCommit:

@@ -106,3 +106,26 @@ await kafka.consumer({ groupId: 'orders' }).run({
     'partial: Add one to the offset. Check that this is always the offset of a processed record.',
   );
 });
+
+it.each([
+  ['Not stored', /^autofix$/],
+  ['Not stored after two attempts', /^complete: .*still mention a retry/],
+])('points to a log line of the outer handler that mentions the retry: %s', (line, summary) => {
+  const retry = `await producer.send(record).catch((error) => {
+      if (error.name !== 'TimeoutException') throw error;
+      return producer.send(record);
+    });`;
+
+  expect(summaryOf(resend(retry).replace('await producer.close', `console.error('${line}'); $&`))).toMatch(
+    summary,
+  );
+});
+
+it.each([
+  ['Not sent', /Rethrow/],
+  ['Not sent, continuing', /^none: A comment or log line says/],
+])('adds no rethrow after a log line that says otherwise: %s', (line, summary) => {
+  const code = resend(`await producer.send(record).catch((error) => console.warn('${line}', error));`);
+
+  expect(offersOf(code, 'app.js', /failed-send/)[0]?.summary).toMatch(summary);
+});

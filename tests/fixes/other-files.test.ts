@@ -96,3 +96,19 @@ export async function publish(record: never) {
   expect(offers).toHaveLength(1);
   expect(offers[0]?.output).not.toContain("import './failure.js'");
 });
+
+it('keeps loading a module of which only a declaration file exists', () => {
+  const code = `import { LIMIT } from './limit.js';\n${kafkajs(`
+export async function publish(record: never) {
+  const tx = await producer.transaction();
+  try {
+    for (let n = 0; ; n++) { try { await tx.send(record); break; } catch (error) { if (n > LIMIT) throw error; } }
+  } catch { process.exit(1); }
+  await tx.commit();
+}`)}`;
+  const cwd = project({ 'publish.ts': code, 'limit.d.ts': 'export declare const LIMIT: number;' });
+
+  expect(offersOf(code, path.join(cwd, 'publish.ts'), /send-retry/, cwd)[0]?.output).toMatch(
+    /^import '.\/limit.js';/,
+  );
+});

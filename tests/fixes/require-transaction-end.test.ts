@@ -27,7 +27,12 @@ new RuleTester().run('fixes of require-transaction-end', requireTransactionEnd, 
       errors: [
         {
           messageId: 'returns',
-          suggestions: [{ messageId: 'abortBefore', desc: 'Abort the transaction before leaving.' }],
+          suggestions: [
+            {
+              messageId: 'abortBefore',
+              desc: 'Abort the transaction before leaving. Check that every caller handles the rejection and still cleans up. A broken producer must still be recreated.',
+            },
+          ],
         },
       ],
     },
@@ -210,6 +215,24 @@ export async function publish(messages) {
 }
 `),
       errors: [{ messageId: 'throws' }],
+    },
+    {
+      name: 'does not abort at a return after a send, where the commit may be missing',
+      code: kafkajs(`
+export async function publish(record, digest) {
+  const transaction = await producer.transaction();
+  try {
+    await transaction.send(record);
+    if (!digest) return 'sent';
+    await transaction.send(digest);
+  } catch (error) {
+    await transaction.abort().catch(() => {});
+    throw error;
+  }
+  await transaction.commit();
+}
+`),
+      errors: [{ messageId: 'returns' }],
     },
     {
       name: 'offers nothing where a variable of the work is read later',

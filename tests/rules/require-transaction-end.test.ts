@@ -240,7 +240,7 @@ export async function publish(batches) {
           suggestions: [
             {
               messageId: 'abortBefore',
-              desc: 'Abort the transaction before leaving.',
+              desc: 'Abort the transaction before leaving. A broken producer must still be recreated.',
               output: platformatic(`
 export async function publish(batches) {
   for (const messages of batches) {
@@ -288,7 +288,7 @@ export async function publish(order) {
           suggestions: [
             {
               messageId: 'abortBefore',
-              desc: 'Abort the transaction before leaving.',
+              desc: 'Abort the transaction before leaving. A broken producer must still be recreated.',
               output: kafkajs(`
 export async function publish(order) {
   const transaction = await producer.transaction();
@@ -336,7 +336,7 @@ export async function publish(order) {
           suggestions: [
             {
               messageId: 'abortBefore',
-              desc: 'Abort the transaction before leaving.',
+              desc: 'Abort the transaction before leaving. Check that every caller handles the rejection and still cleans up. A broken producer must still be recreated.',
               output: platformatic(`
 export async function publish(order) {
   const transaction = await producer.beginTransaction();

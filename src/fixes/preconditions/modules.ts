@@ -24,7 +24,9 @@ export const isCommonJsExport = (source: Source, statement: TSESTree.Node): bool
 /** Whether loading a module is shown to have no effect: it is a known package, or a file that only declares and exports. */
 export function isPureModule({ analysis, parse }: FixContext, specifier: string): boolean {
   const file = analysis.fileOf(specifier);
-  const source = file === undefined ? undefined : parsedFiles(analysis, parse)(file);
+  // A declaration file does not show what its module does.
+  const source =
+    file === undefined || /\.d\.[cm]?ts$/.test(file) ? undefined : parsedFiles(analysis, parse)(file);
   if (!source) return isKnownPackage(specifier);
   return nodesIn(source, source.ast).every((node) => {
     if (enclosingFunction(node)) return true;

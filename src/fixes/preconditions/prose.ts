@@ -3,17 +3,20 @@ import type { TSESTree } from '../../support/syntax/estree.js';
 import type { Source } from '../candidate.js';
 import { enclosingStatement } from '../editing/statements.js';
 
+/** The types of the tokens that hold the user's text. */
+export const PROSE = /^(?:String|Template|Line|Block)$/;
+
 const ON_PURPOSE =
-  /ignor|swallow|suppress|best.effort|no.?op\b|non.?fatal|carry on|continue|(?:n't|not|never) (?:re-?)?throw/i;
+  /ignor|swallow|suppress|best.effort|no.?op\b|non.?fatal|carry on|continu|(?:n't|not|never) (?:re-?)?throw/i;
 const ROLLBACK = /abort|roll(?:ed|ing)?[ _-]?back|revert|discard/i;
 const RETRY =
   /\b(?:re-?(?:tr[yi]|sen[dt])|again\b|once more|one more|twice\b|attempt|tr(?:y|ies|ying)\b|back(?:ing)?.?off)/i;
 
-/** Whether a comment in or above a handler says that the error is meant to end there. */
+/** Whether a comment or a message in or above a handler says that the error is meant to end there. */
 export const explainsSwallowing = (source: Source, handler: TSESTree.Node): boolean =>
   [
     ...source.getCommentsBefore(enclosingStatement(handler.parent ?? handler) ?? handler),
-    ...source.getCommentsInside(handler),
+    ...source.getTokens(handler, { includeComments: true }).filter(({ type }) => PROSE.test(type)),
   ].some(({ value }) => ON_PURPOSE.test(value));
 
 /** Whether some statements may tell somebody that the transaction was aborted. */

@@ -1,3 +1,4 @@
+import { enclosingTry } from '../../support/syntax/enclosing.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
 import { exitsOf } from '../../support/syntax/exits.js';
 import { isLoop, type Handler } from '../../support/syntax/node-kinds.js';
@@ -19,7 +20,7 @@ import { enclosingStatement, siblingsAfter } from '../editing/statements.js';
 import { reaches } from '../calls.js';
 import { doesOnly, mayDo } from '../effects.js';
 import { orphansComment } from '../preconditions/comments.js';
-import { announcesRetry } from '../preconditions/prose.js';
+import { announcesRetry, PROSE } from '../preconditions/prose.js';
 import { simplified } from '../simplifier/simplified.js';
 import { fatesIn } from '../verification/recovery.js';
 
@@ -62,25 +63,21 @@ const losesCount = (source: Source, edit: Change, finished: Change): boolean =>
       usesOf(source, node.argument).some((use) => isKept(use, finished)),
   );
 
-/** Whether a string or a comment in or beside a removed retry still speaks of it. No change rewords the user's text. */
+/** Whether a string or a comment in or beside a removed retry, or in the handler around it, still speaks of it. No change rewords the user's text. */
 function leavesRetryProse({ sourceCode, finding: { node, handler } }: FixContext, change: Change): boolean {
   const statements = [node, handler?.parent ?? node].flatMap((one) => enclosingStatement(one) ?? []);
+  const outer = statements.flatMap((one) => enclosingTry(one)?.handler ?? []);
   const endings = isLoop(node)
     ? siblingsAfter(node)
         .slice(0, 1)
         .filter((one) => exitsOf([one]).length > 0)
     : [];
-  return [...statements, ...endings]
+  return [...statements, ...endings, ...outer]
     .flatMap((one) => [
       ...sourceCode.getCommentsBefore(one),
       ...sourceCode.getTokens(one, { includeComments: true }),
     ])
-    .some(
-      (token) =>
-        /^(?:String|Template|Line|Block)$/.test(token.type) &&
-        isKept(token, change) &&
-        announcesRetry(token.value),
-    );
+    .some((token) => PROSE.test(token.type) && isKept(token, change) && announcesRetry(token.value));
 }
 
 /** Whether a condition can be replaced by a constant. It may count the attempts, but must do nothing else. */

@@ -1,13 +1,14 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
 import { methodsOf } from '../../clients/index.js';
 import { contains, enclosingCatch, enclosingFunction, enclosingTry } from '../../support/syntax/enclosing.js';
-import { exitsOf, isJump, type Exit } from '../../support/syntax/exits.js';
+import { exitsOf, type Exit } from '../../support/syntax/exits.js';
 import { assigneeOf } from '../../support/syntax/usage.js';
 import { isGlobalName, usesOf } from '../../support/syntax/variables.js';
+import { SAFE, UNKNOWN_CALLERS } from '../applicability.js';
 import type { Candidate, FixContext } from '../candidate.js';
 import { guardOf } from '../editing/abort-guard.js';
-import { inserted, replaced, type Change } from '../editing/change.js';
-import { indentAt, isFirstOnLine, layoutOf, moved } from '../editing/layout.js';
+import { inserted, replaced } from '../editing/change.js';
+import { indentAt, isFirstOnLine, layoutOf, lineBreakAt, moved } from '../editing/layout.js';
 import { namesIn, sharesVariables } from '../editing/names.js';
 import {
   enclosingStatement,
@@ -66,21 +67,12 @@ function beganBefore({ sourceCode }: FixContext, { statement, handle }: Beginnin
   if (!attempt.handler || !namesIn(sourceCode, attempt.handler).has(handle.name)) return [];
   if (!isFirstOnLine(sourceCode, statement.range[0]) || !isFirstOnLine(sourceCode, attempt.range[0]))
     return [];
-  const { newline } = layoutOf(sourceCode);
   const range = rangeWithComments(sourceCode, statement);
-  const outer = indentAt(sourceCode, attempt.range[0]);
-  const pieces = moved(sourceCode, range, outer);
-  return [
-    {
-      change: [
-        inserted(attempt.range[0], ...pieces, `${newline}${outer}`),
-        removedWithLine(sourceCode, range),
-      ],
-      rebinds: true,
-      messageId: 'beginBefore',
-      followUps: { 'abort-after-commit': 'beginBeforeThenCommit' },
-    },
-  ];
+  const pieces = moved(sourceCode, range, indentAt(sourceCode, attempt.range[0]));
+  const begin = inserted(attempt.range[0], ...pieces, lineBreakAt(sourceCode, attempt));
+  const change = [begin, removedWithLine(sourceCode, range)];
+  const followUps = { 'abort-after-commit': 'beginBeforeThenCommit' } as const;
+  return [{ change, rebinds: true, messageId: 'beginBefore', followUps }];
 }
 
 /** Inserts an abort before each statement that leaves the block of the transaction while it is open. */
@@ -88,7 +80,10 @@ function abortedBefore(
   context: FixContext,
   { statement, handle, abort }: Beginning,
 ): Candidate<MessageIds>[] {
-  if (!enclosingFunction(statement)?.async) return [];
+  const fn = enclosingFunction(statement);
+  // Where the function resends, the analysis could not tell whether the changed code ever ends.
+  if (!fn?.async || context.reported.some(({ kind, node }) => kind === 'resend' && contains(fn, node)))
+    return [];
   // After `return transaction` or `this.open = transaction`, other code ends it.
   const handovers = usesOf(context.sourceCode, handle).filter(
     (use) =>
@@ -98,14 +93,20 @@ function abortedBefore(
     handovers.some((use) => contains(code, use)) ||
     operationsIn(context, code).some((one) => one === 'abort' || one === 'commit');
   const isOpenAt = (exit: Exit): boolean => ![...statementsBefore(exit, statement.range[1]), exit].some(ends);
-  // Do not abort before `continue` in a function that resends: the analysis could not tell whether the changed loop ever ends.
-  const resends = context.reported.some(
-    ({ kind, node }) => kind === 'resend' && enclosingFunction(node) === enclosingFunction(statement),
+  const isFailure = (exit: Exit): boolean => exit.type === T.ThrowStatement || !!enclosingCatch(exit);
+  // A normal exit after a send may lack a commit rather than an abort.
+  const following = siblingsAfter(statement);
+  const sent = following.find((one) => operationsIn(context, one).length > 0)?.range[0] ?? Infinity;
+  const exits = exitsOf(following).filter(
+    (exit) => (isFailure(exit) || exit.range[0] < sent) && isOpenAt(exit) && !isCaught(exit),
   );
-  const change = exitsOf(siblingsAfter(statement))
-    .filter((exit) => isOpenAt(exit) && !isCaught(exit) && !(resends && isJump(exit)))
-    .flatMap((exit) => withAbort(context, exit, abort));
-  return change.length > 0 ? [{ change, messageId: 'abortBefore' }] : [];
+  const change = exits.flatMap((exit) => {
+    // The abort must not replace the error being handled or about to be thrown.
+    const guard = isFailure(exit) ? guardOf(context, exit) : '';
+    return guard === undefined ? [] : prepended(context.sourceCode, exit, `await ${abort}${guard}`);
+  });
+  const applicability = exits.every(isFailure) ? SAFE : UNKNOWN_CALLERS;
+  return change.length > 0 ? [{ change, applicability, messageId: 'abortBefore' }] : [];
 }
 
 /** Whether an exit throws to a `catch` of its function. The abort belongs there. */
@@ -113,12 +114,6 @@ function isCaught(exit: Exit): boolean {
   let attempt = exit.type === T.ThrowStatement ? enclosingTry(exit) : undefined;
   while (attempt && !attempt.handler) attempt = enclosingTry(attempt);
   return attempt !== undefined;
-}
-
-/** Inserts an abort before a statement. It must not replace the error being handled or about to be thrown, nor keep a handler from returning. */
-function withAbort(context: FixContext, exit: TSESTree.Statement, abort: string): Change {
-  const guard = enclosingCatch(exit) || exit.type === T.ThrowStatement ? guardOf(context, exit) : '';
-  return guard === undefined ? [] : prepended(context.sourceCode, exit, `await ${abort}${guard}`);
 }
 
 /** Wraps the work of the transaction in a `try` whose `catch` aborts. */
