@@ -66,7 +66,7 @@ const MAX_BATCHES = 16;
  */
 const MAX_SUGGESTION_STEPS = 30_000;
 const MAX_REPAIR_STEPS = 100_000;
-const FREE_PARSES = 5;
+const FREE_PARSES = 3;
 
 /** The steps that verification has used in a file, and its cached results. */
 interface FileState {

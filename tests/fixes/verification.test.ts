@@ -317,16 +317,17 @@ it('verifies a change that two reports offer once', () => {
   expect(readings).toBe(2);
 });
 
-it('suggests a change for each of several mistakes in a file with much other code', () => {
-  const table = `export const table = [${'0, '.repeat(20_000)}];`;
-  const publishers = ['first', 'second', 'third'].map((name) =>
-    code.slice(code.indexOf('export async')).replace('publish', name),
-  );
+it('has a suggestion for each of two rules in a file with much other code', () => {
+  const check = "if (error.type === 'NO_SUCH_TYPE') console.warn(error);";
+  const text = `${code.replace('throw error;', `${check} $&`)}\nexport const table = [${'0, '.repeat(20_000)}];`;
   const messages = lint(
-    kafkajs(`\n${table}\n${publishers.join('\n')}`),
+    text,
     {},
-    { 'kafka-transactions/no-abort-after-commit': 'error' },
+    {
+      'kafka-transactions/no-abort-after-commit': 'error',
+      'kafka-transactions/no-dead-error-check': 'error',
+    },
   );
 
-  expect(messages.map(({ suggestions }) => suggestions?.length)).toEqual([1, 1, 1]);
+  expect(messages.map(({ suggestions }) => suggestions?.length)).toEqual([1, 1]);
 });
