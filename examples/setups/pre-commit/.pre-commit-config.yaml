@@ -1,6 +1,6 @@
 repos:
   - repo: REPOSITORY_URL
-    rev: 54ef03e7181109fcc163a0de840f82e03773a619
+    rev: 6dec467db406aa4b50190e90de3975cdc42854d1
     hooks:
       - id: kafka-transactions
         args: [--fix]
