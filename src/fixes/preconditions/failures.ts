@@ -87,7 +87,7 @@ function requiredBy(context: FixContext, node: TSESTree.Node): readonly TSESTree
   if (node.type === T.ForOfStatement) return [node.right];
   if (node.type === T.SpreadElement) return node.parent.type === T.ObjectExpression ? [] : [node.argument];
   if (node.type === T.ObjectPattern || node.type === T.ArrayPattern)
-    return [(node.parent.type === T.VariableDeclarator && node.parent.init) || node];
+    return [node.parent.type === T.VariableDeclarator ? (node.parent.init ?? node) : node];
   if (node.type !== T.CallExpression && node.type !== T.NewExpression) return [];
   const global = globalPathOf(context.sourceCode, node.callee);
   return global === undefined || TOTAL.test(global) ? [] : node.arguments;

@@ -54,7 +54,7 @@ function isProcessed(context: FixContext, expression: TSESTree.Node): boolean {
   let record: TSESTree.Node = node;
   while (record.type === T.MemberExpression && !record.computed) record = unwrapped(record.object);
   const declaration = variableOf(sourceCode, record)?.defs[0]?.node;
-  const isCurrent = isParameter(sourceCode, record) || declaration?.parent?.parent?.type === T.ForOfStatement;
+  const isCurrent = isParameter(sourceCode, record) || declaration?.parent.parent?.type === T.ForOfStatement;
   const earlier = statementsBefore(finding.call, 0).filter(({ type }) => type !== T.IfStatement);
   const readsContents = (use: TSESTree.Node): boolean =>
     !/^(?:offset|partition|topic)$/.test(lastNameOf(use.parent ?? use) ?? '') &&
