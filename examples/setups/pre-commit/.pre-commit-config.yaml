@@ -1,6 +1,6 @@
 repos:
   - repo: REPOSITORY_URL
-    rev: 6dec467db406aa4b50190e90de3975cdc42854d1
+    rev: 8994b49f507e7c7c7805afd8f56da2e8958a48aa
     hooks:
       - id: kafka-transactions
         args: [--fix]
