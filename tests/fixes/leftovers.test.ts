@@ -129,3 +129,21 @@ it.each([
 
   expect(offersOf(code, 'app.js', /failed-send/)[0]?.summary).toMatch(summary);
 });
+
+it('leaves it to the editor to add one in a helper that only logs its offset', () => {
+  const code = `import { Kafka } from 'kafkajs';
+const kafka = new Kafka({ brokers: ['kafka:9092'] });
+const producer = kafka.producer({ transactionalId: 'orders', idempotent: true, maxInFlightRequests: 1 });
+export async function save(topic, partition, offset) {
+  console.info(offset);
+  const tx = await producer.transaction();
+  await tx.sendOffsets({ consumerGroupId: 'orders', topics: [{ topic, partitions: [{ partition, offset }] }] });
+  await tx.commit();
+}
+await kafka.consumer({ groupId: 'orders' }).run({
+  autoCommit: false,
+  eachMessage: ({ topic, partition, message }) => save(topic, partition, message.offset),
+});`;
+
+  expect(offersOf(code, 'app.js', /next-offset/)[0]?.summary).toMatch(/^partial/);
+});

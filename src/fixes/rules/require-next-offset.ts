@@ -43,7 +43,7 @@ function convertedIn(node: TSESTree.Node): TSESTree.Node | undefined {
 
 /**
  * Whether an expression is `batch.lastOffset()`, the offset of the record that `eachMessage` gets, or that of a parameter or loop
- * variable whose contents an earlier statement reads. Any other may be the next offset already, and adding one would skip a record.
+ * variable whose `value` an earlier statement reads. Any other may be the next offset already, and adding one would skip a record.
  */
 function isProcessed(context: FixContext, expression: TSESTree.Node): boolean {
   const { sourceCode, finding } = context;
@@ -56,13 +56,12 @@ function isProcessed(context: FixContext, expression: TSESTree.Node): boolean {
   const declaration = variableOf(sourceCode, record)?.defs[0]?.node;
   const isCurrent = isParameter(sourceCode, record) || declaration?.parent.parent?.type === T.ForOfStatement;
   const earlier = statementsBefore(finding.call, 0).filter(({ type }) => type !== T.IfStatement);
-  const readsContents = (use: TSESTree.Node): boolean =>
-    !/^(?:offset|partition|topic)$/.test(lastNameOf(use.parent ?? use) ?? '') &&
-    earlier.some((one) => contains(one, use));
+  const readsValue = (use: TSESTree.Node): boolean =>
+    lastNameOf(use.parent ?? use) === 'value' && earlier.some((one) => contains(one, use));
   return (
     lastNameOf(node) === 'offset' &&
     (isConsumerCallback(sourceCode, declaration) ||
-      (isCurrent && usesOf(sourceCode, record).some(readsContents)))
+      (isCurrent && usesOf(sourceCode, record).some(readsValue)))
   );
 }
 
