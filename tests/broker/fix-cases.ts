@@ -314,7 +314,7 @@ export const LISTED_CASES: readonly FixCase[] = [
 /** Only the removals are autofixes. */
 export const AUTOFIX_CASES = LISTED_CASES.filter(({ name }) => name.startsWith('listed: remove'));
 
-/** Mistakes that get no change, most of them because every change could do harm. */
+/** Mistakes for which every change could do harm. */
 // prettier-ignore
 export const WITHHELD_CASES: readonly FixCase[] = [
   ...casesOf('no-transactional-send-retry', [
@@ -325,20 +325,32 @@ export const WITHHELD_CASES: readonly FixCase[] = [
     ['a second abort', 'rdkafka', rdkafka(`try {\n${RDKAFKA_SEND}\n} catch (error) {\n${twice(rdkafkaCall('abortTransaction'))}\nthrow error;\n}\n${rdkafkaCall('commitTransaction')}`)],
   ]),
   ...casesOf('require-application-recoverable-path', [
-    ['a function with a callback', 'platformatic', {
-      code: `${platformatic.head}\nexport async function save(value, done) {\n${platformatic.transaction(platformatic.send).replace(COMMIT, 'transaction.commit((error) => {\nif (error) console.error(error);\ndone(null);\n});')}\n}`,
-      withCaller: (code) => `${code}\nexport const publish = (value) => new Promise((resolve, reject) => save(value, (error) => resolve({ error })).catch(reject));`,
-    }],
     ['eachMessage, and a new producer', 'kafkajs', pipeline(kafkajs.replace)],
   ]),
   ...casesOf('no-abort-after-commit', [
     ['the shape of the manual, in a consumer', 'kafkajs', MANUAL_CONSUMER],
-    ['a commit in a try of its own', 'kafkajs', kafkajs.replacing(kafkajs.transaction(kafkajs.send).replace(COMMIT, `try {\n${COMMIT}\n} catch (error) {\nawait transaction.abort();\nconsole.error(error);\nthrow error;\n}`))],
-    ['a commit in a try of its own, and a close', 'kafkajs', kafkajs.replacing(kafkajs.transaction(kafkajs.send).replace(COMMIT, `try {\n${COMMIT}\n} catch (error) {\nawait transaction.abort();\nawait producer.disconnect();\nthrow error;\n}`))],
-    ['a callback of the commit', 'rdkafka', keepingRdkafka(`${RDKAFKA_SEND}\nawait new Promise((resolve, reject) => producer.commitTransaction((error) => {\nif (!error) return resolve();\nproducer.abortTransaction(() => reject(error));\n}));`)],
     ['a commit to resume', 'platformatic', platformatic.keeping(commitInTry(ABORT_AND_THROW, platformatic))],
     ['a commit to resume, on an unknown producer', 'kafkajs', untyped(kafkajs)],
     ['a commit to resume, on an unknown producer', 'confluent', untyped(confluent)],
+  ]),
+];
+
+/** Known misses: no fix edits an error-first callback or a handler of the commit alone, or replaces `allSettled`. */
+// prettier-ignore
+export const MISSED_CASES: readonly FixCase[] = [
+  ...casesOf('require-application-recoverable-path', [
+    ['a function with a callback', 'platformatic', {
+      code: `${platformatic.head}\nexport async function save(value, done) {\n${platformatic.transaction(platformatic.send).replace(COMMIT, 'transaction.commit((error) => {\nif (error) console.error(error);\ndone(null);\n});')}\n}`,
+      withCaller: (code) => `${code}\nexport const publish = (value) => new Promise((resolve, reject) => save(value, (error) => resolve({ error })).catch(reject));`,
+    }],
+  ]),
+  ...casesOf('no-abort-after-commit', [
+    ['a commit in a try of its own', 'kafkajs', kafkajs.replacing(kafkajs.transaction(kafkajs.send).replace(COMMIT, `try {\n${COMMIT}\n} catch (error) {\nawait transaction.abort();\nconsole.error(error);\nthrow error;\n}`))],
+    ['a commit in a try of its own, and a close', 'kafkajs', kafkajs.replacing(kafkajs.transaction(kafkajs.send).replace(COMMIT, `try {\n${COMMIT}\n} catch (error) {\nawait transaction.abort();\nawait producer.disconnect();\nthrow error;\n}`))],
+    ['a callback of the commit', 'rdkafka', keepingRdkafka(`${RDKAFKA_SEND}\nawait new Promise((resolve, reject) => producer.commitTransaction((error) => {\nif (!error) return resolve();\nproducer.abortTransaction(() => reject(error));\n}));`)],
+  ]),
+  ...casesOf('no-commit-after-failed-send', [
+    ['allSettled', 'platformatic', mapping(platformatic, 'await Promise.allSettled')],
   ]),
 ];
 

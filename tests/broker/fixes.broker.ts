@@ -12,6 +12,7 @@ import {
   FIX_CASES,
   IN_TURN_CASES,
   LISTED_CASES,
+  MISSED_CASES,
   RETRY_ON_KEPT_PRODUCER,
   WITHHELD_CASES,
   type FixCase,
@@ -72,6 +73,10 @@ const RUNS = OFFERS.filter((offer) => clientsFor(offer).length > 0).flatMap((off
 describe('the cases', () => {
   it.for(FIX_CASES)('get an offer: $rule, $name', (one) => {
     expect(OFFERS.filter(({ code }) => code === one.code)).not.toEqual([]);
+  });
+
+  it.fails.each(MISSED_CASES)('are known to miss an offer: $rule, $name', (one) => {
+    expect(offersFor(one)).not.toEqual([]);
   });
 
   it.for(AUTOFIX_CASES)('get an autofix: $profile, $name', (one) => {

@@ -81,7 +81,7 @@ async function enrichment(version: string, producer: FakeProducer): Promise<Enri
 const clicks = [{ topic: 'clicks', partition: 0, offset: 41, key: 'k', value: Buffer.from('v') }];
 
 describe.each(['before', 'after', 'correct'])('the enrichment of clicks, %s --unsafe-fixes', (version) => {
-  it('is one transaction, and goes on at the right offset in the correct version', async () => {
+  it('is one transaction', async () => {
     const producer = new FakeProducer();
     await (await enrichment(version, producer)).enrichBatch(clicks);
 
@@ -91,8 +91,14 @@ describe.each(['before', 'after', 'correct'])('the enrichment of clicks, %s --un
       'sendOffsetsToTransaction',
       'commitTransaction',
     ]);
-    // The offsets are computed in a helper, so adding one is left to the editor.
-    expect(producer.offsets).toEqual([version === 'correct' ? 42 : 41]);
+  });
+
+  // A known miss: the offsets are computed in a helper, so adding one is an editor fix.
+  (version === 'after' ? it.fails : it)('goes on at the right offset once it is fixed', async () => {
+    const producer = new FakeProducer();
+    await (await enrichment(version, producer)).enrichBatch(clicks);
+
+    expect(producer.offsets).toEqual([version === 'before' ? 41 : 42]);
   });
 
   it('rolls back a batch whose offsets are refused, and throws the reason', async () => {

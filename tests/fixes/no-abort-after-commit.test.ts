@@ -548,20 +548,45 @@ export async function publish(messages) {
       ],
     },
     {
-      name: 'offers nothing where the try holds only the commit',
-      code: service(`
-export async function finish(transaction) {
-  const own = await producer.transaction();
-  await own.send({ topic: 'orders', messages: [] });
-  try {
-    await own.commit();
-  } catch (error) {
-    await own.abort();
-    throw error;
-  }
-}
+      name: 'removes an abort that has nothing else to abort, with the try',
+      knownMiss: 'no fix removes the abort from a handler of the commit alone',
+      diff: service(`
+ export async function finish(transaction) {
+   const own = await producer.transaction();
+   await own.send({ topic: 'orders', messages: [] });
+-  try {
+-    await own.commit();
+-  } catch (error) {
+-    await own.abort();
+-    throw error;
+-  }
++  await own.commit();
+ }
 `),
-      errors: [{ messageId: 'ended' }],
+      errors: [
+        { messageId: 'ended', suggestions: [{ messageId: 'removeAbort', desc: 'Remove the abort.' }] },
+      ],
+    },
+    {
+      name: 'removes an abort, but not the log',
+      knownMiss: 'no fix removes the abort from a handler of the commit alone',
+      diff: service(`
+ export async function finish() {
+   const own = await producer.transaction();
+   await own.send({ topic: 'orders', messages: [] });
+   try {
+     await own.commit();
+   } catch (error) {
+     // The commit failed.
+     console.error(error);
+-    await own.abort();
+     throw error;
+   }
+ }
+`),
+      errors: [
+        { messageId: 'ended', suggestions: [{ messageId: 'removeAbort', desc: 'Remove the abort.' }] },
+      ],
     },
     {
       name: 'offers nothing where the try holds only the commit, and the handler logs',
@@ -599,23 +624,25 @@ export async function finish(database) {
       errors: [{ messageId: 'ended' }],
     },
     {
-      name: 'offers nothing where the try holds only the commit, and the handler closes the producer',
-      code: service(`
-export async function finish() {
-  const own = await producer.transaction();
-  await own.send({ topic: 'orders', messages: [] });
-  try {
-    await own.commit();
-  } catch (error) {
-    await own.abort();
-    await producer.disconnect();
-    throw error;
-  }
-}
+      name: 'suggests removing the abort from a catch that closes the producer',
+      knownMiss: 'no fix removes the abort from a handler of the commit alone',
+      diff: service(`
+ export async function finish() {
+   const own = await producer.transaction();
+   await own.send({ topic: 'orders', messages: [] });
+   try {
+     await own.commit();
+   } catch (error) {
+-    await own.abort();
+     await producer.disconnect();
+     throw error;
+   }
+ }
 `),
       errors: [
         {
           messageId: 'ended',
+          suggestions: [{ messageId: 'removeAbort', desc: 'Remove the abort.' }],
         },
       ],
     },
@@ -653,6 +680,24 @@ export async function finish() {
             },
           ],
         },
+      ],
+    },
+    {
+      name: 'removes the handler of a commit that does nothing but abort',
+      knownMiss: 'no fix removes the abort from a handler of the commit alone',
+      diff: service(`
+ export async function finish() {
+   const own = await producer.transaction();
+   await own.send({ topic: 'orders', messages: [] });
+-  await own.commit().catch(async (error) => {
+-    await own.abort().catch(() => {});
+-    throw error;
+-  });
++  await own.commit();
+ }
+`),
+      errors: [
+        { messageId: 'ended', suggestions: [{ messageId: 'removeAbort', desc: 'Remove the abort.' }] },
       ],
     },
     {

@@ -7,22 +7,31 @@ new RuleTester().run('fixes of no-commit-after-failed-send', noCommitAfterFailed
   valid: [],
   invalid: [
     {
-      name: 'offers nothing for allSettled over a list of sends',
-      code: kafkajs(`
-export async function publish(record, audit) {
-  const transaction = await producer.transaction();
-  try {
-    await Promise.allSettled([transaction.send(record), transaction.send(audit)]);
-    await transaction.commit();
-  } catch (error) {
-    if (transaction.isActive()) await transaction.abort().catch(() => {});
-    throw error;
-  }
-}
+      name: 'suggests sends in turn where the callers are unknown',
+      knownMiss: 'no fix replaces allSettled',
+      diff: kafkajs(`
+ export async function publish(record, audit) {
+   const transaction = await producer.transaction();
+   try {
+-    await Promise.allSettled([transaction.send(record), transaction.send(audit)]);
++    await transaction.send(record);
++    await transaction.send(audit);
+     await transaction.commit();
+   } catch (error) {
+     if (transaction.isActive()) await transaction.abort().catch(() => {});
+     throw error;
+   }
+ }
 `),
       errors: [
         {
           messageId: 'records',
+          suggestions: [
+            {
+              messageId: 'inTurn',
+              desc: 'Await each send before the next, so that a failure propagates. A broken producer must still be recreated.',
+            },
+          ],
         },
       ],
     },
@@ -141,68 +150,86 @@ export async function publish(record, audit) {
       ],
     },
     {
-      name: 'offers nothing for allSettled over a map',
-      code: supervised(
+      name: 'waits for all with the first error, in turn',
+      knownMiss: 'no fix replaces allSettled',
+      diff: supervised(
         kafkajs(`
-export async function publish(messages) {
-  const transaction = await producer.transaction();
-  try {
-    await Promise.allSettled(messages.map((message) => transaction.send({ topic: 'orders', messages: [message] })));
-  } catch (error) {
-    await transaction.abort().catch(() => {});
-    throw error;
-  }
-  await transaction.commit();
-}
+ export async function publish(messages) {
+   const transaction = await producer.transaction();
+   try {
+-    await Promise.allSettled(messages.map((message) => transaction.send({ topic: 'orders', messages: [message] })));
++    for (const message of messages) {
++      await transaction.send({ topic: 'orders', messages: [message] });
++    }
+   } catch (error) {
+     await transaction.abort().catch(() => {});
+     throw error;
+   }
+   await transaction.commit();
+ }
 `),
       ),
       errors: [
         {
           messageId: 'records',
+          suggestions: [
+            { messageId: 'inTurn', desc: 'Await each send before the next, so that a failure propagates.' },
+          ],
         },
       ],
     },
     {
-      name: 'offers nothing for allSettled where sends may overlap',
-      code: supervised(
+      name: 'waits for all with the first error, where sends may overlap',
+      knownMiss: 'no fix replaces allSettled',
+      diff: supervised(
         confluent(`
-export async function publish(messages) {
-  const transaction = await producer.transaction();
-  try {
-    await Promise.allSettled(messages.map((message) => transaction.send({ topic: 'orders', messages: [message] })));
-  } catch (error) {
-    await transaction.abort().catch(() => {});
-    throw error;
-  }
-  await transaction.commit();
-}
+ export async function publish(messages) {
+   const transaction = await producer.transaction();
+   try {
+-    await Promise.allSettled(messages.map((message) => transaction.send({ topic: 'orders', messages: [message] })));
++    await Promise.all(messages.map((message) => transaction.send({ topic: 'orders', messages: [message] })));
+   } catch (error) {
+     await transaction.abort().catch(() => {});
+     throw error;
+   }
+   await transaction.commit();
+ }
 `),
       ),
       errors: [
         {
           messageId: 'records',
+          suggestions: [{ messageId: 'all', desc: 'Use `Promise.all`, which rejects if a send fails.' }],
         },
       ],
     },
     {
-      name: 'offers nothing for allSettled with unknown callers',
-      code: relayed(
+      name: 'suggests Promise.all for unknown callers',
+      knownMiss: 'no fix replaces allSettled',
+      diff: relayed(
         confluent(`
-export async function publish(messages) {
-  const transaction = await producer.transaction();
-  try {
-    await Promise.allSettled(messages.map((message) => transaction.send({ topic: 'orders', messages: [message] })));
-  } catch (error) {
-    await transaction.abort().catch(() => {});
-    throw error;
-  }
-  await transaction.commit();
-}
+ export async function publish(messages) {
+   const transaction = await producer.transaction();
+   try {
+-    await Promise.allSettled(messages.map((message) => transaction.send({ topic: 'orders', messages: [message] })));
++    await Promise.all(messages.map((message) => transaction.send({ topic: 'orders', messages: [message] })));
+   } catch (error) {
+     await transaction.abort().catch(() => {});
+     throw error;
+   }
+   await transaction.commit();
+ }
 `),
       ),
       errors: [
         {
           messageId: 'records',
+          suggestions: [
+            {
+              messageId: 'all',
+              desc: 'Use `Promise.all`, which rejects if a send fails. A broken producer must still be recreated.',
+            },
+          ],
         },
       ],
     },
@@ -222,6 +249,31 @@ export async function publish(messages) {
 }
 `),
       errors: [{ messageId: 'records' }],
+    },
+    {
+      name: 'only suggests where nobody would abort',
+      knownMiss: 'no fix adds an abort to the handler of a send',
+      diff: supervised(
+        kafkajs(`
+ export async function publish(messages) {
+   const transaction = await producer.transaction();
+   try {
+     await transaction.send({ topic: 'orders', messages });
+   } catch (error) {
+     console.warn(error);
++    await transaction.abort().catch((abortError: unknown) => console.error('Failed to abort the transaction:', abortError));
++    throw error;
+   }
+   await transaction.commit();
+ }
+`),
+      ),
+      errors: [
+        {
+          messageId: 'records',
+          suggestions: [{ messageId: 'abortAndThrow', desc: 'Abort the transaction and rethrow `error`.' }],
+        },
+      ],
     },
     {
       name: 'offers no rethrow where nobody would abort',
@@ -281,7 +333,8 @@ export async function publish(messages) {
       errors: [{ messageId: 'records', suggestions: [] }],
     },
     {
-      name: 'does not remove a handler if the error would leave the transaction open',
+      name: 'asks for a check where an unknown caller would get a new rejection',
+      knownMiss: 'no fix adds an abort to the handler of a send',
       code: confluent(`
 /** @param {import('@confluentinc/kafka-javascript').KafkaJS.Producer} given */
 export async function publish(given, messages) {
@@ -294,9 +347,38 @@ export async function publish(given, messages) {
       errors: [
         {
           messageId: 'records',
+          suggestions: [
+            {
+              messageId: 'removeCatch',
+              desc: 'Remove the handler so that the error propagates. The transaction must still be aborted. Check that every caller handles the rejection and still cleans up. A broken producer must still be recreated.',
+              output: confluent(`
+/** @param {import('@confluentinc/kafka-javascript').KafkaJS.Producer} given */
+export async function publish(given, messages) {
+  await given.transaction();
+  await given.send({ topic: 'orders', messages });
+  await Promise.allSettled([given.send({ topic: 'bills', messages })]);
+  await given.commit();
+}
+`),
+            },
+          ],
         },
         {
           messageId: 'records',
+          suggestions: [
+            {
+              messageId: 'all',
+              output: confluent(`
+/** @param {import('@confluentinc/kafka-javascript').KafkaJS.Producer} given */
+export async function publish(given, messages) {
+  await given.transaction();
+  await given.send({ topic: 'orders', messages }).catch(() => {});
+  await Promise.all([given.send({ topic: 'bills', messages })]);
+  await given.commit();
+}
+`),
+            },
+          ],
         },
       ],
     },

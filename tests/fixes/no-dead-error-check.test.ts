@@ -223,44 +223,79 @@ new RuleTester().run('fixes of no-dead-error-check', noDeadErrorCheck, {
     },
     {
       name: 'names the table that the client has, where it is taken out',
-      code: `
-import { KafkaJS } from '@confluentinc/kafka-javascript';
-const { Kafka, ErrorCode } = KafkaJS;
-const producer = new Kafka({}).producer({ kafkaJS: { transactionalId: 'orders' } });
-export async function finish() {
-  try {
-    await producer.commit();
-  } catch (error) {
-    if (error.code === ErrorCode.ERR__FENCED) process.exit(1);
-    throw error;
-  }
-}
+      knownMiss: 'no fix corrects the name of a table of codes',
+      diff: `
+ import { KafkaJS } from '@confluentinc/kafka-javascript';
+-const { Kafka, ErrorCode } = KafkaJS;
++const { Kafka, ErrorCodes: ErrorCode } = KafkaJS;
+ const producer = new Kafka({}).producer({ kafkaJS: { transactionalId: 'orders' } });
+ export async function finish() {
+   try {
+     await producer.commit();
+   } catch (error) {
+     if (error.code === ErrorCode.ERR__FENCED) process.exit(1);
+     throw error;
+   }
+ }
 `,
       errors: [
         {
           messageId: 'throws',
           message:
             '@confluentinc/kafka-javascript exports no such table of codes, so `ErrorCode.ERR__FENCED` throws a TypeError. Use `ErrorCodes`.',
+          suggestions: [
+            { messageId: 'table', desc: 'Use `ErrorCodes`, then review the branch that becomes reachable.' },
+          ],
         },
       ],
     },
     {
       name: 'names the table that the client has, where it is read',
-      code: confluent(`
-export async function finish() {
-  try {
-    await producer.commit();
-  } catch (error) {
-    if (error.code === KafkaJS.ErrorCode.ERR__FENCED) process.exit(1);
-    throw error;
-  }
-}
+      knownMiss: 'no fix corrects the name of a table of codes',
+      diff: confluent(`
+ export async function finish() {
+   try {
+     await producer.commit();
+   } catch (error) {
+-    if (error.code === KafkaJS.ErrorCode.ERR__FENCED) process.exit(1);
++    if (error.code === KafkaJS.ErrorCodes.ERR__FENCED) process.exit(1);
+     throw error;
+   }
+ }
 `),
       errors: [
         {
           messageId: 'throws',
           message:
             '@confluentinc/kafka-javascript exports no such table of codes, so `ErrorCode.ERR__FENCED` throws a TypeError. Use `ErrorCodes`.',
+          suggestions: [
+            { messageId: 'table', desc: 'Use `ErrorCodes`, then review the branch that becomes reachable.' },
+          ],
+        },
+      ],
+    },
+    {
+      name: 'only suggests where a test that comes alive lets an abort follow the commit',
+      knownMiss: 'no fix corrects the name of a table of codes',
+      diff: confluent(`
+ export async function finish() {
+   try {
+     await producer.commit();
+   } catch (error) {
+-    if (error.code !== KafkaJS.ErrorCode.ERR__FENCED) await producer.abort().catch(() => {});
++    if (error.code !== KafkaJS.ErrorCodes.ERR__FENCED) await producer.abort().catch(() => {});
+     throw error;
+   }
+ }
+`),
+      errors: [
+        {
+          messageId: 'throws',
+          message:
+            '@confluentinc/kafka-javascript exports no such table of codes, so `ErrorCode.ERR__FENCED` throws a TypeError. Use `ErrorCodes`.',
+          suggestions: [
+            { messageId: 'table', desc: 'Use `ErrorCodes`, then review the branch that becomes reachable.' },
+          ],
         },
       ],
     },

@@ -83,6 +83,29 @@ new RuleTester().run('fixes of no-floating-transaction-call', noFloatingTransact
       ],
     },
     {
+      name: 'awaits all that a map makes, where sends may overlap',
+      knownMiss: 'a map always becomes a loop',
+      diff: confluent(`
+ export async function publish(messages) {
+   const transaction = await producer.transaction();
+   try {
+-    messages.map(async (message) => transaction.send({ topic: 'orders', messages: [message] }));
++    await Promise.all(messages.map(async (message) => transaction.send({ topic: 'orders', messages: [message] })));
+   } catch (error) {
+     await transaction.abort().catch(() => {});
+     throw error;
+   }
+   await transaction.commit();
+ }
+`),
+      errors: [
+        {
+          messageId: 'dropped',
+          suggestions: [{ messageId: 'awaitAll', desc: 'Await the promises with `Promise.all`.' }],
+        },
+      ],
+    },
+    {
       name: 'turns a map into a loop, also where sends may overlap',
       diff: confluent(`
  export async function publish(messages) {
@@ -242,14 +265,13 @@ export function publish(messages) {
       ],
     },
     {
-      name: 'turns a map into a loop at the top level',
+      name: 'offers to wait for all at the top level, where sends may overlap',
+      knownMiss: 'a map always becomes a loop',
       diff: confluent(`
  const transaction = await producer.transaction();
  try {
 -  [1, 2].map(async (value) => transaction.send({ topic: 'orders', messages: [{ value }] }));
-+  for (const value of [1, 2]) {
-+    await transaction.send({ topic: 'orders', messages: [{ value }] });
-+  }
++  await Promise.all([1, 2].map(async (value) => transaction.send({ topic: 'orders', messages: [{ value }] })));
  } catch (error) {
    await transaction.abort().catch(() => {});
    throw error;
@@ -259,7 +281,7 @@ export function publish(messages) {
       errors: [
         {
           messageId: 'dropped',
-          suggestions: [{ messageId: 'loop', desc: 'Replace `map` with a `for...of` loop.' }],
+          suggestions: [{ messageId: 'awaitAll', desc: 'Await the promises with `Promise.all`.' }],
         },
       ],
     },

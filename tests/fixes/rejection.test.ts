@@ -95,11 +95,12 @@ describe('a swallowed error is rethrown', () => {
     expect(offerIn(program(use))).toBe('nothing');
   });
 
-  it.each([
+  // Known misses: a rejection is not followed through `Promise.all` or a wrapper of the same file.
+  it.fails.each([
     callback('await Promise.all(m.map((one) => place(one)));'),
     `async function timed(work) { await work(); }\n${callback('await timed(() => place(m));')}`,
-  ])('not at all where the rejection cannot be followed: %s', (use) => {
-    expect(offerIn(program(use))).toBe('nothing');
+  ])('by a suggestion in a consumer that calls it indirectly: %s', (use) => {
+    expect(offerIn(program(use))).toBe('suggestion');
   });
 
   it.each([

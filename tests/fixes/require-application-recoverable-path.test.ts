@@ -467,18 +467,26 @@ export async function finish() {
       ],
     },
     {
-      name: 'offers nothing in an error-first callback',
-      code: rdkafka(`
-export function start(done) {
-  producer.initTransactions(10000, (error) => {
-    if (error) console.error(error);
-    done(null);
-  });
-}
+      name: 'offers to call back with the error',
+      knownMiss: 'no fix edits an error-first callback',
+      diff: rdkafka(`
+ export function start(done) {
+   producer.initTransactions(10000, (error) => {
+     if (error) console.error(error);
+-    done(null);
++    done(error);
+   });
+ }
 `),
       errors: [
         {
           messageId: 'swallowed',
+          suggestions: [
+            {
+              messageId: 'callBack',
+              desc: 'Pass `error` to the callback. A broken producer must still be recreated.',
+            },
+          ],
         },
       ],
     },

@@ -103,23 +103,31 @@ new RuleTester().run('fixes of require-transaction-end', requireTransactionEnd, 
       ],
     },
     {
-      name: 'offers nothing where the transaction shadows the variable of the catch',
-      code: kafkajs(`
-export async function publish(messages) {
-  let transaction;
-  try {
-    const transaction = await producer.transaction();
-    await transaction.send({ topic: 'orders', messages });
-    await transaction.commit();
-  } catch (error) {
-    await transaction?.abort().catch(() => {});
-    throw error;
-  }
-}
+      name: 'offers to assign to the variable of the catch',
+      knownMiss: 'no fix removes a shadowing declaration',
+      diff: kafkajs(`
+ export async function publish(messages) {
+   let transaction;
+   try {
+-    const transaction = await producer.transaction();
++    transaction = await producer.transaction();
+     await transaction.send({ topic: 'orders', messages });
+     await transaction.commit();
+   } catch (error) {
+     await transaction?.abort().catch(() => {});
+     throw error;
+   }
+ }
 `),
       errors: [
         {
           messageId: 'throws',
+          suggestions: [
+            {
+              messageId: 'assignThenCommit',
+              desc: 'Assign to the outer `transaction`, which the `catch` uses. You still need to move the commit after the `try`.',
+            },
+          ],
         },
       ],
     },
@@ -146,42 +154,50 @@ export async function publish(messages) {
       ],
     },
     {
-      name: 'offers nothing for a shadowed variable where the commit comes after the try',
-      code: confluent(`
-export async function publish(messages) {
-  let transaction;
-  try {
-    const transaction = await producer.transaction();
-    await transaction.send({ topic: 'orders', messages });
-  } catch (error) {
-    await transaction?.abort().catch(() => {});
-    throw error;
-  }
-  await producer.commit();
-}
+      name: 'offers to assign to the variable of the catch, and no more where the commit comes after the try',
+      knownMiss: 'no fix removes a shadowing declaration',
+      diff: confluent(`
+ export async function publish(messages) {
+   let transaction;
+   try {
+-    const transaction = await producer.transaction();
++    transaction = await producer.transaction();
+     await transaction.send({ topic: 'orders', messages });
+   } catch (error) {
+     await transaction?.abort().catch(() => {});
+     throw error;
+   }
+   await producer.commit();
+ }
 `),
       errors: [
         {
           messageId: 'throws',
+          suggestions: [
+            { messageId: 'assign', desc: 'Assign to the outer `transaction`, which the `catch` uses.' },
+          ],
         },
       ],
     },
     {
-      name: 'offers nothing where the transaction is not kept in a variable',
-      code: confluent(`
-export async function publish(messages) {
-  await producer.transaction();
-  try {
-    await producer.send({ topic: 'orders', messages });
-  } catch (error) {
-    throw error;
-  }
-  await producer.commit();
-}
+      name: 'offers to abort in a catch that does not',
+      knownMiss: 'the fix needs the transaction in a variable',
+      diff: confluent(`
+ export async function publish(messages) {
+   await producer.transaction();
+   try {
+     await producer.send({ topic: 'orders', messages });
+   } catch (error) {
++    await producer.abort().catch((abortError: unknown) => console.error('Failed to abort the transaction:', abortError));
+     throw error;
+   }
+   await producer.commit();
+ }
 `),
       errors: [
         {
           messageId: 'throws',
+          suggestions: [{ messageId: 'abortBefore', desc: 'Abort the transaction before leaving.' }],
         },
       ],
     },

@@ -18,24 +18,24 @@ const inTransaction = (work: string, parameter?: string): string =>
 
 /**
  * Tests that a rule reports all variations of a program, and that `--fix` changes the safe ones and no others. The suggested ones get one
- * suggestion. The unsafe ones get at most a suggestion.
+ * suggestion. The unsafe ones get at most a suggestion. The missed ones should get one, and are expected to fail.
  */
 function itFixesOnly(
   rule: string,
   program: Template,
-  variations: Partial<Record<'safe' | 'suggested' | 'unsafe', readonly string[][]>>,
+  variations: Partial<Record<'safe' | 'suggested' | 'unsafe' | 'missed', readonly string[][]>>,
   filename = 'program.ts',
 ): void {
   for (const [kind, all] of Object.entries(variations))
     for (const parts of all)
-      it(`is ${kind}: ${parts.join(' ').replaceAll(/\s+/g, ' ')}`, () => {
+      (kind === 'missed' ? it.fails : it)(`is ${kind}: ${parts.join(' ').replaceAll(/\s+/g, ' ')}`, () => {
         const reports = messagesOf(program(...parts), filename).filter(({ ruleId }) =>
           ruleId?.endsWith(`/${rule}`),
         );
 
         expect(reports).not.toEqual([]);
         expect(reports.some(({ fix }) => fix)).toBe(kind === 'safe');
-        if (kind === 'suggested') expect(reports[0]?.suggestions).toHaveLength(1);
+        if (kind === 'suggested' || kind === 'missed') expect(reports[0]?.suggestions).toHaveLength(1);
       });
 }
 
@@ -275,6 +275,8 @@ describe('passing on the error of a send', () => {
     ${inTransaction(work)}`;
 
   itFixesOnly('no-commit-after-failed-send', program, {
+    // No fix replaces `allSettled`.
+    missed: [[`await Promise.allSettled([tx.send(m), tx.send(o)]);`]],
     suggested: [[`try { await tx.send(m); } catch (e) { console.warn(e); }`]],
     unsafe: [
       [
@@ -287,7 +289,6 @@ describe('passing on the error of a send', () => {
         }
       }`,
       ],
-      [`await Promise.allSettled([tx.send(m), tx.send(o)]);`],
       [`await Promise.allSettled([tx.send(m), o.warmCache()]);`],
       [`try { await tx.send(m); await o.bestEffort(); } catch (e) { console.warn(e); }`],
       [`await tx.send(m).catch(() => void o.mark());`],
@@ -477,12 +478,15 @@ describe('passing on the error of a send beside other work', () => {
   const STARTED = 'const jobs = [tx.send(m)]; jobs.push(tx.send(o)); await Promise.allSettled(jobs);';
 
   itFixesOnly('no-commit-after-failed-send', (work) => `${KAFKAJS}\n${inTransaction(work)}`, {
+    // No fix replaces `allSettled`.
+    missed: [['await Promise.allSettled([tx.send(m), tx.send(o)]);']],
     unsafe: [[STARTED]],
   });
 
   itFixesOnly('no-commit-after-failed-send', (work) => `${CONFLUENT}\n${inTransaction(work)}`, {
+    // No fix replaces `allSettled`.
+    missed: [[STARTED]],
     unsafe: [
-      [STARTED],
       ['const jobs = [tx.send(m)]; jobs.push(o.cache.warm()); await Promise.allSettled(jobs);'],
       ['const jobs = [tx.send(m), o.cache.warm()]; await Promise.allSettled(jobs);'],
       [

@@ -6,22 +6,25 @@ new RuleTester().run('fixes of valid-transaction-call', validTransactionCall, {
   valid: [],
   invalid: [
     {
-      name: "offers nothing for another client's method",
-      code: kafkajs(`
-export async function publish(messages) {
-  const transaction = await producer.transaction();
-  try {
-    await transaction.send({ topic: 'orders', messages });
-  } catch (error) {
-    await transaction.abort().catch(() => {});
-    throw error;
-  }
-  await transaction.commitTransaction();
-}
+      name: "offers to call the client's own method",
+      knownMiss: 'no fix renames a method',
+      diff: kafkajs(`
+ export async function publish(messages) {
+   const transaction = await producer.transaction();
+   try {
+     await transaction.send({ topic: 'orders', messages });
+   } catch (error) {
+     await transaction.abort().catch(() => {});
+     throw error;
+   }
+-  await transaction.commitTransaction();
++  await transaction.commit();
+ }
 `),
       errors: [
         {
           messageId: 'foreignMethod',
+          suggestions: [{ messageId: 'rename', desc: 'Call `commit()` instead.' }],
         },
       ],
     },

@@ -331,6 +331,7 @@ export async function finish() {
     },
     {
       name: 'aborts in the callback of a failed commit',
+      knownMiss: 'no fix edits an error-first callback',
       code: rdkafka(`
 export function finish(done) {
   producer.commitTransaction(10000, (error) => {
@@ -348,6 +349,23 @@ export function finish(done) {
           column: 23,
           endLine: 4,
           endColumn: 74,
+          suggestions: [
+            {
+              messageId: 'checkActive',
+              desc: 'Abort only if `error.isTxnRequiresAbort`. A broken producer must still be recreated.',
+              output: rdkafka(`
+export function finish(done) {
+  producer.commitTransaction(10000, (error) => {
+    if (error) {
+      if (!error.isTxnRequiresAbort) return done(error);
+      return producer.abortTransaction(10000, () => done(error));
+    }
+    done();
+  });
+}
+`),
+            },
+          ],
         },
       ],
     },

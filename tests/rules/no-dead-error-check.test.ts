@@ -275,15 +275,17 @@ export async function finish() {
     },
     {
       name: 'reads a table that the Confluent client does not export',
-      code: confluent(`
-export async function finish() {
-  try {
-    await producer.commit();
-  } catch (error) {
-    if (error.code === KafkaJS.ErrorCode.ERR__FENCED) await producer.disconnect();
-    throw error;
-  }
-}
+      knownMiss: 'no fix corrects the name of a table of codes',
+      diff: confluent(`
+ export async function finish() {
+   try {
+     await producer.commit();
+   } catch (error) {
+-    if (error.code === KafkaJS.ErrorCode.ERR__FENCED) await producer.disconnect();
++    if (error.code === KafkaJS.ErrorCodes.ERR__FENCED) await producer.disconnect();
+     throw error;
+   }
+ }
 `),
 
       errors: [
@@ -295,6 +297,9 @@ export async function finish() {
           column: 9,
           endLine: 6,
           endColumn: 53,
+          suggestions: [
+            { messageId: 'table', desc: 'Use `ErrorCodes`, then review the branch that becomes reachable.' },
+          ],
         },
       ],
     },

@@ -295,6 +295,7 @@ export async function publish(messages) {
     },
     {
       name: 'tells its callback that all went well',
+      knownMiss: 'no fix edits an error-first callback',
       code: rdkafka(`
 export function finish(done) {
   producer.commitTransaction(10000, (error) => {
@@ -312,6 +313,21 @@ export function finish(done) {
           column: 37,
           endLine: 3,
           endColumn: 47,
+
+          suggestions: [
+            {
+              messageId: 'callBack',
+              desc: 'Pass `error` to the callback. A broken producer must still be recreated.',
+              output: rdkafka(`
+export function finish(done) {
+  producer.commitTransaction(10000, (error) => {
+    if (error) console.error(error);
+    done(error);
+  });
+}
+`),
+            },
+          ],
         },
       ],
     },

@@ -222,6 +222,7 @@ export async function finish() {
     },
     {
       name: 'calls commitTransaction of a transaction of kafkajs',
+      knownMiss: 'no fix renames a method',
       code: kafkajs(`
 export async function publish(messages) {
   const transaction = await producer.transaction();
@@ -237,6 +238,19 @@ export async function publish(messages) {
           column: 9,
           endLine: 5,
           endColumn: 40,
+          suggestions: [
+            {
+              messageId: 'rename',
+              desc: 'Call `commit()` instead.',
+              output: kafkajs(`
+export async function publish(messages) {
+  const transaction = await producer.transaction();
+  await transaction.send({ topic: 'orders', messages });
+  await transaction.commit();
+}
+`),
+            },
+          ],
         },
       ],
     },
@@ -330,6 +344,7 @@ export class Orders {
     },
     {
       name: 'sends offsets by the name and with the arguments of librdkafka',
+      knownMiss: 'no fix renames a method',
       code: confluent(`
 export async function forward(consumer, topic, messages) {
   await producer.transaction();
@@ -347,6 +362,21 @@ export async function forward(consumer, topic, messages) {
           column: 9,
           endLine: 5,
           endColumn: 90,
+
+          suggestions: [
+            {
+              messageId: 'renameThenRest',
+              desc: 'Call `sendOffsets()` instead. This uncovers another problem, which is then reported.',
+              output: confluent(`
+export async function forward(consumer, topic, messages) {
+  await producer.transaction();
+  await producer.send({ topic: 'orders', messages });
+  await producer.sendOffsets([{ topic, partition: 0, offset: 1 }], consumer);
+  await producer.commit();
+}
+`),
+            },
+          ],
         },
       ],
     },
