@@ -1,6 +1,6 @@
 repos:
   - repo: REPOSITORY_URL
-    rev: 8994b49f507e7c7c7805afd8f56da2e8958a48aa
+    rev: 8d4b2c62b05318fe61a2fd5ab0bdc77f782f3be5
     hooks:
       - id: kafka-transactions
         args: [--fix]
