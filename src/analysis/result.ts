@@ -3,7 +3,7 @@
  * node belongs to the linted file.
  */
 import type { TSESTree } from '@typescript-eslint/utils';
-import type { FindingKind } from './checks/finding-kind.js';
+import type { FindingKind, KindAndDetail } from './checks/finding-kind.js';
 import type { CallStyle, ClientId, ErrorVariant } from '../clients/index.js';
 import type { Location } from './ir/instructions.js';
 import type { Operation, RowId } from '../taxonomy/index.js';
@@ -46,10 +46,9 @@ export interface Decision {
 }
 
 /** One mistake, with what its message and its fixes need. */
-export interface Finding {
-  readonly kind: FindingKind;
-  /** A variant of the kind that the message tells apart. */
-  readonly detail: string;
+export type Finding<Kind extends FindingKind = FindingKind> = KindAndDetail<Kind> & FindingFields;
+
+interface FindingFields {
   /** Where it is reported. */
   readonly node: TSESTree.Node;
   readonly client: ClientId;

@@ -1,4 +1,5 @@
 /* The timelines of a file as read-only data: for each transaction, what the program does after each error. */
+import type { FindingKind } from './checks/finding-kind.js';
 import type { TSESTree } from '@typescript-eslint/utils';
 import type { ClientId } from '../clients/index.js';
 import type { VariantTable } from './domain/variants.js';
@@ -90,7 +91,7 @@ export interface Timeline {
 export interface Coverage<Finding> {
   /** The finding that is reported for it; undefined if that is reported in another file. */
   readonly finding: Finding | undefined;
-  readonly kind: string;
+  readonly kind: FindingKind;
   readonly mask: bigint;
 }
 

@@ -1,7 +1,7 @@
 import type { TSESLint, TSESTree } from '@typescript-eslint/utils';
 import { analysisOf, isFileSkipped, reportedFindings, switchOn } from '../analysis/index.js';
 import type { Finding, NamedError } from '../analysis/result.js';
-import type { FindingKind } from '../analysis/checks/finding-kind.js';
+import type { FindingKind, KindIn } from '../analysis/checks/finding-kind.js';
 import { documentationUrl } from '../documentation-url.js';
 import type { Candidate, FixContext } from '../fixes/candidate.js';
 import { offersFor, type Offer } from '../fixes/offers.js';
@@ -34,14 +34,17 @@ export interface Message<MessageIds extends string> {
 }
 
 /** A rule's own part: which findings it takes, and what it says of each. */
-export interface RuleParts<MessageIds extends string> {
+export interface RuleParts<
+  MessageIds extends string,
+  Preset extends RuleDocs['preset'],
+  Kind extends KindIn<Preset>,
+> {
   readonly name: string;
   readonly meta: Pick<TSESLint.RuleMetaData<MessageIds>, 'fixable' | 'messages'> & {
-    readonly docs: RuleDocs;
+    readonly docs: RuleDocs & { readonly preset: Preset };
   };
-  readonly kinds: readonly FindingKind[];
-  /** `ofDetail` is the message that is named after the finding's detail, if there is one: `noId` for `no-id`. */
-  readonly message: (finding: Finding, ofDetail: MessageIds | undefined) => Message<NoInfer<MessageIds>>;
+  readonly kinds: readonly Kind[];
+  readonly message: (finding: Finding<NoInfer<Kind>>) => Message<NoInfer<MessageIds>>;
   /** The changes that may resolve a finding, best first. The first that passes verification is offered. */
   readonly candidates?: (context: FixContext) => readonly Candidate<NoInfer<MessageIds>>[];
 }
@@ -64,18 +67,13 @@ export type Rule = TSESLint.RuleModule<string, readonly [], RuleDocs> & {
  * Makes a rule. A file with no sign of a client is skipped; any other is analysed once, and the result is shared by
  * all rules.
  */
-export function createRule<MessageIds extends string>({
-  name,
-  meta,
-  kinds,
-  message,
-  candidates,
-}: RuleParts<MessageIds>): Rule {
+export function createRule<
+  MessageIds extends string,
+  Preset extends RuleDocs['preset'],
+  Kind extends KindIn<Preset>,
+>({ name, meta, kinds, message, candidates }: RuleParts<MessageIds, Preset, Kind>): Rule {
   const templates = { ...meta.messages, remote: REMOTE };
-  const ownMessageOf = (finding: Finding): Message<MessageIds> => {
-    const id = finding.detail.replaceAll(/-(\w)/g, (_, letter: string) => letter.toUpperCase());
-    return message(finding, id in meta.messages ? (id as MessageIds) : undefined);
-  };
+  const ownMessageOf = (finding: Finding): Message<MessageIds> => message(finding as Finding<Kind>);
   const messageOf = (finding: Finding): Required<Omit<Message<MessageIds | 'remote'>, 'about'>> => {
     const { messageId, about, data: own } = ownMessageOf(finding);
     const data = { ...wordsOf(finding, about), ...own };
@@ -104,7 +102,7 @@ export function createRule<MessageIds extends string>({
           const { sourceCode } = context;
           const analysis = analysisOf(sourceCode, context);
           const reported = reportedFindings(sourceCode, context);
-          const findings = reported.filter(({ kind }) => kinds.includes(kind));
+          const findings = reported.filter(({ kind }) => kinds.some((own) => own === kind));
           if (!analysis || findings.length === 0) return;
           const file = { reported, analysis, sourceCode };
           const offers = candidates && offersFor(findings, candidates, file, context);

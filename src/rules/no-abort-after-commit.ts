@@ -9,10 +9,14 @@ function messageIdOf({
   detail,
   client,
   isInConsumer,
-}: Finding): 'done' | 'doneInConsumer' | 'ended' | 'anyClient' | 'inDoubt' {
-  if (detail === 'done') return isInConsumer ? 'doneInConsumer' : 'done';
-  if (profileOf(client).behaviour.stuckAfterFailedEnd) return 'ended';
-  return breaksOnFailedEnd(client) ? 'anyClient' : 'inDoubt';
+}: Finding<'abort-after-commit'>): 'done' | 'doneInConsumer' | 'ended' | 'anyClient' | 'inDoubt' {
+  switch (detail) {
+    case 'done':
+      return isInConsumer ? 'doneInConsumer' : 'done';
+    case 'doubt':
+      if (profileOf(client).behaviour.stuckAfterFailedEnd) return 'ended';
+      return breaksOnFailedEnd(client) ? 'anyClient' : 'inDoubt';
+  }
 }
 
 export const noAbortAfterCommit = createRule({

@@ -5,15 +5,20 @@ import { abortHandling } from '../fixes/rules/no-abortable-handling-around-abort
 import { leavesProducerUsable, REPEATED_ABORT } from '../taxonomy/index.js';
 import { createRule } from './create-rule.js';
 
-function messageIdOf({
-  kind,
-  client,
-  detail,
-}: Finding): 'abortableTest' | 'sharedTest' | 'again' | 'anyClient' | 'ended' | 'neverTrue' {
-  if (kind === 'abortable-test') return detail === 'shared' ? 'sharedTest' : 'abortableTest';
-  if (detail === 'never-true') return 'neverTrue';
-  if (profileOf(client).behaviour.stuckAfterFailedEnd) return 'ended';
-  return breaksOnFailedEnd(client) ? 'anyClient' : 'again';
+type MessageId = 'abortableTest' | 'sharedTest' | 'again' | 'anyClient' | 'ended' | 'neverTrue';
+
+function messageIdOf({ client, detail }: Finding<'abortable-test' | 'abort-loop'>): MessageId {
+  switch (detail) {
+    case 'own':
+      return 'abortableTest';
+    case 'shared':
+      return 'sharedTest';
+    case 'never-true':
+      return 'neverTrue';
+    case 'repeated':
+      if (profileOf(client).behaviour.stuckAfterFailedEnd) return 'ended';
+      return breaksOnFailedEnd(client) ? 'anyClient' : 'again';
+  }
 }
 
 export const noAbortableHandlingAroundAbort = createRule({

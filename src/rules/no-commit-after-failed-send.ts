@@ -2,6 +2,8 @@ import { breaksOnFailedSend } from '../clients/possible-clients.js';
 import { surfacedSend } from '../fixes/rules/no-commit-after-failed-send.js';
 import { createRule } from './create-rule.js';
 
+const MESSAGE_IDS = { send: 'records', offsets: 'offsets' } as const;
+
 export const noCommitAfterFailedSend = createRule({
   name: 'no-commit-after-failed-send',
   meta: {
@@ -20,7 +22,7 @@ export const noCommitAfterFailedSend = createRule({
   },
   kinds: ['commit-after-failed-send'],
   message: (finding) => ({
-    messageId: finding.detail === 'offsets' ? 'offsets' : 'records',
+    messageId: MESSAGE_IDS[finding.detail],
     data: {
       advice: breaksOnFailedSend(finding.client)
         ? 'Abort instead, and recreate the producer.'

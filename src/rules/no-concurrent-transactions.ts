@@ -1,5 +1,15 @@
 import { createRule } from './create-rule.js';
 
+const MESSAGE_IDS = {
+  requests: 'requests',
+  partitions: 'partitions',
+  ticks: 'ticks',
+  calls: 'calls',
+  consumers: 'consumers',
+  'same-id': 'sameId',
+  'two-runners': 'twoRunners',
+} as const;
+
 export const noConcurrentTransactions = createRule({
   name: 'no-concurrent-transactions',
   meta: {
@@ -26,5 +36,5 @@ export const noConcurrentTransactions = createRule({
     },
   },
   kinds: ['concurrent'],
-  message: (_, ofDetail) => ({ messageId: ofDetail ?? 'calls' }),
+  message: ({ detail }) => ({ messageId: MESSAGE_IDS[detail] }),
 });

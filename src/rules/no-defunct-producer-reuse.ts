@@ -1,6 +1,14 @@
 import { createRule } from './create-rule.js';
 import { wordsOf } from './wording.js';
 
+const MESSAGE_IDS = {
+  reused: 'reused',
+  pooled: 'pooled',
+  'next-call': 'nextCall',
+  'failed-abort': 'failedAbort',
+  factory: 'factory',
+} as const;
+
 export const noDefunctProducerReuse = createRule({
   name: 'no-defunct-producer-reuse',
   meta: {
@@ -23,13 +31,10 @@ export const noDefunctProducerReuse = createRule({
     },
   },
   kinds: ['defunct-reuse'],
-  message(finding) {
-    const about = ['application-recoverable'] as const;
-    if (finding.detail === 'factory') return { messageId: 'factory' };
-    if (finding.detail === 'failed-abort') return { messageId: 'failedAbort' };
-    if (finding.detail !== 'next-call')
-      return { messageId: finding.detail === 'pooled' ? 'pooled' : 'reused', about };
+  message: (finding) => ({
+    messageId: MESSAGE_IDS[finding.detail],
+    about: ['application-recoverable'],
     // The message of a remote finding already ends with a place in that file.
-    return { messageId: 'nextCall', about, data: finding.remote ? { call: wordsOf(finding).method } : {} };
-  },
+    data: finding.remote && finding.detail === 'next-call' ? { call: wordsOf(finding).method } : {},
+  }),
 });

@@ -2,6 +2,15 @@ import { profileOf } from '../clients/index.js';
 import { awaited } from '../fixes/rules/no-floating-transaction-call.js';
 import { createRule } from './create-rule.js';
 
+const MESSAGE_IDS = {
+  'never-awaited': 'neverAwaited',
+  'before-end': 'beforeEnd',
+  'before-close': 'beforeClose',
+  race: 'race',
+  dropped: 'dropped',
+  unhandled: 'unhandled',
+} as const;
+
 export const noFloatingTransactionCall = createRule({
   name: 'no-floating-transaction-call',
   meta: {
@@ -30,14 +39,14 @@ export const noFloatingTransactionCall = createRule({
     },
   },
   kinds: ['floating'],
-  message(finding, ofDetail) {
-    const { client, operation, hasRunner } = finding;
+  message(finding) {
+    const { client, operation, hasRunner, detail } = finding;
     // The runner waits for the calls of its work before it commits.
-    const id = hasRunner && ofDetail === 'beforeEnd' ? 'dropped' : ofDetail;
+    const id = hasRunner && detail === 'before-end' ? 'dropped' : MESSAGE_IDS[detail];
     const advice = hasRunner ? 'and act on its `outcome`.' : 'then recreate the producer or exit.';
     const givesHandle = operation === 'begin' && profileOf(client).behaviour.operationsOn === 'handle';
     return {
-      messageId: id === 'neverAwaited' && givesHandle ? 'notYetBegun' : (id ?? 'neverAwaited'),
+      messageId: id === 'neverAwaited' && givesHandle ? 'notYetBegun' : id,
       data: { advice },
     };
   },

@@ -1,6 +1,8 @@
 import { createRule } from './create-rule.js';
 import { restartAdvice } from './wording.js';
 
+const MESSAGE_IDS = { 'same-work': 'sameWork', endless: 'endless' } as const;
+
 export const noFutileRetry = createRule({
   name: 'no-futile-retry',
   meta: {
@@ -16,7 +18,7 @@ export const noFutileRetry = createRule({
   },
   kinds: ['futile-retry'],
   message: (finding) => ({
-    messageId: finding.detail === 'endless' ? 'endless' : 'sameWork',
+    messageId: MESSAGE_IDS[finding.detail],
     about: finding.detail === 'endless' ? undefined : ['application-recoverable'],
     data: {
       advice: finding.isInConsumer

@@ -19,6 +19,6 @@ export const noOperationOutsideTransaction = createRule({
     },
   },
   kinds: ['outside'],
-  message: (_, ofDetail) => ({ messageId: ofDetail ?? 'outside' }),
+  message: ({ detail }) => ({ messageId: detail }),
   candidates: insideTransaction,
 });

@@ -1,6 +1,9 @@
 import { createRule } from './create-rule.js';
 import { restartAdvice } from './wording.js';
 
+const MESSAGE_IDS = { doubt: 'inDoubt', done: 'done', redelivered: 'redelivered' } as const;
+const RUNNER_MESSAGE_IDS = { doubt: 'runInDoubt', done: 'runDone', redelivered: 'runRedelivered' } as const;
+
 export const noReplayAfterCommit = createRule({
   name: 'no-replay-after-commit',
   meta: {
@@ -29,9 +32,6 @@ export const noReplayAfterCommit = createRule({
     const advice = recreatesProducer
       ? 'Recreate the consumer too, so that it restarts from the committed offsets.'
       : restartAdvice(finding);
-    if (detail === 'redelivered')
-      return { messageId: hasRunner ? 'runRedelivered' : 'redelivered', data: { advice } };
-    if (detail === 'done') return { messageId: hasRunner ? 'runDone' : 'done' };
-    return { messageId: hasRunner ? 'runInDoubt' : 'inDoubt' };
+    return { messageId: (hasRunner ? RUNNER_MESSAGE_IDS : MESSAGE_IDS)[detail], data: { advice } };
   },
 });

@@ -15,6 +15,15 @@ function adviceFor(finding: Finding): string {
     : 'Abort; retry only failed sends in a new transaction.';
 }
 
+const MESSAGE_IDS = {
+  loop: 'loop',
+  handler: 'handler',
+  offsets: 'offsets',
+  commit: 'commit',
+  race: 'race',
+  'never-true': 'neverTrue',
+} as const;
+
 export const noTransactionalSendRetry = createRule({
   name: 'no-transactional-send-retry',
   meta: {
@@ -39,8 +48,8 @@ export const noTransactionalSendRetry = createRule({
     },
   },
   kinds: ['resend'],
-  message: (finding, ofDetail) => ({
-    messageId: ofDetail ?? 'handler',
+  message: (finding) => ({
+    messageId: MESSAGE_IDS[finding.detail],
     about: RESEND.categories,
     data: { advice: adviceFor(finding) },
   }),

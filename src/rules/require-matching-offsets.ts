@@ -1,6 +1,13 @@
 import { methodsOf } from '../clients/index.js';
 import { createRule } from './create-rule.js';
 
+const MESSAGE_IDS = {
+  missing: 'missing',
+  unresolved: 'unresolved',
+  'early-exit': 'unfinished',
+  watermark: 'watermark',
+} as const;
+
 export const requireMatchingOffsets = createRule({
   name: 'require-matching-offsets',
   meta: {
@@ -20,14 +27,13 @@ export const requireMatchingOffsets = createRule({
     },
   },
   kinds: ['missing-offsets', 'unfinished-batch'],
-  message: ({ kind, client, hasRunner }, ofDetail) => {
-    if (ofDetail || kind === 'unfinished-batch') return { messageId: ofDetail ?? 'unfinished' };
+  message: ({ detail, client, hasRunner }) => {
     // The runner promisifies librdkafka's method under another name.
     const names =
       hasRunner && client === 'rdkafka'
         ? ['sendOffsets']
         : methodsOf(client, 'sendOffsets').map(({ name }) => name);
     const methods = [...new Set(names)].map((name) => `\`${name}()\``).join(' and ');
-    return { messageId: 'missing', data: { methods } };
+    return { messageId: MESSAGE_IDS[detail], data: { methods } };
   },
 });

@@ -1,6 +1,8 @@
 import { nextOffset } from '../fixes/rules/require-next-offset.js';
 import { createRule } from './create-rule.js';
 
+const MESSAGE_IDS = { offset: 'rawOffset', record: 'rawRecord', appended: 'appendedDigit' } as const;
+
 export const requireNextOffset = createRule({
   name: 'require-next-offset',
   meta: {
@@ -19,13 +21,6 @@ export const requireNextOffset = createRule({
     },
   },
   kinds: ['raw-offset'],
-  message: (finding) => ({
-    messageId:
-      finding.detail === 'record'
-        ? 'rawRecord'
-        : finding.detail === 'appended'
-          ? 'appendedDigit'
-          : 'rawOffset',
-  }),
+  message: ({ detail }) => ({ messageId: MESSAGE_IDS[detail] }),
   candidates: nextOffset,
 });

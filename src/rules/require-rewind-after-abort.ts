@@ -2,6 +2,8 @@ import { breaksOnFailedSend } from '../clients/possible-clients.js';
 import { redelivered } from '../fixes/rules/require-rewind-after-abort.js';
 import { createRule } from './create-rule.js';
 
+const MESSAGE_IDS = { 'next-record': 'skipped', 'dead-letter': 'deadLetter' } as const;
+
 export const requireRewindAfterAbort = createRule({
   name: 'require-rewind-after-abort',
   meta: {
@@ -20,8 +22,8 @@ export const requireRewindAfterAbort = createRule({
     },
   },
   kinds: ['missing-rewind', 'early-resolve'],
-  message: ({ kind, client, hasRunner }, ofDetail) => ({
-    messageId: kind === 'early-resolve' ? 'resolved' : (ofDetail ?? 'skipped'),
+  message: ({ kind, detail, client, hasRunner }) => ({
+    messageId: kind === 'early-resolve' ? 'resolved' : MESSAGE_IDS[detail],
     data: {
       advice: hasRunner
         ? 'Whatever the `outcome`, rewind the consumer to its committed offsets, or exit.'

@@ -2,6 +2,14 @@ import { transactionEnd } from '../fixes/rules/require-transaction-end.js';
 import { createRule } from './create-rule.js';
 import { wordsOf } from './wording.js';
 
+const MESSAGE_IDS = {
+  throws: 'throws',
+  returns: 'returns',
+  stranded: 'stranded',
+  again: 'again',
+  'refused-commit': 'refusedCommit',
+} as const;
+
 export const requireTransactionEnd = createRule({
   name: 'require-transaction-end',
   meta: {
@@ -27,8 +35,8 @@ export const requireTransactionEnd = createRule({
     },
   },
   kinds: ['left-open'],
-  message: (finding, ofDetail) => ({
-    messageId: ofDetail ?? 'returns',
+  message: (finding) => ({
+    messageId: MESSAGE_IDS[finding.detail],
     data: { where: finding.related ? ` ${wordsOf(finding).at}` : '' },
   }),
   candidates: (context) => (context.finding.detail === 'refused-commit' ? [] : transactionEnd(context)),

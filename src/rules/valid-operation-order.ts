@@ -1,5 +1,15 @@
 import { createRule } from './create-rule.js';
 
+const MESSAGE_IDS = {
+  'not-connected': 'notConnected',
+  'not-initialised': 'notInitialised',
+  'second-init': 'secondInit',
+  'not-begun': 'notBegun',
+  'no-transaction': 'noTransaction',
+  ended: 'ended',
+  'ended-before': 'endedBefore',
+} as const;
+
 export const validOperationOrder = createRule({
   name: 'valid-operation-order',
   meta: {
@@ -23,5 +33,5 @@ export const validOperationOrder = createRule({
     },
   },
   kinds: ['invalid-order'],
-  message: (_, ofDetail) => ({ messageId: ofDetail ?? 'noTransaction' }),
+  message: ({ detail }) => ({ messageId: MESSAGE_IDS[detail] }),
 });

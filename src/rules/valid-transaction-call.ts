@@ -1,5 +1,15 @@
 import { createRule } from './create-rule.js';
 
+const MESSAGE_IDS = {
+  'discarded-handle': 'discardedHandle',
+  'useless-callback': 'uselessCallback',
+  'ignored-callback': 'ignoredCallback',
+  'no-promise': 'noPromise',
+  'foreign-method': 'foreignMethod',
+  arguments: 'arguments',
+  'no-group': 'noGroup',
+} as const;
+
 export const validTransactionCall = createRule({
   name: 'valid-transaction-call',
   meta: {
@@ -24,10 +34,10 @@ export const validTransactionCall = createRule({
     },
   },
   kinds: ['invalid-call'],
-  message(finding, ofDetail) {
+  message(finding) {
     const { method, absent, advice } = finding.quoted ?? {};
     return {
-      messageId: absent === undefined ? (ofDetail ?? 'foreignMethod') : 'missingProperty',
+      messageId: absent === undefined ? MESSAGE_IDS[finding.detail] : 'missingProperty',
       data: {
         ...(method !== undefined && { method: `\`${method}()\`` }),
         ...(advice === '' && { advice: 'Remove the call.' }),

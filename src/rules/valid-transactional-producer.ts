@@ -1,6 +1,16 @@
 import { requiredSetting } from '../fixes/rules/valid-transactional-producer.js';
 import { createRule } from './create-rule.js';
 
+const MESSAGE_IDS = {
+  'no-id': 'noId',
+  'random-id': 'randomId',
+  'random-by-default': 'randomByDefault',
+  'misplaced-id': 'misplacedId',
+  setting: 'setting',
+  'fenced-on-restart': 'fencedOnRestart',
+  'long-timeout': 'longTimeout',
+} as const;
+
 export const validTransactionalProducer = createRule({
   name: 'valid-transactional-producer',
   meta: {
@@ -26,6 +36,6 @@ export const validTransactionalProducer = createRule({
     },
   },
   kinds: ['invalid-producer'],
-  message: (_, ofDetail) => ({ messageId: ofDetail ?? 'noId' }),
+  message: ({ detail }) => ({ messageId: MESSAGE_IDS[detail] }),
   candidates: requiredSetting,
 });

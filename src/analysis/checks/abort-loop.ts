@@ -37,6 +37,7 @@ export const abortLoop: Check = (context) => {
         if (fault.site === abort || !cleanUps.has(abort))
           reportFault(context, fault, {
             kind: 'abort-loop',
+            detail: 'repeated',
             site: repetitionOf(context.m, error, fault, abort),
             offender: abort,
             related: abort,

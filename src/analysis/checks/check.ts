@@ -7,12 +7,12 @@ import type { Machine } from '../engine/machine.js';
 import type { ErrorTests } from '../kafka/error-tests.js';
 import type { Observer } from '../kafka/events.js';
 import type { Operation } from '../../taxonomy/index.js';
-import type { FindingKind } from './finding-kind.js';
+import type { KindAndDetail } from './finding-kind.js';
 
 /** A finding in terms of sites; `analysis/` maps them to the linted file's nodes. */
-export interface Report {
-  readonly kind: FindingKind;
-  readonly detail?: string;
+export type Report = KindAndDetail & ReportFields;
+
+interface ReportFields {
   readonly site: Site;
   readonly client: ClientId;
   readonly operation: Operation;
@@ -74,7 +74,7 @@ export const about = ({ client, operation, site }: Pick<Report, 'client' | 'oper
 export function reportFault(
   { report }: Pick<CheckContext, 'report'>,
   fault: Fault,
-  parts: Omit<Report, 'client' | 'operation' | 'call' | 'fault'>,
+  parts: KindAndDetail & Omit<ReportFields, 'client' | 'operation' | 'call' | 'fault'>,
 ): void {
   if (!fault.call) return;
   const { client, operation } = fault.call.table;

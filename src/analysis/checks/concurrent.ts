@@ -15,6 +15,7 @@ import type { ClientCall, OperationEvent } from '../kafka/events.js';
 import { isLibraryModel } from '../models/index.js';
 import type { Check, Report } from './check.js';
 import { GUARDED, Guards } from './guards.js';
+import type { DetailOf } from './finding-kind.js';
 
 /** Whether a producer is made by, or chosen for, the invocation that starts at `root`. */
 function isPerInvocation(value: Value, root: Site): boolean {
@@ -90,7 +91,7 @@ export const concurrent: Check = ({ m, report }) => {
     [...m.shared.values()].some(
       (object) => (object.kind === 'list' || object.kind === 'map') && contentsOf(object).includes(producer),
     );
-  const overlapOf = (event: OperationEvent): string | undefined => {
+  const overlapOf = (event: OperationEvent): DetailOf<'concurrent'> | undefined => {
     const { producer, state, site, runner } = event;
     const { overlap } = traitsOf(m.entry);
     if (!runner && hasUnawaitedTransaction(event)) return 'calls';

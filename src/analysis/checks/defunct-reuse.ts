@@ -6,13 +6,19 @@ import { defunctVariants, sequenceBreakingVariants, unusableVariants } from '../
 import { isOnProducer, relationOf } from '../kafka/transitions.js';
 import { certainFaults, reportFault, type Check } from './check.js';
 import { callFrom } from './places.js';
+import type { DetailOf } from './finding-kind.js';
 
 /** Where to report: the call that leads to the operation, in the handler or else in the loop that continued after the error. */
 const placeOf = ({ loop }: ErrorRecord, { handler }: Fault, site: Site): Site =>
   callFrom(handler && isWithin(site, handler) ? handler : loop, site);
 
 export const defunctReuse: Check = (context) => {
-  const report = (error: ErrorRecord, site: Site, detail: string, effect = unusableVariants): void => {
+  const report = (
+    error: ErrorRecord,
+    site: Site,
+    detail: DetailOf<'defunct-reuse'>,
+    effect = unusableVariants,
+  ): void => {
     // Errors of an abort are skipped: the error that led to the abort is the one to report.
     if (
       !error.table ||

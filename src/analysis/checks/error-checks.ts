@@ -109,7 +109,7 @@ function reportAbortableTests(
     const { client } = fault.call.table;
     report({
       kind: 'abortable-test',
-      detail: isShared ? 'shared' : '',
+      detail: isShared ? 'shared' : 'own',
       site: callFrom(fault.handler, site),
       offender: site,
       client,
@@ -150,7 +150,7 @@ function reportDeadTests(
     const { client, operation } = fault.call.table;
     report({
       kind: 'dead-test',
-      detail: record.ofRunner === 'error' ? 'runner' : '',
+      detail: record.ofRunner === 'error' ? 'runner' : 'unmatched',
       site: record.site,
       client,
       operation,

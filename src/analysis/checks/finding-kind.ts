@@ -1,27 +1,118 @@
-/** The kind of a mistake. Each kind belongs to one rule. */
-export type FindingKind =
-  | 'resend'
-  | 'abortable-test'
-  | 'abort-loop'
-  | 'swallowed'
-  | 'abort-after-commit'
-  | 'replay'
-  | 'commit-after-failed-send'
-  | 'left-open'
-  | 'futile-retry'
-  | 'defunct-reuse'
-  | 'floating'
-  | 'outside'
-  | 'unguarded-abort'
-  | 'dead-test'
-  | 'invalid-call'
-  | 'invalid-producer'
-  | 'raw-offset'
-  | 'missing-rewind'
-  | 'early-resolve'
-  | 'missing-offsets'
-  | 'unfinished-batch'
-  | 'concurrent'
-  | 'parallel-sends'
-  | 'invalid-order'
-  | 'auto-commit';
+/* The kinds of mistakes that the checks report. Each kind belongs to one rule. */
+
+/** For each kind, its details: the cases that a message, a trace or a fix tells apart. A kind with one case has `undefined`. */
+interface Details {
+  resend: 'loop' | 'handler' | 'offsets' | 'commit' | 'race' | 'never-true';
+  'abortable-test': 'own' | 'shared';
+  'abort-loop': 'repeated' | 'never-true';
+  swallowed: 'untested' | 'listed' | 'skipped';
+  'abort-after-commit': 'doubt' | 'done';
+  replay: 'doubt' | 'done' | 'redelivered';
+  'commit-after-failed-send': 'send' | 'offsets';
+  'left-open': 'throws' | 'returns' | 'stranded' | 'again' | 'refused-commit';
+  'futile-retry': 'same-work' | 'endless';
+  'defunct-reuse': 'reused' | 'pooled' | 'next-call' | 'failed-abort' | 'factory';
+  floating: 'never-awaited' | 'before-end' | 'before-close' | 'race' | 'dropped' | 'unhandled';
+  outside: 'outside' | 'rejects' | 'consumer';
+  'unguarded-abort': undefined;
+  'dead-test': 'unmatched' | 'runner' | 'repeats' | 'recovers';
+  'invalid-call':
+    | 'discarded-handle'
+    | 'useless-callback'
+    | 'ignored-callback'
+    | 'no-promise'
+    | 'foreign-method'
+    | 'arguments'
+    | 'no-group';
+  'invalid-producer':
+    | 'no-id'
+    | 'random-id'
+    | 'random-by-default'
+    | 'misplaced-id'
+    | 'setting'
+    | 'fenced-on-restart'
+    | 'long-timeout';
+  'raw-offset': 'offset' | 'record' | 'appended';
+  'missing-rewind': 'next-record' | 'dead-letter';
+  'early-resolve': undefined;
+  'missing-offsets': 'missing' | 'unresolved';
+  'unfinished-batch': 'early-exit' | 'watermark';
+  concurrent: 'requests' | 'partitions' | 'ticks' | 'calls' | 'consumers' | 'same-id' | 'two-runners';
+  'parallel-sends': undefined;
+  'invalid-order':
+    | 'not-connected'
+    | 'not-initialised'
+    | 'second-init'
+    | 'not-begun'
+    | 'no-transaction'
+    | 'ended'
+    | 'ended-before';
+  'auto-commit': 'options' | 'native' | 'settings';
+}
+
+export type FindingKind = keyof Details;
+
+export type DetailOf<Kind extends FindingKind> = Details[Kind];
+
+/** A kind with one of its own details. Testing `kind` narrows `detail`. */
+export type KindAndDetail<Kind extends FindingKind = FindingKind> = {
+  [One in Kind]: Details[One] extends undefined
+    ? { readonly kind: One; readonly detail?: undefined }
+    : { readonly kind: One; readonly detail: Details[One] };
+}[Kind];
+
+/** A table with a row for every kind. A row is one value, or has a value for every detail of the kind. */
+export type ByDetail<Value extends string | boolean | undefined> = {
+  readonly [Kind in FindingKind]:
+    Value | ([Details[Kind]] extends [string] ? Readonly<Record<Details[Kind], Value>> : never);
+};
+
+export function valueFor<Value extends string | boolean | undefined>(
+  table: ByDetail<Value>,
+  { kind, detail }: KindAndDetail,
+): Value {
+  const row: unknown = table[kind];
+  return (typeof row === 'object' && detail ? (row as Record<typeof detail, Value>)[detail] : row) as Value;
+}
+
+interface KindTraits {
+  /** The first preset that has the kind's rule. A rule that names another preset does not compile. */
+  readonly preset: 'recommended' | 'strict';
+  /** It is about what the program does after an error, and so marks a cell of the handling map. */
+  readonly isAboutHandling: boolean;
+  /** It is not reported for a producer that was recognised only by its methods. */
+  readonly needsExactClient: boolean;
+}
+
+export const KINDS = {
+  resend: { preset: 'recommended', isAboutHandling: true, needsExactClient: false },
+  'abortable-test': { preset: 'recommended', isAboutHandling: true, needsExactClient: false },
+  'abort-loop': { preset: 'recommended', isAboutHandling: true, needsExactClient: false },
+  swallowed: { preset: 'recommended', isAboutHandling: true, needsExactClient: false },
+  'abort-after-commit': { preset: 'recommended', isAboutHandling: true, needsExactClient: false },
+  replay: { preset: 'recommended', isAboutHandling: true, needsExactClient: false },
+  'commit-after-failed-send': { preset: 'recommended', isAboutHandling: true, needsExactClient: false },
+  'left-open': { preset: 'recommended', isAboutHandling: true, needsExactClient: false },
+  'futile-retry': { preset: 'recommended', isAboutHandling: true, needsExactClient: false },
+  'defunct-reuse': { preset: 'recommended', isAboutHandling: true, needsExactClient: false },
+  floating: { preset: 'recommended', isAboutHandling: true, needsExactClient: false },
+  outside: { preset: 'recommended', isAboutHandling: false, needsExactClient: false },
+  'unguarded-abort': { preset: 'strict', isAboutHandling: true, needsExactClient: false },
+  'dead-test': { preset: 'recommended', isAboutHandling: false, needsExactClient: true },
+  'invalid-call': { preset: 'recommended', isAboutHandling: false, needsExactClient: true },
+  'invalid-producer': { preset: 'strict', isAboutHandling: false, needsExactClient: false },
+  'raw-offset': { preset: 'recommended', isAboutHandling: false, needsExactClient: false },
+  'missing-rewind': { preset: 'strict', isAboutHandling: true, needsExactClient: false },
+  'early-resolve': { preset: 'strict', isAboutHandling: false, needsExactClient: false },
+  'missing-offsets': { preset: 'strict', isAboutHandling: false, needsExactClient: false },
+  'unfinished-batch': { preset: 'strict', isAboutHandling: false, needsExactClient: false },
+  concurrent: { preset: 'recommended', isAboutHandling: false, needsExactClient: true },
+  'parallel-sends': { preset: 'strict', isAboutHandling: false, needsExactClient: false },
+  'invalid-order': { preset: 'strict', isAboutHandling: false, needsExactClient: true },
+  'auto-commit': { preset: 'strict', isAboutHandling: false, needsExactClient: false },
+} as const satisfies Record<FindingKind, KindTraits>;
+
+/** The kinds whose rules a preset is the first to turn on. */
+export type KindIn<Preset extends KindTraits['preset']> = {
+  [Kind in FindingKind]: (typeof KINDS)[Kind]['preset'] extends Preset ? Kind : never;
+}[FindingKind];

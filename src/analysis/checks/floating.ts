@@ -13,6 +13,7 @@ import { CLIENT_METHODS } from '../selection/relevance.js';
 import { about, certainFaults, type Check } from './check.js';
 import { outliving } from './exits.js';
 import { divergence, userSite } from './places.js';
+import type { DetailOf } from './finding-kind.js';
 
 const isDirect = ({ site, call }: Pending): boolean => site === call.site;
 
@@ -67,7 +68,11 @@ function isCommitBeforeFinally({ project }: Machine, { call, site }: Pending, cl
 }
 
 export const floating: Check = ({ m, report }) => {
-  const note = ({ site, call }: Pick<Pending, 'site' | 'call'>, detail: string, related: Site): void => {
+  const note = (
+    { site, call }: Pick<Pending, 'site' | 'call'>,
+    detail: DetailOf<'floating'>,
+    related: Site,
+  ): void => {
     report({
       ...about({ ...call.table, site: call.site }),
       kind: 'floating',

@@ -17,6 +17,7 @@ import type { ClientCall } from '../kafka/events.js';
 import { isModelCode } from '../project/project.js';
 import type { Operation } from '../../taxonomy/index.js';
 import { about, type Check, type Report } from './check.js';
+import type { DetailOf } from './finding-kind.js';
 
 /** Whether an argument certainly does not have the shape that a method expects. An unknown value is assumed to be correct. */
 function isMismatch(state: State, value: Value, shape: ArgumentShape): boolean {
@@ -102,7 +103,7 @@ function adviceFor(client: ClientId, type: string, operation: Operation): string
 const mentions = (value: Value, name: string): boolean =>
   value.kind === 'term' && (fieldNameOf(value) === name || value.args.some((arg) => mentions(arg, name)));
 
-function detailOf(event: ClientCall, usesGetter: boolean): string | undefined {
+function detailOf(event: ClientCall, usesGetter: boolean): DetailOf<'invalid-call'> | undefined {
   const { method, client, invocation } = event;
   const { operation, style } = method;
   const { args, rest, code } = invocation;

@@ -10,15 +10,9 @@ import { Flag, hasFlag, PROGRESS } from '../domain/values.js';
 import type { OperationEvent } from '../kafka/events.js';
 import { relationOf } from '../kafka/transitions.js';
 import { about, certainFaults, type Check, type Report } from './check.js';
+import type { DetailOf } from './finding-kind.js';
 
-type Refusal =
-  | 'not-connected'
-  | 'not-initialised'
-  | 'second-init'
-  | 'not-begun'
-  | 'no-transaction'
-  | 'ended'
-  | 'ended-before';
+type Refusal = DetailOf<'invalid-order'>;
 
 /** Why an operation fails, if the producer is not connected, not initialised, or initialised twice. */
 function setupRefusal({ operation, session: { setup }, client }: OperationEvent): Refusal | undefined {

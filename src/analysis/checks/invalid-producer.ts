@@ -14,16 +14,10 @@ import { durationOf, LONGEST_TRANSACTION } from '../models/events.js';
 import { hasTestName } from '../project/test-files.js';
 import type { Check } from './check.js';
 import { isExportedOrReturned } from './exits.js';
+import type { DetailOf } from './finding-kind.js';
 
 interface Problem {
-  readonly detail:
-    | 'no-id'
-    | 'random-id'
-    | 'random-by-default'
-    | 'misplaced-id'
-    | 'setting'
-    | 'fenced-on-restart'
-    | 'long-timeout';
+  readonly detail: DetailOf<'invalid-producer'>;
   readonly at: Location | undefined;
   readonly quoted?: Readonly<Record<string, string>>;
 }

@@ -8,6 +8,7 @@ import { maskOf } from '../domain/variants.js';
 import { about, certainFaults, type Check, type Report } from './check.js';
 import { isExportedOrReturned, outliving } from './exits.js';
 import { Transactions } from './places.js';
+import type { DetailOf } from './finding-kind.js';
 
 /**
  * Whether an error leaves a transaction that must be aborted. It does not after a fatal error or a recovery, and the outcome of
@@ -46,7 +47,7 @@ export const leftOpen: Check = ({ m, report }) => {
     state.errors.every(needsAbort);
   const describe = (
     { client, begin: site }: Session,
-    detail: string,
+    detail: DetailOf<'left-open'>,
     related?: Site,
     earlier?: Fault,
   ): Report[] =>

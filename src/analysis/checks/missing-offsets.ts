@@ -62,7 +62,15 @@ export const missingOffsets: Check = ({ m, report }) => {
           !withOffsets.has(producer) &&
           !isMirror(producers.get(producer))
         )
-          report({ kind: 'missing-offsets', site, client, operation: 'begin', call: begin, related: begin });
+          report({
+            kind: 'missing-offsets',
+            detail: 'missing',
+            site,
+            client,
+            operation: 'begin',
+            call: begin,
+            related: begin,
+          });
     },
   };
 };

@@ -175,7 +175,7 @@ export const missingRewind: Check = ({ m, report }) => {
         report({
           ...about(sent),
           kind: 'missing-rewind',
-          detail: deadLetters.get(fault.begin)?.handler === fault.handler ? 'dead-letter' : '',
+          detail: deadLetters.get(fault.begin)?.handler === fault.handler ? 'dead-letter' : 'next-record',
           site: fault.handler,
           offender: abort,
           related: abort,

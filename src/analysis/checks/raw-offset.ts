@@ -7,6 +7,7 @@ import type { State } from '../domain/state.js';
 import { fieldNameOf, nameIn, shapeOf, type Term, type Value, type Values } from '../domain/values.js';
 import type { Location } from '../ir/instructions.js';
 import { about, type Check } from './check.js';
+import type { DetailOf } from './finding-kind.js';
 
 const TO_NUMBER: ReadonlySet<string> = new Set(['Number', 'BigInt', 'parseInt', 'unary+', 'Math.max']);
 
@@ -110,7 +111,7 @@ export const rawOffset: Check = ({ m, report }) => ({
       return;
     const consumed = new Consumed(m.values);
     const isText = profileOf(client).behaviour.offsets === 'string';
-    const detailOf = (value: Value, isField: boolean): string | undefined => {
+    const detailOf = (value: Value, isField: boolean): DetailOf<'raw-offset'> | undefined => {
       if (!isField) return consumed.isRecord(value) || consumed.isList(value) ? 'record' : undefined;
       return consumed.isOffset(value)
         ? 'offset'

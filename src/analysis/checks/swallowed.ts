@@ -176,7 +176,7 @@ export const swallowed: Check = (context) => {
         if (fault.handler && !isExcused && !isReactedTo(suspect))
           reportFault(context, fault, {
             kind: 'swallowed',
-            detail: isListed(fault) ? 'listed' : '',
+            detail: isListed(fault) ? 'listed' : 'untested',
             site: fault.handler,
           });
       }

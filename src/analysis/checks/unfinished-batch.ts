@@ -94,7 +94,13 @@ export const unfinishedBatch: Check = ({ m, report }) => {
     finish() {
       for (const { site, sends, collects, hasOther, offsets, commit } of loops.values())
         if (offsets && commit && (sends || collects) && !hasOther)
-          report({ ...about(offsets), kind: 'unfinished-batch', site, related: offsets.site });
+          report({
+            ...about(offsets),
+            kind: 'unfinished-batch',
+            detail: 'early-exit',
+            site,
+            related: offsets.site,
+          });
     },
   };
 };

@@ -1,6 +1,6 @@
 /* The steps that lead to a finding, each at its real place. They come from the sites of the report, and need no further run. */
 import type { Report } from '../checks/check.js';
-import type { FindingKind } from '../checks/finding-kind.js';
+import { valueFor, type ByDetail } from '../checks/finding-kind.js';
 import { assumedBranchOf } from '../checks/never-true.js';
 import { isBefore, userSite } from '../checks/places.js';
 import type { Choice, Fault } from '../domain/errors.js';
@@ -15,30 +15,67 @@ const CAUGHT = 'the error is caught here';
 
 type Step = readonly [site: Site | undefined, message: string];
 
-/** What the wrong action does, by kind or by kind and detail. The other kinds are not about an error's path. */
-const ACTIONS: Partial<Record<FindingKind | `${FindingKind} ${string}`, string>> = {
-  resend: 'the same records are sent again, without an abort',
-  'resend never-true': 'the same records would be sent again, if the test were corrected',
-  'abort-loop never-true': 'the transaction would be aborted again, if the test were corrected',
+const RESENT = 'the same records are sent again, without an abort';
+const SWALLOWED = 'this handler neither passes the error on nor replaces the producer';
+const REPLAYED = 'the same records are sent again in a new transaction';
+const LEFT_OPEN = 'the transaction that began here stays open';
+
+/** The last step of each trace, which is the wrong action. Undefined for a kind that is not about an error's path. */
+const ACTIONS: ByDetail<string | undefined> = {
+  resend: {
+    loop: RESENT,
+    handler: RESENT,
+    offsets: RESENT,
+    commit: RESENT,
+    race: RESENT,
+    'never-true': 'the same records would be sent again, if the test were corrected',
+  },
   'abortable-test': 'this tests for an abortable error',
-  'abort-loop': 'the transaction is aborted again',
-  swallowed: 'this handler neither passes the error on nor replaces the producer',
-  'swallowed skipped': 'this handler keeps the producer',
+  'abort-loop': {
+    repeated: 'the transaction is aborted again',
+    'never-true': 'the transaction would be aborted again, if the test were corrected',
+  },
+  swallowed: { untested: SWALLOWED, listed: SWALLOWED, skipped: 'this handler keeps the producer' },
   'abort-after-commit': 'the abort follows the commit',
-  replay: 'the same records are sent again in a new transaction',
-  'replay redelivered': 'the error reaches the consumer, which delivers the same records again',
+  replay: {
+    doubt: REPLAYED,
+    done: REPLAYED,
+    redelivered: 'the error reaches the consumer, which delivers the same records again',
+  },
   'commit-after-failed-send': 'the transaction is committed anyway',
-  'futile-retry': 'the same producer is tried again',
-  'futile-retry endless': 'this is tried again without a limit',
-  'defunct-reuse': 'the same producer is used again',
-  'defunct-reuse pooled': 'the producer is kept for reuse',
-  'defunct-reuse next-call': 'the next call begins on the same producer',
-  'defunct-reuse failed-abort': 'the abort fails too, so the next call begins on the same producer',
-  'defunct-reuse factory': 'the runner asks for a new producer, and gets the same one',
+  'futile-retry': {
+    'same-work': 'the same producer is tried again',
+    endless: 'this is tried again without a limit',
+  },
+  'defunct-reuse': {
+    reused: 'the same producer is used again',
+    pooled: 'the producer is kept for reuse',
+    'next-call': 'the next call begins on the same producer',
+    'failed-abort': 'the abort fails too, so the next call begins on the same producer',
+    factory: 'the runner asks for a new producer, and gets the same one',
+  },
   'unguarded-abort': 'the abort fails, and its error replaces the first',
   'missing-rewind': 'this handler goes on without rewinding the consumer',
-  'left-open refused-commit': 'the next transaction begins without an abort',
-  'left-open': 'the transaction that began here stays open',
+  'left-open': {
+    throws: LEFT_OPEN,
+    returns: LEFT_OPEN,
+    stranded: LEFT_OPEN,
+    again: LEFT_OPEN,
+    'refused-commit': 'the next transaction begins without an abort',
+  },
+  floating: undefined,
+  outside: undefined,
+  'dead-test': undefined,
+  'invalid-call': undefined,
+  'invalid-producer': undefined,
+  'raw-offset': undefined,
+  'early-resolve': undefined,
+  'missing-offsets': undefined,
+  'unfinished-batch': undefined,
+  concurrent: undefined,
+  'parallel-sends': undefined,
+  'invalid-order': undefined,
+  'auto-commit': undefined,
 };
 
 const SUBJECTS: Partial<Record<Operation, string>> = {
@@ -118,8 +155,8 @@ function withOmission(steps: readonly Step[], { kind, site, offender }: Report, 
 }
 
 function stepsOf(report: Report, error: NamedError | undefined): Step[] {
-  const { kind, detail = '', related, site, offender = site, earlier } = report;
-  const action = ACTIONS[`${kind} ${detail}`] ?? ACTIONS[kind];
+  const { kind, detail, related, site, offender = site, earlier } = report;
+  const action = valueFor(ACTIONS, report);
   const fault = earlier ?? report.fault;
   if (action === undefined || (!fault && detail !== 'done')) return [];
   const failure = fault ? failureSteps(fault, earlier ? undefined : error) : [];

@@ -6,6 +6,7 @@ import { dirname } from 'node:path';
 import type { TSESTree } from '@typescript-eslint/utils';
 import { relativePath } from '../../support/relative-path.js';
 import type { Report } from '../checks/check.js';
+import type { KindAndDetail } from '../checks/finding-kind.js';
 import { assumedBranchOf } from '../checks/never-true.js';
 import { callFrom, userSite } from '../checks/places.js';
 import { joinChoices } from '../domain/errors.js';
@@ -59,7 +60,7 @@ function merged(reports: readonly Report[], nodes: Nodes): Report[] {
 
 function findingOf(report: Report, nodes: Nodes, run: Run): Finding | undefined {
   const { project, consumers, coverage } = run;
-  const { kind, detail = '', site, client, operation, fault, quoted, producer } = report;
+  const { kind, detail, site, client, operation, fault, quoted, producer } = report;
   const node = nodeOf(nodes, site);
   // No error really gets past a test that is never true.
   const deadTest = fault && assumedBranchOf(fault);
@@ -68,8 +69,7 @@ function findingOf(report: Report, nodes: Nodes, run: Run): Finding | undefined 
     place && remoteLocationOf(project.linted.file, userSite(place).at);
   return (
     node && {
-      kind,
-      detail,
+      ...({ kind, detail } as KindAndDetail),
       node,
       client,
       operation,

@@ -34,7 +34,7 @@ function hiddenMistakes(real: Run, intended: Run, branches: readonly DeadBranch[
           ? other.detail === detail && isSamePlace(other.site, site)
           : isSamePlace(other.offender, offender)),
     );
-  return intended.reports.flatMap((report) => {
+  return intended.reports.flatMap<Report>((report) => {
     const { kind, detail, fault } = report;
     if (kind === 'swallowed') return detail === 'skipped' && !isKnown(report) ? report : [];
     const branch = fault && assumedBranchOf(fault);
@@ -42,7 +42,7 @@ function hiddenMistakes(real: Run, intended: Run, branches: readonly DeadBranch[
       ({ site, action, hasValidUse }) => site === branch && action === 'repeats' && !hasValidUse,
     );
     return (kind === 'resend' || kind === 'abort-loop') && isGuarded && !isKnown(report)
-      ? { ...report, detail: 'never-true' }
+      ? { ...report, kind, detail: 'never-true' }
       : [];
   });
 }

@@ -1,11 +1,11 @@
 /* One mistake, one report: where two findings describe the same mistake, the more specific one is reported. */
 import type { TSESTree } from '@typescript-eslint/utils';
-import type { FindingKind } from '../checks/finding-kind.js';
+import { KINDS, type FindingKind } from '../checks/finding-kind.js';
 import { isFunction } from '../../support/syntax/node-kinds.js';
 import type { Finding } from '../result.js';
 
 /** For each kind, the kinds that supersede it when both are about the same error. */
-const SUPERSEDED_BY: Partial<Record<FindingKind, readonly FindingKind[]>> = {
+const SUPERSEDED_BY: Record<FindingKind, readonly FindingKind[]> = {
   'abort-loop': ['abortable-test'],
   'dead-test': ['resend', 'abort-loop'],
   'futile-retry': ['resend', 'abort-loop', 'abortable-test'],
@@ -21,6 +21,24 @@ const SUPERSEDED_BY: Partial<Record<FindingKind, readonly FindingKind[]>> = {
   swallowed: ['resend', 'futile-retry', 'commit-after-failed-send', 'abort-loop', 'abortable-test', 'replay'],
   'commit-after-failed-send': ['resend'],
   'left-open': ['swallowed', 'defunct-reuse', 'futile-retry', 'replay'],
+  resend: [],
+  'abortable-test': [],
+  'abort-after-commit': [],
+  replay: [],
+  floating: [],
+  outside: [],
+  'unguarded-abort': [],
+  'invalid-call': [],
+  'invalid-producer': [],
+  'raw-offset': [],
+  'missing-rewind': [],
+  'early-resolve': [],
+  'missing-offsets': [],
+  'unfinished-batch': [],
+  concurrent: [],
+  'parallel-sends': [],
+  'invalid-order': [],
+  'auto-commit': [],
 };
 
 const isInside = (inner: TSESTree.Node, outer: TSESTree.Node): boolean =>
@@ -31,7 +49,7 @@ const isOneOf = ({ kind }: Finding, ...kinds: FindingKind[]): boolean => kinds.i
 const isSkip = ({ kind, detail }: Finding): boolean => kind === 'swallowed' && detail === 'skipped';
 
 /** For each kind, whether `other` supersedes it because of where the two are. */
-const SUPERSEDED_AT: Partial<Record<FindingKind, (finding: Finding, other: Finding) => boolean>> = {
+const SUPERSEDED_AT: Record<FindingKind, ((finding: Finding, other: Finding) => boolean) | undefined> = {
   // One repetition can be wrong after several errors.
   'defunct-reuse': ({ node }, other) => isOneOf(other, 'replay', 'futile-retry') && other.node === node,
   'futile-retry': ({ node }, other) => isOneOf(other, 'replay', 'resend') && other.node === node,
@@ -61,6 +79,17 @@ const SUPERSEDED_AT: Partial<Record<FindingKind, (finding: Finding, other: Findi
   'missing-offsets': ({ call }, other) => other.kind === 'outside' && other.related === call,
   'parallel-sends': ({ call, node }, other) =>
     other.kind === 'floating' && (other.call === call || other.node === node),
+  'abortable-test': undefined,
+  'abort-after-commit': undefined,
+  replay: undefined,
+  'commit-after-failed-send': undefined,
+  'invalid-call': undefined,
+  'invalid-producer': undefined,
+  'raw-offset': undefined,
+  'early-resolve': undefined,
+  'unfinished-batch': undefined,
+  concurrent: undefined,
+  'auto-commit': undefined,
 };
 
 /** An error that skips a recovery may also be swallowed. If a later handler does that, the skipped recovery is the mistake. */
@@ -77,7 +106,7 @@ function isCloserToCause(other: Finding, finding: Finding): boolean {
 export const supersedes = (other: Finding, finding: Finding): boolean =>
   (finding.error !== undefined &&
     other.error === finding.error &&
-    (SUPERSEDED_BY[finding.kind]?.includes(other.kind) === true || isCloserToCause(other, finding))) ||
+    (SUPERSEDED_BY[finding.kind].includes(other.kind) || isCloserToCause(other, finding))) ||
   SUPERSEDED_AT[finding.kind]?.(finding, other) === true;
 
 /** Whether two findings of one kind are the same mistake. */
@@ -148,16 +177,8 @@ export function reportedAmong(findings: readonly Finding[], inherited: readonly 
   return findings.filter((finding) => reported.has(finding));
 }
 
-/** One kind of each rule that only the `strict` preset turns on. */
-const STRICT_KINDS: readonly FindingKind[] = [
-  'unguarded-abort',
-  'invalid-producer',
-  'missing-rewind',
-  'missing-offsets',
-  'parallel-sends',
-  'invalid-order',
-  'auto-commit',
-];
+/** The kinds whose rules only the `strict` preset turns on. */
+const STRICT_KINDS = (Object.keys(KINDS) as FindingKind[]).filter((kind) => KINDS[kind].preset === 'strict');
 
 /**
  * {@link reportedAmong} for the rules that are on. A replay is only a warning in `recommended`, where it must not hide an error. ESLint does

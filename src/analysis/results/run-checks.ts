@@ -3,6 +3,7 @@ import { onceByKey } from '../../support/memoize.js';
 import type { Check, CheckContext, Report } from '../checks/check.js';
 import type { TestRecord } from '../checks/error-checks.js';
 import { FatalAborts } from '../checks/fatal-aborts.js';
+import { KINDS } from '../checks/finding-kind.js';
 import { startChecks } from '../checks/index.js';
 import { errorBranches, type ErrorBranch } from '../checks/never-true.js';
 import type { ErrorVariant } from '../../clients/index.js';
@@ -193,14 +194,6 @@ function runOnce(
   };
 }
 
-/** The findings that need the exact client, which the calls on a producer of unknown origin do not tell. */
-const NEED_EXACT_CLIENT: ReadonlySet<Report['kind']> = new Set([
-  'dead-test',
-  'invalid-call',
-  'invalid-order',
-  'concurrent',
-]);
-
 function runWithClients(module: IrModule, environment: Environment, extraCheck?: Check): Run {
   const first = runOnce(module, environment, new Map(), { extraCheck });
   if (first.inferred.size === 0) return first;
@@ -213,7 +206,7 @@ function runWithClients(module: IrModule, environment: Environment, extraCheck?:
   return {
     ...second,
     reports: second.reports.filter(
-      ({ kind, client }) => !NEED_EXACT_CLIENT.has(kind) || !clients.has(client) || known.has(client),
+      ({ kind, client }) => !KINDS[kind].needsExactClient || !clients.has(client) || known.has(client),
     ),
   };
 }

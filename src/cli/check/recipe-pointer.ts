@@ -1,5 +1,6 @@
 /* Points a report or a note to the recipe that shows its remedy. A rule's message has no room for that, so `check` adds it. */
 import { dirname } from 'node:path';
+import { valueFor, type ByDetail } from '../../analysis/checks/finding-kind.js';
 import type { Finding } from '../../analysis/result.js';
 import type { ClientId } from '../../clients/index.js';
 import { clientsAt, type Client } from '../client-choice.js';
@@ -14,19 +15,56 @@ const DESCRIPTIONS: Readonly<Record<RecipeName | 'page', string>> = {
   page: 'For a publisher and a consumer that recover',
 };
 
-/** Whether the remedy is a queue, a new producer or a restart, which no fix writes. */
-function needsRecipe({ kind, detail }: Finding): boolean {
-  if (kind === 'concurrent') return ['requests', 'ticks', 'same-id'].includes(detail);
-  if (kind === 'abort-after-commit' || kind === 'replay') return detail !== 'done';
-  if (kind === 'defunct-reuse') return detail !== 'factory';
-  return ['swallowed', 'futile-retry', 'abort-loop', 'resend', 'missing-rewind'].includes(kind);
-}
+/** The recipe for each mistake whose remedy is a queue, a new producer or a restart, which no fix writes. */
+const RECIPES: ByDetail<RecipeName | undefined> = {
+  resend: 'retry',
+  'abort-loop': 'publisher',
+  swallowed: 'publisher',
+  'abort-after-commit': { doubt: 'publisher', done: undefined },
+  replay: { doubt: 'retry', redelivered: 'retry', done: undefined },
+  'futile-retry': 'retry',
+  'defunct-reuse': {
+    reused: 'publisher',
+    pooled: 'publisher',
+    'next-call': 'publisher',
+    'failed-abort': 'publisher',
+    factory: undefined,
+  },
+  'missing-rewind': 'consumer',
+  concurrent: {
+    requests: 'publisher',
+    ticks: 'publisher',
+    'same-id': 'publisher',
+    partitions: undefined,
+    calls: undefined,
+    consumers: undefined,
+    'two-runners': undefined,
+  },
+  'abortable-test': undefined,
+  'commit-after-failed-send': undefined,
+  'left-open': undefined,
+  floating: undefined,
+  outside: undefined,
+  'unguarded-abort': undefined,
+  'dead-test': undefined,
+  'invalid-call': undefined,
+  'invalid-producer': undefined,
+  'raw-offset': undefined,
+  'early-resolve': undefined,
+  'missing-offsets': undefined,
+  'unfinished-batch': undefined,
+  'parallel-sends': undefined,
+  'invalid-order': undefined,
+  'auto-commit': undefined,
+};
 
-function recipeFor({ kind, operation, isInConsumer }: Finding): RecipeName | 'page' {
-  if (isInConsumer || kind === 'missing-rewind') return 'consumer';
-  if (['resend', 'futile-retry', 'replay'].includes(kind)) return 'retry';
+function recipeFor(finding: Finding): RecipeName | 'page' | undefined {
+  const { kind, operation, isInConsumer, hasRunner } = finding;
+  const recipe = valueFor(RECIPES, finding);
+  if (hasRunner || recipe === undefined) return undefined;
+  if (isInConsumer) return 'consumer';
   // A begin or an init outside the callback may still be the start-up of a consumer.
-  return kind === 'swallowed' && ['init', 'begin'].includes(operation) ? 'page' : 'publisher';
+  return kind === 'swallowed' && (operation === 'init' || operation === 'begin') ? 'page' : recipe;
 }
 
 /** A producer that is known only by its methods may belong to kafkajs or to Confluent's client. The file's package.json can tell. */
@@ -63,11 +101,11 @@ export function recipePointer(
   return { recipe: `${DESCRIPTIONS[name]}, ${action}: ${recipeCommand}`, recipeCommand };
 }
 
-export const recipePointerFor = (
+export function recipePointerFor(
   finding: Finding,
   file: SourceFile,
   invocation: string,
-): RecipePointer | undefined =>
-  finding.hasRunner || !needsRecipe(finding)
-    ? undefined
-    : recipePointer(recipeFor(finding), finding.client, file, invocation);
+): RecipePointer | undefined {
+  const recipe = recipeFor(finding);
+  return recipe && recipePointer(recipe, finding.client, file, invocation);
+}

@@ -1,31 +1,16 @@
+import { KINDS, type FindingKind } from '../../analysis/checks/finding-kind.js';
 import type { Finding } from '../../analysis/result.js';
 import type { Rule } from '../../rules/create-rule.js';
 import { rules, type RuleName } from '../../rules/index.js';
 import type { HandlingMap, MapReport } from './handling-map.js';
 import { placeOf } from './places.js';
 
-const HANDLING_KINDS: ReadonlySet<string> = new Set([
-  'resend',
-  'abortable-test',
-  'abort-loop',
-  'swallowed',
-  'abort-after-commit',
-  'replay',
-  'commit-after-failed-send',
-  'left-open',
-  'futile-retry',
-  'defunct-reuse',
-  'floating',
-  'unguarded-abort',
-  'missing-rewind',
-]);
-
-const RULES = new Map<string, Rule>(
+const RULES = new Map<FindingKind, Rule>(
   Object.values(rules).flatMap((rule) => rule.kinds.map((kind) => [kind, rule])),
 );
 
 /** Whether findings of a kind make a cell wrong. The others are listed after the tables. */
-export const isAboutHandling = (kind: string): boolean => HANDLING_KINDS.has(kind);
+export const isAboutHandling = (kind: FindingKind): boolean => KINDS[kind].isAboutHandling;
 
 /** The report of the finding at an index of a list. */
 export function reportOf(finding: Finding, index: number): MapReport {

@@ -29,6 +29,7 @@ import { placeOf, shortCode } from './places.js';
 import { isAboutHandling, reportOf } from './reports.js';
 import { worstOf } from './verdicts.js';
 import { stepWords } from './words.js';
+import type { FindingKind } from '../../analysis/checks/finding-kind.js';
 
 export interface TableOptions {
   /** False if a limit was reached, so that paths may be missing. */
@@ -44,7 +45,7 @@ interface Context extends TableOptions {
 type Covered = readonly Coverage<Finding>[];
 
 /** What a path without an error does, by the kind of its finding. */
-const STEPS_WITHOUT_ERROR: Readonly<Record<string, MapStep['kind']>> = {
+const STEPS_WITHOUT_ERROR: Readonly<Partial<Record<FindingKind, MapStep['kind']>>> = {
   'left-open': 'left-open',
   'abort-after-commit': 'aborts',
   replay: 'replays',
@@ -67,7 +68,7 @@ const numbersOf = (coverage: Covered, { findings }: Context): number[] =>
   findings.flatMap((finding, index) => (coverage.some((one) => one.finding === finding) ? [index + 1] : []));
 
 /** One path for each finding, which names what the program does at the reported place. */
-function reportedPaths(coverage: Covered, kindOf: (kind: string) => MapStep['kind']): Path[] {
+function reportedPaths(coverage: Covered, kindOf: (kind: FindingKind) => MapStep['kind']): Path[] {
   const kinds = new Map(coverage.map(({ finding, kind }) => [finding, kindOf(kind)]));
   return [...kinds].flatMap(([finding, kind]) =>
     finding ? [[{ kind, words: stepWords(kind, 'own'), place: placeOf(finding.node) }]] : [],
