@@ -83,6 +83,8 @@ interface FindingFields {
   readonly hasRunner: boolean;
   /** The transaction is for consumed records, which are delivered again if their handler throws. */
   readonly isInConsumer: boolean;
+  /** Only the module's top level reaches the handler, and no transaction follows it there. */
+  readonly endsScript: boolean;
   /** Its entry point replaces the producer after some errors. */
   readonly recreatesProducer: boolean;
   /** The test that keeps the mistake from happening because it is never true, or the handler's call of the classifier that has it. */

@@ -6,6 +6,7 @@ import { documentationUrl } from '../documentation-url.js';
 import type { Candidate, FixContext } from '../fixes/candidate.js';
 import { offersFor, type Offer } from '../fixes/offers.js';
 import type { Category } from '../taxonomy/index.js';
+import { filledIn, joined, recordDiagnostic, templatesOf, wordingWith, type Wording } from './diagnostics.js';
 import { exampleOf, wordsOf } from './wording.js';
 
 /** What a rule says of itself in its documentation. */
@@ -21,9 +22,6 @@ export interface RuleDocs {
 /** The message of a finding whose cause is in another file. */
 const REMOTE = '{{message}} (cause: {{file}}:{{line}})';
 
-const filledIn = (template: string, data: Readonly<Record<string, string>> = {}): string =>
-  template.replaceAll(/\{\{(\w+)\}\}/g, (_, word: string) => data[word] ?? '');
-
 /** A finding in a rule's words. */
 export interface Message<MessageIds extends string> {
   readonly messageId: MessageIds;
@@ -33,20 +31,31 @@ export interface Message<MessageIds extends string> {
   readonly data?: Readonly<Record<string, string>>;
 }
 
+/** A finding's texts, and the id and data from which ESLint builds `message`. */
+interface FullMessage extends Wording {
+  readonly message: string;
+  readonly messageId: string;
+  readonly data: Readonly<Record<string, string>>;
+}
+
 /** A rule's own part: which findings it takes, and what it says of each. */
 export interface RuleParts<
   MessageIds extends string,
   Preset extends RuleDocs['preset'],
   Kind extends KindIn<Preset>,
+  FixIds extends string = never,
 > {
   readonly name: string;
-  readonly meta: Pick<TSESLint.RuleMetaData<MessageIds>, 'fixable' | 'messages'> & {
+  readonly meta: Pick<TSESLint.RuleMetaData<MessageIds>, 'fixable'> & {
     readonly docs: RuleDocs & { readonly preset: Preset };
   };
+  readonly messages: Readonly<Record<MessageIds, Wording>>;
+  /** The descriptions of the rule's fixes. */
+  readonly fixes?: Readonly<Record<FixIds, string>>;
   readonly kinds: readonly Kind[];
   readonly message: (finding: Finding<NoInfer<Kind>>) => Message<NoInfer<MessageIds>>;
   /** The changes that may resolve a finding, best first. The first that passes verification is offered. */
-  readonly candidates?: (context: FixContext) => readonly Candidate<NoInfer<MessageIds>>[];
+  readonly candidates?: (context: FixContext) => readonly Candidate<NoInfer<FixIds>>[];
 }
 
 /** A rule of this plugin, with what it takes of the analysis and what it says of it. */
@@ -71,18 +80,27 @@ export function createRule<
   MessageIds extends string,
   Preset extends RuleDocs['preset'],
   Kind extends KindIn<Preset>,
->({ name, meta, kinds, message, candidates }: RuleParts<MessageIds, Preset, Kind>): Rule {
-  const templates = { ...meta.messages, remote: REMOTE };
+  FixIds extends string = never,
+>({
+  name,
+  meta,
+  messages,
+  fixes,
+  kinds,
+  message,
+  candidates,
+}: RuleParts<MessageIds, Preset, Kind, FixIds>): Rule {
+  const templates: Record<string, string> = { ...templatesOf(messages), ...fixes, remote: REMOTE };
   const ownMessageOf = (finding: Finding): Message<MessageIds> => message(finding as Finding<Kind>);
-  const messageOf = (finding: Finding): Required<Omit<Message<MessageIds | 'remote'>, 'about'>> => {
+  const messageOf = (finding: Finding): FullMessage => {
     const { messageId, about, data: own } = ownMessageOf(finding);
     const data = { ...wordsOf(finding, about), ...own };
-    if (!finding.remote) return { messageId, data };
-    const { file, line } = finding.remote;
-    const text = filledIn(templates[messageId], data);
-    return { messageId: 'remote', data: { message: text, file, line: String(line) } };
+    const wording = wordingWith(messages[messageId], data);
+    if (!finding.remote) return { ...wording, message: joined(wording), messageId, data };
+    const remote = { message: joined(wording), file: finding.remote.file, line: String(finding.remote.line) };
+    return { ...wording, message: filledIn(REMOTE, remote), messageId: 'remote', data: remote };
   };
-  const made = new WeakMap<Finding, Offer<MessageIds>>();
+  const made = new WeakMap<Finding, Offer<FixIds>>();
   // Not by ESLintUtils.RuleCreator, which clones a rule's options for every file: there are none.
   return {
     name,
@@ -110,9 +128,13 @@ export function createRule<
             const offer = offers?.get(finding);
             if (offer) made.set(finding, offer);
             const { fix = null, suggest = [] } = offer ?? {};
+            const loc = headOf(finding.node, sourceCode);
+            const { messageId, data, ...texts } = messageOf(finding);
+            recordDiagnostic(sourceCode, { rule: name, start: loc.start, finding, ...texts });
             context.report({
-              loc: headOf(finding.node, sourceCode),
-              ...messageOf(finding),
+              loc,
+              messageId,
+              data,
               fix,
               suggest: suggest.map(({ descriptor }) => descriptor),
             });
@@ -123,17 +145,14 @@ export function createRule<
     kinds,
     namedError(finding) {
       const { messageId, about } = ownMessageOf(finding);
-      return templates[messageId].includes('{{error}}') ? exampleOf(finding, about)?.error : undefined;
+      return joined(messages[messageId]).includes('{{error}}') ? exampleOf(finding, about)?.error : undefined;
     },
     offerFor: (finding) => made.get(finding),
     fixText: (finding) => {
       const description = made.get(finding)?.description;
-      return description && filledIn(templates[description.messageId], description.data);
+      return description && filledIn(templates[description.messageId] ?? '', description.data);
     },
-    text: (finding: Finding) => {
-      const { messageId, data } = messageOf(finding);
-      return filledIn(templates[messageId], data);
-    },
+    text: (finding) => messageOf(finding).message,
   };
 }
 

@@ -13,7 +13,7 @@ import { nearSpelling, rowNamed } from '../fixes/rules/no-dead-error-check.js';
 import { categoryOf, type RowId } from '../taxonomy/index.js';
 import { errorSpellingOf, type ErrorSpelling } from './error-spelling.js';
 
-const REMOVE = 'Check for an error that it raises, or remove the check.';
+const REMOVE = 'Check for an error that this client raises, or remove the check.';
 
 /** Clients have different flags for the same question. Two that match one pattern mean the same. */
 const FLAG_MEANINGS = [/retr[iy]/i, /fatal/i, /abort/i];
@@ -56,7 +56,7 @@ export function branchAdvice({ detail }: Finding): string | undefined {
   if (detail === 'repeats')
     return 'Remove the check instead of correcting it: the retry that it guards would be wrong.';
   return detail === 'recovers'
-    ? 'Recover by default, not only from the errors that a check lists.'
+    ? 'Correcting the check is not enough: run its recovery for unknown errors too.'
     : undefined;
 }
 

@@ -26,22 +26,36 @@ export const noAbortAfterCommit = createRule({
       description: 'disallow aborting a transaction after an attempt to commit it',
       preset: 'recommended',
     },
-    messages: {
-      inDoubt:
-        'This can abort while the commit {{at}} is in doubt after {{error}}. Retry a timed-out commit, abort a refused one, or else {{recover}}.',
-      anyClient:
-        'This can abort while the commit {{at}} is in doubt after {{error}}. Abort only before the commit, and {{recover}} if the commit fails.',
-      ended:
-        '{{client}} cannot abort after the commit {{at}} fails, even with {{error}}. Abort only before the commit, and {{recover}} if it fails.',
-      done: 'This abort can run after the commit {{at}} has succeeded, when there is nothing to abort. Abort only for errors before the commit.',
-      doneInConsumer:
-        'This abort can run after the commit {{at}} has succeeded. Abort only before the commit, and let no later error reach the consumer, which would repeat the output.',
-      moveCommit: 'Move the commit after the `try`.{{remaining}}',
-      ...WHOLE_HANDLER_MESSAGES,
-      rethrowEnded: 'Rethrow `{{name}}` instead of aborting once the commit has started.{{remaining}}',
-      resumeCommit: 'Repeat a commit that times out, and abort only a commit that is refused.{{remaining}}',
-      checkActive: 'Abort only if `{{test}}`.{{remaining}}',
+  },
+  messages: {
+    inDoubt: {
+      problem: 'The commit {{at}} may have succeeded despite {{error}}, and this abort cannot undo it.',
+      help: 'Commit again after a timeout, abort only after an abortable error, and {{recover}} after any other.',
     },
+    anyClient: {
+      problem: 'The commit {{at}} may have succeeded despite {{error}}, and this abort cannot undo it.',
+      help: 'Abort only for errors before the commit. If the commit fails, {{recover}}, and do not resend the records.',
+    },
+    ended: {
+      problem: '{{client}} cannot abort after the commit {{at}} fails, even with {{error}}.',
+      help: 'Abort only for errors before the commit. If the commit fails, {{recover}}, and do not resend the records.',
+    },
+    done: {
+      problem: 'This abort can run after the commit {{at}} has succeeded, when there is nothing to abort.',
+      help: 'Abort only for errors before the commit.',
+    },
+    doneInConsumer: {
+      problem: 'This abort can run after the commit {{at}} has succeeded.',
+      help: 'Move the code after the commit into its own `try`, and do not rethrow its errors: the consumer would process the record again.',
+    },
+  },
+  fixes: {
+    moveCommit: 'Move the commit after the `try`.{{remaining}}',
+    ...WHOLE_HANDLER_MESSAGES,
+    rethrowEnded: 'Rethrow `{{name}}` instead of aborting once the commit has started.{{remaining}}',
+    resumeCommit:
+      'Commit again after a timeout, and abort a failed commit only after an abortable error.{{remaining}}',
+    checkActive: 'Abort only if `{{test}}`.{{remaining}}',
   },
   kinds: ['abort-after-commit'],
   message: (finding) => ({ messageId: messageIdOf(finding) }),

@@ -29,19 +29,38 @@ export const noAbortableHandlingAroundAbort = createRule({
       preset: 'recommended',
     },
     fixable: 'code',
-    messages: {
-      abortableTest: `This checks the error from {{call}} for \`{{spelling}}\`, but KIP-1050 rules out ${REPEATED_ABORT.neverRaised} errors from an abort. Remove the branch and {{recover}}.`,
-      sharedTest: `This passes the error from {{call}} to a check for \`{{spelling}}\`, but KIP-1050 rules out ${REPEATED_ABORT.neverRaised} errors from an abort. {{Recover}} instead.`,
-      again:
-        'This repeats {{call}} even after {{error}}. Retry an abort only after a timeout; otherwise {{recover}}.',
-      anyClient: 'This repeats {{call}} even after {{error}}. Abort once, and {{recover}} if that fails.',
-      ended:
-        '{{client}} rejects a second abort once {{call}} has failed, even with {{error}}. {{Recover}} instead.',
-      neverTrue:
-        '{{client}} raises no error from {{call}} that passes the check, so its retry never runs. Remove the retry instead of correcting the check: a second abort cannot succeed.',
-      removeBranch: 'Remove the check and its branch.{{remaining}}',
-      abortOnce: 'Remove the retry, and abort once.{{remaining}}',
+  },
+  messages: {
+    abortableTest: {
+      problem:
+        'This checks the error from {{call}} for `{{spelling}}`, but aborting again cannot repair a failed abort (KIP-1050).',
+      help: 'Remove the branch, and {{recover}} if the abort fails.',
     },
+    sharedTest: {
+      problem:
+        'This passes the error from {{call}} to a check for `{{spelling}}`, but aborting again cannot repair a failed abort (KIP-1050).',
+      help: 'Keep this error out of that check, and {{recover}} if the abort fails.',
+    },
+    again: {
+      problem: 'This repeats {{call}} even after {{error}}.',
+      help: 'Abort again only after a timeout, and {{recover}} if the abort still fails.',
+    },
+    anyClient: {
+      problem: 'This repeats {{call}} even after {{error}}.',
+      help: 'Abort once, and {{recover}} if that fails.',
+    },
+    ended: {
+      problem: '{{client}} rejects a second abort once {{call}} has failed, even with {{error}}.',
+      help: 'Abort once, and {{recover}} if that fails.',
+    },
+    neverTrue: {
+      problem: 'This retry never runs, because no error from {{call}} matches its condition.',
+      help: 'Remove the retry instead of correcting the condition: if it ran, the second abort would fail too.',
+    },
+  },
+  fixes: {
+    removeBranch: 'Remove the check and its branch.{{remaining}}',
+    abortOnce: 'Remove the retry, and abort once.{{remaining}}',
   },
   kinds: ['abortable-test', 'abort-loop'],
   message(finding) {

@@ -1,8 +1,18 @@
+import type { Finding } from '../analysis/result.js';
 import { breaksOnFailedSend } from '../clients/possible-clients.js';
 import { surfacedSend } from '../fixes/rules/no-commit-after-failed-send.js';
 import { createRule } from './create-rule.js';
+import { restartAdvice } from './wording.js';
 
 const MESSAGE_IDS = { send: 'records', offsets: 'offsets' } as const;
+
+function adviceFor(finding: Finding): string {
+  if (finding.hasRunner) return 'Rethrow the error, so that the runner aborts the transaction.';
+  if (finding.isInConsumer) return `Abort instead of committing. ${restartAdvice(finding)}`;
+  return breaksOnFailedSend(finding.client)
+    ? 'Abort instead of committing, recreate the producer, and rethrow the error.'
+    : 'Abort instead of committing, and rethrow the error.';
+}
 
 export const noCommitAfterFailedSend = createRule({
   name: 'no-commit-after-failed-send',
@@ -11,23 +21,26 @@ export const noCommitAfterFailedSend = createRule({
       description: 'disallow committing a transaction after a failed send of records or offsets',
       preset: 'recommended',
     },
-    messages: {
-      records:
-        'The commit {{at}} runs even if {{call}} fails with {{error}}, so records can be lost. {{advice}}',
-      offsets:
-        'The commit {{at}} runs even if {{call}} fails with {{error}}, so the input can be processed twice. Abort the transaction instead.',
-      rethrow: 'Rethrow `{{name}}`.{{remaining}}',
-      removeCatch: 'Remove the handler so that the error propagates.{{remaining}}',
+  },
+  messages: {
+    records: {
+      problem: 'The commit {{at}} runs even if {{call}} fails with {{error}}, so records can be lost.',
+      help: '{{advice}}',
     },
+    offsets: {
+      problem:
+        'The commit {{at}} runs even if {{call}} fails with {{error}}, so the input can be processed twice.',
+      help: '{{advice}}',
+    },
+  },
+  fixes: {
+    rethrow: 'Rethrow `{{name}}`.{{remaining}}',
+    removeCatch: 'Remove the handler so that the error propagates.{{remaining}}',
   },
   kinds: ['commit-after-failed-send'],
   message: (finding) => ({
     messageId: MESSAGE_IDS[finding.detail],
-    data: {
-      advice: breaksOnFailedSend(finding.client)
-        ? 'Abort instead, and recreate the producer.'
-        : 'Abort the transaction instead.',
-    },
+    data: { advice: adviceFor(finding) },
   }),
   candidates: surfacedSend,
 });

@@ -18,21 +18,37 @@ export const noConcurrentTransactions = createRule({
       preset: 'recommended',
       warnsInRecommended: true,
     },
-    messages: {
-      requests:
-        'Concurrent requests share this producer, which allows one open transaction at a time. Queue the transactions, so that each begins when the one before has ended.',
-      partitions:
-        'Partitions that are consumed concurrently share this producer, which allows one open transaction at a time. Use a producer per partition, or consume one partition at a time.',
-      ticks:
-        'A tick can start while the last one still has a transaction open on this producer. Skip or queue the tick, or schedule the next one when this one ends.',
-      calls:
-        'Concurrent calls share this producer, which allows one open transaction at a time. Await each transaction before the next, or send all records in one.',
-      consumers:
-        'Two consumers share this producer, which allows one open transaction at a time. Give each a producer with its own transactional id, or queue the transactions.',
-      sameId:
-        'Overlapping calls each create a producer or runner with the same transactional id, so they fence each other. Queue the calls on a shared one, or give each call its own id.',
-      twoRunners:
-        'This runner has the same transactional id as another one, so they keep fencing each other. Share one runner, or give each its own id.',
+  },
+  messages: {
+    requests: {
+      problem: 'Concurrent requests share this producer, which allows one open transaction at a time.',
+      help: 'Queue the transactions, so that each begins when the one before has ended.',
+    },
+    partitions: {
+      problem:
+        'Partitions that are consumed concurrently share this producer, which allows one open transaction at a time.',
+      help: 'Give each partition a producer with its own transactional id, or consume one partition at a time.',
+    },
+    ticks: {
+      problem: 'The timer can fire while its previous run still has a transaction open on this producer.',
+      help: 'Schedule each run when the previous one has ended, or queue the runs.',
+    },
+    calls: {
+      problem: 'Concurrent calls share this producer, which allows one open transaction at a time.',
+      help: 'Await each transaction before you begin the next.',
+    },
+    consumers: {
+      problem: 'Two consumers share this producer, which allows one open transaction at a time.',
+      help: 'Give each a producer with its own transactional id, or queue the transactions.',
+    },
+    sameId: {
+      problem:
+        'Overlapping calls each create a producer or runner with the same transactional id, so they fence each other.',
+      help: 'Share one between the calls, and queue their transactions.',
+    },
+    twoRunners: {
+      problem: 'This runner has the same transactional id as another one, so they keep fencing each other.',
+      help: 'Share one runner, or give each its own id.',
     },
   },
   kinds: ['concurrent'],

@@ -8,11 +8,16 @@ export const noConsumerAutoCommit = createRule({
       description: 'disallow auto-commit on a consumer whose offsets are sent to a transaction',
       preset: 'strict',
     },
-    messages: {
-      enabled:
-        'This consumer also commits its offsets automatically, outside the transaction, so an abort can lose input. Set `{{setting}}` in {{place}}.',
-      switchOff: 'Set `{{setting}}`.{{remaining}}',
+  },
+  messages: {
+    enabled: {
+      problem:
+        'This consumer also commits its offsets automatically, outside the transaction, so an abort can lose input.',
+      help: 'Set `{{setting}}` in {{place}}.',
     },
+  },
+  fixes: {
+    switchOff: 'Set `{{setting}}`.{{remaining}}',
   },
   kinds: ['auto-commit'],
   message: (finding) => ({ messageId: 'enabled', data: autoCommitSettingOf(finding) }),

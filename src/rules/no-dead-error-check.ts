@@ -31,20 +31,38 @@ export const noDeadErrorCheck = createRule({
       description: 'disallow error checks that can never be true with the client in use',
       preset: 'recommended',
     },
-    messages: {
-      throws: '{{client}} exports no such table of codes, so `{{spelling}}` throws a TypeError. {{advice}}',
-      missingConstant:
-        '{{client}} has no constant `{{spelling}}`, so this compares with `undefined`. {{advice}}',
-      deadClass: '{{client}} never throws `{{spelling}}` here. {{advice}}',
-      deadFlag: '{{client}} does not set `{{property}}` here. {{advice}}',
-      deadValue: '{{client}} never sets `{{property}}` to {{literal}} here. {{advice}}',
-      runnerError:
-        "`run()` rejects with a TransactionError, so this check is never true. Check its `outcome` or `category`, or the client's error in its `cause`.",
-      spell: 'Replace with {{spelling}}.{{remaining}}',
-      askCause: 'Check `cause.{{property}}` instead.{{remaining}}',
-      find: 'Search the nested errors with `findBy()`.{{remaining}}',
-      removeTest: 'Remove the check and the code that only it guards.{{remaining}}',
+  },
+  messages: {
+    throws: {
+      problem: '{{client}} exports no such table of codes, so `{{spelling}}` throws a TypeError.',
+      help: '{{advice}}',
     },
+    missingConstant: {
+      problem: '{{client}} has no constant `{{spelling}}`, so this compares with `undefined`.',
+      help: '{{advice}}',
+    },
+    deadClass: {
+      problem: '{{client}} never throws `{{spelling}}` here.',
+      help: '{{advice}}',
+    },
+    deadFlag: {
+      problem: '{{client}} does not set `{{property}}` here.',
+      help: '{{advice}}',
+    },
+    deadValue: {
+      problem: '{{client}} never sets `{{property}}` to {{literal}} here.',
+      help: '{{advice}}',
+    },
+    runnerError: {
+      problem: '`run()` rejects with a TransactionError, so this check is never true.',
+      help: "Check its `outcome` or `category`, or the client's error in its `cause`.",
+    },
+  },
+  fixes: {
+    spell: 'Replace with {{spelling}}.{{remaining}}',
+    askCause: 'Check `cause.{{property}}` instead.{{remaining}}',
+    find: 'Search the nested errors with `findBy()`.{{remaining}}',
+    removeTest: 'Remove the check and the code that only it guards.{{remaining}}',
   },
   kinds: ['dead-test'],
   message: messageOf,

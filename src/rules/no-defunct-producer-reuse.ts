@@ -17,17 +17,28 @@ export const noDefunctProducerReuse = createRule({
       preset: 'recommended',
       warnsInRecommended: true,
     },
-    messages: {
-      reused:
-        'This reuses a producer left unusable by {{error}} from {{call}}. {{Recover}}; an abort is not enough.',
-      nextCall:
-        'The next call gets this producer, left unusable by {{error}} from {{call}}. {{Recover}} by default.',
-      failedAbort:
-        'The next call gets this unusable producer if {{call}} fails and the abort {{at}} fails too. Catch the error of the abort, so that the recovery after it runs.',
-      pooled:
-        'This keeps a producer for reuse after {{error}} from {{call}} has made it unusable. Close it and keep a new one.',
-      factory:
-        'This factory returns the same producer each time, so every `run()` after the first Kafka failure rejects. Create the producer inside the factory.',
+  },
+  messages: {
+    reused: {
+      problem: 'This reuses a producer left unusable by {{error}} from {{call}}.',
+      help: '{{Recover}}; an abort is not enough.',
+    },
+    nextCall: {
+      problem: 'The next call gets this producer, left unusable by {{error}} from {{call}}.',
+      help: '{{Recover}} after this error, and after any unknown one.',
+    },
+    failedAbort: {
+      problem: 'The next call gets this unusable producer if {{call}} fails and the abort {{at}} fails too.',
+      help: 'Catch the error of the abort, so that the recovery after it runs.',
+    },
+    pooled: {
+      problem: 'This keeps a producer for reuse after {{error}} from {{call}} has made it unusable.',
+      help: 'Close it, and store a new, connected producer in its place.',
+    },
+    factory: {
+      problem:
+        'This factory returns the same producer each time, so every `run()` after the first Kafka failure rejects.',
+      help: 'Create the producer inside the factory.',
     },
   },
   kinds: ['defunct-reuse'],

@@ -18,32 +18,53 @@ export const noFloatingTransactionCall = createRule({
       description: 'disallow transactional operations whose promise is not awaited',
       preset: 'recommended',
     },
-    messages: {
-      neverAwaited:
-        'The promise from {{method}} is never awaited, so the code continues even if it fails. Await or return it.',
-      notYetBegun:
-        'The promise from {{method}} is never awaited, so there is no transaction to use yet. Await it and use the result.',
-      beforeEnd:
-        'The promise from {{call}} can still be pending at the commit {{at}}, so a failure is noticed too late. Await it before committing.',
-      race: 'If the timer wins the race, {{call}} is still pending at the commit {{at}}. Treat the timeout as a failure, and do not commit.',
-      beforeClose:
-        'The promise from {{method}} is still pending when the producer is closed {{at}}, so the commit can be lost. Await it before the function returns.',
-      dropped:
-        'This drops the promise from {{call}}, so the code continues even if it fails. Await or return it.',
-      unhandled:
-        'Nothing awaits this callback, so an error from {{call}} becomes an unhandled rejection. Catch it in the callback, {{advice}}',
-      await: 'Add `await`.{{remaining}}',
-      loop: 'Replace `{{name}}` with a `for...of` loop.{{remaining}}',
-      makeAsync: 'Make the function async and add `await`.{{remaining}}',
-      waitThenAbort: 'Await the result; you still need to abort the transaction if it fails.{{remaining}}',
+  },
+  messages: {
+    neverAwaited: {
+      problem: 'The promise from {{method}} is never awaited, so the code continues even if it fails.',
+      help: 'Await it.',
     },
+    notYetBegun: {
+      problem: 'The promise from {{method}} is never awaited, so there is no transaction to use yet.',
+      help: 'Await it and use the result.',
+    },
+    beforeEnd: {
+      problem:
+        'The promise from {{call}} can still be pending at the commit {{at}}, so a failure is noticed too late.',
+      help: 'Await it before committing.',
+    },
+    race: {
+      problem: 'If the timer wins the race, {{call}} is still pending at the commit {{at}}.',
+      help: 'Treat the timeout as a failed send: abort instead of committing, and throw.',
+    },
+    beforeClose: {
+      problem:
+        'The promise from {{method}} is still pending when the producer is closed {{at}}, so the commit can be lost.',
+      help: 'Await it before the function returns.',
+    },
+    dropped: {
+      problem: 'This drops the promise from {{call}}, so the code continues even if it fails.',
+      help: 'Await it.',
+    },
+    unhandled: {
+      problem: 'Nothing awaits this callback, so an error from {{call}} becomes an unhandled rejection.',
+      help: 'Catch it in the callback, {{advice}}',
+    },
+  },
+  fixes: {
+    await: 'Add `await`.{{remaining}}',
+    loop: 'Replace `{{name}}` with a `for...of` loop.{{remaining}}',
+    makeAsync: 'Make the function async and add `await`.{{remaining}}',
+    waitThenAbort: 'Await the result; you still need to abort the transaction if it fails.{{remaining}}',
   },
   kinds: ['floating'],
   message(finding) {
     const { client, operation, hasRunner, detail } = finding;
     // The runner waits for the calls of its work before it commits.
     const id = hasRunner && detail === 'before-end' ? 'dropped' : MESSAGE_IDS[detail];
-    const advice = hasRunner ? 'and act on its `outcome`.' : 'then recreate the producer or exit.';
+    const advice = hasRunner
+      ? 'and act on its `outcome`.'
+      : 'then recreate the producer or exit with a failure.';
     const givesHandle = operation === 'begin' && profileOf(client).behaviour.operationsOn === 'handle';
     return {
       messageId: id === 'neverAwaited' && givesHandle ? 'notYetBegun' : id,

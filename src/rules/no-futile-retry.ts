@@ -10,10 +10,15 @@ export const noFutileRetry = createRule({
       description: 'disallow retrying after errors that a retry cannot fix',
       preset: 'recommended',
     },
-    messages: {
-      sameWork: 'This retry cannot succeed on the same producer after {{error}} from {{call}}. {{advice}}',
-      endless:
-        'This retries {{call}} without a limit after {{error}}. Limit the attempts, then close the producer and rethrow.',
+  },
+  messages: {
+    sameWork: {
+      problem: 'This retry cannot succeed on the same producer after {{error}} from {{call}}.',
+      help: '{{advice}}',
+    },
+    endless: {
+      problem: 'This retries {{call}} without a limit after {{error}}.',
+      help: 'Limit the attempts, then close the producer and rethrow.',
     },
   },
   kinds: ['futile-retry'],
@@ -23,7 +28,7 @@ export const noFutileRetry = createRule({
     data: {
       advice: finding.isInConsumer
         ? restartAdvice(finding)
-        : `${finding.recreatesProducer ? 'Retry' : 'Exit, or retry'} errors from before the commit with a new producer.`,
+        : `${finding.recreatesProducer ? 'Repeat' : 'Exit with a failure, or repeat'} the whole transaction with a new producer. Do not repeat it after a failed commit.`,
     },
   }),
 });

@@ -8,15 +8,25 @@ export const noOperationOutsideTransaction = createRule({
       description: 'disallow sends and offset commits that bypass an open transaction',
       preset: 'recommended',
     },
-    messages: {
-      outside:
-        '{{client}} sends these records outside the transaction begun {{at}}, so an abort does not undo them. Send through the transaction.',
-      rejects:
-        '{{client}} rejects sends on the producer while the transaction begun {{at}} is open. Send through the transaction.',
-      consumer:
-        'This commits offsets through the consumer, so they stay committed if the transaction begun {{at}} aborts. Send the offsets through the transaction.',
-      sendInside: 'Send through `{{name}}`.{{remaining}}',
+  },
+  messages: {
+    outside: {
+      problem:
+        '{{client}} sends these records outside the transaction begun {{at}}, so an abort does not undo them.',
+      help: 'Send the records through the transaction object instead.',
     },
+    rejects: {
+      problem: '{{client}} rejects sends on the producer while the transaction begun {{at}} is open.',
+      help: 'Send the records through the transaction object instead.',
+    },
+    consumer: {
+      problem:
+        'This commits offsets through the consumer, so they stay committed if the transaction begun {{at}} aborts.',
+      help: 'Send the offsets through the transaction.',
+    },
+  },
+  fixes: {
+    sendInside: 'Send through `{{name}}`.{{remaining}}',
   },
   kinds: ['outside'],
   message: ({ detail }) => ({ messageId: detail }),

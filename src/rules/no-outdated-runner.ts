@@ -1,6 +1,7 @@
 import { documentationUrl } from '../documentation-url.js';
 import { runnerFaultIn } from '../analysis/project/runner-faults.js';
 import type { Rule } from './create-rule.js';
+import { joined, recordDiagnostic } from './diagnostics.js';
 
 const name = 'no-outdated-runner';
 
@@ -9,7 +10,7 @@ export const noOutdatedRunner: Rule = {
   meta: {
     type: 'problem',
     docs: {
-      description: 'disallow printed runners that are known to lose or double records',
+      description: 'disallow generated runners that are known to lose or duplicate records',
       preset: 'recommended',
       warnsInRecommended: true,
       warnsInStrict: true,
@@ -19,12 +20,20 @@ export const noOutdatedRunner: Rule = {
     messages: { outdated: '{{advice}}' },
   },
   create(context) {
-    const advice = runnerFaultIn(context.sourceCode.text, context.filename);
-    if (!advice) return {};
+    const fault = runnerFaultIn(context.sourceCode.text, context.filename);
+    if (!fault) return {};
     return {
       Program() {
         const head = context.sourceCode.getAllComments().find(({ value }) => value.startsWith(' Runs Kafka'));
-        if (head) context.report({ loc: head.loc, messageId: 'outdated', data: { advice } });
+        if (!head) return;
+        const advice = joined(fault);
+        recordDiagnostic(context.sourceCode, {
+          rule: name,
+          start: head.loc.start,
+          message: advice,
+          ...fault,
+        });
+        context.report({ loc: head.loc, messageId: 'outdated', data: { advice } });
       },
     };
   },

@@ -9,13 +9,19 @@ export const noParallelSends = createRule({
       description: 'disallow overlapping sends with a client that then loses records',
       preset: 'strict',
     },
-    messages: {
-      parallel:
-        '{{client}} can lose or duplicate records when sends of one transaction overlap. Await each {{method}} before the next, or send all records in one call.',
-      parallelBefore:
-        '{{client}} before {{safeSince}} loses records when sends of one transaction overlap. Await each {{method}} before the next, send all records in one call, or upgrade.',
-      inTurn: 'Await each send before the next.{{remaining}}',
+  },
+  messages: {
+    parallel: {
+      problem: '{{client}} can lose or duplicate records when sends of one transaction overlap.',
+      help: 'Await each {{method}} before you start the next.',
     },
+    parallelBefore: {
+      problem: '{{client}} before {{safeSince}} loses records when sends of one transaction overlap.',
+      help: 'Await each {{method}} before you start the next, or upgrade.',
+    },
+  },
+  fixes: {
+    inTurn: 'Await each send before the next.{{remaining}}',
   },
   kinds: ['parallel-sends'],
   message(finding) {

@@ -12,18 +12,33 @@ export const noReplayAfterCommit = createRule({
       preset: 'recommended',
       warnsInRecommended: true,
     },
-    messages: {
-      inDoubt:
-        'This can duplicate records: the commit {{at}} may have succeeded despite {{error}}. Retry only after errors before the commit, and pass this one on.',
-      redelivered:
-        'This can duplicate records: the commit {{at}} may have succeeded despite {{error}}, and a throw delivers them again. {{advice}}',
-      done: 'This can duplicate records: it resends them after the commit {{at}} has succeeded. Move the code that follows the commit out of the retry.',
-      runInDoubt:
-        "This can duplicate records: {{call}} may have committed despite {{error}}. Retry only if the error's `outcome` is 'aborted'.",
-      runRedelivered:
-        "This can duplicate records: {{call}} may have committed despite {{error}}, and a throw delivers them again. Exit if the error's `outcome` is 'in-doubt'.",
-      runDone:
-        'This can duplicate records: it resends them after the run {{at}} has committed. Move the code that follows the run out of the retry.',
+  },
+  messages: {
+    inDoubt: {
+      problem: 'This can duplicate records: the commit {{at}} may have succeeded despite {{error}}.',
+      help: 'Repeat the transaction only if it failed before the commit. If the commit fails, rethrow its error.',
+    },
+    redelivered: {
+      problem:
+        'This can duplicate records: the commit {{at}} may have succeeded despite {{error}}, and the consumer delivers the input again if this throws.',
+      help: '{{advice}}',
+    },
+    done: {
+      problem: 'This can duplicate records: it resends them after the commit {{at}} has succeeded.',
+      help: 'Move the code that follows the commit out of the retry.',
+    },
+    runInDoubt: {
+      problem: 'This can duplicate records: {{call}} may have committed despite {{error}}.',
+      help: "Retry only if the error's `outcome` is 'aborted'.",
+    },
+    runRedelivered: {
+      problem:
+        'This can duplicate records: {{call}} may have committed despite {{error}}, and the consumer delivers the input again if this throws.',
+      help: "Exit with a failure if the error's `outcome` is 'in-doubt'.",
+    },
+    runDone: {
+      problem: 'This can duplicate records: it resends them after the run {{at}} has committed.',
+      help: 'Move the code that follows the run out of the retry.',
     },
   },
   kinds: ['replay'],

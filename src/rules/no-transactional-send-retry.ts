@@ -3,16 +3,18 @@ import { breaksOnFailedEnd, breaksOnFailedSend } from '../clients/possible-clien
 import { singleSend } from '../fixes/rules/no-transactional-send-retry.js';
 import { RESEND } from '../taxonomy/index.js';
 import { createRule } from './create-rule.js';
-import { wordsOf } from './wording.js';
+import { restartAdvice } from './wording.js';
 
 function adviceFor(finding: Finding): string {
-  const { client, operation, hasRunner } = finding;
-  if (hasRunner) return "Retry `run()` if its `outcome` is 'aborted'.";
-  if (operation === 'commit')
-    return breaksOnFailedEnd(client) ? `${wordsOf(finding).Recover} instead.` : 'Repeat only the commit.';
+  const { client, operation, hasRunner, isInConsumer } = finding;
+  if (hasRunner)
+    return "Let the callback throw, and repeat the whole `run()` only if the error's `outcome` is 'aborted'.";
+  if (operation === 'commit' && !breaksOnFailedEnd(client)) return 'Repeat only the commit.';
+  if (isInConsumer) return `Do not resend. ${restartAdvice(finding)}`;
+  if (operation === 'commit') return 'Do not resend. Recreate the producer and rethrow the error.';
   return breaksOnFailedSend(client)
-    ? 'Abort; retry only failed sends with a new producer.'
-    : 'Abort; retry only failed sends in a new transaction.';
+    ? "Abort, then send all of the transaction's records again with a new producer. Do not resend after a failed commit."
+    : "Abort, and if that succeeds, send all of the transaction's records again in a new transaction. Do not resend after a failed commit.";
 }
 
 const MESSAGE_IDS = {
@@ -32,20 +34,39 @@ export const noTransactionalSendRetry = createRule({
       preset: 'recommended',
     },
     fixable: 'code',
-    messages: {
-      loop: 'This repeats {{call}} in the same transaction after {{error}}, which can duplicate records. {{advice}}',
-      handler:
-        'This resends the records of {{call}} in the same transaction after {{error}}, which can duplicate them. {{advice}}',
-      offsets:
-        'This repeats the send {{at}} in the same transaction after {{error}} from {{call}}, which duplicates its records. Repeat only {{method}}.',
-      commit:
-        'This repeats the send {{at}}, but {{call}} may have committed it despite {{error}}. {{advice}}',
-      race: 'This resends the records of {{call}} after a timer has won the race, while that call can still write them. {{advice}}',
-      neverTrue:
-        '{{client}} raises no error from {{call}} that passes the check, so its retry never runs. Remove the retry instead of correcting the check: a resend can duplicate records.',
-      removeBranch: 'Remove the check and its branch.{{remaining}}',
-      sendOnce: 'Remove the retry, and send once.{{remaining}}',
+  },
+  messages: {
+    loop: {
+      problem: 'This repeats {{call}} in the same transaction after {{error}}, which can duplicate records.',
+      help: '{{advice}}',
     },
+    handler: {
+      problem:
+        'This resends the records of {{call}} in the same transaction after {{error}}, which can duplicate them.',
+      help: '{{advice}}',
+    },
+    offsets: {
+      problem:
+        'This repeats the send {{at}} in the same transaction after {{error}} from {{call}}, which duplicates its records.',
+      help: 'Repeat only {{method}}.',
+    },
+    commit: {
+      problem: 'This repeats the send {{at}}, but {{call}} may have committed it despite {{error}}.',
+      help: '{{advice}}',
+    },
+    race: {
+      problem:
+        'This resends the records of {{call}} after a timer has won the race, while that call can still write them.',
+      help: '{{advice}}',
+    },
+    neverTrue: {
+      problem: 'This retry never runs, because no error from {{call}} matches its condition.',
+      help: 'Remove the retry instead of correcting the condition: if it ran, it could duplicate records.',
+    },
+  },
+  fixes: {
+    removeBranch: 'Remove the check and its branch.{{remaining}}',
+    sendOnce: 'Remove the retry, and send once.{{remaining}}',
   },
   kinds: ['resend'],
   message: (finding) => ({

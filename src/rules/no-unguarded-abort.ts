@@ -8,11 +8,15 @@ export const noUnguardedAbort = createRule({
       description: 'disallow an abort whose own failure replaces the error being handled',
       preset: 'strict',
     },
-    messages: {
-      unguarded:
-        "If this abort fails, its error replaces the original error from {{place}}. Catch the abort's error, or throw both in an AggregateError.",
-      guard: "Log the abort's error, and go on with the original one.{{remaining}}",
+  },
+  messages: {
+    unguarded: {
+      problem: 'If this abort fails, its error replaces the original error from {{place}}.',
+      help: "Catch and log the abort's error and keep handling the original one, or throw both in an AggregateError.",
     },
+  },
+  fixes: {
+    guard: "Log the abort's error, and go on with the original one.{{remaining}}",
   },
   kinds: ['unguarded-abort'],
   message: () => ({ messageId: 'unguarded' }),

@@ -1,3 +1,4 @@
+import type { Finding } from '../analysis/result.js';
 import { surfaced } from '../fixes/rules/require-application-recoverable-path.js';
 import { listedErrorsOf } from '../support/syntax/listed-errors.js';
 import { SKIPPED_RECOVERY } from '../taxonomy/index.js';
@@ -6,6 +7,25 @@ import { WHOLE_HANDLER_MESSAGES } from './whole-handler-messages.js';
 import { restartAdvice } from './wording.js';
 
 const [CATEGORY] = SKIPPED_RECOVERY.categories;
+
+function messageIdOf({ detail, node, rows }: Finding<'swallowed'>): 'swallowed' | 'noDefault' | 'skipped' {
+  switch (detail) {
+    case 'untested':
+      return 'swallowed';
+    case 'listed':
+      return rows.has('unknown') && listedErrorsOf(node).lacksDefault ? 'noDefault' : 'swallowed';
+    case 'skipped':
+      return 'skipped';
+  }
+}
+
+function adviceFor(finding: Finding, isForUnknownErrors: boolean): string {
+  const { isInConsumer, recreatesProducer, endsScript } = finding;
+  if (isInConsumer) return restartAdvice(finding);
+  if (endsScript && !recreatesProducer) return 'Exit with a failure, for example with `process.exit(1)`.';
+  const recreate = isForUnknownErrors ? 'After an unknown error, recreate' : 'Recreate';
+  return `${recreate} the producer and rethrow${recreatesProducer ? '' : ', or exit with a failure'}.`;
+}
 
 export const requireApplicationRecoverablePath = createRule({
   name: 'require-application-recoverable-path',
@@ -16,29 +36,34 @@ export const requireApplicationRecoverablePath = createRule({
       preset: 'recommended',
     },
     fixable: 'code',
-    messages: {
-      swallowed: `This handler swallows ${CATEGORY} errors from {{call}}, which leave the producer unusable. {{advice}}`,
-      noDefault:
-        'This handler lists errors and has no default, so unknown errors from {{call}} skip the recovery. {{advice}}',
-      skipped:
-        'This handler recovers only from the errors that it lists, so an unknown error from {{call}} leaves an unusable producer in use. {{Recover}} by default.',
-      makeDefault: `Use the branch for ${CATEGORY} errors as the default.{{remaining}}`,
-      rethrow: 'Rethrow `{{name}}`.{{remaining}}',
-      removeCatch: 'Remove the handler so that the error propagates.{{remaining}}',
-      ...WHOLE_HANDLER_MESSAGES,
-      exitCode: 'Set a non-zero exit code.{{remaining}}',
+  },
+  messages: {
+    swallowed: {
+      problem: `This handler swallows ${CATEGORY} errors from {{call}}, which leave the producer unusable.`,
+      help: '{{advice}}',
     },
+    noDefault: {
+      problem:
+        'This handler lists errors and has no default, so unknown errors from {{call}} skip the recovery.',
+      help: '{{advice}}',
+    },
+    skipped: {
+      problem:
+        'This handler recovers only from the errors that it recognises, so any other error from {{call}} can leave a broken producer in use.',
+      help: '{{Recover}} after unknown errors too, for example in an `else` or `default` branch.',
+    },
+  },
+  fixes: {
+    makeDefault: `Use the branch for ${CATEGORY} errors as the default.{{remaining}}`,
+    rethrow: 'Rethrow `{{name}}`.{{remaining}}',
+    removeCatch: 'Remove the handler so that the error propagates.{{remaining}}',
+    ...WHOLE_HANDLER_MESSAGES,
+    exitCode: 'Set a non-zero exit code.{{remaining}}',
   },
   kinds: ['swallowed'],
   message(finding) {
-    const { detail, node, rows, isInConsumer, recreatesProducer } = finding;
-    if (detail === 'skipped') return { messageId: 'skipped' };
-    const isSkipped = detail === 'listed' && rows.has('unknown') && listedErrorsOf(node).lacksDefault;
-    const usual = `${isSkipped ? 'For those, recreate' : 'Recreate'} the producer and rethrow${recreatesProducer ? '' : ', or exit'}.`;
-    return {
-      messageId: isSkipped ? 'noDefault' : 'swallowed',
-      data: { advice: isInConsumer ? restartAdvice(finding) : usual },
-    };
+    const messageId = messageIdOf(finding);
+    return { messageId, data: { advice: adviceFor(finding, messageId === 'noDefault') } };
   },
   candidates: surfaced,
 });

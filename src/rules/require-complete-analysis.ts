@@ -1,9 +1,43 @@
 import { analysisOf, isFileSkipped } from '../analysis/index.js';
+import type { ReachedLimit } from '../analysis/result.js';
 import { documentationUrl } from '../documentation-url.js';
 import { AST_NODE_TYPES as T } from '../support/syntax/estree.js';
 import { headOf, type Rule } from './create-rule.js';
+import { joined, recordDiagnostic, templatesOf, wordingWith, type Wording } from './diagnostics.js';
 
 const name = 'require-complete-analysis';
+
+const MESSAGES: Record<ReachedLimit['kind'], Wording> = {
+  states: {
+    problem:
+      'This transaction has too many paths to analyse (more than {{maximum}} {{place}}), so mistakes in it may go unreported.',
+    help: 'Give each producer a function of its own.',
+  },
+  depth: {
+    problem:
+      'Calls nest more than {{maximum}} deep {{place}}, so mistakes in this transaction may go unreported.',
+    help: 'Shorten the chain of helpers.',
+  },
+  steps: {
+    problem:
+      'The analysis reached its step limit {{place}}, so mistakes in this transaction may go unreported.',
+    help: 'Move code that does not use Kafka out of the transaction, or use the module that `kafka-transactions runner` generates.',
+  },
+  nesting: {
+    problem: 'The code nests deeper than the stack of the analysis allows, so this file was not checked.',
+    help: 'Move the deeply nested code to another file.',
+  },
+  files: {
+    problem:
+      'The analysis reached its limit of {{maximum}} imported files at {{file}}, so mistakes may go unreported.',
+    help: 'Describe the wrapper in the `modules` setting.',
+  },
+  size: {
+    problem:
+      'The imported file {{file}} exceeds the limit of {{maximum}} bytes, so mistakes may go unreported.',
+    help: 'Split it, or describe it in the `modules` setting.',
+  },
+};
 
 export const requireCompleteAnalysis: Rule = {
   name,
@@ -16,19 +50,7 @@ export const requireCompleteAnalysis: Rule = {
       url: documentationUrl(name),
     },
     schema: [],
-    messages: {
-      states:
-        'More than {{maximum}} distinct states meet {{place}}, so mistakes in this transaction may go unreported. Give each producer a function of its own.',
-      depth:
-        'Calls nest more than {{maximum}} deep {{place}}, so mistakes in this transaction may go unreported. Shorten the chain of helpers.',
-      steps:
-        'The analysis reached its limit of steps {{place}}, so mistakes in this transaction may go unreported. Move other work out of the transaction, or let `kafka-transactions runner` handle its errors.',
-      nesting:
-        'The code nests deeper than the stack of the analysis allows, so this file was not checked. Move the deeply nested code to another file.',
-      files:
-        'The analysis reached its limit of {{maximum}} imported files at {{file}}, so mistakes may go unreported. Describe the wrapper in the `modules` setting.',
-      size: 'The imported file {{file}} exceeds the limit of {{maximum}} bytes, so mistakes may go unreported. Split it, or describe it in the `modules` setting.',
-    },
+    messages: templatesOf(MESSAGES),
   },
   create: (context) =>
     isFileSkipped(context.sourceCode, context)
@@ -36,16 +58,18 @@ export const requireCompleteAnalysis: Rule = {
       : {
           'Program:exit'() {
             const { sourceCode } = context;
-            for (const { kind, maximum, node, remote } of analysisOf(sourceCode, context)?.limits ?? [])
-              context.report({
-                loc: node.type === T.Program ? { line: 1, column: 0 } : headOf(node, sourceCode),
-                messageId: kind,
-                data: {
-                  maximum: maximum?.toLocaleString('en-US'),
-                  place: remote ? `in ${remote.file}:${remote.line}` : 'here',
-                  file: remote?.file,
-                },
-              });
+            for (const { kind, maximum, node, remote } of analysisOf(sourceCode, context)?.limits ?? []) {
+              const head = node.type === T.Program ? undefined : headOf(node, sourceCode);
+              const start = head?.start ?? { line: 1, column: 0 };
+              const data = {
+                maximum: maximum?.toLocaleString('en-US'),
+                place: remote ? `in ${remote.file}:${remote.line}` : 'here',
+                file: remote?.file,
+              };
+              const wording = wordingWith(MESSAGES[kind], data);
+              recordDiagnostic(sourceCode, { rule: name, start, message: joined(wording), ...wording });
+              context.report({ loc: head ?? start, messageId: kind, data });
+            }
           },
         },
   // It reports limits, not findings.

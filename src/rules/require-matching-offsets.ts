@@ -15,15 +15,27 @@ export const requireMatchingOffsets = createRule({
       description: 'require a transaction to commit the offsets of exactly the records that it has processed',
       preset: 'strict',
     },
-    messages: {
-      missing:
-        'This sends output of a consumed record, but the transaction begun {{at}} never gets its offset, so a restart can duplicate the output. Call {{methods}} before the commit.',
-      unresolved:
-        "`uncommittedOffsets()` has only resolved offsets, so this commits none of the current batch, and a restart duplicates its output. Send the batch's last offset plus one.",
-      watermark:
-        "`highWatermark` is the end of the partition, not of the batch, so this commits records that were never processed. Send the batch's last offset plus one.",
-      unfinished:
-        "This loop can end before the batch does, but {{call}} commits the batch's last offset, which skips the other records. Send the offset after the last processed record, or abort.",
+  },
+  messages: {
+    missing: {
+      problem:
+        "The transaction begun {{at}} does not commit the consumer's offset, so a restart can send these records twice.",
+      help: 'Call {{methods}} before the commit.',
+    },
+    unresolved: {
+      problem:
+        '`uncommittedOffsets()` has only resolved offsets, so this commits none of the current batch, and a restart duplicates its output.',
+      help: 'Send `String(BigInt(batch.lastOffset()) + 1n)` as the offset.',
+    },
+    watermark: {
+      problem:
+        '`highWatermark` is the end of the partition, not of the batch, so this commits records that were never processed.',
+      help: 'Send `String(BigInt(batch.lastOffset()) + 1n)` as the offset.',
+    },
+    unfinished: {
+      problem:
+        "This loop can end before the batch does, but {{call}} commits the batch's last offset, which skips the other records.",
+      help: 'Send the offset after the last processed record, and make the consumer continue from there.',
     },
   },
   kinds: ['missing-offsets', 'unfinished-batch'],

@@ -1,3 +1,4 @@
+import { profileOf } from '../clients/index.js';
 import { nextOffset } from '../fixes/rules/require-next-offset.js';
 import { createRule } from './create-rule.js';
 
@@ -10,17 +11,35 @@ export const requireNextOffset = createRule({
       description: "require sending the next offset to read, not the processed record's offset",
       preset: 'recommended',
     },
-    messages: {
-      rawOffset:
-        'This is the offset of a record that was already processed, so a restart would process it again. Send the offset plus one.',
-      rawRecord:
-        "This sends a consumed record's own offset, so a restart would process the record again. Send its topic, its partition and its offset plus one.",
-      appendedDigit:
-        "{{client}} gives offsets as strings, so `+ 1` appends a digit: '41' becomes '411'. Convert the offset to a number before adding one.",
-      addOne: 'Add one to the offset.{{remaining}}',
+  },
+  messages: {
+    rawOffset: {
+      problem:
+        'This is the offset of a record that was already processed, so a restart would process it again.',
+      help: '{{advice}}',
+    },
+    rawRecord: {
+      problem: "This sends a consumed record's own offset, so a restart would process the record again.",
+      help: 'Send its topic, its partition and its offset plus one.',
+    },
+    appendedDigit: {
+      problem: "{{client}} gives offsets as strings, so `+ 1` appends a digit: '41' becomes '411'.",
+      help: 'Write `String(BigInt(offset) + 1n)`.',
     },
   },
+  fixes: {
+    addOne: 'Add one to the offset.{{remaining}}',
+  },
   kinds: ['raw-offset'],
-  message: ({ detail }) => ({ messageId: MESSAGE_IDS[detail] }),
+  message: ({ detail, client }) => ({
+    messageId: MESSAGE_IDS[detail],
+    data: {
+      // With a string, `offset + 1` would append a digit.
+      advice:
+        profileOf(client).behaviour.offsets === 'string'
+          ? 'Send the next offset, `String(BigInt(offset) + 1n)`.'
+          : 'Send the offset plus one.',
+    },
+  }),
   candidates: nextOffset,
 });

@@ -11,25 +11,36 @@ export const requireRewindAfterAbort = createRule({
       description: 'require the consumer to be rewound after an error aborts a transaction with its offsets',
       preset: 'strict',
     },
-    messages: {
-      skipped:
-        'This handler goes on to the next record after an abort, so the next commit skips the aborted input. {{advice}}',
-      deadLetter:
-        'The abort also discards the record that this handler sends, and the next commit skips the input. Abort first, then send the dead letter and the offset in a new transaction.',
-      resolved:
-        'This resolves an offset before the commit, so after an abort the consumer skips the aborted input, even if the handler throws. Call `resolveOffset()` after the commit.',
-      rethrow: 'Rethrow `{{name}}`.{{remaining}}',
+  },
+  messages: {
+    skipped: {
+      problem:
+        'This handler goes on to the next record after an abort, so the next commit skips the aborted input.',
+      help: '{{advice}}',
     },
+    deadLetter: {
+      problem:
+        'The abort also discards the record that this handler sends, and the next commit skips the input.',
+      help: 'Abort first, then send the dead letter and the offset in a new transaction.',
+    },
+    resolved: {
+      problem:
+        'This resolves an offset before the commit, so after an abort the consumer skips the aborted input, even if the handler throws.',
+      help: 'Call `resolveOffset()` after the commit.',
+    },
+  },
+  fixes: {
+    rethrow: 'Rethrow `{{name}}`.{{remaining}}',
   },
   kinds: ['missing-rewind', 'early-resolve'],
   message: ({ kind, detail, client, hasRunner }) => ({
     messageId: kind === 'early-resolve' ? 'resolved' : MESSAGE_IDS[detail],
     data: {
       advice: hasRunner
-        ? 'Whatever the `outcome`, rewind the consumer to its committed offsets, or exit.'
+        ? 'Whatever the `outcome`, rewind the consumer to its committed offsets, or exit with a failure.'
         : breaksOnFailedSend(client)
-          ? 'Rethrow or rewind the consumer, and continue with a new producer.'
-          : 'Rethrow, or rewind the consumer to its committed offsets.',
+          ? 'Exit with a failure, so that a restart continues from the committed offsets.'
+          : 'Rewind the consumer to its committed offsets, or exit with a failure.',
     },
   }),
   candidates: (context) =>

@@ -17,22 +17,37 @@ export const requireTransactionEnd = createRule({
       description: 'require every transaction to be committed or aborted on every path',
       preset: 'recommended',
     },
-    messages: {
-      throws:
-        'This transaction is still open when the function throws. Abort it before the error propagates.',
-      stranded:
-        'This transaction stays open after an error, because the handler uses a variable declared inside the `try` and throws a ReferenceError. Declare it before the `try`.',
-      returns:
-        'This transaction is still open when the function returns{{where}}. Commit or abort it on every path.',
-      again: 'This transaction is still open when the next one begins {{at}}. Commit or abort it first.',
-      refusedCommit:
-        'After {{error}} from this commit, the transaction is still open when the next one begins {{at}}. Abort it first.',
-      abortBefore: 'Abort the transaction before leaving.{{remaining}}',
-      wrap: 'Abort the transaction if anything fails before the commit.{{remaining}}',
-      beginBefore: 'Begin the transaction before the `try`.',
-      beginBeforeThenCommit:
-        'Begin the transaction before the `try`. You still need to move the commit after it.',
+  },
+  messages: {
+    throws: {
+      problem: 'This transaction is still open when the function throws.',
+      help: 'Abort it before the error propagates.',
     },
+    stranded: {
+      problem:
+        'This transaction stays open after an error, because the handler uses a variable declared inside the `try` and throws a ReferenceError.',
+      help: 'Declare it before the `try`.',
+    },
+    returns: {
+      problem: 'This transaction is still open when the function returns{{where}}.',
+      help: 'Commit it before returning, or abort it if you mean to discard its records.',
+    },
+    again: {
+      problem: 'This transaction is still open when the next one begins {{at}}.',
+      help: 'Commit it first, or abort it if you mean to discard its records.',
+    },
+    refusedCommit: {
+      problem:
+        'After {{error}} from this commit, the transaction is still open when the next one begins {{at}}.',
+      help: 'Abort it after this error, and treat all of its records as not sent.',
+    },
+  },
+  fixes: {
+    abortBefore: 'Abort the transaction before leaving.{{remaining}}',
+    wrap: 'Abort the transaction if anything fails before the commit.{{remaining}}',
+    beginBefore: 'Begin the transaction before the `try`.',
+    beginBeforeThenCommit:
+      'Begin the transaction before the `try`. You still need to move the commit after it.',
   },
   kinds: ['left-open'],
   message: (finding) => ({

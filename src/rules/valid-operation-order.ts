@@ -17,19 +17,35 @@ export const validOperationOrder = createRule({
       description: 'require operations to be called in an order that the producer accepts',
       preset: 'strict',
     },
-    messages: {
-      notConnected: '{{method}} is called before the producer is connected. Wait for `connect()` first.',
-      notInitialised:
-        '{{method}} is called before transactions are initialised. Wait for `initTransactions()` first.',
-      notBegun:
-        '{{method}} is called before the transaction has begun. Call it in the callback of `beginTransaction()`.',
-      secondInit: 'Transactions are already initialised on this producer. Call {{method}} only once.',
-      noTransaction:
-        '{{method}} is called on a transactional producer that has no open transaction. Begin one first.',
-      ended:
-        '{{method}} is called on a transaction that ended {{at}}. Call it before the end, or begin a new transaction.',
-      endedBefore:
-        'The next call uses this transaction, which the call before has ended {{at}}. Begin a new transaction in each call.',
+  },
+  messages: {
+    notConnected: {
+      problem: '{{method}} is called before the producer is connected.',
+      help: 'Wait for `connect()` first.',
+    },
+    notInitialised: {
+      problem: '{{method}} is called before transactions are initialised.',
+      help: 'Wait for `initTransactions()` first.',
+    },
+    notBegun: {
+      problem: '{{method}} is called before the transaction has begun.',
+      help: 'Call it in the callback of `beginTransaction()`.',
+    },
+    secondInit: {
+      problem: 'Transactions are already initialised on this producer.',
+      help: 'Call {{method}} only once.',
+    },
+    noTransaction: {
+      problem: '{{method}} is called on a transactional producer that has no open transaction.',
+      help: 'Begin one first.',
+    },
+    ended: {
+      problem: '{{method}} is called on a transaction that ended {{at}}.',
+      help: 'Call it before the commit, or begin a new transaction.',
+    },
+    endedBefore: {
+      problem: 'When this function runs again, it reuses the transaction that it ended {{at}}.',
+      help: 'Begin a new transaction each time.',
     },
   },
   kinds: ['invalid-order'],

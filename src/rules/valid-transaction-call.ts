@@ -17,20 +17,39 @@ export const validTransactionCall = createRule({
       description: "require transactional calls to match the client's API",
       preset: 'recommended',
     },
-    messages: {
-      discardedHandle:
-        '{{client}} returns the transaction from {{method}}, and this discards it. Keep the result, and send, commit and abort through it.',
-      uselessCallback:
-        '{{client}} never calls a function passed to {{method}}, so the transaction stays open. Await the call and use the transaction that it returns.',
-      ignoredCallback:
-        '{{client}} never calls a function passed to {{method}}. Await the promise that it returns instead.',
-      noPromise:
-        '{{client}} reports the result of {{method}} to a callback and returns no promise. Pass a callback, or promisify the method.',
-      foreignMethod: '{{client}} has no {{method}} on this object. {{advice}}',
-      arguments: '{{client}} expects different arguments here. {{advice}}',
-      missingProperty: 'There is no `{{absent}}` on that object, so {{method}} gets `undefined`. {{advice}}',
-      noGroup:
-        '`consumerGroupId` has no value here, so {{method}} fails. Pass the `groupId` that the consumer was created with.',
+  },
+  messages: {
+    discardedHandle: {
+      problem: '{{client}} returns the transaction from {{method}}, and this discards it.',
+      help: 'Keep the result, and send, commit and abort through it.',
+    },
+    uselessCallback: {
+      problem: '{{client}} never calls a function passed to {{method}}, so the transaction stays open.',
+      help: 'Await the call and use the transaction that it returns.',
+    },
+    ignoredCallback: {
+      problem: '{{client}} never calls a function passed to {{method}}.',
+      help: 'Await the promise that it returns instead.',
+    },
+    noPromise: {
+      problem: '{{client}} reports the result of {{method}} to a callback and returns no promise.',
+      help: 'Pass a callback, or promisify the method.',
+    },
+    foreignMethod: {
+      problem: '{{client}} has no {{method}} on this object.',
+      help: '{{advice}}',
+    },
+    arguments: {
+      problem: '{{client}} expects different arguments here.',
+      help: '{{advice}}',
+    },
+    missingProperty: {
+      problem: 'There is no `{{absent}}` on that object, so {{method}} gets `undefined`.',
+      help: '{{advice}}',
+    },
+    noGroup: {
+      problem: '`consumerGroupId` has no value here, so {{method}} fails.',
+      help: 'Pass the `groupId` that the consumer was created with.',
     },
   },
   kinds: ['invalid-call'],

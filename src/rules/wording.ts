@@ -65,12 +65,14 @@ const placeOf = (node: TSESTree.Node, remote: RemoteLocation | undefined): strin
 /** What to do about a broken producer. A consumer must go back to the committed offsets, or it repeats a commit that is in doubt. */
 function recoveryFor({ isInConsumer, recreatesProducer }: Finding): string {
   if (!isInConsumer) return 'recreate the producer';
-  return recreatesProducer ? 'recreate both clients' : 'exit the process';
+  return recreatesProducer ? 'recreate the producer and the consumer' : 'exit with a failure';
 }
 
 /** The same for a consumer, as a sentence. */
 export const restartAdvice = ({ recreatesProducer }: Finding): string =>
-  `${recreatesProducer ? 'Recreate both clients' : 'Exit'}, and restart from the committed offsets.`;
+  recreatesProducer
+    ? 'Recreate the producer and the consumer, and continue from the committed offsets.'
+    : 'Exit with a failure, so that a restart continues from the committed offsets.';
 
 /** The placeholders that all messages can use, besides those of {@link Finding.quoted}. */
 export interface Words extends Record<string, string> {

@@ -27,8 +27,12 @@ await kafka.consumer({}).run({
     messagesIn(consumer(recovery)).map((message) => message.replace(/.*?\. /, ''));
 
   it('is told to exit only if it does not recreate its producer', () => {
-    expect(adviceFor('process.exit(1)')).toEqual(['Exit the process by default.']);
-    expect(adviceFor('producer = make()')).toEqual(['Recreate both clients by default.']);
+    expect(adviceFor('process.exit(1)')).toEqual([
+      'Exit with a failure after this error, and after any unknown one.',
+    ]);
+    expect(adviceFor('producer = make()')).toEqual([
+      'Recreate the producer and the consumer after this error, and after any unknown one.',
+    ]);
   });
 });
 
@@ -63,6 +67,6 @@ export const add = (transaction, record) =>
   });`;
 
   expect(messagesIn(code)).toEqual([
-    'This resends the records of `send()` (line 3) in the same transaction after a producer-retriable error, which can duplicate them. Abort; retry only failed sends with a new producer.',
+    "This resends the records of `send()` (line 3) in the same transaction after a producer-retriable error, which can duplicate them. Abort, then send all of the transaction's records again with a new producer. Do not resend after a failed commit.",
   ]);
 });

@@ -147,7 +147,7 @@ ${entry}`;
   it('says how to keep ticks apart', () => {
     expect(messagesOn(INTERVAL, 'no-concurrent-transactions')).toMatchInlineSnapshot(`
       [
-        "A tick can start while the last one still has a transaction open on this producer. Skip or queue the tick, or schedule the next one when this one ends.",
+        "The timer can fire while its previous run still has a transaction open on this producer. Schedule each run when the previous one has ended, or queue the runs.",
       ]
     `);
   });

@@ -51,7 +51,7 @@ describe('after `Promise.allSettled`', () => {
 
   it('a record that is sent again is reported at that send', () => {
     expect(reportsIn(settling('await transaction.send(records[index])'))).toEqual([
-      '8 This resends the records of `send()` (line 6) in the same transaction after a producer-retriable error such as ERR__TIMED_OUT, which can duplicate them. Abort; retry only failed sends in a new transaction.',
+      "8 This resends the records of `send()` (line 6) in the same transaction after a producer-retriable error such as ERR__TIMED_OUT, which can duplicate them. Abort, and if that succeeds, send all of the transaction's records again in a new transaction. Do not resend after a failed commit.",
     ]);
   });
 
@@ -115,7 +115,7 @@ await kafka.consumer({ groupId: 'job' }).run({
       'unresolved',
     );
     expect(reportsIn(consumer('', after))).toEqual([
-      "15 `uncommittedOffsets()` has only resolved offsets, so this commits none of the current batch, and a restart duplicates its output. Send the batch's last offset plus one.",
+      '15 `uncommittedOffsets()` has only resolved offsets, so this commits none of the current batch, and a restart duplicates its output. Send `String(BigInt(batch.lastOffset()) + 1n)` as the offset.',
     ]);
   });
 

@@ -71,7 +71,7 @@ describe('a resend behind a test that is never true', () => {
 
   it('is to be removed, not corrected', () => {
     expect(messagesIn(program('kafkajs', resending("error.type === 'NETWORK_EXCEPTION'")))).toEqual([
-      'kafkajs raises no error from `send()` (line 9) that passes the check, so its retry never runs. Remove the retry instead of correcting the check: a resend can duplicate records.',
+      'This retry never runs, because no error from `send()` (line 9) matches its condition. Remove the retry instead of correcting the condition: if it ran, it could duplicate records.',
     ]);
   });
 
@@ -84,7 +84,7 @@ describe('a resend behind a test that is never true', () => {
   it('keeps the usual message, and no advice to correct, if another alternative is true', () => {
     const test = "error.type === 'REQUEST_TIMED_OUT' || error.name === 'KafkaJSNumberOfRetriesExceeded'";
     expect(messagesIn(program('kafkajs', resending(test)))).toEqual([
-      'This resends the records of `send()` (line 9) in the same transaction after a producer-retriable error such as REQUEST_TIMED_OUT, which can duplicate them. Abort; retry only failed sends with a new producer.',
+      "This resends the records of `send()` (line 9) in the same transaction after a producer-retriable error such as REQUEST_TIMED_OUT, which can duplicate them. Abort, then send all of the transaction's records again with a new producer. Do not resend after a failed commit.",
     ]);
   });
 
@@ -131,7 +131,7 @@ describe('a second abort behind a test that is never true', () => {
       ),
     ).toContain('neverTrue');
     expect(messagesIn(program('kafkajs', abortingAgain('error.isAbortable')))).toEqual([
-      'kafkajs raises no error from `abort()` (line 8) that passes the check, so its retry never runs. Remove the retry instead of correcting the check: a second abort cannot succeed.',
+      'This retry never runs, because no error from `abort()` (line 8) matches its condition. Remove the retry instead of correcting the condition: if it ran, the second abort would fail too.',
     ]);
   });
 
@@ -170,8 +170,8 @@ describe('a recovery behind a test that is never true', () => {
       recovering("failure.type === 'PRODUCER_FENCED'"),
     );
     expect(messagesIn(code)).toEqual([
-      'This handler recovers only from the errors that it lists, so an unknown error from `transaction()` (line 3) leaves an unusable producer in use. Recreate the producer by default.',
-      "kafkajs never sets `type` to 'PRODUCER_FENCED' here. Recover by default, not only from the errors that a check lists.",
+      'This handler recovers only from the errors that it recognises, so any other error from `transaction()` (line 3) can leave a broken producer in use. Recreate the producer after unknown errors too, for example in an `else` or `default` branch.',
+      "kafkajs never sets `type` to 'PRODUCER_FENCED' here. Correcting the check is not enough: run its recovery for unknown errors too.",
     ]);
   });
 

@@ -176,7 +176,7 @@ describe('a transaction whose begin was traced', () => {
     ],
     [
       'export const f = (context, r) => context.services.placeOrder(r);',
-      "unfollowed-call This `placeOrder()` seems to run the transaction at orders.js:2, but was not traced there, so its work and its error handling are not checked. Import the function, or declare the receiver's class in TypeScript or JSDoc.",
+      "unfollowed-call This `placeOrder()` seems to run the transaction at orders.js:2, but was not traced there, so its callback and its error handling are not checked. Import the function, or declare the receiver's class in TypeScript or JSDoc.",
     ],
   ])('has a note beside its checked callers: %s', async (text, note) => {
     expect((await textsIn({ ...USED, 'a.js': text })).notes).toEqual([`a.js:1 ${note}`]);

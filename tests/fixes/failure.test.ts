@@ -40,7 +40,8 @@ it('keeps a report whose change cannot be built, says why, and fixes the others'
 it("throws that exception in the project's tests", () => {
   const rule = createRule({
     name: 'failing',
-    meta: { docs: { description: '', preset: 'recommended' }, messages: { found: 'Found.' } },
+    meta: { docs: { description: '', preset: 'recommended' } },
+    messages: { found: { problem: 'Found.', help: 'Fix it.' } },
     kinds: ['abort-loop'],
     message: () => ({ messageId: 'found' }),
     candidates() {

@@ -388,7 +388,7 @@ export async function publish(messages) {
           messageId: 'ended',
           suggestions: [
             {
-              messageId: 'mendHandler',
+              messageId: 'checkActiveAndRethrow',
               desc: 'Abort only if `transaction.isActive()`, and rethrow `error`.',
             },
           ],
@@ -420,7 +420,7 @@ export async function publish(messages) {
           messageId: 'ended',
           suggestions: [
             {
-              messageId: 'mendHandler',
+              messageId: 'checkActiveAndRethrow',
               desc: 'Abort only if `transaction.isActive()`, and rethrow `error`.',
             },
           ],
@@ -461,7 +461,7 @@ export async function publish(messages) {
           suggestions: [
             {
               messageId: 'resumeAndRethrow',
-              desc: 'Repeat a commit that times out, abort only a commit that is refused, and rethrow `error`. A broken producer must still be recreated.',
+              desc: 'Commit again after a timeout, abort a failed commit only after an abortable error, and rethrow `error`. A broken producer must still be recreated.',
             },
           ],
         },
@@ -676,7 +676,7 @@ export async function finish(database) {
           suggestions: [
             {
               messageId: 'resumeCommit',
-              desc: 'Repeat a commit that times out, and abort only a commit that is refused. A failure of the abort is then only logged. A broken producer must still be recreated.',
+              desc: 'Commit again after a timeout, and abort a failed commit only after an abortable error. A failure of the abort is then only logged. A broken producer must still be recreated.',
             },
           ],
         },

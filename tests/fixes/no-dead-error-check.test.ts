@@ -339,7 +339,7 @@ export async function finish() {
         {
           messageId: 'deadValue',
           message:
-            "kafkajs never sets `type` to 'TRANSACTION_ABORTABLE' here. Check for an error that it raises, or remove the check.",
+            "kafkajs never sets `type` to 'TRANSACTION_ABORTABLE' here. Check for an error that this client raises, or remove the check.",
           suggestions: [
             { messageId: 'removeTest', desc: 'Remove the check and the code that only it guards.' },
           ],

@@ -211,7 +211,7 @@ describe('a dead check', () => {
     ]);
     expect(messagesOf(program(handler), 'program.ts').map(({ message }) => message)).toEqual([
       expect.stringMatching(/^This handler recovers only from the errors that it lists/),
-      "kafkajs never sets `type` to 'INVALID_PRODUCER_EPOC' here. Recover by default, not only from the errors that a check lists.",
+      "kafkajs never sets `type` to 'INVALID_PRODUCER_EPOC' here. Correcting the check is not enough: run its recovery for unknown errors too.",
     ]);
   });
 

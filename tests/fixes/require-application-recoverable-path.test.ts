@@ -30,7 +30,7 @@ new RuleTester().run('fixes of require-application-recoverable-path', requireApp
           messageId: 'swallowed',
           suggestions: [
             {
-              messageId: 'mendHandler',
+              messageId: 'checkActiveAndRethrow',
               desc: 'Abort only if `transaction.isActive()`, and rethrow `error`.',
             },
           ],
@@ -61,7 +61,7 @@ new RuleTester().run('fixes of require-application-recoverable-path', requireApp
           messageId: 'swallowed',
           suggestions: [
             {
-              messageId: 'mendHandler',
+              messageId: 'checkActiveAndRethrow',
               desc: 'Abort only if `transaction.isActive()`, and rethrow `error`.',
             },
           ],
@@ -102,7 +102,7 @@ new RuleTester().run('fixes of require-application-recoverable-path', requireApp
           suggestions: [
             {
               messageId: 'resumeAndRethrow',
-              desc: 'Repeat a commit that times out, abort only a commit that is refused, and rethrow `error`. A broken producer must still be recreated.',
+              desc: 'Commit again after a timeout, abort a failed commit only after an abortable error, and rethrow `error`. A broken producer must still be recreated.',
             },
           ],
         },

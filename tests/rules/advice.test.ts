@@ -24,7 +24,7 @@ describe('a consumer', () => {
     expect(said(consuming(`${ABORT} ${RECREATE} throw error;`))).toEqual([
       [
         'redelivered',
-        'This can duplicate records: the commit on line 6 may have succeeded despite a producer-retriable error such as REQUEST_TIMED_OUT, and a throw delivers them again. Recreate the consumer too, so that it restarts from the committed offsets.',
+        'This can duplicate records: the commit on line 6 may have succeeded despite a producer-retriable error such as REQUEST_TIMED_OUT, and the consumer delivers the input again if this throws. Recreate the consumer too, so that it restarts from the committed offsets.',
       ],
     ]);
   });
@@ -65,7 +65,7 @@ describe('a consumer', () => {
     expect(said(consuming(`${ABORT} console.error(error);`))).toEqual([
       [
         'swallowed',
-        'This handler swallows application-recoverable errors from `commit()` (line 6), which leave the producer unusable. Exit, and restart from the committed offsets.',
+        'This handler swallows application-recoverable errors from `commit()` (line 6), which leave the producer unusable. Exit with a failure, so that a restart continues from the committed offsets.',
       ],
     ]);
   });
@@ -78,7 +78,7 @@ describe('a consumer', () => {
 
     expect(said(code)).toContainEqual([
       'doneInConsumer',
-      'This abort can run after the commit on line 6 has succeeded. Abort only before the commit, and let no later error reach the consumer, which would repeat the output.',
+      'This abort can run after the commit on line 6 has succeeded. Move the code after the commit into its own `try`, and do not rethrow its errors: the consumer would process the record again.',
     ]);
   });
 });
@@ -110,7 +110,7 @@ describe('a producer of unknown origin', () => {
     expect(said(exported(`try { ${WORK} } catch (error) { ${handler} }`))).toEqual([
       [
         'noDefault',
-        'This handler lists errors and has no default, so unknown errors from `beginTransaction()` (line 1) skip the recovery. For those, recreate the producer and rethrow, or exit.',
+        'This handler lists errors and has no default, so unknown errors from `beginTransaction()` (line 1) skip the recovery. After an unknown error, recreate the producer and rethrow, or exit with a failure.',
       ],
     ]);
   });

@@ -149,7 +149,7 @@ export async function save(client, row) {
         {
           messageId: 'anyClient',
           message:
-            'This can abort while the commit on line 5 is in doubt after a producer-retriable error. Abort only before the commit, and recreate the producer if the commit fails.',
+            'The commit on line 5 may have succeeded despite a producer-retriable error, and this abort cannot undo it. Abort only for errors before the commit. If the commit fails, recreate the producer, and do not resend the records.',
           line: 7,
           column: 11,
           endLine: 7,
@@ -178,7 +178,7 @@ export async function publish(messages) {
         {
           messageId: 'ended',
           message:
-            'kafkajs cannot abort after the commit on line 6 fails, even with a producer-retriable error such as REQUEST_TIMED_OUT. Abort only before the commit, and recreate the producer if it fails.',
+            'kafkajs cannot abort after the commit on line 6 fails, even with a producer-retriable error such as REQUEST_TIMED_OUT. Abort only for errors before the commit. If the commit fails, recreate the producer, and do not resend the records.',
           line: 8,
           column: 11,
           endLine: 8,
@@ -222,7 +222,7 @@ export function publish(messages) {
         {
           messageId: 'ended',
           message:
-            'kafkajs cannot abort after the commit on line 6 fails, even with a producer-retriable error such as REQUEST_TIMED_OUT. Abort only before the commit, and recreate the producer if it fails.',
+            'kafkajs cannot abort after the commit on line 6 fails, even with a producer-retriable error such as REQUEST_TIMED_OUT. Abort only for errors before the commit. If the commit fails, recreate the producer, and do not resend the records.',
           line: 7,
           column: 25,
           endLine: 7,
@@ -252,7 +252,7 @@ export async function publish(messages) {
         {
           messageId: 'ended',
           message:
-            'kafkajs cannot abort after the commit on line 7 fails, even with a producer-retriable error such as REQUEST_TIMED_OUT. Abort only before the commit, and recreate the producer if it fails.',
+            'kafkajs cannot abort after the commit on line 7 fails, even with a producer-retriable error such as REQUEST_TIMED_OUT. Abort only for errors before the commit. If the commit fails, recreate the producer, and do not resend the records.',
           line: 10,
           column: 22,
           endLine: 10,
@@ -297,7 +297,7 @@ export async function finish() {
         {
           messageId: 'inDoubt',
           message:
-            'This can abort while the commit on line 4 is in doubt after a producer-retriable error such as ERR__TIMED_OUT. Retry a timed-out commit, abort a refused one, or else recreate the producer.',
+            'The commit on line 4 may have succeeded despite a producer-retriable error such as ERR__TIMED_OUT, and this abort cannot undo it. Commit again after a timeout, abort only after an abortable error, and recreate the producer after any other.',
           line: 6,
           column: 62,
           endLine: 6,
@@ -305,7 +305,7 @@ export async function finish() {
           suggestions: [
             {
               messageId: 'resumeCommit',
-              desc: 'Repeat a commit that times out, and abort only a commit that is refused. A failure of the abort is then only logged. A broken producer must still be recreated.',
+              desc: 'Commit again after a timeout, and abort a failed commit only after an abortable error. A failure of the abort is then only logged. A broken producer must still be recreated.',
               output: rdkafka(`
 export async function finish() {
   let canAbort = true;
@@ -344,7 +344,7 @@ export function finish(done) {
         {
           messageId: 'inDoubt',
           message:
-            'This can abort while the commit on line 3 is in doubt after a producer-retriable error such as ERR__TIMED_OUT. Retry a timed-out commit, abort a refused one, or else recreate the producer.',
+            'The commit on line 3 may have succeeded despite a producer-retriable error such as ERR__TIMED_OUT, and this abort cannot undo it. Commit again after a timeout, abort only after an abortable error, and recreate the producer after any other.',
           line: 4,
           column: 23,
           endLine: 4,
@@ -387,7 +387,7 @@ export async function publish(messages) {
         {
           messageId: 'inDoubt',
           message:
-            'This can abort while the commit on line 6 is in doubt after a producer-retriable error such as ERR__TIMED_OUT. Retry a timed-out commit, abort a refused one, or else recreate the producer.',
+            'The commit on line 6 may have succeeded despite a producer-retriable error such as ERR__TIMED_OUT, and this abort cannot undo it. Commit again after a timeout, abort only after an abortable error, and recreate the producer after any other.',
           line: 8,
           column: 11,
           endLine: 8,
@@ -395,7 +395,7 @@ export async function publish(messages) {
           suggestions: [
             {
               messageId: 'resumeCommit',
-              desc: 'Repeat a commit that times out, and abort only a commit that is refused. A failure of the abort is then only logged. A broken producer must still be recreated.',
+              desc: 'Commit again after a timeout, and abort a failed commit only after an abortable error. A failure of the abort is then only logged. A broken producer must still be recreated.',
               output: confluent(`
 export async function publish(messages) {
   await producer.transaction();
@@ -477,7 +477,7 @@ export class Orders {
         {
           messageId: 'ended',
           message:
-            'kafkajs cannot abort after the commit on line 9 fails, even with a producer-retriable error such as REQUEST_TIMED_OUT. Abort only before the commit, and recreate the producer if it fails.',
+            'kafkajs cannot abort after the commit on line 9 fails, even with a producer-retriable error such as REQUEST_TIMED_OUT. Abort only for errors before the commit. If the commit fails, recreate the producer, and do not resend the records.',
           line: 11,
           column: 13,
           endLine: 11,

@@ -169,7 +169,7 @@ export async function rollBack() {
         {
           messageId: 'again',
           message:
-            'This repeats `abort()` (line 5) even after an application-recoverable error such as ERR__FENCED. Retry an abort only after a timeout; otherwise recreate the producer.',
+            'This repeats `abort()` (line 5) even after an application-recoverable error such as ERR__FENCED. Abort again only after a timeout, and recreate the producer if the abort still fails.',
           line: 3,
           column: 3,
           endLine: 3,
@@ -212,7 +212,7 @@ export async function rollBack() {
         {
           messageId: 'ended',
           message:
-            'kafkajs rejects a second abort once `abort()` (line 9) has failed, even with a producer-retriable error such as REQUEST_TIMED_OUT. Recreate the producer instead.',
+            'kafkajs rejects a second abort once `abort()` (line 9) has failed, even with a producer-retriable error such as REQUEST_TIMED_OUT. Abort once, and recreate the producer if that fails.',
           line: 7,
           column: 5,
           endLine: 7,
@@ -245,7 +245,7 @@ export async function publish(messages) {
         {
           messageId: 'again',
           message:
-            'This repeats `abort()` (line 4) even after an application-recoverable error such as PRODUCER_FENCED. Retry an abort only after a timeout; otherwise recreate the producer.',
+            'This repeats `abort()` (line 4) even after an application-recoverable error such as PRODUCER_FENCED. Abort again only after a timeout, and recreate the producer if the abort still fails.',
           line: 6,
           column: 11,
           endLine: 6,
@@ -264,7 +264,7 @@ export async function publish(messages) {
         {
           messageId: 'again',
           message:
-            'This repeats `abort()` (line 3) even after an application-recoverable error such as ERR__FENCED. Retry an abort only after a timeout; otherwise recreate the producer.',
+            'This repeats `abort()` (line 3) even after an application-recoverable error such as ERR__FENCED. Abort again only after a timeout, and recreate the producer if the abort still fails.',
           line: 3,
           column: 31,
           endLine: 3,
@@ -292,7 +292,7 @@ export async function publish(messages) {
         {
           messageId: 'abortableTest',
           message:
-            'This checks the error from `abortTransaction()` (line 3) for `isTxnRequiresAbort`, but KIP-1050 rules out producer-abortable errors from an abort. Remove the branch and recreate the producer.',
+            'This checks the error from `abortTransaction()` (line 3) for `isTxnRequiresAbort`, but aborting again cannot repair a failed abort (KIP-1050). Remove the branch, and recreate the producer if the abort fails.',
           line: 4,
           column: 18,
           endLine: 4,
@@ -341,7 +341,7 @@ export async function publish(messages) {
         {
           messageId: 'abortableTest',
           message:
-            'This checks the error from `abort()` (line 8) for `TransactionAbortableException`, but KIP-1050 rules out producer-abortable errors from an abort. Remove the branch and recreate the producer.',
+            'This checks the error from `abort()` (line 8) for `TransactionAbortableException`, but aborting again cannot repair a failed abort (KIP-1050). Remove the branch, and recreate the producer if the abort fails.',
           line: 10,
           column: 11,
           endLine: 10,
@@ -363,7 +363,7 @@ export async function publish(messages) {
         {
           messageId: 'abortableTest',
           message:
-            'This checks the error from `abort()` (line 3) for `120`, but KIP-1050 rules out producer-abortable errors from an abort. Remove the branch and recreate the producer.',
+            'This checks the error from `abort()` (line 3) for `120`, but aborting again cannot repair a failed abort (KIP-1050). Remove the branch, and recreate the producer if the abort fails.',
           line: 4,
           column: 9,
           endLine: 4,
@@ -404,7 +404,7 @@ export class Orders {
         {
           messageId: 'abortableTest',
           message:
-            'This checks the error from `abort()` (line 6) for `TRANSACTION_ABORTABLE`, but KIP-1050 rules out producer-abortable errors from an abort. Remove the branch and recreate the producer.',
+            'This checks the error from `abort()` (line 6) for `TRANSACTION_ABORTABLE`, but aborting again cannot repair a failed abort (KIP-1050). Remove the branch, and recreate the producer if the abort fails.',
           line: 8,
           column: 11,
           endLine: 8,

@@ -154,7 +154,7 @@ export async function publish(messages) {
         {
           messageId: 'records',
           message:
-            'The commit on line 9 runs even if `send()` (line 5) fails with a producer-retriable error such as REQUEST_TIMED_OUT, so records can be lost. Abort instead, and recreate the producer.',
+            'The commit on line 9 runs even if `send()` (line 5) fails with a producer-retriable error such as REQUEST_TIMED_OUT, so records can be lost. Abort instead of committing, recreate the producer, and rethrow the error.',
           line: 6,
           column: 5,
           endLine: 6,
@@ -201,7 +201,7 @@ export async function publish(batches) {
         {
           messageId: 'records',
           message:
-            'The commit on line 11 runs even if `send()` (line 6) fails with a producer-retriable error such as ERR__TIMED_OUT, so records can be lost. Abort the transaction instead.',
+            'The commit on line 11 runs even if `send()` (line 6) fails with a producer-retriable error such as ERR__TIMED_OUT, so records can be lost. Abort instead of committing, and rethrow the error.',
           line: 7,
           column: 7,
           endLine: 7,
@@ -243,7 +243,7 @@ export async function publish(batches) {
         {
           messageId: 'records',
           message:
-            'The commit on line 5 runs even if `send()` (line 4) fails with a producer-retriable error such as REQUEST_TIMED_OUT, so records can be lost. Abort instead, and recreate the producer.',
+            'The commit on line 5 runs even if `send()` (line 4) fails with a producer-retriable error such as REQUEST_TIMED_OUT, so records can be lost. Abort instead of committing, recreate the producer, and rethrow the error.',
           line: 4,
           column: 9,
           endLine: 4,
@@ -267,7 +267,7 @@ export async function publish(messages) {
         {
           messageId: 'records',
           message:
-            'The commit on line 7 runs even if `send()` (line 5) fails with a producer-retriable error such as REQUEST_TIMED_OUT, so records can be lost. Abort instead, and recreate the producer.',
+            'The commit on line 7 runs even if `send()` (line 5) fails with a producer-retriable error such as REQUEST_TIMED_OUT, so records can be lost. Abort instead of committing, recreate the producer, and rethrow the error.',
           line: 6,
           column: 13,
           endLine: 8,
@@ -290,7 +290,7 @@ export async function publish(messages, offsets) {
         {
           messageId: 'offsets',
           message:
-            'The commit on line 6 runs even if `sendOffsets()` (line 5) fails with a producer-retriable error such as REQUEST_TIMED_OUT, so the input can be processed twice. Abort the transaction instead.',
+            'The commit on line 6 runs even if `sendOffsets()` (line 5) fails with a producer-retriable error such as REQUEST_TIMED_OUT, so the input can be processed twice. Abort instead of committing. Exit with a failure, so that a restart continues from the committed offsets.',
           line: 5,
           column: 48,
           endLine: 5,
@@ -334,7 +334,7 @@ export async function publish(values) {
         {
           messageId: 'records',
           message:
-            'The commit on line 11 runs even if `produce()` (line 6) fails with a producer-refresh-retriable error such as ERR_UNKNOWN_TOPIC_OR_PART, so records can be lost. Abort the transaction instead.',
+            'The commit on line 11 runs even if `produce()` (line 6) fails with a producer-refresh-retriable error such as ERR_UNKNOWN_TOPIC_OR_PART, so records can be lost. Abort instead of committing, and rethrow the error.',
           line: 7,
           column: 7,
           endLine: 7,
@@ -359,7 +359,7 @@ export class Orders {
         {
           messageId: 'records',
           message:
-            'The commit on line 8 runs even if `send()` (line 7) fails with a producer-retriable error such as REQUEST_TIMED_OUT, so records can be lost. Abort instead, and recreate the producer.',
+            'The commit on line 8 runs even if `send()` (line 7) fails with a producer-retriable error such as REQUEST_TIMED_OUT, so records can be lost. Abort instead of committing, recreate the producer, and rethrow the error.',
           line: 7,
           column: 65,
           endLine: 7,

@@ -8,11 +8,11 @@ const MESSAGES = {
   requests:
     'Concurrent requests share this producer, which allows one open transaction at a time. Queue the transactions, so that each begins when the one before has ended.',
   partitions:
-    'Partitions that are consumed concurrently share this producer, which allows one open transaction at a time. Use a producer per partition, or consume one partition at a time.',
+    'Partitions that are consumed concurrently share this producer, which allows one open transaction at a time. Give each partition a producer with its own transactional id, or consume one partition at a time.',
   ticks:
-    'A tick can start while the last one still has a transaction open on this producer. Skip or queue the tick, or schedule the next one when this one ends.',
+    'The timer can fire while its previous run still has a transaction open on this producer. Schedule each run when the previous one has ended, or queue the runs.',
   calls:
-    'Concurrent calls share this producer, which allows one open transaction at a time. Await each transaction before the next, or send all records in one.',
+    'Concurrent calls share this producer, which allows one open transaction at a time. Await each transaction before you begin the next.',
 };
 
 /** A function `publish` whose begin is on line 3. */
@@ -165,7 +165,7 @@ new RuleTester().run('no-concurrent-transactions across producers and consumers'
           messageId: 'sameId',
           line: 3,
           message:
-            'Overlapping calls each create a producer or runner with the same transactional id, so they fence each other. Queue the calls on a shared one, or give each call its own id.',
+            'Overlapping calls each create a producer or runner with the same transactional id, so they fence each other. Share one between the calls, and queue their transactions.',
         },
       ],
     },

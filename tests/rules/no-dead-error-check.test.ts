@@ -319,7 +319,7 @@ export async function finish() {
         {
           messageId: 'deadValue',
           message:
-            "node-rdkafka never sets `name` to 'LibrdKafkaError' here. Check for an error that it raises, or remove the check.",
+            "node-rdkafka never sets `name` to 'LibrdKafkaError' here. Check for an error that this client raises, or remove the check.",
           line: 6,
           column: 9,
           endLine: 6,
@@ -360,7 +360,7 @@ export async function publish(messages) {
         {
           messageId: 'deadValue',
           message:
-            "@platformatic/kafka never sets `code` to 'PLT_KFK_PRODUCER_ERROR' here. Check for an error that it raises, or remove the check.",
+            "@platformatic/kafka never sets `code` to 'PLT_KFK_PRODUCER_ERROR' here. Check for an error that this client raises, or remove the check.",
           line: 7,
           column: 9,
           endLine: 7,

@@ -219,7 +219,7 @@ export async function publish(messages) {
         {
           messageId: 'pooled',
           message:
-            'This keeps a producer for reuse after an application-recoverable error such as INVALID_PRODUCER_EPOCH from `send()` (line 7) has made it unusable. Close it and keep a new one.',
+            'This keeps a producer for reuse after an application-recoverable error such as INVALID_PRODUCER_EPOCH from `send()` (line 7) has made it unusable. Close it, and store a new, connected producer in its place.',
           line: 12,
           column: 5,
           endLine: 12,
@@ -398,7 +398,7 @@ ruleTester.run('no-defunct-producer-reuse in the next call', noDefunctProducerRe
         {
           messageId: 'nextCall',
           message:
-            'The next call gets this producer, left unusable by an application-recoverable error such as INVALID_PRODUCER_EPOCH from `send()` (line 4). Exit the process by default.',
+            'The next call gets this producer, left unusable by an application-recoverable error such as INVALID_PRODUCER_EPOCH from `send()` (line 4). Exit with a failure after this error, and after any unknown one.',
           line: 3,
         },
       ],

@@ -161,7 +161,7 @@ export async function publish(messages) {
         {
           messageId: 'neverAwaited',
           message:
-            'The promise from `commit()` is never awaited, so the code continues even if it fails. Await or return it.',
+            'The promise from `commit()` is never awaited, so the code continues even if it fails. Await it.',
           line: 10,
           column: 3,
           endLine: 10,
@@ -186,7 +186,7 @@ export async function publish(messages) {
         {
           messageId: 'neverAwaited',
           message:
-            'The promise from `send()` is never awaited, so the code continues even if it fails. Await or return it.',
+            'The promise from `send()` is never awaited, so the code continues even if it fails. Await it.',
           line: 4,
           column: 8,
           endLine: 4,
@@ -253,7 +253,7 @@ export async function publish(messages) {
         {
           messageId: 'neverAwaited',
           message:
-            'The promise from `commit()` is never awaited, so the code continues even if it fails. Await or return it.',
+            'The promise from `commit()` is never awaited, so the code continues even if it fails. Await it.',
           line: 5,
           column: 21,
           endLine: 5,
@@ -352,7 +352,7 @@ export async function publish(batches) {
         {
           messageId: 'dropped',
           message:
-            'This drops the promise from `begin()` (line 3), so the code continues even if it fails. Await or return it.',
+            'This drops the promise from `begin()` (line 3), so the code continues even if it fails. Await it.',
           line: 3,
           column: 3,
           endLine: 3,
@@ -376,7 +376,7 @@ setInterval(async () => {
         {
           messageId: 'unhandled',
           message:
-            'Nothing awaits this callback, so an error from `transaction()` (line 3) becomes an unhandled rejection. Catch it in the callback, then recreate the producer or exit.',
+            'Nothing awaits this callback, so an error from `transaction()` (line 3) becomes an unhandled rejection. Catch it in the callback, then recreate the producer or exit with a failure.',
           line: 6,
           column: 13,
           endLine: 6,
@@ -408,7 +408,7 @@ setInterval(async () => {
         {
           messageId: 'neverAwaited',
           message:
-            'The promise from `abort()` is never awaited, so the code continues even if it fails. Await or return it.',
+            'The promise from `abort()` is never awaited, so the code continues even if it fails. Await it.',
           line: 10,
           column: 7,
           endLine: 10,

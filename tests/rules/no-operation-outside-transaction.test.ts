@@ -88,7 +88,7 @@ export async function publish(messages) {
         {
           messageId: 'outside',
           message:
-            'kafkajs sends these records outside the transaction begun on line 3, so an abort does not undo them. Send through the transaction.',
+            'kafkajs sends these records outside the transaction begun on line 3, so an abort does not undo them. Send the records through the transaction object instead.',
           line: 4,
           column: 9,
           endLine: 4,
@@ -123,7 +123,7 @@ export async function publish(messages, topicMessages) {
         {
           messageId: 'outside',
           message:
-            'kafkajs sends these records outside the transaction begun on line 3, so an abort does not undo them. Send through the transaction.',
+            'kafkajs sends these records outside the transaction begun on line 3, so an abort does not undo them. Send the records through the transaction object instead.',
           line: 5,
           column: 9,
           endLine: 5,
@@ -159,7 +159,7 @@ export async function publish(messages) {
         {
           messageId: 'rejects',
           message:
-            '@platformatic/kafka rejects sends on the producer while the transaction begun on line 3 is open. Send through the transaction.',
+            '@platformatic/kafka rejects sends on the producer while the transaction begun on line 3 is open. Send the records through the transaction object instead.',
           line: 5,
           column: 9,
           endLine: 5,
@@ -269,7 +269,7 @@ export class Orders {
         {
           messageId: 'outside',
           message:
-            'kafkajs sends these records outside the transaction begun on line 6, so an abort does not undo them. Send through the transaction.',
+            'kafkajs sends these records outside the transaction begun on line 6, so an abort does not undo them. Send the records through the transaction object instead.',
           line: 8,
           column: 11,
           endLine: 8,

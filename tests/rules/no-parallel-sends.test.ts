@@ -33,7 +33,7 @@ const invalid = (name: string, body: string, suggested?: string) => ({
     {
       messageId: 'parallel',
       message:
-        'kafkajs can lose or duplicate records when sends of one transaction overlap. Await each `send()` before the next, or send all records in one call.',
+        'kafkajs can lose or duplicate records when sends of one transaction overlap. Await each `send()` before you start the next.',
       line: 5,
       suggestions:
         suggested === undefined
@@ -168,7 +168,7 @@ it.each([
     'orders.js': platformatic(publishing(PARALLEL, 'beginTransaction')),
   });
   const expected =
-    '@platformatic/kafka before 2.4.0 loses records when sends of one transaction overlap. Await each `send()` before the next, send all records in one call, or upgrade.';
+    '@platformatic/kafka before 2.4.0 loses records when sends of one transaction overlap. Await each `send()` before you start the next, or upgrade.';
 
   expect(project.messages('orders.js').map(({ message }) => message)).toEqual(isReported ? [expected] : []);
 });

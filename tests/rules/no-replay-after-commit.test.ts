@@ -127,7 +127,7 @@ export async function publish(messages, left = 3) {
         {
           messageId: 'inDoubt',
           message:
-            'This can duplicate records: the commit on line 8 may have succeeded despite a producer-retriable error such as REQUEST_TIMED_OUT. Retry only after errors before the commit, and pass this one on.',
+            'This can duplicate records: the commit on line 8 may have succeeded despite a producer-retriable error such as REQUEST_TIMED_OUT. Repeat the transaction only if it failed before the commit. If the commit fails, rethrow its error.',
           line: 12,
           column: 11,
           endLine: 12,
@@ -154,7 +154,7 @@ export async function publish(value) {
         {
           messageId: 'inDoubt',
           message:
-            'This can duplicate records: the commit on line 7 may have succeeded despite a producer-retriable error such as ERR__TIMED_OUT. Retry only after errors before the commit, and pass this one on.',
+            'This can duplicate records: the commit on line 7 may have succeeded despite a producer-retriable error such as ERR__TIMED_OUT. Repeat the transaction only if it failed before the commit. If the commit fails, rethrow its error.',
           line: 3,
           column: 3,
           endLine: 3,
@@ -183,7 +183,7 @@ export const publish = (messages) =>
         {
           messageId: 'inDoubt',
           message:
-            'This can duplicate records: the commit on line 10 may have succeeded despite a producer-retriable error such as REQUEST_TIMED_OUT. Retry only after errors before the commit, and pass this one on.',
+            'This can duplicate records: the commit on line 10 may have succeeded despite a producer-retriable error such as REQUEST_TIMED_OUT. Repeat the transaction only if it failed before the commit. If the commit fails, rethrow its error.',
           line: 4,
           column: 3,
           endLine: 14,
@@ -243,7 +243,7 @@ export async function publish(messages) {
         {
           messageId: 'inDoubt',
           message:
-            'This can duplicate records: the commit on line 7 may have succeeded despite a producer-retriable error such as REQUEST_TIMED_OUT. Retry only after errors before the commit, and pass this one on.',
+            'This can duplicate records: the commit on line 7 may have succeeded despite a producer-retriable error such as REQUEST_TIMED_OUT. Repeat the transaction only if it failed before the commit. If the commit fails, rethrow its error.',
           line: 10,
           column: 11,
           endLine: 10,
@@ -276,7 +276,7 @@ export class Orders {
         {
           messageId: 'inDoubt',
           message:
-            'This can duplicate records: the commit on line 10 may have succeeded despite a producer-retriable error such as REQUEST_TIMED_OUT. Retry only after errors before the commit, and pass this one on.',
+            'This can duplicate records: the commit on line 10 may have succeeded despite a producer-retriable error such as REQUEST_TIMED_OUT. Repeat the transaction only if it failed before the commit. If the commit fails, rethrow its error.',
           line: 5,
           column: 5,
           endLine: 5,

@@ -145,7 +145,7 @@ export async function publish(messages) {
         {
           messageId: 'loop',
           message:
-            'This repeats `send()` (line 6) in the same transaction after a producer-retriable error such as REQUEST_TIMED_OUT, which can duplicate records. Abort; retry only failed sends with a new producer.',
+            "This repeats `send()` (line 6) in the same transaction after a producer-retriable error such as REQUEST_TIMED_OUT, which can duplicate records. Abort, then send all of the transaction's records again with a new producer. Do not resend after a failed commit.",
           line: 4,
           column: 3,
           endLine: 4,
@@ -187,7 +187,7 @@ export async function publish(messages) {
         {
           messageId: 'handler',
           message:
-            'This resends the records of `send()` (line 5) in the same transaction after a producer-retriable error such as REQUEST_TIMED_OUT, which can duplicate them. Abort; retry only failed sends with a new producer.',
+            "This resends the records of `send()` (line 5) in the same transaction after a producer-retriable error such as REQUEST_TIMED_OUT, which can duplicate them. Abort, then send all of the transaction's records again with a new producer. Do not resend after a failed commit.",
           line: 7,
           column: 11,
           endLine: 7,
@@ -230,7 +230,7 @@ export async function publish(messages, producer: import('kafkajs').Producer) {
         {
           messageId: 'loop',
           message:
-            'This repeats `send()` (line 4) in the same transaction after a producer-retriable error such as REQUEST_TIMED_OUT, which can duplicate records. Abort; retry only failed sends with a new producer.',
+            "This repeats `send()` (line 4) in the same transaction after a producer-retriable error such as REQUEST_TIMED_OUT, which can duplicate records. Abort, then send all of the transaction's records again with a new producer. Do not resend after a failed commit.",
           line: 6,
           column: 11,
           endLine: 6,
@@ -254,7 +254,7 @@ export async function publish(messages) {
         {
           messageId: 'loop',
           message:
-            'This repeats `send()` (line 5) in the same transaction after a producer-retriable error such as REQUEST_TIMED_OUT, which can duplicate records. Abort; retry only failed sends with a new producer.',
+            "This repeats `send()` (line 5) in the same transaction after a producer-retriable error such as REQUEST_TIMED_OUT, which can duplicate records. Abort, then send all of the transaction's records again with a new producer. Do not resend after a failed commit.",
           line: 5,
           column: 9,
           endLine: 5,
@@ -306,7 +306,7 @@ export async function publish(messages) {
         {
           messageId: 'loop',
           message:
-            'This repeats `send()` (line 7) in the same transaction after a producer-retriable error such as ERR_REQUEST_TIMED_OUT, which can duplicate records. Abort; retry only failed sends in a new transaction.',
+            "This repeats `send()` (line 7) in the same transaction after a producer-retriable error such as ERR_REQUEST_TIMED_OUT, which can duplicate records. Abort, and if that succeeds, send all of the transaction's records again in a new transaction. Do not resend after a failed commit.",
           line: 5,
           column: 3,
           endLine: 5,
@@ -330,7 +330,7 @@ export async function publish(messages) {
         {
           messageId: 'handler',
           message:
-            'This resends the records of `send()` (line 4) in the same transaction after a producer-retriable error such as REQUEST_TIMED_OUT, which can duplicate them. Abort; retry only failed sends with a new producer.',
+            "This resends the records of `send()` (line 4) in the same transaction after a producer-retriable error such as REQUEST_TIMED_OUT, which can duplicate them. Abort, then send all of the transaction's records again with a new producer. Do not resend after a failed commit.",
           line: 4,
           column: 52,
           endLine: 4,
@@ -376,7 +376,7 @@ export async function publish(messages) {
         {
           messageId: 'loop',
           message:
-            'This repeats `produce()` (line 5) in the same transaction after a producer-retriable error such as ERR_REQUEST_TIMED_OUT, which can duplicate records. Abort; retry only failed sends in a new transaction.',
+            "This repeats `produce()` (line 5) in the same transaction after a producer-retriable error such as ERR_REQUEST_TIMED_OUT, which can duplicate records. Abort, and if that succeeds, send all of the transaction's records again in a new transaction. Do not resend after a failed commit.",
           line: 6,
           column: 75,
           endLine: 6,
@@ -414,7 +414,7 @@ export class Orders {
         {
           messageId: 'loop',
           message:
-            'This repeats `send()` (line 9) in the same transaction after a producer-retriable error such as REQUEST_TIMED_OUT, which can duplicate records. Abort; retry only failed sends with a new producer.',
+            "This repeats `send()` (line 9) in the same transaction after a producer-retriable error such as REQUEST_TIMED_OUT, which can duplicate records. Abort, then send all of the transaction's records again with a new producer. Do not resend after a failed commit.",
           line: 7,
           column: 5,
           endLine: 7,

@@ -124,7 +124,7 @@ export async function publish(messages) {
         {
           messageId: 'unguarded',
           message:
-            "If this abort fails, its error replaces the original error from line 5. Catch the abort's error, or throw both in an AggregateError.",
+            "If this abort fails, its error replaces the original error from line 5. Catch and log the abort's error and keep handling the original one, or throw both in an AggregateError.",
           line: 7,
           column: 11,
           endLine: 7,
@@ -166,7 +166,7 @@ export async function publish(messages) {
         {
           messageId: 'unguarded',
           message:
-            "If this abort fails, its error replaces the original error from line 4. Catch the abort's error, or throw both in an AggregateError.",
+            "If this abort fails, its error replaces the original error from line 4. Catch and log the abort's error and keep handling the original one, or throw both in an AggregateError.",
           line: 5,
           column: 11,
           endLine: 5,
@@ -193,7 +193,7 @@ export async function publish(messages) {
         {
           messageId: 'unguarded',
           message:
-            "If this abort fails, its error replaces the original error from line 6. Catch the abort's error, or throw both in an AggregateError.",
+            "If this abort fails, its error replaces the original error from line 6. Catch and log the abort's error and keep handling the original one, or throw both in an AggregateError.",
           line: 9,
           column: 22,
           endLine: 9,
@@ -222,7 +222,7 @@ export async function publish(messages) {
         {
           messageId: 'unguarded',
           message:
-            "If this abort fails, its error replaces the original error from line 8. Catch the abort's error, or throw both in an AggregateError.",
+            "If this abort fails, its error replaces the original error from line 8. Catch and log the abort's error and keep handling the original one, or throw both in an AggregateError.",
           line: 10,
           column: 11,
           endLine: 10,
@@ -270,7 +270,7 @@ export function publish(value, done) {
         {
           messageId: 'unguarded',
           message:
-            "If this abort fails, its error replaces the original error from line 6. Catch the abort's error, or throw both in an AggregateError.",
+            "If this abort fails, its error replaces the original error from line 6. Catch and log the abort's error and keep handling the original one, or throw both in an AggregateError.",
           line: 8,
           column: 14,
           endLine: 8,
@@ -300,7 +300,7 @@ export class Orders {
         {
           messageId: 'unguarded',
           message:
-            "If this abort fails, its error replaces the original error from line 8. Catch the abort's error, or throw both in an AggregateError.",
+            "If this abort fails, its error replaces the original error from line 8. Catch and log the abort's error and keep handling the original one, or throw both in an AggregateError.",
           line: 10,
           column: 13,
           endLine: 10,

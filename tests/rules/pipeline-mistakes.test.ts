@@ -29,7 +29,7 @@ describe('require-matching-offsets', () => {
     expect(said(RULE, pipeline(SEND + offsets('batch.highWatermark')))).toEqual([
       [
         'watermark',
-        "`highWatermark` is the end of the partition, not of the batch, so this commits records that were never processed. Send the batch's last offset plus one.",
+        '`highWatermark` is the end of the partition, not of the batch, so this commits records that were never processed. Send `String(BigInt(batch.lastOffset()) + 1n)` as the offset.',
       ],
     ]);
     expect(
@@ -108,7 +108,7 @@ describe('valid-transactional-producer', () => {
     expect(said(RULE, code)).toEqual([
       [
         'longTimeout',
-        "`message.timeout.ms` is above the transaction's time-out of 60000 ms, so node-rdkafka refuses to connect this producer. Remove the setting, or raise `transaction.timeout.ms`.",
+        '`message.timeout.ms` is above the transaction timeout of 60000 ms, so node-rdkafka refuses to connect this producer. Remove the setting, or raise `transaction.timeout.ms`.',
       ],
     ]);
   });

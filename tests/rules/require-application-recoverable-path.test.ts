@@ -135,7 +135,7 @@ export async function publishAll(batches) {
         {
           messageId: 'skipped',
           message:
-            'This handler recovers only from the errors that it lists, so an unknown error from `commit()` (line 7) leaves an unusable producer in use. Recreate the producer by default.',
+            'This handler recovers only from the errors that it recognises, so any other error from `commit()` (line 7) can leave a broken producer in use. Recreate the producer after unknown errors too, for example in an `else` or `default` branch.',
           line: 8,
           column: 7,
           endLine: 8,
@@ -168,7 +168,7 @@ export async function publish(messages) {
         {
           messageId: 'swallowed',
           message:
-            'This handler swallows application-recoverable errors from `commit()` (line 6), which leave the producer unusable. Recreate the producer and rethrow, or exit.',
+            'This handler swallows application-recoverable errors from `commit()` (line 6), which leave the producer unusable. Recreate the producer and rethrow, or exit with a failure.',
           line: 7,
           column: 5,
           endLine: 7,
@@ -216,7 +216,7 @@ export async function publish(messages) {
         {
           messageId: 'swallowed',
           message:
-            'This handler swallows application-recoverable errors from `send()` (line 5), which leave the producer unusable. Recreate the producer and rethrow, or exit.',
+            'This handler swallows application-recoverable errors from `send()` (line 5), which leave the producer unusable. Recreate the producer and rethrow, or exit with a failure.',
           line: 6,
           column: 5,
           endLine: 6,
@@ -264,7 +264,7 @@ export async function publish(messages) {
         {
           messageId: 'swallowed',
           message:
-            'This handler swallows application-recoverable errors from `send()` (line 5), which leave the producer unusable. Recreate the producer and rethrow, or exit.',
+            'This handler swallows application-recoverable errors from `send()` (line 5), which leave the producer unusable. Recreate the producer and rethrow, or exit with a failure.',
           line: 7,
           column: 5,
           endLine: 7,
@@ -308,7 +308,7 @@ export function finish(done) {
         {
           messageId: 'swallowed',
           message:
-            'This handler swallows application-recoverable errors from `commitTransaction()` (line 3), which leave the producer unusable. Recreate the producer and rethrow, or exit.',
+            'This handler swallows application-recoverable errors from `commitTransaction()` (line 3), which leave the producer unusable. Recreate the producer and rethrow, or exit with a failure.',
           line: 3,
           column: 37,
           endLine: 3,
@@ -346,7 +346,7 @@ export async function start() {
         {
           messageId: 'swallowed',
           message:
-            'This handler swallows application-recoverable errors from `connect()` (line 4), which leave the producer unusable. Recreate the producer and rethrow, or exit.',
+            'This handler swallows application-recoverable errors from `connect()` (line 4), which leave the producer unusable. Recreate the producer and rethrow, or exit with a failure.',
           line: 5,
           column: 5,
           endLine: 5,
@@ -386,7 +386,7 @@ export async function publish(messages) {
         {
           messageId: 'swallowed',
           message:
-            'This handler swallows application-recoverable errors from `commit()` (line 6), which leave the producer unusable. Recreate the producer and rethrow, or exit.',
+            'This handler swallows application-recoverable errors from `commit()` (line 6), which leave the producer unusable. Recreate the producer and rethrow, or exit with a failure.',
           line: 6,
           column: 36,
           endLine: 6,
@@ -429,7 +429,7 @@ export const rollBack = () => producer.abort();
         {
           messageId: 'swallowed',
           message:
-            'This handler swallows application-recoverable errors from `send()` (line 5), which leave the producer unusable. Recreate the producer and rethrow, or exit.',
+            'This handler swallows application-recoverable errors from `send()` (line 5), which leave the producer unusable. Recreate the producer and rethrow, or exit with a failure.',
           line: 7,
           column: 13,
           endLine: 9,
@@ -458,7 +458,7 @@ export class Orders {
         {
           messageId: 'swallowed',
           message:
-            'This handler swallows application-recoverable errors from `transaction()` (line 7), which leave the producer unusable. Recreate the producer and rethrow, or exit.',
+            'This handler swallows application-recoverable errors from `transaction()` (line 7), which leave the producer unusable. Recreate the producer and rethrow, or exit with a failure.',
           line: 10,
           column: 7,
           endLine: 10,

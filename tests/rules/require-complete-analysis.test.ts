@@ -72,7 +72,7 @@ describe('reports the limit of', () => {
         messageId: 'states',
         line: 3,
         message:
-          'More than 256 distinct states meet here, so mistakes in this transaction may go unreported. Give each producer a function of its own.',
+          'This transaction has too many paths to analyse (more than 256 here), so mistakes in it may go unreported. Give each producer a function of its own.',
       },
     ]);
   });
@@ -83,7 +83,7 @@ describe('reports the limit of', () => {
         messageId: 'steps',
         line: 3,
         message:
-          'The analysis reached its limit of steps here, so mistakes in this transaction may go unreported. Move other work out of the transaction, or let `kafka-transactions runner` handle its errors.',
+          'The analysis reached its step limit here, so mistakes in this transaction may go unreported. Move code that does not use Kafka out of the transaction, or use the module that `kafka-transactions runner` generates.',
       },
     ]);
   });

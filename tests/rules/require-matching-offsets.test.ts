@@ -17,7 +17,7 @@ const unfinished = (name: string, code: string, line = 7) => ({
     {
       messageId: 'unfinished',
       message:
-        "This loop can end before the batch does, but `sendOffsets()` (line 7) commits the batch's last offset, which skips the other records. Send the offset after the last processed record, or abort.",
+        "This loop can end before the batch does, but `sendOffsets()` (line 7) commits the batch's last offset, which skips the other records. Send the offset after the last processed record, and make the consumer continue from there.",
       line,
     },
   ],
@@ -81,7 +81,7 @@ const missing = (name: string, code: string, methods = '`sendOffsets()`', [begin
   errors: [
     {
       messageId: 'missing',
-      message: `This sends output of a consumed record, but the transaction begun on line ${begin} never gets its offset, so a restart can duplicate the output. Call ${methods} before the commit.`,
+      message: `The transaction begun on line ${begin} does not commit the consumer's offset, so a restart can send these records twice. Call ${methods} before the commit.`,
       line,
     },
   ],

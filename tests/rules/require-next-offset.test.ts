@@ -113,7 +113,7 @@ await consumer.run({
         {
           messageId: 'appendedDigit',
           message:
-            "kafkajs gives offsets as strings, so `+ 1` appends a digit: '41' becomes '411'. Convert the offset to a number before adding one.",
+            "kafkajs gives offsets as strings, so `+ 1` appends a digit: '41' becomes '411'. Write `String(BigInt(offset) + 1n)`.",
           line: 6,
           column: 108,
           endLine: 6,
@@ -153,7 +153,7 @@ await consumer.run({
         {
           messageId: 'appendedDigit',
           message:
-            "kafkajs gives offsets as strings, so `+ 1` appends a digit: '41' becomes '411'. Convert the offset to a number before adding one.",
+            "kafkajs gives offsets as strings, so `+ 1` appends a digit: '41' becomes '411'. Write `String(BigInt(offset) + 1n)`.",
           line: 6,
           column: 108,
           endLine: 6,
@@ -193,7 +193,7 @@ await consumer.run({
         {
           messageId: 'appendedDigit',
           message:
-            "kafkajs gives offsets as strings, so `+ 1` appends a digit: '41' becomes '411'. Convert the offset to a number before adding one.",
+            "kafkajs gives offsets as strings, so `+ 1` appends a digit: '41' becomes '411'. Write `String(BigInt(offset) + 1n)`.",
           line: 6,
           column: 108,
           endLine: 6,
@@ -233,7 +233,7 @@ await consumer.run({
         {
           messageId: 'rawOffset',
           message:
-            'This is the offset of a record that was already processed, so a restart would process it again. Send the offset plus one.',
+            'This is the offset of a record that was already processed, so a restart would process it again. Send the next offset, `String(BigInt(offset) + 1n)`.',
           line: 6,
           column: 108,
           endLine: 6,
@@ -273,7 +273,7 @@ await consumer.run({
         {
           messageId: 'rawOffset',
           message:
-            'This is the offset of a record that was already processed, so a restart would process it again. Send the offset plus one.',
+            'This is the offset of a record that was already processed, so a restart would process it again. Send the next offset, `String(BigInt(offset) + 1n)`.',
           line: 6,
           column: 138,
           endLine: 6,
@@ -315,7 +315,7 @@ await consumer.run({
         {
           messageId: 'rawOffset',
           message:
-            'This is the offset of a record that was already processed, so a restart would process it again. Send the offset plus one.',
+            'This is the offset of a record that was already processed, so a restart would process it again. Send the next offset, `String(BigInt(offset) + 1n)`.',
           line: 7,
           column: 108,
           endLine: 7,
@@ -356,7 +356,7 @@ await consumer.run({
         {
           messageId: 'rawOffset',
           message:
-            'This is the offset of a record that was already processed, so a restart would process it again. Send the offset plus one.',
+            'This is the offset of a record that was already processed, so a restart would process it again. Send the next offset, `String(BigInt(offset) + 1n)`.',
           line: 6,
           column: 88,
           endLine: 6,
@@ -464,7 +464,7 @@ export class Orders {
         {
           messageId: 'rawOffset',
           message:
-            'This is the offset of a record that was already processed, so a restart would process it again. Send the offset plus one.',
+            'This is the offset of a record that was already processed, so a restart would process it again. Send the next offset, `String(BigInt(offset) + 1n)`.',
           line: 9,
           column: 152,
           endLine: 9,
@@ -502,6 +502,6 @@ it('does not take a conversion to a string for an appended digit', () => {
   }`);
 
   expect(lint(code, 'program.js').find(({ rule }) => rule === 'require-next-offset')?.message).toBe(
-    'This is the offset of a record that was already processed, so a restart would process it again. Send the offset plus one.',
+    'This is the offset of a record that was already processed, so a restart would process it again. Send the next offset, `String(BigInt(offset) + 1n)`.',
   );
 });

@@ -112,7 +112,7 @@ export async function publish(producer: KafkaJS.Producer, records) {
         {
           messageId: 'refusedCommit',
           message:
-            'After a producer-abortable error from this commit, the transaction is still open when the next one begins on line 4. Abort it first.',
+            'After a producer-abortable error from this commit, the transaction is still open when the next one begins on line 4. Abort it after this error, and treat all of its records as not sent.',
           line: 6,
           column: 11,
           endLine: 6,
@@ -178,7 +178,7 @@ export async function publish(order) {
         {
           messageId: 'returns',
           message:
-            'This transaction is still open when the function returns on line 5. Commit or abort it on every path.',
+            'This transaction is still open when the function returns on line 5. Commit it before returning, or abort it if you mean to discard its records.',
           line: 3,
           column: 29,
           endLine: 3,
@@ -232,7 +232,7 @@ export async function publish(batches) {
         {
           messageId: 'again',
           message:
-            'This transaction is still open when the next one begins on line 4. Commit or abort it first.',
+            'This transaction is still open when the next one begins on line 4. Commit it first, or abort it if you mean to discard its records.',
           line: 4,
           column: 31,
           endLine: 4,
@@ -328,7 +328,7 @@ export async function publish(order) {
         {
           messageId: 'returns',
           message:
-            'This transaction is still open when the function returns on line 4. Commit or abort it on every path.',
+            'This transaction is still open when the function returns on line 4. Commit it before returning, or abort it if you mean to discard its records.',
           line: 3,
           column: 29,
           endLine: 3,
@@ -453,7 +453,7 @@ export async function publish(order) {
         {
           messageId: 'returns',
           message:
-            'This transaction is still open when the function returns on line 4. Commit or abort it on every path.',
+            'This transaction is still open when the function returns on line 4. Commit it before returning, or abort it if you mean to discard its records.',
           line: 3,
           column: 9,
           endLine: 3,

@@ -43,7 +43,7 @@ const noTransaction = (method: string) => ({
 });
 const ended = (method: string, line: number) => ({
   messageId: 'ended',
-  message: `\`${method}()\` is called on a transaction that ended on line ${line}. Call it before the end, or begin a new transaction.`,
+  message: `\`${method}()\` is called on a transaction that ended on line ${line}. Call it before the commit, or begin a new transaction.`,
 });
 const NOT_INITIALISED = {
   messageId: 'notInitialised',
@@ -187,7 +187,7 @@ export async function place(record) {
     {
       line: 5,
       message:
-        '`send()` is called on a transaction that ended at kafka.js:3. Call it before the end, or begin a new transaction.',
+        '`send()` is called on a transaction that ended at kafka.js:3. Call it before the commit, or begin a new transaction.',
     },
   ]);
 });
@@ -247,7 +247,7 @@ new RuleTester().run('valid-operation-order on one of several paths', validOpera
           messageId: 'endedBefore',
           line: 6,
           message:
-            'The next call uses this transaction, which the call before has ended on line 6. Begin a new transaction in each call.',
+            'When this function runs again, it reuses the transaction that it ended on line 6. Begin a new transaction each time.',
         },
       ],
     },

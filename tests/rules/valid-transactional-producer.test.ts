@@ -136,7 +136,7 @@ export const begin = () => own.transaction();
         {
           messageId: 'noId',
           message:
-            'This producer begins transactions but has no transactional id. Set one that stays the same across restarts.',
+            'This producer begins transactions but has no transactional id. Give each instance its own id, which stays the same across restarts.',
           line: 2,
           column: 36,
           endLine: 2,
@@ -154,7 +154,7 @@ export const start = (done) => own.initTransactions(done);
         {
           messageId: 'noId',
           message:
-            'This producer begins transactions but has no transactional id. Set one that stays the same across restarts.',
+            'This producer begins transactions but has no transactional id. Give each instance its own id, which stays the same across restarts.',
           line: 2,
           column: 32,
           endLine: 2,
@@ -173,7 +173,7 @@ export const begin = () => own.transaction();
         {
           messageId: 'randomId',
           message:
-            'This transactional id changes on every start, so an earlier instance is never fenced and its open transaction blocks consumers. Use an id that stays the same across restarts.',
+            'This transactional id changes on every start, so an earlier instance is never fenced and its open transaction blocks consumers. Give each instance its own id, which stays the same across restarts.',
           line: 3,
           column: 38,
           endLine: 3,
@@ -191,7 +191,7 @@ export const begin = () => own.transaction();
         {
           messageId: 'randomId',
           message:
-            'This transactional id changes on every start, so an earlier instance is never fenced and its open transaction blocks consumers. Use an id that stays the same across restarts.',
+            'This transactional id changes on every start, so an earlier instance is never fenced and its open transaction blocks consumers. Give each instance its own id, which stays the same across restarts.',
           line: 2,
           column: 57,
           endLine: 2,
@@ -209,7 +209,7 @@ export const begin = () => own.beginTransaction();
         {
           messageId: 'randomByDefault',
           message:
-            '@platformatic/kafka generates a random transactional id by default, so an earlier instance is never fenced. Set a stable id, with `producerId: -1n, producerEpoch: -1`.',
+            '@platformatic/kafka generates a random transactional id by default, so an earlier instance is never fenced. Give each instance its own id, which stays the same across restarts, and set `producerId: -1n, producerEpoch: -1`.',
           line: 2,
           column: 26,
           endLine: 2,
@@ -305,7 +305,7 @@ export async function begin() {
         {
           messageId: 'noId',
           message:
-            'This producer begins transactions but has no transactional id. Set one that stays the same across restarts.',
+            'This producer begins transactions but has no transactional id. Give each instance its own id, which stays the same across restarts.',
           line: 3,
           column: 32,
           endLine: 3,

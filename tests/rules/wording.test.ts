@@ -67,14 +67,15 @@ describe('errorPhrase', () => {
   });
 });
 
-it('keeps every message within two sentences and about 200 characters', () => {
+it('keeps every message within three sentences and about 300 characters', () => {
   const [client = ''] = profiles.map(({ label }) => label).toSorted((a, b) => b.length - a.length);
   const long: Readonly<Record<string, string>> = {
     client,
     method: '`commitTransaction()`',
     call: '`sendOffsets()` (line 120)',
     error: 'a producer-retriable error such as REQUEST_TIMED_OUT',
-    advice: 'Abort; retry only failed sends in a new transaction.',
+    advice:
+      "Abort, and if that succeeds, send all of the transaction's records again in a new transaction. Do not resend after a failed commit.",
     place: 'line 120',
     at: 'on line 120',
     remaining: ' A broken producer must still be recreated.',
@@ -85,7 +86,7 @@ it('keeps every message within two sentences and about 200 characters', () => {
     .map(([, template]) =>
       template.replaceAll(/\{\{(\w+)\}\}/g, (_, name: string) => long[name] ?? 'isTxnRequiresAbort'),
     )
-    .filter((text) => text.length > 220 || text.split(/\. /).length > 2);
+    .filter((text) => text.length > 330 || text.split(/\. /).length > 3);
 
   expect(tooLong).toEqual([]);
 });

@@ -39,19 +39,19 @@ describe('a caller is reported if it', () => {
       'only logs the rejection in a consumer',
       consuming(`await ${RUN_WITH_OFFSETS}.catch((error) => console.error(error));`),
       'skipped',
-      'This handler goes on to the next record after an abort, so the next commit skips the aborted input. Whatever the `outcome`, rewind the consumer to its committed offsets, or exit.',
+      'This handler goes on to the next record after an abort, so the next commit skips the aborted input. Whatever the `outcome`, rewind the consumer to its committed offsets, or exit with a failure.',
     ],
     [
       'does not await the run',
       consuming(`${RUN_WITH_OFFSETS};`),
       'dropped',
-      'This drops the promise from `run()` (line 4), so the code continues even if it fails. Await or return it.',
+      'This drops the promise from `run()` (line 4), so the code continues even if it fails. Await it.',
     ],
     [
       'lets a commit in doubt reach the consumer',
       consuming(`await ${RUN_WITH_OFFSETS};`),
       'runRedelivered',
-      "This can duplicate records: `run()` (line 4) may have committed despite a producer-retriable error such as REQUEST_TIMED_OUT, and a throw delivers them again. Exit if the error's `outcome` is 'in-doubt'.",
+      "This can duplicate records: `run()` (line 4) may have committed despite a producer-retriable error such as REQUEST_TIMED_OUT, and the consumer delivers the input again if this throws. Exit with a failure if the error's `outcome` is 'in-doubt'.",
     ],
     ['retries by category', retryingIf("error.category === 'producer-retriable'"), 'runInDoubt', IN_DOUBT],
     [
@@ -76,7 +76,7 @@ describe('a caller is reported if it', () => {
       'makes a runner for each request',
       `express().post('/', async (record) => { const runner = create(); await ${RUN}; });`,
       'sameId',
-      'Overlapping calls each create a producer or runner with the same transactional id, so they fence each other. Queue the calls on a shared one, or give each call its own id.',
+      'Overlapping calls each create a producer or runner with the same transactional id, so they fence each other. Share one between the calls, and queue their transactions.',
     ],
   ])('%s', async (_, body, id, message) => {
     expect(await messagesOn(body)).toEqual([[id, message]]);

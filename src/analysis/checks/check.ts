@@ -32,6 +32,8 @@ interface ReportFields {
    * analysis has it too, and is dropped otherwise.
    */
   readonly needsOwner?: boolean;
+  /** Only the module's top level reaches the handler, and no transaction follows it there. */
+  readonly endsScript?: boolean;
   /** Withdraws the report if it returns true. It is called once all entry points have run. */
   readonly unless?: () => boolean;
 }

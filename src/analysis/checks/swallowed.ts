@@ -167,6 +167,12 @@ export const swallowed: Check = (context) => {
           judge(exit.state, exit.state.errors, error, sharedContents(exit.state));
     },
     finish() {
+      const { main } = context.m.project.linted;
+      const continuing = new Set(
+        suspects
+          .filter(({ fault, left }) => !left || rootOf(fault.site).at !== main.at)
+          .map(({ fault }) => fault.handler?.at),
+      );
       for (const suspect of suspects) {
         const { fault, abort, isOnlyFatal } = suspect;
         const isExcused =
@@ -178,6 +184,7 @@ export const swallowed: Check = (context) => {
             kind: 'swallowed',
             detail: isListed(fault) ? 'listed' : 'untested',
             site: fault.handler,
+            endsScript: !continuing.has(fault.handler.at),
           });
       }
     },

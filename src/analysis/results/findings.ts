@@ -88,6 +88,7 @@ function findingOf(report: Report, nodes: Nodes, run: Run): Finding | undefined 
       remoteRelated: remote(report.related),
       hasRunner: [report.call, report.related, fault?.begin].some(isInRunner),
       isInConsumer: consumers.has(rootOf(report.call)),
+      endsScript: report.endsScript ?? false,
       recreatesProducer: recreatesProducer(run, report),
       deadTest: nodeOf(nodes, deadTest && callFrom(fault.handler, deadTest)),
       liveTests: kind === 'dead-test' ? liveTestsBeside(run, site) : [],

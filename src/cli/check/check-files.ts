@@ -7,6 +7,7 @@ import { realPathOf } from '../../analysis/project/file-system.js';
 import { runnerCommentIn } from '../../analysis/project/runner-comment.js';
 import { runnerFaultIn } from '../../analysis/project/runner-faults.js';
 import { isTestFile } from '../../analysis/project/test-files.js';
+import { joined } from '../../rules/diagnostics.js';
 import { relativePath } from '../../support/relative-path.js';
 import { scriptsOf } from '../component-file.js';
 import type { Configuration } from '../configuration.js';
@@ -98,9 +99,9 @@ export async function checkFiles(
     else
       try {
         const reason = reasonNotToParse(file);
-        const message = runnerFaultIn(file.text, file.name);
-        if (message) notes.push({ kind: 'outdated-runner', file: file.name, message });
-        if (reason && !message) count(file, reason);
+        const fault = runnerFaultIn(file.text, file.name);
+        if (fault) notes.push({ kind: 'outdated-runner', file: file.name, message: joined(fault) });
+        if (reason && !fault) count(file, reason);
         else relevant.push(file);
       } catch (error) {
         errors.push(crashOf(file, error).message);

@@ -104,7 +104,7 @@ export function keptProducerNotes(
     kind: 'kept-producer',
     file: source.name,
     line,
-    message: `One failed commit can break ${producer} for good, and this code keeps it. Unless every caller then exits, replace it after an error.`,
+    message: `A failed commit can leave ${producer} unusable, and this code keeps it. Replace it with a new producer after an error, unless every caller then exits.`,
     ...recipePointer('page', client, source, invocation),
   }));
 }

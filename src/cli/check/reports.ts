@@ -1,28 +1,13 @@
 import type { Linter } from 'eslint';
-import { reportedFindings } from '../../analysis/index.js';
 import type { Finding } from '../../analysis/result.js';
 import { readSource, realPathOf } from '../../analysis/project/file-system.js';
 import type { Rule } from '../../rules/create-rule.js';
+import { diagnosticOf } from '../../rules/diagnostics.js';
 import { rules, type RuleName } from '../../rules/index.js';
 import { relativePath } from '../../support/relative-path.js';
 import type { LintedFile, SourceFile } from '../source-file.js';
 import { recipePointerFor } from './recipe-pointer.js';
 import type { Report, Step } from './result.js';
-
-/** The finding from which a rule has made a message. */
-function findingOf(
-  reported: Linter.LintMessage,
-  rule: Rule,
-  { sourceCode, context }: LintedFile,
-): Finding | undefined {
-  return reportedFindings(sourceCode, context).find(
-    (one) =>
-      rule.kinds.includes(one.kind) &&
-      one.node.loc.start.line === reported.line &&
-      one.node.loc.start.column + 1 === reported.column &&
-      rule.text(one) === reported.message,
-  );
-}
 
 function traceOf(rule: Rule, finding: Finding, file: SourceFile, { sourceCode }: LintedFile): Step[] {
   return finding.traceOf(rule.namedError?.(finding)).map(({ file: path, line, column, length, message }) => {
@@ -46,7 +31,12 @@ export function reportOf(
   const rule = message.ruleId?.slice(file.config.namespace.length + 1) ?? '';
   // A comment that names an unknown rule is reported under that name.
   const own = Object.hasOwn(rules, rule) ? rules[rule as RuleName] : undefined;
-  const finding = own && findingOf(message, own, linted);
+  const diagnostic = diagnosticOf(linted.sourceCode, {
+    rule,
+    start: { line, column: column - 1 },
+    message: message.message,
+  });
+  const finding = own && diagnostic?.finding;
   const { suggest = [], refusal } = (finding && own.offerFor?.(finding)) ?? {};
   return {
     file: file.name,
@@ -57,6 +47,9 @@ export function reportOf(
     rule,
     severity: message.severity === 2 ? 'error' : 'warning',
     message: message.message,
+    problem: diagnostic?.problem ?? message.message,
+    help: diagnostic?.help ?? '',
+    ...(finding?.remote && { cause: `${finding.remote.file}:${finding.remote.line}` }),
     source: linted.sourceCode.lines[line - 1] ?? '',
     trace: finding ? traceOf(own, finding, file, linted) : [],
     ...(finding && recipePointerFor(finding, file, invocation)),

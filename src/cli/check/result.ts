@@ -33,6 +33,10 @@ export interface Report extends Partial<RecipePointer> {
   readonly rule: string;
   readonly severity: 'error' | 'warning';
   readonly message: string;
+  /** The parts of `message`: what is wrong, what to do, and the place of the cause if that is in another file. */
+  readonly problem: string;
+  readonly help: string;
+  readonly cause?: string;
   /** The text of the first line. */
   readonly source: string;
   /** The path of the error, from the operation that fails to the wrong action. Empty for other reports. */

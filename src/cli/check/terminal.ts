@@ -38,12 +38,6 @@ function excerptOf(
 
 const placeOf = ({ file, line, column }: Step): string => withVisibleControls(`${file}:${line}:${column}`);
 
-/** A message's first sentence says what is wrong, and the rest what to do. A full stop in quoted code ends no sentence. */
-function partsOf(message: string): [problem: string, remedy: string] {
-  const end = [...message.matchAll(/`[^`]*`|\B'[^']*'|\. /g)].find(([text]) => text === '. ')?.index;
-  return end === undefined ? [message, ''] : [message.slice(0, end + 1), message.slice(end + 2)];
-}
-
 /** A wrapped text whose further lines are indented like its first. */
 const labelled = (label: string, text: string, width: number, paint: Paint): string[] =>
   wrapped(text, width - label.length - 2).map(
@@ -93,15 +87,14 @@ function headOf(report: Report, paint: Paint): string {
 }
 
 function reportLines(report: Report, width: number, paint: Paint): string[] {
-  // A trace shows the cause.
-  const message = report.trace.length > 0 ? report.message.replace(/ \(cause: .*\)$/, '') : report.message;
-  const [problem, remedy] = partsOf(message);
-  const { fix, suggestions, noFixReason } = report;
+  const { problem, help, cause, trace, fix, suggestions, noFixReason } = report;
   const suggestion = unsafeFixOf(report) ?? suggestions[0];
   const body = [
     ...wrapped(problem, width),
     ...sourceLines(report, width, paint),
-    ...(remedy ? labelled('help', remedy, width, paint) : []),
+    // A trace already shows the cause.
+    ...(cause !== undefined && trace.length === 0 ? labelled('cause', cause, width, paint) : []),
+    ...(help ? labelled('help', help, width, paint) : []),
     ...recipeLines(report, width, paint),
     ...(fix ? labelled('fix', fix.description, width, paint) : []),
     ...(suggestion

@@ -70,7 +70,7 @@ export const unfollowedCall = (name: string, target: string | undefined): Cause 
   message:
     target === undefined
       ? `This \`${name}()\` is not checked, because it was not traced to a transaction. Give its receiver the client's transaction type, in TypeScript or JSDoc.`
-      : `This \`${name}()\` seems to run the transaction at ${target}, but was not traced there, so its work and its error handling are not checked. Import the function, or declare the receiver's class in TypeScript or JSDoc.`,
+      : `This \`${name}()\` seems to run the transaction at ${target}, but was not traced there, so its callback and its error handling are not checked. Import the function, or declare the receiver's class in TypeScript or JSDoc.`,
 });
 
 export const UNKNOWN_WRAPPER: Cause = {

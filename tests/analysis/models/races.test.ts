@@ -82,8 +82,8 @@ describe('a race', () => {
       messagesOf(program(`${race('pause(500)')};`), 'meters.js').map(({ messageId }) => messageId),
     ).toContain('race');
     expect(works.flatMap(reportsIn).map(({ message }) => message)).toEqual([
-      'If the timer wins the race, `send()` (line 14) is still pending at the commit on line 15. Treat the timeout as a failure, and do not commit.',
-      'This resends the records of `send()` (line 14) after a timer has won the race, while that call can still write them. Abort; retry only failed sends with a new producer.',
+      'If the timer wins the race, `send()` (line 14) is still pending at the commit on line 15. Treat the timeout as a failed send: abort instead of committing, and throw.',
+      "This resends the records of `send()` (line 14) after a timer has won the race, while that call can still write them. Abort, then send all of the transaction's records again with a new producer. Do not resend after a failed commit.",
     ]);
   });
 

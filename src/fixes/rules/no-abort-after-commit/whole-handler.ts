@@ -6,7 +6,7 @@ import { restAfter } from '../../preconditions/after-abort.js';
 import { mentionsRollback } from '../../preconditions/prose.js';
 import { handlerOf, lateAbortOf, skipping } from './conditional-abort.js';
 
-export type WholeHandlerIds = 'mendHandler' | 'resumeAndRethrow';
+export type WholeHandlerIds = 'checkActiveAndRethrow' | 'resumeAndRethrow';
 
 /** Aborts only before the commit, and passes the error on. */
 export function wholeHandler(context: FixContext): Candidate<WholeHandlerIds>[] {
@@ -24,7 +24,7 @@ export function wholeHandler(context: FixContext): Candidate<WholeHandlerIds>[] 
     change: skipping(sourceCode, abort, one.change),
     resolves: [swallowed, late],
     followUps: {},
-    messageId: resumes ? 'resumeAndRethrow' : 'mendHandler',
+    messageId: resumes ? 'resumeAndRethrow' : 'checkActiveAndRethrow',
     data: { ...one.data, test },
   }));
 }
