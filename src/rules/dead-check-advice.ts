@@ -95,7 +95,7 @@ export function valueAdvice(finding: Finding, property: string, value: string | 
   const variants = commonVariants(finding);
   // The spelling is right, but an earlier check has taken these errors.
   if (variants.some(({ layers }) => matches(layers[0])))
-    return 'Move the check before the wider one, or remove it.';
+    return 'An earlier check has already taken these errors: move this one before it, or remove it.';
   if (isChecked(finding, property, value)) return covered('the nested error for it');
   if (variants.some(({ layers }) => matches(layers[1])))
     return isClass ? "Check the error's `cause`." : `Check \`cause.${property}\`.`;

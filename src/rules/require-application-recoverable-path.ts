@@ -22,7 +22,7 @@ function messageIdOf({ detail, node, rows }: Finding<'swallowed'>): 'swallowed' 
 function adviceFor(finding: Finding, isForUnknownErrors: boolean): string {
   const { isInConsumer, recreatesProducer, endsScript } = finding;
   if (isInConsumer) return restartAdvice(finding);
-  if (endsScript && !recreatesProducer) return 'Exit with a failure, for example with `process.exit(1)`.';
+  if (endsScript) return 'Exit with a failure, for example with `process.exit(1)`.';
   const recreate = isForUnknownErrors ? 'After an unknown error, recreate' : 'Recreate';
   return `${recreate} the producer and rethrow${recreatesProducer ? '' : ', or exit with a failure'}.`;
 }

@@ -2,7 +2,15 @@ import { breaksOnFailedSend } from '../clients/possible-clients.js';
 import { redelivered } from '../fixes/rules/require-rewind-after-abort.js';
 import { createRule } from './create-rule.js';
 
-const MESSAGE_IDS = { 'next-record': 'skipped', 'dead-letter': 'deadLetter' } as const;
+const MESSAGE_IDS = {
+  'next-record': 'skipped',
+  'dead-letter': 'deadLetter',
+  latest: 'startsAtEnd',
+  earliest: 'startsAtBeginning',
+} as const;
+
+const START_AT_COMMITTED =
+  "Set `mode: 'committed'`, and `fallbackMode: 'earliest'` for partitions without a committed offset.";
 
 export const requireRewindAfterAbort = createRule({
   name: 'require-rewind-after-abort',
@@ -23,6 +31,16 @@ export const requireRewindAfterAbort = createRule({
         'The abort also discards the record that this handler sends, and the next commit skips the input.',
       help: 'Abort first, then send the dead letter and the offset in a new transaction.',
     },
+    startsAtEnd: {
+      problem:
+        'This stream starts at the end of the topic, so a restart after a failed transaction skips the aborted input and the backlog.',
+      help: START_AT_COMMITTED,
+    },
+    startsAtBeginning: {
+      problem:
+        'This stream starts at the beginning of the topic, so a restart after a failed transaction processes committed input again.',
+      help: START_AT_COMMITTED,
+    },
     resolved: {
       problem:
         'This resolves an offset before the commit, so after an abort the consumer skips the aborted input, even if the handler throws.',
@@ -32,7 +50,7 @@ export const requireRewindAfterAbort = createRule({
   fixes: {
     rethrow: 'Rethrow `{{name}}`.{{remaining}}',
   },
-  kinds: ['missing-rewind', 'early-resolve'],
+  kinds: ['missing-rewind', 'early-resolve', 'start-position'],
   message: ({ kind, detail, client, hasRunner }) => ({
     messageId: kind === 'early-resolve' ? 'resolved' : MESSAGE_IDS[detail],
     data: {
@@ -43,8 +61,5 @@ export const requireRewindAfterAbort = createRule({
           : 'Rewind the consumer to its committed offsets, or exit with a failure.',
     },
   }),
-  candidates: (context) =>
-    context.finding.kind === 'early-resolve' || context.finding.detail === 'dead-letter'
-      ? []
-      : redelivered(context),
+  candidates: (context) => (context.finding.detail === 'next-record' ? redelivered(context) : []),
 });

@@ -239,7 +239,7 @@ export async function publish(messages) {
         {
           messageId: 'deadClass',
           message:
-            'kafkajs never throws `KafkaJSNumberOfRetriesExceeded` here. Move the check before the wider one, or remove it.',
+            'kafkajs never throws `KafkaJSNumberOfRetriesExceeded` here. An earlier check has already taken these errors: move this one before it, or remove it.',
           line: 9,
           column: 14,
           endLine: 9,

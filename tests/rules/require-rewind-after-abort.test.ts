@@ -266,3 +266,58 @@ describe('resolveOffset', () => {
     ],
   });
 });
+
+const restarting = (
+  options: string,
+  offsets = 'await tx.addConsumer(consumer); await tx.addOffset(message);',
+) =>
+  platformatic(`import { Consumer } from '@platformatic/kafka';
+const consumer = new Consumer({ groupId: 'payments' });
+async function run() {
+  for await (const message of await consumer.consume({ topics: ['orders'], ${options} })) {
+    const tx = await producer.beginTransaction();
+    await tx.send({ messages: [{ topic: 'payments', value: message.value }] });
+    ${offsets}
+    await tx.commit();
+  }
+}
+run().catch(() => process.exit(1));`);
+const SET_MODE =
+  "Set `mode: 'committed'`, and `fallbackMode: 'earliest'` for partitions without a committed offset.";
+
+new RuleTester().run('a Platformatic consumer that relies on a restart', requireRewindAfterAbort, {
+  valid: [
+    ...["mode: 'committed'", "mode: 'manual', offsets", 'mode: process.env.MODE', '...loadOptions()'].map(
+      (options) => ({ name: `has ${options}`, code: restarting(options) }),
+    ),
+    { name: 'sends no offsets', code: restarting('', '') },
+    { name: 'leaves the error to unknown callers', code: restarting('').replace(/run\(\)\.catch.*/, 'export { run };') },
+  ],
+  invalid: [
+    ...['autocommit: false', "mode: 'latest'"].map((options) => ({
+      name: `has only ${options}`,
+      code: restarting(options),
+      errors: [
+        {
+          messageId: 'startsAtEnd',
+          message: `This stream starts at the end of the topic, so a restart after a failed transaction skips the aborted input and the backlog. ${SET_MODE}`,
+        },
+      ],
+    })),
+    ...['run();', 'await run();', 'run().catch(() => { process.exitCode = 1; });'].map((start) => ({
+      name: `is started with ${start}`,
+      code: restarting('').replace(/run\(\)\.catch.*/, start),
+      errors: [{ messageId: 'startsAtEnd' }],
+    })),
+    {
+      name: 'always starts at the beginning',
+      code: restarting("mode: 'earliest'"),
+      errors: [
+        {
+          messageId: 'startsAtBeginning',
+          message: `This stream starts at the beginning of the topic, so a restart after a failed transaction processes committed input again. ${SET_MODE}`,
+        },
+      ],
+    },
+  ],
+});

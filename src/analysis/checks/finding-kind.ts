@@ -35,6 +35,7 @@ interface Details {
   'raw-offset': 'offset' | 'record' | 'appended';
   'missing-rewind': 'next-record' | 'dead-letter';
   'early-resolve': undefined;
+  'start-position': 'latest' | 'earliest';
   'missing-offsets': 'missing' | 'unresolved';
   'unfinished-batch': 'early-exit' | 'watermark';
   concurrent: 'requests' | 'partitions' | 'ticks' | 'calls' | 'consumers' | 'same-id' | 'two-runners';
@@ -104,6 +105,7 @@ export const KINDS = {
   'raw-offset': { preset: 'recommended', isAboutHandling: false, needsExactClient: false },
   'missing-rewind': { preset: 'strict', isAboutHandling: true, needsExactClient: false },
   'early-resolve': { preset: 'strict', isAboutHandling: false, needsExactClient: false },
+  'start-position': { preset: 'strict', isAboutHandling: false, needsExactClient: false },
   'missing-offsets': { preset: 'strict', isAboutHandling: false, needsExactClient: false },
   'unfinished-batch': { preset: 'strict', isAboutHandling: false, needsExactClient: false },
   concurrent: { preset: 'recommended', isAboutHandling: false, needsExactClient: true },

@@ -28,6 +28,7 @@ import { resend } from './resend.js';
 import { rivalRunners } from './rival-runners.js';
 import { skippedRecovery } from './skipped-recovery.js';
 import { staleOffsets } from './stale-offsets.js';
+import { startPosition } from './start-position.js';
 import { swallowed } from './swallowed.js';
 import { unabortedCommit } from './unaborted-commit.js';
 import { unfinishedBatch } from './unfinished-batch.js';
@@ -55,6 +56,7 @@ const CHECKS: readonly Check[] = [
   invalidProducer,
   rawOffset,
   missingRewind,
+  startPosition,
   missingOffsets,
   staleOffsets,
   unfinishedBatch,

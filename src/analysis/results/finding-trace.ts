@@ -70,6 +70,7 @@ const ACTIONS: ByDetail<string | undefined> = {
   'invalid-producer': undefined,
   'raw-offset': undefined,
   'early-resolve': undefined,
+  'start-position': undefined,
   'missing-offsets': undefined,
   'unfinished-batch': undefined,
   concurrent: undefined,
