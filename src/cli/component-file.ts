@@ -1,11 +1,11 @@
 /* Reads the scripts of Vue, Svelte and Astro files. They are not analysed, only searched for transactions. */
 import type { Linter } from 'eslint';
-import { NAMESPACE } from '../presets.js';
 import { readSource } from '../analysis/project/file-system.js';
 import { typescriptParser } from '../analysis/project/typescript-parser.js';
 import { relativePath } from '../support/relative-path.js';
 import type { Configuration } from './configuration.js';
 import type { SourceFile } from './source-file.js';
+import { DEFAULT_RULE_IDS } from './rule-ids.js';
 
 /** Astro's front matter, or a script element. */
 const SCRIPT = /^\s*---\r?\n([^]*?)\n---|<script\b(?:"[^"]*"|'[^']*'|[^'">])*>([^]*?)<\/script/dg;
@@ -19,7 +19,7 @@ export function scriptsOf(path: string, configuration: Configuration): SourceFil
     languageOptions: { parser: typescriptParser as Linter.Parser },
     settings: {},
     noInlineConfig: true,
-    namespace: NAMESPACE,
+    ruleIds: DEFAULT_RULE_IDS,
     severities: {},
   };
   return Array.from(text.matchAll(SCRIPT), ({ indices }) => {

@@ -9,6 +9,7 @@ import { typescriptParser } from '../analysis/project/typescript-parser.js';
 import { SETTINGS_KEY, settingsOf } from '../settings.js';
 import { relativePath } from '../support/relative-path.js';
 import { reasonOf, UsageError } from './usage-error.js';
+import { isOwnId, nameInId, type RuleIds } from './rule-ids.js';
 
 /** The options of every command that reads source files. */
 export const CONFIGURATION_OPTIONS = {
@@ -27,6 +28,8 @@ export interface ConfigurationOptions {
   readonly 'config-lookup': boolean;
   /** `--preset eslint`: the ESLint configuration must load, and a file in which it turns on none of the rules is ignored. */
   readonly needsRules?: boolean;
+  /** The plugin's other prefixes in an ESLint configuration that is not loaded. */
+  readonly aliases?: readonly string[] | undefined;
 }
 
 /** How one file is read. */
@@ -34,8 +37,7 @@ export interface FileConfig {
   readonly languageOptions: Linter.LanguageOptions;
   readonly settings: Readonly<Record<string, unknown>>;
   readonly noInlineConfig: boolean;
-  /** The name under which the project registers this plugin, which is the one that its comments use. */
-  readonly namespace: string;
+  readonly ruleIds: RuleIds;
   /** The plugin's rules that the ESLint configuration turns on, by name. */
   readonly severities: Readonly<Record<string, 'warn' | 'error'>>;
 }
@@ -129,21 +131,27 @@ async function projectESLint({
     : undefined;
 }
 
-function fileConfigOf(config: Linter.Config, ownSettings: unknown): FileConfig {
+function fileConfigOf(
+  config: Linter.Config,
+  ownSettings: unknown,
+  aliases: readonly string[] = [],
+): FileConfig {
   const { languageOptions = {}, linterOptions, plugins = {}, rules = {} } = config;
   const settings = ownSettings ?? config.settings?.[SETTINGS_KEY];
   settingsOf(settings);
-  const namespace =
-    Object.keys(plugins).find((name) => plugins[name]?.meta?.name === manifest.name) ?? NAMESPACE;
-  // In a calculated configuration, each entry is an array that starts with a number.
-  const severities = Object.entries(rules as Record<string, [number]>)
-    .filter(([id, [level]]) => id.startsWith(`${namespace}/`) && level > 0)
-    .map(([id, [level]]) => [id.slice(namespace.length + 1), level === 1 ? 'warn' : 'error'] as const);
+  const registered = Object.keys(plugins).filter((name) => plugins[name]?.meta?.name === manifest.name);
+  const prefixes = registered.length > 0 ? registered : [NAMESPACE, ...aliases];
+  // In a calculated configuration, each entry is an array that starts with a number. If a rule is on under two prefixes, an error wins.
+  const enabled = Object.entries(rules as Record<string, [number]>)
+    .filter(([id, [level]]) => isOwnId({ prefixes }, id) && level > 0)
+    .sort(([, [a]], [, [b]]) => a - b);
+  const severities = enabled.map(([id, [level]]) => [nameInId(id), level === 1 ? 'warn' : 'error'] as const);
+  const ids = new Map(enabled.map(([id]) => [nameInId(id), id]));
   return {
     languageOptions: { ...languageOptions },
     settings: settings === undefined ? {} : { [SETTINGS_KEY]: settings },
     noInlineConfig: linterOptions?.noInlineConfig ?? false,
-    namespace,
+    ruleIds: { prefixes, enabled: [...ids.values()] },
     severities: Object.fromEntries(severities),
   };
 }
@@ -166,7 +174,7 @@ export async function loadConfiguration(options: ConfigurationOptions): Promise<
         throw new Error(`${NO_FLAT_CONFIG} None applies to ${relativePath(file, cwd)}.`);
       const found = eslint ? ((await eslint.calculateConfigForFile(file)) as unknown) : defaultsOf(file);
       if (source !== undefined) sources.add(relativePath(source, cwd));
-      const own = found ? fileConfigOf(found, settings) : undefined;
+      const own = found ? fileConfigOf(found, settings, options.aliases) : undefined;
       return needsRules && Object.keys(own?.severities ?? {}).length === 0 ? undefined : own;
     } catch (error) {
       if (config !== undefined || needsRules || !lacksPackage(error))

@@ -16,6 +16,7 @@ import { typescriptParser } from '../analysis/project/typescript-parser.js';
 import { relativePath } from '../support/relative-path.js';
 import type { Configuration, FileConfig } from './configuration.js';
 import { reasonOf, UsageError } from './usage-error.js';
+import { idOfRule, isOwnId, nameInId } from './rule-ids.js';
 
 export interface SourceFile {
   readonly path: string;
@@ -129,7 +130,8 @@ function lintWith(
   file: SourceFile,
   { rules, severities, fixes }: RuleSet,
 ): LintedFile | Failure {
-  const { namespace, settings, noInlineConfig } = file.config;
+  const { ruleIds, settings, noInlineConfig } = file.config;
+  const idOf = (name: string): string => idOfRule(ruleIds, name, (id) => file.text.includes(id));
   let parsed: ParsedFile | undefined;
   const capture: Rule.RuleModule = {
     create(context) {
@@ -143,17 +145,19 @@ function lintWith(
     languageOptions,
     settings,
     linterOptions: { noInlineConfig, reportUnusedDisableDirectives: 'off' },
-    plugins: { [namespace]: { rules }, [CAPTURE]: { rules: { [CAPTURE]: capture } } },
+    plugins: {
+      ...Object.fromEntries(ruleIds.prefixes.map((prefix) => [prefix, { rules }])),
+      [CAPTURE]: { rules: { [CAPTURE]: capture } },
+    },
     rules: {
-      ...Object.fromEntries(Object.entries(severities).map(([name, one]) => [`${namespace}/${name}`, one])),
+      ...Object.fromEntries(Object.entries(severities).map(([name, one]) => [idOf(name), one])),
       [`${CAPTURE}/${CAPTURE}`]: 'error',
     },
   };
   // Comments can name the rules of other plugins, and turn on those of ESLint. Neither their messages nor their fixes are wanted.
-  const isOwn = ({ ruleId }: Pick<Linter.LintMessage, 'ruleId'>): boolean =>
-    ruleId?.startsWith(`${namespace}/`) ?? false;
+  const isOwn = ({ ruleId }: Pick<Linter.LintMessage, 'ruleId'>): boolean => isOwnId(ruleIds, ruleId);
   const isFixed = (message: Linter.LintMessage): boolean =>
-    isOwn(message) && fixes?.(message.ruleId?.slice(namespace.length + 1) ?? '') === true;
+    isOwn(message) && fixes?.(nameInId(message.ruleId)) === true;
   const linter = new file.configuration.Linter({ configType: 'flat', cwd: contextOf(file).cwd });
   const { messages, fixed, output } = linter.verifyAndFix(
     file.text,

@@ -2,6 +2,7 @@ import type { TSESLint } from '@typescript-eslint/utils';
 import type { Rule, SourceCode } from 'eslint';
 import type { MapReport } from './map/handling-map.js';
 import type { SourceFile } from './source-file.js';
+import { idOfRule } from './rule-ids.js';
 
 /**
  * Finds the reports that comments in the file turn off (`eslint-disable` in all its forms, `eslint rule: off`).
@@ -11,7 +12,7 @@ import type { SourceFile } from './source-file.js';
 export function suppressedReports(
   reports: readonly MapReport[],
   sourceCode: Readonly<TSESLint.SourceCode>,
-  { config: { namespace, noInlineConfig }, configuration: { Linter } }: SourceFile,
+  { text, config: { ruleIds, noInlineConfig }, configuration: { Linter } }: SourceFile,
 ): ReadonlySet<MapReport> {
   const standIn = (name: string): Rule.RuleModule => ({
     create: (context) => ({
@@ -24,9 +25,12 @@ export function suppressedReports(
     }),
   });
   const names = [...new Set(reports.map(({ rule }) => rule))];
+  const rules = Object.fromEntries(names.map((name) => [name, standIn(name)]));
   const messages = new Linter({ configType: 'flat' }).verify(sourceCode as unknown as SourceCode, {
-    plugins: { [namespace]: { rules: Object.fromEntries(names.map((name) => [name, standIn(name)])) } },
-    rules: Object.fromEntries(names.map((name) => [`${namespace}/${name}`, 'error'])),
+    plugins: Object.fromEntries(ruleIds.prefixes.map((prefix) => [prefix, { rules }])),
+    rules: Object.fromEntries(
+      names.map((name) => [idOfRule(ruleIds, name, (id) => text.includes(id)), 'error']),
+    ),
     linterOptions: { noInlineConfig },
   });
   const remaining = new Set(messages.map(({ message }) => message));

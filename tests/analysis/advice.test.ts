@@ -28,7 +28,7 @@ await kafka.consumer({}).run({
 
   it('is told to exit only if it does not recreate its producer', () => {
     expect(adviceFor('process.exit(1)')).toEqual([
-      'Exit with a failure after this error, and after any unknown one.',
+      'Exit with a failure after unknown errors too, for example in an `else` or `default` branch.',
     ]);
     expect(adviceFor('producer = make()')).toEqual([
       'Recreate the producer and the consumer after this error, and after any unknown one.',

@@ -1,6 +1,6 @@
 /* `check` in a project that also has ESLint. tests/packed/commit-hooks.test.ts runs both with a hook. */
-import { execFileSync } from 'node:child_process';
-import { existsSync, mkdirSync, realpathSync } from 'node:fs';
+import { execFileSync, spawnSync } from 'node:child_process';
+import { existsSync, mkdirSync, realpathSync, symlinkSync } from 'node:fs';
 import path from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { checked, CORRECT, FIXABLE, FIXABLE_RULE, FIXED, FLOATING, placesIn, read, RULE } from './checked.js';
@@ -298,4 +298,72 @@ it('a folder as --suppressions-location holds the file that ESLint writes there'
   });
 
   expect(await checked(folder, '--suppressions-location', 'ci')).toMatchObject({ code: 0, baselined: 1 });
+});
+
+describe('a configuration that registers the plugin itself', () => {
+  function registering(entries: string, files: Record<string, string>): string {
+    const folder = project({
+      [CONFIG]: `const plugin = require('eslint-plugin-kafka-transactions');
+        module.exports = require('eslint/config').defineConfig([${entries}]);`,
+      ...files,
+    });
+    mkdirSync(path.join(folder, 'node_modules'));
+    symlinkSync(root, path.join(folder, 'node_modules/eslint-plugin-kafka-transactions'));
+    symlinkSync(path.join(root, 'node_modules/eslint'), path.join(folder, 'node_modules/eslint'));
+    return folder;
+  }
+  const ALIASED = "{ plugins: { kafka: plugin }, extends: ['kafka/strict'] }";
+
+  it.each(['eslint', 'strict'])(
+    'has comments and a baseline under its own prefix, with --preset %s',
+    async (preset) => {
+      const folder = registering(ALIASED, {
+        'a.js': FLOATING,
+        'b.js': `/* eslint-disable kafka/${RULE} */${FLOATING}`,
+        'c.js': FLOATING,
+        [FILE]: JSON.stringify({ 'c.js': { [`kafka/${RULE}`]: { count: 1 } } }),
+      });
+      const result = await checked(folder, '--preset', preset);
+
+      expect(placesIn(result)).toEqual([`a.js:6 ${RULE}`]);
+      expect(result).toMatchObject({ suppressed: 1, baselined: 1 });
+    },
+  );
+
+  it('records each rule under the prefix that turns it on', async () => {
+    const own = `{ plugins: { kafka: plugin }, rules: { 'kafka/${STRICT_RULE}': 'error' } }`;
+    const folder = registering(`plugin.configs.recommended, ${own}`, { 'a.js': BOTH });
+    await checked(folder, '--preset', 'eslint', '--suppress-all');
+
+    expect(JSON.parse(read(folder, FILE))).toEqual({
+      'a.js': { [`kafka-transactions/${RULE}`]: { count: 1 }, [`kafka/${STRICT_RULE}`]: { count: 1 } },
+    });
+  });
+
+  it('has no settings just because `plugins` has the same key', async () => {
+    const folder = registering(
+      "{ plugins: { 'kafka-transactions': plugin }, extends: ['kafka-transactions/strict'] }",
+      { 'a.js': FLOATING },
+    );
+
+    expect(await checked(folder, '--suppress-all')).toMatchObject({ code: 0, errors: [], baselined: 1 });
+  });
+});
+
+it('ends with a command that removes the unused entries which fail the run', () => {
+  const cwd = project({ [CONFIG]: config('strict'), 'a.js': CORRECT, 'old errors.json': allowing(RULE) });
+  const args = ['check', '--preset', 'eslint', '--suppressions-location', 'old errors.json'];
+  const { status, stdout } = spawnSync(
+    process.execPath,
+    [path.join(root, 'dist/kafka-transactions.js'), ...args],
+    { cwd, encoding: 'utf8' },
+  );
+  const [reason, command = ''] = stdout.trimEnd().split('\n').slice(-2);
+  execFileSync('sh', ['-c', command], { cwd });
+
+  expect(status).toBe(1);
+  expect(reason).toBe(
+    'The run fails, because the suppressions file has unused entries. To remove them, run:',
+  );
+  expect(JSON.parse(read(cwd, 'old errors.json'))).toEqual({});
 });

@@ -20,7 +20,7 @@ describe('kafka-transactions check', () => {
     expect(lines.slice(-10)).toEqual([
       '  6 │ tx.commit();',
       '    │ ^^^^^^^^^^^',
-      '  help: Await or return it.',
+      '  help: Await it.',
       '  unsafe fix: Add `await`.',
       '',
       `To read about a rule: kafka-transactions rule ${RULE}`,
@@ -311,7 +311,7 @@ describe('the formats of check', () => {
     const { out } = await invoked(['check', '-f', 'concise'], project({ 'a.js': FIXABLE }));
 
     expect(out).toMatch(
-      /^a\.js:6:45 error \S+ \(fixable\) kafkajs rejects .* instead\. For a publisher .* --js\n1 error/,
+      /^a\.js:6:45 error \S+ \(fixable\) kafkajs rejects .* if that fails\. For a publisher .* --js\n1 error/,
     );
   });
 

@@ -210,7 +210,7 @@ describe('a dead check', () => {
       'Replace with INVALID_PRODUCER_EPOCH. Check that your recovery code suits the errors that now reach it.',
     ]);
     expect(messagesOf(program(handler), 'program.ts').map(({ message }) => message)).toEqual([
-      expect.stringMatching(/^This handler recovers only from the errors that it lists/),
+      expect.stringMatching(/^This handler recovers only from the errors that it recognises/),
       "kafkajs never sets `type` to 'INVALID_PRODUCER_EPOC' here. Correcting the check is not enough: run its recovery for unknown errors too.",
     ]);
   });

@@ -5,6 +5,7 @@ import murmurHash from 'imurmurhash';
 import { statOf } from '../paths.js';
 import { reasonOf, UsageError } from '../usage-error.js';
 import { replaceFile } from './replace-file.js';
+import { isOwnId, nameInId, type RuleIds } from '../rule-ids.js';
 
 export const DEFAULT_LOCATION = 'eslint-suppressions.json';
 
@@ -20,11 +21,11 @@ export interface BaselineFile {
 }
 
 /** The recorded count of each of the plugin's rules in a file, by the rule's name. */
-export const allowedIn = ({ entries }: BaselineFile, file: string, namespace: string): Map<string, number> =>
+export const allowedIn = ({ entries }: BaselineFile, file: string, ruleIds: RuleIds): Map<string, number> =>
   new Map(
     [...(entries.get(file) ?? [])]
-      .filter(([id]) => id.startsWith(`${namespace}/`))
-      .map(([id, { count }]) => [id.slice(namespace.length + 1), count]),
+      .filter(([id]) => isOwnId(ruleIds, id))
+      .map(([id, { count }]) => [nameInId(id), count]),
   );
 
 function mapOf<Value>(json: unknown, read: (value: unknown) => Value): Map<string, Value> {

@@ -1,7 +1,6 @@
 /* Compares the errors of a run with the counts in the suppressions file, and updates those. */
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { NAMESPACE } from '../../presets.js';
 import { counted } from '../map/words.js';
 import { isInside } from '../../analysis/project/file-system.js';
 import { quoted } from '../invocation.js';
@@ -10,6 +9,7 @@ import type { CheckRun } from './check-files.js';
 import { errorsAsRecorded } from './recorded-errors.js';
 import type { CheckResult, Note, Report } from './result.js';
 import type { Severities } from './severities.js';
+import { DEFAULT_RULE_IDS, idOfRule } from '../rule-ids.js';
 
 export interface CountChange {
   readonly file: string;
@@ -30,6 +30,8 @@ export interface BaselineOptions {
   readonly folders: readonly string[];
   /** The severities for a deleted file. */
   readonly severities: Severities;
+  /** The command lines of this run and of ESLint, to which `--prune-suppressions` can be added. */
+  readonly commands: { readonly check: string; readonly eslint: string };
   /** Why some changes must not be written. */
   readonly conflictOf: (changes: readonly CountChange[]) => string | undefined;
 }
@@ -51,8 +53,13 @@ interface Tally {
 
 function talliesIn(file: string, run: CheckRun, baseline: BaselineFile, options: BaselineOptions): Tally[] {
   const checked = run.checked.get(file);
-  const { namespace = NAMESPACE, severities = options.severities } = checked ?? {};
-  const allowed = allowedIn(baseline, file, namespace);
+  // A deleted file has no configuration, so it takes the prefixes of another file.
+  const [other] = run.checked.values();
+  const {
+    ruleIds = { ...(other?.ruleIds ?? DEFAULT_RULE_IDS), enabled: [] },
+    severities = options.severities,
+  } = checked ?? {};
+  const allowed = allowedIn(baseline, file, ruleIds);
   const found = run.result.reports.filter((report) => report.file === file && report.severity === 'error');
   const asRecorded = checked && !options.isESLint ? errorsAsRecorded(checked, found, allowed) : undefined;
   return [...new Set([...allowed.keys(), ...found.map(({ rule }) => rule)])].map((rule) => {
@@ -60,7 +67,7 @@ function talliesIn(file: string, run: CheckRun, baseline: BaselineFile, options:
     return {
       file,
       rule,
-      id: `${namespace}/${rule}`,
+      id: idOfRule(ruleIds, rule, (id) => baseline.entries.get(file)?.has(id) === true),
       isDeleted: !checked,
       isError: errors.length > 0 || severities[rule] === 'error',
       errors,
@@ -107,19 +114,14 @@ function updateBaseline(
 
 /**
  * The result without the recorded errors. As in ESLint, a rule that exceeds its count in a file keeps all of its errors there.
- * `failsESLint` says that a count is too high for the rules and settings of ESLint.
  */
-export function applyBaseline(
-  run: CheckRun,
-  baseline: BaselineFile,
-  options: BaselineOptions,
-): { result: CheckResult; failsESLint: boolean } {
+export function applyBaseline(run: CheckRun, baseline: BaselineFile, options: BaselineOptions): CheckResult {
   const { result } = run;
   const tallies = talliesOf(run, baseline, options);
   const { entries, errors } = updateBaseline(tallies, baseline, options);
   const notes: Note[] = [...result.notes];
   const hidden = new Set<Report>();
-  let failsESLint = false;
+  const pruneCommands = new Set<string>();
   for (const { file, rule, id, isDeleted, isError, errors: found, covered, needed } of tallies) {
     const allowed = entries.get(file)?.get(id)?.count;
     const isExceeded = found.length - covered.length > (allowed ?? 0);
@@ -129,19 +131,25 @@ export function applyBaseline(
     if (isExceeded) notes.push({ kind: 'exceeded-suppression', file, message: `${counts} All are shown.` });
     if (needed >= allowed) continue;
     const fails = options.isESLint && !isDeleted;
-    const command = isError ? 'kafka-transactions check --preset eslint' : 'eslint .';
     // A hook reverts the fixes of a run that fails, after which there is nothing to prune.
     const fixes =
       isError && result.fixed.length > 0 ? ['--dependents', '--fix', ...result.fixed.map(quoted)] : [];
+    const command = [options.commands[isError ? 'check' : 'eslint'], '--prune-suppressions', ...fixes].join(
+      ' ',
+    );
     const advice = fails
-      ? `ESLint fails on that. Run \`${[command, '--prune-suppressions', ...fixes].join(' ')}\`.`
-      : 'Run --prune-suppressions.';
+      ? `ESLint fails on that. Run \`${command}\`.`
+      : 'Run again with --prune-suppressions.';
     notes.push({ kind: 'unused-suppression', file, message: `${counts} ${advice}` });
-    failsESLint ||= fails;
+    if (fails) pruneCommands.add(command);
   }
   const reports = result.reports.filter((report) => !hidden.has(report));
   return {
-    result: { ...result, reports, notes, errors: [...result.errors, ...errors], baselined: hidden.size },
-    failsESLint,
+    ...result,
+    reports,
+    notes,
+    errors: [...result.errors, ...errors],
+    baselined: hidden.size,
+    ...(pruneCommands.size > 0 && { pruneCommands: [...pruneCommands] }),
   };
 }

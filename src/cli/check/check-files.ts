@@ -30,6 +30,7 @@ import { unsafeFixOf, type CheckResult, type Note, type Report } from './result.
 import type { Severities } from './severities.js';
 import { UncheckedTransactions } from './unchecked.js';
 import { unmatchedFileNotes } from './unmatched-files.js';
+import type { RuleIds } from '../rule-ids.js';
 
 export interface CheckOptions extends Selection {
   readonly preset: string;
@@ -42,8 +43,7 @@ export interface CheckOptions extends Selection {
 }
 
 export interface CheckedFile {
-  /** The plugin's namespace in the file. */
-  readonly namespace: string;
+  readonly ruleIds: RuleIds;
   readonly severities: Severities;
   /** Undefined if the file was not analysed. */
   readonly source: SourceFile | undefined;
@@ -76,13 +76,13 @@ export async function checkFiles(
   const count = (file: SourceFile, reason: SkipReason | undefined, linted?: LintedFile): void => {
     const {
       name,
-      config: { namespace },
+      config: { ruleIds },
     } = file;
     if (reason === 'test-file') counts.testFiles++;
     else if (reason === 'compiled') notes.push(skippedFile(name, reason));
     else {
       const severities = options.severitiesIn(file);
-      checked.set(name, { namespace, severities, source: reason ? undefined : file });
+      checked.set(name, { ruleIds, severities, source: reason ? undefined : file });
       paths.add(realPathOf(file.path));
       if (!runnerCommentIn(file.text)) unchecked.add(file, linted);
     }

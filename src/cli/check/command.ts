@@ -3,6 +3,7 @@ import { relativePath } from '../../support/relative-path.js';
 import { counted } from '../map/words.js';
 import { CONFIGURATION_OPTIONS, loadConfiguration } from '../configuration.js';
 import { CHECK_HELP } from '../help.js';
+import { quoted } from '../invocation.js';
 import { choice, parsed } from '../options.js';
 import { writeMessages } from '../output.js';
 import { argumentPathOf } from '../paths.js';
@@ -78,11 +79,13 @@ export async function checkCommand(args: readonly string[], io: Io): Promise<num
     io.cwd,
     location !== undefined && recorded.length === 0,
   );
+  const eslint = isESLint ? undefined : eslintSetUpOf(io.cwd);
   const configuration = await loadConfiguration({
     ...values,
     cwd: io.cwd,
     'config-lookup': isESLint,
     needsRules: isESLint,
+    aliases: eslint?.aliases,
   });
   const progress = progressOn(io);
   const check = (): Promise<CheckRun> => checkFiles(options, configuration, progress).finally(progress.clear);
@@ -93,20 +96,31 @@ export async function checkCommand(args: readonly string[], io: Io): Promise<num
       ? await fixFiles(check, options, values.diff, isHook ? baseline : undefined)
       : { ...(await check()), changes: [] };
 
-  const eslint = isESLint ? undefined : eslintSetUpOf(io.cwd);
   const hasSettings = (values.settings ?? values.config) !== undefined;
+  const repeated = (
+    ...names: readonly ('config' | 'suppressions-location' | 'settings' | 'rule')[]
+  ): string =>
+    names
+      .flatMap((name) => [values[name] ?? []].flat().map((value) => ` --${name} ${quoted(value)}`))
+      .join('');
   const applied = applyBaseline(run, baseline, {
     recorded,
     prunes: values['prune-suppressions'],
     isESLint,
     folders: options.paths.map((path) => argumentPathOf(path, io.cwd)),
     severities: options.severitiesIn(),
+    commands: {
+      check: `${io.invocation} check --preset eslint${repeated('config', 'suppressions-location', 'settings', 'rule')}`,
+      eslint: `${process.versions['pnp'] === undefined ? 'npx --no --' : 'yarn run'} eslint .${repeated('config', 'suppressions-location')}`,
+    },
     conflictOf: (changes) =>
-      eslint && location === undefined ? baselineConflict(changes, eslint, { args, hasSettings }) : undefined,
+      eslint && location === undefined
+        ? baselineConflict(changes, eslint, { invocation: io.invocation, args, hasSettings })
+        : undefined,
   });
   const result = {
-    ...applied.result,
-    notes: [...applied.result.notes, ...(eslint ? commentNotes(run, eslint) : [])],
+    ...applied,
+    notes: [...applied.notes, ...(eslint ? commentNotes(run, eslint) : [])],
   };
   const reports = result.reports.filter(({ severity }) => !values.quiet || severity === 'error');
   const hiddenWarnings = result.reports.length - reports.length;
@@ -124,5 +138,5 @@ export async function checkCommand(args: readonly string[], io: Io): Promise<num
 
   if (result.errors.length > 0) return 2;
   if (values['error-on-unchecked'] && uncheckedIn(result) > 0) return 1;
-  return countOf(reports, 'error') > 0 || warnings > maxWarnings || applied.failsESLint ? 1 : 0;
+  return countOf(reports, 'error') > 0 || warnings > maxWarnings || applied.pruneCommands ? 1 : 0;
 }

@@ -7,12 +7,17 @@ import type { ESLintSetUp } from './eslint-set-up.js';
 import type { Note } from './result.js';
 import { isOn } from './severities.js';
 
+interface CommandLine {
+  readonly invocation: string;
+  readonly args: readonly string[];
+}
+
 /** The command line with one option set anew. */
-function commandWith(args: readonly string[], option: string, value: string): string {
+function commandWith({ invocation, args }: CommandLine, option: string, value: string): string {
   const others = args.filter(
     (argument, index) => ![argument.split('=')[0], args[index - 1]].includes(option),
   );
-  return `\`kafka-transactions check ${[option, value, ...others].map(quoted).join(' ')}\``;
+  return `\`${invocation} check ${[option, value, ...others].map(quoted).join(' ')}\``;
 }
 
 /**
@@ -24,7 +29,7 @@ function commandWith(args: readonly string[], option: string, value: string): st
 export function baselineConflict(
   changes: readonly CountChange[],
   { name, canBePreset, severitiesIn, mayHaveSettings, readsSuppressions }: ESLintSetUp,
-  { args, hasSettings }: { readonly args: readonly string[]; readonly hasSettings: boolean },
+  { hasSettings, ...command }: CommandLine & { readonly hasSettings: boolean },
 ): string | undefined {
   const risky = changes.filter(({ isDeleted }) => !isDeleted);
   if (!readsSuppressions || risky.length === 0) return undefined;
@@ -39,8 +44,8 @@ export function baselineConflict(
         ? `${name} has settings that this run lacks`
         : undefined;
   if (reason === undefined) return undefined;
-  const shared = `To take the rules and settings from ${name}, run ${commandWith(args, '--preset', 'eslint')}; --config can name another configuration. `;
-  const own = commandWith(args, '--suppressions-location', 'kafka-suppressions.json');
+  const shared = `To take the rules and settings from ${name}, run ${commandWith(command, '--preset', 'eslint')}; --config can name another configuration. `;
+  const own = commandWith(command, '--suppressions-location', 'kafka-suppressions.json');
   return (
     `${DEFAULT_LOCATION}: The file is not changed, because ESLint reads it too and could fail on it: ${reason}. ` +
     `${canBePreset ? shared : ''}To give check a file of its own, run ${own}, and pass that option to every later run.`

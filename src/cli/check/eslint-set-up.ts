@@ -22,6 +22,8 @@ export interface ESLintSetUp {
   readonly canBePreset: boolean;
   /** The severities of the plugin's rules in a file; undefined if the text does not show them. */
   readonly severitiesIn: (file: string) => Severities | undefined;
+  /** The other prefixes under which it registers the plugin: `kafka` for `plugins: { kafka: plugin }`. */
+  readonly aliases: readonly string[];
   readonly mayHaveSettings: boolean;
   readonly readsSuppressions: boolean;
 }
@@ -39,6 +41,7 @@ const PLUGIN_IMPORT = /([\w$]+)\s*(?:from|=\s*require\()\s*['"]eslint-plugin-kaf
 const PRESET =
   /(?:([\w$]+|\))\.configs(?:\.|\[['"])|kafka-transactions\/)(strict|recommended)(-type-checked)?\b/g;
 const RULE = /kafka-transactions\/((?:no|require|valid)-[\w-]+)['"]?\s*:\s*\[?\s*['"]?(\w+)/g;
+const PLUGINS = /\bplugins['"]?\s*:\s*\{([^{}]*)\}/g;
 /** The fingerprint changes no report. */
 const SETTINGS = /kafka-transactions['"]?\]?\s*:(?!\s*\{\s*(?:fingerprint:[^,}]*,?\s*)?\})/;
 
@@ -48,6 +51,16 @@ function withoutComments(text: string, path: string): string {
       type.endsWith('Comment') ? value.replaceAll(/./g, ' ') : value,
     ).join('');
   return text.replaceAll(YAML_COMMENT, '');
+}
+
+function aliasesIn(text: string): string[] {
+  const plugin = PLUGIN_IMPORT.exec(text)?.[1];
+  return [...text.matchAll(PLUGINS)]
+    .flatMap(([, properties = '']) => properties.split(','))
+    .flatMap((property) => {
+      const [key = '', value = key] = property.replaceAll(/['"\s]/g, '').split(':');
+      return key !== NAMESPACE && (value === plugin || value === `require(${manifest.name})`) ? key : [];
+    });
 }
 
 /** The plugin's presets that a text uses. Other plugins have presets with the same names. */
@@ -97,7 +110,9 @@ export function eslintSetUpOf(cwd: string): ESLintSetUp | undefined {
   const [file] = files;
   if (!file) return undefined;
   const text = withoutComments(readSource(file.path) ?? '', file.path);
-  const isComplete = !OTHER_CONFIG.test(text);
+  const aliases = aliasesIn(text);
+  // Rules under another prefix need that prefix in the suppressions file, which only `--preset eslint` can tell for each rule.
+  const isComplete = !OTHER_CONFIG.test(text) && !aliases.some((alias) => text.includes(`${alias}/`));
   const severities = isComplete ? severitiesIn(text, () => true) : undefined;
   // The `overrides` of an .eslintrc are not read.
   const appliesTo =
@@ -113,8 +128,9 @@ export function eslintSetUpOf(cwd: string): ESLintSetUp | undefined {
   return {
     name: relativePath(file.path, cwd),
     canBePreset: file.pattern === FLAT_CONFIG && mayHavePlugin,
+    aliases,
     severitiesIn: onceByKey(severitiesOf),
-    mayHaveSettings: !isComplete || hasTypes || SETTINGS.test(text),
+    mayHaveSettings: !isComplete || hasTypes || SETTINGS.test(text.replaceAll(PLUGINS, '')),
     readsSuppressions: readsSuppressions(cwd),
   };
 }

@@ -65,7 +65,7 @@ function changeBeside(
   { result }: CheckRun,
   changeWith: (fixes: (rule: string) => boolean) => FileChange | string,
 ): FileChange | string | undefined {
-  const allowed = allowedIn(baseline, file.name, file.config.namespace);
+  const allowed = allowedIn(baseline, file.name, file.config.ruleIds);
   const before = result.reports.filter((report) => report.file === file.name);
   const freesEntry = ({ remaining }: FileChange): boolean =>
     [...allowed].some(

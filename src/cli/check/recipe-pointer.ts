@@ -51,6 +51,7 @@ const RECIPES: ByDetail<RecipeName | undefined> = {
   'invalid-producer': undefined,
   'raw-offset': undefined,
   'early-resolve': undefined,
+  'start-position': undefined,
   'missing-offsets': undefined,
   'unfinished-batch': undefined,
   'parallel-sends': undefined,

@@ -7,6 +7,7 @@ import { lintSourceFile } from '../source-file.js';
 import type { CheckedFile } from './check-files.js';
 import type { Report } from './result.js';
 import { isOn, severitiesOfPreset } from './severities.js';
+import { nameInId } from '../rule-ids.js';
 
 export interface RecordedErrors {
   /** The number of errors of each rule. */
@@ -48,7 +49,7 @@ export function errorsAsRecorded(
   });
   if ('failure' in linted) return undefined;
   const errors = linted.messages.map(({ ruleId, line, column }) => ({
-    rule: ruleId?.slice(source.config.namespace.length + 1) ?? '',
+    rule: nameInId(ruleId),
     line,
     column,
   }));

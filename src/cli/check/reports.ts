@@ -8,6 +8,7 @@ import { relativePath } from '../../support/relative-path.js';
 import type { LintedFile, SourceFile } from '../source-file.js';
 import { recipePointerFor } from './recipe-pointer.js';
 import type { Report, Step } from './result.js';
+import { nameInId } from '../rule-ids.js';
 
 function traceOf(rule: Rule, finding: Finding, file: SourceFile, { sourceCode }: LintedFile): Step[] {
   return finding.traceOf(rule.namedError?.(finding)).map(({ file: path, line, column, length, message }) => {
@@ -28,7 +29,7 @@ export function reportOf(
   invocation: string,
 ): Report {
   const { line, column, endLine = line, endColumn = column, fix, suggestions = [] } = message;
-  const rule = message.ruleId?.slice(file.config.namespace.length + 1) ?? '';
+  const rule = nameInId(message.ruleId);
   // A comment that names an unknown rule is reported under that name.
   const own = Object.hasOwn(rules, rule) ? rules[rule as RuleName] : undefined;
   const diagnostic = diagnosticOf(linted.sourceCode, {

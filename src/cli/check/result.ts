@@ -106,6 +106,8 @@ export interface CheckResult {
   readonly suppressed: number;
   /** The number of errors that the suppressions file has recorded. */
   readonly baselined: number;
+  /** Present if unused entries of the suppressions file fail the run: the commands that remove them. */
+  readonly pruneCommands?: readonly string[];
   /** The number of warnings that `--quiet` leaves out. */
   readonly hiddenWarnings: number;
   /** The files that `--fix` has changed. */

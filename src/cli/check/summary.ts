@@ -61,7 +61,7 @@ function coverageText(result: CheckResult, hasReports: boolean): string {
 
 /** What was found and what was covered, a sentence a line. A run that found no transaction does not say that there are no problems. */
 export function summaryOf(result: CheckResult): string[] {
-  const { reports, coverage, fixed, errors } = result;
+  const { reports, coverage, fixed, errors, pruneCommands } = result;
   const unchecked = uncheckedIn(result);
   const hasReports = reports.length + result.suppressed + result.baselined + result.hiddenWarnings > 0;
   return [
@@ -70,6 +70,12 @@ export function summaryOf(result: CheckResult): string[] {
     `${coverageText(result, hasReports)} Preset: ${result.preset}.`,
     ...(unchecked > 0
       ? [`Could not check transactions in ${counted(unchecked, 'place')}: see the notes.`]
+      : []),
+    ...(pruneCommands
+      ? [
+          'The run fails, because the suppressions file has unused entries. To remove them, run:',
+          ...pruneCommands.map((command) => `  ${command}`),
+        ]
       : []),
     ...(errors.length > 0 ? [`The run is incomplete: ${counted(errors.length, 'file')} failed.`] : []),
   ];
