@@ -19,8 +19,12 @@ function isBuilt() {
   );
 }
 
-// Only a contributor runs `npm ci`: an install from git runs `npm install` in its clone. The build does not wait for these packages.
-if (process.env.npm_command === 'ci')
+// When a user's `npm ci` builds this package from git, npm's prefix is the user's project and not this clone.
+const isContributorInstall =
+  process.env.npm_command === 'ci' && process.env.npm_config_local_prefix === process.cwd();
+
+// The build does not wait for the test packages.
+if (isContributorInstall)
   spawn('npm run test:install', { shell: true, stdio: ['ignore', process.stderr, process.stderr] }).on(
     'exit',
     (status) => {
