@@ -1,6 +1,7 @@
 /* What `runner` and `recipe` share: both print a module that the build has written, for one client and in one of three forms. */
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
+import { mayHaveRelease } from '../analysis/project/releases.js';
 import { chooseClient, javaScriptFlagAt, type ClientChoice } from './client-choice.js';
 import { packageFolder } from './invocation.js';
 import { writeMessages } from './output.js';
@@ -48,11 +49,31 @@ export const moduleText = (name: string, { form, original, installed }: ModuleCh
     .replace(`from '${original}'`, `from '${installed}'`)
     .replace(`require('${original}')`, `require('${installed}')`);
 
-export function noteTypeScript({ form }: ModuleChoice, io: Io): void {
+function noteTypeScript({ form }: ModuleChoice, io: Io): void {
   const flag = form === 'ts' && javaScriptFlagAt(io.cwd);
   if (flag)
     writeMessages(
       [`note: Printed TypeScript, but this project has no tsconfig.json. For JavaScript, add ${flag}.`],
       io,
     );
+}
+
+/** The oldest release of @platformatic/kafka whose consumer is known to skip the records of aborted transactions. */
+const SAFE_PLATFORMATIC = '2.15.0';
+
+function warnOfOldClient({ client, original }: ModuleChoice, io: Io): void {
+  if (client !== 'platformatic') return;
+  if (mayHaveRelease(path.resolve(io.cwd, 'package.json'), original, `>=${SAFE_PLATFORMATIC}`)) return;
+  writeMessages(
+    [
+      `warning: This project's ${original} is older than ${SAFE_PLATFORMATIC}, so its consumer may deliver the records of aborted transactions. Upgrade it before you consume a topic that is written in transactions.`,
+    ],
+    io,
+  );
+}
+
+/** Says on standard error where the printed module does not suit the project. */
+export function writeCaveats(choice: ModuleChoice, io: Io): void {
+  warnOfOldClient(choice, io);
+  noteTypeScript(choice, io);
 }

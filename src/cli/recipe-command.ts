@@ -8,7 +8,7 @@ import {
   MODULE_OPTIONS,
   MODULE_OPTIONS_HELP,
   moduleText,
-  noteTypeScript,
+  writeCaveats,
   type ModuleChoice,
 } from './printed-module.js';
 import { RECIPE_HEADINGS, RECIPE_NAMES, RECIPE_PAGES, type RecipeName } from './recipes.js';
@@ -58,6 +58,6 @@ export function recipeCommand(args: readonly string[], io: Io): number {
     );
   const choice = chooseModule(values, io.cwd);
   io.stdout.write(name ? recipeText(name, choice) : pageText(choice));
-  noteTypeScript(choice, io);
+  writeCaveats(choice, io);
   return 0;
 }

@@ -6,7 +6,7 @@ import {
   MODULE_OPTIONS,
   MODULE_OPTIONS_HELP,
   moduleText,
-  noteTypeScript,
+  writeCaveats,
 } from './printed-module.js';
 import type { Io } from './terminal-io.js';
 import { UsageError } from './usage-error.js';
@@ -27,6 +27,6 @@ export function runnerCommand(args: readonly string[], io: Io): number {
     );
   const choice = chooseModule(values, io.cwd);
   io.stdout.write(moduleText(`runners/${choice.client}`, choice).replace('0.0.0-source', manifest.version));
-  noteTypeScript(choice, io);
+  writeCaveats(choice, io);
   return 0;
 }

@@ -65,27 +65,36 @@ it.each(RUNNER_CLIENTS)('the retry recipe for %s is reported once it retries a f
   expect(lint(code, 'example.ts').map(({ rule }) => rule)).toContain('no-replay-after-commit');
 });
 
-it("the recipes compile against the clients' own types", { timeout: 120_000 }, () => {
-  const sources = new Map(
-    RECIPES.map(([client, name]) => [
-      path.join(root, `tests/${client}.${name}.ts`),
-      recipeSource(client, name),
-    ]),
-  );
-  const options = {
-    ...CLIENT_TYPES,
-    strict: true,
-    skipLibCheck: true,
-    module: ts.ModuleKind.NodeNext,
-    lib: ['lib.es2022.d.ts'],
-    types: ['node'],
-  };
-  const host = ts.createCompilerHost(options);
-  host.readFile = (file) => sources.get(path.resolve(file)) ?? ts.sys.readFile(file);
-  const diagnostics = ts.getPreEmitDiagnostics(ts.createProgram([...sources.keys()], options, host));
+it(
+  "the recipes compile against the clients' own types, with the checks of `tsc --init`",
+  { timeout: 120_000 },
+  () => {
+    const sources = new Map(
+      RECIPES.map(([client, name]) => [
+        path.join(root, `tests/${client}.${name}.ts`),
+        recipeSource(client, name),
+      ]),
+    );
+    const options = {
+      ...CLIENT_TYPES,
+      strict: true,
+      exactOptionalPropertyTypes: true,
+      noUncheckedIndexedAccess: true,
+      verbatimModuleSyntax: true,
+      isolatedModules: true,
+      declaration: true,
+      skipLibCheck: true,
+      module: ts.ModuleKind.NodeNext,
+      lib: ['lib.es2022.d.ts'],
+      types: ['node'],
+    };
+    const host = ts.createCompilerHost(options);
+    host.readFile = (file) => sources.get(path.resolve(file)) ?? ts.sys.readFile(file);
+    const diagnostics = ts.getPreEmitDiagnostics(ts.createProgram([...sources.keys()], options, host));
 
-  expect(ts.formatDiagnostics(diagnostics, host)).toBe('');
-});
+    expect(ts.formatDiagnostics(diagnostics, host)).toBe('');
+  },
+);
 
 describe('recipe', () => {
   it('takes the client from package.json, and says which flag suits a project without TypeScript', async () => {
@@ -138,6 +147,27 @@ describe('recipe', () => {
       out: '',
       err: `kafka-transactions: ${message}\nTry: kafka-transactions recipe --help\n`,
     });
+  });
+});
+
+describe.each([[['recipe', 'consumer']], [['runner']]])('%j in a project with Platformatic', (command) => {
+  const WARNING =
+    "warning: This project's @platformatic/kafka is older than 2.15.0, so its consumer may deliver the records of aborted transactions. Upgrade it before you consume a topic that is written in transactions.\n";
+
+  it.each([
+    ['^1.35.0', undefined, WARNING],
+    ['^2.4.0', '2.12.1', WARNING],
+    ['catalog:', '2.4.0', WARNING],
+    ['^2.4.0', '2.15.0', ''],
+    ['^2.4.0', undefined, ''],
+    ['catalog:', undefined, ''],
+  ])('warns only of an old release: %s declared, %s installed', async (range, version, err) => {
+    const folder = project({
+      'package.json': JSON.stringify({ dependencies: { [RUNNERS.platformatic]: range } }),
+      ...(version && { [`node_modules/${RUNNERS.platformatic}/package.json`]: JSON.stringify({ version }) }),
+    });
+
+    expect(await invoked([...command, '--js'], folder)).toMatchObject({ code: 0, err });
   });
 });
 
