@@ -33,7 +33,10 @@ describe.concurrent.each(CLIENTS)('a process with $name', { retry: 2 }, (client)
     const file = path.join(folder, form === 'js' ? 'main.mjs' : 'main.cjs');
     symlinkSync(CLIENT_PACKAGES, path.join(folder, 'node_modules'));
     writeFileSync(file, withScenarioNames(`${code}\n${main}`, await scenario.startApplication()));
-    const child = spawn(process.execPath, [file], { stdio: ['ignore', 'ignore', 'pipe'] });
+    const child = spawn(process.execPath, [file], {
+      env: { ...process.env, POD_NAME: '0' },
+      stdio: ['ignore', 'ignore', 'pipe'],
+    });
     const closed = once(child, 'close');
     let log = '';
     child.stderr.on('data', (chunk: Buffer) => (log += chunk.toString()));

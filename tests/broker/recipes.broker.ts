@@ -118,14 +118,6 @@ it.concurrent.for(clientsOf('confluent', 'rdkafka', 'platformatic'))(
 describe.concurrent.each(CLIENTS)('the consumer recipe on $name', (client) => {
   const program = recipeFor(client, 'consumer');
 
-  it('skips a tombstone', () =>
-    Scenario.run({ output: 'payments' }, async (scenario) => {
-      await scenario.cluster.write(scenario.name('orders'), ['a', null, 'b']);
-      await supervise(scenario, client, program)(3);
-
-      expect(await scenario.delivered()).toEqual(['a', 'b']);
-    }));
-
   it.for(['before sendOffsets', 'before commit'] as const)('can be stopped %s', (breakpoint) =>
     Scenario.run({ output: 'payments' }, async (scenario) => {
       const supervisor = new Supervisor(scenario, client, program);

@@ -68,12 +68,15 @@ function programsOf(
 
 const require = createRequire(import.meta.url);
 
+const decorator = () => () => undefined;
+
 const driverFor = (client: RunnerClient): Driver => ({
   moduleOf: (specifier, { clock }) => {
     if (specifier === RUNNER_SPECIFIER) return runnerExports(client);
     if (specifier === 'node:timers/promises')
       return { setTimeout: (delay: number) => new Promise<void>((resolve) => clock.after(delay, resolve)) };
-    if (specifier === '@nestjs/common') return { Injectable: () => () => undefined };
+    if (specifier === '@nestjs/common')
+      return { Inject: decorator, Injectable: decorator, Module: decorator };
     return specifier.startsWith('node:') ? (require(specifier) as unknown) : undefined;
   },
   drive: (exports, running) => {

@@ -13,6 +13,8 @@ const RESOURCE_TYPES = {
   transactionalId: AclResourceTypes.TRANSACTIONAL_ID,
 };
 
+export type StoredRecord = kafkajs.KafkaMessage & { readonly partition: number };
+
 /** The tests' own access to the broker, past the proxy: set-up, faults, and the `read_committed` consumer that judges. */
 export class Cluster {
   private readonly kafka: kafkajs.Kafka;
@@ -88,6 +90,24 @@ export class Cluster {
     await this.writer.send({ topic, messages: values.map((value) => ({ key: 'key', value, partition })) });
   }
 
+  /** Writes transactions with one producer, and ends each as given. */
+  async writeTransactions(
+    topic: string,
+    transactions: readonly (readonly ['commit' | 'abort', kafkajs.Message[]])[],
+  ): Promise<void> {
+    const producer = this.kafka.producer({ transactionalId: randomUUID(), idempotent: true });
+    try {
+      await producer.connect();
+      for (const [end, messages] of transactions) {
+        const transaction = await producer.transaction();
+        await transaction.send({ topic, messages });
+        await transaction[end]();
+      }
+    } finally {
+      await producer.disconnect();
+    }
+  }
+
   /** Starts a second producer with the id, which fences the first and ends its open transaction. */
   async fence(transactionalId: string): Promise<void> {
     await eventually(`a second producer has taken over ${transactionalId}`, async () => {
@@ -145,8 +165,13 @@ export class Cluster {
     return (await this.administer((admin) => admin.describeGroups([groupId]))).groups[0]?.state;
   }
 
-  /** The values, without padding, that a `read_committed` consumer gets from a topic. Waits for open transactions to end. */
+  /** The values of `committedRecords`, without padding. */
   async readCommitted(topic: string): Promise<string[]> {
+    return (await this.committedRecords(topic)).map(({ value }) => String(value).trim());
+  }
+
+  /** The records that a `read_committed` consumer gets from a topic. Waits for open transactions to end. */
+  async committedRecords(topic: string): Promise<StoredRecord[]> {
     const endMarker = randomUUID();
     const partitions = await this.administer((admin) => admin.fetchTopicOffsets(topic));
     const unfinished = new Set(partitions.map(({ partition }) => partition));
@@ -158,7 +183,7 @@ export class Cluster {
       readUncommitted: false,
       maxWaitTimeInMs: 200,
     });
-    const values = new Map<string, string>();
+    const records = new Map<string, StoredRecord>();
     const end = signal();
     await consumer.connect();
     await consumer.subscribe({ topics: [topic], fromBeginning: true });
@@ -166,13 +191,13 @@ export class Cluster {
       autoCommit: false,
       eachMessage: ({ partition, message }) => {
         if (String(message.value) === endMarker) unfinished.delete(partition);
-        else values.set(`${partition}:${message.offset}`, String(message.value).trim());
+        else records.set(`${partition}:${message.offset}`, { ...message, partition });
         if (unfinished.size === 0) end.fire();
         return Promise.resolve();
       },
     });
     await end.done;
     await consumer.disconnect();
-    return [...values.values()];
+    return [...records.values()];
   }
 }

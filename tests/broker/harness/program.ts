@@ -43,6 +43,7 @@ function compile({ code }: Program): string {
     module: ts.ModuleKind.CommonJS,
     target: ts.ScriptTarget.ES2022,
     experimentalDecorators: true,
+    emitDecoratorMetadata: true,
   };
   const text = compiled.get(code) ?? ts.transpileModule(code, { compilerOptions }).outputText;
   compiled.set(code, text);

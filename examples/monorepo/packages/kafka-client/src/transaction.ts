@@ -3,7 +3,9 @@ import { openProducer } from './producer.js';
 
 export type Tx = Transaction;
 
-const producer = openProducer(process.env['SERVICE_NAME'] ?? 'acme');
+const transactionalId = process.env['TRANSACTIONAL_ID'];
+if (!transactionalId) throw new Error('Set TRANSACTIONAL_ID to an id that only this instance uses');
+const producer = openProducer(transactionalId);
 
 export async function beginTransaction(): Promise<Tx> {
   return producer.transaction();

@@ -1,0 +1,120 @@
+// The recipes and the runner's consumers must write the records that they are given, with all their fields, and no others.
+
+import { describe, expect, it } from 'vitest';
+import { CLIENTS } from './clients/index.js';
+import { CORRECT_PROGRAMS, recipeFor } from './correct-programs.js';
+import { FAULTS, inject } from './harness/faults.js';
+import { loadProgram } from './harness/program.js';
+import { Scenario } from './harness/scenario.js';
+import { supervise } from './harness/workloads.js';
+
+const bytes = (text: string): Buffer => Buffer.from(text);
+const BINARY = Buffer.from([0xff, 0, 1]);
+const AN_HOUR_AGO = String(Date.now() - 3_600_000);
+
+const outputOf = ({ cluster, outputTopic }: Scenario) => cluster.committedRecords(outputTopic);
+
+// A stall of the machine can fail a good call.
+describe.concurrent.each(
+  CLIENTS.flatMap((client) => (['publisher', 'retry'] as const).map((recipe) => ({ client, recipe }))),
+)('the $recipe recipe on $client.name', { retry: 2 }, ({ client, recipe }) => {
+  const isPlatformatic = client.profile === 'platformatic';
+  const toTimestamp = isPlatformatic ? BigInt : client.profile === 'rdkafka' ? Number : String;
+
+  async function start(scenario: Scenario) {
+    const { publish } = await loadProgram(
+      await scenario.startApplication(),
+      client,
+      recipeFor(client, recipe),
+    );
+    return publish as (messages: object[]) => Promise<void>;
+  }
+
+  it('keeps the partition, headers, timestamp, binary values and tombstones', () =>
+    Scenario.run({ partitions: 3 }, async (scenario) => {
+      const publish = await start(scenario);
+      // The second attempt must send the same as the first.
+      const fault = recipe === 'retry' ? FAULTS.recordTooLarge : undefined;
+      const injection = fault && (await inject(scenario, fault));
+      const value = 'a'.padEnd(fault?.recordBytes ?? 0);
+      const headers = { type: 'created', trace: bytes('7') };
+      await publish([
+        { partition: 0, key: 'k', value, headers, timestamp: toTimestamp(AN_HOUR_AGO) },
+        { partition: 1, key: 'k', value: null },
+        { partition: 2, value: BINARY },
+      ]);
+
+      if (injection) expect(injection.hasStruck()).toBe(true);
+      expect((await outputOf(scenario)).sort((a, b) => a.partition - b.partition)).toMatchObject([
+        {
+          partition: 0,
+          key: bytes('k'),
+          value: bytes(value),
+          headers: { type: bytes('created'), trace: bytes('7') },
+          timestamp: AN_HOUR_AGO,
+        },
+        { partition: 1, key: bytes('k'), value: null },
+        { partition: 2, key: null, value: BINARY },
+      ]);
+    }));
+
+  it('does not silently skip a record whose partition does not exist', () =>
+    Scenario.run({}, async (scenario) => {
+      const publish = await start(scenario);
+      const [{ status }] = await Promise.allSettled([
+        publish([{ value: 'a' }, { value: 'b', partition: 7 }]),
+      ]);
+      await publish([{ value: 'c' }]);
+
+      // Platformatic takes the number modulo the partition count.
+      expect([status, await scenario.delivered()]).toEqual(
+        isPlatformatic ? ['fulfilled', ['a', 'b', 'c']] : ['rejected', ['c']],
+      );
+    }));
+});
+
+describe.concurrent.each(CORRECT_PROGRAMS.filter(({ carriesOffsets }) => carriesOffsets))(
+  '$name',
+  ({ client, program }) => {
+    it('keeps the headers, timestamp, empty values and tombstones', () =>
+      Scenario.run({ output: 'payments', inputPartitions: 2 }, async (scenario) => {
+        const common = { key: bytes('k'), timestamp: AN_HOUR_AGO };
+        const records = [
+          { ...common, value: BINARY, headers: { type: bytes('created'), via: [bytes('a'), bytes('b')] } },
+          { ...common, value: null, headers: { type: bytes('deleted') } },
+          { ...common, value: bytes('') },
+        ];
+        // The output topic has no partition 1.
+        const input = [...records, { value: 'a', headers: { id: BINARY } }].map((one) => ({
+          ...one,
+          partition: 1,
+        }));
+        await scenario.cluster.writeTransactions(scenario.name('orders'), [['commit', input]]);
+        await supervise(scenario, client, program)(input.length);
+
+        // node-rdkafka corrupts a binary header, as its page says.
+        const id = client.name === 'node-rdkafka' ? bytes('\uFFFD') : BINARY;
+        expect(await outputOf(scenario)).toMatchObject([...records, { headers: { id } }]);
+      }));
+
+    // The reason why the manual requires Platformatic 2.15.0.
+    const deliversAborted = client.name === 'Platformatic 1';
+
+    it(
+      deliversAborted ? 'commits aborted input, because of a bug in the client' : 'skips aborted input',
+      () =>
+        Scenario.run({ output: 'payments' }, async (scenario) => {
+          await scenario.cluster.writeTransactions(scenario.name('orders'), [
+            ['abort', [{ value: 'aborted-1' }]],
+            ['commit', [{ value: 'a' }]],
+            ['abort', [{ value: 'aborted-2' }]],
+            ['commit', [{ value: 'b' }]],
+          ]);
+          // Each transaction's marker takes an offset too, so the last record is at 6.
+          await supervise(scenario, client, program)(7);
+
+          expect(await scenario.delivered()).toEqual(deliversAborted ? ['aborted-1', 'a', 'b'] : ['a', 'b']);
+        }),
+    );
+  },
+);
