@@ -223,6 +223,13 @@ describe('the code outside the rule pages', () => {
   });
 });
 
+it('no documented command lets npx download another package, or fails on a git URL with npm 12', () => {
+  const unsafe = /npx kafka-transactions.*|(?:npx|npm install)(?!.*--allow-git=).*git\+.*/g;
+  const pages = documents.filter((file) => file !== 'CHANGELOG.md');
+
+  expect(pages.flatMap((file) => textOf(file).match(unsafe) ?? [])).toEqual([]);
+});
+
 const SEND = /(?:transaction|producer)\.(?:send|produce)\((?:[^()]|\(\w*\))*\)/;
 
 it('docs/fixes.md shows one change of each tier', async () => {

@@ -15,5 +15,6 @@ jobs:
         with:
           node-version: 22
           cache: npm
-      - run: npm ci
-      - run: npx kafka-transactions check --format github
+      # npm 12 needs --allow-git if the plugin is installed from git. With a tarball, remove it.
+      - run: npm ci --allow-git=root
+      - run: npx --no -- kafka-transactions check --format github

@@ -20,7 +20,8 @@ jobs:
         with:
           node-version: 22
           cache: npm
-      - run: npm ci
+      # npm 12 needs --allow-git if the plugin is installed from git. With a tarball, remove it.
+      - run: npm ci --allow-git=root
       - uses: actions/cache@v5
         with:
           path: .cache/eslint

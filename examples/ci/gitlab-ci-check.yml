@@ -4,8 +4,9 @@ kafka-transactions:
   image: node:22
   stage: test
   script:
-    - npm ci
-    - npx kafka-transactions check --format gitlab --output gl-code-quality-report.json
+    # npm 12 needs --allow-git if the plugin is installed from git. With a tarball, remove it.
+    - npm ci --allow-git=root
+    - npx --no -- kafka-transactions check --format gitlab --output gl-code-quality-report.json
   artifacts:
     when: always
     reports:

@@ -13,7 +13,8 @@ eslint:
     - key: eslint
       paths: [.cache/eslint/]
   script:
-    - npm ci --cache .npm --prefer-offline
+    # npm 12 needs --allow-git if the plugin is installed from git. With a tarball, remove it.
+    - npm ci --allow-git=root --cache .npm --prefer-offline
     - npx eslint . --cache --cache-strategy content --cache-location .cache/eslint/ --format gitlab
   artifacts:
     when: always

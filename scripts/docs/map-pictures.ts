@@ -72,7 +72,7 @@ const terminalPage = (text: string) => `<!doctype html>
 <main>
 <header><i></i><i></i><i></i></header>
 <pre>
-<span class="faint">$</span> npx kafka-transactions map ${TERMINAL.join(' ')}
+<span class="faint">$</span> npx --no -- kafka-transactions map ${TERMINAL.join(' ')}
 ${painted(text)}</pre>
 </main>
 </html>

@@ -92,7 +92,7 @@ export function taxonomyDocument(): Promise<string> {
 
 The rules take each error's category from these tables, apart from a few [overrides](#overrides). The categories are those of
 [KIP-1050](https://cwiki.apache.org/confluence/display/KAFKA/KIP-1050%3A+Consistent+error+handling+for+Transactions).
-To look up one error by any of its names, run [\`npx kafka-transactions taxonomy NAME\`](../cli.md#taxonomy).
+To look up one error by any of its names, run [\`npx --no -- kafka-transactions taxonomy NAME\`](../cli.md#taxonomy).
 
 ## Categories
 

@@ -39,7 +39,8 @@ const isInstalledAbove = (cwd: string, folder: string): boolean =>
 /** The start of a command line that runs the package in `folder` from `cwd`. */
 export function invocationOf(cwd: string, folder: string = packageFolder()): string {
   const source = npxSourceOf(folder);
-  if (source !== undefined) return `npx ${quoted(source)}`;
+  // npm 12 refuses a git URL without this option.
+  if (source !== undefined) return `npx --allow-git=root ${quoted(source)}`;
   if (process.versions['pnp'] !== undefined) return `yarn run ${PROGRAM}`;
   // `--no` forbids an install. Without `--`, npm would take the options that follow for its own.
   if (isInstalledAbove(cwd, folder)) return `npx --no -- ${PROGRAM}`;

@@ -19,11 +19,17 @@ it('forbids npx to install where the package is installed, also in a folder abov
 });
 
 it.each([
-  ['git+file:///srv/plugin#main', 'npx git+file:///srv/plugin#main'],
-  ['git+ssh://git@example.com/acme/plugin.git', 'npx git+ssh://git@example.com/acme/plugin.git'],
-  ['git+https://ci:secret@example.com/acme/plugin.git', 'npx git+https://example.com/acme/plugin.git'],
-  ['github:acme/plugin', 'npx github:acme/plugin'],
-  ['git+file:///srv/my plugin', "npx 'git+file:///srv/my plugin'"],
+  ['git+file:///srv/plugin#main', 'npx --allow-git=root git+file:///srv/plugin#main'],
+  [
+    'git+ssh://git@example.com/acme/plugin.git',
+    'npx --allow-git=root git+ssh://git@example.com/acme/plugin.git',
+  ],
+  [
+    'git+https://ci:secret@example.com/acme/plugin.git',
+    'npx --allow-git=root git+https://example.com/acme/plugin.git',
+  ],
+  ['github:acme/plugin', 'npx --allow-git=root github:acme/plugin'],
+  ['git+file:///srv/my plugin', "npx --allow-git=root 'git+file:///srv/my plugin'"],
   ['file:../../plugin.tgz', `node _npx/1/${PACKAGE}/dist/kafka-transactions.js`],
 ])('repeats only a git URL that npx was given, without its credentials: %s', (source, invocation) => {
   const folder = project({ '_npx/1/package.json': JSON.stringify({ dependencies: { [NAME]: source } }) });

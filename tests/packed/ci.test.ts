@@ -49,7 +49,7 @@ describe('the stages for continuous integration', () => {
       );
       const upload = steps.find(({ uses }) => uses?.startsWith('github/codeql-action/upload-sarif@'));
 
-      expect(install).toBe('npm ci');
+      expect(install).toBe('npm ci --allow-git=root');
       if (IS_EXHAUSTIVE) await succeeds(install, project.folder);
       const linted = await run(lint, project.folder);
       const scanned = await run(scan, project.folder);
@@ -166,7 +166,7 @@ describe('the stages for continuous integration', () => {
 
       expect(await suppressions()).toEqual({ [EXAMPLE]: { [RULE]: { count: 1 } } });
       await succeeds('npx eslint .', folder);
-      await succeeds('npx kafka-transactions check --preset recommended', folder);
+      await succeeds('npx --no -- kafka-transactions check --preset recommended', folder);
 
       const old = await text(EXAMPLE);
       await writeFile(path.join(folder, 'src/again.js'), old);

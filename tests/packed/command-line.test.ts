@@ -34,14 +34,14 @@ describe('the command line of the packed package', () => {
   });
 
   it('ends with 2 where a file cannot be read', async () => {
-    const { status, stderr } = await run('npx --no kafka-transactions map none.js', project.folder);
+    const { status, stderr } = await run('npx --no -- kafka-transactions map none.js', project.folder);
 
     expect(status).toBe(2);
     expect(stderr).toContain("No files matching 'none.js' were found.");
   });
 
   it('shows the taxonomy', async () => {
-    const told = await succeeds('npx --no kafka-transactions taxonomy PRODUCER_FENCED', project.folder);
+    const told = await succeeds('npx --no -- kafka-transactions taxonomy PRODUCER_FENCED', project.folder);
 
     expect(told).toMatch(/^ProducerFencedException\n/);
   });

@@ -78,7 +78,7 @@ describe.runIf(IS_EXHAUSTIVE)('from a git URL', () => {
   it('npx checks a project that has nothing installed, and leaves nothing in it', async () => {
     const folder = await newProject({ '.npmrc': 'legacy-peer-deps=true' });
     const before = await readdir(folder, { recursive: true });
-    const npx = `npx --yes --prefer-offline git+file://${repository.folder}`;
+    const npx = `npx --yes --prefer-offline --allow-git=root git+file://${repository.folder}`;
     const { stdout, status } = await run(`${npx} check`, folder);
 
     expect(status).toBe(1);
@@ -89,7 +89,10 @@ describe.runIf(IS_EXHAUSTIVE)('from a git URL', () => {
   });
 
   it('npm installs it', () =>
-    expectWorkingInstall(`${INSTALL} --save-dev eslint git+file://${repository.folder}`, BIN));
+    expectWorkingInstall(
+      `${INSTALL} --save-dev --allow-git=root eslint git+file://${repository.folder}`,
+      BIN,
+    ));
 
   it('pnpm installs it in a workspace', async () => {
     const url = `git+file://${repository.folder}#${repository.revision}`;

@@ -54,8 +54,11 @@ async function reportsOf(command: string, { folder }: Project): Promise<object[]
 async function expectWorkingMap({ folder }: Project): Promise<void> {
   await succeeds(`(echo '/* eslint-disable */'; cat src/publish.ts) > disabled.ts`, folder);
 
-  expect(await run('npx kafka-transactions map src', folder)).toMatchObject({ status: 1, stderr: '' });
-  expect(await succeeds('npx kafka-transactions map disabled.ts', folder)).toContain('(suppressed)');
+  expect(await run('npx --no -- kafka-transactions map src', folder)).toMatchObject({
+    status: 1,
+    stderr: '',
+  });
+  expect(await succeeds('npx --no -- kafka-transactions map disabled.ts', folder)).toContain('(suppressed)');
 }
 
 let expected: object[];
@@ -155,11 +158,11 @@ it('installs beside ESLint 7 without changing it, says what it needs there, and 
 
   expect(await versions()).toBe(before);
   expect((await run('npx eslint src --ext .ts', folder)).stderr).toContain('needs ESLint 8.57 or later');
-  expect((await run('npx kafka-transactions map -c eslint.config.js src', folder)).stderr).toContain(
+  expect((await run('npx --no -- kafka-transactions map -c eslint.config.js src', folder)).stderr).toContain(
     '--config needs ESLint 8.57 or later',
   );
   await rm(path.join(folder, '.eslintrc.json'));
   await expectWorkingMap(project);
   await plantSecondAbort(path.join(folder, 'src/publish.ts'));
-  expect(await succeeds('npx kafka-transactions check --fix src', folder)).toContain('Fixed 1 file.');
+  expect(await succeeds('npx --no -- kafka-transactions check --fix src', folder)).toContain('Fixed 1 file.');
 });
