@@ -54,7 +54,7 @@ function adapt<K, V, HK, HV>(producer: Producer<K, V, HK, HV>): Adapter<Methods<
       try {
         return (
           isSafe ||
-          (await producer.metadata({ topics: [], forceUpdate: true })).brokers.has(producer.coordinatorId)
+          hasBroker(await producer.metadata({ topics: [], forceUpdate: true }), producer.coordinatorId)
         );
       } catch {
         return false;
@@ -85,6 +85,9 @@ function adapt<K, V, HK, HV>(producer: Producer<K, V, HK, HV>): Adapter<Methods<
     close: () => producer.close(),
   };
 }
+
+const hasBroker = ({ brokers }: { brokers: Map<number, unknown> }, id: number | undefined): boolean =>
+  id !== undefined && brokers.has(id);
 
 /** Before 2.4.0 the client can throw an uncaught TypeError when it connects to a coordinator that has left the cluster. This tries it safely. */
 function survivesLostCoordinator(producer: object): boolean {
