@@ -8,7 +8,7 @@ import { delayNextEnd, FAULTS, inject, untilTransactionIs } from './harness/faul
 import { loadProgram } from './harness/program.js';
 import { expectRebalanceSurvived } from './harness/rebalance.js';
 import { MAX_RECORD_BYTES, Scenario } from './harness/scenario.js';
-import { runUntilCommitted, supervise, Supervisor } from './harness/workloads.js';
+import { runUntilCommitted, Supervisor } from './harness/workloads.js';
 
 type Publisher = Record<'publish' | 'close', (messages?: unknown) => Promise<void>>;
 
