@@ -126,6 +126,8 @@ for (const major of IS_EXHAUSTIVE ? [10, 11, 12] : [12])
         ...env,
         REPOSITORY_URL: `file://${folder}/missing`,
         npm_config_registry: url,
+        // npx assumes this in CI. A `yes=false` in the developer's own .npmrc would hide a missing `--no`.
+        npm_config_yes: 'true',
         npm_config_cache: path.join(folder, 'cache'),
       });
 
