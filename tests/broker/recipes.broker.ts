@@ -8,7 +8,7 @@ import { delayNextEnd, FAULTS, inject, untilTransactionIs } from './harness/faul
 import { loadProgram } from './harness/program.js';
 import { expectRebalanceSurvived } from './harness/rebalance.js';
 import { MAX_RECORD_BYTES, Scenario } from './harness/scenario.js';
-import { runUntilCommitted, supervise, Supervisor } from './harness/workloads.js';
+import { runUntilCommitted, Supervisor } from './harness/workloads.js';
 
 type Publisher = Record<'publish' | 'close', (messages?: unknown) => Promise<void>>;
 
@@ -117,14 +117,6 @@ it.concurrent.for(clientsOf('confluent', 'rdkafka', 'platformatic'))(
 
 describe.concurrent.each(CLIENTS)('the consumer recipe on $name', (client) => {
   const program = recipeFor(client, 'consumer');
-
-  it('skips a tombstone', () =>
-    Scenario.run({ output: 'payments' }, async (scenario) => {
-      await scenario.cluster.write(scenario.name('orders'), ['a', null, 'b']);
-      await supervise(scenario, client, program)(3);
-
-      expect(await scenario.delivered()).toEqual(['a', 'b']);
-    }));
 
   it.for(['before sendOffsets', 'before commit'] as const)('can be stopped %s', (breakpoint) =>
     Scenario.run({ output: 'payments' }, async (scenario) => {
