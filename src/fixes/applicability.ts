@@ -27,6 +27,7 @@ export const STILL_CONSUMING = of('complete', 'The process must still exit if th
 export const MENTIONS_RETRY = of('complete', 'Update the messages and comments that still mention a retry.');
 export const KEEPS_COMMENT = of('complete', 'Check the comment above the removed code.');
 export const LOGS_ABORT_ERROR = of('complete', 'A failure of the abort is then only logged.');
+export const LEAVES_MEMBER = of('complete', 'A private member of the class is then unused.');
 
 export const UNKNOWN_CALLERS = of(
   'partial',
@@ -68,6 +69,23 @@ export const ONLY_LOGGED = of(
 export const OTHER_WORK = of('partial', 'Check that the other work in the attempt needs no retry.');
 export const HELPER_DOES_MORE = of('partial', 'Check what else the helper does, and which errors it throws.');
 export const MAY_RESUME = of('partial', 'A second abort can succeed: check that the producer is replaced.');
+export const MAY_BE_WRAPPED = of('partial', 'Check that no wrapper around the producer changes its errors.');
+export const ANY_CODE = of(
+  'partial',
+  'Platformatic passes on any error code from the broker, so check that you do not rely on this branch.',
+);
+export const MAY_SKIP_LOOP = of(
+  'partial',
+  'Check that the limit always allows a first attempt, which now runs unconditionally.',
+);
+export const ENDS_PENDING_COMMIT = of(
+  'partial',
+  'Check that no code repeats a failed commit later, because the producer is now closed.',
+);
+export const UNCOVERS_MISTAKE = of(
+  'partial',
+  'This uncovers another mistake: lint again and correct that too.',
+);
 
 export const OTHER_SHAPE = of('none', 'No change is known for code of this shape.');
 export const OTHER_FILE = of('none', 'The code to change is in another file.');
@@ -82,6 +100,10 @@ export const LEAVES_UNUSED = of(
   'The change would leave a declaration unused, which can break the build.',
 );
 export const OUTDATES_COMMENT = of('none', 'The value to change has a comment.');
+export const LOSES_DIRECTIVE = of(
+  'none',
+  'The fix would delete a directive, such as `eslint-disable`, that also covers other code.',
+);
 export const PASSES_WORK_ON = of(
   'none',
   'The handler responds or passes the work on, which a change could make happen twice.',

@@ -13,8 +13,10 @@ import { clientOf, type Autofix, type FixContext } from './candidate.js';
 import { bodyOf, isThrowOf, statementsAfter, statementsBefore } from './editing/statements.js';
 import { doesOnly } from './effects.js';
 import { hasOneClient, isUncalled } from './preconditions/callers.js';
+import { isErrorDiscarded } from './preconditions/discarded-error.js';
 import { onlyClientCallsCanThrow } from './preconditions/failures.js';
 import { attemptOf, testsOnlyError } from './preconditions/handlers.js';
+import { isAlwaysInOwnTransaction } from './preconditions/own-transaction.js';
 import { mayNeedSecondAbort, outcomesIn, RECOVERED } from './verification/recovery.js';
 
 export function meetsConditions(context: FixContext, autofix: Autofix): boolean {
@@ -42,7 +44,7 @@ export const endsAsAutofix = ({ kind, deadTest }: Finding, outcomes: readonly Er
   (outcomes.length > 0 &&
     outcomes.every(({ isFailure, fate, isAborted }) => isFailure && (isAborted || RECOVERED.includes(fate))));
 
-/** No error that reaches the test can take its branch, with any client that reaches this code. */
+/** No error that reaches the test can take its branch, with any client that reaches this code. See also `safetyOfDeadBranch`. */
 function isDeadBranch(context: FixContext): boolean {
   const { finding } = context;
   const { handler, node, deadTest = node } = finding;
@@ -62,11 +64,15 @@ function beginsTransaction(context: FixContext): boolean {
   return contains(fn, finding.node) && performs(context, fn, 'begin') && hasOneClient(context);
 }
 
-/** Only the failure of an abort leads to the second one, and the client refuses that. */
+/**
+ * Only the failure of an abort leads to the second one, and the client refuses that. The fix puts the first abort's error in the
+ * place of that refusal, so the function must not depend on which it gets.
+ */
 const isRefusedAbort = (context: FixContext, attempt: TSESTree.Node): boolean =>
   !profileOf(clientOf(context)).behaviour.resumesAbort &&
   onlyClientCallsCanThrow(context, attempt) &&
-  doesOnly(context, attempt, 'abort', 'assign');
+  doesOnly(context, attempt, 'abort', 'assign') &&
+  isErrorDiscarded(context, context.finding.offender ?? context.finding.call);
 
 /** One send is all that is retried, and only after its timeout. An abort is then enough to keep the producer usable. */
 function isTimeoutResend(context: FixContext, attempt: TSESTree.Node): boolean {
@@ -82,6 +88,7 @@ function isTimeoutResend(context: FixContext, attempt: TSESTree.Node): boolean {
   return (
     finding.operation === 'send' &&
     !breaksOnFailedSend(finding.client) &&
+    isAlwaysInOwnTransaction(context, finding.call) &&
     sends.length === 1 &&
     retried.every((one) => doesOnly(context, one, 'send', 'assign', 'sleep', 'log')) &&
     errors.length > 0 &&

@@ -32,6 +32,8 @@ export interface Candidate<MessageIds extends string> {
   readonly isRepair?: boolean;
   /** It makes a name refer to another variable on purpose, so verification skips the check that bindings stay the same. */
   readonly rebinds?: boolean;
+  /** It corrects a name that throws a TypeError, so the mistakes in the code after it are reported for the first time. */
+  readonly removesCrash?: boolean;
   /** The message if it becomes a suggestion. */
   readonly messageId: MessageIds;
   readonly data?: Readonly<Record<string, string>>;

@@ -13,7 +13,7 @@ import {
   failureOf,
   hasReason,
   KEPT_PRODUCER,
-  LEAVES_UNUSED,
+  LOSES_DIRECTIVE,
   NEEDS_REVIEW,
   OTHER_FILE,
   OTHER_SHAPE,
@@ -23,6 +23,7 @@ import {
   STILL_BROKEN,
   STILL_CONSUMING,
   TOO_COSTLY,
+  UNCOVERS_MISTAKE,
   UNKNOWN_CALLERS,
   UNKNOWN_CLIENT,
   UNRESOLVED,
@@ -34,8 +35,10 @@ import { isSafeDeletion } from './deletion-gate.js';
 import { safetyForOtherFiles } from './preconditions/callers.js';
 import type { Candidate, Context, FixContext, Proposal, Source } from './candidate.js';
 import { inOrder, inserted, spanOf, textOf, type Change } from './editing/change.js';
+import { losesDirective } from './editing/directives.js';
 import { withoutUnused } from './editing/unused.js';
 import { outdatesComment } from './preconditions/comments.js';
+import { safetyOfDeadBranch } from './preconditions/dead-branches.js';
 import { propagationFrom } from './preconditions/rejection.js';
 import { isImportedFile, compileTargetOf } from './target.js';
 import { reparsed } from './verification/reparsed.js';
@@ -147,11 +150,10 @@ function optionOf<Ids extends string>(candidate: Candidate<Ids>, of: FixContext)
   const { change, raisesAt, autofix, applicability: own = SAFE } = candidate;
   const option = { resolves: [of.finding], ...candidate, of };
   if (own.tier === 'none') return { ...option, applicability: own, cleanUp: [] };
-  const { cleanUp, leavesUnused, breaksBuild } = withoutUnused(of, change);
+  const { cleanUp, leftovers } = withoutUnused(of, change);
   const deadCode = autofix?.is === 'remove-branch' ? autofix.deadCode : [];
   const isAutofix =
     autofix !== undefined &&
-    !leavesUnused &&
     meetsConditions(of, autofix) &&
     isSafeDeletion(of, [...change, ...cleanUp], deadCode);
   const altersErrors = ALTERS_ERRORS.includes(of.finding.kind) && autofix?.is !== 'remove-branch';
@@ -159,7 +161,9 @@ function optionOf<Ids extends string>(candidate: Candidate<Ids>, of: FixContext)
     own,
     outdatesComment(of.sourceCode, change) ? OUTDATES_COMMENT : SAFE,
     isAutofix ? SAFE : raisesAt ? weakest(NEEDS_REVIEW, propagationFrom(of, raisesAt)) : NEEDS_REVIEW,
-    breaksBuild ? LEAVES_UNUSED : SAFE,
+    of.finding.deadTest || autofix?.is === 'remove-branch' ? safetyOfDeadBranch(of) : SAFE,
+    losesDirective(of.sourceCode, [...change, ...cleanUp]) ? LOSES_DIRECTIVE : SAFE,
+    leftovers,
   );
   const needsCheck =
     altersErrors && applicability.tier !== 'none' && !hasReason(applicability, UNKNOWN_CALLERS);
@@ -221,6 +225,9 @@ export function offersFor<Ids extends string>(
   return offers;
 }
 
+/** The mistakes that duplicate or lose records. They are worse than a crash, so no fix may make one reachable. */
+const CORRUPTS_OUTPUT: readonly Finding['kind'][] = ['resend', 'replay', 'commit-after-failed-send'];
+
 /** Offers the first option of a finding that passes verification. */
 function offerAmong<Ids extends string>(
   finding: Finding,
@@ -231,11 +238,13 @@ function offerAmong<Ids extends string>(
   for (const option of options) {
     const { of, change, cleanUp, data, followUps = {}, applicability } = option;
     const verdict = applicability.tier === 'none' ? undefined : verdictOn([option], of.analysis, context);
-    const messages = [...(verdict?.newKinds ?? [])].map((kind) => followUps[kind]);
+    const newKinds = [...(verdict?.newKinds ?? [])];
+    const messages = newKinds.map((kind) => followUps[kind]);
+    const mayUncover = option.removesCrash && !newKinds.some((kind) => CORRUPTS_OUTPUT.includes(kind));
     const found = weakest(
       applicability,
       verdict?.applicability ?? TOO_COSTLY,
-      messages.includes(undefined) ? UNRESOLVED : SAFE,
+      !messages.includes(undefined) ? SAFE : mayUncover ? UNCOVERS_MISTAKE : UNRESOLVED,
     );
     const [chosen] = found.tier === 'autofix' ? autofixes([option], of.analysis, context) : [];
     if (chosen) return chosen[1];

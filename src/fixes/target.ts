@@ -15,6 +15,8 @@ export interface Target {
   /** The newest edition whose built-ins are available. */
   readonly builtIns: number;
   readonly isTyped: boolean;
+  /** The tsconfig makes an unused variable or private member an error. */
+  readonly noUnusedLocals: boolean;
   /** The client of a producer of unknown origin that has the API of kafkajs, if package.json names only one. */
   readonly client: ClientId | undefined;
 }
@@ -37,6 +39,7 @@ export function compileTargetOf({ cwd, filename, languageOptions: { ecmaVersion 
     // A partial library such as `es2021.string` does not count.
     builtIns: Math.min(newest, Math.max(...(lib.length > 0 ? lib : [target]).map(yearOf))),
     isTyped: /\.[cm]?tsx?$/.test(filename),
+    noUnusedLocals: config?.noUnusedLocals ?? false,
     client: (['kafkajs', 'confluent'] as const).find((id) => declared in profileOf(id).modules),
   };
 }

@@ -26,6 +26,7 @@ export interface Tsconfig {
   readonly emitsRequire: boolean;
   readonly target: string | undefined;
   readonly lib: readonly string[];
+  readonly noUnusedLocals: boolean;
   /** The patterns of `paths`. */
   readonly aliases: readonly string[];
   readonly pathsOf: (specifier: string) => readonly string[];
@@ -129,6 +130,7 @@ const tsconfigAt = perProject((file, root): Tsconfig => {
     emitsRequire: /^(?:commonjs|node)/i.test(stringsOf(options.get('module')?.value).join()),
     target: stringsOf(options.get('target')?.value)[0],
     lib: stringsOf(options.get('lib')?.value),
+    noUnusedLocals: options.get('noUnusedLocals')?.value === true,
     aliases: Object.keys(paths),
     pathsOf: lazily(() => {
       const config = { compilerOptions: { paths } };

@@ -20,6 +20,7 @@ import { liveTestsBeside, recreatesProducer } from './existing-handling.js';
 import { traceOf } from './finding-trace.js';
 import type { Analysis, Finding, RemoteLocation } from '../result.js';
 import type { Environment, Run } from './run-checks.js';
+import { mayBeWrapped } from './wrapped-producers.js';
 
 export type Nodes = ReadonlyMap<Location, TSESTree.Node>;
 
@@ -90,6 +91,7 @@ function findingOf(report: Report, nodes: Nodes, run: Run): Finding | undefined 
       isInConsumer: consumers.has(rootOf(report.call)),
       endsScript: report.endsScript ?? false,
       recreatesProducer: recreatesProducer(run, report),
+      mayBeWrapped: mayBeWrapped(run, report),
       deadTest: nodeOf(nodes, deadTest && callFrom(fault.handler, deadTest)),
       liveTests: kind === 'dead-test' ? liveTestsBeside(run, site) : [],
       traceOf: (error) => traceOf(report, error),

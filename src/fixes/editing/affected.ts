@@ -43,8 +43,8 @@ export const statementsDeletedBy = (source: Source, change: Change): TSESTree.No
 export interface Declaration {
   readonly name: TSESTree.Node;
   readonly uses: readonly TSESTree.Node[];
-  /** `noUnusedLocals` applies to it. It spares parameters, and the names beside `...rest`. */
-  readonly isLocal: boolean;
+  /** `noUnusedLocals` rejects an unused local or member. Parameters and the names beside `...rest` are exempt. */
+  readonly kind: 'local' | 'member' | 'exempt';
 }
 
 function variableAt(source: Source, use: TSESTree.Node): Declaration | undefined {
@@ -62,7 +62,7 @@ function variableAt(source: Source, use: TSESTree.Node): Declaration | undefined
     uses: variable.references.flatMap(({ init, identifier }) =>
       init || isOwn(identifier) ? [] : identifier,
     ),
-    isLocal: !hasRest && !isParameter(source, name),
+    kind: hasRest || isParameter(source, name) ? 'exempt' : 'local',
   };
 }
 
@@ -84,7 +84,7 @@ function privateMemberAt(source: Source, { parent: access }: TSESTree.Node): Dec
   const uses = nodes.filter(
     (one) => one.type === T.MemberExpression && memberName(one) === memberName(access),
   );
-  return name && { name, uses, isLocal: true };
+  return name && { name, uses, kind: 'member' };
 }
 
 /** The declarations that stay and of which a change removes a use, each with its remaining uses. */

@@ -3,6 +3,7 @@ import { isFunction, type FunctionNode } from '../../support/syntax/node-kinds.j
 import { wrapped } from '../../support/syntax/unwrapped.js';
 import type { Source } from '../candidate.js';
 import { inserted, isKept, removed, replaced, type Change, type Edit, type Piece } from './change.js';
+import { isWideDirective } from './directives.js';
 import { indentAt, isFirstOnLine, layoutOf, lineStart, moved } from './layout.js';
 
 /** Consecutive statements. */
@@ -88,7 +89,7 @@ export function rangeWithComments(source: Source, statement: TSESTree.Node): TSE
   let [start] = statement.range;
   if (isFirstOnLine(source, start)) {
     for (const comment of source.getCommentsBefore(statement).toReversed()) {
-      if (!isFirstOnLine(source, comment.range[0])) break;
+      if (!isFirstOnLine(source, comment.range[0]) || isWideDirective(comment)) break;
       [start] = comment.range;
     }
   }
@@ -229,13 +230,17 @@ export function statementsBefore(node: TSESTree.Node, from: number): StatementLi
   return node.parent ? [...statementsBefore(node.parent, from), ...siblings] : siblings;
 }
 
-/** The expression of a function whose body consists of nothing else. */
-export function onlyExpression({ body }: FunctionNode): TSESTree.Expression | undefined {
+/** The expression with which a function ends. */
+export function lastExpression({ body }: FunctionNode): TSESTree.Expression | undefined {
   if (body.type !== T.BlockStatement) return body;
-  const only = body.body.length === 1 ? body.body[0] : undefined;
-  if (only?.type === T.ReturnStatement) return only.argument ?? undefined;
-  return only?.type === T.ExpressionStatement ? only.expression : undefined;
+  const last = body.body.at(-1);
+  if (last?.type === T.ReturnStatement) return last.argument ?? undefined;
+  return last?.type === T.ExpressionStatement ? last.expression : undefined;
 }
+
+/** The expression of a function whose body consists of nothing else. */
+export const onlyExpression = (fn: FunctionNode): TSESTree.Expression | undefined =>
+  fn.body.type === T.BlockStatement && fn.body.body.length > 1 ? undefined : lastExpression(fn);
 
 export const bodyOf = (branch: TSESTree.Statement): StatementList =>
   branch.type === T.BlockStatement ? branch.body : [branch];

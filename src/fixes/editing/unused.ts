@@ -7,10 +7,18 @@ import { parametersOf } from '../../support/syntax/parameters.js';
 import { discardOf } from '../../support/syntax/promise-chain.js';
 import { isCalled, isWritten } from '../../support/syntax/usage.js';
 import { isParameter } from '../../support/syntax/variables.js';
+import {
+  LEAVES_MEMBER,
+  LEAVES_UNUSED,
+  NEEDS_REVIEW,
+  SAFE,
+  weakest,
+  type Applicability,
+} from '../applicability.js';
 import type { FixContext, Source } from '../candidate.js';
 import { doesOnly } from '../effects.js';
 import { isPureModule, loadedModuleOf, loaderOf } from '../preconditions/modules.js';
-import { affectedBy } from './affected.js';
+import { affectedBy, type Declaration } from './affected.js';
 import {
   inOrder,
   inserted,
@@ -24,7 +32,7 @@ import {
 } from './change.js';
 import { layoutOf, trimmed } from './layout.js';
 import { deleted } from './removal.js';
-import { listOf, removedWithLine } from './statements.js';
+import { endOfLineComments, listOf, removedWithLine } from './statements.js';
 
 const DECLARATIONS = /^(?:Function|TSInterface|TSTypeAlias|TSEnum)Declaration$/;
 
@@ -117,6 +125,44 @@ function withoutParameters(
     });
 }
 
+/** Shortens a comma-separated list to some of its items, at least one. */
+function withoutItems(list: readonly TSESTree.Node[], kept: readonly TSESTree.Node[]): Change {
+  const last = list.findLastIndex((item) => kept.includes(item));
+  return list.flatMap((item, index) => {
+    const other = list[index < last ? index + 1 : index - 1];
+    if (kept.includes(item) || !other) return [];
+    return removed(index < last ? [item.range[0], other.range[0]] : [other.range[1], item.range[1]]);
+  });
+}
+
+/** Shortens an import to some of its names, at least one. */
+function withoutSpecifiers(
+  context: FixContext,
+  statement: TSESTree.ImportDeclaration,
+  kept: readonly TSESTree.Node[],
+): Change {
+  const { sourceCode, target } = context;
+  const { specifiers, source: path } = statement;
+  const byDefault = specifiers.find(({ type }) => type === T.ImportDefaultSpecifier);
+  const others = specifiers.filter((one) => one !== byDefault);
+  const edits = others.some((one) => kept.includes(one)) ? [...withoutItems(others, kept)] : [];
+  if (byDefault) {
+    // The braces of `import a, { b } from 'm'` go with the last name in them.
+    const open = sourceCode.getTokenAfter(byDefault, { skip: 1 }) ?? byDefault;
+    const close = sourceCode.getTokenBefore(path, { skip: 1 }) ?? byDefault;
+    if (!kept.includes(byDefault)) edits.push(removed([byDefault.range[0], open.range[0]]));
+    else if (kept.length === 1) edits.push(removed([byDefault.range[1], close.range[1]]));
+  }
+  // TypeScript drops an import that names only types, so a module that may have side effects gets `import 'm'`.
+  const dropsModule = target.isTyped && loadsModule(context, specifiers) && !loadsModule(context, kept);
+  if (!dropsModule || isPureModule(context, path.value)) return edits;
+  const { newline, semicolon } = layoutOf(sourceCode);
+  return [
+    ...edits,
+    inserted(endOfLineComments(sourceCode, statement.range[1]), `${newline}import `, path.range, semicolon),
+  ];
+}
+
 /** Removes some names from their declarations. A declaration that loses all its names is removed entirely. */
 function withoutNames(context: FixContext, names: readonly TSESTree.Node[], change: Change): Change {
   const functions = new Set(
@@ -129,23 +175,11 @@ function withoutNames(context: FixContext, names: readonly TSESTree.Node[], chan
   );
   const edits = [...declarations].flatMap(([statement, list]) => {
     const isUnused = (item: TSESTree.Node): boolean => names.some((name) => contains(item, name));
-    const last = list.findLastIndex((item) => !isUnused(item));
-    if (last < 0) return withoutDeclaration(context, statement);
-    const dropsModule =
-      context.target.isTyped &&
-      statement.type === T.ImportDeclaration &&
-      loadsModule(context, list) !==
-        loadsModule(
-          context,
-          list.filter((item) => !isUnused(item)),
-        );
-    if (dropsModule && !isPureModule(context, statement.source.value)) return [];
-    return list.flatMap((item, index) => {
-      const other = list[index < last ? index + 1 : index - 1];
-      // In `import a, { b } from 'm'`, the text between `a` and `b` includes a brace, which must stay.
-      if (!isUnused(item) || other?.type !== item.type) return [];
-      return removed(index < last ? [item.range[0], other.range[0]] : [other.range[1], item.range[1]]);
-    });
+    const kept = list.filter((item) => !isUnused(item));
+    if (kept.length === 0) return withoutDeclaration(context, statement);
+    return statement.type === T.ImportDeclaration
+      ? withoutSpecifiers(context, statement, kept)
+      : withoutItems(list, kept);
   });
   return [...edits, ...[...functions].flatMap((fn) => withoutParameters(context, fn, names, change))];
 }
@@ -167,10 +201,14 @@ const withoutBlankLines = (source: Source, edits: Change): Change =>
 export interface CleanUp {
   /** The removal of the declarations that have lost their last use. */
   readonly cleanUp: Change;
-  /** Such a declaration has to stay. */
-  readonly leavesUnused: boolean;
-  /** `noUnusedLocals` rejects it. */
-  readonly breaksBuild: boolean;
+  /** The tier that follows from those that have to stay. */
+  readonly leftovers: Applicability;
+}
+
+/** A private member, such as an injected logger, cannot be removed. It may stay unless that breaks the project's build. */
+function safetyOfLeftover({ target }: FixContext, { kind }: Declaration): Applicability {
+  if (kind === 'member') return target.isTyped && target.noUnusedLocals ? LEAVES_UNUSED : LEAVES_MEMBER;
+  return kind === 'local' && target.isTyped ? LEAVES_UNUSED : NEEDS_REVIEW;
 }
 
 export function withoutUnused(
@@ -178,7 +216,7 @@ export function withoutUnused(
   change: Change,
   known: readonly TSESTree.Node[] = [],
 ): CleanUp {
-  const { sourceCode, reported, finding, target } = context;
+  const { sourceCode, reported, finding } = context;
   const removalOf = (names: readonly TSESTree.Node[]): Change =>
     withoutBlankLines(sourceCode, withoutNames(context, names, change));
   const removals = removalOf(known);
@@ -201,8 +239,7 @@ export function withoutUnused(
   const unused = affected.filter(({ uses }) => uses.every(isOnlyWritten));
   return {
     cleanUp: isConsistent([...all, ...marks]) ? [...removals, ...marks] : removals,
-    leavesUnused: unused.length > 0,
-    breaksBuild: target.isTyped && unused.some(({ isLocal }) => isLocal),
+    leftovers: weakest(...unused.map((one) => safetyOfLeftover(context, one))),
   };
 }
 

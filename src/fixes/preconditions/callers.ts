@@ -39,21 +39,47 @@ function isExposed(context: FixContext, node: TSESTree.Node, seen = new Set<Func
 export const safetyForOtherFiles = (context: FixContext): Applicability =>
   isExposed(context, context.finding.node) && context.isImported() ? OTHER_FILES_CALL : SAFE;
 
-/** Whether no code of the project calls the function around a node, or passes it on. */
+/** Whether no code of the project can call the function around a node: it is only declared and exported. */
 export function isUncalled(context: FixContext, node: TSESTree.Node): boolean {
+  const { sourceCode } = context;
   const fn = enclosingFunction(node);
-  if (!fn) return false;
-  const { parent } = fn;
+  if (!fn || isMentioned(sourceCode, fn)) return false;
+  const { parent: member } = fn;
+  if (member.type !== T.MethodDefinition && member.type !== T.PropertyDefinition)
+    return isTopLevel(sourceCode, fn) && !context.isImported();
+  // A base class, a decorator or a library that gets an instance can call a method that this file never names.
+  const owner = member.parent.parent;
+  const isDecorated = nodesIn(sourceCode, owner).some(({ type }) => type === T.Decorator);
+  if (owner.superClass || isDecorated || member.computed || isMentioned(sourceCode, owner)) return false;
+  return isTopLevel(sourceCode, owner) && !context.isImported();
+}
+
+type Definition = FunctionNode | TSESTree.ClassDeclaration | TSESTree.ClassExpression;
+
+/** Whether a statement at the top level declares or exports a function or class, and does not pass it anywhere. */
+const isTopLevel = (source: Source, definition: Definition): boolean =>
+  source
+    .getAncestors(definition)
+    .every(
+      (one) =>
+        /^(?:Program$|Export|VariableDeclarat)/.test(one.type) ||
+        isCommonJsExport(source, one.type === T.AssignmentExpression ? one.parent : one),
+    );
+
+/** Whether the name of a function or class occurs anywhere but in its declaration and its export. */
+function isMentioned(source: Source, { id, parent }: Definition): boolean {
   const holder =
     'key' in parent ? parent.key : 'id' in parent ? parent.id : 'left' in parent ? parent.left : null;
-  const name = lastNameOf(holder ?? fn.id ?? fn);
-  if (name === undefined && parent.type !== T.ExportDefaultDeclaration) return false;
-  const isOwnName = (one: TSESTree.Node): boolean => one === fn.id || one === holder || one.parent === holder;
+  const declared = holder ?? id;
+  const isOwnName = (one: TSESTree.Node): boolean => one === id || one === holder || one.parent === holder;
+  // `exports.publish = traced(publish)` also passes the function on.
   const isExport = (one: TSESTree.Node): boolean =>
     one.parent?.type === T.ExportSpecifier ||
-    (!enclosingFunction(one) && isCommonJsExport(context.sourceCode, topLevelOf(one)));
-  const mentions = identifiersIn(context.sourceCode).get(name ?? '') ?? [];
-  return mentions.every((one) => isOwnName(one) || isExport(one)) && !context.isImported();
+    one.parent?.type === T.ExportDefaultDeclaration ||
+    (isCommonJsExport(source, topLevelOf(one)) &&
+      !source.getAncestors(one).some((outer) => isFunction(outer) || 'callee' in outer));
+  const mentions = declared && identifiersIn(source).get(lastNameOf(declared) ?? '');
+  return mentions?.some((one) => !isOwnName(one) && !isExport(one)) ?? false;
 }
 
 const identifiersIn = oncePer((source: Source): ReadonlyMap<string, readonly TSESTree.Node[]> => {

@@ -1,6 +1,7 @@
 /* Sends unknown errors to the recovery that a handler has for other application-recoverable errors. */
 import type { Finding } from '../../analysis/result.js';
-import { contains, enclosingCatch } from '../../support/syntax/enclosing.js';
+import { breaksOnFailedEnd } from '../../clients/possible-clients.js';
+import { contains, enclosingCatch, enclosingFunction } from '../../support/syntax/enclosing.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
 import { alwaysLeaves, exitsOf } from '../../support/syntax/exits.js';
 import { isHandler, isText, type Handler } from '../../support/syntax/node-kinds.js';
@@ -11,6 +12,7 @@ import { resolved, usesOf } from '../../support/syntax/variables.js';
 import { nodesIn } from '../../support/syntax/walk.js';
 import {
   CLOSES_IN_USE,
+  ENDS_PENDING_COMMIT,
   IN_DOUBT,
   LOSES_RECOVERY,
   NEEDS_RESTART,
@@ -232,5 +234,24 @@ function safetyAsDefault(
     );
   if (isAborted && reaching !== NEEDS_RESTART) return LOSES_RECOVERY;
   if (begins && onlyCloses && reaching !== NEEDS_RESTART) return CLOSES_IN_USE;
-  return weakest(reaching, begins ? RUNS_RECOVERY : SAFE);
+  const endsCommit = closes && reaching !== NEEDS_RESTART && mayResumeCommit(context, handler, code);
+  return weakest(reaching, begins ? RUNS_RECOVERY : SAFE, endsCommit ? ENDS_PENDING_COMMIT : SAFE);
+}
+
+/**
+ * Whether the program may repeat a failed commit later. The handler may note the failure, as in `postponed.push(job)` or
+ * `return 'pending'`, or the transaction may belong to a caller.
+ */
+function mayResumeCommit(context: FixContext, handler: Handler, recovery: StatementList): boolean {
+  const { finding, sourceCode } = context;
+  if (breaksOnFailedEnd(finding.client) || !operationsIn(context, attemptOf(handler)).includes('commit'))
+    return false;
+  const notesFailure =
+    !doesOnly(context, handler.body, ...PASSIVE, 'abort', 'close') ||
+    exitsOf([handler.body]).some((exit) => exit.type === T.ReturnStatement && exit.argument);
+  const ownsTransaction = operationsIn(context, enclosingFunction(handler.parent) ?? sourceCode.ast).includes(
+    'begin',
+  );
+  const throws = recovery.some(({ type }) => type === T.ThrowStatement);
+  return notesFailure || (!ownsTransaction && !throws);
 }

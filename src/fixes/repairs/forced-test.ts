@@ -20,6 +20,16 @@ import { canForce, newExitOf, type Repair } from './repair.js';
 
 export const forced = (test: TSESTree.Node, value: boolean): Edit => replaced(test.range, String(value));
 
+/** Whether the counter that an expression reads goes up. Undefined if it reads no counter that one of the steps advances. */
+export const isRising = (
+  source: Source,
+  expression: TSESTree.Node,
+  steps: readonly TSESTree.Node[],
+): boolean | undefined =>
+  steps
+    .map(stepOf)
+    .find((step) => step && usesOf(source, step[0]).some((use) => contains(expression, use)))?.[1];
+
 /**
  * Finds the tests of a retry limit, such as `attempt < 3`, each with its value in the last attempt.
  *
@@ -30,9 +40,7 @@ export function limitsIn(
   code: readonly TSESTree.Node[],
   steps: readonly TSESTree.Node[],
 ): Map<TSESTree.Node, boolean> {
-  const counters = steps.map(stepOf).filter((one) => one !== undefined);
-  const rises = (side: TSESTree.Node): boolean | undefined =>
-    counters.find(([name]) => usesOf(source, name).some((use) => contains(side, use)))?.[1];
+  const rises = (side: TSESTree.Node): boolean | undefined => isRising(source, side, steps);
   const limits = new Map<TSESTree.Node, boolean>();
   for (const node of code.flatMap((one) => nodesIn(source, one))) {
     if (node.type === T.Identifier || node.type === T.UpdateExpression) {

@@ -1,6 +1,6 @@
 import { AST_NODE_TYPES as T, type Source, type TSESTree } from './estree.js';
 import { unwrapped } from './unwrapped.js';
-import { isReassigned, variableOf, type Variable } from './variables.js';
+import { isReassigned, variableOf } from './variables.js';
 
 type Constant = number | boolean;
 
@@ -19,18 +19,21 @@ const OPERATORS: Readonly<Record<string, (a: Constant, b: Constant) => Constant>
 /**
  * The value of an expression over numbers, booleans and variables that hold them.
  *
- * @param isInitial - Whether a variable still has its initial value.
+ * @param valueOfName - Gives the value of a variable or a member. By default, only variables that are never reassigned have one.
  */
 export function constantOf(
   source: Source,
   expression: TSESTree.Node,
-  isInitial = (variable: Variable): boolean => !isReassigned(variable),
+  valueOfName?: (name: TSESTree.Node) => Constant | undefined,
 ): Constant | undefined {
   const node = unwrapped(expression);
-  const of = (part: TSESTree.Node): Constant | undefined => constantOf(source, part, isInitial);
+  const of = (part: TSESTree.Node): Constant | undefined => constantOf(source, part, valueOfName);
   if (node.type === T.Literal)
     return typeof node.value === 'number' || typeof node.value === 'boolean' ? node.value : undefined;
-  if (node.type === T.UpdateExpression) return node.prefix ? undefined : of(node.argument);
+  if (node.type === T.UpdateExpression) {
+    const value = of(node.argument);
+    return node.prefix && value !== undefined ? Number(value) + (node.operator === '++' ? 1 : -1) : value;
+  }
   if (node.type === T.UnaryExpression) {
     const value = of(node.argument);
     return value === undefined
@@ -45,8 +48,9 @@ export function constantOf(
     const [left, right] = [of(node.left), of(node.right)];
     return left === undefined || right === undefined ? undefined : OPERATORS[node.operator]?.(left, right);
   }
+  if (valueOfName) return valueOfName(node);
   const variable = variableOf(source, node);
-  const declarator = variable && isInitial(variable) ? variable.defs[0]?.node : undefined;
+  const declarator = variable && !isReassigned(variable) ? variable.defs[0]?.node : undefined;
   const init = declarator?.type === T.VariableDeclarator ? declarator.init : undefined;
   return init && init.range[1] <= node.range[0] ? of(init) : undefined;
 }

@@ -1,0 +1,79 @@
+/* Chooses the function with which added code logs an error. It must accept a single string. */
+import { enclosingCatch, enclosingFunction } from '../../support/syntax/enclosing.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
+import { importedFrom } from '../../support/syntax/imported-from.js';
+import { isText } from '../../support/syntax/node-kinds.js';
+import { calledMethod } from '../../support/syntax/static-name.js';
+import { isGlobalName, variableNamed, variableOf } from '../../support/syntax/variables.js';
+import { nodesIn, walk } from '../../support/syntax/walk.js';
+import type { FixContext, Source } from '../candidate.js';
+import { LOGGING_PACKAGES } from '../effects.js';
+import { isTested } from './dead-branch.js';
+import { fieldOf } from './fields.js';
+import { isSameCode } from './statements.js';
+
+/** Whether a path such as `this.logger` has the same value at another place of its function. */
+function isAvailableAt(source: Source, path: TSESTree.Node, place: TSESTree.Node): boolean {
+  if (path.type === T.MemberExpression) return !path.computed && isAvailableAt(source, path.object, place);
+  if (path.type !== T.Identifier) return path.type === T.ThisExpression;
+  const variable = variableOf(source, path);
+  const declaration = variable?.identifiers[0];
+  const isDeclaredLater =
+    declaration &&
+    enclosingFunction(declaration) === enclosingFunction(place) &&
+    declaration.range[0] > place.range[0];
+  return variable === variableNamed(source, path.name, place) && !isDeclaredLater;
+}
+
+/** Whether a logger has the type `any`, or its type or value comes from a known logging package. */
+function hasKnownSignature(source: Source, logger: TSESTree.Node): boolean {
+  const declaration = fieldOf(logger) ?? variableOf(source, logger)?.identifiers[0];
+  if (declaration?.type !== T.PropertyDefinition && declaration?.type !== T.Identifier) return false;
+  const type = declaration.typeAnnotation?.typeAnnotation;
+  if (type && type.type !== T.TSTypeReference) return type.type === T.TSAnyKeyword;
+  const typeName = type?.typeName.type === T.TSQualifiedName ? type.typeName.left : type?.typeName;
+  const origin = typeName ?? (declaration.type === T.PropertyDefinition ? declaration.value : logger);
+  return origin !== null && LOGGING_PACKAGES.test(importedFrom(source, origin) ?? '');
+}
+
+/** Whether its function tests that a logger exists, as in `if (logger) logger.error(…)`. */
+const mayBeAbsent = (source: Source, logger: TSESTree.Node): boolean =>
+  nodesIn(source, enclosingFunction(logger) ?? source.ast).some(
+    (one) =>
+      one.type === logger.type &&
+      (isTested(one) || one.parent?.type === T.LogicalExpression) &&
+      isSameCode(source, [one], [logger]),
+  );
+
+/** How to log an error with the logger of a call: `logger.error` for `logger.info(...)`. Undefined for other calls. */
+function logFunctionOf(
+  { analysis, sourceCode, target }: FixContext,
+  call: TSESTree.CallExpression,
+): string | undefined {
+  if (!analysis.calleesAt(call).some(({ kind }) => kind === 'logger')) return undefined;
+  const callee = sourceCode.getText(call.callee) + (call.optional ? '?.' : '');
+  if (callee.startsWith('console.')) return 'console.error';
+  const { name, receiver } = calledMethod(call) ?? {};
+  if (!receiver || mayBeAbsent(sourceCode, receiver)) return undefined;
+  const isErrorLevel = name === 'error' || name === 'warn';
+  // The project's own logger type may require other arguments, or lack `error`. Only a call like this one is sure to compile.
+  if (target.isTyped && !hasKnownSignature(sourceCode, receiver))
+    return isErrorLevel && call.arguments.length === 1 && call.arguments.every(isText) ? callee : undefined;
+  if (isErrorLevel) return callee;
+  return name === 'info' || name === 'debug' ? callee.replace(/\w+(?=(\?\.)?$)/, 'error') : undefined;
+}
+
+/** The logger of the handler around a place, or else of its `try` block or its function, or else the console. */
+export function logFunctionAt(context: FixContext, place: TSESTree.Node): string | undefined {
+  const { sourceCode } = context;
+  const fn = enclosingFunction(place);
+  const found: string[] = [];
+  const handler = enclosingCatch(place);
+  for (const scope of [handler, handler?.parent.block, fn].filter((node) => node !== undefined))
+    walk(scope, sourceCode.visitorKeys, (call) => {
+      if (call.type !== T.CallExpression || enclosingFunction(call) !== fn) return;
+      const log = logFunctionOf(context, call);
+      if (log !== undefined && isAvailableAt(sourceCode, call.callee, place)) found.push(log);
+    });
+  return found[0] ?? (isGlobalName(sourceCode, 'console', place) ? 'console.error' : undefined);
+}

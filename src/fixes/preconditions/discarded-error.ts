@@ -1,0 +1,36 @@
+/* Whether it matters to a function which error one of its calls fails with. */
+import { contains, enclosingFunction, enclosingTry } from '../../support/syntax/enclosing.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
+import { isHandler, type Handler } from '../../support/syntax/node-kinds.js';
+import { isChainCall, nextInChain, rejectionHandlerOf } from '../../support/syntax/promise-chain.js';
+import { isAwaited } from '../../support/syntax/usage.js';
+import { globalPathOf, usesOf } from '../../support/syntax/variables.js';
+import type { FixContext } from '../candidate.js';
+import { onlyRecords } from '../effects.js';
+import { errorOf } from './handlers.js';
+
+/**
+ * Whether the function catches the error of a promise or a `throw`, and at most logs it, as in
+ * `await transaction.abort().catch(console.error)`. The function then ends in the same way whichever error it is.
+ */
+export function isErrorDiscarded(context: FixContext, origin: TSESTree.Node): boolean {
+  const next = nextInChain(origin);
+  const isThrown = origin.type === T.ThrowStatement || isAwaited(origin);
+  const handler = next ? rejectionHandlerOf(next) : isThrown ? enclosingTry(origin)?.handler : undefined;
+  if (handler && isHandler(handler)) return discardsError(context, handler);
+  if (handler) return globalPathOf(context.sourceCode, handler)?.startsWith('console.') ?? false;
+  // An error in a callback of a promise chain rejects that chain.
+  const chain = next ?? enclosingFunction(origin)?.parent;
+  return chain !== undefined && isChainCall(chain) && isErrorDiscarded(context, chain);
+}
+
+function discardsError(context: FixContext, handler: Handler): boolean {
+  const { sourceCode } = context;
+  const error = errorOf(handler);
+  if (error?.type !== T.Identifier) return !error;
+  return usesOf(sourceCode, error).every((use) =>
+    use.parent?.type === T.ThrowStatement
+      ? isErrorDiscarded(context, use.parent)
+      : sourceCode.getAncestors(use).some((one) => contains(handler, one) && onlyRecords(context, one)),
+  );
+}

@@ -1,0 +1,93 @@
+/* How often a retry loop runs: whether at least once, and whether at most a constant number of times. */
+import { constantOf } from '../../support/syntax/constants.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
+import { isAbsentValue, type LoopNode } from '../../support/syntax/node-kinds.js';
+import { memberName } from '../../support/syntax/static-name.js';
+import { isMutated, isWritten } from '../../support/syntax/usage.js';
+import { resolved, usesOf, variableOf } from '../../support/syntax/variables.js';
+import {
+  MAY_SKIP_LOOP,
+  NEEDS_REVIEW,
+  OTHER_SHAPE,
+  SAFE,
+  weakest,
+  type Applicability,
+} from '../applicability.js';
+import { definitionOf } from '../calls.js';
+import type { FixContext, Source } from '../candidate.js';
+import { fieldOf } from '../editing/fields.js';
+import { conditionsOf, isControl } from '../editing/loops.js';
+import { listOf } from '../editing/statements.js';
+import { isRising, limitsIn } from './forced-test.js';
+import type { RetryLoop } from './retry-loop.js';
+
+/** The length of an array literal that nothing changes, such as a list of delays. */
+function lengthOf(source: Source, expression: TSESTree.Node): number | undefined {
+  const array = resolved(source, expression);
+  if (array.type !== T.ArrayExpression || usesOf(source, expression).some(isMutated)) return undefined;
+  return array.elements.some((one) => one?.type === T.SpreadElement) ? undefined : array.elements.length;
+}
+
+/** The value of an expression when a loop starts, if that is a constant. */
+function initialValueOf(
+  context: FixContext,
+  loop: LoopNode,
+  expression: TSESTree.Node,
+): number | boolean | undefined {
+  const { sourceCode: source } = context;
+  const valueOfName = (name: TSESTree.Node): number | boolean | undefined => {
+    if (name.type === T.MemberExpression) {
+      const field = fieldOf(name);
+      if (field?.type === T.PropertyDefinition && field.readonly && field.value?.type === T.Literal)
+        return constantOf(source, field.value);
+      return memberName(name) === 'length' ? lengthOf(source, name.object) : undefined;
+    }
+    if (!usesOf(source, name).some(isWritten)) {
+      const definition = definitionOf(context, { source, node: name });
+      return constantOf(definition.source, definition.node);
+    }
+    const declarator = isControl(source, loop, name) ? variableOf(source, name)?.defs[0]?.node : undefined;
+    if (declarator?.type !== T.VariableDeclarator || declarator.range[1] > name.range[0]) return undefined;
+    const { init } = declarator;
+    if (init && !isAbsentValue(init)) return constantOf(source, init, valueOfName);
+    // `let result; while (!result) …`
+    return listOf(declarator.parent) && name.parent?.type === T.UnaryExpression ? false : undefined;
+  };
+  return constantOf(source, expression, valueOfName);
+}
+
+/** The tier of a fix that runs the body of a loop without testing its condition first. */
+export function safetyOfEntering(context: FixContext, { loop, steps }: RetryLoop): Applicability {
+  const { sourceCode: source } = context;
+  if (loop.type === T.DoWhileStatement) return SAFE;
+  if ('right' in loop) return lengthOf(source, loop.right) ? SAFE : OTHER_SHAPE;
+  const valueOf = (node: TSESTree.Node): number | boolean | undefined => initialValueOf(context, loop, node);
+  const safetyOf = (test: TSESTree.Node): Applicability => {
+    const value = valueOf(test);
+    if (value) return SAFE;
+    // `let isDone = item.isDryRun; while (!isDone) …` skips the attempt on purpose.
+    if (value !== undefined || !limitsIn(source, [test], steps).has(test)) return OTHER_SHAPE;
+    // `retry <= maxRetries` holds at first even with no retries, whereas `attempt < maxAttempts` may not.
+    const allowsZero = test.type === T.BinaryExpression && test.operator === '<=' && valueOf(test.left) === 0;
+    return allowsZero ? NEEDS_REVIEW : MAY_SKIP_LOOP;
+  };
+  return weakest(...conditionsOf(loop).map(safetyOf));
+}
+
+/** Whether the counter in a test such as `attempt === 3` starts at a constant, and moves towards another constant. */
+function isConstantLimit(context: FixContext, { loop, steps }: RetryLoop, test: TSESTree.Node): boolean {
+  const { sourceCode: source } = context;
+  const valueOf = (node: TSESTree.Node): number => Number(initialValueOf(context, loop, node));
+  const isComparison = test.type === T.BinaryExpression;
+  // `while (retries--)` counts down to zero.
+  const gap = isComparison ? valueOf(test.right) - valueOf(test.left) : -valueOf(test);
+  const rises = isComparison && (isRising(source, test.left, steps) ?? !isRising(source, test.right, steps));
+  // `attempt > 1` is reached even if the counter starts at 1, but `attempt === 0` is a way to say "no limit".
+  const isEquality = !isComparison || /^[=!]/.test(test.operator);
+  return Number.isFinite(gap) && (!isEquality || (rises ? gap > 0 : gap < 0));
+}
+
+/** Whether the number of attempts is a finite constant. A limit from a setting may be `Infinity`. */
+export const hasConstantAttempts = (context: FixContext, retry: RetryLoop): boolean =>
+  retry.isBounded &&
+  [...retry.headLimits, ...retry.failureLimits.keys()].every((test) => isConstantLimit(context, retry, test));

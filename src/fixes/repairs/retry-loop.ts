@@ -1,0 +1,123 @@
+/* Finds the parts of a retry loop: its counters, its limits, and the code that runs once all attempts have failed. */
+import { contains } from '../../support/syntax/enclosing.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
+import { alwaysLeaves, exitsOf, isJump } from '../../support/syntax/exits.js';
+import type { LoopNode } from '../../support/syntax/node-kinds.js';
+import { wrapped } from '../../support/syntax/unwrapped.js';
+import { isWritten } from '../../support/syntax/usage.js';
+import { usesOf } from '../../support/syntax/variables.js';
+import { nodesIn } from '../../support/syntax/walk.js';
+import type { Source } from '../candidate.js';
+import { alwaysEnds, conditionsOf, falsifies, headOf, isControl } from '../editing/loops.js';
+import { bodyOf, siblingsAfter, statementsAfter, type StatementList } from '../editing/statements.js';
+import { limitsIn } from './forced-test.js';
+
+/** The code after a loop that runs only if every attempt has failed, such as `if (!sent) throw lastError`. */
+export interface Ending {
+  readonly statements: StatementList;
+  /** The same statements, or the `if` around them. */
+  readonly holders: StatementList;
+}
+
+/** A loop around a `try`, which ends once the `try` block succeeds. */
+export interface RetryLoop {
+  readonly loop: LoopNode;
+  readonly handler: TSESTree.CatchClause;
+  /** The expressions that assign the loop's counters and flags. */
+  readonly steps: readonly TSESTree.Node[];
+  /** The statements after the `try`, if only a failure reaches them. */
+  readonly afterFailure: StatementList;
+  /** The statements after the `try`, if both a success and a failure reach them. */
+  readonly afterEither: StatementList;
+  /** The tests of a counter in the loop's condition. */
+  readonly headLimits: readonly TSESTree.Node[];
+  /** The tests of a counter after a failure, each with its value in the last attempt. */
+  readonly failureLimits: ReadonlyMap<TSESTree.Node, boolean>;
+  /** A counter or a list of delays limits the attempts. */
+  readonly isBounded: boolean;
+  readonly ending: Ending | undefined;
+}
+
+/** Undefined if the loop continues after a success. It then iterates over records, and must stay. */
+export function retryLoopOf(
+  source: Source,
+  loop: LoopNode,
+  handler: TSESTree.CatchClause,
+): RetryLoop | undefined {
+  const { parent: attempt } = handler;
+  const rest = siblingsAfter(attempt);
+  const endsOnSuccess = [attempt.block, ...rest].some((one) => alwaysEnds(source, loop, one));
+  if (!bodyOf(loop.body).includes(attempt) || !endsOnSuccess) return undefined;
+  const steps = nodesIn(source, loop).flatMap((one) =>
+    isWritten(one) && isControl(source, loop, one) ? (one.parent ?? []) : [],
+  );
+  const afterFailure = alwaysLeaves(attempt.block) ? rest : [];
+  const headLimits = [...limitsIn(source, conditionsOf(loop), steps).keys()];
+  const failureLimits = limitsIn(source, [handler, ...afterFailure], steps);
+  const runsOut = 'right' in loop || headLimits.length > 0;
+  return {
+    loop,
+    handler,
+    steps,
+    afterFailure,
+    afterEither: [attempt.block, handler.body].some(alwaysLeaves) ? [] : rest,
+    headLimits,
+    failureLimits,
+    isBounded: runsOut || failureLimits.size > 0,
+    ending: runsOut ? endingOf(source, loop, handler, steps) : undefined,
+  };
+}
+
+function endingOf(
+  source: Source,
+  loop: LoopNode,
+  { parent: { block }, param }: TSESTree.CatchClause,
+  steps: readonly TSESTree.Node[],
+): Ending | undefined {
+  const following = siblingsAfter(loop);
+  const [next] = following;
+  if (alwaysLeaves(block) && !exitsOf([block]).some(isJump))
+    return following.some(alwaysLeaves) ? { statements: following, holders: following } : undefined;
+  if (next?.type !== T.IfStatement || next.alternate || !alwaysLeaves(next.consequent)) return undefined;
+  const isFailure =
+    block.body.some((one) => falsifies(source, one, next.test)) ||
+    copiesOf(source, param).includes(next.test) ||
+    limitsIn(source, [next.test], steps).get(next.test);
+  return isFailure ? { statements: bodyOf(next.consequent), holders: [next] } : undefined;
+}
+
+/** The uses of the variables to which a caught error is assigned. */
+export const copiesOf = (source: Source, error: TSESTree.Node | null): TSESTree.Node[] =>
+  usesOf(source, error)
+    .map(wrapped)
+    .flatMap(({ parent }) => (parent?.type === T.AssignmentExpression ? usesOf(source, parent.left) : []));
+
+/** Whether a node comes after the loop and its ending. */
+export const isAfterRetry = ({ loop, ending }: RetryLoop, node: TSESTree.Node): boolean =>
+  node.range[0] > (ending?.holders.at(-1) ?? loop).range[1];
+
+/** Whether code that a success also reaches tests `attempt === 3` to detect a failure. It needs a counter that still counts. */
+export function testsCounterLater(source: Source, retry: RetryLoop): boolean {
+  const later = statementsAfter(retry.loop).filter((one) => isAfterRetry(retry, one));
+  return limitsIn(source, [...retry.afterEither, ...later], retry.steps).size > 0;
+}
+
+/** Whether code reads, after a success, a counter that the loop's head advances. A single pass does not evaluate `attempts++ < 3`. */
+export function readsCounterOnSuccess(
+  source: Source,
+  { loop, handler, afterFailure, ending }: RetryLoop,
+): boolean {
+  const { parent: attempt } = handler;
+  const failureOnly = [...headOf(loop), handler, ...afterFailure, ...(ending?.holders ?? [])];
+  const successSkipsUpdate = [attempt.block, ...siblingsAfter(attempt)].some(alwaysLeaves);
+  const isRead = (counter: TSESTree.Node): boolean => {
+    const isInUpdate = 'update' in loop && loop.update !== null && contains(loop.update, counter);
+    return usesOf(source, counter)
+      .filter((use) => !failureOnly.some((one) => contains(one, use)))
+      .some((use) => !isInUpdate || (use.range[0] >= loop.range[1] && !successSkipsUpdate));
+  };
+  return headOf(loop)
+    .flatMap((one) => nodesIn(source, one))
+    .filter(isWritten)
+    .some(isRead);
+}
