@@ -11,7 +11,6 @@ import {
   LEAVES_MEMBER,
   LEAVES_UNUSED,
   NEEDS_REVIEW,
-  SAFE,
   weakest,
   type Applicability,
 } from '../applicability.js';

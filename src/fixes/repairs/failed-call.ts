@@ -2,6 +2,7 @@
 import { contains, enclosingCatch, enclosingFunction, enclosingTry } from '../../support/syntax/enclosing.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
 import { exitsOf } from '../../support/syntax/exits.js';
+import { declaredFunction } from '../../support/syntax/function-references.js';
 import { isFunction, isHandler, type Handler } from '../../support/syntax/node-kinds.js';
 import {
   discardOf,
@@ -10,7 +11,7 @@ import {
   rejectionHandlerOf,
 } from '../../support/syntax/promise-chain.js';
 import { assigneeOf, isCalled, isWritten } from '../../support/syntax/usage.js';
-import { globalPathOf, usesOf, variableOf } from '../../support/syntax/variables.js';
+import { globalPathOf, isParameter, usesOf, variableOf } from '../../support/syntax/variables.js';
 import { nodesIn } from '../../support/syntax/walk.js';
 import type { FixContext } from '../candidate.js';
 import { replaced, type Edit } from '../editing/change.js';
@@ -54,6 +55,7 @@ function handled(
   if (
     onlyLogs &&
     (isNeedless || (isLogged && (!body || doesOnly(context, body, 'log')))) &&
+    styleOf(context) !== 'callback' &&
     statement &&
     statement.type !== T.ReturnStatement
   )
@@ -73,12 +75,19 @@ function handled(
     : hoisted(sourceCode, code, second.body, edits);
 }
 
-/** If the second call has its own `try` or `.catch()`, returns that construct and its handler. */
+/** If the second call has its own `try`, `.catch()` or callback, returns that construct and its handler. */
 function guardAround(
   context: FixContext,
   handler: Handler,
   call: TSESTree.CallExpression,
 ): readonly [TSESTree.Node, TSESTree.Node | null | undefined] | undefined {
+  if (styleOf(context) === 'callback' && isFunction(handler) && !isChainCall(handler.parent)) {
+    const last = call.arguments.at(-1);
+    const isCallback =
+      last && (declaredFunction(context.sourceCode, last) ?? isParameter(context.sourceCode, last));
+    // A helper may call back with other arguments than the client does.
+    return [call, isCallback && directOperationsAt(context, call).size > 0 ? last : undefined];
+  }
   const next = nextInChain(call);
   if (next) return [next, nextInChain(next) ? undefined : rejectionHandlerOf(next)];
   const attempt = enclosingTry(call);

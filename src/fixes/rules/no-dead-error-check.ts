@@ -3,18 +3,20 @@ import { variantsIn, variantTable } from '../../analysis/domain/variants.js';
 import { isAlternative } from '../../support/syntax/alternatives.js';
 import { closeNames } from '../../support/syntax/close-names.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
+import { isHandler } from '../../support/syntax/node-kinds.js';
 import { memberName } from '../../support/syntax/static-name.js';
 import { isRowId, rowByProtocolCode, rowByProtocolName, type RowId } from '../../taxonomy/index.js';
-import { weakest } from '../applicability.js';
+import { RUNS_RECOVERY, weakest } from '../applicability.js';
 import { safetyForOtherFiles } from '../preconditions/callers.js';
-import { limited, type Candidate, type FixContext } from '../candidate.js';
+import { limited, named, type Candidate, type FixContext } from '../candidate.js';
 import { inserted, replaced } from '../editing/change.js';
 import { withoutTest, type Removal } from '../editing/dead-branch.js';
 import { losesComment } from '../editing/statements.js';
 import { doesOnly, PASSIVE } from '../effects.js';
 import { safetyOfReaching } from '../preconditions/handlers.js';
+import { withRealTable } from '../repairs/code-table.js';
 
-type MessageIds = 'spell' | 'askCause' | 'find' | 'removeTest';
+type MessageIds = 'spell' | 'askCause' | 'find' | 'table' | 'removeTest';
 
 /** Rewrites an error test that is never true to what it was meant to test, or removes it. */
 export function liveTest(context: FixContext): Candidate<MessageIds>[] {
@@ -22,7 +24,7 @@ export function liveTest(context: FixContext): Candidate<MessageIds>[] {
   // Correcting the test would start a resend or a second abort.
   if (finding.detail === 'repeats') return removal(context);
   // The test reads a table of codes that does not exist. It is not false: it throws.
-  if (finding.quoted?.['property'] === 'throws') return [];
+  if (finding.quoted?.['property'] === 'throws') return realTable(context);
   const live = [...respelled(context), ...withoutTypo(context), ...testsNestedError(context)];
   // The branch will run for errors that have never reached it.
   const branch = live.length > 0 ? withoutDeadTest(context)?.dropped : [];
@@ -181,4 +183,11 @@ function testsNestedError(context: FixContext): Candidate<MessageIds>[] {
       data: { property },
     },
   ];
+}
+
+/** Once the test no longer throws, the rest of its handler runs for the first time. */
+function realTable(context: FixContext): Candidate<MessageIds>[] {
+  const { handler } = context.finding;
+  const reaching = isHandler(handler) ? safetyOfReaching(context, [handler.body]) : RUNS_RECOVERY;
+  return limited(named('table', withRealTable(context)), weakest(reaching, safetyForOtherFiles(context)));
 }

@@ -5,17 +5,24 @@ import { isGlobalName } from '../../support/syntax/variables.js';
 import { named, type Candidate, type FixContext } from '../candidate.js';
 import { endingWith, rethrown } from '../editing/rethrow.js';
 import { defaultRecovery } from '../repairs/default-recovery.js';
+import { errorToCallback } from '../repairs/error-to-callback.js';
 import { wholeHandler, type WholeHandlerIds } from './no-abort-after-commit/whole-handler.js';
 
-type MessageIds = 'rethrow' | 'removeCatch' | 'makeDefault' | 'exitCode' | WholeHandlerIds;
+type MessageIds = 'rethrow' | 'removeCatch' | 'makeDefault' | 'exitCode' | 'callBack' | WholeHandlerIds;
 
-/** Runs the handler's recovery for an error that it swallows, or surfaces the error by a throw or the exit code. */
+/** Runs the handler's recovery for an error that it swallows, or surfaces the error by a throw, a callback or the exit code. */
 export function surfaced(context: FixContext): Candidate<MessageIds>[] {
   const { node, detail } = context.finding;
   const defaults = named('makeDefault', defaultRecovery(context));
   if (detail === 'skipped') return defaults;
-  const others = isFunction(node) && endsScript(node) ? exitCode(context, node) : rethrown(context, node);
+  const others = isFunction(node) ? fromFunction(context, node) : rethrown(context, node);
   return [...wholeHandler(context), ...defaults, ...others];
+}
+
+function fromFunction(context: FixContext, fn: FunctionNode): Candidate<MessageIds>[] {
+  if (endsScript(fn)) return exitCode(context, fn);
+  const isErrorFirst = 'callee' in fn.parent && rejectionHandlerOf(fn.parent) !== fn;
+  return isErrorFirst ? named('callBack', errorToCallback(context, fn)) : rethrown(context, fn);
 }
 
 /** Whether a function is the handler in `main().catch(...)` at the top level. */

@@ -1,7 +1,8 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
-import { methodsOf } from '../../clients/index.js';
+import { methodsOf, profileOf } from '../../clients/index.js';
 import { contains, enclosingCatch, enclosingFunction, enclosingTry } from '../../support/syntax/enclosing.js';
 import { exitsOf, type Exit } from '../../support/syntax/exits.js';
+import { calledMethod } from '../../support/syntax/static-name.js';
 import { assigneeOf } from '../../support/syntax/usage.js';
 import { isGlobalName, usesOf } from '../../support/syntax/variables.js';
 import { SAFE, UNKNOWN_CALLERS } from '../applicability.js';
@@ -11,6 +12,7 @@ import { inserted, replaced } from '../editing/change.js';
 import { indentAt, isFirstOnLine, layoutOf, lineBreakAt, moved } from '../editing/layout.js';
 import { namesIn, sharesVariables } from '../editing/names.js';
 import {
+  awaitingStatement,
   enclosingStatement,
   inBlock,
   isUsing,
@@ -20,8 +22,10 @@ import {
   removedWithLine,
   siblingsAfter,
   statementsBefore,
+  withParentheses,
 } from '../editing/statements.js';
 import { operationsIn, performs } from '../calls.js';
+import { doesOnly } from '../effects.js';
 
 type MessageIds = 'abortBefore' | 'wrap' | 'beginBefore' | 'beginBeforeThenCommit';
 
@@ -35,7 +39,7 @@ export function transactionEnd(context: FixContext): Candidate<MessageIds>[] {
   if (!begin) return [];
   const attempt = enclosingTry(begin.statement);
   // If an outer variable has the same name, the `catch` probably aborts that one. Moving the begin would declare the name twice.
-  if (attempt && !isGlobalName(context.sourceCode, begin.handle.name, attempt)) return [];
+  if (attempt && begin.handle && !isGlobalName(context.sourceCode, begin.handle.name, attempt)) return [];
   const declared = beganBefore(context, begin);
   return declared.length > 0 ? declared : [...abortedBefore(context, begin), ...wrappedInTry(context, begin)];
 }
@@ -43,20 +47,32 @@ export function transactionEnd(context: FixContext): Candidate<MessageIds>[] {
 /** The statement `const transaction = await producer.transaction()`, and the call that aborts that transaction. */
 interface Beginning {
   readonly statement: TSESTree.Statement;
-  readonly handle: TSESTree.Identifier;
+  /** Undefined for a bare `await producer.transaction()`. Confluent's producer then ends the transaction itself. */
+  readonly handle: TSESTree.Identifier | undefined;
   readonly abort: string;
 }
 
-function beginningOf({ finding: { node, client } }: FixContext): Beginning | undefined {
+function beginningOf(context: FixContext): Beginning | undefined {
+  const { node, client } = context.finding;
   const statement = enclosingStatement(node);
   const handle = node.parent?.type === T.AwaitExpression ? assigneeOf(node) : undefined;
   // node-rdkafka has no `abort()`. Its `abortTransaction` takes a callback.
   const hasAbort = methodsOf(client, 'abort').some(({ name }) => name === 'abort');
-  return statement?.type === T.VariableDeclaration &&
-    !isUsing(statement) &&
-    handle?.type === T.Identifier &&
-    hasAbort
-    ? { statement, handle, abort: `${handle.name}.abort()` }
+  if (!statement || isUsing(statement) || !hasAbort) return undefined;
+  if (statement.type === T.VariableDeclaration && handle?.type === T.Identifier)
+    return { statement, handle, abort: `${handle.name}.abort()` };
+  const producer = calledMethod(node)?.receiver;
+  const endsOnProducer =
+    profileOf(client).behaviour.operationsOn === 'producer' &&
+    statement === awaitingStatement(node) &&
+    performs(context, node, 'begin');
+  // The abort evaluates the receiver again, so that must not be a call such as `pool.take()`.
+  return producer && endsOnProducer && doesOnly(context, producer)
+    ? {
+        statement,
+        handle: undefined,
+        abort: `${context.sourceCode.text.slice(...withParentheses(context.sourceCode, producer))}.abort()`,
+      }
     : undefined;
 }
 
@@ -64,7 +80,7 @@ function beginningOf({ finding: { node, client } }: FixContext): Beginning | und
 function beganBefore({ sourceCode }: FixContext, { statement, handle }: Beginning): Candidate<MessageIds>[] {
   const attempt = statement.parent.parent;
   if (attempt?.type !== T.TryStatement || attempt.block.body[0] !== statement || !listOf(attempt)) return [];
-  if (!attempt.handler || !namesIn(sourceCode, attempt.handler).has(handle.name)) return [];
+  if (!handle || !attempt.handler || !namesIn(sourceCode, attempt.handler).has(handle.name)) return [];
   if (!isFirstOnLine(sourceCode, statement.range[0]) || !isFirstOnLine(sourceCode, attempt.range[0]))
     return [];
   const range = rangeWithComments(sourceCode, statement);

@@ -27,6 +27,7 @@ import { reaches } from '../../calls.js';
 import { doesOnly, PASSIVE } from '../../effects.js';
 import { hasOtherFailures } from '../../preconditions/failures.js';
 import { alwaysThrows, isUnguarded, safetyOfReaching } from '../../preconditions/handlers.js';
+import { abortIfRequired } from './commit-callback.js';
 import { conditionalAbort, onlyAbortsAndLogs } from './conditional-abort.js';
 import { wholeHandler, type WholeHandlerIds } from './whole-handler.js';
 
@@ -38,7 +39,7 @@ export function withoutLateAbort(context: FixContext): Candidate<MessageIds>[] {
   // Only with kafkajs can the commit leave the `try`. The other clients need the abort after a refused commit.
   const simplest = profileOf(clientOf(context)).behaviour.stuckAfterFailedEnd
     ? commitAfterTry(context, commit)
-    : [];
+    : abortIfRequired(context, commit);
   const attempt = enclosingTry(commit);
   const later = statementsAfter(commit).filter((one) => attempt && contains(attempt.block, one));
   const isRedelivered =

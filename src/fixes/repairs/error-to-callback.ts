@@ -1,0 +1,49 @@
+/*
+ * Passes on the error that an error-first callback drops:
+ *
+ *     producer.commitTransaction((error) => {
+ *       if (error) console.error(error);
+ *       done(); // becomes done(error)
+ *     });
+ */
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
+import { isAbsentValue, isFunction, type FunctionNode } from '../../support/syntax/node-kinds.js';
+import { parametersOf } from '../../support/syntax/parameters.js';
+import { variableOf } from '../../support/syntax/variables.js';
+import { nodesIn } from '../../support/syntax/walk.js';
+import { DELIBERATE, SAFE } from '../applicability.js';
+import { isPromiseCall } from '../calls.js';
+import type { FixContext, Source, Unnamed } from '../candidate.js';
+import { inserted, replaced } from '../editing/change.js';
+import { lastExpression } from '../editing/statements.js';
+import { explainsSwallowing } from '../preconditions/prose.js';
+
+export function errorToCallback({ sourceCode, target }: FixContext, fn: FunctionNode): Unnamed[] {
+  const [error] = parametersOf(fn);
+  const call = lastExpression(fn);
+  // `resolve(error)` would report a success.
+  if (error?.type !== T.Identifier || call?.type !== T.CallExpression || isPromiseCall(sourceCode, call))
+    return [];
+  // The callback of an enclosing function is its last parameter.
+  const [definition] = variableOf(sourceCode, call.callee)?.defs ?? [];
+  if (!definition || !isFunction(definition.node) || definition.node.params.at(-1) !== definition.name)
+    return [];
+  const [first] = call.arguments;
+  if (first && !isAbsentValue(first)) return [];
+  if (target.isTyped && !acceptsError(sourceCode, definition.name.typeAnnotation?.typeAnnotation)) return [];
+  const edit = first ? replaced(first.range, error.name) : inserted(call.range[1] - 1, error.name);
+  const applicability = explainsSwallowing(sourceCode, fn) ? DELIBERATE : SAFE;
+  return [{ change: [edit], applicability, data: { name: error.name } }];
+}
+
+/** Whether the declared type of a callback takes any error first. `Error` does not do: node-rdkafka's error type has no `name`. */
+function acceptsError(source: Source, declared: TSESTree.TypeNode | undefined): boolean {
+  const alias =
+    declared?.type === T.TSTypeReference ? variableOf(source, declared.typeName)?.defs[0]?.node : undefined;
+  const type = alias?.type === T.TSTypeAliasDeclaration ? alias.typeAnnotation : declared;
+  if (type?.type !== T.TSFunctionType) return type?.type === T.TSAnyKeyword;
+  return type.params
+    .slice(0, 1)
+    .flatMap((first) => nodesIn(source, first))
+    .some((one) => /^(?:any|unknown|LibrdKafkaError)$/.test(source.getText(one)));
+}

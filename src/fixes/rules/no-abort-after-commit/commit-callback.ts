@@ -1,0 +1,70 @@
+/*
+ * In the callback of node-rdkafka's commit, aborts only if the error asks for it:
+ *
+ *     if (!error.isTxnRequiresAbort) return done(error); // added
+ *     producer.abortTransaction(() => done(error));
+ */
+import { enclosingFunction } from '../../../support/syntax/enclosing.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../../support/syntax/estree.js';
+import { isFunction, type FunctionNode } from '../../../support/syntax/node-kinds.js';
+import { hasOwnThis } from '../../../support/syntax/own-this.js';
+import { discardOf } from '../../../support/syntax/promise-chain.js';
+import { directOperationsAt, operationsIn } from '../../calls.js';
+import type { Candidate, FixContext } from '../../candidate.js';
+import { namesIn, sharesVariables } from '../../editing/names.js';
+import {
+  awaitingStatement,
+  conditional,
+  lastExpression,
+  prepended,
+  statementsAfter,
+  statementsBefore,
+} from '../../editing/statements.js';
+import { mentionsRollback } from '../../preconditions/prose.js';
+import { onlyAbortsAndLogs } from './conditional-abort.js';
+
+export function abortIfRequired(context: FixContext, commit: TSESTree.Node): Candidate<'checkActive'>[] {
+  const { sourceCode, finding, analysis } = context;
+  const { node: abort, client } = finding;
+  const fn = enclosingFunction(abort);
+  const [error] = fn?.parent === commit ? fn.params : [];
+  if (client !== 'rdkafka' || error?.type !== T.Identifier || abort.type !== T.CallExpression) return [];
+  // After a successful commit there is no error to test.
+  const followsSuccess = analysis.allFindings.some(
+    (one) => one.kind === finding.kind && one.node === abort && one.error === undefined,
+  );
+  const statement = discardOf(abort) ?? awaitingStatement(abort);
+  if (followsSuccess || !statement || !endsFunction(statement)) return [];
+  const callback = directOperationsAt(context, abort).has('abort') ? abort.arguments.at(-1) : undefined;
+  const report = callback && isFunction(callback) ? errorReportIn(context, callback, error.name) : undefined;
+  if (!report) return [];
+  const test = `${error.name}.isTxnRequiresAbort`;
+  const guard = conditional(sourceCode, `!${test}`, `return ${sourceCode.getText(report)}`);
+  return [{ change: prepended(sourceCode, statement, guard), messageId: 'checkActive', data: { test } }];
+}
+
+/** Whether a `return` before a statement skips nothing else. */
+function endsFunction(statement: TSESTree.Node): boolean {
+  const [next] = statementsAfter(statement);
+  return statement.type === T.ReturnStatement || !next || (next.type === T.ReturnStatement && !next.argument);
+}
+
+/** The call with which the abort's callback passes on the commit's error, if it otherwise only logs how the abort went. */
+function errorReportIn(
+  context: FixContext,
+  callback: FunctionNode,
+  errorName: string,
+): TSESTree.Node | undefined {
+  const { sourceCode } = context;
+  const last = lastExpression(callback);
+  if (!last || callback.async || hasOwnThis(sourceCode, callback)) return undefined;
+  const usesError = (code: TSESTree.Node): boolean => namesIn(sourceCode, code).has(errorName);
+  const needsAbort =
+    sharesVariables(sourceCode, [callback], [last]) ||
+    mentionsRollback(sourceCode, [last]) ||
+    operationsIn(context, last).some((one) => one !== 'close');
+  const skipsOnlyLogs = statementsBefore(last, callback.range[0]).every(
+    (one) => onlyAbortsAndLogs(context, one) && !usesError(one),
+  );
+  return usesError(last) && !needsAbort && skipsOnlyLogs ? last : undefined;
+}

@@ -1,0 +1,30 @@
+import { AST_NODE_TYPES as T } from '../../support/syntax/estree.js';
+import { methodsOf, typeOf } from '../../clients/index.js';
+import { unwrapped } from '../../support/syntax/unwrapped.js';
+import type { Candidate, FixContext } from '../candidate.js';
+import { replaced } from '../editing/change.js';
+
+/** Replaces another client's method name with this client's equivalent. */
+export function ownMethod({ finding, analysis }: FixContext): Candidate<'rename'>[] {
+  const { node, detail, client, operation } = finding;
+  if (detail !== 'foreign-method' || node.type !== T.CallExpression) return [];
+  const callee = unwrapped(node.callee);
+  const stray = analysis.calleesAt(node).find((one) => one.kind === 'client');
+  if (callee.type !== T.MemberExpression || callee.computed || !stray) return [];
+  const { kind } = typeOf(stray.client, stray.type);
+  const names = new Set(
+    methodsOf(client, operation)
+      .filter(({ on }) => on === kind)
+      .map(({ name }) => name),
+  );
+  const [name] = names;
+  if (names.size !== 1 || name === undefined) return [];
+  return [
+    {
+      change: [replaced(callee.property.range, name)],
+      messageId: 'rename',
+      data: { name },
+      removesCrash: true,
+    },
+  ];
+}
