@@ -1,4 +1,5 @@
 import { defineConfig } from 'vitest/config';
+import { messageCoverage } from './tests/message-coverage/reporter.js';
 import { IS_EXHAUSTIVE } from './tests/thoroughness.js';
 
 /** Whether V8 has its quick optimising compiler beside the thorough one. */
@@ -45,9 +46,19 @@ export default defineConfig({
     maxWorkers: 2,
     projects: [
       {
+        // A plugin adds the reporter, so that `--reporter` does not remove it.
+        plugins: [
+          {
+            name: 'message-coverage',
+            configureVitest({ vitest }) {
+              vitest.config.reporters.push(messageCoverage(vitest));
+            },
+          },
+        ],
         test: {
           ...shared,
           name: 'unit',
+          setupFiles: ['tests/message-coverage/record.ts'],
           include: ['tests/**/*.test.ts'],
           exclude: [
             '**/node_modules/**',

@@ -9,6 +9,7 @@ import { documentationUrl } from '../src/documentation-url.js';
 import plugin from '../src/index.js';
 import type { Rule } from '../src/rules/create-rule.js';
 import { rules, type RuleName } from '../src/rules/index.js';
+import { untestedMessages } from './message-coverage/reporter.js';
 
 const root = path.join(import.meta.dirname, '..');
 // `remote` wraps a rule's other messages, and is tested in tests/analysis/project.
@@ -55,28 +56,6 @@ describe.each(all)('the rule %s', (name, rule) => {
     }
   });
 
-  it('has a test for each of its messages', () => {
-    const test = ['tests/rules', 'tests/fixes']
-      .map((folder) => path.join(root, folder, `${name}.test.ts`))
-      .concat(
-        [
-          'runner/contract',
-          'rules/pipeline-mistakes',
-          'rules/advice',
-          'fixes/by-form',
-          'fixes/exit',
-          'analysis/never-true',
-          'analysis/late-calls',
-          'analysis/models/races',
-        ].map((file) => path.join(root, `tests/${file}.test.ts`)),
-      )
-      .filter((file) => existsSync(file))
-      .map((file) => readFileSync(file, 'utf8'))
-      .join('');
-
-    expect(ownMessages(rule).filter(([id]) => !test.includes(`'${id}'`))).toEqual([]);
-  });
-
   it('has whole sentences as messages', () => {
     for (const [, message] of ownMessages(rule)) {
       expect(message).toMatch(/^(?:[A-Z`]|\{\{(?:advice|call|client|method)\}\})/);
@@ -105,6 +84,17 @@ describe.each(all)('the rule %s', (name, rule) => {
       rule.meta.fixable !== undefined || rule.meta.hasSuggestions === true,
     );
   });
+});
+
+it('requires each message to be produced by a passing test', ({ task }) => {
+  // Other workers are still running, so message-coverage/reporter.ts makes the real comparison at the end of the run.
+  const messages = all.flatMap(([name, rule]) => ownMessages(rule).map(([id]) => `${name} ${id}`));
+  task.meta.requiredMessages = messages;
+  const meta = { requiredMessages: messages, producedMessages: messages.slice(1) };
+
+  expect(untestedMessages([{ meta, state: 'passed' }])).toEqual([messages[0]]);
+  expect(untestedMessages([{ meta, state: 'failed' }])).toEqual(messages);
+  expect(untestedMessages([{ meta, state: 'passed', fails: true }])).toEqual(messages);
 });
 
 describe('the plugin', () => {

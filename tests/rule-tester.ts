@@ -13,14 +13,10 @@ import { afterAll, describe, expect, it } from 'vitest';
 import type { Rule } from '../src/rules/create-rule.js';
 import { rules } from '../src/rules/index.js';
 
-const KNOWN_MISS = 'known miss: ';
-
 BaseRuleTester.afterAll = afterAll;
 BaseRuleTester.describe = describe;
 BaseRuleTester.describeSkip = describe.skip;
-BaseRuleTester.it = (name, test) => {
-  (name.startsWith(KNOWN_MISS) ? it.fails : it)(name, test);
-};
+BaseRuleTester.it = it;
 BaseRuleTester.itOnly = it.only;
 BaseRuleTester.itSkip = it.skip;
 
@@ -32,10 +28,8 @@ type Report = Omit<TestCaseError<string>, 'suggestions'> & {
   readonly message?: string;
   readonly suggestions?: readonly Suggestion[] | null;
 };
-type InvalidCase = Omit<InvalidTestCase<string, readonly []>, 'errors'> & {
+type InvalidCase = Omit<InvalidTestCase<string, readonly []>, 'errors' | 'skip'> & {
   readonly errors: readonly Report[];
-  /** Why the case does not get its suggestion. It is then expected to fail, and its reports are tested by themselves. */
-  readonly knownMiss?: string;
 };
 /** In `diff`, each line starts with `-`, `+` or a space. It shows the suggestion if the case has one, and else the autofix. */
 type DiffCase = Omit<InvalidCase, 'code' | 'output'> & { readonly diff: string };
@@ -94,15 +88,6 @@ function withData(rule: Rule, test: InvalidCase): InvalidTestCase<string, readon
   };
 }
 
-type Context = Parameters<Rule['create']>[0];
-
-function withoutSuggestions(context: Context): Context {
-  const report: Context['report'] = (descriptor) => {
-    context.report({ ...descriptor, suggest: [] });
-  };
-  return Object.create(context, { report: { value: report } }) as Context;
-}
-
 export class RuleTester {
   readonly #tester: BaseRuleTester;
 
@@ -116,31 +101,7 @@ export class RuleTester {
       for (const other of Object.values(rules)) other.create(context);
       return rule.create(context);
     };
-    const cases = tests.invalid.map((test) => ('diff' in test ? expanded(test) : test));
-    const invalid = cases.map(({ knownMiss, ...test }) =>
-      withData(
-        rule,
-        knownMiss === undefined
-          ? test
-          : {
-              ...test,
-              settings: { ...test.settings, knownMiss },
-              name: `${KNOWN_MISS}${test.name ?? ''} (${knownMiss})`,
-            },
-      ),
-    );
+    const invalid = tests.invalid.map((test) => withData(rule, 'diff' in test ? expanded(test) : test));
     this.#tester.run(name, { ...rule, create }, { ...tests, invalid });
-
-    const reportsOnly = cases.flatMap(({ knownMiss, ...test }) =>
-      knownMiss === undefined
-        ? []
-        : withData(rule, { ...test, errors: test.errors.map((error) => ({ ...error, suggestions: null })) }),
-    );
-    if (reportsOnly.length > 0)
-      this.#tester.run(
-        `${name}, without suggestions`,
-        { ...rule, create: (context) => create(withoutSuggestions(context)) },
-        { valid: [], invalid: reportsOnly },
-      );
   }
 }

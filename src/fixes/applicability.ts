@@ -27,27 +27,33 @@ export const STILL_CONSUMING = of('complete', 'The process must still exit if th
 export const MENTIONS_RETRY = of('complete', 'Update the messages and comments that still mention a retry.');
 export const KEEPS_COMMENT = of('complete', 'Check the comment above the removed code.');
 export const LOGS_ABORT_ERROR = of('complete', 'A failure of the abort is then only logged.');
-export const LEAVES_MEMBER = of('complete', 'A private member of the class is then unused.');
+export const LEAVES_LOGGER = of('complete', 'The logger of the class is then unused.');
 
 export const UNKNOWN_CALLERS = of(
   'partial',
   'Check that every caller handles the rejection and still cleans up.',
 );
-export const CALLERS_PRODUCER = of('partial', 'Check that every caller then replaces the producer.');
-export const KEPT_PRODUCER = of('partial', 'The producer is not replaced: check that the process then ends.');
+export const CALLERS_PRODUCER = of(
+  'partial',
+  'Check that every caller replaces the producer after a failed send.',
+);
+export const KEPT_PRODUCER = of(
+  'partial',
+  'The fix does not replace a broken producer, so check that the process exits after the error.',
+);
 export const NEEDS_RESTART = of('partial', 'Check that a supervisor restarts the process.');
-export const STILL_OPEN = of('partial', 'The transaction must still be aborted.');
+export const STILL_OPEN = of('partial', 'You still need to abort the transaction after a failed send.');
 export const OTHER_FILES_CALL = of(
   'partial',
   'Check that the callers in other files handle the error that they now get.',
 );
 export const STOPS_CONSUMER = of(
   'partial',
-  'Check that no record always fails, as one that is too large does: it would now stop the consumer.',
+  'A record that always fails, such as an oversized one, will now stop the consumer.',
 );
 export const STAYS_UP = of(
   'partial',
-  'The error no longer leaves this code, so check that a broken producer is recreated.',
+  'The error no longer propagates, so check that a broken producer is recreated.',
 );
 export const MAY_BE_NEXT = of('partial', 'Check that this is always the offset of a processed record.');
 export const RUNS_RECOVERY = of(
@@ -56,7 +62,7 @@ export const RUNS_RECOVERY = of(
 );
 export const RECONNECTS = of(
   'partial',
-  'Check that your recovery code suits the errors that now reach it, also during another call or a shutdown.',
+  'Check that your recovery code suits the errors that now reach it, and is safe while another call or a shutdown is in progress.',
 );
 export const IN_DOUBT = of(
   'partial',
@@ -64,11 +70,20 @@ export const IN_DOUBT = of(
 );
 export const ONLY_LOGGED = of(
   'partial',
-  'The error is then only logged: check that the records are sent later.',
+  'A failed send is then only logged: check that all records of its transaction are sent again later, in a new one.',
 );
-export const OTHER_WORK = of('partial', 'Check that the other work in the attempt needs no retry.');
-export const HELPER_DOES_MORE = of('partial', 'Check what else the helper does, and which errors it throws.');
-export const MAY_RESUME = of('partial', 'A second abort can succeed: check that the producer is replaced.');
+export const OTHER_WORK = of(
+  'partial',
+  'The retry also repeats other calls: check that they do not need it.',
+);
+export const HELPER_DOES_MORE = of(
+  'partial',
+  'The helper may do more than retry: check that you do not rely on its hooks, timeout or errors.',
+);
+export const MAY_RESUME = of(
+  'partial',
+  'With this client a second abort can succeed. Without it, check that the producer is replaced after a failed abort.',
+);
 export const MAY_BE_WRAPPED = of('partial', 'Check that no wrapper around the producer changes its errors.');
 export const ANY_CODE = of(
   'partial',
@@ -87,26 +102,30 @@ export const UNCOVERS_MISTAKE = of(
   'This uncovers another mistake: lint again and correct that too.',
 );
 
-export const OTHER_SHAPE = of('none', 'No change is known for code of this shape.');
+export const OTHER_SHAPE = of('none', 'No fix is known for code of this shape.');
 export const OTHER_FILE = of('none', 'The code to change is in another file.');
 export const UNKNOWN_CLIENT = of(
   'none',
-  'The change depends on the client, and package.json does not name just one.',
+  'The fix depends on the client, and package.json does not show whether that is kafkajs or Confluent.',
 );
-export const TOO_COSTLY = of('none', 'The file is too costly to verify a change.');
-export const UNRESOLVED = of('none', 'The usual change would leave this mistake, or add another.');
+export const TOO_COSTLY = of('none', 'Verifying a fix would exceed the analysis budget for this file.');
+export const UNRESOLVED = of('none', 'The usual fix would leave this mistake, or add another.');
 export const LEAVES_UNUSED = of(
   'none',
-  'The change would leave a declaration unused, which can break the build.',
+  'The fix would leave a declaration unused, which can break the build.',
 );
-export const OUTDATES_COMMENT = of('none', 'The value to change has a comment.');
+export const OUTDATES_COMMENT = of('none', 'The fix could make the comment on this value wrong.');
 export const LOSES_DIRECTIVE = of(
   'none',
   'The fix would delete a directive, such as `eslint-disable`, that also covers other code.',
 );
+export const ENTERS_LOOP = of(
+  'none',
+  'The retry loop may run zero times, and without it the call would always run.',
+);
 export const PASSES_WORK_ON = of(
   'none',
-  'The handler responds or passes the work on, which a change could make happen twice.',
+  'The handler sends a response or passes the record to other code, and a fix could make that happen twice.',
 );
 export const DELIBERATE = of(
   'none',
@@ -119,14 +138,14 @@ export const STOPS = of(
 export const SKIPS_WORK = of('none', 'A rethrow would skip clean-up or other work.');
 export const UNHANDLED = of('none', 'A rethrow would reach a caller or library that may not handle it.');
 export const ASSUMES_ABORT = of('none', 'The rest of the handler may treat a failed commit as aborted.');
-export const LOSES_RECOVERY = of('none', 'The change would stop the program from recovering from an error.');
+export const LOSES_RECOVERY = of('none', 'The fix would stop the program from recovering from an error.');
 export const CLOSES_IN_USE = of(
   'none',
-  'The handler also gets the refused begin of an overlapping call, and would close a producer that is in use.',
+  'The same handler also runs when an overlapping call fails to begin its transaction, so the fix would close a producer that is in use.',
 );
 export const LOSES_RECORD = of(
   'none',
-  'The producer is not known to be replaced after a failed send, and could lose its next record without the retry.',
+  'The producer is not known to be replaced after a failed send. Removing only the retry could make it lose its next record.',
 );
 export const DOUBLES_RECORD = of(
   'none',
@@ -134,7 +153,7 @@ export const DOUBLES_RECORD = of(
 );
 
 export const failureOf = (error: unknown): Applicability =>
-  of('none', `The plugin failed to build a change (${String(error)}). Please report this.`);
+  of('none', `The plugin failed to build a fix (${String(error)}). Please report this.`);
 
 export const hasReason = ({ reasons }: Applicability, ...others: readonly Applicability[]): boolean =>
   others.some((other) => other.reasons.some((reason) => reasons.includes(reason)));

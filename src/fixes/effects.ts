@@ -54,7 +54,7 @@ const PURE_METHODS =
   /^(?:to(?:ISO|UTC)?String|toFixed|to(?:Lower|Upper)Case|trim|pad(?:Start|End)|(?:starts|ends)With|join|map|flatMap|filter|slice|concat|includes|test|some|every|find|findBy|isActive|at|has|get|keys|values|entries)$/;
 
 export const LOGGING_PACKAGES = /^(?:pino|winston|bunyan|loglevel|log4js|consola|@nestjs\/common)$/;
-const LOG_LEVELS = /^(?:log|trace|debug|verbose|info|warn|error)$/;
+export const LOG_LEVELS = /^(?:log|trace|debug|verbose|info|warn|error)$/;
 const TIMER_PACKAGES = /^(?:(?:node:)?timers\/promises|delay|sleep-promise)$/;
 
 /** Methods of tracers and metrics that end something, and so must run on every path. */

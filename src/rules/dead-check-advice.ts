@@ -3,12 +3,12 @@ import type { Finding } from '../analysis/result.js';
 import { isAlternative } from '../support/syntax/alternatives.js';
 import {
   constantsOf,
-  membersOf,
   neverOccurs,
   variantsInAnyStyle,
   type ErrorLayer,
   type ErrorVariant,
 } from '../clients/index.js';
+import { similarTable } from '../fixes/repairs/code-table.js';
 import { nearSpelling, rowNamed } from '../fixes/rules/no-dead-error-check.js';
 import { categoryOf, type RowId } from '../taxonomy/index.js';
 import { errorSpellingOf, type ErrorSpelling } from './error-spelling.js';
@@ -77,13 +77,8 @@ export function flagAdvice(finding: Finding, flag: string): string {
 
 /** Advice for a table of codes that does not exist, given as `Table.CONSTANT`. */
 export function tableAdvice({ client }: Finding, access: string): string {
-  const wrong = access.split('.').at(-2) ?? access;
-  const tables = new Set(
-    membersOf(client).flatMap(({ name, member }) => (member.is === 'codes' ? name : [])),
-  );
-  // `ErrorCodes` for `ErrorCode`
-  const [similar, ...others] = [...tables].filter((name) => name.startsWith(wrong) || wrong.startsWith(name));
-  return similar === undefined || others.length > 0 ? REMOVE : `Use \`${similar}\`.`;
+  const similar = similarTable(client, access.split('.').at(-2) ?? access);
+  return similar === undefined ? REMOVE : `Use \`${similar}\`.`;
 }
 
 /** Advice for a comparison of a property, or of the class if `property` is `instanceof`, with something that never matches. */

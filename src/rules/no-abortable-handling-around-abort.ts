@@ -5,16 +5,17 @@ import { abortHandling } from '../fixes/rules/no-abortable-handling-around-abort
 import { leavesProducerUsable, REPEATED_ABORT } from '../taxonomy/index.js';
 import { createRule } from './create-rule.js';
 
-type MessageId = 'abortableTest' | 'sharedTest' | 'again' | 'anyClient' | 'ended' | 'neverTrue';
+type MessageId =
+  'abortableTest' | 'sharedTest' | 'again' | 'anyClient' | 'ended' | 'neverTrue' | 'neverTrueUnlessWrapped';
 
-function messageIdOf({ client, detail }: Finding<'abortable-test' | 'abort-loop'>): MessageId {
+function messageIdOf({ client, detail, mayBeWrapped }: Finding<'abortable-test' | 'abort-loop'>): MessageId {
   switch (detail) {
     case 'own':
       return 'abortableTest';
     case 'shared':
       return 'sharedTest';
     case 'never-true':
-      return 'neverTrue';
+      return mayBeWrapped ? 'neverTrueUnlessWrapped' : 'neverTrue';
     case 'repeated':
       if (profileOf(client).behaviour.stuckAfterFailedEnd) return 'ended';
       return breaksOnFailedEnd(client) ? 'anyClient' : 'again';
@@ -56,6 +57,11 @@ export const noAbortableHandlingAroundAbort = createRule({
     neverTrue: {
       problem: 'This retry never runs, because no error from {{call}} matches its condition.',
       help: 'Remove the retry instead of correcting the condition: if it ran, the second abort would fail too.',
+    },
+    neverTrueUnlessWrapped: {
+      problem:
+        'This retry never runs unless a wrapper changes the errors: no error from {{call}} matches its condition.',
+      help: 'Abort once, and {{recover}} if that fails.',
     },
   },
   fixes: {

@@ -62,6 +62,7 @@ export const noDeadErrorCheck = createRule({
     spell: 'Replace with {{spelling}}.{{remaining}}',
     askCause: 'Check `cause.{{property}}` instead.{{remaining}}',
     find: 'Search the nested errors with `findBy()`.{{remaining}}',
+    table: 'Use `{{name}}`, then review the branch that becomes reachable.{{remaining}}',
     removeTest: 'Remove the check and the code that only it guards.{{remaining}}',
   },
   kinds: ['dead-test'],

@@ -63,6 +63,11 @@ export const noTransactionalSendRetry = createRule({
       problem: 'This retry never runs, because no error from {{call}} matches its condition.',
       help: 'Remove the retry instead of correcting the condition: if it ran, it could duplicate records.',
     },
+    neverTrueUnlessWrapped: {
+      problem:
+        'This retry never runs unless a wrapper changes the errors: no error from {{call}} matches its condition.',
+      help: 'A resend in the same transaction can duplicate records. {{advice}}',
+    },
   },
   fixes: {
     removeBranch: 'Remove the check and its branch.{{remaining}}',
@@ -70,7 +75,10 @@ export const noTransactionalSendRetry = createRule({
   },
   kinds: ['resend'],
   message: (finding) => ({
-    messageId: MESSAGE_IDS[finding.detail],
+    messageId:
+      finding.detail === 'never-true' && finding.mayBeWrapped
+        ? 'neverTrueUnlessWrapped'
+        : MESSAGE_IDS[finding.detail],
     about: RESEND.categories,
     data: { advice: adviceFor(finding) },
   }),

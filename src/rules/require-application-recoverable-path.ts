@@ -58,6 +58,7 @@ export const requireApplicationRecoverablePath = createRule({
     rethrow: 'Rethrow `{{name}}`.{{remaining}}',
     removeCatch: 'Remove the handler so that the error propagates.{{remaining}}',
     ...WHOLE_HANDLER_MESSAGES,
+    callBack: 'Pass `{{name}}` to the callback.{{remaining}}',
     exitCode: 'Set a non-zero exit code.{{remaining}}',
   },
   kinds: ['swallowed'],

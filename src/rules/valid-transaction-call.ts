@@ -1,3 +1,4 @@
+import { ownMethod } from '../fixes/rules/valid-transaction-call.js';
 import { createRule } from './create-rule.js';
 
 const MESSAGE_IDS = {
@@ -52,6 +53,7 @@ export const validTransactionCall = createRule({
       help: 'Pass the `groupId` that the consumer was created with.',
     },
   },
+  fixes: { rename: 'Call `{{name}}()` instead.{{remaining}}' },
   kinds: ['invalid-call'],
   message(finding) {
     const { method, absent, advice } = finding.quoted ?? {};
@@ -63,4 +65,5 @@ export const validTransactionCall = createRule({
       },
     };
   },
+  candidates: ownMethod,
 });

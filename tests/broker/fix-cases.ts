@@ -223,6 +223,13 @@ export const FIX_CASES: readonly FixCase[] = [
     ['a branch for fencing, around other code', 'kafkajs', kafkajs.exporting(fencing('globalThis.validate?.(value);\n'))],
     ['the shape of the manual, in a consumer', 'kafkajs', MANUAL_CONSUMER.replace('await notify(message);\n', '').replace('abort();\nthrow error;', 'abort();')],
     ['eachMessage, and an exit', 'kafkajs', pipeline('process.exit(1);')],
+    ['a function with a callback', 'platformatic', {
+      code: `${platformatic.head}\nexport async function save(value, done) {\n${platformatic.transaction(platformatic.send).replace(COMMIT, 'transaction.commit((error) => {\nif (error) console.error(error);\ndone(null);\n});')}\n}`,
+      withCaller: (code) => `${code}\nexport const publish = (value) => new Promise((resolve, reject) => save(value, (error) => resolve({ error })).catch(reject));`,
+    }],
+    ['a function with a callback', 'rdkafka', {
+      code: keepingRdkafka(`${RDKAFKA_SEND}\nawait new Promise((resolve, reject) => commit((error) => (error ? reject(error) : resolve())));`) + '\nfunction commit(done) {\nproducer.commitTransaction((error) => {\nif (error) console.error(error);\ndone();\n});\n}',
+    }],
     ['a script', 'kafkajs', {
       code: `${kafkajs.head.replace(CALLS.kafkajs.connect, '')}\nasync function main() {\n${CALLS.kafkajs.connect}\nconst value = process.argv[2];\n${kafkajs.transaction(kafkajs.send)}\n}\nmain().catch((error) => {\nconsole.error(error);\n});`,
       // Each record is a run of the script, after its import.
@@ -241,6 +248,7 @@ export const FIX_CASES: readonly FixCase[] = [
     }],
     ['a handler that closes a fenced producer', 'kafkajs', kafkajs.exporting(commitInTry(`${ABORT}\nif ((error.cause ?? error).type === 'INVALID_PRODUCER_EPOCH') {\n${kafkajs.replace}\n}\nthrow error;`))],
     ['a commit to resume', 'confluent', confluent.keeping(commitInTry(ABORT_AND_THROW, confluent))],
+    ['a callback of the commit', 'rdkafka', keepingRdkafka(`${RDKAFKA_SEND}\nawait new Promise((resolve, reject) => producer.commitTransaction((error) => {\nif (!error) return resolve();\nproducer.abortTransaction(() => reject(error));\n}));`)],
     ['a commit to resume', 'rdkafka', keepingRdkafka(`try {\n${RDKAFKA_SEND}\n${rdkafkaCall('commitTransaction')}\n} catch (error) {\n${rdkafkaCall('abortTransaction')}\nthrow error;\n}`)],
     ['a whole handler, for unknown callers', 'kafkajs', kafkajs.relaying(commitInTry(LOG_AND_ABORT))],
     ['a whole handler', 'confluent', confluent.relaying(commitInTry(LOG_AND_ABORT, confluent))],
@@ -335,19 +343,12 @@ export const WITHHELD_CASES: readonly FixCase[] = [
   ]),
 ];
 
-/** Known misses: no fix edits an error-first callback or a handler of the commit alone, or replaces `allSettled`. */
+/** No fix edits a handler of the commit alone, or replaces `allSettled`. */
 // prettier-ignore
-export const MISSED_CASES: readonly FixCase[] = [
-  ...casesOf('require-application-recoverable-path', [
-    ['a function with a callback', 'platformatic', {
-      code: `${platformatic.head}\nexport async function save(value, done) {\n${platformatic.transaction(platformatic.send).replace(COMMIT, 'transaction.commit((error) => {\nif (error) console.error(error);\ndone(null);\n});')}\n}`,
-      withCaller: (code) => `${code}\nexport const publish = (value) => new Promise((resolve, reject) => save(value, (error) => resolve({ error })).catch(reject));`,
-    }],
-  ]),
+export const UNSUPPORTED_CASES: readonly FixCase[] = [
   ...casesOf('no-abort-after-commit', [
     ['a commit in a try of its own', 'kafkajs', kafkajs.replacing(kafkajs.transaction(kafkajs.send).replace(COMMIT, `try {\n${COMMIT}\n} catch (error) {\nawait transaction.abort();\nconsole.error(error);\nthrow error;\n}`))],
     ['a commit in a try of its own, and a close', 'kafkajs', kafkajs.replacing(kafkajs.transaction(kafkajs.send).replace(COMMIT, `try {\n${COMMIT}\n} catch (error) {\nawait transaction.abort();\nawait producer.disconnect();\nthrow error;\n}`))],
-    ['a callback of the commit', 'rdkafka', keepingRdkafka(`${RDKAFKA_SEND}\nawait new Promise((resolve, reject) => producer.commitTransaction((error) => {\nif (!error) return resolve();\nproducer.abortTransaction(() => reject(error));\n}));`)],
   ]),
   ...casesOf('no-commit-after-failed-send', [
     ['allSettled', 'platformatic', mapping(platformatic, 'await Promise.allSettled')],

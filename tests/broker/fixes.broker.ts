@@ -12,8 +12,8 @@ import {
   FIX_CASES,
   IN_TURN_CASES,
   LISTED_CASES,
-  MISSED_CASES,
   RETRY_ON_KEPT_PRODUCER,
+  UNSUPPORTED_CASES,
   WITHHELD_CASES,
   type FixCase,
 } from './fix-cases.js';
@@ -75,22 +75,18 @@ describe('the cases', () => {
     expect(OFFERS.filter(({ code }) => code === one.code)).not.toEqual([]);
   });
 
-  it.fails.each(MISSED_CASES)('are known to miss an offer: $rule, $name', (one) => {
-    expect(offersFor(one)).not.toEqual([]);
-  });
-
   it.for(AUTOFIX_CASES)('get an autofix: $profile, $name', (one) => {
     expect(offersFor(one).map(({ kind }) => kind)).toContain('autofix');
   });
 
-  it.for(WITHHELD_CASES)('get no offer: $rule, $name', (one) => {
+  it.for([...WITHHELD_CASES, ...UNSUPPORTED_CASES])('get no offer: $rule, $name', (one) => {
     expect(offersFor(one)).toEqual([]);
   });
 
   it.each([...new Set(FIX_CASES.map(({ rule }) => rule))])('cover every suggestion of %s', (rule) => {
     const { messages } = rules[rule as keyof typeof rules].meta;
-    // A report describes the code, and a suggestion is an imperative.
-    const suggestions = Object.entries<string>(messages).filter(([, text]) => !/^(?:This|\{\{)/.test(text));
+    // Only the description of a fix ends with its conditions.
+    const suggestions = Object.entries<string>(messages).filter(([, text]) => text.endsWith('{{remaining}}'));
     const kinds = OFFERS.filter((offer) => offer.rule === rule).map(({ kind }) => kind);
 
     expect(kinds).toEqual(expect.arrayContaining(suggestions.map(([id]) => id)));

@@ -93,12 +93,12 @@ describe.each(['before', 'after', 'correct'])('the enrichment of clicks, %s --un
     ]);
   });
 
-  // A known miss: the offsets are computed in a helper, so adding one is an editor fix.
-  (version === 'after' ? it.fails : it)('goes on at the right offset once it is fixed', async () => {
+  // The offsets are computed in a helper, so adding one is an editor fix, which --unsafe-fixes does not apply.
+  it('commits the next offset only in the correct version', async () => {
     const producer = new FakeProducer();
     await (await enrichment(version, producer)).enrichBatch(clicks);
 
-    expect(producer.offsets).toEqual([version === 'before' ? 41 : 42]);
+    expect(producer.offsets).toEqual([version === 'correct' ? 42 : 41]);
   });
 
   it('rolls back a batch whose offsets are refused, and throws the reason', async () => {

@@ -3,6 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
+import { lint } from '../lint.js';
 import { offersOf } from './offered.js';
 
 const offerOf = (code: string, rule: RegExp, cwd?: string) => offersOf(code, 'app.ts', rule, cwd)[0];
@@ -18,10 +19,17 @@ describe('removing a branch', () => {
 
   it.each([
     ['private producer = create();', /^autofix$/],
-    ['private producer!: Producer; async start() { this.producer = create(); await this.producer.connect(); }', /^autofix$/],
+    [
+      'private producer!: Producer; async start() { this.producer = create(); await this.producer.connect(); }',
+      /^autofix$/,
+    ],
     ['constructor(private producer: Producer) {}', WRAPPER],
     ['constructor(private producer: any) {}', WRAPPER],
     ['constructor(private producer: Producer = create()) {}', WRAPPER],
+    [
+      'private producer: Producer; constructor(given?: Producer) { this.producer = given ?? create(); }',
+      WRAPPER,
+    ],
     ['private producer: Producer = instrument(create());', WRAPPER],
     ['private producer = create(); use(other: Producer) { this.producer = other; }', WRAPPER],
   ])('needs to see the producer being created: %s', (member, summary) => {
@@ -45,10 +53,33 @@ export class Store {
   });
 
   it.each([
+    [
+      'send(record)',
+      'send',
+      "A resend in the same transaction can duplicate records. Abort, then send all of the transaction's records again with a new producer. Do not resend after a failed commit.",
+    ],
+    ['abort()', 'abort', 'Abort once, and recreate the producer if that fails.'],
+  ])('says that a wrapper may make a retry of %s run', (call, method, help) => {
+    const code = `import type { Transaction } from 'kafkajs';
+export async function run(tx: Transaction, record) {
+  try {
+    await tx.${call};
+  } catch (error) {
+    if (error.name !== 'BrokerTimeout') throw error;
+    await tx.${call};
+  }
+}`;
+
+    expect(lint(code, 'app.ts').map(({ message }) => message)).toEqual([
+      `This retry never runs unless a wrapper changes the errors: no error from \`${method}()\` (line 4) matches its condition. ${help}`,
+    ]);
+  });
+
+  it.each([
     [`error.name === 'TransactionAbortableException'`, /^autofix$/],
     [`error.findBy('apiId', 'TRANSACTION_ABORTABLE')`, /^partial: .* any error code/],
     [`error.findBy('apiCode', 120)`, /^partial: .* any error code/],
-    [`error.errors?.[0]?.apiId === 'TRANSACTION_ABORTABLE'`, /^partial: .* any error code/],
+    [`error.errors?.[0]?.apiId === 'TRANSACTION_ABORTABLE'`, /^none/],
   ])('allows for any code from Platformatic: %s', (test, summary) => {
     const code = `import { Producer } from '@platformatic/kafka';
 const producer = new Producer({ transactionalId: 'a', idempotent: true });
@@ -69,11 +100,17 @@ export async function probe() {
 it.each([
   ['await tx.abort().catch(() => tx.abort()).catch(console.error);', 'autofix'],
   ['try { await tx.abort(); } catch { await tx.abort().catch(() => {}); }', 'autofix'],
-  ['for (let n = 0; n < 2; n++) { try { await tx.abort(); break; } catch (e) { console.error(e); } }', 'autofix'],
+  [
+    'for (let n = 0; n < 2; n++) { try { await tx.abort(); break; } catch (e) { console.error(e); } }',
+    'autofix',
+  ],
   ['await tx.abort().catch(() => tx.abort());', 'complete'],
   ['try { await tx.abort(); } catch (e) { await tx.abort(); }', 'complete'],
   ['try { await tx.abort().catch(() => tx.abort()); } catch (e) { return e.message; }', 'complete'],
-  ['for (let n = 0; ; n++) { try { await tx.abort(); break; } catch (e) { if (n > 1) throw e; } }', 'complete'],
+  [
+    'for (let n = 0; ; n++) { try { await tx.abort(); break; } catch (e) { if (n > 1) throw e; } }',
+    'complete',
+  ],
 ])('removes a second abort by an autofix only if the function ends as before: %s', (abort, tier) => {
   const code = `${KAFKAJS}
 export async function save(producer: Producer, record) {
@@ -151,14 +188,20 @@ export class Store {
     expect(offerOf(program({ loop, success }), /send-retry/)?.summary).toMatch(summary);
   });
 
-  it.each(['/* eslint-disable no-console */', '/* global Client */', '// @ts-nocheck'])('keeps %s above a constant that it removes', (directive) => {
-    const { output } = offerOf(program({ top: `${directive}\nconst MAX = 3;`, isLast: 'n >= MAX' }), /send-retry/) ?? {};
+  it.each(['/* eslint-disable no-console */', '/* global Client */', '// @ts-nocheck'])(
+    'keeps %s above a constant that it removes',
+    (directive) => {
+      const { output } =
+        offerOf(program({ top: `${directive}\nconst MAX = 3;`, isLast: 'n >= MAX' }), /send-retry/) ?? {};
 
-    expect(output).toContain(`${directive}\nexport class`);
-  });
+      expect(output).toContain(`${directive}\nexport class`);
+    },
+  );
 
   it('is refused if it would delete a directive for later code', () => {
-    expect(offerOf(program({ isLast: '/* eslint-disable eqeqeq */ n == 3' }), /send-retry/)?.summary).toMatch(/^none: .* directive/);
+    expect(offerOf(program({ isLast: '/* eslint-disable eqeqeq */ n == 3' }), /send-retry/)?.summary).toMatch(
+      /^none: .* directive/,
+    );
   });
 
   it.each([
@@ -172,11 +215,16 @@ export class Store {
     writeFileSync(path.join(cwd, 'package.json'), '{}');
     writeFileSync(path.join(cwd, 'tsconfig.json'), JSON.stringify({ compilerOptions: { noUnusedLocals } }));
 
-    expect(offerOf(program({ pause: `this.logger.warn('Retrying');` }), /send-retry/, cwd)?.summary).toMatch(summary);
+    expect(offerOf(program({ pause: `this.logger.warn('Retrying');` }), /send-retry/, cwd)?.summary).toMatch(
+      summary,
+    );
   });
 
   it.each([
-    [`import { TimeoutException, type Client } from 'bus';`, `import { type Client } from 'bus';\nimport 'bus';`],
+    [
+      `import { TimeoutException, type Client } from 'bus';`,
+      `import { type Client } from 'bus';\nimport 'bus';`,
+    ],
     [`import { Client, TimeoutException } from 'bus';`, `import { Client } from 'bus';\nimport 'bus';`],
     [`import Client, { TimeoutException } from 'bus';`, `import Client from 'bus';\nimport 'bus';`],
   ])('removes the unused name from %s', (top, expected) => {
@@ -186,9 +234,14 @@ export class Store {
   });
 
   it('removes an unused default import beside a type', () => {
-    const code = program({ top: `import timers, { type Client } from 'node:timers/promises';`, pause: 'await timers.setTimeout(5);' });
+    const code = program({
+      top: `import timers, { type Client } from 'node:timers/promises';`,
+      pause: 'await timers.setTimeout(5);',
+    });
 
-    expect(offerOf(code, /send-retry/)?.output).toMatch(/^import \{ type Client \} from 'node:timers\/promises';\nexport/);
+    expect(offerOf(code, /send-retry/)?.output).toMatch(
+      /^import \{ type Client \} from 'node:timers\/promises';\nexport/,
+    );
   });
 });
 

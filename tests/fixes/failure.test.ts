@@ -30,7 +30,7 @@ it('keeps a report whose change cannot be built, says why, and fixes the others'
       {
         file: 'a.js',
         rule: FIXABLE_RULE,
-        noFixReason: 'The plugin failed to build a change (TypeError: injected). Please report this.',
+        noFixReason: 'The plugin failed to build a fix (TypeError: injected). Please report this.',
       },
     ],
   });

@@ -163,15 +163,6 @@ describe('an abort', () => {
       expect.stringContaining('if (tx.isActive()) { await tx.abort().catch(console.warn); }'),
     ]);
   });
-
-  // A known miss: a generated `if` always has braces.
-  it.fails('is skipped without braces in a file that omits them', () => {
-    const code = `${KAFKAJS}\n${supervised(exported(`if (!m) return; ${transaction('console.warn(e); await tx.abort().catch(console.warn); throw e;')}`))}`;
-
-    expect(offersOf('no-abort-after-commit', code)).toEqual([
-      expect.stringContaining('if (tx.isActive()) await tx.abort().catch(console.warn);'),
-    ]);
-  });
 });
 
 it('names an error that was called _', () => {

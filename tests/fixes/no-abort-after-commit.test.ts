@@ -548,45 +548,40 @@ export async function publish(messages) {
       ],
     },
     {
-      name: 'removes an abort that has nothing else to abort, with the try',
-      knownMiss: 'no fix removes the abort from a handler of the commit alone',
-      diff: service(`
- export async function finish(transaction) {
-   const own = await producer.transaction();
-   await own.send({ topic: 'orders', messages: [] });
--  try {
--    await own.commit();
--  } catch (error) {
--    await own.abort();
--    throw error;
--  }
-+  await own.commit();
- }
+      name: 'offers nothing for an abort that has nothing else to abort',
+      // No fix removes the abort from a handler of the commit alone.
+      code: service(`
+export async function finish(transaction) {
+  const own = await producer.transaction();
+  await own.send({ topic: 'orders', messages: [] });
+  try {
+    await own.commit();
+  } catch (error) {
+    await own.abort();
+    throw error;
+  }
+}
 `),
-      errors: [
-        { messageId: 'ended', suggestions: [{ messageId: 'removeAbort', desc: 'Remove the abort.' }] },
-      ],
+      errors: [{ messageId: 'ended' }],
     },
     {
-      name: 'removes an abort, but not the log',
-      knownMiss: 'no fix removes the abort from a handler of the commit alone',
-      diff: service(`
- export async function finish() {
-   const own = await producer.transaction();
-   await own.send({ topic: 'orders', messages: [] });
-   try {
-     await own.commit();
-   } catch (error) {
-     // The commit failed.
-     console.error(error);
--    await own.abort();
-     throw error;
-   }
- }
+      name: 'offers nothing for an abort and a log after the commit alone',
+      // No fix removes the abort from a handler of the commit alone.
+      code: service(`
+export async function finish() {
+  const own = await producer.transaction();
+  await own.send({ topic: 'orders', messages: [] });
+  try {
+    await own.commit();
+  } catch (error) {
+    // The commit failed.
+    console.error(error);
+    await own.abort();
+    throw error;
+  }
+}
 `),
-      errors: [
-        { messageId: 'ended', suggestions: [{ messageId: 'removeAbort', desc: 'Remove the abort.' }] },
-      ],
+      errors: [{ messageId: 'ended' }],
     },
     {
       name: 'offers nothing where the try holds only the commit, and the handler logs',
@@ -624,25 +619,24 @@ export async function finish(database) {
       errors: [{ messageId: 'ended' }],
     },
     {
-      name: 'suggests removing the abort from a catch that closes the producer',
-      knownMiss: 'no fix removes the abort from a handler of the commit alone',
-      diff: service(`
- export async function finish() {
-   const own = await producer.transaction();
-   await own.send({ topic: 'orders', messages: [] });
-   try {
-     await own.commit();
-   } catch (error) {
--    await own.abort();
-     await producer.disconnect();
-     throw error;
-   }
- }
+      name: 'offers nothing for a catch of the commit that closes the producer',
+      // No fix removes the abort from a handler of the commit alone.
+      code: service(`
+export async function finish() {
+  const own = await producer.transaction();
+  await own.send({ topic: 'orders', messages: [] });
+  try {
+    await own.commit();
+  } catch (error) {
+    await own.abort();
+    await producer.disconnect();
+    throw error;
+  }
+}
 `),
       errors: [
         {
           messageId: 'ended',
-          suggestions: [{ messageId: 'removeAbort', desc: 'Remove the abort.' }],
         },
       ],
     },
@@ -683,22 +677,19 @@ export async function finish(database) {
       ],
     },
     {
-      name: 'removes the handler of a commit that does nothing but abort',
-      knownMiss: 'no fix removes the abort from a handler of the commit alone',
-      diff: service(`
- export async function finish() {
-   const own = await producer.transaction();
-   await own.send({ topic: 'orders', messages: [] });
--  await own.commit().catch(async (error) => {
--    await own.abort().catch(() => {});
--    throw error;
--  });
-+  await own.commit();
- }
+      name: 'offers nothing for a handler of a commit that does nothing but abort',
+      // No fix removes the abort from a handler of the commit alone.
+      code: service(`
+export async function finish() {
+  const own = await producer.transaction();
+  await own.send({ topic: 'orders', messages: [] });
+  await own.commit().catch(async (error) => {
+    await own.abort().catch(() => {});
+    throw error;
+  });
+}
 `),
-      errors: [
-        { messageId: 'ended', suggestions: [{ messageId: 'removeAbort', desc: 'Remove the abort.' }] },
-      ],
+      errors: [{ messageId: 'ended' }],
     },
     {
       name: 'offers nothing for an abort in the .catch() of the commit',

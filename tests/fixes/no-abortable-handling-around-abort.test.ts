@@ -218,7 +218,7 @@ new RuleTester().run('fixes of no-abortable-handling-around-abort', noAbortableH
           suggestions: [
             {
               messageId: 'removeBranch',
-              desc: 'Remove the check and its branch. A second abort can succeed: check that the producer is replaced.',
+              desc: 'Remove the check and its branch. With this client a second abort can succeed. Without it, check that the producer is replaced after a failed abort.',
             },
           ],
         },
@@ -316,7 +316,7 @@ new RuleTester().run('fixes of no-abortable-handling-around-abort', noAbortableH
           suggestions: [
             {
               messageId: 'abortOnce',
-              desc: 'Remove the retry, and abort once. A second abort can succeed: check that the producer is replaced.',
+              desc: 'Remove the retry, and abort once. With this client a second abort can succeed. Without it, check that the producer is replaced after a failed abort.',
             },
           ],
         },

@@ -7,31 +7,23 @@ new RuleTester().run('fixes of no-commit-after-failed-send', noCommitAfterFailed
   valid: [],
   invalid: [
     {
-      name: 'suggests sends in turn where the callers are unknown',
-      knownMiss: 'no fix replaces allSettled',
-      diff: kafkajs(`
- export async function publish(record, audit) {
-   const transaction = await producer.transaction();
-   try {
--    await Promise.allSettled([transaction.send(record), transaction.send(audit)]);
-+    await transaction.send(record);
-+    await transaction.send(audit);
-     await transaction.commit();
-   } catch (error) {
-     if (transaction.isActive()) await transaction.abort().catch(() => {});
-     throw error;
-   }
- }
+      name: 'leaves allSettled where the callers are unknown',
+      // No fix replaces allSettled.
+      code: kafkajs(`
+export async function publish(record, audit) {
+  const transaction = await producer.transaction();
+  try {
+    await Promise.allSettled([transaction.send(record), transaction.send(audit)]);
+    await transaction.commit();
+  } catch (error) {
+    if (transaction.isActive()) await transaction.abort().catch(() => {});
+    throw error;
+  }
+}
 `),
       errors: [
         {
           messageId: 'records',
-          suggestions: [
-            {
-              messageId: 'inTurn',
-              desc: 'Await each send before the next, so that a failure propagates. A broken producer must still be recreated.',
-            },
-          ],
         },
       ],
     },
@@ -150,86 +142,71 @@ new RuleTester().run('fixes of no-commit-after-failed-send', noCommitAfterFailed
       ],
     },
     {
-      name: 'waits for all with the first error, in turn',
-      knownMiss: 'no fix replaces allSettled',
-      diff: supervised(
+      name: 'leaves allSettled where sends must not overlap',
+      // No fix replaces allSettled.
+      code: supervised(
         kafkajs(`
- export async function publish(messages) {
-   const transaction = await producer.transaction();
-   try {
--    await Promise.allSettled(messages.map((message) => transaction.send({ topic: 'orders', messages: [message] })));
-+    for (const message of messages) {
-+      await transaction.send({ topic: 'orders', messages: [message] });
-+    }
-   } catch (error) {
-     await transaction.abort().catch(() => {});
-     throw error;
-   }
-   await transaction.commit();
- }
+export async function publish(messages) {
+  const transaction = await producer.transaction();
+  try {
+    await Promise.allSettled(messages.map((message) => transaction.send({ topic: 'orders', messages: [message] })));
+  } catch (error) {
+    await transaction.abort().catch(() => {});
+    throw error;
+  }
+  await transaction.commit();
+}
 `),
       ),
       errors: [
         {
           messageId: 'records',
-          suggestions: [
-            { messageId: 'inTurn', desc: 'Await each send before the next, so that a failure propagates.' },
-          ],
         },
       ],
     },
     {
-      name: 'waits for all with the first error, where sends may overlap',
-      knownMiss: 'no fix replaces allSettled',
-      diff: supervised(
+      name: 'leaves allSettled where sends may overlap',
+      // No fix replaces allSettled.
+      code: supervised(
         confluent(`
- export async function publish(messages) {
-   const transaction = await producer.transaction();
-   try {
--    await Promise.allSettled(messages.map((message) => transaction.send({ topic: 'orders', messages: [message] })));
-+    await Promise.all(messages.map((message) => transaction.send({ topic: 'orders', messages: [message] })));
-   } catch (error) {
-     await transaction.abort().catch(() => {});
-     throw error;
-   }
-   await transaction.commit();
- }
+export async function publish(messages) {
+  const transaction = await producer.transaction();
+  try {
+    await Promise.allSettled(messages.map((message) => transaction.send({ topic: 'orders', messages: [message] })));
+  } catch (error) {
+    await transaction.abort().catch(() => {});
+    throw error;
+  }
+  await transaction.commit();
+}
 `),
       ),
       errors: [
         {
           messageId: 'records',
-          suggestions: [{ messageId: 'all', desc: 'Use `Promise.all`, which rejects if a send fails.' }],
         },
       ],
     },
     {
-      name: 'suggests Promise.all for unknown callers',
-      knownMiss: 'no fix replaces allSettled',
-      diff: relayed(
+      name: 'leaves allSettled around overlapping sends for unknown callers',
+      // No fix replaces allSettled.
+      code: relayed(
         confluent(`
- export async function publish(messages) {
-   const transaction = await producer.transaction();
-   try {
--    await Promise.allSettled(messages.map((message) => transaction.send({ topic: 'orders', messages: [message] })));
-+    await Promise.all(messages.map((message) => transaction.send({ topic: 'orders', messages: [message] })));
-   } catch (error) {
-     await transaction.abort().catch(() => {});
-     throw error;
-   }
-   await transaction.commit();
- }
+export async function publish(messages) {
+  const transaction = await producer.transaction();
+  try {
+    await Promise.allSettled(messages.map((message) => transaction.send({ topic: 'orders', messages: [message] })));
+  } catch (error) {
+    await transaction.abort().catch(() => {});
+    throw error;
+  }
+  await transaction.commit();
+}
 `),
       ),
       errors: [
         {
           messageId: 'records',
-          suggestions: [
-            {
-              messageId: 'all',
-              desc: 'Use `Promise.all`, which rejects if a send fails. A broken producer must still be recreated.',
-            },
-          ],
         },
       ],
     },
@@ -251,27 +228,24 @@ export async function publish(messages) {
       errors: [{ messageId: 'records' }],
     },
     {
-      name: 'only suggests where nobody would abort',
-      knownMiss: 'no fix adds an abort to the handler of a send',
-      diff: supervised(
+      name: 'offers nothing where nobody would abort',
+      // No fix adds an abort to the handler of a send.
+      code: supervised(
         kafkajs(`
- export async function publish(messages) {
-   const transaction = await producer.transaction();
-   try {
-     await transaction.send({ topic: 'orders', messages });
-   } catch (error) {
-     console.warn(error);
-+    await transaction.abort().catch((abortError: unknown) => console.error('Failed to abort the transaction:', abortError));
-+    throw error;
-   }
-   await transaction.commit();
- }
+export async function publish(messages) {
+  const transaction = await producer.transaction();
+  try {
+    await transaction.send({ topic: 'orders', messages });
+  } catch (error) {
+    console.warn(error);
+  }
+  await transaction.commit();
+}
 `),
       ),
       errors: [
         {
           messageId: 'records',
-          suggestions: [{ messageId: 'abortAndThrow', desc: 'Abort the transaction and rethrow `error`.' }],
         },
       ],
     },
@@ -333,8 +307,8 @@ export async function publish(messages) {
       errors: [{ messageId: 'records', suggestions: [] }],
     },
     {
-      name: 'asks for a check where an unknown caller would get a new rejection',
-      knownMiss: 'no fix adds an abort to the handler of a send',
+      name: 'offers nothing where an unknown caller would have to abort',
+      // No fix adds an abort to the handler of a send.
       code: confluent(`
 /** @param {import('@confluentinc/kafka-javascript').KafkaJS.Producer} given */
 export async function publish(given, messages) {
@@ -347,38 +321,9 @@ export async function publish(given, messages) {
       errors: [
         {
           messageId: 'records',
-          suggestions: [
-            {
-              messageId: 'removeCatch',
-              desc: 'Remove the handler so that the error propagates. The transaction must still be aborted. Check that every caller handles the rejection and still cleans up. A broken producer must still be recreated.',
-              output: confluent(`
-/** @param {import('@confluentinc/kafka-javascript').KafkaJS.Producer} given */
-export async function publish(given, messages) {
-  await given.transaction();
-  await given.send({ topic: 'orders', messages });
-  await Promise.allSettled([given.send({ topic: 'bills', messages })]);
-  await given.commit();
-}
-`),
-            },
-          ],
         },
         {
           messageId: 'records',
-          suggestions: [
-            {
-              messageId: 'all',
-              output: confluent(`
-/** @param {import('@confluentinc/kafka-javascript').KafkaJS.Producer} given */
-export async function publish(given, messages) {
-  await given.transaction();
-  await given.send({ topic: 'orders', messages }).catch(() => {});
-  await Promise.all([given.send({ topic: 'bills', messages })]);
-  await given.commit();
-}
-`),
-            },
-          ],
         },
       ],
     },

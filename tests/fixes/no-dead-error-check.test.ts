@@ -223,7 +223,6 @@ new RuleTester().run('fixes of no-dead-error-check', noDeadErrorCheck, {
     },
     {
       name: 'names the table that the client has, where it is taken out',
-      knownMiss: 'no fix corrects the name of a table of codes',
       diff: `
  import { KafkaJS } from '@confluentinc/kafka-javascript';
 -const { Kafka, ErrorCode } = KafkaJS;
@@ -251,7 +250,6 @@ new RuleTester().run('fixes of no-dead-error-check', noDeadErrorCheck, {
     },
     {
       name: 'names the table that the client has, where it is read',
-      knownMiss: 'no fix corrects the name of a table of codes',
       diff: confluent(`
  export async function finish() {
    try {
@@ -276,7 +274,6 @@ new RuleTester().run('fixes of no-dead-error-check', noDeadErrorCheck, {
     },
     {
       name: 'only suggests where a test that comes alive lets an abort follow the commit',
-      knownMiss: 'no fix corrects the name of a table of codes',
       diff: confluent(`
  export async function finish() {
    try {

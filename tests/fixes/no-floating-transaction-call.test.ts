@@ -83,8 +83,7 @@ new RuleTester().run('fixes of no-floating-transaction-call', noFloatingTransact
       ],
     },
     {
-      name: 'awaits all that a map makes, where sends may overlap',
-      knownMiss: 'a map always becomes a loop',
+      name: 'turns a map into a loop, even where sends may overlap',
       diff: confluent(`
  export async function publish(messages) {
    const transaction = await producer.transaction();
@@ -101,7 +100,7 @@ new RuleTester().run('fixes of no-floating-transaction-call', noFloatingTransact
       errors: [
         {
           messageId: 'dropped',
-          suggestions: [{ messageId: 'awaitAll', desc: 'Await the promises with `Promise.all`.' }],
+          suggestions: [{ messageId: 'loop', desc: 'Replace `map` with a `for...of` loop.' }],
         },
       ],
     },
@@ -265,8 +264,7 @@ export function publish(messages) {
       ],
     },
     {
-      name: 'offers to wait for all at the top level, where sends may overlap',
-      knownMiss: 'a map always becomes a loop',
+      name: 'turns a map into a loop at the top level, even where sends may overlap',
       diff: confluent(`
  const transaction = await producer.transaction();
  try {
@@ -281,7 +279,7 @@ export function publish(messages) {
       errors: [
         {
           messageId: 'dropped',
-          suggestions: [{ messageId: 'awaitAll', desc: 'Await the promises with `Promise.all`.' }],
+          suggestions: [{ messageId: 'loop', desc: 'Replace `map` with a `for...of` loop.' }],
         },
       ],
     },

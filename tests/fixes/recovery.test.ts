@@ -85,7 +85,7 @@ describe('a resend becomes an abort', () => {
     const code = `${KAFKAJS}\n${inTransaction(RETRY, "producer: import('kafkajs').Producer, m")}`;
 
     expect(offer(code)).toEqual([
-      'Remove the retry, and send once. Check that every caller then replaces the producer.',
+      'Remove the retry, and send once. Check that every caller replaces the producer after a failed send.',
     ]);
   });
 
@@ -107,7 +107,7 @@ describe('a swallowed error in eachMessage is rethrown', () => {
 
   it('by a suggestion where an abort leaves the sequence numbers right', () => {
     expect(offer(`${CONFLUENT}\n${WRITE}\n${consumed(run())}`)).toEqual([
-      'Rethrow `e`. Check that no record always fails, as one that is too large does: it would now stop the consumer. The process must still exit if the producer breaks.',
+      'Rethrow `e`. A record that always fails, such as an oversized one, will now stop the consumer. The process must still exit if the producer breaks.',
     ]);
   });
 
@@ -126,7 +126,7 @@ describe('a swallowed error in eachMessage is rethrown', () => {
 
   it('by a suggestion where kafkajs would drop the redelivered record', () => {
     expect(offer(`${KAFKAJS}\n${consumed(run())}`)).toEqual([
-      'Rethrow `e`. Check that no record always fails, as one that is too large does: it would now stop the consumer. The process must still exit if the producer breaks.',
+      'Rethrow `e`. A record that always fails, such as an oversized one, will now stop the consumer. The process must still exit if the producer breaks.',
     ]);
   });
 

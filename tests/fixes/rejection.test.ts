@@ -95,12 +95,12 @@ describe('a swallowed error is rethrown', () => {
     expect(offerIn(program(use))).toBe('nothing');
   });
 
-  // Known misses: a rejection is not followed through `Promise.all` or a wrapper of the same file.
-  it.fails.each([
+  // A rejection is not followed through `Promise.all` or a wrapper of the same file.
+  it.each([
     callback('await Promise.all(m.map((one) => place(one)));'),
     `async function timed(work) { await work(); }\n${callback('await timed(() => place(m));')}`,
-  ])('by a suggestion in a consumer that calls it indirectly: %s', (use) => {
-    expect(offerIn(program(use))).toBe('suggestion');
+  ])('not at all in a consumer that calls it indirectly: %s', (use) => {
+    expect(offerIn(program(use))).toBe('nothing');
   });
 
   it.each([

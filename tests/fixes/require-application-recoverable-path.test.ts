@@ -133,7 +133,7 @@ new RuleTester().run('fixes of require-application-recoverable-path', requireApp
           suggestions: [
             {
               messageId: 'rethrow',
-              desc: 'Rethrow `error`. Check that no record always fails, as one that is too large does: it would now stop the consumer. The process must still exit if the producer breaks.',
+              desc: 'Rethrow `error`. A record that always fails, such as an oversized one, will now stop the consumer. The process must still exit if the producer breaks.',
             },
           ],
         },
@@ -468,7 +468,6 @@ export async function finish() {
     },
     {
       name: 'offers to call back with the error',
-      knownMiss: 'no fix edits an error-first callback',
       diff: rdkafka(`
  export function start(done) {
    producer.initTransactions(10000, (error) => {

@@ -7,7 +7,7 @@ new RuleTester().run('fixes of require-next-offset', requireNextOffset, {
   invalid: [
     {
       name: 'adds one to a string of digits',
-      knownMiss: 'a record that is passed on whole does not count as processed, so the fix is an editor fix',
+      // A record that is passed on whole does not count as processed, so the fix is an editor fix.
       diff: kafkajs(`
  export async function publish({ topic, partition, message }) {
    const transaction = await producer.transaction();
@@ -23,12 +23,20 @@ new RuleTester().run('fixes of require-next-offset', requireNextOffset, {
  }
 `),
       errors: [
-        { messageId: 'rawOffset', suggestions: [{ messageId: 'addOne', desc: 'Add one to the offset.' }] },
+        {
+          messageId: 'rawOffset',
+          suggestions: [
+            {
+              messageId: 'addOne',
+              desc: 'Add one to the offset. Check that this is always the offset of a processed record.',
+            },
+          ],
+        },
       ],
     },
     {
       name: 'keeps String around what is a string',
-      knownMiss: 'a record that is passed on whole does not count as processed, so the fix is an editor fix',
+      // A record that is passed on whole does not count as processed, so the fix is an editor fix.
       diff: kafkajs(`
  export async function publish({ topic, partition, message }) {
    const transaction = await producer.transaction();
@@ -44,12 +52,20 @@ new RuleTester().run('fixes of require-next-offset', requireNextOffset, {
  }
 `),
       errors: [
-        { messageId: 'rawOffset', suggestions: [{ messageId: 'addOne', desc: 'Add one to the offset.' }] },
+        {
+          messageId: 'rawOffset',
+          suggestions: [
+            {
+              messageId: 'addOne',
+              desc: 'Add one to the offset. Check that this is always the offset of a processed record.',
+            },
+          ],
+        },
       ],
     },
     {
       name: 'adds one to a property that is only named',
-      knownMiss: 'an offset that is destructured or built outside the call gets an editor fix',
+      // An offset that is destructured or built outside the call gets an editor fix.
       diff: confluent(`
  export async function publish({ topic, partition, message: { offset, value } }, consumer) {
    await producer.send({ topic: 'copy', messages: [{ value }] });
@@ -58,7 +74,15 @@ new RuleTester().run('fixes of require-next-offset', requireNextOffset, {
  }
 `),
       errors: [
-        { messageId: 'rawOffset', suggestions: [{ messageId: 'addOne', desc: 'Add one to the offset.' }] },
+        {
+          messageId: 'rawOffset',
+          suggestions: [
+            {
+              messageId: 'addOne',
+              desc: 'Add one to the offset. Check that this is always the offset of a processed record.',
+            },
+          ],
+        },
       ],
     },
     {
@@ -82,7 +106,7 @@ export const one = BigInt(1);
     },
     {
       name: 'adds one to a number',
-      knownMiss: 'an offset that is destructured or built outside the call gets an editor fix',
+      // An offset that is destructured or built outside the call gets an editor fix.
       diff: rdkafka(`
  export function publish({ topic, partition, offset, value }, consumer, done) {
    console.log(value);
@@ -91,7 +115,15 @@ export const one = BigInt(1);
  }
 `),
       errors: [
-        { messageId: 'rawOffset', suggestions: [{ messageId: 'addOne', desc: 'Add one to the offset.' }] },
+        {
+          messageId: 'rawOffset',
+          suggestions: [
+            {
+              messageId: 'addOne',
+              desc: 'Add one to the offset. Check that this is always the offset of a processed record.',
+            },
+          ],
+        },
       ],
     },
     {
@@ -163,7 +195,7 @@ export async function publish({ topic, partition, message }) {
     },
     {
       name: 'adds one in a variable that only the call reads',
-      knownMiss: 'an offset that is destructured or built outside the call gets an editor fix',
+      // An offset that is destructured or built outside the call gets an editor fix.
       diff: kafkajs(`
  export async function publish({ topic, partition, message }) {
 -  const partitions = [{ partition, offset: message.offset }];
@@ -180,7 +212,15 @@ export async function publish({ topic, partition, message }) {
  }
 `),
       errors: [
-        { messageId: 'rawOffset', suggestions: [{ messageId: 'addOne', desc: 'Add one to the offset.' }] },
+        {
+          messageId: 'rawOffset',
+          suggestions: [
+            {
+              messageId: 'addOne',
+              desc: 'Add one to the offset. Check that this is always the offset of a processed record.',
+            },
+          ],
+        },
       ],
     },
   ],

@@ -18,24 +18,25 @@ const inTransaction = (work: string, parameter?: string): string =>
 
 /**
  * Tests that a rule reports all variations of a program, and that `--fix` changes the safe ones and no others. The suggested ones get one
- * suggestion. The unsafe ones get at most a suggestion. The missed ones should get one, and are expected to fail.
+ * suggestion. The unsafe ones get at most a suggestion. The unsupported ones get none, although one would be safe.
  */
 function itFixesOnly(
   rule: string,
   program: Template,
-  variations: Partial<Record<'safe' | 'suggested' | 'unsafe' | 'missed', readonly string[][]>>,
+  variations: Partial<Record<'safe' | 'suggested' | 'unsafe' | 'unsupported', readonly string[][]>>,
   filename = 'program.ts',
 ): void {
   for (const [kind, all] of Object.entries(variations))
     for (const parts of all)
-      (kind === 'missed' ? it.fails : it)(`is ${kind}: ${parts.join(' ').replaceAll(/\s+/g, ' ')}`, () => {
+      it(`is ${kind}: ${parts.join(' ').replaceAll(/\s+/g, ' ')}`, () => {
         const reports = messagesOf(program(...parts), filename).filter(({ ruleId }) =>
           ruleId?.endsWith(`/${rule}`),
         );
 
         expect(reports).not.toEqual([]);
         expect(reports.some(({ fix }) => fix)).toBe(kind === 'safe');
-        if (kind === 'suggested' || kind === 'missed') expect(reports[0]?.suggestions).toHaveLength(1);
+        if (kind === 'suggested') expect(reports[0]?.suggestions).toHaveLength(1);
+        if (kind === 'unsupported') expect(reports[0]?.suggestions).toBeUndefined();
       });
 }
 
@@ -276,7 +277,7 @@ describe('passing on the error of a send', () => {
 
   itFixesOnly('no-commit-after-failed-send', program, {
     // No fix replaces `allSettled`.
-    missed: [[`await Promise.allSettled([tx.send(m), tx.send(o)]);`]],
+    unsupported: [[`await Promise.allSettled([tx.send(m), tx.send(o)]);`]],
     suggested: [[`try { await tx.send(m); } catch (e) { console.warn(e); }`]],
     unsafe: [
       [
@@ -479,13 +480,13 @@ describe('passing on the error of a send beside other work', () => {
 
   itFixesOnly('no-commit-after-failed-send', (work) => `${KAFKAJS}\n${inTransaction(work)}`, {
     // No fix replaces `allSettled`.
-    missed: [['await Promise.allSettled([tx.send(m), tx.send(o)]);']],
+    unsupported: [['await Promise.allSettled([tx.send(m), tx.send(o)]);']],
     unsafe: [[STARTED]],
   });
 
   itFixesOnly('no-commit-after-failed-send', (work) => `${CONFLUENT}\n${inTransaction(work)}`, {
     // No fix replaces `allSettled`.
-    missed: [[STARTED]],
+    unsupported: [[STARTED]],
     unsafe: [
       ['const jobs = [tx.send(m)]; jobs.push(o.cache.warm()); await Promise.allSettled(jobs);'],
       ['const jobs = [tx.send(m), o.cache.warm()]; await Promise.allSettled(jobs);'],

@@ -7,7 +7,6 @@ new RuleTester().run('fixes of valid-transaction-call', validTransactionCall, {
   invalid: [
     {
       name: "offers to call the client's own method",
-      knownMiss: 'no fix renames a method',
       diff: kafkajs(`
  export async function publish(messages) {
    const transaction = await producer.transaction();

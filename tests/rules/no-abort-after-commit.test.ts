@@ -331,7 +331,6 @@ export async function finish() {
     },
     {
       name: 'aborts in the callback of a failed commit',
-      knownMiss: 'no fix edits an error-first callback',
       code: rdkafka(`
 export function finish(done) {
   producer.commitTransaction(10000, (error) => {

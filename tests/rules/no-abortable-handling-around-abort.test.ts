@@ -177,7 +177,7 @@ export async function rollBack() {
           suggestions: [
             {
               messageId: 'abortOnce',
-              desc: 'Remove the retry, and abort once. A second abort can succeed: check that the producer is replaced.',
+              desc: 'Remove the retry, and abort once. With this client a second abort can succeed. Without it, check that the producer is replaced after a failed abort.',
             },
           ],
         },
@@ -272,7 +272,7 @@ export async function publish(messages) {
           suggestions: [
             {
               messageId: 'abortOnce',
-              desc: 'Remove the retry, and abort once. A second abort can succeed: check that the producer is replaced.',
+              desc: 'Remove the retry, and abort once. With this client a second abort can succeed. Without it, check that the producer is replaced after a failed abort.',
             },
           ],
         },
@@ -300,7 +300,7 @@ export async function publish(messages) {
           suggestions: [
             {
               messageId: 'removeBranch',
-              desc: 'Remove the check and its branch. A second abort can succeed: check that the producer is replaced.',
+              desc: 'Remove the check and its branch. With this client a second abort can succeed. Without it, check that the producer is replaced after a failed abort.',
             },
           ],
         },
@@ -371,7 +371,7 @@ export async function publish(messages) {
           suggestions: [
             {
               messageId: 'removeBranch',
-              desc: 'Remove the check and its branch. A second abort can succeed: check that the producer is replaced.',
+              desc: 'Remove the check and its branch. With this client a second abort can succeed. Without it, check that the producer is replaced after a failed abort.',
             },
           ],
         },

@@ -275,7 +275,6 @@ export async function finish() {
     },
     {
       name: 'reads a table that the Confluent client does not export',
-      knownMiss: 'no fix corrects the name of a table of codes',
       diff: confluent(`
  export async function finish() {
    try {

@@ -130,14 +130,8 @@ new RuleTester({ languageOptions: { parser } }).run('no-parallel-sends', noParal
       'const first = tx.send(a); await Promise.all([first, tx.send(b)]);',
     ),
     invalid('a result that is used', `tools.results = ${PARALLEL}`),
-    {
-      ...invalid(
-        'an index',
-        mapped('(one, key) => tx.send({ ...one, key })'),
-        'for (const [key, one] of Array.from(records.entries())) {\n      await tx.send({ ...one, key });\n    }',
-      ),
-      knownMiss: 'the loop has no index',
-    },
+    // No fix writes a loop with an index.
+    invalid('an index', mapped('(one, key) => tx.send({ ...one, key })')),
     invalid('an early return', mapped('async (one) => { if (one.skip) return; await tx.send(one); }')),
     invalid('a comment that would be lost', mapped('/* all */ (one) => tx.send(one)')),
     invalid('a parameter with the name of the list', mapped('(records) => tx.send(records)')),

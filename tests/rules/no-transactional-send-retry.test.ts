@@ -384,7 +384,7 @@ export async function publish(messages) {
           suggestions: [
             {
               messageId: 'sendOnce',
-              desc: 'Remove the retry, and send once. The transaction must still be aborted.',
+              desc: 'Remove the retry, and send once. You still need to abort the transaction after a failed send.',
             },
           ],
         },

@@ -295,7 +295,6 @@ export async function publish(messages) {
     },
     {
       name: 'tells its callback that all went well',
-      knownMiss: 'no fix edits an error-first callback',
       code: rdkafka(`
 export function finish(done) {
   producer.commitTransaction(10000, (error) => {

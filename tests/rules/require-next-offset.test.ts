@@ -299,7 +299,7 @@ await consumer.run({
     },
     {
       name: 'sends the offset of the last message',
-      knownMiss: 'an offset that is destructured or built outside the call gets an editor fix',
+      // An offset that is destructured or built outside the call gets an editor fix.
       code: kafkajs(`
 const consumer = new Kafka({}).consumer({ groupId: 'orders' });
 await consumer.run({
@@ -323,7 +323,7 @@ await consumer.run({
           suggestions: [
             {
               messageId: 'addOne',
-              desc: 'Add one to the offset.',
+              desc: 'Add one to the offset. Check that this is always the offset of a processed record.',
               output: kafkajs(`
 const consumer = new Kafka({}).consumer({ groupId: 'orders' });
 await consumer.run({
@@ -382,7 +382,7 @@ await consumer.run({
     },
     {
       name: 'sends the offset of a message of node-rdkafka',
-      knownMiss: 'an offset that is destructured or built outside the call gets an editor fix',
+      // An offset that is destructured or built outside the call gets an editor fix.
       code: rdkafka(`
 const consumer = new Kafka.KafkaConsumer({ 'group.id': 'orders' });
 consumer.on('data', (message) => {
@@ -405,7 +405,7 @@ consumer.on('data', (message) => {
           suggestions: [
             {
               messageId: 'addOne',
-              desc: 'Add one to the offset.',
+              desc: 'Add one to the offset. Check that this is always the offset of a processed record.',
               output: rdkafka(`
 const consumer = new Kafka.KafkaConsumer({ 'group.id': 'orders' });
 consumer.on('data', (message) => {
@@ -446,7 +446,7 @@ consumer.on('data', (message) => {
     },
     {
       name: 'sends the offset of the message of a Kafka context',
-      knownMiss: 'an offset that is destructured or built outside the call gets an editor fix',
+      // An offset that is destructured or built outside the call gets an editor fix.
       code: nestjs(`
 import { KafkaContext } from '@nestjs/microservices';
 export class Orders {
@@ -472,7 +472,7 @@ export class Orders {
           suggestions: [
             {
               messageId: 'addOne',
-              desc: 'Add one to the offset.',
+              desc: 'Add one to the offset. Check that this is always the offset of a processed record.',
               output: nestjs(`
 import { KafkaContext } from '@nestjs/microservices';
 export class Orders {

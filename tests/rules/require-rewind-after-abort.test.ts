@@ -99,7 +99,7 @@ const reported = (
       suggestions: [
         {
           messageId: 'rethrow',
-          desc: 'Rethrow `error`. Check that no record always fails, as one that is too large does: it would now stop the consumer. The process must still exit if the producer breaks.',
+          desc: 'Rethrow `error`. A record that always fails, such as an oversized one, will now stop the consumer. The process must still exit if the producer breaks.',
           output: program(fixed).replace(/ +if \(error\..*\n/, ''),
         },
       ],

@@ -360,7 +360,7 @@ export async function publish(order) {
     },
     {
       name: 'has the handle in the try and another one in the catch',
-      knownMiss: 'no fix removes a shadowing declaration',
+      // No fix removes a shadowing declaration.
       code: nestjs(`
 export class Orders {
   constructor(private readonly client: ClientKafka) {}
@@ -387,29 +387,6 @@ export class Orders {
           column: 33,
           endLine: 8,
           endColumn: 55,
-          suggestions: [
-            {
-              messageId: 'assignThenCommit',
-              desc: 'Assign to the outer `transaction`, which the `catch` uses. You still need to move the commit after the `try`.',
-              output: nestjs(`
-export class Orders {
-  constructor(private readonly client: ClientKafka) {}
-  async publish(messages: { value: string }[]) {
-    const producer: Producer = await this.client.connect();
-    let transaction: Transaction | undefined;
-    try {
-      transaction = await producer.transaction();
-      await transaction.send({ topic: 'orders', messages });
-      await transaction.commit();
-    } catch (error) {
-      await transaction?.abort();
-      throw error;
-    }
-  }
-}
-`),
-            },
-          ],
         },
       ],
     },
@@ -440,7 +417,6 @@ export function publish(values, done) {
     },
     {
       name: 'a private producer of the Confluent client without abort or close',
-      knownMiss: 'the fix needs the transaction in a variable',
       code: confluent(`
 export async function publish(order) {
   await producer.transaction();

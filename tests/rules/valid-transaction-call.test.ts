@@ -222,7 +222,6 @@ export async function finish() {
     },
     {
       name: 'calls commitTransaction of a transaction of kafkajs',
-      knownMiss: 'no fix renames a method',
       code: kafkajs(`
 export async function publish(messages) {
   const transaction = await producer.transaction();
@@ -344,7 +343,6 @@ export class Orders {
     },
     {
       name: 'sends offsets by the name and with the arguments of librdkafka',
-      knownMiss: 'no fix renames a method',
       code: confluent(`
 export async function forward(consumer, topic, messages) {
   await producer.transaction();
@@ -365,8 +363,8 @@ export async function forward(consumer, topic, messages) {
 
           suggestions: [
             {
-              messageId: 'renameThenRest',
-              desc: 'Call `sendOffsets()` instead. This uncovers another problem, which is then reported.',
+              messageId: 'rename',
+              desc: 'Call `sendOffsets()` instead. This uncovers another mistake: lint again and correct that too.',
               output: confluent(`
 export async function forward(consumer, topic, messages) {
   await producer.transaction();

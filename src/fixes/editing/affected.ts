@@ -6,6 +6,7 @@ import { memberName, staticName } from '../../support/syntax/static-name.js';
 import { isDeclaredAsExport, isParameter, variableOf } from '../../support/syntax/variables.js';
 import { childrenOf, nodesIn } from '../../support/syntax/walk.js';
 import type { Source } from '../candidate.js';
+import { LOG_LEVELS } from '../effects.js';
 import { isKept, namesWrittenBy, type Change } from './change.js';
 
 /** The children of a node that overlap an edit of a change. */
@@ -43,8 +44,8 @@ export const statementsDeletedBy = (source: Source, change: Change): TSESTree.No
 export interface Declaration {
   readonly name: TSESTree.Node;
   readonly uses: readonly TSESTree.Node[];
-  /** `noUnusedLocals` rejects an unused local or member. Parameters and the names beside `...rest` are exempt. */
-  readonly kind: 'local' | 'member' | 'exempt';
+  /** `noUnusedLocals` rejects an unused local or private member, such as a logger. Parameters and the names beside `...rest` are exempt. */
+  readonly kind: 'local' | 'logger' | 'exempt';
 }
 
 function variableAt(source: Source, use: TSESTree.Node): Declaration | undefined {
@@ -84,7 +85,8 @@ function privateMemberAt(source: Source, { parent: access }: TSESTree.Node): Dec
   const uses = nodes.filter(
     (one) => one.type === T.MemberExpression && memberName(one) === memberName(access),
   );
-  return name && { name, uses, kind: 'member' };
+  const isLogger = access.parent.type === T.MemberExpression && LOG_LEVELS.test(memberName(access.parent) ?? '');
+  return name && { name, uses, kind: isLogger ? 'logger' : 'local' };
 }
 
 /** The declarations that stay and of which a change removes a use, each with its remaining uses. */

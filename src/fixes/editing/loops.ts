@@ -67,7 +67,7 @@ export function isControl(source: Source, loop: LoopNode, name: TSESTree.Node): 
   );
 }
 
-/** Turns a retry loop into `do … while (false)`. Undefined if the loop may run zero times, as `while (!isStopping)` does. */
+/** Turns a retry loop into `do … while (false)`. Undefined if other code controls it, as in `while (!isStopping)`. */
 export function singlePass(source: Source, loop: LoopNode): Change | undefined {
   const isOwn = (test: TSESTree.Node): boolean =>
     test.type === T.Literal ||
@@ -97,12 +97,4 @@ export function singlePass(source: Source, loop: LoopNode): Change | undefined {
     inserted(hasBraces ? endOfLineComments(source, open + 1) : open, ...init, hasBraces ? '' : start),
     replaced([close, loop.range[1]], hasBraces ? '' : '}', ' while (false);'),
   ];
-}
-
-/** The variable that `n++`, `n -= 1` or `n + 1` counts with, and whether it goes up. */
-export function stepOf(node: TSESTree.Node): readonly [TSESTree.Node, boolean] | undefined {
-  if (node.type === T.UpdateExpression) return [node.argument, node.operator === '++'];
-  const isStep =
-    'left' in node && 'operator' in node && /^[+-]=?$/.test(node.operator) && node.right.type === T.Literal;
-  return isStep ? [node.left, node.operator.startsWith('+')] : undefined;
 }

@@ -8,7 +8,7 @@ import { discardOf } from '../../support/syntax/promise-chain.js';
 import { isCalled, isWritten } from '../../support/syntax/usage.js';
 import { isParameter } from '../../support/syntax/variables.js';
 import {
-  LEAVES_MEMBER,
+  LEAVES_LOGGER,
   LEAVES_UNUSED,
   NEEDS_REVIEW,
   weakest,
@@ -204,9 +204,9 @@ export interface CleanUp {
   readonly leftovers: Applicability;
 }
 
-/** A private member, such as an injected logger, cannot be removed. It may stay unless that breaks the project's build. */
+/** A class's logger may stay unused, unless that breaks the project's build. */
 function safetyOfLeftover({ target }: FixContext, { kind }: Declaration): Applicability {
-  if (kind === 'member') return target.isTyped && target.noUnusedLocals ? LEAVES_UNUSED : LEAVES_MEMBER;
+  if (kind === 'logger') return target.isTyped && target.noUnusedLocals ? LEAVES_UNUSED : LEAVES_LOGGER;
   return kind === 'local' && target.isTyped ? LEAVES_UNUSED : NEEDS_REVIEW;
 }
 

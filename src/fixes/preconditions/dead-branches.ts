@@ -1,6 +1,12 @@
 /* When a branch that the analysis takes for dead can run after all. */
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
+import { calledMethod } from '../../support/syntax/static-name.js';
+import { isParameter } from '../../support/syntax/variables.js';
+import { unwrapped } from '../../support/syntax/unwrapped.js';
+import { nodesIn } from '../../support/syntax/walk.js';
 import { ANY_CODE, MAY_BE_WRAPPED, SAFE, type Applicability } from '../applicability.js';
 import type { FixContext } from '../candidate.js';
+import { isSameCode } from '../editing/statements.js';
 
 /** The fields of a Platformatic error that depend on the code which the broker has sent. */
 const BROKER_FIELDS: ReadonlySet<string> = new Set(['apiId', 'apiCode', 'errorCode', 'message']);
@@ -14,8 +20,25 @@ const testsUnexpectedCode = ({ analysis, finding }: FixContext): boolean =>
       (test === finding.node || (!canBeTrue && sources.some(({ id }) => id === finding.error))),
   );
 
+/** Whether a caller can supply a producer in the place of the one whose creation was seen, as in `this.producer = given ?? create()`. */
+function acceptsOtherProducer({ analysis, finding, sourceCode }: FixContext): boolean {
+  if (finding.client === 'kip-1050') return false;
+  const receivers = analysis.sources.flatMap(({ node }) => calledMethod(node)?.receiver ?? []).map(unwrapped);
+  const isGiven = (value: TSESTree.Node): boolean => {
+    const node = unwrapped(value);
+    if (node.type === T.LogicalExpression) return [node.left, node.right].some(isGiven);
+    return node.type === T.MemberExpression ? isGiven(node.object) : isParameter(sourceCode, node);
+  };
+  return nodesIn(sourceCode, sourceCode.ast).some(
+    (node) =>
+      node.type === T.AssignmentExpression &&
+      isGiven(node.right) &&
+      receivers.some((one) => isSameCode(sourceCode, [one], [node.left])),
+  );
+}
+
 /** The tier of a fix that relies on a test being never true. */
 export function safetyOfDeadBranch(context: FixContext): Applicability {
   if (testsUnexpectedCode(context)) return ANY_CODE;
-  return context.finding.mayBeWrapped ? MAY_BE_WRAPPED : SAFE;
+  return context.finding.mayBeWrapped || acceptsOtherProducer(context) ? MAY_BE_WRAPPED : SAFE;
 }

@@ -8,17 +8,17 @@ import { resolved, usesOf, variableOf } from '../../support/syntax/variables.js'
 import {
   MAY_SKIP_LOOP,
   NEEDS_REVIEW,
-  OTHER_SHAPE,
+  ENTERS_LOOP,
   SAFE,
   weakest,
   type Applicability,
 } from '../applicability.js';
 import { definitionOf } from '../calls.js';
 import type { FixContext, Source } from '../candidate.js';
+import { isRising, limitsIn, stepsIn } from '../editing/counters.js';
 import { fieldOf } from '../editing/fields.js';
 import { conditionsOf, isControl } from '../editing/loops.js';
 import { listOf } from '../editing/statements.js';
-import { isRising, limitsIn } from './forced-test.js';
 import type { RetryLoop } from './retry-loop.js';
 
 /** The length of an array literal that nothing changes, such as a list of delays. */
@@ -57,16 +57,16 @@ function initialValueOf(
 }
 
 /** The tier of a fix that runs the body of a loop without testing its condition first. */
-export function safetyOfEntering(context: FixContext, { loop, steps }: RetryLoop): Applicability {
+export function safetyOfEntering(context: FixContext, loop: LoopNode): Applicability {
   const { sourceCode: source } = context;
   if (loop.type === T.DoWhileStatement) return SAFE;
-  if ('right' in loop) return lengthOf(source, loop.right) ? SAFE : OTHER_SHAPE;
+  if ('right' in loop) return lengthOf(source, loop.right) ? SAFE : ENTERS_LOOP;
   const valueOf = (node: TSESTree.Node): number | boolean | undefined => initialValueOf(context, loop, node);
   const safetyOf = (test: TSESTree.Node): Applicability => {
     const value = valueOf(test);
     if (value) return SAFE;
     // `let isDone = item.isDryRun; while (!isDone) …` skips the attempt on purpose.
-    if (value !== undefined || !limitsIn(source, [test], steps).has(test)) return OTHER_SHAPE;
+    if (value !== undefined || !limitsIn(source, [test], stepsIn(source, loop)).has(test)) return ENTERS_LOOP;
     // `retry <= maxRetries` holds at first even with no retries, whereas `attempt < maxAttempts` may not.
     const allowsZero = test.type === T.BinaryExpression && test.operator === '<=' && valueOf(test.left) === 0;
     return allowsZero ? NEEDS_REVIEW : MAY_SKIP_LOOP;

@@ -15,6 +15,7 @@ import { globalPathOf, isParameter, usesOf, variableOf } from '../../support/syn
 import { nodesIn } from '../../support/syntax/walk.js';
 import type { FixContext } from '../candidate.js';
 import { replaced, type Edit } from '../editing/change.js';
+import { limitsIn } from '../editing/counters.js';
 import { isTested } from '../editing/dead-branch.js';
 import { layoutOf } from '../editing/layout.js';
 import { errorNameOf, substituted } from '../editing/names.js';
@@ -30,7 +31,7 @@ import { directOperationsAt, localCallee, operationsIn } from '../calls.js';
 import { doesOnly, mayDo, onlyRecords, PASSIVE } from '../effects.js';
 import { hasOtherFailures } from '../preconditions/failures.js';
 import { alwaysThrows, attemptOf, errorOf, styleOf } from '../preconditions/handlers.js';
-import { forced, forcedGuard, isPreferred, limitsIn } from './forced-test.js';
+import { forced, forcedGuard, isPreferred } from './forced-test.js';
 import { canForce, newExitOf, type Repair } from './repair.js';
 
 /**

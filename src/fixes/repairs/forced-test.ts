@@ -5,12 +5,10 @@ import { alwaysLeaves, exitsOf } from '../../support/syntax/exits.js';
 import type { Handler } from '../../support/syntax/node-kinds.js';
 import { lastNameOf } from '../../support/syntax/static-name.js';
 import { usesOf } from '../../support/syntax/variables.js';
-import { nodesIn } from '../../support/syntax/walk.js';
 import { RUNS_RECOVERY, SAFE, weakest } from '../applicability.js';
-import type { FixContext, Source } from '../candidate.js';
+import type { FixContext } from '../candidate.js';
 import { replaced, type Edit } from '../editing/change.js';
-import { decided, isTested, withoutTest } from '../editing/dead-branch.js';
-import { stepOf } from '../editing/loops.js';
+import { decided, withoutTest } from '../editing/dead-branch.js';
 import { bodyOf, isRethrow, statementsAfter, statementsBefore } from '../editing/statements.js';
 import { isResponse } from '../preconditions/after-abort.js';
 import { operationsIn } from '../calls.js';
@@ -19,40 +17,6 @@ import { attemptOf, errorOf, safetyOfReaching } from '../preconditions/handlers.
 import { canForce, newExitOf, type Repair } from './repair.js';
 
 export const forced = (test: TSESTree.Node, value: boolean): Edit => replaced(test.range, String(value));
-
-/** Whether the counter that an expression reads goes up. Undefined if it reads no counter that one of the steps advances. */
-export const isRising = (
-  source: Source,
-  expression: TSESTree.Node,
-  steps: readonly TSESTree.Node[],
-): boolean | undefined =>
-  steps
-    .map(stepOf)
-    .find((step) => step && usesOf(source, step[0]).some((use) => contains(expression, use)))?.[1];
-
-/**
- * Finds the tests of a retry limit, such as `attempt < 3`, each with its value in the last attempt.
- *
- * @param steps - Expressions that may advance a counter of attempts.
- */
-export function limitsIn(
-  source: Source,
-  code: readonly TSESTree.Node[],
-  steps: readonly TSESTree.Node[],
-): Map<TSESTree.Node, boolean> {
-  const rises = (side: TSESTree.Node): boolean | undefined => isRising(source, side, steps);
-  const limits = new Map<TSESTree.Node, boolean>();
-  for (const node of code.flatMap((one) => nodesIn(source, one))) {
-    if (node.type === T.Identifier || node.type === T.UpdateExpression) {
-      if (isTested(node) && rises(node) === false) limits.set(node, false);
-    } else if (node.type === T.BinaryExpression && /^(?:[<>]=?|[=!]==?)$/.test(node.operator)) {
-      const [left, right] = [rises(node.left), rises(node.right)];
-      if ((left ?? right) !== undefined)
-        limits.set(node, ['=', (left ?? !right) ? '>' : '<'].includes(node.operator.charAt(0)));
-    }
-  }
-  return limits;
-}
 
 /** Makes the last test before a retry constant, so that the retried errors are handled like all others. */
 export function forcedGuard(context: FixContext, handler: Handler, repetition: TSESTree.Node): Repair[] {

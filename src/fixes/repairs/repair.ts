@@ -23,6 +23,7 @@ import { orphansComment } from '../preconditions/comments.js';
 import { announcesRetry, PROSE } from '../preconditions/prose.js';
 import { simplified } from '../simplifier/simplified.js';
 import { fatesIn } from '../verification/recovery.js';
+import { safetyOfEntering } from './attempt-count.js';
 
 /** An edit that follows from the path of a finding, before it is simplified. */
 export interface Repair extends Unnamed {
@@ -47,10 +48,21 @@ export function finished(context: FixContext, repairs: readonly Repair[]): Unnam
         : orphansComment(sourceCode, edits)
           ? KEEPS_COMMENT
           : SAFE;
-    const applicability = weakest(repair.applicability ?? SAFE, prose);
+    const applicability = weakest(repair.applicability ?? SAFE, prose, safetyOfRemovedLoops(context, edits));
     if (!byText.has(text)) byText.set(text, { ...repair, change: edits, applicability, isRepair: true });
   }
   return [...byText.values()];
+}
+
+/** A loop may have run zero times. If a change removes the loop but keeps its body, that body now always runs. */
+function safetyOfRemovedLoops(context: FixContext, change: Change): Applicability {
+  const { sourceCode } = context;
+  const loops = nodesTouchedBy(sourceCode, change)
+    .filter(isLoop)
+    .filter(
+      (loop) => !isKept(loop, change) && sourceCode.getTokens(loop.body).some((one) => isKept(one, change)),
+    );
+  return weakest(...loops.map((loop) => safetyOfEntering(context, loop)));
 }
 
 /** Whether an edit replaces a test such as `++attempts > 3`, although the finished change still reads that counter. */

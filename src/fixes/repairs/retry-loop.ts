@@ -8,9 +8,9 @@ import { isWritten } from '../../support/syntax/usage.js';
 import { usesOf } from '../../support/syntax/variables.js';
 import { nodesIn } from '../../support/syntax/walk.js';
 import type { Source } from '../candidate.js';
-import { alwaysEnds, conditionsOf, falsifies, headOf, isControl } from '../editing/loops.js';
+import { limitsIn, stepsIn } from '../editing/counters.js';
+import { alwaysEnds, conditionsOf, falsifies, headOf } from '../editing/loops.js';
 import { bodyOf, siblingsAfter, statementsAfter, type StatementList } from '../editing/statements.js';
-import { limitsIn } from './forced-test.js';
 
 /** The code after a loop that runs only if every attempt has failed, such as `if (!sent) throw lastError`. */
 export interface Ending {
@@ -48,9 +48,7 @@ export function retryLoopOf(
   const rest = siblingsAfter(attempt);
   const endsOnSuccess = [attempt.block, ...rest].some((one) => alwaysEnds(source, loop, one));
   if (!bodyOf(loop.body).includes(attempt) || !endsOnSuccess) return undefined;
-  const steps = nodesIn(source, loop).flatMap((one) =>
-    isWritten(one) && isControl(source, loop, one) ? (one.parent ?? []) : [],
-  );
+  const steps = stepsIn(source, loop);
   const afterFailure = alwaysLeaves(attempt.block) ? rest : [];
   const headLimits = [...limitsIn(source, conditionsOf(loop), steps).keys()];
   const failureLimits = limitsIn(source, [handler, ...afterFailure], steps);

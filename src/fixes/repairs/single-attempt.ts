@@ -12,7 +12,7 @@ import { errorNameOf, substituted } from '../editing/names.js';
 import { endBefore, innerIndent, isThrowOf, listOf } from '../editing/statements.js';
 import { doesOnly } from '../effects.js';
 import { testsOnlyError } from '../preconditions/handlers.js';
-import { hasConstantAttempts, safetyOfEntering } from './attempt-count.js';
+import { hasConstantAttempts } from './attempt-count.js';
 import { forced, forcedGuard, isPreferred } from './forced-test.js';
 import { canForce, newExitOf, type Repair } from './repair.js';
 import {
@@ -75,14 +75,12 @@ function asLastAttempt(context: FixContext, retry: RetryLoop): Repair | undefine
   const { sourceCode: source, finding } = context;
   const { loop, handler, afterFailure, failureLimits } = retry;
   const pass = singlePass(source, loop);
-  const applicability = safetyOfEntering(context, retry);
-  if (!pass || applicability.tier === 'none' || readsCounterOnSuccess(source, retry)) return undefined;
+  if (!pass || readsCounterOnSuccess(source, retry)) return undefined;
   if (![...headOf(loop), ...failureLimits.keys()].every((one) => canForce(context, one))) return undefined;
   const hasLastAttempt = finding.kind === 'resend' ? hasConstantAttempts(context, retry) : retry.isBounded;
   return {
     change: [...pass, ...Array.from(failureLimits, ([test, value]) => forced(test, value))],
     between: [handler, ...afterFailure],
-    applicability,
     autofix: hasLastAttempt ? { is: 'remove-repeat', attempt: handler.parent.block } : undefined,
   };
 }

@@ -72,7 +72,13 @@ const mergeExits: Rewrite = (source, node) => {
   const branch = node.type === T.IfStatement && !node.alternate ? bodyOf(node.consequent) : [];
   const exit = branch.at(-1);
   if (!exit || !alwaysLeaves(exit) || sharesVariables(source, branch, [exit])) return undefined;
-  return isSameCode(source, [exit], siblingsAfter(node)) && [deleted(source, exit)];
+  const following = siblingsAfter(node);
+  // In an error-first callback, `return done()` and a final `done()` are the same, because the result is ignored.
+  const fn = ownerEndedBy(following[0] ?? node);
+  const isCallback = fn && isFunction(fn) && !fn.async && 'arguments' in fn.parent && !isChainCall(fn.parent);
+  const forms =
+    isCallback && exit.type === T.ReturnStatement && exit.argument ? [exit, exit.argument] : [exit];
+  return forms.some((one) => isSameCode(source, [one], following)) && [deleted(source, exit)];
 };
 
 /** Removes a case that does what the default does, and a `switch` that has nothing else. */

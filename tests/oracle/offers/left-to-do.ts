@@ -21,11 +21,6 @@ export const LEFT_TO_DO: Readonly<Record<string, Left>> = {
     breaks: ['stale-sequence'],
     why: 'The send is now transactional, so a retry around it, which has a report of its own, also keeps the producer after a failed send.',
   },
-  'require-transaction-end assignThenCommit': {
-    brings: ['abort-after-commit'],
-    breaks: ['aborted-after-commit'],
-    why: 'The catch knew of no transaction, and now aborts after a failed commit, too.',
-  },
   'require-transaction-end beginBeforeThenCommit': {
     brings: ['abort-after-commit'],
     breaks: ['aborted-after-commit'],

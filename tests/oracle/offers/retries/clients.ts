@@ -52,7 +52,8 @@ export const CLIENTS = {
     dialect: dialectOf('platformatic'),
     fixable: ['dead branch'],
     isTimeout: `e.code === 'PLT_KFK_TIMEOUT'`,
-    isAbortable: `e.findBy?.('apiId', 'TRANSACTION_ABORTABLE')`,
+    // Platformatic passes on any code, so only a test for the Java client's name is dead.
+    isAbortable: `e.name === 'TransactionAbortableException'`,
   },
   rdkafka: {
     dialect: dialectOf('rdkafka'),

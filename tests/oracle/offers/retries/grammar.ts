@@ -163,10 +163,15 @@ function retryProgram(name: ClientName, choices: Choices): RetryProgram {
     mistake === 'resend' && choices.once(4) ? choices.of(HELPED)(dialect.send) : choices.of(RETRIES)(retry),
     choices.of(['', `['orders', 'all'].forEach((name) => app.count(name));`]),
   ].join('\n');
+  // A second abort has an autofix only if its error does not reach the caller.
+  const cancel =
+    mistake === 'second abort' && !choices.once(4)
+      ? `try {\n${retried}\n} catch (failure) {\nconsole.error(failure);\nawait ${dialect.close};\n}`
+      : retried;
   const work =
     mistake === 'resend'
       ? `${retried}\nawait ${dialect.commit};`
-      : `await ${send};\nif (a) {\n${retried}\nreturn 'cancelled';\n}\nawait ${dialect.commit};`;
+      : `await ${send};\nif (a) {\n${cancel}\nreturn 'cancelled';\n}\nawait ${dialect.commit};`;
   const entry = `exports.run = async (order${ANY}, _items${ANY}, _next${ANY}, a${ANY}) => {
 ${dialect.setUp.filter((line) => !line.includes('consumer')).join('\n')}
 ${dialect.begin.join('\n')}

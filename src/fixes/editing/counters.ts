@@ -1,0 +1,58 @@
+/* The counters of a retry, and the tests of their limits. */
+import { contains } from '../../support/syntax/enclosing.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
+import type { LoopNode } from '../../support/syntax/node-kinds.js';
+import { isWritten } from '../../support/syntax/usage.js';
+import { usesOf } from '../../support/syntax/variables.js';
+import { nodesIn } from '../../support/syntax/walk.js';
+import type { Source } from '../candidate.js';
+import { isTested } from './dead-branch.js';
+import { isControl } from './loops.js';
+
+/** The expressions that assign the counters and flags of a loop. */
+export const stepsIn = (source: Source, loop: LoopNode): TSESTree.Node[] =>
+  nodesIn(source, loop).flatMap((one) =>
+    isWritten(one) && isControl(source, loop, one) ? (one.parent ?? []) : [],
+  );
+
+/** The variable that `n++`, `n -= 1` or `n + 1` counts with, and whether it goes up. */
+function stepOf(node: TSESTree.Node): readonly [TSESTree.Node, boolean] | undefined {
+  if (node.type === T.UpdateExpression) return [node.argument, node.operator === '++'];
+  const isStep =
+    'left' in node && 'operator' in node && /^[+-]=?$/.test(node.operator) && node.right.type === T.Literal;
+  return isStep ? [node.left, node.operator.startsWith('+')] : undefined;
+}
+
+/** Whether the counter that an expression reads goes up. Undefined if it reads no counter that one of the steps advances. */
+export const isRising = (
+  source: Source,
+  expression: TSESTree.Node,
+  steps: readonly TSESTree.Node[],
+): boolean | undefined =>
+  steps
+    .map(stepOf)
+    .find((step) => step && usesOf(source, step[0]).some((use) => contains(expression, use)))?.[1];
+
+/**
+ * Finds the tests of a retry limit, such as `attempt < 3`, each with its value in the last attempt.
+ *
+ * @param steps - Expressions that may advance a counter of attempts.
+ */
+export function limitsIn(
+  source: Source,
+  code: readonly TSESTree.Node[],
+  steps: readonly TSESTree.Node[],
+): Map<TSESTree.Node, boolean> {
+  const rises = (side: TSESTree.Node): boolean | undefined => isRising(source, side, steps);
+  const limits = new Map<TSESTree.Node, boolean>();
+  for (const node of code.flatMap((one) => nodesIn(source, one))) {
+    if (node.type === T.Identifier || node.type === T.UpdateExpression) {
+      if (isTested(node) && rises(node) === false) limits.set(node, false);
+    } else if (node.type === T.BinaryExpression && /^(?:[<>]=?|[=!]==?)$/.test(node.operator)) {
+      const [left, right] = [rises(node.left), rises(node.right)];
+      if ((left ?? right) !== undefined)
+        limits.set(node, ['=', (left ?? !right) ? '>' : '<'].includes(node.operator.charAt(0)));
+    }
+  }
+  return limits;
+}

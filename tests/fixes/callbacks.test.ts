@@ -1,0 +1,30 @@
+/* Where the suggestions for node-rdkafka's error-first callbacks stop. */
+import { expect, it } from 'vitest';
+import { offersOf } from './offered.js';
+
+const HEAD = `import Kafka from 'node-rdkafka';
+const producer = new Kafka.Producer({ 'transactional.id': 'a' });`;
+const COMMIT = 'producer.commitTransaction((error) => { if (error) console.error(error); done(); });';
+
+it.each([
+  ['app.js', `(done) { ${COMMIT} }`, /^complete: Pass/],
+  ['app.ts', `(done: (error?: unknown) => void) { ${COMMIT} }`, /^complete: Pass/],
+  ['app.ts', `(done: () => void) { ${COMMIT} }`, /^none/],
+  ['app.js', `() { return new Promise((done) => { ${COMMIT} }); }`, /^none/],
+])('passes the error only to a callback that takes one: %s, %s', (file, fn, summary) => {
+  expect(offersOf(`${HEAD}\nexport function end${fn}`, file, /recoverable-path/)[0]?.summary).toMatch(
+    summary,
+  );
+});
+
+it.each([
+  ['if (!error) return done(); producer.abortTransaction(() => done(error));', /^complete: Abort only if/],
+  ['if (!error) return done(); producer.abortTransaction(() => done(error)); lock.release();', /^none/],
+  ['if (!error) return done(); producer.abortTransaction(() => { lock.release(); done(error); });', /^none/],
+  ['if (!error) return done(); producer.abortTransaction((other) => done(other ?? error));', /^none/],
+  ['producer.abortTransaction(() => done(error));', /^none/],
+])('skips the abort after a commit only if that skips nothing else: %s', (body, summary) => {
+  const code = `${HEAD}\nexport function end(lock, done) { producer.commitTransaction((error) => { ${body} }); }`;
+
+  expect(offersOf(code, 'app.js', /after-commit/)[0]?.summary).toMatch(summary);
+});

@@ -1,0 +1,55 @@
+/* Fails a run in which no passing test has produced one of the messages that meta.test.ts requires. */
+import type { TaskMeta } from 'vitest';
+import type { Reporter, Vitest } from 'vitest/node';
+
+declare module 'vitest' {
+  /** Each message is a rule's name and a message id, as in `no-parallel-sends parallel`. */
+  interface TaskMeta {
+    requiredMessages?: string[];
+    producedMessages?: string[];
+  }
+}
+
+/** The tests that assert messages. Only they count, and only a run that includes them all is judged. */
+const MESSAGE_TESTS = [
+  'tests/meta.test.ts',
+  'tests/rules/',
+  'tests/fixes/',
+  'tests/runner/contract.test.ts',
+  'tests/analysis/never-true.test.ts',
+  'tests/analysis/late-calls.test.ts',
+  'tests/analysis/models/races.test.ts',
+];
+
+interface FinishedTest {
+  readonly meta: TaskMeta;
+  readonly state: string;
+  /** It is an expected failure, whose state is `passed` if it fails. */
+  readonly fails?: boolean | undefined;
+}
+
+export function untestedMessages(tests: readonly FinishedTest[]): string[] {
+  const passing = tests.filter(({ state, fails }) => state === 'passed' && !fails);
+  const produced = new Set(passing.flatMap(({ meta }) => meta.producedMessages ?? []));
+  return tests.flatMap(({ meta }) => meta.requiredMessages ?? []).filter((one) => !produced.has(one));
+}
+
+export const messageCoverage = (vitest: Vitest): Reporter => ({
+  async onTestRunEnd(modules, _errors, reason) {
+    const unit = modules.find(({ project }) => project.name === 'unit')?.project;
+    if (!unit || reason === 'interrupted' || vitest.getGlobalTestNamePattern()) return;
+    const { testFiles } = await unit.globTestFiles(MESSAGE_TESTS);
+    const finished = modules.filter(({ moduleId }) => testFiles.includes(moduleId));
+    if (finished.length < testFiles.length) return;
+    const untested = untestedMessages(
+      finished
+        .flatMap(({ children }) => [...children.allTests()])
+        .map((test) => ({ meta: test.meta(), state: test.result().state, fails: test.options.fails })),
+    );
+    if (untested.length === 0) return;
+    vitest.logger.error(
+      `No passing test in ${MESSAGE_TESTS.join(', ')} produces these messages:\n${untested.join('\n')}`,
+    );
+    process.exitCode = 1;
+  },
+});
