@@ -41,6 +41,7 @@ import { outdatesComment } from './preconditions/comments.js';
 import { safetyOfDeadBranch } from './preconditions/dead-branches.js';
 import { propagationFrom } from './preconditions/rejection.js';
 import { isImportedFile, compileTargetOf } from './target.js';
+import { CORRUPTS_OUTPUT } from './verification/compare-findings.js';
 import { reparsed } from './verification/reparsed.js';
 import { bareVerdict, expectedCost, verify, type Verdict } from './verification/verify.js';
 
@@ -224,9 +225,6 @@ export function offersFor<Ids extends string>(
     if (!offers.has(finding)) offers.set(finding, offerAmong(finding, all, context));
   return offers;
 }
-
-/** The mistakes that duplicate or lose records. They are worse than a crash, so no fix may make one reachable. */
-const CORRUPTS_OUTPUT: readonly Finding['kind'][] = ['resend', 'replay', 'commit-after-failed-send'];
 
 /** Offers the first option of a finding that passes verification. */
 function offerAmong<Ids extends string>(

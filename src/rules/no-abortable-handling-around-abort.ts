@@ -60,7 +60,7 @@ export const noAbortableHandlingAroundAbort = createRule({
     },
     neverTrueUnlessWrapped: {
       problem:
-        'This retry never runs unless a wrapper changes the errors: no error from {{call}} matches its condition.',
+        'This retry never runs unless a wrapper changes the errors from {{call}}, and then the second abort fails too.',
       help: 'Abort once, and {{recover}} if that fails.',
     },
   },

@@ -65,8 +65,8 @@ export const noTransactionalSendRetry = createRule({
     },
     neverTrueUnlessWrapped: {
       problem:
-        'This retry never runs unless a wrapper changes the errors: no error from {{call}} matches its condition.',
-      help: 'A resend in the same transaction can duplicate records. {{advice}}',
+        'This retry never runs unless a wrapper changes the errors from {{call}}, and then it can duplicate records.',
+      help: '{{advice}}',
     },
   },
   fixes: {

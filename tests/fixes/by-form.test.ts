@@ -162,7 +162,7 @@ it("removes a dead branch around node-rdkafka's abort in a promise", () => {
   expect(fixed(program("if (error.name === 'TransactionAbortableException') return; "))).toBe(program(''));
 });
 
-it('removes a second abort of kafkajs from a handler, where both would replace its error', () => {
+it('suggests removing a second abort of kafkajs from a handler, where both would replace its error', () => {
   const program = (abort: string): string =>
     kafkajs(`
     export async function publish(record) {
@@ -171,9 +171,11 @@ it('removes a second abort of kafkajs from a handler, where both would replace i
       await tx.commit();
     }`);
 
-  expect(fixed(program('try { await tx.abort(); } catch { await tx.abort(); }'))).toBe(
-    program('await tx.abort();'),
-  );
+  expect(
+    offersOf(program('try { await tx.abort(); } catch { await tx.abort(); }'), 'program.js', /around-abort/),
+  ).toEqual([
+    { summary: 'complete: Remove the retry, and abort once.', output: program('await tx.abort();') },
+  ]);
 });
 
 it('removes an import that two fixes leave unused, and no other name', () => {

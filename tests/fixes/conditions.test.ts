@@ -56,10 +56,10 @@ export class Store {
     [
       'send(record)',
       'send',
-      "A resend in the same transaction can duplicate records. Abort, then send all of the transaction's records again with a new producer. Do not resend after a failed commit.",
+      "it can duplicate records. Abort, then send all of the transaction's records again with a new producer. Do not resend after a failed commit.",
     ],
-    ['abort()', 'abort', 'Abort once, and recreate the producer if that fails.'],
-  ])('says that a wrapper may make a retry of %s run', (call, method, help) => {
+    ['abort()', 'abort', 'the second abort fails too. Abort once, and recreate the producer if that fails.'],
+  ])('says that a wrapper may make a retry of %s run', (call, method, rest) => {
     const code = `import type { Transaction } from 'kafkajs';
 export async function run(tx: Transaction, record) {
   try {
@@ -71,7 +71,7 @@ export async function run(tx: Transaction, record) {
 }`;
 
     expect(lint(code, 'app.ts').map(({ message }) => message)).toEqual([
-      `This retry never runs unless a wrapper changes the errors: no error from \`${method}()\` (line 4) matches its condition. ${help}`,
+      `This retry never runs unless a wrapper changes the errors from \`${method}()\` (line 4), and then ${rest}`,
     ]);
   });
 
@@ -328,4 +328,20 @@ export class Store {
 }`;
 
   expect(offerOf(code, /unguarded-abort/)?.output).toContain(`(abortError: unknown) => ${callee}(`);
+});
+
+it('does not correct a table of codes if that starts a resend', () => {
+  const code = `${CONFLUENT}
+export async function save(record) {
+  await producer.transaction();
+  try {
+    await producer.send(record);
+  } catch (error) {
+    if (error.code !== KafkaJS.ErrorCode.ERR__MSG_TIMED_OUT) throw error;
+    await producer.send(record);
+  }
+  await producer.commit();
+}`;
+
+  expect(offerOf(code, /dead-error|send-retry/)?.output).not.toContain('ErrorCodes');
 });

@@ -51,11 +51,11 @@ describe('removing a second abort', () => {
     export async function discard(record) {
       const tx = await producer.transaction();
       await tx.send(record);
-      try { await tx.abort(); } catch { await tx.abort().catch(console.error); }
+      try { await tx.abort(); } catch { await tx.abort().catch(() => {}); }
     }`);
 
   itFixes(ABORT_RULE, code, [
-    ['the caller gets the error of the second abort', '.catch(console.error)', ''],
+    ['the caller gets the error of the second abort', '.catch(() => {})', ''],
     [
       'the caller began the transaction',
       /\(record\) \{\n.*/,

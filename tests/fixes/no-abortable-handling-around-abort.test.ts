@@ -288,7 +288,12 @@ new RuleTester().run('fixes of no-abortable-handling-around-abort', noAbortableH
    }
  }
 `),
-      errors: [{ messageId: 'ended' }],
+      errors: [
+        {
+          messageId: 'ended',
+          suggestions: [{ messageId: 'abortOnce', desc: 'Remove the retry, and abort once.' }],
+        },
+      ],
     },
     {
       name: 'only suggests removing a loop with a client for which a second abort can succeed',
@@ -348,8 +353,18 @@ new RuleTester().run('fixes of no-abortable-handling-around-abort', noAbortableH
     {
       name: 'removes the call of a predicate, and the predicate',
       code: cancel(`error instanceof Error && error.findBy('apiId', id) !== null`),
-      output: cancel('', '').replace(/const has.*\n/, ''),
-      errors: [{ messageId: 'abortableTest' }],
+      errors: [
+        {
+          messageId: 'abortableTest',
+          suggestions: [
+            {
+              messageId: 'removeBranch',
+              desc: 'Remove the check and its branch. Platformatic passes on any error code from the broker, so check that you do not rely on this branch.',
+              output: cancel('', '').replace(/const has.*\n/, ''),
+            },
+          ],
+        },
+      ],
     },
     {
       name: 'offers nothing where the predicate is true for other errors too',

@@ -243,7 +243,10 @@ new RuleTester().run('fixes of no-dead-error-check', noDeadErrorCheck, {
           message:
             '@confluentinc/kafka-javascript exports no such table of codes, so `ErrorCode.ERR__FENCED` throws a TypeError. Use `ErrorCodes`.',
           suggestions: [
-            { messageId: 'table', desc: 'Use `ErrorCodes`, then review the branch that becomes reachable.' },
+            {
+              messageId: 'table',
+              desc: 'Use `ErrorCodes`, then review the branch that becomes reachable. Check that a supervisor restarts the process.',
+            },
           ],
         },
       ],
@@ -267,7 +270,10 @@ new RuleTester().run('fixes of no-dead-error-check', noDeadErrorCheck, {
           message:
             '@confluentinc/kafka-javascript exports no such table of codes, so `ErrorCode.ERR__FENCED` throws a TypeError. Use `ErrorCodes`.',
           suggestions: [
-            { messageId: 'table', desc: 'Use `ErrorCodes`, then review the branch that becomes reachable.' },
+            {
+              messageId: 'table',
+              desc: 'Use `ErrorCodes`, then review the branch that becomes reachable. Check that a supervisor restarts the process.',
+            },
           ],
         },
       ],
@@ -291,7 +297,10 @@ new RuleTester().run('fixes of no-dead-error-check', noDeadErrorCheck, {
           message:
             '@confluentinc/kafka-javascript exports no such table of codes, so `ErrorCode.ERR__FENCED` throws a TypeError. Use `ErrorCodes`.',
           suggestions: [
-            { messageId: 'table', desc: 'Use `ErrorCodes`, then review the branch that becomes reachable.' },
+            {
+              messageId: 'table',
+              desc: 'Use `ErrorCodes`, then review the branch that becomes reachable. This uncovers another mistake: lint again and correct that too.',
+            },
           ],
         },
       ],
@@ -313,6 +322,22 @@ export async function finish() {
           messageId: 'throws',
           message:
             '@confluentinc/kafka-javascript exports no such table of codes, so `ErrorCode.ERR__FENCED` throws a TypeError. Use `ErrorCodes`.',
+          suggestions: [
+            {
+              messageId: 'table',
+              desc: 'Use `ErrorCodes`, then review the branch that becomes reachable. This uncovers another mistake: lint again and correct that too.',
+              output: confluent(`
+export async function finish() {
+  try {
+    await producer.commit();
+  } catch (error) {
+    if (error.code !== KafkaJS.ErrorCodes.ERR__FENCED) await producer.abort().catch(() => {});
+    throw error;
+  }
+}
+`),
+            },
+          ],
         },
       ],
     },

@@ -89,7 +89,9 @@ new RuleTester().run('fixes of no-floating-transaction-call', noFloatingTransact
    const transaction = await producer.transaction();
    try {
 -    messages.map(async (message) => transaction.send({ topic: 'orders', messages: [message] }));
-+    await Promise.all(messages.map(async (message) => transaction.send({ topic: 'orders', messages: [message] })));
++    for (const message of messages) {
++      await transaction.send({ topic: 'orders', messages: [message] });
++    }
    } catch (error) {
      await transaction.abort().catch(() => {});
      throw error;
@@ -269,7 +271,9 @@ export function publish(messages) {
  const transaction = await producer.transaction();
  try {
 -  [1, 2].map(async (value) => transaction.send({ topic: 'orders', messages: [{ value }] }));
-+  await Promise.all([1, 2].map(async (value) => transaction.send({ topic: 'orders', messages: [{ value }] })));
++  for (const value of [1, 2]) {
++    await transaction.send({ topic: 'orders', messages: [{ value }] });
++  }
  } catch (error) {
    await transaction.abort().catch(() => {});
    throw error;

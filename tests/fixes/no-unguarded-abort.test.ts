@@ -83,6 +83,7 @@ new RuleTester().run('fixes of no-unguarded-abort', noUnguardedAbort, {
       ["logger.info('rolling back')", 'logger.error'],
     ].map(([own, used]) => ({
       name: `uses the logger of ${own}`,
+      filename: 'file.js',
       diff: kafkajs(`
  import { logger } from './logger.js';
  export async function publish(messages) {
@@ -92,7 +93,7 @@ new RuleTester().run('fixes of no-unguarded-abort', noUnguardedAbort, {
    } catch (error) {
      ${own};
 -    await transaction.abort();
-+    await transaction.abort().catch((abortError: unknown) => ${used}(\`Failed to abort the transaction: \${String(abortError)}\`));
++    await transaction.abort().catch((abortError) => ${used}(\`Failed to abort the transaction: \${String(abortError)}\`));
      throw error;
    }
    await transaction.commit();

@@ -38,7 +38,7 @@ it.each([
 
 it.each([
   ['throw error', /^complete/],
-  ["throw new RangeError('unavailable')", /^partial: .*which errors it throws/],
+  ["throw new RangeError('unavailable')", /^partial: .*may do more than retry/],
 ])('reads how an imported helper gives up: %s', (end, summary) => {
   const helper = `export async function again(work) { for (let n = 0; ; n++) try { return await work(); } catch (error) { if (n > 2) ${end}; } }`;
 

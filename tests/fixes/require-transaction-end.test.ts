@@ -185,7 +185,12 @@ export async function publish(messages) {
       errors: [
         {
           messageId: 'throws',
-          suggestions: [{ messageId: 'abortBefore', desc: 'Abort the transaction before leaving.' }],
+          suggestions: [
+            {
+              messageId: 'abortBefore',
+              desc: 'Abort the transaction before leaving. A broken producer must still be recreated.',
+            },
+          ],
         },
       ],
     },

@@ -22,13 +22,14 @@ export async function publish(messages) {
 }
 `);
 
-/** A second abort, which has an autofix. */
+/** A second abort that never runs, which has an autofix. */
 const ABORTS_TWICE = kafkajs(`
 export async function publish(messages) {
   const transaction = await ${BEGIN};
   try {
     await transaction.abort();
-  } catch {
+  } catch (error) {
+    if (error.type !== 'TRANSACTION_ABORTABLE') throw error;
     await transaction.abort();
   }
 }

@@ -356,7 +356,9 @@ export function finish(done) {
 export function finish(done) {
   producer.commitTransaction(10000, (error) => {
     if (error) {
-      if (!error.isTxnRequiresAbort) return done(error);
+      if (!error.isTxnRequiresAbort) {
+        return done(error);
+      }
       return producer.abortTransaction(10000, () => done(error));
     }
     done();

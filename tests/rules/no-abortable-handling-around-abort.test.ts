@@ -392,14 +392,6 @@ export class Orders {
   }
 }
 `),
-      output: nestjs(`
-export class Orders {
-  constructor(private readonly client: ClientKafka) {}
-  async rollBack(transaction: Transaction) {
-    await transaction.abort();
-  }
-}
-`),
       errors: [
         {
           messageId: 'abortableTest',
@@ -409,6 +401,20 @@ export class Orders {
           column: 11,
           endLine: 8,
           endColumn: 72,
+          suggestions: [
+            {
+              messageId: 'removeBranch',
+              desc: 'Remove the check and its branch. Check that no wrapper around the producer changes its errors.',
+              output: nestjs(`
+export class Orders {
+  constructor(private readonly client: ClientKafka) {}
+  async rollBack(transaction: Transaction) {
+    await transaction.abort();
+  }
+}
+`),
+            },
+          ],
         },
       ],
     },

@@ -297,7 +297,10 @@ export async function finish() {
           endLine: 6,
           endColumn: 53,
           suggestions: [
-            { messageId: 'table', desc: 'Use `ErrorCodes`, then review the branch that becomes reachable.' },
+            {
+              messageId: 'table',
+              desc: 'Use `ErrorCodes`, then review the branch that becomes reachable. Check that your recovery code suits the errors that now reach it.',
+            },
           ],
         },
       ],

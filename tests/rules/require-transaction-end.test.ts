@@ -437,7 +437,7 @@ export async function publish(order) {
           suggestions: [
             {
               messageId: 'abortBefore',
-              desc: 'Abort the transaction before leaving.',
+              desc: 'Abort the transaction before leaving. Check that every caller handles the rejection and still cleans up. A broken producer must still be recreated.',
               output: confluent(`
 export async function publish(order) {
   await producer.transaction();

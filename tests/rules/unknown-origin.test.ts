@@ -169,7 +169,7 @@ consumer.run({ eachMessage: handle });`;
     ).toEqual({ fix: program('').replace(', TransactionAbortableException }', ' }'), suggestions: [] });
   });
 
-  it('are withheld where TypeScript would no longer load an unknown module', () => {
+  it('keep an unknown module loaded where TypeScript would drop its import', () => {
     const code = handler(`
   await producer.send(record);
   try {
@@ -182,7 +182,10 @@ consumer.run({ eachMessage: handle });`;
 `);
 
     expect(offersOf(code, ABORT, 'processor.js').fix).toBeDefined();
-    expect(offersOf(code, ABORT, 'processor.ts')).toEqual({ fix: undefined, suggestions: [] });
+    expect(offersOf(code, ABORT, 'processor.ts')).toEqual({
+      fix: undefined,
+      suggestions: [expect.stringContaining(`TimeoutException } from './errors.js';\nimport './errors.js';`)],
+    });
   });
 
   it('rethrow the swallowed error by a suggestion, whether or not the broken producer is kept', () => {

@@ -85,7 +85,8 @@ function privateMemberAt(source: Source, { parent: access }: TSESTree.Node): Dec
   const uses = nodes.filter(
     (one) => one.type === T.MemberExpression && memberName(one) === memberName(access),
   );
-  const isLogger = access.parent.type === T.MemberExpression && LOG_LEVELS.test(memberName(access.parent) ?? '');
+  const isLogger =
+    access.parent.type === T.MemberExpression && LOG_LEVELS.test(memberName(access.parent) ?? '');
   return name && { name, uses, kind: isLogger ? 'logger' : 'local' };
 }
 

@@ -6,6 +6,7 @@ import { isText } from '../../support/syntax/node-kinds.js';
 import { calledMethod } from '../../support/syntax/static-name.js';
 import { isGlobalName, variableNamed, variableOf } from '../../support/syntax/variables.js';
 import { nodesIn, walk } from '../../support/syntax/walk.js';
+import { definitionOf } from '../calls.js';
 import type { FixContext, Source } from '../candidate.js';
 import { LOGGING_PACKAGES } from '../effects.js';
 import { isTested } from './dead-branch.js';
@@ -26,14 +27,16 @@ function isAvailableAt(source: Source, path: TSESTree.Node, place: TSESTree.Node
 }
 
 /** Whether a logger has the type `any`, or its type or value comes from a known logging package. */
-function hasKnownSignature(source: Source, logger: TSESTree.Node): boolean {
+function hasKnownSignature(context: FixContext, logger: TSESTree.Node): boolean {
+  const { sourceCode: source } = context;
   const declaration = fieldOf(logger) ?? variableOf(source, logger)?.identifiers[0];
   if (declaration?.type !== T.PropertyDefinition && declaration?.type !== T.Identifier) return false;
   const type = declaration.typeAnnotation?.typeAnnotation;
   if (type && type.type !== T.TSTypeReference) return type.type === T.TSAnyKeyword;
   const typeName = type?.typeName.type === T.TSQualifiedName ? type.typeName.left : type?.typeName;
   const origin = typeName ?? (declaration.type === T.PropertyDefinition ? declaration.value : logger);
-  return origin !== null && LOGGING_PACKAGES.test(importedFrom(source, origin) ?? '');
+  const definition = origin && definitionOf(context, { source, node: origin });
+  return definition !== null && LOGGING_PACKAGES.test(importedFrom(definition.source, definition.node) ?? '');
 }
 
 /** Whether its function tests that a logger exists, as in `if (logger) logger.error(…)`. */
@@ -46,10 +49,8 @@ const mayBeAbsent = (source: Source, logger: TSESTree.Node): boolean =>
   );
 
 /** How to log an error with the logger of a call: `logger.error` for `logger.info(...)`. Undefined for other calls. */
-function logFunctionOf(
-  { analysis, sourceCode, target }: FixContext,
-  call: TSESTree.CallExpression,
-): string | undefined {
+function logFunctionOf(context: FixContext, call: TSESTree.CallExpression): string | undefined {
+  const { analysis, sourceCode, target } = context;
   if (!analysis.calleesAt(call).some(({ kind }) => kind === 'logger')) return undefined;
   const callee = sourceCode.getText(call.callee) + (call.optional ? '?.' : '');
   if (callee.startsWith('console.')) return 'console.error';
@@ -57,7 +58,7 @@ function logFunctionOf(
   if (!receiver || mayBeAbsent(sourceCode, receiver)) return undefined;
   const isErrorLevel = name === 'error' || name === 'warn';
   // The project's own logger type may require other arguments, or lack `error`. Only a call like this one is sure to compile.
-  if (target.isTyped && !hasKnownSignature(sourceCode, receiver))
+  if (target.isTyped && !hasKnownSignature(context, receiver))
     return isErrorLevel && call.arguments.length === 1 && call.arguments.every(isText) ? callee : undefined;
   if (isErrorLevel) return callee;
   return name === 'info' || name === 'debug' ? callee.replace(/\w+(?=(\?\.)?$)/, 'error') : undefined;

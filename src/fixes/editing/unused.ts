@@ -7,13 +7,7 @@ import { parametersOf } from '../../support/syntax/parameters.js';
 import { discardOf } from '../../support/syntax/promise-chain.js';
 import { isCalled, isWritten } from '../../support/syntax/usage.js';
 import { isParameter } from '../../support/syntax/variables.js';
-import {
-  LEAVES_LOGGER,
-  LEAVES_UNUSED,
-  NEEDS_REVIEW,
-  weakest,
-  type Applicability,
-} from '../applicability.js';
+import { LEAVES_LOGGER, LEAVES_UNUSED, NEEDS_REVIEW, weakest, type Applicability } from '../applicability.js';
 import type { FixContext, Source } from '../candidate.js';
 import { doesOnly } from '../effects.js';
 import { isPureModule, loadedModuleOf, loaderOf } from '../preconditions/modules.js';

@@ -41,7 +41,7 @@ function acceptsError(source: Source, declared: TSESTree.TypeNode | undefined): 
   const alias =
     declared?.type === T.TSTypeReference ? variableOf(source, declared.typeName)?.defs[0]?.node : undefined;
   const type = alias?.type === T.TSTypeAliasDeclaration ? alias.typeAnnotation : declared;
-  if (type?.type !== T.TSFunctionType) return type?.type === T.TSAnyKeyword;
+  if (type?.type !== T.TSFunctionType) return !type || type.type === T.TSAnyKeyword;
   return type.params
     .slice(0, 1)
     .flatMap((first) => nodesIn(source, first))

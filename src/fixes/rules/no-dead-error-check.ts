@@ -2,11 +2,11 @@ import type { ErrorVariant } from '../../clients/index.js';
 import { variantsIn, variantTable } from '../../analysis/domain/variants.js';
 import { isAlternative } from '../../support/syntax/alternatives.js';
 import { closeNames } from '../../support/syntax/close-names.js';
+import { enclosingCatch } from '../../support/syntax/enclosing.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
-import { isHandler } from '../../support/syntax/node-kinds.js';
 import { memberName } from '../../support/syntax/static-name.js';
 import { isRowId, rowByProtocolCode, rowByProtocolName, type RowId } from '../../taxonomy/index.js';
-import { RUNS_RECOVERY, weakest } from '../applicability.js';
+import { RUNS_RECOVERY, SAFE, UNCOVERS_MISTAKE, UNRESOLVED, weakest } from '../applicability.js';
 import { safetyForOtherFiles } from '../preconditions/callers.js';
 import { limited, named, type Candidate, type FixContext } from '../candidate.js';
 import { inserted, replaced } from '../editing/change.js';
@@ -15,6 +15,7 @@ import { losesComment } from '../editing/statements.js';
 import { doesOnly, PASSIVE } from '../effects.js';
 import { safetyOfReaching } from '../preconditions/handlers.js';
 import { withRealTable } from '../repairs/code-table.js';
+import { CORRUPTS_OUTPUT } from '../verification/compare-findings.js';
 
 type MessageIds = 'spell' | 'askCause' | 'find' | 'table' | 'removeTest';
 
@@ -187,7 +188,16 @@ function testsNestedError(context: FixContext): Candidate<MessageIds>[] {
 
 /** Once the test no longer throws, the rest of its handler runs for the first time. */
 function realTable(context: FixContext): Candidate<MessageIds>[] {
-  const { handler } = context.finding;
-  const reaching = isHandler(handler) ? safetyOfReaching(context, [handler.body]) : RUNS_RECOVERY;
-  return limited(named('table', withRealTable(context)), weakest(reaching, safetyForOtherFiles(context)));
+  const handler = enclosingCatch(context.finding.node);
+  const reaching = handler ? safetyOfReaching(context, [handler.body]) : RUNS_RECOVERY;
+  // The analysis continues past the TypeError, so verification does not see the handler's other mistakes as new.
+  const hidden = context.analysis.allFindings.filter(
+    (one) => handler && one.handler === handler && one.kind !== 'dead-test',
+  );
+  const isHarmful = hidden.some(({ kind }) => CORRUPTS_OUTPUT.includes(kind));
+  const uncovering = isHarmful ? UNRESOLVED : hidden.length > 0 ? UNCOVERS_MISTAKE : SAFE;
+  return limited(
+    named('table', withRealTable(context)),
+    weakest(reaching, uncovering, safetyForOtherFiles(context)),
+  );
 }
