@@ -248,7 +248,12 @@ it('check gives the reports and the fixes of ESLint with strict', async () => {
   const names = readdirSync(example, { recursive: true, encoding: 'utf8' }).filter(
     (name) => /\.(?:ts|json)$/.test(name) && !/node_modules|correct/.test(name),
   );
-  const folder = project(Object.fromEntries(names.map((name) => [name, read(example, name)])));
+  // The example's own mistakes have only suggestions.
+  const files: Record<string, string> = {
+    ...Object.fromEntries(names.map((name) => [name, read(example, name)])),
+    'fixable.ts': FIXABLE,
+  };
+  const folder = project(files);
   const expected = await new ESLint({
     cwd: folder,
     fix: true,
@@ -261,7 +266,7 @@ it('check gives the reports and the fixes of ESLint with strict', async () => {
   expect(expected.some(({ output }) => output)).toBe(true);
   for (const { filePath, messages, output } of expected) {
     const name = path.relative(folder, filePath);
-    expect(read(folder, name)).toBe(output ?? read(example, name));
+    expect(read(folder, name)).toBe(output ?? files[name]);
     expect(reports.filter(({ file }) => file === name)).toMatchObject(
       messages.map(({ line, column, message }) => ({ line, column, message })),
     );

@@ -3,7 +3,8 @@ import { readFile, writeFile } from 'node:fs/promises';
 
 const ABORTS_TWICE = `  try {
     await transaction.abort();
-  } catch {
+  } catch (error) {
+    if (!(error instanceof Error && error.name === 'TransactionAbortableException')) throw error;
     await transaction.abort();
   }
 `;

@@ -31,6 +31,7 @@ import { moved } from '../editing/layout.js';
 import {
   bodyOf,
   isSameCode,
+  listOf,
   siblingsAfter,
   statementsBefore,
   type StatementList,
@@ -246,9 +247,14 @@ function mayResumeCommit(context: FixContext, handler: Handler, recovery: Statem
   const { finding, sourceCode } = context;
   if (breaksOnFailedEnd(finding.client) || !operationsIn(context, attemptOf(handler)).includes('commit'))
     return false;
+  const followsAbort = (exit: TSESTree.Node): boolean =>
+    listOf(exit)?.some((one) => one.type === T.ExpressionStatement && performs(context, one, 'abort')) ??
+    false;
   const notesFailure =
     !doesOnly(context, handler.body, ...PASSIVE, 'abort', 'close') ||
-    exitsOf([handler.body]).some((exit) => exit.type === T.ReturnStatement && exit.argument);
+    exitsOf([handler.body]).some(
+      (exit) => exit.type === T.ReturnStatement && exit.argument && !followsAbort(exit),
+    );
   const ownsTransaction = operationsIn(context, enclosingFunction(handler.parent) ?? sourceCode.ast).includes(
     'begin',
   );
