@@ -51,18 +51,20 @@ describe('removing a second abort', () => {
     export async function discard(record) {
       const tx = await producer.transaction();
       await tx.send(record);
-      try { await tx.abort(); } catch { await tx.abort().catch(() => {}); }
+      try {
+        try { await tx.abort(); } catch { await tx.abort(); }
+      } catch (error) { process.exit(1); }
     }`);
 
   itFixes(ABORT_RULE, code, [
-    ['the caller gets the error of the second abort', '.catch(() => {})', ''],
+    ['the caller gets the error of the second abort', 'process.exit(1)', 'throw error'],
     [
       'the caller began the transaction',
       /\(record\) \{\n.*/,
       "(/** @type {import('kafkajs').Transaction} */ tx, record) {",
     ],
     ['the client can resume an abort', kafkajs(''), confluent('')],
-    ['other work is retried too', 'try {', 'try { await record.unlock();'],
+    ['other work is retried too', 'try { await', 'try { await record.unlock(); await'],
   ]);
 });
 

@@ -9,6 +9,7 @@ import { analysisOf } from '../../src/analysis/index.js';
 import plugin from '../../src/index.js';
 import { CLIENT_TYPES } from '../client-types.js';
 import { parses } from '../lint.js';
+import { afterFirstOffer } from './offered.js';
 
 const root = path.join(import.meta.dirname, '../..');
 
@@ -126,17 +127,23 @@ describe('--fix', () => {
     expect(after.comments).toEqual(before.comments);
     expect(after.globals.filter((name) => ![...before.globals, ...GLOBALS].includes(name))).toEqual([]);
   });
+});
 
-  it('adds no compiler error', () => {
-    const typed = fixable.filter(({ name }) => name.endsWith('.ts'));
-    const before = compilerErrorsIn(typed.map(({ program }) => program));
-    const after = compilerErrorsIn(typed.map(({ fixed }) => fixed));
-
-    expect(typed).not.toEqual([]);
-    expect(
-      typed.filter((_, index) => (after[index] ?? 0) > (before[index] ?? 0)).map(({ name }) => name),
-    ).toEqual([]);
+it('the first fix or suggestion in a TypeScript file adds no compiler error', () => {
+  const typed = linted.flatMap(({ name, program, messages }) => {
+    const text = afterFirstOffer(
+      program.text,
+      messages.find(({ fix, suggestions }) => fix ?? suggestions),
+    );
+    return name.endsWith('.ts') && text !== undefined ? { name, program, fixed: { ...program, text } } : [];
   });
+  const before = compilerErrorsIn(typed.map(({ program }) => program));
+  const after = compilerErrorsIn(typed.map(({ fixed }) => fixed));
+
+  expect(typed).not.toEqual([]);
+  expect(
+    typed.filter((_, index) => (after[index] ?? 0) > (before[index] ?? 0)).map(({ name }) => name),
+  ).toEqual([]);
 });
 
 it('every suggestion changes the program to one that parses', () => {

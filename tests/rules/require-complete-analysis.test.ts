@@ -1,7 +1,6 @@
-import type { Linter } from 'eslint';
+import { Linter, type Rule } from 'eslint';
 import { describe, expect, it } from 'vitest';
-import { analyse } from '../../src/analysis/index.js';
-import { sourceOf } from '../source-of.js';
+import plugin from '../../src/index.js';
 import { KAFKA_MODULE, mistake, NEW_PRODUCER, TestProject, type Files } from '../analysis/project/project.js';
 
 const RULE = 'kafka-transactions/require-complete-analysis';
@@ -117,13 +116,20 @@ describe('reports the limit of', () => {
 
   it('nesting', () => {
     // Parsers and ESLint's traversal overflow at depths that vary with the stack, so the tree is deepened after them.
-    const source = sourceOf(`${KAFKA_MODULE}\n{}`, 'orders.js');
-    const block = source.ast.body.at(-1) as { body: unknown[] };
-    for (let depth = 0; depth < 100_000; depth++) block.body = [{ ...block }];
+    const deepen: Rule.RuleModule = {
+      create: () => ({
+        Program({ body }) {
+          const block = body.at(-1) as { body: unknown[] };
+          for (let depth = 0; depth < 100_000; depth++) block.body = [{ ...block }];
+        },
+      }),
+    };
+    const messages = new Linter().verify(`${inTransaction('')}\n{}`, {
+      plugins: { test: { rules: { deepen } }, 'kafka-transactions': plugin },
+      rules: { 'test/deepen': 'error', [RULE]: 'error' },
+    });
 
-    expect(analyse(source).limits.map(({ kind }) => ({ messageId: kind }))).toEqual([
-      { messageId: 'nesting' },
-    ]);
+    expect(messages).toMatchObject([{ messageId: 'nesting' }]);
   });
 });
 
