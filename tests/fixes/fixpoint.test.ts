@@ -34,6 +34,17 @@ const documented: readonly Program[] = readdirSync(path.join(root, 'docs/rules')
   );
 });
 
+/** The old side of each diff in the example of the three main mistakes. */
+const textbook: readonly Program[] = Array.from(
+  readFileSync(path.join(root, 'examples/three-mistakes/README.md'), 'utf8').matchAll(
+    /^```diff\n([^]*?)^```/gm,
+  ),
+  ([, diff = ''], index) => ({
+    file: path.join(root, `examples/three-mistakes/${index + 1}.js`),
+    text: diff.replaceAll(/^\+.*\n|^[- ]/gm, ''),
+  }),
+);
+
 const linter = new Linter({ cwd: root });
 const parsing: Linter.Config = { files: ['**/*.{js,ts}'], languageOptions: { parser } };
 const config: Linter.Config[] = [parsing, plugin.configs.strict];
@@ -102,7 +113,7 @@ function compilerErrorsIn(programs: readonly Program[]): number[] {
   });
 }
 
-const linted = [...examples, ...documented].map((program) => ({
+const linted = [...examples, ...documented, ...textbook].map((program) => ({
   name: path.relative(root, program.file),
   program,
   messages: linter.verify(program.text, config, program.file),
