@@ -9,6 +9,7 @@ import { analysisOf } from '../../src/analysis/index.js';
 import plugin from '../../src/index.js';
 import { CLIENT_TYPES } from '../client-types.js';
 import { parses } from '../lint.js';
+import { afterFirstOffer } from './offered.js';
 
 const root = path.join(import.meta.dirname, '../..');
 
@@ -32,6 +33,17 @@ const documented: readonly Program[] = readdirSync(path.join(root, 'docs/rules')
     ([, language = '', text = ''], index) => ({ file: `${page}-${index + 1}.${language}`, text }),
   );
 });
+
+/** The old side of each diff in the example of the three main mistakes. */
+const textbook: readonly Program[] = Array.from(
+  readFileSync(path.join(root, 'examples/three-mistakes/README.md'), 'utf8').matchAll(
+    /^```diff\n([^]*?)^```/gm,
+  ),
+  ([, diff = ''], index) => ({
+    file: path.join(root, `examples/three-mistakes/${index + 1}.js`),
+    text: diff.replaceAll(/^\+.*\n|^[- ]/gm, ''),
+  }),
+);
 
 const linter = new Linter({ cwd: root });
 const parsing: Linter.Config = { files: ['**/*.{js,ts}'], languageOptions: { parser } };
@@ -101,7 +113,7 @@ function compilerErrorsIn(programs: readonly Program[]): number[] {
   });
 }
 
-const linted = [...examples, ...documented].map((program) => ({
+const linted = [...examples, ...documented, ...textbook].map((program) => ({
   name: path.relative(root, program.file),
   program,
   messages: linter.verify(program.text, config, program.file),
@@ -126,17 +138,23 @@ describe('--fix', () => {
     expect(after.comments).toEqual(before.comments);
     expect(after.globals.filter((name) => ![...before.globals, ...GLOBALS].includes(name))).toEqual([]);
   });
+});
 
-  it('adds no compiler error', () => {
-    const typed = fixable.filter(({ name }) => name.endsWith('.ts'));
-    const before = compilerErrorsIn(typed.map(({ program }) => program));
-    const after = compilerErrorsIn(typed.map(({ fixed }) => fixed));
-
-    expect(typed).not.toEqual([]);
-    expect(
-      typed.filter((_, index) => (after[index] ?? 0) > (before[index] ?? 0)).map(({ name }) => name),
-    ).toEqual([]);
+it('the first fix or suggestion in a TypeScript file adds no compiler error', () => {
+  const typed = linted.flatMap(({ name, program, messages }) => {
+    const text = afterFirstOffer(
+      program.text,
+      messages.find(({ fix, suggestions }) => fix ?? suggestions),
+    );
+    return name.endsWith('.ts') && text !== undefined ? { name, program, fixed: { ...program, text } } : [];
   });
+  const before = compilerErrorsIn(typed.map(({ program }) => program));
+  const after = compilerErrorsIn(typed.map(({ fixed }) => fixed));
+
+  expect(typed).not.toEqual([]);
+  expect(
+    typed.filter((_, index) => (after[index] ?? 0) > (before[index] ?? 0)).map(({ name }) => name),
+  ).toEqual([]);
 });
 
 it('every suggestion changes the program to one that parses', () => {

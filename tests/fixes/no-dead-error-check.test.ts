@@ -223,7 +223,6 @@ new RuleTester().run('fixes of no-dead-error-check', noDeadErrorCheck, {
     },
     {
       name: 'names the table that the client has, where it is taken out',
-      knownMiss: 'no fix corrects the name of a table of codes',
       diff: `
  import { KafkaJS } from '@confluentinc/kafka-javascript';
 -const { Kafka, ErrorCode } = KafkaJS;
@@ -244,14 +243,16 @@ new RuleTester().run('fixes of no-dead-error-check', noDeadErrorCheck, {
           message:
             '@confluentinc/kafka-javascript exports no such table of codes, so `ErrorCode.ERR__FENCED` throws a TypeError. Use `ErrorCodes`.',
           suggestions: [
-            { messageId: 'table', desc: 'Use `ErrorCodes`, then review the branch that becomes reachable.' },
+            {
+              messageId: 'table',
+              desc: 'Use `ErrorCodes`, then review the branch that becomes reachable. Check that a supervisor restarts the process.',
+            },
           ],
         },
       ],
     },
     {
       name: 'names the table that the client has, where it is read',
-      knownMiss: 'no fix corrects the name of a table of codes',
       diff: confluent(`
  export async function finish() {
    try {
@@ -269,14 +270,16 @@ new RuleTester().run('fixes of no-dead-error-check', noDeadErrorCheck, {
           message:
             '@confluentinc/kafka-javascript exports no such table of codes, so `ErrorCode.ERR__FENCED` throws a TypeError. Use `ErrorCodes`.',
           suggestions: [
-            { messageId: 'table', desc: 'Use `ErrorCodes`, then review the branch that becomes reachable.' },
+            {
+              messageId: 'table',
+              desc: 'Use `ErrorCodes`, then review the branch that becomes reachable. Check that a supervisor restarts the process.',
+            },
           ],
         },
       ],
     },
     {
       name: 'only suggests where a test that comes alive lets an abort follow the commit',
-      knownMiss: 'no fix corrects the name of a table of codes',
       diff: confluent(`
  export async function finish() {
    try {
@@ -294,7 +297,10 @@ new RuleTester().run('fixes of no-dead-error-check', noDeadErrorCheck, {
           message:
             '@confluentinc/kafka-javascript exports no such table of codes, so `ErrorCode.ERR__FENCED` throws a TypeError. Use `ErrorCodes`.',
           suggestions: [
-            { messageId: 'table', desc: 'Use `ErrorCodes`, then review the branch that becomes reachable.' },
+            {
+              messageId: 'table',
+              desc: 'Use `ErrorCodes`, then review the branch that becomes reachable. This uncovers another mistake: lint again and correct that too.',
+            },
           ],
         },
       ],
@@ -316,6 +322,22 @@ export async function finish() {
           messageId: 'throws',
           message:
             '@confluentinc/kafka-javascript exports no such table of codes, so `ErrorCode.ERR__FENCED` throws a TypeError. Use `ErrorCodes`.',
+          suggestions: [
+            {
+              messageId: 'table',
+              desc: 'Use `ErrorCodes`, then review the branch that becomes reachable. This uncovers another mistake: lint again and correct that too.',
+              output: confluent(`
+export async function finish() {
+  try {
+    await producer.commit();
+  } catch (error) {
+    if (error.code !== KafkaJS.ErrorCodes.ERR__FENCED) await producer.abort().catch(() => {});
+    throw error;
+  }
+}
+`),
+            },
+          ],
         },
       ],
     },

@@ -275,7 +275,6 @@ export async function finish() {
     },
     {
       name: 'reads a table that the Confluent client does not export',
-      knownMiss: 'no fix corrects the name of a table of codes',
       diff: confluent(`
  export async function finish() {
    try {
@@ -298,7 +297,10 @@ export async function finish() {
           endLine: 6,
           endColumn: 53,
           suggestions: [
-            { messageId: 'table', desc: 'Use `ErrorCodes`, then review the branch that becomes reachable.' },
+            {
+              messageId: 'table',
+              desc: 'Use `ErrorCodes`, then review the branch that becomes reachable. Check that your recovery code suits the errors that now reach it.',
+            },
           ],
         },
       ],
