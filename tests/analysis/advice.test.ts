@@ -31,9 +31,24 @@ await kafka.consumer({}).run({
       'Exit with a failure after unknown errors too, for example in an `else` or `default` branch.',
     ]);
     expect(adviceFor('producer = make()')).toEqual([
-      'Recreate the producer and the consumer after this error, and after any unknown one.',
+      'Recreate the producer and the consumer after unknown errors too, for example in an `else` or `default` branch.',
     ]);
   });
+});
+
+it('tells a script that ends to exit with a failure', () => {
+  const script = `${CONFLUENT}
+const producer = make();
+async function main() {
+  await producer.connect();
+  const transaction = await producer.transaction();
+  try { await transaction.commit(); } finally { await producer.disconnect(); }
+}
+main().catch(console.error);`;
+
+  expect(messagesIn(script).map((message) => message.replace(/.*?\. /, ''))).toEqual([
+    'Exit with a failure, for example with `process.exit(1)`.',
+  ]);
 });
 
 describe('a dead test beside a working one', () => {

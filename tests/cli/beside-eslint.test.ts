@@ -83,7 +83,7 @@ describe('--preset eslint', () => {
 
   it.each([
     [RULE, 'kafka-transactions check --preset eslint'],
-    [STRICT_RULE, 'eslint .'],
+    [STRICT_RULE, 'npx --no -- eslint .'],
   ])('fails as ESLint does on an unused entry of %s', async (rule, command) => {
     const folder = project({ [CONFIG]: config('recommended'), 'a.js': CORRECT, [FILE]: allowing(rule) });
 

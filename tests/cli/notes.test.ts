@@ -94,7 +94,9 @@ describe('a producer that a failed commit can break', () => {
           kind: 'kept-producer',
           line: 7,
           recipeCommand: 'kafka-transactions recipe --client kafkajs --js',
-          message: expect.stringMatching(/`this\.producer`.*Replace it with a new producer after an error/) as string,
+          message: expect.stringMatching(
+            /`this\.producer`.*Replace it with a new producer after an error/,
+          ) as string,
         },
       ],
     });

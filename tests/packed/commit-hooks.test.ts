@@ -121,7 +121,10 @@ describe('husky with lint-staged', () => {
 
       const refused = await run(`${BIN}kafka-transactions check --suppress-all`, folder);
       expect(refused.status).toBe(2);
-      await succeeds(`npx ${/`(kafka-transactions check .*?)`/.exec(refused.stderr)?.[1] ?? ''}`, folder);
+      await succeeds(
+        /`(npx --no -- kafka-transactions check .*?)`/.exec(refused.stderr)?.[1] ?? 'false',
+        folder,
+      );
       expect(await read('eslint-suppressions.json')).toContain('no-abortable-handling-around-abort');
       await succeeds(`${BIN}eslint . && git add -A && git commit --no-verify -m baseline`, folder);
 

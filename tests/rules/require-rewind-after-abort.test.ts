@@ -291,7 +291,10 @@ new RuleTester().run('a Platformatic consumer that relies on a restart', require
       (options) => ({ name: `has ${options}`, code: restarting(options) }),
     ),
     { name: 'sends no offsets', code: restarting('', '') },
-    { name: 'leaves the error to unknown callers', code: restarting('').replace(/run\(\)\.catch.*/, 'export { run };') },
+    {
+      name: 'leaves the error to unknown callers',
+      code: restarting('').replace(/run\(\)\.catch.*/, 'export { run };'),
+    },
   ],
   invalid: [
     ...['autocommit: false', "mode: 'latest'"].map((options) => ({

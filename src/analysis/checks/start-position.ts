@@ -44,7 +44,8 @@ export const startPosition: Check = ({ m, report }) => {
       // What an exported function throws is left to its callers, which need not restart it.
       const endsProcess = kind === 'exit' || (entry.kind === 'module' && kind !== 'side');
       if (streams.size === 0 || !endsProcess) return;
-      for (const { begin } of state.errors.flatMap(({ faults, loop }) => (loop ? [] : faults))) stopping.add(begin);
+      for (const { begin } of state.errors.flatMap(({ faults, loop }) => (loop ? [] : faults)))
+        stopping.add(begin);
     },
     finish() {
       for (const [consumer, stream] of streams) {
