@@ -25,6 +25,10 @@ export const STILL_BROKEN = of('complete', 'A broken producer must still be recr
 export const STILL_CONSUMING = of('complete', 'The process must still exit if the producer breaks.');
 
 export const MENTIONS_RETRY = of('complete', 'Update the messages and comments that still mention a retry.');
+export const MENTIONS_ABORT = of(
+  'complete',
+  'Update the messages and comments that still announce an abort.',
+);
 export const KEEPS_COMMENT = of('complete', 'Check the comment above the removed code.');
 export const LOGS_ABORT_ERROR = of('complete', 'A failure of the abort is then only logged.');
 export const LEAVES_LOGGER = of('complete', 'The logger of the class is then unused.');
@@ -32,6 +36,10 @@ export const LEAVES_LOGGER = of('complete', 'The logger of the class is then unu
 export const UNKNOWN_CALLERS = of(
   'partial',
   'Check that every caller handles the rejection and still cleans up.',
+);
+export const CALLBACK_GETS_ERROR = of(
+  'partial',
+  'Check that the callback then still cleans up, does not throw, and does not resend after a failed commit.',
 );
 export const CALLERS_PRODUCER = of(
   'partial',
@@ -82,7 +90,7 @@ export const HELPER_DOES_MORE = of(
 );
 export const MAY_RESUME = of(
   'partial',
-  'With this client a second abort can succeed. Without it, check that the producer is replaced after a failed abort.',
+  'Check that the producer is replaced after a failed abort, which the retry could sometimes have repaired.',
 );
 export const MAY_BE_WRAPPED = of('partial', 'Check that no wrapper around the producer changes its errors.');
 export const ANY_CODE = of(

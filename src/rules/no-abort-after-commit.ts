@@ -53,8 +53,7 @@ export const noAbortAfterCommit = createRule({
     moveCommit: 'Move the commit after the `try`.{{remaining}}',
     ...WHOLE_HANDLER_MESSAGES,
     rethrowEnded: 'Rethrow `{{name}}` instead of aborting once the commit has started.{{remaining}}',
-    resumeCommit:
-      'Commit again after a timeout, and abort a failed commit only after an abortable error.{{remaining}}',
+    resumeCommit: 'Commit again after a timeout, and do not abort a commit that has timed out.{{remaining}}',
     checkActive: 'Abort only if `{{test}}`.{{remaining}}',
   },
   kinds: ['abort-after-commit'],

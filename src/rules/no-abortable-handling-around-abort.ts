@@ -1,6 +1,6 @@
 import type { Finding } from '../analysis/result.js';
 import { profileOf } from '../clients/index.js';
-import { breaksOnFailedEnd } from '../clients/possible-clients.js';
+import { breaksOnFailedEnd, breaksOnFailedSend } from '../clients/possible-clients.js';
 import { abortHandling } from '../fixes/rules/no-abortable-handling-around-abort.js';
 import { leavesProducerUsable, REPEATED_ABORT } from '../taxonomy/index.js';
 import { createRule } from './create-rule.js';
@@ -35,24 +35,24 @@ export const noAbortableHandlingAroundAbort = createRule({
     abortableTest: {
       problem:
         'This checks the error from {{call}} for `{{spelling}}`, but aborting again cannot repair a failed abort (KIP-1050).',
-      help: 'Remove the branch, and {{recover}} if the abort fails.',
+      help: 'Remove the branch, and {{recover}} {{when}}.',
     },
     sharedTest: {
       problem:
         'This passes the error from {{call}} to a check for `{{spelling}}`, but aborting again cannot repair a failed abort (KIP-1050).',
-      help: 'Keep this error out of that check, and {{recover}} if the abort fails.',
+      help: 'Keep this error out of that check, and {{recover}} {{when}}.',
     },
     again: {
       problem: 'This repeats {{call}} even after {{error}}.',
-      help: 'Abort again only after a timeout, and {{recover}} if the abort still fails.',
+      help: 'Abort again only if the abort timed out, and {{recover}} {{when}}.',
     },
     anyClient: {
       problem: 'This repeats {{call}} even after {{error}}.',
-      help: 'Abort once, and {{recover}} if that fails.',
+      help: 'Abort once, and {{recover}} {{when}}.',
     },
     ended: {
       problem: '{{client}} rejects a second abort once {{call}} has failed, even with {{error}}.',
-      help: 'Abort once, and {{recover}} if that fails.',
+      help: 'Abort once, and {{recover}} {{when}}.',
     },
     neverTrue: {
       problem: 'This retry never runs, because no error from {{call}} matches its condition.',
@@ -61,7 +61,7 @@ export const noAbortableHandlingAroundAbort = createRule({
     neverTrueUnlessWrapped: {
       problem:
         'This retry never runs unless a wrapper changes the errors from {{call}}, and then the second abort fails too.',
-      help: 'Abort once, and {{recover}} if that fails.',
+      help: 'Abort once, and {{recover}} {{when}}.',
     },
   },
   fixes: {
@@ -73,7 +73,10 @@ export const noAbortableHandlingAroundAbort = createRule({
     const messageId = messageIdOf(finding);
     // The example shows best why a second abort is useless if it is an error that no abort can repair.
     const about = REPEATED_ABORT.categories.filter((category) => !leavesProducerUsable(category));
-    return messageId === 'again' || messageId === 'anyClient' ? { messageId, about } : { messageId };
+    const data = { when: `if ${breaksOnFailedSend(finding.client) ? 'a send or ' : ''}the abort has failed` };
+    return messageId === 'again' || messageId === 'anyClient'
+      ? { messageId, about, data }
+      : { messageId, data };
   },
   candidates: abortHandling,
 });

@@ -14,7 +14,7 @@ function adviceFor(finding: Finding): string {
   if (operation === 'commit') return 'Do not resend. Recreate the producer and rethrow the error.';
   return breaksOnFailedSend(client)
     ? "Abort, then send all of the transaction's records again with a new producer. Do not resend after a failed commit."
-    : "Abort, and if that succeeds, send all of the transaction's records again in a new transaction. Do not resend after a failed commit.";
+    : "Abort, then send all of the transaction's records again, with a new producer after an unknown error or a failed abort. Do not resend after a failed commit.";
 }
 
 const MESSAGE_IDS = {

@@ -1,6 +1,7 @@
 import type { Finding } from '../analysis/result.js';
 import { surfaced } from '../fixes/rules/require-application-recoverable-path.js';
 import { listedErrorsOf } from '../support/syntax/listed-errors.js';
+import { isFunction } from '../support/syntax/node-kinds.js';
 import { SKIPPED_RECOVERY } from '../taxonomy/index.js';
 import { createRule } from './create-rule.js';
 import { WHOLE_HANDLER_MESSAGES } from './whole-handler-messages.js';
@@ -24,7 +25,10 @@ function adviceFor(finding: Finding, isForUnknownErrors: boolean): string {
   if (isInConsumer) return restartAdvice(finding);
   if (endsScript) return 'Exit with a failure, for example with `process.exit(1)`.';
   const recreate = isForUnknownErrors ? 'After an unknown error, recreate' : 'Recreate';
-  return `${recreate} the producer and rethrow${recreatesProducer ? '' : ', or exit with a failure'}.`;
+  // What an error-first callback throws is an uncaught exception.
+  const passOn =
+    finding.client === 'rdkafka' && isFunction(finding.node) ? 'pass the error to your caller' : 'rethrow';
+  return `${recreate} the producer and ${passOn}${recreatesProducer ? '' : ', or exit with a failure'}.`;
 }
 
 export const requireApplicationRecoverablePath = createRule({

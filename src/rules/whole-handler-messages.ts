@@ -2,5 +2,5 @@
 export const WHOLE_HANDLER_MESSAGES = {
   checkActiveAndRethrow: 'Abort only if `{{test}}`, and rethrow `{{name}}`.{{remaining}}',
   resumeAndRethrow:
-    'Commit again after a timeout, abort a failed commit only after an abortable error, and rethrow `{{name}}`.{{remaining}}',
+    'Commit again after a timeout, do not abort a commit that has timed out, and rethrow `{{name}}`.{{remaining}}',
 };

@@ -95,7 +95,7 @@ describe('a producer that a failed commit can break', () => {
           line: 7,
           recipeCommand: 'kafka-transactions recipe --client kafkajs --js',
           message: expect.stringMatching(
-            /`this\.producer`.*Replace it with a new producer after an error/,
+            /`this\.producer`.*Recreate the producer after a failed begin/,
           ) as string,
         },
       ],

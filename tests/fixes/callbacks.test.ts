@@ -7,8 +7,8 @@ const producer = new Kafka.Producer({ 'transactional.id': 'a' });`;
 const COMMIT = 'producer.commitTransaction((error) => { if (error) console.error(error); done(); });';
 
 it.each([
-  ['app.js', `(done) { ${COMMIT} }`, /^complete: Pass/],
-  ['app.ts', `(done: (error?: unknown) => void) { ${COMMIT} }`, /^complete: Pass/],
+  ['app.js', `(done) { ${COMMIT} }`, /^partial: Pass.*still cleans up/],
+  ['app.ts', `(done: (error?: unknown) => void) { ${COMMIT} }`, /^partial: Pass.*still cleans up/],
   ['app.ts', `(done: () => void) { ${COMMIT} }`, /^none/],
   ['app.js', `() { return new Promise((done) => { ${COMMIT} }); }`, /^none/],
 ])('passes the error only to a callback that takes one: %s, %s', (file, fn, summary) => {
@@ -22,6 +22,10 @@ it.each([
   ['if (!error) return done(); producer.abortTransaction(() => done(error)); lock.release();', /^none/],
   ['if (!error) return done(); producer.abortTransaction(() => { lock.release(); done(error); });', /^none/],
   ['if (!error) return done(); producer.abortTransaction((other) => done(other ?? error));', /^none/],
+  [
+    "if (!error) return done(); console.error('commit failed, aborting'); producer.abortTransaction(() => done(error));",
+    /^complete: .*still announce an abort/,
+  ],
   ['producer.abortTransaction(() => done(error));', /^none/],
 ])('skips the abort after a commit only if that skips nothing else: %s', (body, summary) => {
   const code = `${HEAD}\nexport function end(lock, done) { producer.commitTransaction((error) => { ${body} }); }`;

@@ -58,7 +58,11 @@ export class Store {
       'send',
       "it can duplicate records. Abort, then send all of the transaction's records again with a new producer. Do not resend after a failed commit.",
     ],
-    ['abort()', 'abort', 'the second abort fails too. Abort once, and recreate the producer if that fails.'],
+    [
+      'abort()',
+      'abort',
+      'the second abort fails too. Abort once, and recreate the producer if a send or the abort has failed.',
+    ],
   ])('says that a wrapper may make a retry of %s run', (call, method, rest) => {
     const code = `import type { Transaction } from 'kafkajs';
 export async function run(tx: Transaction, record) {

@@ -461,7 +461,7 @@ export async function publish(messages) {
           suggestions: [
             {
               messageId: 'resumeAndRethrow',
-              desc: 'Commit again after a timeout, abort a failed commit only after an abortable error, and rethrow `error`. A broken producer must still be recreated.',
+              desc: 'Commit again after a timeout, do not abort a commit that has timed out, and rethrow `error`. A broken producer must still be recreated.',
             },
           ],
         },
@@ -670,7 +670,7 @@ export async function finish() {
           suggestions: [
             {
               messageId: 'resumeCommit',
-              desc: 'Commit again after a timeout, and abort a failed commit only after an abortable error. A failure of the abort is then only logged. A broken producer must still be recreated.',
+              desc: 'Commit again after a timeout, and do not abort a commit that has timed out. A failure of the abort is then only logged. A broken producer must still be recreated.',
             },
           ],
         },

@@ -214,11 +214,11 @@ new RuleTester().run('fixes of no-abortable-handling-around-abort', noAbortableH
         {
           messageId: 'sharedTest',
           message:
-            'This passes the error from `abort()` (line 13) to a check for `isTxnRequiresAbort`, but aborting again cannot repair a failed abort (KIP-1050). Keep this error out of that check, and recreate the producer if the abort fails.',
+            'This passes the error from `abort()` (line 13) to a check for `isTxnRequiresAbort`, but aborting again cannot repair a failed abort (KIP-1050). Keep this error out of that check, and recreate the producer if the abort has failed.',
           suggestions: [
             {
               messageId: 'removeBranch',
-              desc: 'Remove the check and its branch. With this client a second abort can succeed. Without it, check that the producer is replaced after a failed abort.',
+              desc: 'Remove the check and its branch. Check that the producer is replaced after a failed abort, which the retry could sometimes have repaired.',
             },
           ],
         },
@@ -321,7 +321,7 @@ new RuleTester().run('fixes of no-abortable-handling-around-abort', noAbortableH
           suggestions: [
             {
               messageId: 'abortOnce',
-              desc: 'Remove the retry, and abort once. With this client a second abort can succeed. Without it, check that the producer is replaced after a failed abort.',
+              desc: 'Remove the retry, and abort once. Check that the producer is replaced after a failed abort, which the retry could sometimes have repaired.',
             },
           ],
         },

@@ -102,7 +102,7 @@ new RuleTester().run('fixes of require-application-recoverable-path', requireApp
           suggestions: [
             {
               messageId: 'resumeAndRethrow',
-              desc: 'Commit again after a timeout, abort a failed commit only after an abortable error, and rethrow `error`. A broken producer must still be recreated.',
+              desc: 'Commit again after a timeout, do not abort a commit that has timed out, and rethrow `error`. A broken producer must still be recreated.',
             },
           ],
         },
@@ -483,7 +483,7 @@ export async function finish() {
           suggestions: [
             {
               messageId: 'callBack',
-              desc: 'Pass `error` to the callback. A broken producer must still be recreated.',
+              desc: 'Pass `error` to the callback. Check that the callback then still cleans up, does not throw, and does not resend after a failed commit. A broken producer must still be recreated.',
             },
           ],
         },

@@ -48,7 +48,7 @@ it('also resumes the commit with a client that can', () => {
   const [first, second] = offersIn(confluent(publishing('await tx.abort();', relayed)));
 
   expect(first?.desc).toBe(
-    'Commit again after a timeout, abort a failed commit only after an abortable error, and rethrow `error`. A broken producer must still be recreated.',
+    'Commit again after a timeout, do not abort a commit that has timed out, and rethrow `error`. A broken producer must still be recreated.',
   );
   expect(second).toEqual(first);
   expect(offersIn(first?.output ?? '')).toEqual([]);

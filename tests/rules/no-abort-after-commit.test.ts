@@ -305,7 +305,7 @@ export async function finish() {
           suggestions: [
             {
               messageId: 'resumeCommit',
-              desc: 'Commit again after a timeout, and abort a failed commit only after an abortable error. A failure of the abort is then only logged. A broken producer must still be recreated.',
+              desc: 'Commit again after a timeout, and do not abort a commit that has timed out. A failure of the abort is then only logged. A broken producer must still be recreated.',
               output: rdkafka(`
 export async function finish() {
   let canAbort = true;
@@ -396,7 +396,7 @@ export async function publish(messages) {
           suggestions: [
             {
               messageId: 'resumeCommit',
-              desc: 'Commit again after a timeout, and abort a failed commit only after an abortable error. A failure of the abort is then only logged. A broken producer must still be recreated.',
+              desc: 'Commit again after a timeout, and do not abort a commit that has timed out. A failure of the abort is then only logged. A broken producer must still be recreated.',
               output: confluent(`
 export async function publish(messages) {
   await producer.transaction();

@@ -133,7 +133,7 @@ export async function rollBack() {
         {
           messageId: 'anyClient',
           message:
-            'This repeats `abort()` (line 6) even after an application-recoverable error. Abort once, and recreate the producer if that fails.',
+            'This repeats `abort()` (line 6) even after an application-recoverable error. Abort once, and recreate the producer if a send or the abort has failed.',
           line: 4,
           column: 3,
           endLine: 4,
@@ -169,7 +169,7 @@ export async function rollBack() {
         {
           messageId: 'again',
           message:
-            'This repeats `abort()` (line 5) even after an application-recoverable error such as ERR__FENCED. Abort again only after a timeout, and recreate the producer if the abort still fails.',
+            'This repeats `abort()` (line 5) even after an application-recoverable error such as ERR__FENCED. Abort again only if the abort timed out, and recreate the producer if the abort has failed.',
           line: 3,
           column: 3,
           endLine: 3,
@@ -177,7 +177,7 @@ export async function rollBack() {
           suggestions: [
             {
               messageId: 'abortOnce',
-              desc: 'Remove the retry, and abort once. With this client a second abort can succeed. Without it, check that the producer is replaced after a failed abort.',
+              desc: 'Remove the retry, and abort once. Check that the producer is replaced after a failed abort, which the retry could sometimes have repaired.',
             },
           ],
         },
@@ -212,7 +212,7 @@ export async function rollBack() {
         {
           messageId: 'ended',
           message:
-            'kafkajs rejects a second abort once `abort()` (line 9) has failed, even with a producer-retriable error such as REQUEST_TIMED_OUT. Abort once, and recreate the producer if that fails.',
+            'kafkajs rejects a second abort once `abort()` (line 9) has failed, even with a producer-retriable error such as REQUEST_TIMED_OUT. Abort once, and recreate the producer if a send or the abort has failed.',
           line: 7,
           column: 5,
           endLine: 7,
@@ -245,7 +245,7 @@ export async function publish(messages) {
         {
           messageId: 'again',
           message:
-            'This repeats `abort()` (line 4) even after an application-recoverable error such as PRODUCER_FENCED. Abort again only after a timeout, and recreate the producer if the abort still fails.',
+            'This repeats `abort()` (line 4) even after an application-recoverable error such as PRODUCER_FENCED. Abort again only if the abort timed out, and recreate the producer if a send or the abort has failed.',
           line: 6,
           column: 11,
           endLine: 6,
@@ -264,7 +264,7 @@ export async function publish(messages) {
         {
           messageId: 'again',
           message:
-            'This repeats `abort()` (line 3) even after an application-recoverable error such as ERR__FENCED. Abort again only after a timeout, and recreate the producer if the abort still fails.',
+            'This repeats `abort()` (line 3) even after an application-recoverable error such as ERR__FENCED. Abort again only if the abort timed out, and recreate the producer if the abort has failed.',
           line: 3,
           column: 31,
           endLine: 3,
@@ -272,7 +272,7 @@ export async function publish(messages) {
           suggestions: [
             {
               messageId: 'abortOnce',
-              desc: 'Remove the retry, and abort once. With this client a second abort can succeed. Without it, check that the producer is replaced after a failed abort.',
+              desc: 'Remove the retry, and abort once. Check that the producer is replaced after a failed abort, which the retry could sometimes have repaired.',
             },
           ],
         },
@@ -292,7 +292,7 @@ export async function publish(messages) {
         {
           messageId: 'abortableTest',
           message:
-            'This checks the error from `abortTransaction()` (line 3) for `isTxnRequiresAbort`, but aborting again cannot repair a failed abort (KIP-1050). Remove the branch, and recreate the producer if the abort fails.',
+            'This checks the error from `abortTransaction()` (line 3) for `isTxnRequiresAbort`, but aborting again cannot repair a failed abort (KIP-1050). Remove the branch, and recreate the producer if the abort has failed.',
           line: 4,
           column: 18,
           endLine: 4,
@@ -300,7 +300,7 @@ export async function publish(messages) {
           suggestions: [
             {
               messageId: 'removeBranch',
-              desc: 'Remove the check and its branch. With this client a second abort can succeed. Without it, check that the producer is replaced after a failed abort.',
+              desc: 'Remove the check and its branch. Check that the producer is replaced after a failed abort, which the retry could sometimes have repaired.',
             },
           ],
         },
@@ -341,7 +341,7 @@ export async function publish(messages) {
         {
           messageId: 'abortableTest',
           message:
-            'This checks the error from `abort()` (line 8) for `TransactionAbortableException`, but aborting again cannot repair a failed abort (KIP-1050). Remove the branch, and recreate the producer if the abort fails.',
+            'This checks the error from `abort()` (line 8) for `TransactionAbortableException`, but aborting again cannot repair a failed abort (KIP-1050). Remove the branch, and recreate the producer if a send or the abort has failed.',
           line: 10,
           column: 11,
           endLine: 10,
@@ -363,7 +363,7 @@ export async function publish(messages) {
         {
           messageId: 'abortableTest',
           message:
-            'This checks the error from `abort()` (line 3) for `120`, but aborting again cannot repair a failed abort (KIP-1050). Remove the branch, and recreate the producer if the abort fails.',
+            'This checks the error from `abort()` (line 3) for `120`, but aborting again cannot repair a failed abort (KIP-1050). Remove the branch, and recreate the producer if the abort has failed.',
           line: 4,
           column: 9,
           endLine: 4,
@@ -371,7 +371,7 @@ export async function publish(messages) {
           suggestions: [
             {
               messageId: 'removeBranch',
-              desc: 'Remove the check and its branch. With this client a second abort can succeed. Without it, check that the producer is replaced after a failed abort.',
+              desc: 'Remove the check and its branch. Check that the producer is replaced after a failed abort, which the retry could sometimes have repaired.',
             },
           ],
         },
@@ -396,7 +396,7 @@ export class Orders {
         {
           messageId: 'abortableTest',
           message:
-            'This checks the error from `abort()` (line 6) for `TRANSACTION_ABORTABLE`, but aborting again cannot repair a failed abort (KIP-1050). Remove the branch, and recreate the producer if the abort fails.',
+            'This checks the error from `abort()` (line 6) for `TRANSACTION_ABORTABLE`, but aborting again cannot repair a failed abort (KIP-1050). Remove the branch, and recreate the producer if a send or the abort has failed.',
           line: 8,
           column: 11,
           endLine: 8,

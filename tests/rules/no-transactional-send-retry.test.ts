@@ -306,7 +306,7 @@ export async function publish(messages) {
         {
           messageId: 'loop',
           message:
-            "This repeats `send()` (line 7) in the same transaction after a producer-retriable error such as ERR_REQUEST_TIMED_OUT, which can duplicate records. Abort, and if that succeeds, send all of the transaction's records again in a new transaction. Do not resend after a failed commit.",
+            "This repeats `send()` (line 7) in the same transaction after a producer-retriable error such as ERR_REQUEST_TIMED_OUT, which can duplicate records. Abort, then send all of the transaction's records again, with a new producer after an unknown error or a failed abort. Do not resend after a failed commit.",
           line: 5,
           column: 3,
           endLine: 5,
@@ -376,7 +376,7 @@ export async function publish(messages) {
         {
           messageId: 'loop',
           message:
-            "This repeats `produce()` (line 5) in the same transaction after a producer-retriable error such as ERR_REQUEST_TIMED_OUT, which can duplicate records. Abort, and if that succeeds, send all of the transaction's records again in a new transaction. Do not resend after a failed commit.",
+            "This repeats `produce()` (line 5) in the same transaction after a producer-retriable error such as ERR_REQUEST_TIMED_OUT, which can duplicate records. Abort, then send all of the transaction's records again, with a new producer after an unknown error or a failed abort. Do not resend after a failed commit.",
           line: 6,
           column: 75,
           endLine: 6,

@@ -307,7 +307,7 @@ export function finish(done) {
         {
           messageId: 'swallowed',
           message:
-            'This handler swallows application-recoverable errors from `commitTransaction()` (line 3), which leave the producer unusable. Recreate the producer and rethrow, or exit with a failure.',
+            'This handler swallows application-recoverable errors from `commitTransaction()` (line 3), which leave the producer unusable. Recreate the producer and pass the error to your caller, or exit with a failure.',
           line: 3,
           column: 37,
           endLine: 3,
@@ -316,12 +316,12 @@ export function finish(done) {
           suggestions: [
             {
               messageId: 'callBack',
-              desc: 'Pass `error` to the callback. A broken producer must still be recreated.',
+              desc: 'Pass `error` to the callback. Check that the callback then still cleans up, does not throw, and does not resend after a failed commit. A broken producer must still be recreated.',
               output: rdkafka(`
 export function finish(done) {
   producer.commitTransaction(10000, (error) => {
     if (error) console.error(error);
-    done(error);
+    done(error || undefined);
   });
 }
 `),

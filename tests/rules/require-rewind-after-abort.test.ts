@@ -285,7 +285,7 @@ run().catch(() => process.exit(1));`);
 const SET_MODE =
   "Set `mode: 'committed'`, and `fallbackMode: 'earliest'` for partitions without a committed offset.";
 
-new RuleTester().run('a Platformatic consumer that relies on a restart', requireRewindAfterAbort, {
+new RuleTester().run('require-rewind-after-abort with a restart of Platformatic', requireRewindAfterAbort, {
   valid: [
     ...["mode: 'committed'", "mode: 'manual', offsets", 'mode: process.env.MODE', '...loadOptions()'].map(
       (options) => ({ name: `has ${options}`, code: restarting(options) }),

@@ -75,7 +75,7 @@ it('keeps every message within three sentences and about 300 characters', () => 
     call: '`sendOffsets()` (line 120)',
     error: 'a producer-retriable error such as REQUEST_TIMED_OUT',
     advice:
-      "Abort, and if that succeeds, send all of the transaction's records again in a new transaction. Do not resend after a failed commit.",
+      "Abort, then send all of the transaction's records again with a new producer. Do not resend after a failed commit.",
     place: 'line 120',
     at: 'on line 120',
     remaining: ' A broken producer must still be recreated.',

@@ -104,7 +104,7 @@ export function keptProducerNotes(
     kind: 'kept-producer',
     file: source.name,
     line,
-    message: `A failed commit can leave ${producer} unusable, and this code keeps it. Replace it with a new producer after an error, unless every caller then exits.`,
+    message: `A failed commit can leave ${producer} unusable, and this code keeps it. Recreate the producer after a failed begin, send, commit or abort, unless every caller then exits.`,
     ...recipePointer('page', client, source, invocation),
   }));
 }

@@ -110,6 +110,13 @@ function reportLines(report: Report, width: number, paint: Paint): string[] {
   return [headOf(report, paint), ...body.map((line) => INDENT + line)];
 }
 
+/** A handler that connects the new producer itself keeps the old one if that connect fails, as it does during an outage. */
+const HOW_TO_RECREATE =
+  'To recreate a producer: clear its variable, close it, and let the next transaction create and connect a new one.';
+
+const asksForNewProducer = ({ message }: { readonly message: string }): boolean =>
+  /recreate the producer|a new producer/i.test(message);
+
 /** Each report with its labelled source lines, then each note with its places. */
 export function terminalText(
   { reports, notes }: CheckResult,
@@ -127,7 +134,10 @@ export function terminalText(
         .map((note) => INDENT + withVisibleControls(notePlace(note))),
       ...recipeLines(first, width - INDENT.length, paint).map((line) => INDENT + line),
     ]),
-    rule ? [withVisibleControls(`To read about a rule: ${invocation} rule ${rule}`)] : [],
+    [
+      ...(rule ? [withVisibleControls(`To read about a rule: ${invocation} rule ${rule}`)] : []),
+      ...([...reports, ...notes].some(asksForNewProducer) ? wrapped(HOW_TO_RECREATE, width) : []),
+    ],
   ];
   return paragraphs.map((lines) => (lines.length > 0 ? `${lines.join('\n')}\n\n` : '')).join('');
 }

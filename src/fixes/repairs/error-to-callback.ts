@@ -3,7 +3,7 @@
  *
  *     producer.commitTransaction((error) => {
  *       if (error) console.error(error);
- *       done(); // becomes done(error)
+ *       done(null); // becomes done(error)
  *     });
  */
 import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
@@ -11,7 +11,7 @@ import { isAbsentValue, isFunction, type FunctionNode } from '../../support/synt
 import { parametersOf } from '../../support/syntax/parameters.js';
 import { variableOf } from '../../support/syntax/variables.js';
 import { nodesIn } from '../../support/syntax/walk.js';
-import { DELIBERATE, SAFE } from '../applicability.js';
+import { CALLBACK_GETS_ERROR, DELIBERATE } from '../applicability.js';
 import { isPromiseCall } from '../calls.js';
 import type { FixContext, Source, Unnamed } from '../candidate.js';
 import { inserted, replaced } from '../editing/change.js';
@@ -31,8 +31,10 @@ export function errorToCallback({ sourceCode, target }: FixContext, fn: Function
   const [first] = call.arguments;
   if (first && !isAbsentValue(first)) return [];
   if (target.isTyped && !acceptsError(sourceCode, definition.name.typeAnnotation?.typeAnnotation)) return [];
-  const edit = first ? replaced(first.range, error.name) : inserted(call.range[1] - 1, error.name);
-  const applicability = explainsSwallowing(sourceCode, fn) ? DELIBERATE : SAFE;
+  // After a success the client passes `null`, and the callback must get what it got before.
+  const argument = first?.type === T.Literal ? error.name : `${error.name} || undefined`;
+  const edit = first ? replaced(first.range, argument) : inserted(call.range[1] - 1, argument);
+  const applicability = explainsSwallowing(sourceCode, fn) ? DELIBERATE : CALLBACK_GETS_ERROR;
   return [{ change: [edit], applicability, data: { name: error.name } }];
 }
 

@@ -9,6 +9,7 @@ import { AST_NODE_TYPES as T, type TSESTree } from '../../../support/syntax/estr
 import { isFunction, type FunctionNode } from '../../../support/syntax/node-kinds.js';
 import { hasOwnThis } from '../../../support/syntax/own-this.js';
 import { discardOf } from '../../../support/syntax/promise-chain.js';
+import { MENTIONS_ABORT, NEEDS_REVIEW } from '../../applicability.js';
 import { directOperationsAt, operationsIn } from '../../calls.js';
 import type { Candidate, FixContext } from '../../candidate.js';
 import { namesIn, sharesVariables } from '../../editing/names.js';
@@ -40,7 +41,15 @@ export function abortIfRequired(context: FixContext, commit: TSESTree.Node): Can
   if (!report) return [];
   const test = `${error.name}.isTxnRequiresAbort`;
   const guard = conditional(sourceCode, `!${test}`, `return ${sourceCode.getText(report)}`);
-  return [{ change: prepended(sourceCode, statement, guard), messageId: 'checkActive', data: { test } }];
+  const isAnnounced = mentionsRollback(sourceCode, statementsBefore(statement, error.range[1]));
+  return [
+    {
+      change: prepended(sourceCode, statement, guard),
+      messageId: 'checkActive',
+      data: { test },
+      applicability: isAnnounced ? MENTIONS_ABORT : NEEDS_REVIEW,
+    },
+  ];
 }
 
 /** Whether a `return` before a statement skips nothing else. */
