@@ -1,6 +1,6 @@
 repos:
   - repo: REPOSITORY_URL
-    rev: 8d4b2c62b05318fe61a2fd5ab0bdc77f782f3be5
+    rev: 93e106717e7665ce9eae51262a4199c80401bac6
     hooks:
       - id: kafka-transactions
         args: [--fix]
