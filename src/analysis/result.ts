@@ -135,7 +135,7 @@ export type Callee =
 
 /** A limit that stopped the analysis of a transaction. */
 export interface ReachedLimit {
-  readonly kind: 'states' | 'depth' | 'steps' | 'nesting' | 'files' | 'size';
+  readonly kind: 'states' | 'depth' | 'steps' | 'rows' | 'nesting' | 'files' | 'size';
   /** The limit, if it is a fixed number. */
   readonly maximum?: number | undefined;
   /** Where it was reached, or the call or import that leads there. The `Program` if there is no better place. */

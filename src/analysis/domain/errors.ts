@@ -77,6 +77,8 @@ export interface Choice {
   readonly mask: bigint;
   /** The handler that had caught the error then. */
   readonly handler: Site | undefined;
+  /** Where the classifier that made the test then supplied its default, and for which variants. */
+  readonly fallback?: { readonly site: Site; readonly mask: bigint } | undefined;
 }
 
 /** One origin of an error. States that differ only in origins are joined, so that an error has many. */
@@ -179,7 +181,12 @@ export function joinChoices(a: readonly Choice[], b: readonly Choice[]): readonl
   for (const choice of b) {
     const index = joined.findIndex(({ site, side }) => site === choice.site && side === choice.side);
     const known = joined[index];
-    if (known) joined[index] = { ...known, mask: known.mask | choice.mask };
+    if (known)
+      joined[index] = {
+        ...known,
+        mask: known.mask | choice.mask,
+        fallback: known.fallback ?? choice.fallback,
+      };
     else joined.push(choice);
   }
   return joined.slice(-MAX_CHOICES);

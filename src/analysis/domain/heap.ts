@@ -9,6 +9,8 @@ export interface HeapObject {
    */
   readonly kind: 'record' | 'list' | 'map' | 'cell' | 'deferred' | 'patch';
   readonly fields: ReadonlyMap<string, Value>;
+  /** The keys of a map, by the names of its fields. They tell `47` from `'47'`. */
+  readonly keys: ReadonlyMap<string, Value> | undefined;
   /** The elements of a list in order if it is exact; otherwise the values that its elements may have. */
   readonly items: readonly Value[];
   /** For a `deferred`: its executor takes no `reject`, so that it can only be fulfilled. */
@@ -40,6 +42,7 @@ export function heapObject(kind: HeapObject['kind'], parts: Partial<HeapObject> 
   return {
     kind,
     fields: parts.fields ?? NO_FIELDS,
+    keys: parts.keys,
     items,
     isExact: parts.isExact ?? true,
     isOpen: parts.isOpen ?? false,

@@ -32,8 +32,8 @@ export interface Precision {
 /** How many states with one key are kept apart by the exceptions that no transaction has seen, and by the exits of a `finally` block. */
 const CROWDED_STATES = 4;
 
-/** How many states with one key are kept apart by the classes of their errors, whatever the precision. */
-const MAX_ERROR_CLASSES = 12;
+/** How many states with one key are kept apart by the classes of their errors, whatever the precision. A table may have a row for each error. */
+const MAX_ERROR_CLASSES = 96;
 
 /** What a join may give up. Each includes those before it. */
 const Loss = { Unknowns: 0, Constants: 1, Control: 2 } as const;
@@ -202,6 +202,16 @@ class Join {
   }
 
   #elements(a: HeapObject, b: HeapObject): HeapObject | undefined {
+    // As after `ROWS.filter((row) => row.code === error.code)`, the elements may name the class of the error.
+    if (
+      a.isExact &&
+      b.isExact &&
+      a.isNonEmpty &&
+      b.isNonEmpty &&
+      this.#isPrecise &&
+      haveDisjointErrors(this.a, this.b)
+    )
+      return undefined;
     const items = union(a.items, b.items);
     const isProgress = a.isProgress || b.isProgress;
     if (
@@ -315,6 +325,7 @@ export class StateSet {
   readonly #groups = new Map<string, State[]>();
   /** The states that were added or have grown since the last {@link take}. */
   readonly #fresh = new Set<State>();
+  /** The number of states. Those that only divide the variants of an error between them count as one. */
   size = 0;
   /** The steps that comparing states, their heaps and their faults has taken. */
   work = 0;
@@ -333,9 +344,9 @@ export class StateSet {
     const loss = this.#lossFor(state, group.length);
     if (this.#joinInto(group, state, Loss.Unknowns)) return;
     if (loss !== Loss.Unknowns && this.#joinInto(group, state, loss)) return;
+    if (group.length === 0 || !group.every((known) => haveDisjointErrors(known, state))) this.size++;
     group.push(state);
     this.#fresh.add(state);
-    this.size++;
   }
 
   /** What may be given up to keep a state from being added to `count` others with its key. */
@@ -352,6 +363,8 @@ export class StateSet {
         continue;
       const join = new Join(this.values, this.site, loss, known, state);
       const joined = join.states(this.live);
+      // Telling the rows of a table apart by their registers takes next to no time.
+      if (!joined && join.size === 0 && haveDisjointErrors(known, state)) continue;
       this.work += 1 + Math.floor(join.size / ENTRIES_PER_STEP);
       if (!joined) continue;
       for (const { faults } of state.errors) this.work += faults.length;

@@ -21,7 +21,9 @@ type NamedOperator =
 
 type Test = '!' | '===' | '<' | 'nullish' | 'instanceof' | 'any' | 'predicate';
 
-type Computation = '+' | 'template' | 'typeof' | 'counter' | 'typed' | 'holding' | 'either' | 'deep';
+/** `verbatim` is the value of an error's field, without the aliases that a comparison of that field accepts. */
+type Computation =
+  'verbatim' | '+' | 'template' | 'typeof' | 'counter' | 'typed' | 'holding' | 'either' | 'deep';
 
 type Source = 'unknown' | 'unread' | 'arguments' | 'this' | 'volatile' | 'module' | 'library' | 'error';
 

@@ -20,6 +20,8 @@ export const Flag = {
   Countdown: 32,
   /** A number that a classifier or a table has given for an error. It names a class of errors, and counts nothing. */
   ErrorClass: 64,
+  /** The rows of a table that is too large to evaluate. */
+  Oversized: 128,
 } as const;
 
 /** The flags of the values that may record a transaction's progress. */

@@ -21,8 +21,10 @@ import { applySurfaceSetting, callLogger, isFormatting, writtenPath } from './lo
 import type { Invocation, Machine, Model } from './machine.js';
 import { afterNext } from './middleware.js';
 import { load, outcomesOf, resolveObject } from './objects.js';
+import { isClassified } from './results.js';
 import { memberName } from './shapes.js';
 import { hasWrites } from './skipped-effects.js';
+import { resolveTable } from './tables.js';
 import {
   callThrough,
   callUnknown,
@@ -187,13 +189,26 @@ const isModelObject = (state: State, value: Value): boolean =>
   [value, state.get(value)?.prototype].some((one) => one?.kind === 'object' && isModelCode(one.site.at));
 
 /** The methods that search a table. An imported one is resolved if it is asked about an error, as in `FATAL.has(error.type)`. */
-const LOOK_UP = /^(?:has|get|includes|indexOf|test|some|every|find)$/;
+const LOOK_UP = /^(?:has|get|includes|indexOf|test|exec|some|every|find|findIndex|findLast|hasOwnProperty)$/;
 
-export function callMethod(m: Machine, key: Value, original: Invocation): Outcome[] {
+/** The methods with which one table is built from another. */
+const TRAVERSAL = /^(?:map|flatMap|filter|reduce|forEach|concat|entries|keys|values|join)$/;
+
+export function callMethod(m: Machine, given: Value, original: Invocation): Outcome[] {
+  // In `HANDLERS[category]()`, the table and the key may be imported.
+  const isDispatch =
+    typeof original.code?.callee === 'number' && (given.taint !== 0 || isClassified(original.state));
+  const key = isDispatch ? m.force(original.state, given) : given;
   const name = nameOf(key);
   const isErrorLookUp =
-    original.state.errors.length > 0 && LOOK_UP.test(name) && receivesTrackedValue(m, original);
-  const written = isErrorLookUp ? m.force(original.state, original.receiver) : original.receiver;
+    original.state.errors.length > 0 &&
+    LOOK_UP.test(name) &&
+    (receivesTrackedValue(m, original) || isClassified(original.state));
+  const isTableMethod = original.receiver.kind === 'term' && (isErrorLookUp || TRAVERSAL.test(name));
+  const table = isTableMethod
+    ? resolveTable(m, original.state, original.receiver, original)
+    : original.receiver;
+  const written = isErrorLookUp || isDispatch ? m.force(original.state, table) : table;
   const receiver = resolveObject(m, original.state, written);
   if (isNullish(receiver)) return endPath(m, original, 'nullish');
   const call = receiver === original.receiver ? original : { ...original, receiver };

@@ -2,7 +2,7 @@
 import { heapObject } from '../domain/heap.js';
 import { reachable } from '../domain/reachability.js';
 import { isActive } from '../domain/sessions.js';
-import { returning, type Outcome, type State } from '../domain/state.js';
+import { returning, type Outcome } from '../domain/state.js';
 import type { Closure } from '../domain/values.js';
 import { isModelCode } from '../project/project.js';
 import { allocate, UNROLLING } from './collections.js';
@@ -17,6 +17,7 @@ import { load, outcomesOf } from './objects.js';
 import { runAsync } from './promises.js';
 import { isRecursive } from './recursion.js';
 import { summarised } from './summaries.js';
+import { isSetUp, writtenRowsOf } from './tables.js';
 import {
   callUnknown,
   receivesTrackedValue,
@@ -32,6 +33,9 @@ import {
  */
 const UNRELATED_LIMITS = { size: 120, depth: 2, depthInHandler: 4 };
 
+/** A longer function is executed too if it does little but write out a table, with at most this many instructions for each row. */
+const INSTRUCTIONS_PER_ROW = 5;
+
 /** Whether a function of the project is a logger. One from another file is a logger whether or not its module has been loaded. */
 function isProjectLogger(m: Machine, { fn }: Closure, call: Invocation, path: readonly string[]): boolean {
   if (m.models.isDeclaredLogger(path)) return true;
@@ -43,16 +47,13 @@ function isProjectLogger(m: Machine, { fn }: Closure, call: Invocation, path: re
 }
 
 /** Whether a function that has nothing to do with transactions is executed. In a handler it may classify or report the error. */
-function isWorthEntering(
-  { fn }: Closure,
-  state: State,
-  unrelatedDepth: number,
-  isReaction: boolean,
-): boolean {
-  if (isReaction) return unrelatedDepth <= UNRELATED_LIMITS.depthInHandler;
+function isWorthEntering(m: Machine, { fn }: Closure, call: Invocation, unrelatedDepth: number): boolean {
+  const { state } = call;
+  if (mayReact(m, call)) return unrelatedDepth <= UNRELATED_LIMITS.depthInHandler;
   return (
     unrelatedDepth <= UNRELATED_LIMITS.depth &&
-    fn.instructionCount <= UNRELATED_LIMITS.size &&
+    (fn.instructionCount <= UNRELATED_LIMITS.size ||
+      (isSetUp(m, state, call) && fn.instructionCount <= INSTRUCTIONS_PER_ROW * writtenRowsOf(fn))) &&
     (!fn.isAsync || state.sessions.some(isActive))
   );
 }
@@ -70,7 +71,11 @@ function markAsHandler(m: Machine, { fn }: Closure, { state, site, args }: Invoc
 function unrelatedDepthOf(m: Machine, { fn }: Closure, call: Invocation): number {
   const { frame } = call;
   const isNeeded = fn.kind === 'constructor' || m.project.isRelevant(fn) || m.wiring?.has(fn) === true;
-  return !frame || isNeeded || receivesTrackedValue(m, call) ? 0 : frame.unrelatedDepth + 1;
+  if (!frame || isNeeded || receivesTrackedValue(m, call)) return 0;
+  // The callback of `TABLE.map()` is the body of a loop, and no deeper than its caller.
+  return call.round && isModelCode(call.site.at)
+    ? Math.max(1, frame.unrelatedDepth)
+    : frame.unrelatedDepth + 1;
 }
 
 /**
@@ -108,7 +113,7 @@ function outcomesIfSkipped(
     m.expose(state, m.values.bound(closure, call.receiver, call.args), { kind: 'exported' });
     return callUnknown(m, closure, call, false);
   }
-  if (unrelatedDepth > 0 && !isWorthEntering(closure, state, unrelatedDepth, mayReact(m, call)))
+  if (unrelatedDepth > 0 && !isWorthEntering(m, closure, call, unrelatedDepth))
     return callUnknown(m, closure, call, mayReact(m, call));
   if (isDetachedAgain(m, closure, call)) return callUnknown(m, closure, call, false);
   return isRecursive(m, closure, call) ? cutRecursion(m, closure, call) : undefined;
@@ -124,7 +129,8 @@ function enter(m: Machine, closure: Closure, call: Invocation, unrelatedDepth: n
   if (!m.isMuted && !m.previous) m.entered.add(fn);
   m.wiring?.entered(fn);
   m.coverage.called(fn, m.isMuted);
-  if (!isModelCode(fn.at) && isModelCode(site.at)) markAsHandler(m, closure, call);
+  if (!isModelCode(fn.at) && isModelCode(site.at) && !m.models.isMatcher(site.at))
+    markAsHandler(m, closure, call);
   const run = (): Outcome[] => summarised(m, closure, call, () => execute(m, closure, call, unrelatedDepth));
   if (fn.isAsync) return runAsync(m, state, site, run);
   const outcomes = run();

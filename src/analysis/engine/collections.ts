@@ -8,13 +8,16 @@ import { Flag, rootsOf, shapeOf, union, type Ref, type Term, type Value } from '
 import type { Location } from '../ir/instructions.js';
 import { isModelCode } from '../project/project.js';
 import { age, hasIsolatedFailure, markBounded, undoAging } from './error-flow.js';
-import type { Machine } from './machine.js';
+import { MAX_ROWS } from './limits.js';
+import type { Machine, Position } from './machine.js';
 import { itemShape } from './shapes.js';
+import { isSetUp } from './tables.js';
 
 /** A list keeps at most this many items that the analysis does not track. Further ones are represented by one unknown element. */
 const MAX_UNTRACKED_ITEMS = 24;
 
-const MAX_UNROLLED = 48;
+/** The longest list that a loop goes through one by one, unless it is a table. */
+export const MAX_UNROLLED = 48;
 
 /** Marks a path that is unrolling a loop over a list whose elements are all known. */
 export const UNROLLING = newMark();
@@ -37,7 +40,7 @@ export function entriesOf(m: Machine, state: State, { site }: Ref, object: HeapO
   const items = [...object.fields].map(([name, value]) => {
     const key = name.startsWith('[')
       ? m.values.term('key', rootsOf(digest(m.values, state, value)))
-      : m.values.constant(name);
+      : (object.keys?.get(name) ?? m.values.constant(name));
     return allocate(
       m,
       state,
@@ -51,16 +54,20 @@ export function entriesOf(m: Machine, state: State, { site }: Ref, object: HeapO
   });
 }
 
+/** Allocates the list that iterating over a map gives. Undefined for any other value, and for a map without known entries. */
+export function pairsOf(m: Machine, state: State, source: Value): Value | undefined {
+  const object = state.get(source);
+  return object?.kind === 'map' && object.fields.size > 0 && source.kind === 'object'
+    ? allocate(m, state, source.site.child(entriesOf, source.site.at), entriesOf(m, state, source, object))
+    : undefined;
+}
+
 /** The values that iterating over `source` gives. */
 export function elementsOf(m: Machine, state: State, source: Value): Elements {
   const object = state.get(source);
+  const pairs = pairsOf(m, state, source);
+  if (pairs) return elementsOf(m, state, pairs);
   const whole = digest(m.values, state, source);
-  if (object?.kind === 'map' && object.fields.size > 0 && source.kind === 'object')
-    return elementsOf(
-      m,
-      state,
-      allocate(m, state, source.site.child(entriesOf, source.site.at), entriesOf(m, state, source, object)),
-    );
   if (object?.kind !== 'list') {
     const element = elementOf(m, whole, object?.shape ?? shapeOf(source));
     return { items: [element], isExact: false, roots: [element], digest: whole };
@@ -81,6 +88,21 @@ export function append(list: HeapObject, value: Value): HeapObject {
   if (list.items.length >= MAX_UNTRACKED_ITEMS && value.kind !== 'promise' && value.taint === 0)
     return { ...list, isExact: false, isOpen: true, isNonEmpty: true };
   return { ...list, items: [...list.items, value], isNonEmpty: true };
+}
+
+/** Like {@link append}, but a table that is being built keeps all its rows in order. */
+export function appendRow(
+  m: Machine,
+  state: State,
+  list: HeapObject,
+  row: Value,
+  position: Position,
+): HeapObject {
+  const isBuilding = position.round !== undefined || (!position.isInLoop && isSetUp(m, state, position));
+  if (!isBuilding || !list.isExact || row.kind === 'promise') return append(list, row);
+  if (list.items.length < MAX_ROWS) return { ...list, items: [...list.items, row], isNonEmpty: true };
+  const rest = m.values.term('unknown', [], { flags: Flag.Oversized });
+  return { ...list, items: [...list.items.filter(isTracked), rest], isExact: false, isOpen: true };
 }
 
 export interface ListItem {
@@ -140,12 +162,14 @@ export interface Step {
 }
 
 /** Advances an iterator. A collection of unknown size is assumed to have at least one element. */
-export function advance(m: Machine, state: State, iterator: Value, site: Site): Step[] {
+export function advance(m: Machine, state: State, iterator: Value, site: Site, isTable: boolean): Step[] {
   if (iterator.kind !== 'cursor') return [{ state }];
   const { index, source } = iterator;
-  const all = elementsOf(m, state, source);
+  const list = state.get(source);
+  const all =
+    isTable && list?.isExact ? { items: list.items, isExact: true, roots: [] } : elementsOf(m, state, source);
   // A long list of untracked data is not unrolled. One unknown element represents all of them.
-  const isLong = all.items.length > MAX_UNROLLED && !all.items.some((item) => isTracked(item));
+  const isLong = !isTable && all.items.length > MAX_UNROLLED && !all.items.some((item) => isTracked(item));
   const element = isLong ? elementOf(m, source) : undefined;
   const { items, isExact, roots } = element ? { items: [element], isExact: false, roots: [element] } : all;
   const at = (path: State, position: number): Step[] => {
@@ -154,7 +178,6 @@ export function advance(m: Machine, state: State, iterator: Value, site: Site): 
   };
   markBounded(state);
 
-  const list = state.get(source);
   const size = list ? sizeOf(m, state, source, list) : m.values.field(source, 'length');
   if (index === 0 && size.kind === 'term')
     state.facts = [...state.facts.slice(-MAX_FACTS), { term: size, holds: true, site }];

@@ -2,6 +2,7 @@
 import type { Site } from '../domain/sites.js';
 import { MAX_FACTS, type State } from '../domain/state.js';
 import { Flag, type Term, type Value } from '../domain/values.js';
+import { noteOversizedTable } from './limits.js';
 import type { Machine } from './machine.js';
 import { isMissing, isTruthy } from './operators.js';
 
@@ -40,6 +41,7 @@ export function assume(m: Machine, state: State, condition: Value, site: Site): 
     const [yes, no] = assume(m, state, operand, site);
     return [no, yes];
   }
+  if (condition.taint !== 0 && condition.flags & Flag.Oversized) noteOversizedTable(m, state, site);
   const known = knownTruthOf(state, condition);
   if (known !== undefined) return known ? [state, undefined] : [undefined, state];
   const [yes, no] = state.errors.some(({ bit }) => bit & condition.taint)

@@ -20,14 +20,17 @@ import {
   type Terminator,
 } from '../ir/instructions.js';
 import { liveRegisters } from '../ir/liveness.js';
+import { loopsOf } from '../ir/loop-shapes.js';
 import { isModelCode } from '../project/project.js';
 import { branch } from './branches.js';
 import { advance, allocate, listOf } from './collections.js';
+import { noteReturnedDefault } from './defaults.js';
 import { onBackEdge, onThrow } from './error-flow.js';
 import { applyContract, isUnderContract, originOf } from './imported-calls.js';
 import { MAX_STATES, noteLimit } from './limits.js';
-import type { Frame, Invocation, Machine, Position } from './machine.js';
+import type { Frame, Invocation, Machine, Position, Round } from './machine.js';
 import { noteClassification, noteResult } from './results.js';
+import { TableLoops } from './table-loops.js';
 import { transfer, valueOf } from './transfer.js';
 
 /** In a function with more instructions, paths without an open transaction or an error are joined at once. */
@@ -41,7 +44,9 @@ const byErrorCount = (a: State, b: State): number => a.errors.length - b.errors.
 
 class Execution {
   readonly #waiting: (State[] | undefined)[] = [];
-  readonly #headers = new Map<Block, StateSet>();
+  readonly #headers = new Map<string, StateSet>();
+  /** Undefined in a function without loops. */
+  readonly #tables: TableLoops | undefined;
   readonly #returns: State[] = [];
   readonly #throws: State[] = [];
   #next = 0;
@@ -49,7 +54,10 @@ class Execution {
   constructor(
     private readonly m: Machine,
     private readonly frame: Frame,
-  ) {}
+  ) {
+    const loops = loopsOf(frame.closure.fn);
+    this.#tables = loops.size > 0 ? new TableLoops(m, frame, loops) : undefined;
+  }
 
   run(state: State): Outcome[] {
     const { blocks } = this.frame.closure.fn;
@@ -60,7 +68,8 @@ class Execution {
       const block = blocks[index];
       if (!states || !block) continue;
       this.#waiting[index] = undefined;
-      for (const joined of this.#join(block, states)) this.#runFrom(block, 0, joined);
+      const merged = block.isLoopHeader ? this.#joinAtHeader(block, states) : this.#join(block, states);
+      for (const joined of merged) this.#runFrom(block, 0, joined);
     }
     if (this.m.fuel <= 0)
       for (const waiting of this.#waiting.flatMap((states) => states ?? []))
@@ -85,15 +94,25 @@ class Execution {
     });
   }
 
-  #join(block: Block, states: State[]): State[] {
+  #joinAtHeader(block: Block, states: State[]): State[] {
+    const byRound = new Map<string, State[]>();
+    for (const state of states) {
+      const key = this.#tables?.keyAt(block, state) ?? String(block.index);
+      if (!byRound.get(key)?.push(state)) byRound.set(key, [state]);
+    }
+    return [...byRound].flatMap(([key, group]) => this.#join(block, group, key));
+  }
+
+  /** @param key - For a loop's header, the key under which its states are kept. */
+  #join(block: Block, states: State[], key = ''): State[] {
     const [first] = states;
     if (first && states.length === 1 && !block.isLoopHeader && first.heap.size < 2 * first.liveSize + 48)
       return states;
     const { fn } = this.frame.closure;
     const live = liveRegisters(block, fn);
     const site = this.frame.site.child(block, fn.at);
-    const set = this.#headers.get(block) ?? this.#newSet(site, live, states);
-    if (block.isLoopHeader) this.#headers.set(block, set);
+    const set = this.#headers.get(key) ?? this.#newSet(site, live, states);
+    if (block.isLoopHeader) this.#headers.set(key, set);
     for (const state of states) {
       if (block.isLoopHeader || state.heap !== first?.heap || state === first)
         this.#collect(state, live, true);
@@ -132,12 +151,13 @@ class Execution {
     else this.#throws.push(state);
   }
 
-  #position(block: Block, code: { readonly at: Location }): Position {
+  #position(block: Block, code: { readonly at: Location }, round?: Round): Position {
     const { frame } = this;
     const isModel = isModelCode(code.at);
     return {
       site: frame.site.child(code, code.at),
       frame,
+      round,
       isInTry: frame.isInTry || (!isModel && block.handler !== undefined),
       isInLoop: frame.isInLoop || block.isInLoop,
     };
@@ -149,12 +169,19 @@ class Execution {
     const { instructions } = block;
     const isTopLevel = frame.closure.fn.kind === 'module' && !block.handler && !state.isBusy;
     let code: Instruction | undefined;
-    const at = (): Position => this.#position(block, code ?? frame.closure.fn);
+    const tables = this.#tables;
+    const round = tables ? tables.roundAt(block, state) : frame.round;
+    const at = (): Position => {
+      const position = this.#position(block, code ?? frame.closure.fn, round);
+      return round && tables && code
+        ? { ...position, site: tables.siteIn(round, block, code, position.site) }
+        : position;
+    };
     for (let index = start; (code = instructions[index]); index++) {
       // A call costs one more step for each pending promise, because the engine searches that list.
       m.fuel -= code.op === 'call' ? 1 + state.pending.length : 1;
       const before = code.op === 'call' && isTopLevel && state.errors.length === 0 ? state.fork() : undefined;
-      const result = transfer(m, state, code, frame, at);
+      const result = tables?.count(block, state, code, at) ?? transfer(m, state, code, frame, at);
       // A top-level call such as `await runForever()` may never return normally. Continue from the state before it, so that
       // later declarations are still analysed.
       if (
@@ -188,13 +215,20 @@ class Execution {
     const { m, frame } = this;
     if (!isModelCode(site.at)) state.lastReturn = site.at === frame.closure.fn.at ? undefined : site;
     noteResult(m, state, frame, value, site);
+    noteReturnedDefault(m, state, frame, value, site);
     state.registers[EXCEPTION] = noteClassification(m, state, value, site);
     this.#returns.push(state);
   }
 
-  #advance(state: State, code: Extract<Terminator, { op: 'next' }>, site: Site): void {
-    const iterator = valueOf(this.m, state, code.iterator);
-    for (const { state: path, next } of advance(this.m, state, iterator, site)) {
+  #advance(block: Block, code: Extract<Terminator, { op: 'next' }>, state: State): void {
+    const position = this.#position(block, code);
+    const { site } = position;
+    const given = valueOf(this.m, state, code.iterator);
+    const [iterator, isTable] =
+      given.kind === 'cursor' && this.#tables
+        ? this.#tables.iterate(block, state, given, position)
+        : [given, false];
+    for (const { state: path, next } of advance(this.m, state, iterator, site, isTable)) {
       if (iterator.kind === 'cursor') this.m.events.iterated(path, iterator.source, site, !next);
       path.registers[code.iterator] = next?.iterator;
       path.registers[code.to] = next?.item;
@@ -223,7 +257,7 @@ class Execution {
         break;
       }
       case 'next':
-        this.#advance(state, code, this.#position(block, code).site);
+        this.#advance(block, code, state);
         break;
       case 'resume': {
         const token = valueOf(m, state, code.token);
@@ -260,6 +294,7 @@ export function execute(m: Machine, closure: Closure, call: Invocation, unrelate
     depth: (parent?.depth ?? 0) + 1,
     unrelatedDepth,
     origin: originOf(m, closure, call),
+    round: call.round,
     isInTry,
     isInLoop,
   };

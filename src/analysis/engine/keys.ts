@@ -1,23 +1,26 @@
 /* Property keys, and reading a property whose key is not a constant. */
-import type { HeapObject } from '../domain/heap.js';
-import { returning, type Outcome, type State } from '../domain/state.js';
-import { Flag, isErrorPath, shapeOf, type Term, type Value } from '../domain/values.js';
-import { elementsOf } from './collections.js';
-import { assume } from './conditions.js';
+import { heapObject, type HeapObject } from '../domain/heap.js';
+import type { Outcome, State } from '../domain/state.js';
+import { Flag, shapeOf, type Value } from '../domain/values.js';
+import { allocate, elementsOf } from './collections.js';
 import { age } from './error-flow.js';
+import { MAX_ROWS } from './limits.js';
 import type { Machine, Position } from './machine.js';
-import { equals } from './operators.js';
-import { asErrorClass } from './results.js';
+import { isTableCode, resolveTable } from './tables.js';
 import { forkOver } from './variables.js';
 
 /** The name under which a key is stored. An unknown key has a name of its own, so that the same key finds the same value. */
 export function nameOf(key: Value): string {
   if (key.kind === 'constant') return String(key.value);
+  if (key.flags & Flag.Oversized) return `[${key.id} oversized]`;
   const shape = shapeOf(key);
   return shape?.is === 'library' && shape.name.startsWith('Symbol.') ? shape.name : `[${key.id}]`;
 }
 
 export const isComputed = (name: string): boolean => name.startsWith('[');
+
+/** Whether a key comes from a table that is too large to evaluate. */
+export const isOversizedKey = (name: string): boolean => name.endsWith(' oversized]');
 
 /** The hidden field that holds the setter of a property. The property's own name is left to its getter. */
 export const setterField = (name: string): string => `[set ${name}]`;
@@ -26,32 +29,21 @@ export const setterField = (name: string): string => `[set ${name}]`;
 export const fieldFor = (key: Value, value: Value): string =>
   value.kind === 'closure' && value.fn.kind === 'setter' ? setterField(nameOf(key)) : nameOf(key);
 
-/**
- * Reads `table[error.code]`. The path forks for each entry, with the errors that match its key, and once more for the errors
- * that match none.
- */
-export function lookUpByError(
-  m: Machine,
-  state: State,
-  object: HeapObject,
-  key: Term,
-  { site }: Position,
-): Outcome[] {
-  const outcomes: Outcome[] = [];
-  let rest: State | undefined = state;
-  for (const [name, value] of object.fields) {
-    if (!rest) break;
-    const test = equals(m, key, m.values.constant(/^-?\d+$/.test(name) ? Number(name) : name));
-    if (test.kind === 'term') m.events.tested(rest, test, site, false);
-    const [yes, no] = assume(m, rest, test, site.child(value, site.at));
-    if (yes) outcomes.push(returning(yes, asErrorClass(m, value)));
-    rest = no;
-  }
-  return rest ? [...outcomes, returning(rest, m.values.undefined)] : outcomes;
-}
-
 export const hasConstantKeys = (object: HeapObject): boolean =>
   !object.isOpen && ![...object.fields.keys()].some(isComputed);
+
+/** The list of the keys of a table. Those of other objects stay unknown, so that loops over them are not unrolled. */
+export function keysOf(m: Machine, state: State, source: Value, position: Position): Value | undefined {
+  const address = resolveTable(m, state, source, position);
+  const table = address.kind === 'object' ? (state.heap.get(address) ?? state.get(address)) : undefined;
+  if ((table?.kind !== 'record' && table?.kind !== 'map') || table.prototype || !hasConstantKeys(table))
+    return undefined;
+  // `delete` is modelled as storing `undefined`.
+  if ([...table.fields.values()].includes(m.values.undefined) || !isTableCode(m, state, position))
+    return undefined;
+  const items = [...table.fields.keys()].map((name) => table.keys?.get(name) ?? m.values.constant(name));
+  return allocate(m, state, position.site, heapObject('list', { items }));
+}
 
 /** A look-up with an unknown key forks for each entry only if the table has at most this many. */
 const MAX_DISPATCH = 8;
@@ -66,15 +58,13 @@ export function loadComputed(
   address: Value,
   object: HeapObject,
   key: Value,
-  position: Position,
 ): Value | Outcome[] {
-  if (isErrorPath(key) && object.kind === 'record' && hasConstantKeys(object))
-    return lookUpByError(m, state, object, key, position);
   const choices = object.kind === 'list' ? object.items : [...object.fields.values()];
   const isData =
     choices.every(({ kind }) => kind === 'constant') || choices.length > MAX_DISPATCH || key.taint !== 0;
   if (isData || object.isOpen)
     return m.values.term('index', [address, key], {
+      flags: object.items.length > MAX_ROWS ? Flag.Oversized : 0,
       shape: object.shape?.is === 'list' ? object.shape.item() : undefined,
     });
   // With a counter as the key, as in `records[i]`, each iteration reads a different element.

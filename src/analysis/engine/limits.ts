@@ -8,6 +8,8 @@ import type { Invocation, Limit, Machine, PathEnd } from './machine.js';
 /** The most states that one block keeps apart. */
 export const MAX_STATES = 256;
 export const MAX_CALL_DEPTH = 64;
+/** The most rows of a table that a loop goes through one by one. Kafka has about 130 error codes. */
+export const MAX_ROWS = 200;
 
 /** @param fn - The function that the path would have executed. */
 export function noteLimit(m: Machine, kind: Limit['kind'], site: Site, state: State, fn: IrFunction): void {
@@ -20,6 +22,11 @@ export function noteLimit(m: Machine, kind: Limit['kind'], site: Site, state: St
     site,
     mayHideMistake: isBusy || (fn.at.file === m.project.linted.file && namesBegin(fn)),
   });
+}
+
+/** Records that an error is looked up in a table that was too large to evaluate. */
+export function noteOversizedTable(m: Machine, { errors }: State, site: Site): void {
+  if (errors.some(({ table }) => table)) m.limits.push({ kind: 'rows', site, mayHideMistake: true });
 }
 
 /** Ends a path that reaches no exit. Nothing is concluded from it, and `explain` gives the reason. */

@@ -12,6 +12,18 @@ import type { EntryKind } from './entry-kinds.js';
 import type { Summaries } from './summaries.js';
 import type { Wiring } from './wiring.js';
 
+/** One iteration of a loop over a constant table. */
+export interface Round {
+  /** The index of the row. */
+  readonly index: number;
+  /** Tells it from the other rounds of its loop, and of the loops around it in the same function. */
+  readonly key: string;
+  /** Whether the loop has an error to look for. Otherwise it may build another table. */
+  readonly isSearch: boolean;
+  /** The {@link Machine.fuel} at which the outermost of the loops has spent its allowance. */
+  readonly minFuel: number;
+}
+
 /** One activation of a function. */
 export interface Frame {
   readonly closure: Closure;
@@ -32,6 +44,8 @@ export interface Frame {
    * file.
    */
   readonly origin: 'linted' | 'imported' | 'detached';
+  /** The round in which it was called. */
+  readonly round: Round | undefined;
   /** Whether a caller is inside a `try` block, or a loop. */
   readonly isInTry: boolean;
   readonly isInLoop: boolean;
@@ -41,6 +55,7 @@ export interface Frame {
 export interface Position {
   readonly site: Site;
   readonly frame: Frame | undefined;
+  readonly round?: Round | undefined;
   readonly isInTry: boolean;
   readonly isInLoop: boolean;
 }
@@ -124,7 +139,7 @@ export interface Exit {
 }
 
 export interface Limit {
-  readonly kind: 'states' | 'depth' | 'steps';
+  readonly kind: 'states' | 'depth' | 'steps' | 'rows';
   readonly site: Site;
   /** The path that reached the limit had an open transaction or an error in flight, or was in a function of the linted file that may begin a transaction. */
   readonly mayHideMistake: boolean;
@@ -210,6 +225,10 @@ export interface Host {
 export interface Models {
   /** The implementation of a library function, or of a built-in method: `list.push`, `map.get`, `unknown.then`. */
   find(name: string): Model | undefined;
+  /** A constant table that a library exports. */
+  dataOf(m: Machine, name: string): Value | undefined;
+  /** Whether a location is in the model of a pattern matcher, whose callbacks are branches and not handlers. */
+  isMatcher(at: Location): boolean;
   /** How a framework calls the functions that one of its functions or decorators registers; undefined for any other. */
   entryKindOf(name: string, file: string): EntryKind | undefined;
   /** The same for a call such as `app.post('/orders', handler)`, where the origin of `app` is unknown. */

@@ -18,10 +18,12 @@ import { append, elementsOf, sizeOf } from './collections.js';
 import { errorsIn, mark } from './error-flow.js';
 import { fieldFor, hasConstantKeys, isComputed, loadComputed, nameOf, setterField } from './keys.js';
 import { endPath } from './limits.js';
+import { readByError, rowsFor, selectsAny } from './look-ups.js';
 import type { Machine, Position } from './machine.js';
 import { spreadWith } from './object-literals.js';
 import { memberShape } from './shapes.js';
 import { initialValues, publish } from './shared-state.js';
+import { isConstantColumn } from './tables.js';
 import { closureIn, forkOver, onSharedStore } from './variables.js';
 
 const instances = oncePer<Machine, [], Map<Value, Value>>(() => new Map());
@@ -158,6 +160,7 @@ function loadShared(
   const isMethod = value?.kind === 'closure' && value.fn.kind !== 'arrow' && !object.fields.has(name);
   const writers = isMethod ? [] : m.project.propertyWriters(name);
   if (isMethod || (writers.length === 0 && !shape)) return undefined;
+  if (isConstantColumn(m, address, name)) return undefined;
   if (value && writers.length > 0) m.events.readShared(value);
   const closureOf = (fn: IrFunction): Value | undefined => methodAround(m, state, address, fn);
   const values = initialValues(m, { address, field: name, initial: value, writers, shape, closureOf }).map(
@@ -193,15 +196,26 @@ function isBuiltInMember(address: Value, { kind }: HeapObject, name: string): bo
   return name in (kind === 'deferred' ? Promise.prototype : Object.prototype);
 }
 
-/** The value of `key in address`; undefined if it is not certain. */
-export function hasProperty(m: Machine, state: State, key: Value, address: Value): boolean | undefined {
+/** The value of `key in owner`; undefined if it is not certain. */
+export function hasProperty(
+  m: Machine,
+  state: State,
+  key: Value,
+  owner: Value,
+  { site }: Position,
+): Value | undefined {
+  const address = key.taint === 0 ? owner : m.force(state, owner);
+  const rows = state.get(address)?.kind === 'record' ? rowsFor(m, state, address, key, site) : undefined;
+  if (rows) return selectsAny(m, rows);
   const object = key.kind === 'constant' && address.kind === 'object' ? state.get(address) : undefined;
   if (object?.kind !== 'record' || object.prototype || !hasConstantKeys(object)) return undefined;
   const name = nameOf(key);
   if (state.shared.has(address) && m.project.propertyWriters(name).length > 0) return undefined;
   const value = object.fields.get(name);
   // `delete` is modelled as storing `undefined`, so that value does not show whether the key exists.
-  return value === m.values.undefined || isBuiltInMember(address, object, name) ? undefined : !!value;
+  return value === m.values.undefined || isBuiltInMember(address, object, name)
+    ? undefined
+    : m.values.constant(!!value);
 }
 
 function mayExist(m: Machine, { address, object, name, shape, unknownBase, isShared }: Field): boolean {
@@ -228,7 +242,11 @@ function loadFromObject(
   const { value, unknownBase } = lookUp(state, address, name);
   if (value?.kind === 'closure' && value.fn.kind === 'getter')
     return m.call(value, { ...position, state, receiver: address, args: [] });
-  if (!value && isComputed(name)) return loadComputed(m, state, address, object, key, position);
+  if (!value && isComputed(name))
+    return (
+      (object.kind === 'map' ? undefined : readByError(m, state, address, key, position.site)) ??
+      loadComputed(m, state, address, object, key)
+    );
   if (!value && name === 'prototype' && address.kind === 'closure') return addPrototype(m, state, address);
   const isShared = state.shared.has(address) && state.heap.get(address)?.kind !== 'record';
   const field = {

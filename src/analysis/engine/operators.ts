@@ -15,7 +15,7 @@ import {
 } from '../domain/values.js';
 import { age } from './error-flow.js';
 import type { Machine } from './machine.js';
-import { asErrorClass } from './results.js';
+import { asErrorClass, isClassified } from './results.js';
 
 /** The name of the model that applies a method's decorator. */
 export const DECORATE_METHOD = 'decorate method';
@@ -31,6 +31,7 @@ export function isObject(value: Value): boolean {
     value.op === 'wrapped' ||
     value.op === 'resource' ||
     value.op === 'library' ||
+    nameIn(value, 'operator') === 'regexp' ||
     shapeOf(value)?.is === 'member'
   );
 }
@@ -94,7 +95,8 @@ export function equals(m: Machine, left: Value, right: Value): Value {
 
 function isLess(m: Machine, a: Value, b: Value): Value {
   const [left, right] = [numberOf(a), numberOf(b)];
-  if (left !== undefined && right !== undefined) return m.values.constant(left < right, Flag.Numeric);
+  if (left !== undefined && right !== undefined)
+    return m.values.constant(left < right, (a.flags | b.flags) & Flag.ErrorClass ? 0 : Flag.Numeric);
   if (left !== undefined && left < (minimumOf(b) ?? -Infinity)) return m.values.constant(true, Flag.Numeric);
   if (right !== undefined && right <= (minimumOf(a) ?? -Infinity))
     return m.values.constant(false, Flag.Numeric);
@@ -117,6 +119,8 @@ function isInstance(m: Machine, state: State, value: Value, constructor: Value):
   const prototype =
     constructor.kind === 'closure' ? state.get(constructor)?.fields.get('prototype') : undefined;
   if (value.kind === 'constant') return m.values.constant(false);
+  if (nameIn(value, 'operator') === 'regexp' && libraryNameOf(constructor) === 'RegExp')
+    return m.values.constant(true);
   if (value.kind === 'term')
     return value.op === 'resource' && value.shape?.is === 'library'
       ? m.values.constant(false)
@@ -176,8 +180,7 @@ function bitwise(m: Machine, operator: '&' | '|', a: Value, b: Value): Value {
  */
 function resolveOperand(m: Machine, state: State, value: Value, other: Value): Value {
   if (other.taint !== 0) return m.force(state, value);
-  const isClassified = state.errors.some(({ faults }) => faults.some(({ choices }) => choices.length > 0));
-  if (!isClassified || !isImportedConstant(value)) return value;
+  if (!isImportedConstant(value) || !isClassified(state)) return value;
   if (other.kind === 'constant') return m.force(state, value);
   return isImportedConstant(other) ? asErrorClass(m, m.force(state, value)) : value;
 }

@@ -15,6 +15,10 @@ export const asErrorClass = (m: Machine, value: Value): Value =>
     ? m.values.constant(value.value, Flag.ErrorClass)
     : value;
 
+/** Whether the path has tested an error, so that a constant may name the class of that error. */
+export const isClassified = ({ errors }: State): boolean =>
+  errors.some(({ faults }) => faults.some(({ choices }) => choices.length > 0));
+
 /**
  * Detects a classifier: a function that tests its caller's error and returns a constant, as in `return error.retriable ? RETRY :
  * FAIL`. Records that choice on the error, and returns the result.
@@ -22,10 +26,10 @@ export const asErrorClass = (m: Machine, value: Value): Value =>
 export function noteClassification(m: Machine, state: State, result: Value, site: Site): Value {
   if (state.errors.length === 0 || result.kind !== 'constant' || isNullish(result) || isModelCode(site.at))
     return result;
-  const isClassified = ({ choices, handler }: Fault): boolean =>
+  const isClassifiedHere = ({ choices, handler }: Fault): boolean =>
     choices.at(-1)?.site.chain.some(({ caller }) => caller === site.caller) === true &&
     handler?.caller !== site.caller;
-  const errors = errorsWhere(state, ({ faults }) => faults.some(isClassified));
+  const errors = errorsWhere(state, ({ faults }) => faults.some(isClassifiedHere));
   updateFaults(state, errors, ({ choices, mask, handler }) => ({
     choices: joinChoices(choices, [{ site, side: undefined, mask, handler }]),
   }));

@@ -12,15 +12,18 @@ import {
 } from '../ir/instructions.js';
 import { isModelCode } from '../project/project.js';
 import { allocate, elementsOf, listOf } from './collections.js';
+import { noteAlternative } from './defaults.js';
 import { errorsIn, mark, onCatch } from './error-flow.js';
-import { nameOf } from './keys.js';
+import { keysOf, nameOf } from './keys.js';
 import { endPath } from './limits.js';
 import type { Frame, Invocation, Machine, Position } from './machine.js';
 import { objectOf } from './object-literals.js';
 import { assignProperty, hasProperty, load } from './objects.js';
 import { evaluate, step } from './operators.js';
 import { awaitValue } from './promises.js';
+import { isClassified } from './results.js';
 import { lazyType, resolveType } from './shapes.js';
+import { resolveTable } from './tables.js';
 import { escape } from './unknown-calls.js';
 import { newClosure, readVariable, writeVariable } from './variables.js';
 
@@ -33,14 +36,27 @@ function invocationOf(m: Machine, state: State, code: Call, position: Position):
   const args: Value[] = [];
   let rest: Value | undefined;
   for (const { value: operand, isSpread } of code.args) {
-    const value = valueOf(m, state, operand);
+    const given = valueOf(m, state, operand);
+    const value = isSpread ? resolveTable(m, state, given, position) : given;
     const elements = isSpread ? elementsOf(m, state, value) : undefined;
     if (elements && !elements.isExact) rest ??= value;
     else args.push(...(elements?.items ?? [value]));
   }
-  const { site, frame, isInTry, isInLoop } = position;
+  const { site, frame, round, isInTry, isInLoop } = position;
   const receiver = valueOf(m, state, code.receiver);
-  return { site, frame, isInTry, isInLoop, state, receiver, args, rest, code, isNew: code.form === 'new' };
+  return {
+    site,
+    frame,
+    round,
+    isInTry,
+    isInLoop,
+    state,
+    receiver,
+    args,
+    rest,
+    code,
+    isNew: code.form === 'new',
+  };
 }
 
 /**
@@ -69,8 +85,9 @@ function primitive(
   state: State,
   operator: string,
   args: readonly Value[],
-  { site }: Position,
+  position: Position,
 ): Value {
+  const { site } = position;
   const [first = m.values.undefined, second = first] = args;
   const object = state.get(first);
   if (operator === 'yield') escape(m, state, args, site);
@@ -79,8 +96,13 @@ function primitive(
     return object.isExact
       ? allocate(m, state, site, heapObject('list', { items: object.items.slice(Number(nameOf(second))) }))
       : first;
-  const isPresent = operator === 'in' ? hasProperty(m, state, first, second) : undefined;
-  if (isPresent !== undefined) return m.values.constant(isPresent);
+  const known =
+    operator === 'in'
+      ? hasProperty(m, state, first, second, position)
+      : operator === 'keys'
+        ? keysOf(m, state, first, position)
+        : undefined;
+  if (known) return known;
   const value = evaluate(m, state, operator, args, site);
   const hidden =
     value.kind === 'term' && args.some(({ kind }) => kind === 'object') ? errorsIn(m, state, args) : 0;
@@ -99,9 +121,10 @@ function withType(m: Machine, state: State, value: Value, code: InstructionOf<'h
   return m.values.typed(value, shape);
 }
 
-function newObject(m: Machine, state: State, code: InstructionOf<'object'>, { site }: Position): Value {
+function newObject(m: Machine, state: State, code: InstructionOf<'object'>, position: Position): Value {
+  const { site } = position;
   const properties = code.properties.map(({ key, value, at }) => ({
-    key: key === undefined ? undefined : valueOf(m, state, key),
+    key: key === undefined ? undefined : resolveTable(m, state, valueOf(m, state, key), position),
     value: valueOf(m, state, value),
     at,
   }));
@@ -114,12 +137,31 @@ function newObject(m: Machine, state: State, code: InstructionOf<'object'>, { si
   return allocate(m, state, site, { ...object, types, prototype });
 }
 
-function newList(m: Machine, state: State, code: InstructionOf<'list'>, { site }: Position): Value {
-  const items = code.items.map((item) => ({ ...item, value: valueOf(m, state, item.value) }));
+function newList(m: Machine, state: State, code: InstructionOf<'list'>, position: Position): Value {
+  const items = code.items.map((item) => {
+    const value = valueOf(m, state, item.value);
+    return { ...item, value: item.isSpread ? resolveTable(m, state, value, position) : value };
+  });
   const parts = items.map(({ value }) => value);
   if (items.some(({ isSpread }) => isSpread) && !isModelCode(code.at))
     mark(state, errorsIn(m, state, parts), Status.Stored);
-  return allocate(m, state, site, listOf(m, state, items));
+  return allocate(m, state, position.site, listOf(m, state, items));
+}
+
+/** In `POLICIES[category]` and `ROWS.length`, the table and the key may be imported. */
+function loadProperty(
+  m: Machine,
+  state: State,
+  code: InstructionOf<'load'>,
+  position: Position,
+): Value | Outcome[] {
+  const object = valueOf(m, state, code.object);
+  const key = valueOf(m, state, code.key);
+  if (typeof code.key !== 'number' && code.key.constant !== 'length')
+    return load(m, state, object, key, position);
+  const resolve = (value: Value): Value =>
+    key.taint !== 0 || isClassified(state) ? m.force(state, value) : resolveTable(m, state, value, position);
+  return load(m, state, resolve(object), resolve(key), position);
 }
 
 /** Executes an instruction. Gives its result, or its outcomes if the path may fork; undefined if it has no result. */
@@ -134,6 +176,7 @@ export function transfer(
   const get = (operand: Operand): Value => valueOf(m, state, operand);
   switch (code.op) {
     case 'move':
+      noteAlternative(m, state, frame, code, get(code.from));
       return get(code.from);
     case 'token':
       return values.completion(1n << BigInt(code.index), code.isReturn);
@@ -156,9 +199,16 @@ export function transfer(
     case 'import':
       return m.import(state, code.specifier, code.name, code.at.file);
     case 'load':
-      return load(m, state, get(code.object), get(code.key), at());
+      return loadProperty(m, state, code, at());
     case 'store':
-      return assignProperty(m, state, get(code.object), get(code.key), get(code.from), at());
+      return assignProperty(
+        m,
+        state,
+        get(code.object),
+        resolveTable(m, state, get(code.key), at()),
+        get(code.from),
+        at(),
+      );
     case 'object':
       return newObject(m, state, code, at());
     case 'list':
@@ -187,7 +237,7 @@ export function transfer(
     case 'hasType':
       return withType(m, state, get(code.from), code);
     case 'iterate': {
-      const source = get(code.from);
+      const source = resolveTable(m, state, get(code.from), at());
       return isNullish(source) ? endPath(m, { state, site: at().site }, 'nullish') : values.cursor(0, source);
     }
     case 'catch': {

@@ -34,7 +34,8 @@ function selectsCode(value: Value): boolean {
 
 /**
  * Creates a closure. In an unrolled loop such as `for (const name of ['a', 'b']) on(name, () => handlers[name]())`, each closure
- * gets its own copy of the strings and functions that it captures, so the next iteration does not overwrite them.
+ * gets its own copy of the strings and functions that it captures, so the next iteration does not overwrite them. In a
+ * loop over a table, it gets its own copy of the row's data too.
  */
 export function newClosure(
   m: Machine,
@@ -45,13 +46,16 @@ export function newClosure(
 ): Value {
   let site = frame.site.child(fn, fn.at);
   for (const scope of frame.scopes) if (scope instanceof Iteration) site = site.child(scope, fn.at);
-  if (!(state.marks & UNROLLING) || state.isBusy || !at().isInLoop)
+  const position = state.isBusy ? undefined : at();
+  const isRow = position?.round !== undefined && position.round !== frame.round;
+  if (!isRow && !(state.marks & UNROLLING && position?.isInLoop))
     return m.values.closure(fn, frame.scopes, site);
   const kept = new Map<Variable, Value>();
   for (const variable of fn.captures) {
     const isConstant = variable.depth === fn.depth - 1 && variable.writeCount === 1;
     const value = isConstant ? state.heap.get(cellOf(m, frame.site, variable))?.items[0] : undefined;
-    if (!value || !selectsCode(value)) continue;
+    if (!value || !(selectsCode(value) || (isRow && value.kind !== 'closure' && value.kind !== 'bound')))
+      continue;
     kept.set(variable, value);
     site = site.child(variable, fn.at).child(value, fn.at);
   }

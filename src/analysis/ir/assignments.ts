@@ -53,7 +53,7 @@ export function lowerBinding(b: Builder, target: TSESTree.Node, value: Operand):
       lowerBinding(
         b,
         target.left,
-        lowerShortCircuit(b, 'default', value, target, () => b.expression(target.right)),
+        lowerShortCircuit(b, 'default', value, [target, target.right], () => b.expression(target.right)),
       );
       break;
     case T.ObjectPattern: {
@@ -102,7 +102,7 @@ export function lowerAssignment(
   const operator = node.operator.slice(0, -1);
   if (operator === '&&' || operator === '||' || operator === '??') {
     const place = placeOf(b, node.left);
-    return lowerShortCircuit(b, operator, place.get(), node.left, () => {
+    return lowerShortCircuit(b, operator, place.get(), [node.left, node.right], () => {
       const value = right();
       b.isAssigning = true;
       place.set(value, typeof value === 'object');

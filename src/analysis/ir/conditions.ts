@@ -36,7 +36,7 @@ export function lowerShortCircuit(
   b: Builder,
   operator: string,
   left: Operand,
-  node: TSESTree.Node,
+  [node, rightNode]: readonly [TSESTree.Node, TSESTree.Node],
   right: () => Operand,
 ): Register {
   const at = b.at(node);
@@ -51,7 +51,8 @@ export function lowerShortCircuit(
         : to;
   const [yes, no] = operator === '||' ? [done, evaluate] : [evaluate, done];
   b.end({ op: 'branch', test, yes, no, at }, evaluate);
-  b.emit({ op: 'move', to, from: right(), at });
+  const alternative = operator === '&&' ? undefined : { at: b.at(rightNode), isFallback: true };
+  b.emit({ op: 'move', to, from: right(), alternative, at });
   b.enter(done);
   return to;
 }
@@ -60,10 +61,19 @@ export function lowerConditional(b: Builder, node: TSESTree.ConditionalExpressio
   const [yes, no, done] = [b.newBlock(), b.newBlock(), b.newBlock()];
   const to = b.temporary();
   const at = b.at(node);
+  const lowerSide = (side: TSESTree.Node): void => {
+    b.emit({
+      op: 'move',
+      to,
+      from: b.expression(side),
+      alternative: { at: b.at(side), isFallback: false },
+      at,
+    });
+  };
   lowerCondition(b, node.test, { yes, no, next: yes });
-  b.emit({ op: 'move', to, from: b.expression(node.consequent), at });
+  lowerSide(node.consequent);
   b.end({ op: 'jump', target: done }, no);
-  b.emit({ op: 'move', to, from: b.expression(node.alternate), at });
+  lowerSide(node.alternate);
   b.enter(done);
   return to;
 }

@@ -112,7 +112,7 @@ export function lowerExpression(b: Builder, node: TSESTree.Node, options?: Funct
     case T.BinaryExpression:
       return b.prim(node.operator, [b.expression(node.left), b.expression(node.right)], node);
     case T.LogicalExpression:
-      return lowerShortCircuit(b, node.operator, b.expression(node.left), node.left, () =>
+      return lowerShortCircuit(b, node.operator, b.expression(node.left), [node.left, node.right], () =>
         b.expression(node.right, options),
       );
     case T.ConditionalExpression:

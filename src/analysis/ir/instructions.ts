@@ -77,7 +77,13 @@ export interface Call {
 }
 
 export type Instruction = { readonly at: Location } & (
-  | { readonly op: 'move'; readonly to: Register; readonly from: Operand }
+  | {
+      readonly op: 'move';
+      readonly to: Register;
+      readonly from: Operand;
+      /** Set if the value is one side of `?:`, or a fallback such as the right side of `??`. */
+      readonly alternative?: { readonly at: Location; readonly isFallback: boolean } | undefined;
+    }
   /** Sets a completion register: it tells a shared `finally` block where control goes next. */
   | { readonly op: 'token'; readonly to: Register; readonly index: number; readonly isReturn: boolean }
   | { readonly op: 'read'; readonly to: Register; readonly variable: Variable }

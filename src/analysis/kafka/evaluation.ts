@@ -2,13 +2,13 @@
 import { isShapeless } from '../../clients/error-shapes.js';
 import { type ErrorLayer, type ErrorVariant } from '../../clients/index.js';
 import { categoryOfError } from '../../clients/overrides.js';
+import { CONVERSIONS } from '../domain/conversions.js';
 import {
   fieldNameOf,
   isErrorPath,
   libraryNameOf,
   nameIn,
   shapeOf,
-  textOf,
   type Term,
   type Value,
 } from '../domain/values.js';
@@ -17,6 +17,7 @@ import type { Primitive } from '../ir/instructions.js';
 import { categoryOfCode, type Settings } from '../../settings.js';
 import { isCanonicalName, isRowId, supersOf } from '../../taxonomy/index.js';
 import { memberOf } from './api.js';
+import { searchFor } from './regular-expressions.js';
 import { isRunnerErrorClass, runnerErrorOf } from './runner-error.js';
 
 /** The message of an error, or a text that is made from it. Its words are not known. */
@@ -37,6 +38,9 @@ const known = (value: Primitive): Concrete => ({ value });
 const isTruthy = (value: Concrete): boolean | undefined =>
   value && ('value' in value ? Boolean(value.value) : true);
 const primitiveOf = (value: Concrete): Primitive => (value && 'value' in value ? value.value : undefined);
+
+const isDescription = (value: Concrete): boolean =>
+  value !== undefined && ('isText' in value || 'layer' in value);
 
 /** The fields that name an error. KIP-1050's Java names are understood in them with every client. */
 const NAMING_FIELDS: ReadonlySet<string | undefined> = new Set(['name', 'type', 'code', 'errno']);
@@ -75,9 +79,6 @@ const NOT_FOUND: Readonly<Record<string, Primitive>> = {
   test: false,
   exec: null,
 };
-
-/** The methods that make a text of their receiver. */
-const TO_TEXT: ReadonlySet<string> = new Set(['toString', 'toLowerCase', 'toUpperCase', 'trim']);
 
 export class Evaluation {
   constructor(
@@ -165,50 +166,64 @@ export class Evaluation {
     return layer ? { layer, depth: layers.length } : known(null);
   }
 
-  #regExpTest(regExp: Value | undefined, input: Concrete): Concrete {
-    if (regExp?.kind !== 'term' || nameIn(regExp, 'operator') !== 'regexp' || !input || !('value' in input))
+  /** The position of a regular expression's first match in a text, or -1. */
+  #search(regExp: Value | undefined, text: string): number | undefined {
+    if (regExp?.kind !== 'term' || nameIn(regExp, 'operator') !== 'regexp' || regExp.taint !== 0)
       return undefined;
-    const [source = '', flags] = regExp.args.map(textOf);
-    // Only alternatives of plain words are run: any other pattern of the user's might not terminate.
-    return /^[\w^$|()?: ]*$/.test(source)
-      ? known(new RegExp(source, flags).test(String(input.value)))
-      : undefined;
+    const parts = regExp.args.map((arg) => primitiveOf(this.of(arg)));
+    if (!parts.every((part) => typeof part === 'string') || text.includes('\n')) return undefined;
+    const [source = '', flags = ''] = parts;
+    return searchFor(regExp, source, flags).search?.(text);
   }
 
-  #textTest(name: string, [subject, argument]: readonly Value[]): Concrete {
-    const [searched, pattern] =
-      name === 'test' || name === 'exec' ? [argument, subject] : [subject, argument];
-    if (this.of(searched) === TEXT && pattern?.taint === 0) return this.#undecided(NOT_FOUND[name]);
-    if (name === 'test') return this.#regExpTest(subject, this.of(argument));
-    const [text, part] = [this.of(subject), this.of(argument)].map(primitiveOf);
-    if (typeof text !== 'string' || typeof part !== 'string') return undefined;
-    return name === 'includes' || name === 'startsWith' || name === 'endsWith'
-      ? known(text[name](part))
-      : undefined;
+  #textTest(name: string, [subject, argument, start]: readonly Value[]): Concrete {
+    const isOfPattern = name === 'test' || name === 'exec';
+    const [searched, pattern] = isOfPattern ? [argument, subject] : [subject, argument];
+    const input = this.of(searched);
+    if (input === TEXT && pattern?.taint === 0) return this.#undecided(NOT_FOUND[name]);
+    if (!input || !('value' in input) || start) return undefined;
+    const text = isOfPattern ? String(input.value) : input.value;
+    if (typeof text !== 'string') return undefined;
+    if (name === 'includes' || name === 'startsWith' || name === 'endsWith' || name === 'indexOf') {
+      const part = primitiveOf(this.of(pattern));
+      return typeof part === 'string' ? known(text[name](part)) : undefined;
+    }
+    const index = this.#search(pattern, text);
+    if (index === undefined) return undefined;
+    // `true` stands for the array of a match, whose elements stay undecided.
+    return known(index < 0 ? NOT_FOUND[name] : name === 'search' ? index : true);
   }
 
-  /** A text that is made from the error itself, or from its message. */
-  #textOf(parts: readonly (Value | undefined)[]): Concrete {
-    const isDescription = (part: Concrete): boolean =>
-      part !== undefined && ('isText' in part || 'layer' in part);
-    return parts.some((part) => isDescription(this.of(part))) ? TEXT : undefined;
+  /** A template or a sum. If it contains the error itself or its message, its words are not known. */
+  #concatenated({ op, args }: Term): Concrete {
+    const parts = args.map((arg) => this.of(arg));
+    if (parts.some(isDescription)) return TEXT;
+    const values = parts.flatMap((part) => (part && 'value' in part ? [part.value] : []));
+    const isText = op === 'template' || values.some((value) => typeof value === 'string');
+    return isText && values.length === args.length ? known(values.map(String).join('')) : undefined;
+  }
+
+  #converted({ op, name, args }: Term): Concrete {
+    const [subject, other] = op === 'built-in' ? args.slice(1) : args;
+    const operand = this.of(subject);
+    if (isDescription(operand)) return name === 'Number' ? undefined : TEXT;
+    const result =
+      operand && 'value' in operand && !other ? CONVERSIONS.get(name)?.(operand.value) : undefined;
+    return result === undefined ? undefined : known(result);
   }
 
   /** A built-in method, function or operator. */
-  #computed({ name, args }: Term): Concrete {
+  #computed(term: Term): Concrete {
+    const { name, args } = term;
     const [first, second] = args;
     if (Object.hasOwn(NOT_FOUND, name)) return this.#textTest(name, args);
-    if (TO_TEXT.has(name)) return this.#textOf(args);
+    if (CONVERSIONS.has(name)) return this.#converted(term);
     if (name === 'findBy') return this.#findBy(args.map((arg) => this.of(arg)));
-    if (name === 'in') {
-      const key = String(primitiveOf(this.of(first)));
-      const field = this.#field(this.of(second), key);
-      return this.#mayHave(key)
-        ? undefined
-        : known(!field || !('value' in field) || field.value !== undefined);
-    }
-    const operand = name === 'String' ? this.of(second) : undefined;
-    return operand && ('value' in operand ? known(String(operand.value)) : this.#textOf([second]));
+    if (name !== 'in' || !second?.taint) return undefined;
+    const key = primitiveOf(this.of(first));
+    if (typeof key !== 'string' || this.#mayHave(key)) return undefined;
+    const field = this.#field(this.of(second), key);
+    return known(!field || !('value' in field) || field.value !== undefined);
   }
 
   /** Whether the error has no known shape, and so may pass a guard that tells the client's errors by `code`, or by another field that all of them have. */
@@ -267,7 +282,9 @@ export class Evaluation {
         return known(op);
       case '+':
       case 'template':
-        return this.#textOf(args);
+        return this.#concatenated(term);
+      case 'verbatim':
+        return this.of(args[0]);
       case 'method':
       case 'built-in':
       case 'operator':

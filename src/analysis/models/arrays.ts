@@ -27,6 +27,16 @@ function find(callback) {
   if (isUntracked(this, callback)) return this.at(callback);
   for (const item of this) if (callback(item, indexOf(item))) return item;
 }
+function findLast(callback) {
+  return find.call(isUnknown(this) ? this : this.toReversed(), callback);
+}
+function findIndex(callback) {
+  for (const item of this) if (callback(item, indexOf(item))) return indexOf(item);
+  return -1;
+}
+function forEachEntry(callback) {
+  for (const [key, value] of this) callback(value, key);
+}
 function some(callback) {
   if (isUntracked(this, callback)) return this.includes(callback);
   for (const item of this) if (callback(item, indexOf(item))) return true;
@@ -62,6 +72,8 @@ export const ARRAY_MODELS: Readonly<Record<string, string>> = {
     'reduce',
     'entries',
   ]),
-  'unknown.findLast': 'find',
+  'unknown.findLast': 'findLast',
+  'table.findIndex': 'findIndex',
+  'table.forEach': 'forEachEntry',
   'Array.from': 'from',
 };

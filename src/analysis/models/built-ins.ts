@@ -1,7 +1,7 @@
 /* The language's built-in functions, and those of Node.js that matter. */
 import { heapObject, opened, type HeapObject } from '../domain/heap.js';
 import { returning } from '../domain/state.js';
-import { Flag, isErrorPath, isFunction, libraryNameOf, type Value } from '../domain/values.js';
+import { Flag, hasFlag, isErrorPath, isFunction, libraryNameOf, type Value } from '../domain/values.js';
 import { allocate, elementsOf, entriesOf, listOf } from '../engine/collections.js';
 import { age, throwOwnError } from '../engine/error-flow.js';
 import { nameOf } from '../engine/keys.js';
@@ -10,6 +10,7 @@ import { store } from '../engine/objects.js';
 import { negate } from '../engine/operators.js';
 import { mayThrow } from '../engine/promises.js';
 import { forgetFields } from '../engine/skipped-effects.js';
+import { resolveTable } from '../engine/tables.js';
 import { callUnknown, uninterpreted } from '../engine/unknown-calls.js';
 import type { IrFunction } from '../ir/instructions.js';
 import { instructionsOf } from '../ir/uses.js';
@@ -103,20 +104,31 @@ const errorConstructor = (name: string): Native =>
     );
   });
 
+/** A native whose first argument may be an imported table. */
+const ofTable = (compute: (m: Machine, call: Invocation, table: Value) => Value): Native =>
+  computing((m, call, table) => compute(m, call, resolveTable(m, call.state, table, call)));
+
 function mapOf(m: Machine, { state }: Invocation, source: Value): HeapObject {
   const { items, isExact } = elementsOf(m, state, source);
   const pairs = items.flatMap((item) => {
     const [key, value] = state.get(item)?.items ?? [];
-    return key && value ? [[nameOf(m.force(state, key)), value] as const] : [];
+    return key && value
+      ? [[m.force(state, key), value] as const]
+      : hasFlag(item, Flag.Oversized)
+        ? [[item, item] as const]
+        : [];
   });
-  const map = heapObject('map', { fields: new Map(pairs) });
+  const map = heapObject('map', {
+    fields: new Map(pairs.map(([key, value]) => [nameOf(key), value])),
+    keys: new Map(pairs.map(([key]) => [nameOf(key), key])),
+  });
   return isExact && pairs.length === items.length ? map : opened(map);
 }
 
-const newMap = computing((m, call, source) =>
+const newMap = ofTable((m, call, source) =>
   allocate(m, call.state, call.site, source.kind === 'constant' ? heapObject('map') : mapOf(m, call, source)),
 );
-const newSet = computing((m, { state, site }, value) =>
+const newSet = ofTable((m, { state, site }, value) =>
   allocate(m, state, site, listOf(m, state, value.kind === 'constant' ? [] : [{ value, isSpread: true }])),
 );
 
@@ -157,7 +169,7 @@ const defineProperty: Native = (m, call) => {
   return [returning(state, target)];
 };
 
-const objectValues = computing((m, call, source) => {
+const objectValues = ofTable((m, call, source) => {
   const object = call.state.get(source);
   return object?.kind === 'record'
     ? allocate(m, call.state, call.site, valuesOf(object))
@@ -166,14 +178,14 @@ const objectValues = computing((m, call, source) => {
       });
 });
 
-const objectEntries = computing((m, call, source) => {
+const objectEntries = ofTable((m, call, source) => {
   const object = call.state.get(source);
   return object?.kind === 'record' && source.kind === 'object'
     ? allocate(m, call.state, call.site, entriesOf(m, call.state, source, object))
     : uninterpreted(m, source, call, 'built-in', { name: 'Object.entries' });
 });
 
-const fromEntries = computing((m, call, source) => {
+const fromEntries = ofTable((m, call, source) => {
   const { fields, isOpen } = mapOf(m, call, source);
   return isOpen
     ? uninterpreted(m, m.values.undefined, call, 'built-in', { name: 'Object.fromEntries' })

@@ -2,28 +2,37 @@
 import { Status } from '../domain/errors.js';
 import { heapObject, opened, withField, type HeapObject } from '../domain/heap.js';
 import { digest } from '../domain/reachability.js';
-import { returning, type Outcome } from '../domain/state.js';
+import { returning, type Outcome, type State } from '../domain/state.js';
 import { isErrorPath, shapeOf, type Value } from '../domain/values.js';
-import { allocate, append, elementOf, elementsOf, listOf } from '../engine/collections.js';
+import { allocate, appendRow, elementOf, elementsOf, listOf } from '../engine/collections.js';
 import { age, errorsIn, mark } from '../engine/error-flow.js';
-import { hasConstantKeys, lookUpByError, nameOf } from '../engine/keys.js';
+import { hasConstantKeys, keysOf, nameOf } from '../engine/keys.js';
+import { isErrorKey, lookUpByError, readByError, rowsFor, selectsAny } from '../engine/look-ups.js';
 import type { Invocation, Machine, Native } from '../engine/machine.js';
 import { equals } from '../engine/operators.js';
 import { observe } from '../engine/promises.js';
 import { itemShape } from '../engine/shapes.js';
 import { forgetWrites } from '../engine/skipped-effects.js';
+import { isTable, isTableCode, resolveTable } from '../engine/tables.js';
 import { callUnknown, uninterpreted, wrapsOperation } from '../engine/unknown-calls.js';
 import { forkOver, onSharedStore } from '../engine/variables.js';
 import { computing } from './intrinsics.js';
+import { foldedMethod } from './tables.js';
 
 type Method = (m: Machine, call: Invocation, object: HeapObject, first: Value) => Value | Outcome[];
 
 const method = (run: Method): Native =>
   computing((m, call, first) => run(m, call, call.state.get(call.receiver) ?? heapObject('list'), first));
 
+/** Resolves an imported key, unless the map has unknown entries anyway. */
+const keyIn = (m: Machine, state: State, map: HeapObject, key: Value): Value =>
+  map.isOpen ? key : m.force(state, key);
+
 /** A method whose result depends on its receiver and arguments alone. */
 export const pure: Native = (m, call) => {
   const { state, receiver, args, method: name = '' } = call;
+  const folded = foldedMethod(m, call);
+  if (folded) return [returning(state, folded)];
   const resolved = { ...call, args: args.map((arg) => (receiver.taint === 0 ? arg : m.force(state, arg))) };
   const result = uninterpreted(m, receiver, resolved, 'method', { name });
   if (result.kind === 'term' && isErrorPath(receiver)) m.events.tested(state, result, call.site, false);
@@ -54,7 +63,14 @@ function noteAdded(m: Machine, { state, receiver, site }: Invocation, value: Val
 const add = method((m, call, list) => {
   const { state, receiver, args, rest } = call;
   const added = rest ? [...args, ...elementsOf(m, state, rest).items] : args;
-  const grown = added.reduce(append, list);
+  const isMember = (value: Value): boolean =>
+    call.method === 'add' && list.isExact && value.kind === 'constant' && list.items.includes(value);
+  const longer = added.reduce(
+    (all, value) => (isMember(value) ? all : appendRow(m, state, all, value, call)),
+    list,
+  );
+  const grown =
+    call.method === 'unshift' && longer.isExact ? { ...longer, items: [...added, ...list.items] } : longer;
   state.set(
     receiver,
     rest ? { ...grown, isExact: false, isNonEmpty: list.isNonEmpty || args.length > 0 } : grown,
@@ -98,7 +114,8 @@ const splice = method((m, call, list) => {
     : allocate(m, state, site, args.length === 1 ? list : { ...list, isExact: false });
 });
 
-const remove = method((m, { state, receiver, site, args: [key] }, object) => {
+const remove = method((m, { state, receiver, site, args: [given] }, object) => {
+  const key = given && object.kind === 'map' ? keyIn(m, state, object, given) : given;
   const name = key && nameOf(key);
   const removed =
     object.kind === 'map' && name !== undefined
@@ -122,21 +139,23 @@ const copy = method((m, { state, site, args }, list) =>
   allocate(m, state, site, args.length === 0 ? list : { ...list, isExact: false, isNonEmpty: false }),
 );
 
-const concat = method((m, { state, site, receiver, args }) =>
-  allocate(
-    m,
-    state,
-    site,
-    listOf(
-      m,
-      state,
-      [receiver, ...args].map((value) => ({
-        value,
-        isSpread: state.get(value)?.kind === 'list' || (value.kind === 'term' && value.taint === 0),
-      })),
-    ),
-  ),
-);
+const reverse = method((m, { state, site, receiver, method: name }, list) => {
+  const reversed = isTable(state, list)
+    ? { ...list, items: list.items.toReversed(), written: undefined }
+    : list;
+  if (name === 'toReversed') return allocate(m, state, site, reversed);
+  if (reversed !== list) state.set(receiver, reversed);
+  return receiver;
+});
+
+const concat = method((m, call) => {
+  const { state, site, receiver, args } = call;
+  const parts = [receiver, ...args.map((arg) => resolveTable(m, state, arg, call))].map((value) => ({
+    value,
+    isSpread: state.get(value)?.kind === 'list' || (value.kind === 'term' && value.taint === 0),
+  }));
+  return allocate(m, state, site, listOf(m, state, parts));
+});
 
 const flat = method((m, { state, site }, list) => {
   const flattened = listOf(
@@ -169,6 +188,25 @@ const includes = method((m, call, list, value) => {
   return m.values.term('any', tests);
 });
 
+const indexOf = method((m, call, list, sought) => {
+  const { state, site, args } = call;
+  if (!isErrorKey(sought) || args.length > 1 || !isTable(state, list)) return otherMethod(m, call);
+  const rows = list.items.map((item, index) => ({
+    test: equals(m, sought, m.force(state, item)),
+    value: m.values.constant(index),
+  }));
+  return lookUpByError(m, state, rows, site, m.values.constant(-1));
+});
+
+const findIndex = method((m, call, list) =>
+  isTable(call.state, list) && isTableCode(m, call.state, call)
+    ? m.call(m.values.library('table.findIndex'), call)
+    : otherMethod(m, call),
+);
+
+const keyed = (run: Method): Native =>
+  method((m, call, map, key) => run(m, call, map, keyIn(m, call.state, map, key)));
+
 const at = method((m, call, list) => {
   const [index] = call.args;
   if (list.isExact && index?.kind === 'constant')
@@ -176,11 +214,12 @@ const at = method((m, call, list) => {
   return list.items.at(-1) ?? elementOf(m, call.receiver, list.shape);
 });
 
-const get = method((m, call, map, key) => {
+const get = keyed((m, call, map, key) => {
   const { state, receiver } = call;
   const known = map.fields.get(nameOf(key));
   if (known) return known;
-  if (isErrorPath(key) && hasConstantKeys(map)) return lookUpByError(m, state, map, key, call);
+  const byError = readByError(m, state, receiver, key, call.site);
+  if (byError) return byError;
   if (!map.isOpen && (map.fields.size === 0 || (key.kind === 'constant' && hasConstantKeys(map))))
     return m.values.undefined;
   const value = m.values.term('entry', [receiver, key], { shape: itemShape(m, map.shape) });
@@ -188,13 +227,16 @@ const get = method((m, call, map, key) => {
   return value;
 });
 
-const hasKey = method((m, call, map, key) => {
+const hasKey = keyed((m, call, map, key) => {
   if (map.fields.has(nameOf(key))) return m.values.constant(true);
   if (!map.isOpen && map.fields.size === 0) return m.values.constant(false);
-  return m.values.term('method', [call.receiver, key], { name: 'has' });
+  if (key.kind === 'constant' && hasConstantKeys(map) && isTableCode(m, call.state, call))
+    return m.values.constant(false);
+  const rows = rowsFor(m, call.state, call.receiver, key, call.site);
+  return rows ? selectsAny(m, rows) : m.values.term('method', [call.receiver, key], { name: 'has' });
 });
 
-const set = method((m, call, map, key) => {
+const set = keyed((m, call, map, key) => {
   const { state, receiver, site } = call;
   const value = call.args[1] ?? m.values.undefined;
   const before = map.fields.get(nameOf(key));
@@ -205,6 +247,7 @@ const set = method((m, call, map, key) => {
   }
   state.set(receiver, {
     ...withField(map, nameOf(key), value),
+    keys: new Map(map.keys).set(nameOf(key), key),
     isExact: map.isExact && key.kind === 'constant',
     isNonEmpty: true,
   });
@@ -223,6 +266,7 @@ export const valuesOf = (object: HeapObject): HeapObject =>
 const self = method((_, { receiver }) => receiver);
 
 const forEachValue: Method = (m, call, map) => {
+  if (map.fields.size > 0 && hasConstantKeys(map)) return m.call(m.values.library('table.forEach'), call);
   const receiver = allocate(m, call.state, call.site.child(valuesOf, call.site.at), valuesOf(map));
   return m.callMethod(m.values.constant('forEach'), { ...call, receiver });
 };
@@ -266,19 +310,22 @@ export const COLLECTION_METHODS: ReadonlyMap<string, Native> = new Map([
   ...each('list', 'pop shift', onUnknownOnly(takeUnknown, take)),
   ...each('list', 'splice', onUnknownOnly(takeUnknown, splice)),
   ...each('list', 'delete clear', onUnknownOnly(addToUnknown, remove)),
-  ...each('list', 'slice toSorted toReversed', onUnknownOnly(part(false), copy)),
-  ...each('list', 'sort reverse values keys', onUnknownOnly(part(false), self)),
+  ...each('list', 'slice toSorted', onUnknownOnly(part(false), copy)),
+  ...each('list', 'reverse toReversed', onUnknownOnly(part(false), reverse)),
+  ...each('list', 'sort values keys', onUnknownOnly(part(false), self)),
   ...each('list', 'concat', onUnknownOnly(pure, concat)),
   ...each('list', 'flat', onUnknownOnly(pure, flat)),
   ...each('list', 'includes has', onUnknownOnly(pure, includes)),
   ...each('list', 'at get', onUnknownOnly(part(true), at)),
   ...each('list', 'set', addToUnknown),
+  ['list.indexOf', onUnknownOnly(otherMethod, indexOf)],
+  ['list.findIndex', onUnknownOnly(otherMethod, findIndex)],
   ['map.get', get],
   ['map.has', hasKey],
   ['map.set', set],
   ...each('map', 'delete clear', remove),
   ['map.values', method((m, { state, site }, map) => allocate(m, state, site, valuesOf(map)))],
-  ['map.keys', pure],
+  ['map.keys', method((m, call) => keysOf(m, call.state, call.receiver, call) ?? pure(m, call))],
   ['map.entries', self],
   ['map.forEach', method(forEachValue)],
   ...each('unknown', 'pop shift splice', takeUnknown),

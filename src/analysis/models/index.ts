@@ -17,11 +17,15 @@ import { decorateMethod } from './decorators.js';
 import { EVENT_NATIVES } from './events.js';
 import { entryKindOf, isNonBlockingMiddleware, routeKindOf } from './frameworks.js';
 import { INTRINSICS } from './intrinsics.js';
+import { TS_PATTERN } from './libraries/ts-pattern.js';
 import { isLogger } from './loggers.js';
 import { LIBRARIES } from './libraries/index.js';
 import type { Library } from './libraries/library.js';
+import { findPatternFunction } from './patterns.js';
 import { PROMISE_MODELS, PROMISE_NATIVES, PROMISE_SOURCE } from './promises.js';
 import { resolveServices, singletonOf } from './services.js';
+import { TABLE_NATIVES } from './tables.js';
+import { findTaxonomyFunction, taxonomyDataOf } from './taxonomy.js';
 
 const SOURCES: readonly Library[] = [
   { source: PROMISE_SOURCE, exports: PROMISE_MODELS },
@@ -30,6 +34,8 @@ const SOURCES: readonly Library[] = [
 ];
 
 const fileOf = (library: Library): string => `${MODEL_PREFIX}${SOURCES.indexOf(library)}`;
+
+const MATCHER_FILE = fileOf(TS_PATTERN);
 
 const moduleOf = onceByKey((library: Library) =>
   lowerModule({
@@ -58,12 +64,17 @@ function find(key: string): Model | undefined {
     findStorageMethod(key) ??
     findContainerMethod(key) ??
     INTRINSICS.get(key) ??
+    TABLE_NATIVES.get(key) ??
+    findPatternFunction(key) ??
+    findTaxonomyFunction(key) ??
     findBuiltIn(key)
   );
 }
 
 export const modelsFor = (settings: Settings): Models => ({
   find,
+  dataOf: taxonomyDataOf,
+  isMatcher: ({ file }) => file === MATCHER_FILE,
   isGlobal,
   singletonOf,
   resolveServices,

@@ -4,7 +4,7 @@ import { digest, isTracked, reachable } from '../domain/reachability.js';
 import { contains } from '../domain/sites.js';
 import { returning, type Outcome } from '../domain/state.js';
 import { Flag, isNullish, nameIn, rootsOf, type Value } from '../domain/values.js';
-import { allocate, append, elementsOf } from '../engine/collections.js';
+import { allocate, appendRow, elementsOf } from '../engine/collections.js';
 import { endPath } from '../engine/limits.js';
 import type { Invocation, Machine, Native } from '../engine/machine.js';
 import { outcomesOf } from '../engine/objects.js';
@@ -76,21 +76,27 @@ export const INTRINSICS: ReadonlyMap<string, Native> = new Map<string, Native>([
   // The position of an element: it changes whenever the element does.
   [
     'indexOf',
-    computing((m, { state }, item) =>
-      m.values.term('position', rootsOf(digest(m.values, state, item)), { flags: Flag.Countdown }),
+    computing((m, { state, round }, item) =>
+      round
+        ? m.values.constant(round.index, round.isSearch ? Flag.ErrorClass : 0)
+        : m.values.term('position', rootsOf(digest(m.values, state, item)), { flags: Flag.Countdown }),
     ),
   ],
   // `list.push(value)` by a library, which does not count as the user storing an error.
   [
     'append',
-    computing((m, { state, site }, list, value) => {
+    computing((m, call, list, value) => {
+      const { state, site, round } = call;
       const [object, pair] = [state.get(list), state.heap.get(value)];
       const key = pair?.kind === 'list' && pair.items.length === 2 ? pair.items[0] : undefined;
-      // The next `[key, value]` pair is allocated at the same site, so this one is moved.
+      // Unless a table is being built, the next `[key, value]` pair is allocated at the same site, so this one is moved.
       const name =
         key?.kind === 'constant' ? key : nameIn(key, 'position') === undefined ? undefined : pair?.items[1];
-      const item = pair && name ? allocate(m, state, site.child(name, site.at), pair) : value;
-      if (object) state.set(list, append(object, item));
+      const item =
+        pair && name && round?.isSearch !== false
+          ? allocate(m, state, site.child(name, site.at), pair)
+          : value;
+      if (object) state.set(list, appendRow(m, state, object, item, call));
       return list;
     }),
   ],

@@ -111,6 +111,13 @@ function decidingChoice({ choices, call }: Fault, error: NamedError | undefined)
   );
 }
 
+/** Where a classifier has supplied its default for the error. That is the line to change. */
+function defaultOf({ choices, call, mask }: Fault, error: NamedError | undefined): Site | undefined {
+  const { fallback } = choices.findLast((choice) => choice.fallback) ?? {};
+  const variants = fallback && call ? variantsIn(call.table, fallback.mask & mask) : [];
+  return variants.some(({ row }) => row === (error?.row ?? 'unknown')) ? fallback?.site : undefined;
+}
+
 /** From the failure to the last handler, and to the test that has chosen the branch. That test may be in an earlier handler. */
 function failureSteps(fault: Fault, error: NamedError | undefined): Step[] {
   const { site, call, handler } = fault;
@@ -122,11 +129,14 @@ function failureSteps(fault: Fault, error: NamedError | undefined): Step[] {
   const first = isEarlier ? choice.handler : handler;
   const choosing =
     choice?.side === undefined ? 'the error is classified here' : 'this test chooses the branch';
+  const fallback = neverTrue ? undefined : defaultOf(fault, error);
   const catching = (from: Site, to: Site | undefined): Step[] => [...callsBetween(from, to), [to, CAUGHT]];
   return [
     [site, subject ? `${subject} fails${error ? ` with ${error.name}` : ''}` : 'this throws'],
     ...catching(site, first),
-    [choice?.site, neverTrue ? 'this test is never true for that error' : choosing],
+    fallback
+      ? [fallback, 'the error gets this default']
+      : [choice?.site, neverTrue ? 'this test is never true for that error' : choosing],
     ...(first && first !== handler ? catching(first, handler) : []),
   ];
 }

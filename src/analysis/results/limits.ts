@@ -2,7 +2,7 @@
 import { userSite } from '../checks/places.js';
 import { isOfTransaction } from '../domain/errors.js';
 import { rootOf } from '../domain/sites.js';
-import { MAX_CALL_DEPTH, MAX_STATES } from '../engine/limits.js';
+import { MAX_CALL_DEPTH, MAX_ROWS, MAX_STATES } from '../engine/limits.js';
 import { MAX_FILE_BYTES } from '../project/file-system.js';
 import { MAX_FILES, type FileLimit } from '../project/project.js';
 import { namesBegin } from '../selection/relevance.js';
@@ -15,6 +15,7 @@ const MAXIMA = {
   states: MAX_STATES,
   depth: MAX_CALL_DEPTH,
   steps: undefined,
+  rows: MAX_ROWS,
   files: MAX_FILES,
   size: MAX_FILE_BYTES,
 };
@@ -27,14 +28,16 @@ export function limitsOf(run: Run, nodes: Nodes, ast: TSESTree.Program): Reached
   const found = new Map<string, ReachedLimit>();
   for (const { kind, site, mayHideMistake } of run.limits) {
     const entry = rootOf(site);
-    const key = `${entry.at.file} ${entry.at.start}`;
+    const { at } = kind === 'rows' ? userSite(site) : entry;
+    const key = `${at.file} ${kind === 'rows' ? kind : at.start}`;
     if (found.has(key)) continue;
     // Where the work runs out depends on all the code before, so the entry point is reported, or else its first operation.
     const first = transactional.find((call) => rootOf(call.site) === entry)?.site;
     if (!mayHideMistake && !(kind === 'steps' && first)) continue;
     const isFunction = nodes.has(entry.at) && nodes.get(entry.at) !== ast;
-    const place = kind === 'depth' ? site : isFunction ? entry : first;
-    const remote = kind === 'depth' ? remoteLocationOf(linted, userSite(site).at) : undefined;
+    const isAtSite = kind === 'depth' || kind === 'rows';
+    const place = isAtSite ? site : isFunction ? entry : first;
+    const remote = isAtSite ? remoteLocationOf(linted, userSite(site).at) : undefined;
     const node = nodeOf(nodes, place) ?? ast;
     // What an import runs into at its top level is reported in the imported file.
     if (hasTransaction || (node !== ast && node.type !== T.ImportDeclaration))

@@ -116,6 +116,11 @@ export class Project extends ProjectModules {
     );
   }
 
+  /** Whether calling a function or a method of that name in `fn` may lead to an operation. */
+  isRelevantName(fn: IrFunction, name: string): boolean {
+    return this.isRelevant(fn) && this.#relevant.get(fn.at.file)?.names.has(name) === true;
+  }
+
   /** Whether a function may lead to an operation. */
   isRelevant(fn: IrFunction): boolean {
     return isModelCode(fn.at) || this.#leadsTo(fn, CLIENT_METHODS, this.#relevant);

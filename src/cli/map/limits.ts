@@ -7,6 +7,7 @@ const LIMITS: Readonly<Record<ReachedLimit['kind'], string>> = {
   states: 'the number of states at one point',
   depth: 'the depth of calls',
   steps: 'the number of steps in one entry point',
+  rows: 'the rows of an error table',
   nesting: 'the nesting of code',
   files: 'the number of imported files',
   size: 'the bytes in an imported file',

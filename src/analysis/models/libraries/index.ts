@@ -14,6 +14,7 @@ import { OPENTELEMETRY } from './opentelemetry.js';
 import { P_RETRY } from './p-retry.js';
 import { P_TIMEOUT } from './p-timeout.js';
 import { RXJS } from './rxjs.js';
+import { TS_PATTERN } from './ts-pattern.js';
 import { TS_RETRY_PROMISE } from './ts-retry-promise.js';
 
 export const LIBRARIES: readonly Library[] = [
@@ -33,5 +34,6 @@ export const LIBRARIES: readonly Library[] = [
   P_RETRY,
   P_TIMEOUT,
   RXJS,
+  TS_PATTERN,
   TS_RETRY_PROMISE,
 ];

@@ -1,0 +1,230 @@
+/* The patterns of ts-pattern. Matching one makes the tests that a hand-written condition would. */
+import { heapObject, type HeapObject } from '../domain/heap.js';
+import { reachable } from '../domain/reachability.js';
+import { returning, type Outcome, type State } from '../domain/state.js';
+import { isFunction, libraryNameOf, textOf, type Value } from '../domain/values.js';
+import { allocate } from '../engine/collections.js';
+import { assume } from '../engine/conditions.js';
+import { caughtErrors, errorsIn } from '../engine/error-flow.js';
+import { hasConstantKeys } from '../engine/keys.js';
+import { innerCall, type Invocation, type Machine, type Native } from '../engine/machine.js';
+import { load, outcomesOf } from '../engine/objects.js';
+import { evaluate, isMissing, isNullishTest, negate } from '../engine/operators.js';
+import { computing } from './intrinsics.js';
+
+const MEMBER = /^ts-pattern:(?:P|Pattern)\.(?:(.+)\.)?(\w+)$/;
+
+/** The hidden fields of the object that a call such as `P.string.endsWith('X')` gives: `endsWith`, and `P.string`. Its items are the arguments. */
+const OPERATOR = '[operator]';
+const BASE = '[base]';
+
+const MAX_NESTING = 8;
+const TYPES: ReadonlySet<string> = new Set(['string', 'number', 'boolean', 'bigint']);
+const COMPARISONS: ReadonlyMap<string, string> = new Map(
+  Object.entries({ lt: '<', lte: '<=', gt: '>', gte: '>=' }),
+);
+
+/** Runs a test on a path. Each outcome that does not throw is `true` or `false`. */
+type Test = (state: State) => Outcome[];
+
+const isTrue = ({ value }: Outcome): boolean => value.kind === 'constant' && value.value === true;
+
+const andThen = (outcomes: readonly Outcome[], next: (value: Value) => Test): Outcome[] =>
+  outcomes.flatMap((one) => (one.isThrow ? one : next(one.value)(one.state)));
+
+class Matcher {
+  constructor(
+    private readonly m: Machine,
+    private readonly call: Invocation,
+    private readonly value: Value,
+    private readonly depth = 0,
+  ) {}
+
+  #holds(condition: Value): Test {
+    const { m } = this;
+    const { site } = this.call;
+    return (state) =>
+      assume(m, state, condition, site.child(condition, site.at)).flatMap((path, index) =>
+        path ? returning(path, m.values.constant(index === 0)) : [],
+      );
+  }
+
+  /** Runs the tests in turn, for as long as they give `answer`. */
+  #while(answer: boolean, tests: readonly Test[]): Test {
+    return (state) =>
+      tests.reduce(
+        (outcomes, test) =>
+          outcomes.flatMap((one) => (!one.isThrow && isTrue(one) === answer ? test(one.state) : one)),
+        [returning(state, this.m.values.constant(answer))],
+      );
+  }
+
+  #compares(operator: string, other: Value, subject = this.value): Test {
+    return (state) => this.#holds(evaluate(this.m, state, operator, [subject, other], this.call.site))(state);
+  }
+
+  /** A pattern without a model may match or not. In a handler, that makes the findings behind it uncertain. */
+  #undecided(pattern: Value): Test {
+    const { m, value } = this;
+    return (state) =>
+      this.#holds(m.values.term('holding', [pattern, value], { taint: caughtErrors(state) }))(state);
+  }
+
+  #wildcard(state: State, name: string): Test | undefined {
+    const { m, value, call } = this;
+    if (name === '_' || name === 'any' || name === 'unknown') return this.#while(true, []);
+    if (name === 'nullish') return this.#holds(isNullishTest(m, value));
+    if (name === 'nonNullable') return this.#holds(negate(m, isNullishTest(m, value)));
+    const type = evaluate(m, state, 'typeof', [value], call.site);
+    return TYPES.has(name) ? this.#compares('===', m.values.constant(name), type) : undefined;
+  }
+
+  #operator(name: string, args: readonly Value[]): Test | undefined {
+    const { m, call, value } = this;
+    const [first = m.values.undefined, second = first] = args;
+    const inner = new Matcher(m, call, value, this.depth + 1);
+    const comparison = COMPARISONS.get(name);
+    switch (name) {
+      case 'union':
+        return inner.any(args);
+      case 'intersection':
+        return this.#while(
+          true,
+          args.map((arg) => inner.#matches(arg)),
+        );
+      case 'optional':
+        return inner.any([m.values.undefined, first]);
+      case 'not':
+        return (state) => andThen(inner.#matches(first)(state), (answer) => this.#holds(negate(m, answer)));
+      case 'select':
+        return args.length === (textOf(first) === undefined ? 0 : 1)
+          ? this.#while(true, [])
+          : inner.#matches(second);
+      case 'when': {
+        const invocation = innerCall(m, call, call.site.child(first, call.site.at), [value]);
+        return (state) => andThen(m.call(first, { ...invocation, state }), (answer) => this.#holds(answer));
+      }
+      case 'instanceOf':
+        return this.#compares('instanceof', first);
+      case 'between':
+        return this.#while(true, [this.#compares('>=', first), this.#compares('<=', second)]);
+      case 'startsWith':
+      case 'endsWith':
+      case 'includes':
+      case 'regex':
+        return (state) => {
+          const options = {
+            name: name === 'regex' ? 'match' : name,
+            taint: value.taint || caughtErrors(state),
+          };
+          return this.#holds(m.values.term('method', [value, m.force(state, first)], options))(state);
+        };
+      default:
+        return comparison === undefined ? undefined : this.#compares(comparison, first);
+    }
+  }
+
+  /** A pattern that a function of `P` has made. One that is chained to another, as in `P.number.gt(0)`, refines it. */
+  #made(name: string, { fields, items }: HeapObject): Test | undefined {
+    const base = fields.get(BASE);
+    if (!base) return this.#operator(name, items);
+    if (name === 'optional') return this.#operator(name, [base]);
+    const [first, second] = [this.#operator('union', [base]), this.#operator(name, items)];
+    return first && second && this.#while(true, [first, second]);
+  }
+
+  /** An object or a tuple of patterns. */
+  #structure(object: HeapObject): Test | undefined {
+    const { m, call, value, depth } = this;
+    const { kind, fields, items, isExact } = object;
+    if (!isExact || !hasConstantKeys(object)) return undefined;
+    if (value.kind === 'constant') return this.#while(false, []);
+    const parts =
+      kind === 'list'
+        ? [['length', m.values.constant(items.length)] as const, ...items.entries()]
+        : [...fields];
+    const tests = parts.map(
+      ([key, pattern]): Test =>
+        (state) =>
+          andThen(outcomesOf(state, load(m, state, value, m.values.constant(key), call)), (field) =>
+            new Matcher(m, call, field, depth + 1).#matches(pattern),
+          ),
+    );
+    const isMissingValue = evaluate(m, call.state, 'missing', [value], call.site);
+    return this.#while(true, [this.#holds(negate(m, isMissingValue)), ...tests]);
+  }
+
+  #testFor(state: State, pattern: Value): Test | undefined {
+    if (pattern.kind === 'constant' || isMissing(pattern))
+      return this.#compares('===', pattern, this.m.force(state, this.value));
+    const wildcard = MEMBER.exec(libraryNameOf(pattern) ?? '')?.[2];
+    if (wildcard !== undefined) return this.#wildcard(state, wildcard);
+    const object = this.depth < MAX_NESTING ? state.get(pattern) : undefined;
+    const operator = textOf(object?.fields.get(OPERATOR));
+    return object && (operator === undefined ? this.#structure(object) : this.#made(operator, object));
+  }
+
+  #matches(pattern: Value): Test {
+    return (state) => {
+      if (--this.m.fuel <= 0) return this.#while(false, [])(state);
+      return (this.#testFor(state, this.m.force(state, pattern)) ?? this.#undecided(pattern))(state);
+    };
+  }
+
+  any(patterns: readonly Value[]): Test {
+    return this.#while(
+      false,
+      patterns.map((pattern) => this.#matches(pattern)),
+    );
+  }
+}
+
+/** The arguments of a call. One unknown value stands for those of a spread whose length is unknown. */
+const argumentsOf = (m: Machine, { args, rest }: Invocation): readonly Value[] =>
+  rest ? [...args, m.values.term('part', [rest])] : args;
+
+const NATIVES: ReadonlyMap<string, Native> = new Map([
+  // Whether the first argument matches any of the others.
+  [
+    'matchPattern',
+    computing((m, call, value) => new Matcher(m, call, value).any(argumentsOf(m, call).slice(1))(call.state)),
+  ],
+  // Removes and gives the guard of `.with(pattern, guard, handler)`, if there is one.
+  [
+    'takeGuard',
+    computing((m, { state }, patterns) => {
+      const list = state.get(patterns);
+      const guard = list?.items.length === 2 && list.items[1] ? m.force(state, list.items[1]) : undefined;
+      if (!list || !isFunction(guard)) return m.values.undefined;
+      state.set(patterns, { ...list, items: list.items.slice(0, 1) });
+      return guard;
+    }),
+  ],
+  // The first argument of a handler: the value, or an unknown part of it if a pattern has `P.select()`.
+  [
+    'selectionOf',
+    computing((m, { state, args, site }, value) => {
+      const parts = [...reachable(m.values, state, args.slice(1), 'data')];
+      return parts.some((part) => textOf(state.get(part)?.fields.get(OPERATOR)) === 'select')
+        ? m.values.term('holding', [], { site, taint: errorsIn(m, state, [value]) })
+        : value;
+    }),
+  ],
+]);
+
+export function findPatternFunction(key: string): Native | undefined {
+  const [, owner, name] = MEMBER.exec(key) ?? [];
+  if (name === undefined) return NATIVES.get(key);
+  return computing((m, call) => {
+    const fields = new Map<string, Value>([[OPERATOR, m.values.constant(name)]]);
+    if (owner !== undefined) fields.set(BASE, call.receiver);
+    // Through this prototype, a chained method comes back here.
+    const prototype = m.values.library('ts-pattern:P.prototype');
+    return allocate(
+      m,
+      call.state,
+      call.site,
+      heapObject('record', { fields, prototype, items: argumentsOf(m, call) }),
+    );
+  });
+}

@@ -1,0 +1,141 @@
+/* This package's own `./taxonomy` export. Its look-ups are answered by calling the real functions. */
+import { knownNames, rowsCalled } from '../../clients/called.js';
+import { profiles, rowsSpelled, spellingsOf } from '../../clients/index.js';
+import { oncePer } from '../../support/memoize.js';
+import * as taxonomy from '../../taxonomy/index.js';
+import { heapObject } from '../domain/heap.js';
+import { Site } from '../domain/sites.js';
+import type { Outcome } from '../domain/state.js';
+import { fieldNameOf, type Value } from '../domain/values.js';
+import { caughtErrors } from '../engine/error-flow.js';
+import { endPath } from '../engine/limits.js';
+import { isErrorKey, lookUpByError } from '../engine/look-ups.js';
+import type { Invocation, Machine, Native } from '../engine/machine.js';
+import { equals } from '../engine/operators.js';
+import { uninterpreted } from '../engine/unknown-calls.js';
+import type { Primitive } from '../ir/instructions.js';
+import { computing } from './intrinsics.js';
+
+const MODULE = 'eslint-plugin-kafka-transactions/taxonomy:';
+
+type LookUp = (...args: never[]) => unknown;
+
+const FUNCTIONS: ReadonlyMap<string, LookUp> = new Map(
+  Object.entries({
+    apiOf: taxonomy.apiOf,
+    categoryDoc: taxonomy.categoryDoc,
+    categoryOf: taxonomy.categoryOf,
+    isCanonicalName: taxonomy.isCanonicalName,
+    isRetriable: taxonomy.isRetriable,
+    isRowId: taxonomy.isRowId,
+    leavesProducerUsable: taxonomy.leavesProducerUsable,
+    rowByProtocolCode: taxonomy.rowByProtocolCode,
+    rowByProtocolName: taxonomy.rowByProtocolName,
+    rowOf: taxonomy.rowOf,
+    rowsCalled,
+    rowsRaisedBy: taxonomy.rowsRaisedBy,
+    rowsSpelled,
+    rowsUnder: taxonomy.rowsUnder,
+    spellingsOf,
+    supersOf: taxonomy.supersOf,
+  }).map(([name, lookUp]) => [MODULE + name, lookUp]),
+);
+
+const DATA: ReadonlyMap<string, readonly unknown[]> = new Map<string, readonly unknown[]>([
+  [`${MODULE}rows`, taxonomy.rows],
+  [`${MODULE}categories`, taxonomy.CATEGORIES],
+  [`${MODULE}operations`, taxonomy.OPERATIONS],
+]);
+
+const addresses = oncePer<Machine, [], Map<string, Value>>(() => new Map());
+
+/** Puts plain data in the shared heap. Equal data has one address. */
+function valueOf(m: Machine, data: unknown): Value {
+  if (typeof data !== 'object' || data === null) return m.values.constant(data as Primitive);
+  const key = JSON.stringify(data);
+  const known = addresses(m).get(key);
+  if (known) return known;
+  const address = m.values.ref(new Site(m.project.linted.main.at));
+  const fields = new Map(Object.entries(data).map(([name, part]) => [name, valueOf(m, part)]));
+  m.shared.set(
+    address,
+    Array.isArray(data)
+      ? heapObject('list', { items: [...fields.values()] })
+      : heapObject('record', { fields }),
+  );
+  addresses(m).set(key, address);
+  return address;
+}
+
+/** Undefined if the function throws, as `rowOf` does for a name that has no row. */
+function answer(m: Machine, lookUp: LookUp, args: readonly Primitive[]): Value | undefined {
+  try {
+    return valueOf(m, lookUp(...(args as never[])));
+  } catch {
+    return undefined;
+  }
+}
+
+/** Every value that the field of an error can have and that a look-up may know. */
+function possibleKeys(): Primitive[] {
+  const codes = taxonomy.rows.flatMap(({ id, protocolCode }) => [
+    ...(protocolCode === null ? [] : [protocolCode]),
+    ...profiles.flatMap((client) => spellingsOf(id, client.id).codes),
+  ]);
+  return [...new Set([...knownNames(), ...codes, ...codes.map(String), true, false])];
+}
+
+/** For each function and its other arguments, the keys whose answer is not that for an unknown key. */
+const tables = oncePer<Machine, [], Map<string, (readonly [Value, Value])[]>>(() => new Map());
+
+function callByError(
+  m: Machine,
+  call: Invocation,
+  lookUp: LookUp,
+  args: readonly Primitive[],
+  key: Value,
+): Outcome[] {
+  const position = call.args.indexOf(key);
+  const thrown = m.values.term('unknown');
+  const answerFor = (one: Primitive): Value => answer(m, lookUp, args.with(position, one)) ?? thrown;
+  const absent = answerFor('');
+  const id = [lookUp.name, ...args].join();
+  const table =
+    tables(m).get(id) ??
+    possibleKeys()
+      .map((one) => [m.values.constant(one), answerFor(one)] as const)
+      .filter(([, value]) => value !== absent && value !== thrown);
+  tables(m).set(id, table);
+  // Compared directly, a field such as `error.code` also equals the error's Java name. Only `name` can really hold that.
+  const subject = fieldNameOf(key) === 'name' ? key : m.values.term('verbatim', [key]);
+  const rows = table.map(([one, value]) => ({ test: equals(m, subject, one), value }));
+  return lookUpByError(m, call.state, rows, call.site, absent).flatMap((outcome) =>
+    outcome.value === thrown ? endPath(m, { state: outcome.state, site: call.site }, 'model') : outcome,
+  );
+}
+
+export function findTaxonomyFunction(name: string): Native | undefined {
+  const lookUp = FUNCTIONS.get(name);
+  return (
+    lookUp &&
+    computing((m, call) => {
+      const given = call.args.map((arg) => m.force(call.state, arg));
+      const args = given.map((arg) => (arg.kind === 'constant' ? arg.value : undefined));
+      const [key, other] = [
+        ...given.filter(({ kind }) => kind !== 'constant'),
+        ...(call.rest ? [call.rest] : []),
+      ];
+      if (key && !other && isErrorKey(key)) return callByError(m, call, lookUp, args, key);
+      const known = key ? undefined : answer(m, lookUp, args);
+      // The answer may depend on the error that is being handled, so a branch on it is uncertain.
+      return (
+        known ?? uninterpreted(m, m.values.library(name), call, 'call', { taint: caughtErrors(call.state) })
+      );
+    })
+  );
+}
+
+export function taxonomyDataOf(m: Machine, name: string): Value | undefined {
+  const data = DATA.get(name);
+  return data && valueOf(m, data);
+}
