@@ -23,6 +23,10 @@ const MESSAGES: Record<ReachedLimit['kind'], Wording> = {
       'The analysis reached its step limit {{place}}, so mistakes in this transaction may go unreported.',
     help: 'Move code that does not use Kafka out of the transaction, or use the module that `kafka-transactions runner` generates.',
   },
+  rows: {
+    problem: 'The error table that is searched {{place}} has more than {{maximum}} rows or takes too many steps to evaluate, so a wrong default may go unreported.',
+    help: 'List only the errors that need no new producer, and recover from all others.',
+  },
   nesting: {
     problem: 'The code nests deeper than the stack of the analysis allows, so this file was not checked.',
     help: 'Move the deeply nested code to another file.',

@@ -84,7 +84,7 @@ export async function place(record) {
         'publish.js:4 the begin fails',
         'orders.js:7 the error comes out of this call',
         'orders.js:8 the error is caught here',
-        'orders.js:4 the error is classified here',
+        'orders.js:4 the error gets this default',
         'orders.js:6 the loop runs again',
         'publish.js:5 the same producer is tried again',
       ],

@@ -24,7 +24,7 @@ import { load, outcomesOf, resolveObject } from './objects.js';
 import { isClassified } from './results.js';
 import { memberName } from './shapes.js';
 import { hasWrites } from './skipped-effects.js';
-import { resolveTable } from './tables.js';
+import { passesTable, resolveTable } from './tables.js';
 import {
   callThrough,
   callUnknown,
@@ -94,6 +94,7 @@ const isWorthResolving = (m: Machine, callee: Term, call: Invocation): boolean =
   (mayReact(m, call) && !wasSkipped(m, callee, call)) ||
   receivesTrackedValue(m, call) ||
   passesDependency(m, call) ||
+  passesTable(m, call) ||
   (makesTransactionValue(m, callee, call) && !wasSkipped(m, callee, call));
 
 function callTerm(m: Machine, callee: Term, call: Invocation): Outcome[] {

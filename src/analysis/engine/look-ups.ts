@@ -98,7 +98,7 @@ export function selectsAny(m: Machine, rows: readonly Row[]): Value {
 }
 
 /** Replaces the choices of a look-up's single tests by one: whether the table has the error. */
-function noteChoice(state: State, taint: number, site: Site, side?: boolean): void {
+export function noteChoice(state: State, taint: number, site: Site, side?: boolean): void {
   updateFaults(state, taint, ({ choices, mask, handler }) => ({
     choices: joinChoices(
       choices.filter((choice) => choice.site.caller !== site),

@@ -1,13 +1,14 @@
 /* Recognises constant tables, and the code that builds them or searches them for an error. */
 import { oncePer } from '../../support/memoize.js';
 import { contentsOf, type HeapObject } from '../domain/heap.js';
+import { reachable } from '../domain/reachability.js';
 import { isWithin } from '../domain/sites.js';
 import type { State } from '../domain/state.js';
 import { libraryNameOf, ownersOf, rootsOf, shapeOf, type Value } from '../domain/values.js';
 import type { IrFunction, Operand } from '../ir/instructions.js';
 import { instructionsOf } from '../ir/uses.js';
 import { errorsIn } from './error-flow.js';
-import type { Machine, Position } from './machine.js';
+import type { Invocation, Machine, Position } from './machine.js';
 
 /** Whether a value depends on the input or on a transaction. */
 const isVarying = (value: Value): boolean =>
@@ -51,6 +52,20 @@ export function resolveTable(m: Machine, state: State, value: Value, position: P
   const library = libraryNameOf(value);
   if (library !== undefined) return m.models.dataOf(m, library) ?? value;
   return m.isLazy(value) && isTableCode(m, state, position) ? m.force(state, value) : value;
+}
+
+/** Whether an object looks like a table of errors: a list of rows, or a record or a map with keys such as `47` and `NOT_COORDINATOR`. */
+const looksLikeTable = (state: State, object: HeapObject): boolean =>
+  contentsOf(object).length > 1 && (object.kind === 'list' ? isTable(state, object) : [...object.fields.keys()].every((key) => /^[-\dA-Z]/.test(key)));
+
+/** Whether a call may build a classifier, as `const classify = classifierFor(ROWS)` does. */
+export function passesTable(m: Machine, call: Invocation): boolean {
+  const { state, args, code } = call;
+  if (code?.isDiscarded || code?.isAwaited || !isSetUp(m, state, call)) return false;
+  return [...reachable(m.values, state, args, 'local')].some((part) => {
+    const object = part.kind === 'object' ? state.get(part) : undefined;
+    return object !== undefined && looksLikeTable(state, object);
+  });
 }
 
 /** How many literals and calls of a function have a constant part, as `{ code: 47 }` and `table.set(47, kind)` do. */

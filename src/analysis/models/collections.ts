@@ -16,6 +16,7 @@ import { forgetWrites } from '../engine/skipped-effects.js';
 import { isTable, isTableCode, resolveTable } from '../engine/tables.js';
 import { callUnknown, uninterpreted, wrapsOperation } from '../engine/unknown-calls.js';
 import { forkOver, onSharedStore } from '../engine/variables.js';
+import { filterList } from './filters.js';
 import { computing } from './intrinsics.js';
 import { foldedMethod } from './tables.js';
 
@@ -320,6 +321,7 @@ export const COLLECTION_METHODS: ReadonlyMap<string, Native> = new Map([
   ...each('list', 'set', addToUnknown),
   ['list.indexOf', onUnknownOnly(otherMethod, indexOf)],
   ['list.findIndex', onUnknownOnly(otherMethod, findIndex)],
+  ['list.filter', filterList],
   ['map.get', get],
   ['map.has', hasKey],
   ['map.set', set],

@@ -1,0 +1,101 @@
+import { describe, expect, it } from 'vitest';
+import { analyse } from '../../src/analysis/index.js';
+import { lint } from '../lint.js';
+import { sourceOf } from '../source-of.js';
+import { by, fencedIf, FIND, GET, IMPORTED, INDEX, matching, PATTERNS, REGULAR_EXPRESSIONS, rowsOf, TABLES, TAXONOMY } from './classifier-forms.js';
+import { TestProject } from './project/project.js';
+import { KAFKAJS } from './twins.js';
+
+const RULE = 'require-application-recoverable-path';
+
+const named = (text: string): string =>
+  text.replaceAll('MILD', 'GROUP_AUTHORIZATION_FAILED').replaceAll('FENCED', 'INVALID_PRODUCER_EPOCH');
+
+const program = (form: string, fallback: 'abort' | 'renew'): string => `${named(form).replaceAll('DEFAULT', `'${fallback}'`)}
+${KAFKAJS}
+let producer;
+async function renew() { const old = producer; producer = undefined; await old?.disconnect().catch(console.warn); }
+async function fail(error) { await renew(); throw error; }
+export async function save(offsets) {
+  if (!producer) { producer = make(); await producer.connect().catch(fail); }
+  const tx = await producer.transaction().catch(fail);
+  try { await tx.sendOffsets(offsets); }
+  catch (error) {
+    if (classify(error) === 'abort') await tx.abort().catch(renew);
+    else await renew();
+    throw error;
+  }
+  await tx.commit().catch(fail);
+}`;
+
+const rulesOf = (form: string, fallback: 'abort' | 'renew'): string[] =>
+  lint(program(form, fallback), 'save.ts').map(({ rule }) => rule);
+
+describe.each([
+  ['a table', TABLES],
+  ['a regular expression', REGULAR_EXPRESSIONS],
+  ['ts-pattern', PATTERNS],
+  ['the taxonomy export', TAXONOMY],
+])('the default behind %s', (_, forms) => {
+  it.each(Object.entries(forms))('is judged with %s', (_name, form) => {
+    expect([rulesOf(form, 'abort'), rulesOf(form, 'renew')]).toEqual([[RULE], []]);
+  });
+});
+
+it.each(Object.entries(IMPORTED))('judges the default with %s from another file', (_, [table, form]) => {
+  const project = new TestProject({ 'table.ts': named(table), 'wrong.ts': program(form, 'abort'), 'right.ts': program(form, 'renew') });
+
+  expect([project.lint('wrong.ts'), project.lint('right.ts')]).toEqual([[RULE], []]);
+});
+
+it.each([
+  ['a lookahead', fencedIf('/^(?!GROUP)/.test(e.type)')],
+  ['an invalid pattern', fencedIf("new RegExp('(').test(e.type)")],
+  ['a huge pattern', fencedIf(`/${'(.?){1000}'.repeat(500)}EPOCH/.test(e.type)`)],
+  ['an unknown pattern', matching('.with(globalThis.fatal')],
+  ['a table with unknown rows', "const T = { 47: 'renew', ...JSON.parse(process.env.KINDS) };" + INDEX],
+  ['an unknown table', fencedIf('!(e.type in JSON.parse(process.env.KINDS))')],
+])('trusts %s', (_, form) => {
+  expect(rulesOf(form, 'abort')).toEqual([]);
+});
+
+it.each([
+  ['??', rowsOf(50) + FIND, "'abort'"],
+  ['?:', TABLES.has, "'abort'"],
+  ['a look-up of rows', TABLES['a map of 200 rows'], "'abort'"],
+  ['return', TABLES['a loop over a map'], "return 'abort';"],
+  ['otherwise', PATTERNS['a union'], "'abort'"],
+  ['the taxonomy', TAXONOMY.rowByProtocolCode, "'abort'"],
+])('traces the default of %s', (_, form = '', source) => {
+  const text = program(form, 'abort');
+  const steps = analyse(sourceOf(text)).findings.flatMap(({ traceOf }) => traceOf()).filter(({ message }) => message.includes('this default'));
+
+  expect(steps.map(({ line, column, length }) => [line, text.split('\n')[line - 1]?.slice(column - 1, column - 1 + length)])).toEqual([
+    [form.split('\n').findIndex((line) => line.includes('DEFAULT')) + 1, source],
+  ]);
+});
+
+describe('a table of more than 200 rows', () => {
+  it.each([
+    ['searched', FIND],
+    ['made into a map', 'const T = new Map(R.map((row) => [row.code, row.kind]));' + GET],
+    ['copied into a record', "const T = {}; for (const row of R) T[row.code] = 'renew';" + INDEX],
+    ['given to fromEntries', 'const T = Object.fromEntries(R.map((row) => [row.code, row.kind]));' + INDEX],
+    ['made into a set', 'const S = new Set(R.map((row) => row.code));' + by("S.has(e.code) ? 'renew' : DEFAULT")],
+  ])('is reported where it is used, if it is %s', (_, form) => {
+    const reports = lint(program(rowsOf(201) + form, 'abort'), 'save.ts');
+
+    expect(reports).toMatchObject([{ rule: 'require-complete-analysis', line: 2 }]);
+    expect(reports[0]?.message).toContain('more than 200 rows');
+  });
+
+  it('is not reported if no error is looked up in it', () => {
+    expect(rulesOf(`${rowsOf(201)} const U = R.map((row) => row.code);` + fencedIf('e.code === 47'), 'abort')).toEqual([RULE]);
+  });
+});
+
+it('does not spend the budget on nested loops over other data', () => {
+  const cube = 'for (const a of R) for (const b of R) for (const c of R) console.log(a, b, c);';
+
+  expect(rulesOf(rowsOf(100) + cube + FIND, 'abort')).toEqual([RULE]);
+});
