@@ -41,6 +41,8 @@ export const TABLES: Readonly<Record<string, string>> = {
   'a loop with an index': ROWS + loop('for (let i = 0; i < R.length; i++) if (R[i].code === e.code) return R[i].kind;'),
   'an array indexed by code': `${ROWS} const T = ['renew', ...R.map((row) => row.kind)];` + INDEX,
   'columns whose names are assigned elsewhere': `${ROWS} export function tag(error, row) { error.code = row.code; error.kind = row.kind; }` + FIND,
+  'the names of an enum': "enum C { Sequence = 46, Epoch } const T = { Epoch: 'renew' };" + by('T[C[e.code]] ?? DEFAULT'),
+  groupBy: `${ROWS} const G = Object.groupBy(R, (row) => row.kind);` + by("G.renew.some((row) => row.code === e.code) ? 'renew' : DEFAULT"),
   'words of a text': "const S = new Set('FENCED INVALID_TXN_STATE'.split(' '));" + by("S.has(e.type) ? 'renew' : DEFAULT"),
 };
 
@@ -79,8 +81,8 @@ const kindOf = (id) => id && (kip.leavesProducerUsable(kip.categoryOf(id, 'sendO
 export const TAXONOMY: Readonly<Record<string, string>> = {
   rowByProtocolCode: IMPORT + by('kindOf(kip.rowByProtocolCode(e.code)?.id) ?? DEFAULT'),
   rowByProtocolName: IMPORT + by('kindOf(kip.rowByProtocolName(e.type)?.id) ?? DEFAULT'),
-  rowsCalled: IMPORT + by('kindOf(kip.rowsCalled(String(e.code))[0]?.row) ?? DEFAULT'),
-  rowsSpelled: IMPORT + by("kindOf(kip.rowsSpelled('kafkajs', 'type', e.type ?? '')[0]) ?? DEFAULT"),
+  rowsCalled: IMPORT + by('kip.rowsCalled(String(e.code)).some(({ row }) => kindOf(row) === \'renew\') ? \'renew\' : DEFAULT'),
+  rowsSpelled: IMPORT + by("kip.rowsSpelled('kafkajs', 'type', e.type).includes('InvalidProducerEpochException') ? 'renew' : DEFAULT"),
   rows: `${IMPORT} const T = new Map(kip.rows.map((row) => [row.protocolCode, kindOf(row.id)]));` + GET,
 };
 

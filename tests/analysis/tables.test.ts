@@ -29,7 +29,7 @@ export async function save(offsets) {
 }`;
 
 const rulesOf = (form: string, fallback: 'abort' | 'renew'): string[] =>
-  lint(program(form, fallback), 'save.ts').map(({ rule }) => rule);
+  lint(program(form, fallback), 'save.ts', 'strict', { crossFile: false }).map(({ rule }) => rule);
 
 describe.each([
   ['a table', TABLES],
@@ -92,6 +92,20 @@ describe('a table of more than 200 rows', () => {
   it('is not reported if no error is looked up in it', () => {
     expect(rulesOf(`${rowsOf(201)} const U = R.map((row) => row.code);` + fencedIf('e.code === 47'), 'abort')).toEqual([RULE]);
   });
+});
+
+it('searches a table once for all paths that bring the same error', () => {
+  const stepsWith = (rows: number): number => {
+    const form = rowsOf(rows) + FIND;
+    const text = program(form, 'renew').replace("if (classify(error) === 'abort') await tx.abort().catch(renew);",
+      `const row = R.find(({ code }) => code === error.code);
+      await tx.abort().catch((second) => { console.warn(classify(second)); return renew(); });
+      if (row?.kind === 'abort') console.warn(row.code);`);
+    return analyse(sourceOf(text)).budget.spent;
+  };
+
+  // The added rows match no error. One search takes about 20 steps for each.
+  expect((stepsWith(200) - stepsWith(150)) / 50).toBeLessThan(100);
 });
 
 it('does not spend the budget on nested loops over other data', () => {

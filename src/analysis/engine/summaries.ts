@@ -1,27 +1,30 @@
 /*
  * Summaries of closed calls. Many paths reach one call in states that differ only in what the callee cannot affect. The exits of a costly
  * call are therefore recorded, and applied to the later paths that bring the same inputs. A call is closed if it uses no client, or if
- * it starts without an open transaction or an error, and ends the transactions that it begins.
+ * it starts without an open transaction or an error, and ends the transactions that it begins. A call that receives an error
+ * is recorded only if it does no more than test it, as a search through a table does.
  */
-import {
-  has,
-  joinReactions,
-  MAX_REACTIONS,
-  Status,
-  withStatus,
-  type ErrorRecord,
-  type Fault,
-} from '../domain/errors.js';
+import { has, joinChoices, joinReactions, MAX_REACTIONS, Status, variantsOf, withStatus, type ErrorRecord, type Fault } from '../domain/errors.js';
 import type { HeapObject } from '../domain/heap.js';
 import { isTrackedIn, reachable, sharedAddresses, taintOf } from '../domain/reachability.js';
 import { isActive } from '../domain/sessions.js';
 import { isWithin, type Site } from '../domain/sites.js';
 import type { Outcome, State } from '../domain/state.js';
 import { union, type Closure, type Value } from '../domain/values.js';
+import { errorsWhere } from './error-flow.js';
 import type { Invocation, Machine } from './machine.js';
 
 /** The statuses that a call can set on an error even if it does not receive that error. */
 const INCIDENTAL = Status.Bounded | Status.Counted;
+
+/** A call that receives an error is executed each time if it takes fewer steps. */
+const MIN_SEARCH_STEPS = 500;
+
+interface Inputs {
+ readonly key: string;
+ /** The errors that the call can reach. */
+ readonly taint: number;
+}
 
 interface Summary {
   readonly before: State;
@@ -49,17 +52,17 @@ const isDerivedFrom = (inputs: ReadonlySet<Value>, value: Value): boolean =>
 
 /**
  * The key of a summary. It is equal for calls at one site with the same arguments, the same reachable tracked values and
- * constants, and the same facts about them. Undefined if the call can reach an error.
+ * constants, the same facts about them, and the same variants of the errors among them.
  */
 function inputsOf(
   m: Machine,
   closure: Closure,
   { receiver, args }: Invocation,
   state: State,
-): string | undefined {
+): Inputs {
   const given = [closure, receiver, ...args];
   const found = reachable(m.values, state, [...given, ...sharedAddresses(state)], 'local');
-  if (state.errors.some(({ bit }) => bit & taintOf(state, found))) return undefined;
+  const taint = taintOf(state, found) & errorsWhere(state, () => true);
   const parts = state.facts.flatMap(({ term, holds }) =>
     isDerivedFrom(found, term) ? `${term.id}=${holds}` : [],
   );
@@ -80,12 +83,15 @@ function inputsOf(
     state.errors.length === 0 || reachesSession
       ? `${state.key} ${state.marks} ${state.hasCaught} ${state.skipsKnownFailures}`
       : '';
-  return [
+  for (const { bit, status, faults } of state.errors)
+ for (const { site, handler, mask } of bit & taint ? faults : []) parts.push(`${state.errors.length} ${status} ${site.id} ${handler?.id ?? ''} ${mask}`);
+  const key = [
     given.map(({ id }) => id),
     typestate,
     [...new Set(state.errors.map(errorInputsOf))],
     parts.sort(),
   ].join(' ');
+ return { key, taint };
 }
 
 /** Whether a call has left an error unchanged, apart from the incidental statuses and new reactions. */
@@ -152,7 +158,23 @@ function afterCall(error: ErrorRecord, before: State, after: State): ErrorRecord
   };
 }
 
-function applyExit({ state: current, site }: Invocation, before: State, exit: Outcome): Outcome {
+/** Whether a call has added no error, doubt or step of the handling map. */
+const onlyTests = (before: State, { state }: Outcome): boolean =>
+  state.errors.length === before.errors.length &&
+  state.errors.every(({ faults }, index) =>
+    faults.every(({ doubt, timeline }) => !doubt && before.errors[index]?.faults.some((one) => one.timeline === timeline)));
+
+/** Keeps the variants of an error that took one exit of the recorded call at `site`, and adds the choices that they made in it. */
+function afterTests(error: ErrorRecord, after: State, site: Site): ErrorRecord {
+  const tested = after.errors.find(({ bit }) => bit === error.bit) ?? error;
+  const mask = variantsOf(tested);
+  const made = tested.faults.flatMap(({ choices }) => choices.filter((one) => one.site.chain.includes(site)));
+  const faults = error.faults.flatMap((fault) =>
+    fault.mask & mask ? { ...fault, mask: fault.mask & mask, choices: joinChoices(fault.choices, made) } : []);
+  return { ...error, faults };
+}
+
+function applyExit({ state: current, site }: Invocation, before: State, exit: Outcome, taint: number): Outcome {
   const after = exit.state;
   const state = current.fork();
   for (const [address, object] of after.heap)
@@ -165,6 +187,7 @@ function applyExit({ state: current, site }: Invocation, before: State, exit: Ou
   ];
   state.errors =
     before.errors.length > 0 ? state.errors.map((error) => afterCall(error, before, after)) : after.errors;
+  state.updateErrors((error) => (error.bit & taint ? afterTests(error, after, site) : error));
   if (!hasSameSessions(before, after)) state.sessions = after.sessions;
   const kept = state.pending.filter(({ promise }) => {
     const [was, is] = [before, after].map(({ pending }) => pending.some((one) => one.promise === promise));
@@ -193,20 +216,21 @@ export function summarised(m: Machine, closure: Closure, call: Invocation, run: 
   const { summaries } = m;
   const known = summaries.bySite.get(site);
   const inputs = known && inputsOf(m, closure, call, state);
-  const summary = inputs === undefined ? undefined : known?.get(inputs);
+  const summary = inputs && known.get(inputs.key);
   if (summary) {
     summaries.applied++;
     m.fuel -= summary.exits.length;
     if (summary.usesClient) m.host.uses++;
-    return summary.exits.map((exit) => applyExit(call, summary.before, exit));
+    return summary.exits.map((exit) => applyExit(call, summary.before, exit, inputs.taint));
   }
   const [before, fuel, uses] = [state.fork(), m.fuel, m.host.uses];
   const exits = run();
   const usesClient = m.host.uses !== uses;
   if (fuel - m.fuel < summaries.minSteps || m.fuel <= 0 || !isClosed(before, exits, usesClient)) return exits;
-  const key = inputs ?? inputsOf(m, closure, call, before);
+  const { key, taint } = inputs ?? inputsOf(m, closure, call, before);
+ const isSearch = fuel - m.fuel >= MIN_SEARCH_STEPS && !closure.fn.isAsync;
+ if (taint !== 0 && !(isSearch && exits.every((exit) => onlyTests(before, exit)))) return exits;
   const copies = exits.map((exit) => ({ ...exit, state: exit.state.fork() }));
-  if (key !== undefined)
     summaries.bySite.set(
       site,
       (known ?? new Map<string, Summary>()).set(key, { before, exits: copies, usesClient }),

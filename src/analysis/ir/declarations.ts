@@ -134,13 +134,15 @@ export function lowerEnum(b: Builder, node: TSESTree.TSEnumDeclaration): void {
   // Older parsers have the members on the declaration.
   const { members } =
     (node as { body?: TSESTree.TSEnumBody }).body ?? (node as Pick<TSESTree.TSEnumBody, 'members'>);
-  const properties = members.map((member, index): Property => {
+  let next = 0;
+  const properties = members.flatMap((member): Property[] => {
     const at = b.at(member);
-    return {
-      key: { constant: nameOf(member.id) },
-      value: member.initializer ? b.expression(member.initializer) : { constant: index },
-      at,
-    };
+    const key = { constant: nameOf(member.id) };
+    const value = member.initializer ? b.expression(member.initializer) : { constant: next };
+    const number = typeof value === 'object' && typeof value.constant === 'number' ? value.constant : undefined;
+    next = (number ?? next) + 1;
+    // A numeric member also maps its value to its name, as in `ErrorCode[error.code]`.
+    return [{ key, value, at }, ...(number === undefined ? [] : [{ key: value, value: key, at }])];
   });
   b.write(node.id.name, b.value({ op: 'object', properties, at: b.at(node) }), node);
 }

@@ -37,6 +37,11 @@ function findIndex(callback) {
 function forEachEntry(callback) {
   for (const [key, value] of this) callback(value, key);
 }
+function groupBy(rows, callback) {
+  const groups = {};
+  for (const row of rows) append((groups[callback(row, indexOf(row))] ??= []), row);
+  return groups;
+}
 function some(callback) {
   if (isUntracked(this, callback)) return this.includes(callback);
   for (const item of this) if (callback(item, indexOf(item))) return true;
@@ -74,6 +79,7 @@ export const ARRAY_MODELS: Readonly<Record<string, string>> = {
   ]),
   'unknown.findLast': 'findLast',
   'table.findIndex': 'findIndex',
+  'table.groupBy': 'groupBy',
   'table.forEach': 'forEachEntry',
   'Array.from': 'from',
 };

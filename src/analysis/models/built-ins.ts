@@ -1,6 +1,6 @@
 /* The language's built-in functions, and those of Node.js that matter. */
 import { heapObject, opened, type HeapObject } from '../domain/heap.js';
-import { returning } from '../domain/state.js';
+import { returning, type Outcome } from '../domain/state.js';
 import { Flag, hasFlag, isErrorPath, isFunction, libraryNameOf, type Value } from '../domain/values.js';
 import { allocate, elementsOf, entriesOf, listOf } from '../engine/collections.js';
 import { age, throwOwnError } from '../engine/error-flow.js';
@@ -10,7 +10,7 @@ import { store } from '../engine/objects.js';
 import { negate } from '../engine/operators.js';
 import { mayThrow } from '../engine/promises.js';
 import { forgetFields } from '../engine/skipped-effects.js';
-import { resolveTable } from '../engine/tables.js';
+import { isSetUp, isTable, resolveTable } from '../engine/tables.js';
 import { callUnknown, uninterpreted } from '../engine/unknown-calls.js';
 import type { IrFunction } from '../ir/instructions.js';
 import { instructionsOf } from '../ir/uses.js';
@@ -105,7 +105,7 @@ const errorConstructor = (name: string): Native =>
   });
 
 /** A native whose first argument may be an imported table. */
-const ofTable = (compute: (m: Machine, call: Invocation, table: Value) => Value): Native =>
+const ofTable = (compute: (m: Machine, call: Invocation, table: Value) => Value | Outcome[]): Native =>
   computing((m, call, table) => compute(m, call, resolveTable(m, call.state, table, call)));
 
 function mapOf(m: Machine, { state }: Invocation, source: Value): HeapObject {
@@ -192,6 +192,8 @@ const fromEntries = ofTable((m, call, source) => {
     : allocate(m, call.state, call.site, heapObject('record', { fields }));
 });
 
+const groupBy = ofTable((m, call, rows) => isSetUp(m, call.state, call) && isTable(call.state, call.state.get(rows)) ? m.call(m.values.library('table.groupBy'), { ...call, args: [rows, ...call.args.slice(1)] }) : pureFunction('Object.groupBy')(m, call));
+
 const parse: Native = (m, call) => [
   returning(call.state, uninterpreted(m, m.values.undefined, call, 'built-in', { name: 'JSON.parse' })),
   ...(mayThrow(m, call.state, call) ? [throwOwnError(m, call.state.fork(), call.site)] : []),
@@ -251,6 +253,7 @@ const NATIVES: ReadonlyMap<string, Native> = new Map([
   ['Object.values', objectValues],
   ['Object.entries', objectEntries],
   ['Object.fromEntries', fromEntries],
+  ['Object.groupBy', groupBy],
   ['Object.freeze', identity],
   ['structuredClone', identity],
   ['bluebird:promisifyAll', identity],
