@@ -151,8 +151,13 @@ const everyVariant = onceByKey((client: ClientId): readonly ErrorVariant[] => [
 
 const layersOf = ({ layers, inner = [] }: ErrorVariant): readonly ErrorLayer[] => [...layers, ...inner];
 
-const layersOfRow = (row: RowId, client: ClientId): readonly ErrorLayer[] =>
-  everyVariant(client).flatMap((variant) => (variant.row === row ? layersOf(variant) : []));
+const layersByClient = onceByKey((client: ClientId) =>
+  onceByKey((row: RowId) =>
+    everyVariant(client).flatMap((variant) => (variant.row === row ? layersOf(variant) : [])),
+  ),
+);
+
+const layersOfRow = (row: RowId, client: ClientId): readonly ErrorLayer[] => layersByClient(client)(row);
 
 /**
  * How a row shows up in a client. Source: the profile's variants, so that a spelling that is not among them never occurs

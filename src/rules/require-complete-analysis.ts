@@ -24,7 +24,8 @@ const MESSAGES: Record<ReachedLimit['kind'], Wording> = {
     help: 'Move code that does not use Kafka out of the transaction, or use the module that `kafka-transactions runner` generates.',
   },
   rows: {
-    problem: 'The error table that is searched {{place}} has more than {{maximum}} rows or takes too many steps to evaluate, so a wrong default may go unreported.',
+    problem:
+      'The error table that is searched {{place}} has more than {{maximum}} rows or takes too many steps to evaluate, so a wrong default may go unreported.',
     help: 'List only the errors that need no new producer, and recover from all others.',
   },
   nesting: {

@@ -1,8 +1,22 @@
+import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { analyse } from '../../src/analysis/index.js';
 import { lint } from '../lint.js';
 import { sourceOf } from '../source-of.js';
-import { by, fencedIf, FIND, GET, IMPORTED, INDEX, matching, PATTERNS, REGULAR_EXPRESSIONS, rowsOf, TABLES, TAXONOMY } from './classifier-forms.js';
+import {
+  by,
+  fencedIf,
+  FIND,
+  GET,
+  IMPORTED,
+  INDEX,
+  matching,
+  PATTERNS,
+  REGULAR_EXPRESSIONS,
+  rowsOf,
+  TABLES,
+  TAXONOMY,
+} from './classifier-forms.js';
 import { TestProject } from './project/project.js';
 import { KAFKAJS } from './twins.js';
 
@@ -11,7 +25,10 @@ const RULE = 'require-application-recoverable-path';
 const named = (text: string): string =>
   text.replaceAll('MILD', 'GROUP_AUTHORIZATION_FAILED').replaceAll('FENCED', 'INVALID_PRODUCER_EPOCH');
 
-const program = (form: string, fallback: 'abort' | 'renew'): string => `${named(form).replaceAll('DEFAULT', `'${fallback}'`)}
+const program = (
+  form: string,
+  fallback: 'abort' | 'renew',
+): string => `${named(form).replaceAll('DEFAULT', `'${fallback}'`)}
 ${KAFKAJS}
 let producer;
 async function renew() { const old = producer; producer = undefined; await old?.disconnect().catch(console.warn); }
@@ -43,7 +60,11 @@ describe.each([
 });
 
 it.each(Object.entries(IMPORTED))('judges the default with %s from another file', (_, [table, form]) => {
-  const project = new TestProject({ 'table.ts': named(table), 'wrong.ts': program(form, 'abort'), 'right.ts': program(form, 'renew') });
+  const project = new TestProject({
+    'table.ts': named(table),
+    'wrong.ts': program(form, 'abort'),
+    'right.ts': program(form, 'renew'),
+  });
 
   expect([project.lint('wrong.ts'), project.lint('right.ts')]).toEqual([[RULE], []]);
 });
@@ -68,11 +89,16 @@ it.each([
   ['the taxonomy', TAXONOMY.rowByProtocolCode, "'abort'"],
 ])('traces the default of %s', (_, form = '', source) => {
   const text = program(form, 'abort');
-  const steps = analyse(sourceOf(text)).findings.flatMap(({ traceOf }) => traceOf()).filter(({ message }) => message.includes('this default'));
+  const steps = analyse(sourceOf(text))
+    .findings.flatMap(({ traceOf }) => traceOf())
+    .filter(({ message }) => message.includes('this default'));
 
-  expect(steps.map(({ line, column, length }) => [line, text.split('\n')[line - 1]?.slice(column - 1, column - 1 + length)])).toEqual([
-    [form.split('\n').findIndex((line) => line.includes('DEFAULT')) + 1, source],
-  ]);
+  expect(
+    steps.map(({ line, column, length }) => [
+      line,
+      text.split('\n')[line - 1]?.slice(column - 1, column - 1 + length),
+    ]),
+  ).toEqual([[form.split('\n').findIndex((line) => line.includes('DEFAULT')) + 1, source]]);
 });
 
 describe('a table of more than 200 rows', () => {
@@ -81,7 +107,10 @@ describe('a table of more than 200 rows', () => {
     ['made into a map', 'const T = new Map(R.map((row) => [row.code, row.kind]));' + GET],
     ['copied into a record', "const T = {}; for (const row of R) T[row.code] = 'renew';" + INDEX],
     ['given to fromEntries', 'const T = Object.fromEntries(R.map((row) => [row.code, row.kind]));' + INDEX],
-    ['made into a set', 'const S = new Set(R.map((row) => row.code));' + by("S.has(e.code) ? 'renew' : DEFAULT")],
+    [
+      'made into a set',
+      'const S = new Set(R.map((row) => row.code));' + by("S.has(e.code) ? 'renew' : DEFAULT"),
+    ],
   ])('is reported where it is used, if it is %s', (_, form) => {
     const reports = lint(program(rowsOf(201) + form, 'abort'), 'save.ts');
 
@@ -90,22 +119,35 @@ describe('a table of more than 200 rows', () => {
   });
 
   it('is not reported if no error is looked up in it', () => {
-    expect(rulesOf(`${rowsOf(201)} const U = R.map((row) => row.code);` + fencedIf('e.code === 47'), 'abort')).toEqual([RULE]);
+    expect(
+      rulesOf(`${rowsOf(201)} const U = R.map((row) => row.code);` + fencedIf('e.code === 47'), 'abort'),
+    ).toEqual([RULE]);
   });
 });
 
 it('searches a table once for all paths that bring the same error', () => {
   const stepsWith = (rows: number): number => {
     const form = rowsOf(rows) + FIND;
-    const text = program(form, 'renew').replace("if (classify(error) === 'abort') await tx.abort().catch(renew);",
+    const text = program(form, 'renew').replace(
+      "if (classify(error) === 'abort') await tx.abort().catch(renew);",
       `const row = R.find(({ code }) => code === error.code);
       await tx.abort().catch((second) => { console.warn(classify(second)); return renew(); });
-      if (row?.kind === 'abort') console.warn(row.code);`);
+      if (row?.kind === 'abort') console.warn(row.code);`,
+    );
     return analyse(sourceOf(text)).budget.spent;
   };
 
   // The added rows match no error. One search takes about 20 steps for each.
   expect((stepsWith(200) - stepsWith(150)) / 50).toBeLessThan(100);
+});
+
+it("reports the table on the rule's page, and accepts its correction", () => {
+  const page = readFileSync(new URL(`../../docs/rules/${RULE}.md`, import.meta.url), 'utf8');
+  const [, code = '', before = '', after = ''] =
+    /wrong default\n[^]*?```js\n([^]*?)```[^]*?```diff\n-(.*)\n\+(.*)/.exec(page) ?? [];
+
+  expect(lint(code, 'page.js')).toMatchObject([{ rule: RULE }]);
+  expect(lint(code.replace(before, after), 'page.js')).toEqual([]);
 });
 
 it('does not spend the budget on nested loops over other data', () => {

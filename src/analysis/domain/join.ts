@@ -364,8 +364,8 @@ export class StateSet {
       const join = new Join(this.values, this.site, loss, known, state);
       const joined = join.states(this.live);
       // A table may give each error its own row. Telling those states apart is charged only for the heap that it compares.
- const isOtherClass = !joined && haveDisjointErrors(known, state);
- this.work += (isOtherClass ? 0 : 1) + Math.floor(join.size / ENTRIES_PER_STEP);
+      const isOtherClass = !joined && haveDisjointErrors(known, state);
+      this.work += (isOtherClass ? 0 : 1) + Math.floor(join.size / ENTRIES_PER_STEP);
       if (!joined) continue;
       for (const { faults } of state.errors) this.work += faults.length;
       group[index] = joined;

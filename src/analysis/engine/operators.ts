@@ -87,7 +87,8 @@ export function equals(m: Machine, left: Value, right: Value): Value {
   if (isObject(a) && (b.kind === 'constant' || (a.kind !== 'term' && b.kind !== 'term')))
     return values.constant(false);
   // A row such as `{ code: null }` does not match an error that has no code.
-  if (b === values.constant(null) && isErrorPath(a)) return values.term('===', [values.term('verbatim', [a]), b]);
+  if (b === values.constant(null) && isErrorPath(a))
+    return values.term('===', [values.term('verbatim', [a]), b]);
   if (isNullish(b)) return isNullishTest(m, a);
   if (isMissing(a) && b.kind === 'constant') return values.constant(false);
   if (number !== undefined && number < (minimumOf(a) ?? -Infinity)) return values.constant(false, flags);

@@ -4,7 +4,17 @@
  * it starts without an open transaction or an error, and ends the transactions that it begins. A call that receives an error
  * is recorded only if it does no more than test it, as a search through a table does.
  */
-import { has, joinChoices, joinReactions, MAX_REACTIONS, Status, variantsOf, withStatus, type ErrorRecord, type Fault } from '../domain/errors.js';
+import {
+  has,
+  joinChoices,
+  joinReactions,
+  MAX_REACTIONS,
+  Status,
+  variantsOf,
+  withStatus,
+  type ErrorRecord,
+  type Fault,
+} from '../domain/errors.js';
 import type { HeapObject } from '../domain/heap.js';
 import { isTrackedIn, reachable, sharedAddresses, taintOf } from '../domain/reachability.js';
 import { isActive } from '../domain/sessions.js';
@@ -21,9 +31,9 @@ const INCIDENTAL = Status.Bounded | Status.Counted;
 const MIN_SEARCH_STEPS = 500;
 
 interface Inputs {
- readonly key: string;
- /** The errors that the call can reach. */
- readonly taint: number;
+  readonly key: string;
+  /** The errors that the call can reach. */
+  readonly taint: number;
 }
 
 interface Summary {
@@ -54,12 +64,7 @@ const isDerivedFrom = (inputs: ReadonlySet<Value>, value: Value): boolean =>
  * The key of a summary. It is equal for calls at one site with the same arguments, the same reachable tracked values and
  * constants, the same facts about them, and the same variants of the errors among them.
  */
-function inputsOf(
-  m: Machine,
-  closure: Closure,
-  { receiver, args }: Invocation,
-  state: State,
-): Inputs {
+function inputsOf(m: Machine, closure: Closure, { receiver, args }: Invocation, state: State): Inputs {
   const given = [closure, receiver, ...args];
   const found = reachable(m.values, state, [...given, ...sharedAddresses(state)], 'local');
   const taint = taintOf(state, found) & errorsWhere(state, () => true);
@@ -84,14 +89,15 @@ function inputsOf(
       ? `${state.key} ${state.marks} ${state.hasCaught} ${state.skipsKnownFailures}`
       : '';
   for (const { bit, status, faults } of state.errors)
- for (const { site, handler, mask } of bit & taint ? faults : []) parts.push(`${state.errors.length} ${status} ${site.id} ${handler?.id ?? ''} ${mask}`);
+    for (const { site, handler, mask } of bit & taint ? faults : [])
+      parts.push(`${state.errors.length} ${status} ${site.id} ${handler?.id ?? ''} ${mask}`);
   const key = [
     given.map(({ id }) => id),
     typestate,
     [...new Set(state.errors.map(errorInputsOf))],
     parts.sort(),
   ].join(' ');
- return { key, taint };
+  return { key, taint };
 }
 
 /** Whether a call has left an error unchanged, apart from the incidental statuses and new reactions. */
@@ -162,7 +168,11 @@ function afterCall(error: ErrorRecord, before: State, after: State): ErrorRecord
 const onlyTests = (before: State, { state }: Outcome): boolean =>
   state.errors.length === before.errors.length &&
   state.errors.every(({ faults }, index) =>
-    faults.every(({ doubt, timeline }) => !doubt && before.errors[index]?.faults.some((one) => one.timeline === timeline)));
+    faults.every(
+      ({ doubt, timeline }) =>
+        !doubt && before.errors[index]?.faults.some((one) => one.timeline === timeline),
+    ),
+  );
 
 /** Keeps the variants of an error that took one exit of the recorded call at `site`, and adds the choices that they made in it. */
 function afterTests(error: ErrorRecord, after: State, site: Site): ErrorRecord {
@@ -170,11 +180,17 @@ function afterTests(error: ErrorRecord, after: State, site: Site): ErrorRecord {
   const mask = variantsOf(tested);
   const made = tested.faults.flatMap(({ choices }) => choices.filter((one) => one.site.chain.includes(site)));
   const faults = error.faults.flatMap((fault) =>
-    fault.mask & mask ? { ...fault, mask: fault.mask & mask, choices: joinChoices(fault.choices, made) } : []);
+    fault.mask & mask ? { ...fault, mask: fault.mask & mask, choices: joinChoices(fault.choices, made) } : [],
+  );
   return { ...error, faults };
 }
 
-function applyExit({ state: current, site }: Invocation, before: State, exit: Outcome, taint: number): Outcome {
+function applyExit(
+  { state: current, site }: Invocation,
+  before: State,
+  exit: Outcome,
+  taint: number,
+): Outcome {
   const after = exit.state;
   const state = current.fork();
   for (const [address, object] of after.heap)
@@ -228,12 +244,12 @@ export function summarised(m: Machine, closure: Closure, call: Invocation, run: 
   const usesClient = m.host.uses !== uses;
   if (fuel - m.fuel < summaries.minSteps || m.fuel <= 0 || !isClosed(before, exits, usesClient)) return exits;
   const { key, taint } = inputs ?? inputsOf(m, closure, call, before);
- const isSearch = fuel - m.fuel >= MIN_SEARCH_STEPS && !closure.fn.isAsync;
- if (taint !== 0 && !(isSearch && exits.every((exit) => onlyTests(before, exit)))) return exits;
+  const isSearch = fuel - m.fuel >= MIN_SEARCH_STEPS && !closure.fn.isAsync;
+  if (taint !== 0 && !(isSearch && exits.every((exit) => onlyTests(before, exit)))) return exits;
   const copies = exits.map((exit) => ({ ...exit, state: exit.state.fork() }));
-    summaries.bySite.set(
-      site,
-      (known ?? new Map<string, Summary>()).set(key, { before, exits: copies, usesClient }),
-    );
+  summaries.bySite.set(
+    site,
+    (known ?? new Map<string, Summary>()).set(key, { before, exits: copies, usesClient }),
+  );
   return exits;
 }

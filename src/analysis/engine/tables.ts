@@ -56,7 +56,10 @@ export function resolveTable(m: Machine, state: State, value: Value, position: P
 
 /** Whether an object looks like a table of errors: a list of rows, or a record or a map with keys such as `47` and `NOT_COORDINATOR`. */
 const looksLikeTable = (state: State, object: HeapObject): boolean =>
-  contentsOf(object).length > 1 && (object.kind === 'list' ? isTable(state, object) : [...object.fields.keys()].every((key) => /^[-\dA-Z]/.test(key)));
+  contentsOf(object).length > 1 &&
+  (object.kind === 'list'
+    ? isTable(state, object)
+    : [...object.fields.keys()].every((key) => /^[-\dA-Z]/.test(key)));
 
 /** Whether a call may build a classifier, as `const classify = classifierFor(ROWS)` does. */
 export function passesTable(m: Machine, call: Invocation): boolean {

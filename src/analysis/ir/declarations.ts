@@ -139,7 +139,8 @@ export function lowerEnum(b: Builder, node: TSESTree.TSEnumDeclaration): void {
     const at = b.at(member);
     const key = { constant: nameOf(member.id) };
     const value = member.initializer ? b.expression(member.initializer) : { constant: next };
-    const number = typeof value === 'object' && typeof value.constant === 'number' ? value.constant : undefined;
+    const number =
+      typeof value === 'object' && typeof value.constant === 'number' ? value.constant : undefined;
     next = (number ?? next) + 1;
     // A numeric member also maps its value to its name, as in `ErrorCode[error.code]`.
     return [{ key, value, at }, ...(number === undefined ? [] : [{ key: value, value: key, at }])];

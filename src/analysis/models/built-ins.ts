@@ -192,7 +192,11 @@ const fromEntries = ofTable((m, call, source) => {
     : allocate(m, call.state, call.site, heapObject('record', { fields }));
 });
 
-const groupBy = ofTable((m, call, rows) => isSetUp(m, call.state, call) && isTable(call.state, call.state.get(rows)) ? m.call(m.values.library('table.groupBy'), { ...call, args: [rows, ...call.args.slice(1)] }) : pureFunction('Object.groupBy')(m, call));
+const groupBy = ofTable((m, call, rows) =>
+  isSetUp(m, call.state, call) && isTable(call.state, call.state.get(rows))
+    ? m.call(m.values.library('table.groupBy'), { ...call, args: [rows, ...call.args.slice(1)] })
+    : pureFunction('Object.groupBy')(m, call),
+);
 
 const parse: Native = (m, call) => [
   returning(call.state, uninterpreted(m, m.values.undefined, call, 'built-in', { name: 'JSON.parse' })),

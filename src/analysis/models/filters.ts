@@ -14,13 +14,22 @@ import { isTable, noteRows } from '../engine/tables.js';
 import { isRelevant } from '../engine/unknown-calls.js';
 
 /** The variants of an error for which a predicate accepts a row. Undefined if it may throw, or the error does not decide it. */
-function variantsAccepting(m: Machine, call: Invocation, predicate: Value, args: readonly Value[], bit: number): bigint | undefined {
+function variantsAccepting(
+  m: Machine,
+  call: Invocation,
+  predicate: Value,
+  args: readonly Value[],
+  bit: number,
+): bigint | undefined {
   const variantsIn = (path: State | undefined): bigint => {
     const error = path?.errors.find((one) => one.bit === bit);
     return error ? variantsOf(error) : 0n;
   };
   let [accepted, rejected] = [0n, 0n];
-  for (const { state, value, isThrow } of m.call(predicate, { ...innerCall(m, call, call.site, args), state: call.state.fork() })) {
+  for (const { state, value, isThrow } of m.call(predicate, {
+    ...innerCall(m, call, call.site, args),
+    state: call.state.fork(),
+  })) {
     if (isThrow) return undefined;
     const [yes, no] = assume(m, state, value, call.site);
     accepted |= variantsIn(yes);
@@ -31,28 +40,40 @@ function variantsAccepting(m: Machine, call: Invocation, predicate: Value, args:
 
 /** One outcome for each set of rows that some variants select. Undefined unless a table is filtered by one error alone. */
 function filterByError(m: Machine, call: Invocation): Outcome[] | undefined {
-  const { state, site, receiver, args: [predicate] } = call;
+  const {
+    state,
+    site,
+    receiver,
+    args: [predicate],
+  } = call;
   const table = state.get(receiver);
   if (!table || predicate?.kind !== 'closure' || table.items.length > MAX_ROWS) return undefined;
   const bit = errorsIn(m, state, [predicate], 'local');
   const error = state.errors.find((one) => one.bit === bit);
-  if (!error || !isTable(state, table) || isRelevant(m, predicate) || hasWrites(m, predicate)) return undefined;
+  if (!error || !isTable(state, table) || isRelevant(m, predicate) || hasWrites(m, predicate))
+    return undefined;
   noteRows(m, table.items);
   let groups: { mask: bigint; items: Value[] }[] = [{ mask: variantsOf(error), items: [] }];
   for (const [index, row] of table.items.entries()) {
     const accepted = variantsAccepting(m, call, predicate, [row, m.values.constant(index), receiver], bit);
     if (accepted === undefined) return undefined;
     groups = groups
-      .flatMap(({ mask, items }) => [{ mask: mask & accepted, items: [...items, row] }, { mask: mask & ~accepted, items }])
+      .flatMap(({ mask, items }) => [
+        { mask: mask & accepted, items: [...items, row] },
+        { mask: mask & ~accepted, items },
+      ])
       .filter(({ mask }) => mask !== 0n);
   }
   return groups.map(({ mask, items }) => {
     const path = state.fork();
-    const faults = error.faults.flatMap((fault) => (fault.mask & mask ? { ...fault, mask: fault.mask & mask } : []));
+    const faults = error.faults.flatMap((fault) =>
+      fault.mask & mask ? { ...fault, mask: fault.mask & mask } : [],
+    );
     path.updateErrors((one) => (one === error ? { ...one, faults } : one));
     noteChoice(path, bit, site, items.length > 0);
     return returning(path, allocate(m, path, site, heapObject('list', { items })));
   });
 }
 
-export const filterList: Native = (m, call) => filterByError(m, call) ?? m.call(m.values.library('unknown.filter'), call);
+export const filterList: Native = (m, call) =>
+  filterByError(m, call) ?? m.call(m.values.library('unknown.filter'), call);

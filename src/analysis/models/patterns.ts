@@ -5,7 +5,7 @@ import { returning, type Outcome, type State } from '../domain/state.js';
 import { isFunction, libraryNameOf, textOf, type Value } from '../domain/values.js';
 import { allocate } from '../engine/collections.js';
 import { assume } from '../engine/conditions.js';
-import { caughtErrors, errorsIn } from '../engine/error-flow.js';
+import { caughtErrors } from '../engine/error-flow.js';
 import { hasConstantKeys } from '../engine/keys.js';
 import { innerCall, type Invocation, type Machine, type Native } from '../engine/machine.js';
 import { load, outcomesOf } from '../engine/objects.js';
@@ -206,7 +206,7 @@ const NATIVES: ReadonlyMap<string, Native> = new Map([
     computing((m, { state, args, site }, value) => {
       const parts = [...reachable(m.values, state, args.slice(1), 'data')];
       return parts.some((part) => textOf(state.get(part)?.fields.get(OPERATOR)) === 'select')
-        ? m.values.term('holding', [], { site, taint: errorsIn(m, state, [value]) })
+        ? m.values.term('holding', [], { site, taint: caughtErrors(state) })
         : value;
     }),
   ],
