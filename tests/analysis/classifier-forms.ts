@@ -15,7 +15,7 @@ export const GET = by('T.get(e.code) ?? DEFAULT');
 export const INDEX = by('T[e.code] ?? DEFAULT');
 export const FIND = by('R.find((row) => row.code === e.code)?.kind ?? DEFAULT');
 
-export const TABLES: Readonly<Record<string, string>> = {
+export const TABLES = {
   in: RECORD + by('e.type in T ? T[e.type] : DEFAULT'),
   hasOwn: RECORD + by('Object.hasOwn(T, e.type) ? T[e.type] : DEFAULT'),
   hasOwnProperty: RECORD + by('T.hasOwnProperty(e.type) ? T[e.type] : DEFAULT'),
@@ -76,7 +76,7 @@ export const TABLES: Readonly<Record<string, string>> = {
 
 export const fencedIf = (test: string): string => by(`${test} ? 'renew' : e.code === 30 ? 'abort' : DEFAULT`);
 
-export const REGULAR_EXPRESSIONS: Readonly<Record<string, string>> = {
+export const REGULAR_EXPRESSIONS = {
   test: fencedIf('/^invalid_.+_epoch$/i.test(e.type)'),
   match: fencedIf('e.type?.match(/PRODUCER_\\w+/)'),
   'exec on a code': fencedIf('/^4[7-9]$/.exec(e.code) !== null'),
@@ -91,7 +91,7 @@ export const matching = (clause: string, subject = 'e'): string =>
   "import { match, P } from 'ts-pattern';" +
   by(`match(${subject}).returnType()${clause}, () => 'renew')\n.otherwise(() => DEFAULT)`);
 
-export const PATTERNS: Readonly<Record<string, string>> = {
+export const PATTERNS = {
   'several objects': matching(".with({ type: 'FENCED' }, { code: 48 }"),
   'a field': matching(".with('FENCED'", 'e.type'),
   'a tuple': matching('.with([P._, 47]', '[e.name, e.code]'),
@@ -108,7 +108,7 @@ export const PATTERNS: Readonly<Record<string, string>> = {
 const IMPORT = `import * as kip from 'eslint-plugin-kafka-transactions/taxonomy';
 const kindOf = (id) => id && (kip.leavesProducerUsable(kip.categoryOf(id, 'sendOffsets')) ? 'abort' : 'renew');`;
 
-export const TAXONOMY: Readonly<Record<string, string>> = {
+export const TAXONOMY = {
   rowByProtocolCode: IMPORT + by('kindOf(kip.rowByProtocolCode(e.code)?.id) ?? DEFAULT'),
   rowByProtocolName: IMPORT + by('kindOf(kip.rowByProtocolName(e.type)?.id) ?? DEFAULT'),
   rowsCalled:

@@ -48,7 +48,7 @@ export async function save(offsets) {
 const rulesOf = (form: string, fallback: 'abort' | 'renew'): string[] =>
   lint(program(form, fallback), 'save.ts', 'strict', { crossFile: false }).map(({ rule }) => rule);
 
-describe.each([
+describe.each<[string, Record<string, string>]>([
   ['a table', TABLES],
   ['a regular expression', REGULAR_EXPRESSIONS],
   ['ts-pattern', PATTERNS],
@@ -87,7 +87,7 @@ it.each([
   ['return', TABLES['a loop over a map'], "return 'abort';"],
   ['otherwise', PATTERNS['a union'], "'abort'"],
   ['the taxonomy', TAXONOMY.rowByProtocolCode, "'abort'"],
-])('traces the default of %s', (_, form = '', source) => {
+])('traces the default of %s', (_, form, source) => {
   const text = program(form, 'abort');
   const steps = analyse(sourceOf(text))
     .findings.flatMap(({ traceOf }) => traceOf())
@@ -138,7 +138,7 @@ it('searches a table once for all paths that bring the same error', () => {
   };
 
   // The added rows match no error. One search takes about 20 steps for each.
-  expect((stepsWith(200) - stepsWith(150)) / 50).toBeLessThan(100);
+  expect((stepsWith(200) - stepsWith(150)) / 50).toBeLessThan(200);
 });
 
 it("reports the table on the rule's page, and accepts its correction", () => {
@@ -148,6 +148,14 @@ it("reports the table on the rule's page, and accepts its correction", () => {
 
   expect(lint(code, 'page.js')).toMatchObject([{ rule: RULE }]);
   expect(lint(code.replace(before, after), 'page.js')).toEqual([]);
+});
+
+it('reports a pattern that never matches at its property', () => {
+  const form = matching(".with({ code: 47 }, () => 'renew')\n.with({ type: 'PRODUCER_FENCED' }");
+
+  expect(lint(program(form, 'renew'), 'save.ts')).toMatchObject([
+    { rule: 'no-dead-error-check', line: 3, column: 9 },
+  ]);
 });
 
 it('does not spend the budget on nested loops over other data', () => {

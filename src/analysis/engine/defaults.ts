@@ -30,7 +30,7 @@ function isInClassifier(m: Machine, frame: Frame, test: Site): boolean {
   if (fn.isAsync || fn.kind === 'module' || m.project.isRelevant(fn)) return false;
   return (
     test.chain.includes(frame.site) ||
-    (m.models.isMatcher(frame.site.at) && isModelCode(test.caller?.at ?? test.at))
+    (m.models.isMatcher(frame.site.at) && test.chain.some(({ at }) => m.models.isMatcher(at)))
   );
 }
 

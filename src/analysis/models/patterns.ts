@@ -147,7 +147,12 @@ class Matcher {
       ([key, pattern]): Test =>
         (state) =>
           andThen(outcomesOf(state, load(m, state, value, m.values.constant(key), call)), (field) =>
-            new Matcher(m, call, field, depth + 1).#matches(pattern),
+            new Matcher(
+              m,
+              { ...call, site: call.site.beside(object.written?.get(String(key))) },
+              field,
+              depth + 1,
+            ).#matches(pattern),
           ),
     );
     const isMissingValue = evaluate(m, call.state, 'missing', [value], call.site);
