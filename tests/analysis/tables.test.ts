@@ -158,6 +158,23 @@ it('reports a pattern that never matches at its property', () => {
   ]);
 });
 
+it('builds a long table in a file whose client is injected', () => {
+  const form = `${rowsOf(200)} const T = new Map(R.map((row) => ({ ...row })).filter((row) => row.code > 0).map((row) => [row.code, row.kind]));${GET}`;
+  const service = program(form, 'abort')
+    .replace(
+      KAFKAJS,
+      "export function create(kafka) { const make = () => kafka.producer({ transactionalId: 't', idempotent: true, maxInFlightRequests: 1 });",
+    )
+    .replace('export async', 'return async');
+  const project = new TestProject({
+    'save.js': `${service} }`,
+    'main.js':
+      "import { Kafka } from 'kafkajs'; import { create } from './save.js'; export const save = create(new Kafka({ brokers: [] }));",
+  });
+
+  expect([project.lint('save.js'), project.lint('main.js')]).toEqual([[RULE], []]);
+});
+
 it('does not spend the budget on nested loops over other data', () => {
   const cube = 'for (const a of R) for (const b of R) for (const c of R) console.log(a, b, c);';
 

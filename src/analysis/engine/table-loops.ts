@@ -19,6 +19,14 @@ import { cellOf } from './variables.js';
 /** What a long loop and those inside it may spend: a number of steps, and a share of those that are left. */
 const ALLOWANCE = { steps: 20_000, share: 1 / 3 };
 
+const STEPS_PER_ROW = 30;
+
+/** Wiring files, and entry points that have reached no transaction yet, have too few steps to build a long table as well. */
+function addFuel(m: Machine, steps: number): void {
+  if (m.wiring) m.wiring.extend(steps);
+  else if (m.reserve > steps) [m.fuel, m.reserve] = [m.fuel + steps, m.reserve - steps];
+}
+
 /** How one loop goes through one table. */
 interface Plan extends Omit<Round, 'key' | 'index'> {
   /** Whether the loop stops being unrolled when its allowance is spent. */
@@ -66,6 +74,8 @@ export class TableLoops {
     const onlyComputes = this.#onlyComputes(loop);
     if (!isSearch && !onlyComputes) return undefined;
     noteRows(m, list.items);
+    if (list.items.length > MAX_UNROLLED && list.items.length <= MAX_ROWS)
+      addFuel(m, STEPS_PER_ROW * list.items.length);
     const allowance = Math.min(ALLOWANCE.steps, m.fuel * ALLOWANCE.share);
     return {
       isSearch,
@@ -140,7 +150,7 @@ export class TableLoops {
     const { values } = this.m;
     const loop = this.loops.get(header)?.at(-1);
     if (loop?.header !== header || cursor.source.kind !== 'object') return [cursor, false];
-    const source = (cursor.index === 0 && pairsOf(this.m, state, cursor.source)) || cursor.source;
+    const source = (cursor.index === 0 ? pairsOf(this.m, state, cursor.source) : undefined) ?? cursor.source;
     if (cursor.index === 0) this.#enter(loop, state, source, position);
     const plan = this.#plans.get(loop)?.get(source);
     if (!plan) return [cursor, false];

@@ -15,6 +15,8 @@ import { closureIn } from './variables.js';
 
 /** The steps that one wiring file may take. */
 const MAX_STEPS = 15_000;
+/** The further steps that all wiring files together may take to build tables. */
+const MAX_TABLE_STEPS = 40_000;
 /** The most sets of dependencies with which one function becomes an entry point. */
 const MAX_ENTRIES = 2;
 
@@ -24,6 +26,8 @@ export class Wiring {
   readonly #recipients = new Map<string, Set<string>>();
   readonly #entered = new Set<IrFunction>();
   readonly #callbacks = new Set<Closure>();
+
+  #tableSteps = 0;
 
   constructor(
     private readonly m: Machine,
@@ -106,6 +110,13 @@ export class Wiring {
     }
   }
 
+  /** Gives the running file more steps, for a table. */
+  extend(steps: number): void {
+    if (this.#tableSteps + steps > MAX_TABLE_STEPS) return;
+    this.#tableSteps += steps;
+    this.m.fuel += steps;
+  }
+
   /** Runs all wiring files, and returns the number of steps taken. */
   run(): number {
     const { m } = this;
@@ -119,6 +130,6 @@ export class Wiring {
     m.fuel = MAX_STEPS;
     if (!this.files.includes(m.project.linted.file)) m.models.resolveServices(m);
     m.wiring = undefined;
-    return steps + MAX_STEPS - m.fuel;
+    return steps + this.#tableSteps + MAX_STEPS - m.fuel;
   }
 }
