@@ -95,7 +95,7 @@ export const PATTERNS = {
   'several objects': matching(".with({ type: 'FENCED' }, { code: 48 }"),
   'a field': matching(".with('FENCED'", 'e.type'),
   'a tuple': matching('.with([P._, 47]', '[e.name, e.code]'),
-  'a union': matching('.with(P.union({ code: P.union(...[47, 48]) }, { cause: { code: 16 } })'),
+  'a union': matching('.with(P.union({ code: P.union(...[47, 48]) }, { cause: { code: 3 } })'),
   'a string': matching(".with({ type: P.string.startsWith('INVALID').regex(/EPO.H/).select() }"),
   'a range': matching('.with({ code: P.number.between(47, 49) }'),
   'a negation': matching('.with({ code: P.intersection(P.not(P.nullish), 47) }'),

@@ -134,7 +134,9 @@ it('searches a table once for all paths that bring the same error', () => {
       await tx.abort().catch((second) => { console.warn(classify(second)); return renew(); });
       if (row?.kind === 'abort') console.warn(row.code);`,
     );
-    return analyse(sourceOf(text)).budget.spent;
+    const { budget, limits } = analyse(sourceOf(text));
+    expect(limits.map(({ kind }) => kind)).toEqual([]);
+    return budget.spent;
   };
 
   // The added rows match no error. One search takes about 20 steps for each.
@@ -158,21 +160,31 @@ it('reports a pattern that never matches at its property', () => {
   ]);
 });
 
-it('builds a long table in a file whose client is injected', () => {
-  const form = `${rowsOf(200)} const T = new Map(R.map((row) => ({ ...row })).filter((row) => row.code > 0).map((row) => [row.code, row.kind]));${GET}`;
-  const service = program(form, 'abort')
-    .replace(
-      KAFKAJS,
-      "export function create(kafka) { const make = () => kafka.producer({ transactionalId: 't', idempotent: true, maxInFlightRequests: 1 });",
-    )
-    .replace('export async', 'return async');
+it('builds a long table for a publisher that is injected', () => {
+  const form = `${rowsOf(200)} const T = new Map(R${'.map((row) => ({ ...row }))'.repeat(3)}.filter((row) => row.code > 0).map((row) => [row.code, row.kind]));${GET}`;
   const project = new TestProject({
-    'save.js': `${service} }`,
+    'save.js': `${program(form, 'renew')} export class Store { save(offsets) { return save(offsets); } }`,
+    'service.js':
+      'export class Service { constructor(store) { this.store = store; } async run(offsets) { await this.store.save(offsets); } }',
     'main.js':
-      "import { Kafka } from 'kafkajs'; import { create } from './save.js'; export const save = create(new Kafka({ brokers: [] }));",
+      "import { Store } from './save.js'; import { Service } from './service.js'; export const service = new Service(new Store());",
   });
 
-  expect([project.lint('save.js'), project.lint('main.js')]).toEqual([[RULE], []]);
+  expect(project.lint('service.js')).toEqual([]);
+});
+
+it("follows an abort that only the errors of the caller's work reach", () => {
+  const code = `${KAFKAJS}
+    class Refused extends Error {}
+    const producer = make();
+    export async function atomically(work: (emit: Function) => Promise<void>) {
+      const tx = await producer.transaction();
+      try { await work((record) => tx.send(record)); }
+      catch (error) { if (error instanceof Refused) await tx.abort().catch(() => tx.abort()); throw error; }
+      await tx.commit();
+    }`;
+
+  expect(lint(code, 'work.ts').map(({ rule }) => rule)).toContain('no-abortable-handling-around-abort');
 });
 
 it('does not spend the budget on nested loops over other data', () => {

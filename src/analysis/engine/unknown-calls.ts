@@ -9,20 +9,11 @@ import { digest, isTrackedIn, reachable, taintOf } from '../domain/reachability.
 import { isWithin, type Site } from '../domain/sites.js';
 import { returning, type Outcome, type State } from '../domain/state.js';
 import type { TermOperator } from '../domain/term-operators.js';
-import {
-  isFunction,
-  isNullish,
-  libraryNameOf,
-  ownersOf,
-  shapeOf,
-  union,
-  type Shape,
-  type TermOptions,
-  type Value,
-} from '../domain/values.js';
+import { isFunction, isNullish, libraryNameOf, ownersOf, shapeOf, union, type Shape, type TermOptions, type Value } from '../domain/values.js';
 import { isPassedOn } from '../ir/uses.js';
 import { noteLayers } from './applications.js';
 import { age, caughtErrors, doubt, errorsIn, errorsWhere, surface, throwOwnError } from './error-flow.js';
+import { isArgument } from './invoke.js';
 import { innerCall, type Invocation, type Machine } from './machine.js';
 import { awaitValue, mayThrow, observe } from './promises.js';
 import { noteEffect } from './reactions.js';
@@ -160,7 +151,13 @@ export function callThrough(m: Machine, callee: Value, call: Invocation, isTrace
     escape(m, state, others, site);
     m.events.calledUnknown(callee, call, true);
   }
-  return m.call(callback, callbackInvocation(m, callback, call, isTracer ? LOGGER : undefined));
+  // A function from the entry point's caller, as in `await work(emit)`, also has errors of its own.
+  const isWork = call.code?.isAwaited && !call.code.isMethod && isArgument(callee);
+  const failure = isWork && mayThrow(m, state, call) ? [throwOwnError(m, state.fork(), site)] : [];
+  return [
+    ...m.call(callback, callbackInvocation(m, callback, call, isTracer ? LOGGER : undefined)),
+    ...failure,
+  ];
 }
 
 /** Runs the callbacks of an unknown call now if they can affect the current transaction or error. The others become entry points. */
