@@ -17,7 +17,7 @@ import {
   TABLES,
   TAXONOMY,
 } from './classifier-forms.js';
-import { TestProject } from './project/project.js';
+import { ATOMICALLY, KAFKA_MODULE, TestProject } from './project/project.js';
 import { KAFKAJS } from './twins.js';
 
 const RULE = 'require-application-recoverable-path';
@@ -104,6 +104,19 @@ it.each([
 describe('a table of more than 200 rows', () => {
   it.each([
     ['searched', FIND],
+    [
+      'mapped twice',
+      'const T = new Map(R.map((row) => ({ ...row })).map((row) => [row.code, row.kind]));' + GET,
+    ],
+    [
+      'filtered',
+      "const S = new Set(R.filter((row) => row.kind === 'renew').map((row) => row.code));" +
+        by("S.has(e.code) ? 'renew' : DEFAULT"),
+    ],
+    [
+      'copied in part',
+      'const T = new Map(); for (const row of R) if (row.code > 0) T.set(row.code, row.kind);' + GET,
+    ],
     ['made into a map', 'const T = new Map(R.map((row) => [row.code, row.kind]));' + GET],
     ['copied into a record', "const T = {}; for (const row of R) T[row.code] = 'renew';" + INDEX],
     ['given to fromEntries', 'const T = Object.fromEntries(R.map((row) => [row.code, row.kind]));' + INDEX],
@@ -116,6 +129,13 @@ describe('a table of more than 200 rows', () => {
 
     expect(reports).toMatchObject([{ rule: 'require-complete-analysis', line: 2 }]);
     expect(reports[0]?.message).toContain('more than 200 rows');
+  });
+
+  it('is also reported if it has fewer rows, but takes too many steps to build', () => {
+    const slow = `R.map((row) => { ${'console.log(row.code);'.repeat(25)} return { ...row }; })`;
+    const form = `${rowsOf(200)} const T = new Map(${slow}.map((row) => [row.code, row.kind]));${GET}`;
+
+    expect(rulesOf(form, 'abort')).toEqual(['require-complete-analysis']);
   });
 
   it('is not reported if no error is looked up in it', () => {
@@ -160,17 +180,22 @@ it('reports a pattern that never matches at its property', () => {
   ]);
 });
 
-it('builds a long table for a publisher that is injected', () => {
-  const form = `${rowsOf(200)} const T = new Map(R${'.map((row) => ({ ...row }))'.repeat(3)}.filter((row) => row.code > 0).map((row) => [row.code, row.kind]));${GET}`;
+it('builds a long table in a publisher that is injected', () => {
   const project = new TestProject({
-    'save.js': `${program(form, 'renew')} export class Store { save(offsets) { return save(offsets); } }`,
-    'service.js':
-      'export class Service { constructor(store) { this.store = store; } async run(offsets) { await this.store.save(offsets); } }',
+    'store.js': `${KAFKA_MODULE} ${ATOMICALLY} ${rowsOf(200)}
+      const T = new Map(R.map((row) => ({ ...row })).map((row) => [row.code, row.kind]));
+      export class Store { run(work) { return atomically(work); } knows(e) { return T.has(e.cause?.code); } }`,
+    'service.js': `export class Service {
+        constructor(store) { this.store = store; }
+        place(record) {
+          return this.store.run((tx) => tx.send(record).catch((e) => { if (this.store.knows(e)) return tx.send(record); throw e; }));
+        }
+      }`,
     'main.js':
-      "import { Store } from './save.js'; import { Service } from './service.js'; export const service = new Service(new Store());",
+      "import { Store } from './store.js'; import { Service } from './service.js'; export const service = new Service(new Store());",
   });
 
-  expect(project.lint('service.js')).toEqual([]);
+  expect(project.lint('service.js')).toEqual(['no-transactional-send-retry']);
 });
 
 it("follows an abort that only the errors of the caller's work reach", () => {

@@ -4,7 +4,7 @@ import { heapObject, type HeapObject } from '../domain/heap.js';
 import { digest, isTracked } from '../domain/reachability.js';
 import type { Site } from '../domain/sites.js';
 import { MAX_FACTS, newMark, type State } from '../domain/state.js';
-import { Flag, rootsOf, shapeOf, union, type Ref, type Term, type Value } from '../domain/values.js';
+import { Flag, hasFlag, rootsOf, shapeOf, union, type Ref, type Term, type Value } from '../domain/values.js';
 import type { Location } from '../ir/instructions.js';
 import { isModelCode } from '../project/project.js';
 import { age, hasIsolatedFailure, markBounded, undoAging } from './error-flow.js';
@@ -99,10 +99,14 @@ export function appendRow(
   position: Position,
 ): HeapObject {
   const isBuilding = position.round !== undefined || (!position.isInLoop && isSetUp(m, state, position));
-  if (!isBuilding || !list.isExact || row.kind === 'promise') return append(list, row);
-  if (list.items.length < MAX_ROWS) return { ...list, items: [...list.items, row], isNonEmpty: true };
-  const rest = m.values.term('unknown', [], { flags: Flag.Oversized });
-  return { ...list, items: [...list.items.filter(isTracked), rest], isExact: false, isOpen: true };
+  // `append` would drop this row from a long list, and with it the reason why the list is incomplete.
+  const isOversized =
+    list.items.length >= MAX_UNTRACKED_ITEMS && hasFlag(digest(m.values, state, row), Flag.Oversized);
+  if (!isOversized && (!isBuilding || !list.isExact || row.kind === 'promise')) return append(list, row);
+  if (!isOversized && list.items.length < MAX_ROWS)
+    return { ...list, items: [...list.items, row], isNonEmpty: true };
+  const rest = elementOf(m, oversized(m, m.values.ref(position.site)));
+  return { ...list, items: [...list.items.filter(isTracked), rest], isExact: false, isOpen: false };
 }
 
 export interface ListItem {
@@ -155,6 +159,14 @@ export function sizeOf(m: Machine, state: State, address: Value, list: HeapObjec
   return isInput ? m.values.summary('size', rootsOf(contents), { site }) : m.values.term('size', [contents]);
 }
 
+/** An unknown collection that stands for a table which is too large to evaluate. */
+export const oversized = (m: Machine, table: Value): Term =>
+  m.values.term('part', [table], { flags: Flag.Oversized });
+
+/** Any element of a long list. A list that was built from an oversized table is oversized too. */
+const elementOfLong = (m: Machine, state: State, list: Value): Term =>
+  elementOf(m, hasFlag(digest(m.values, state, list), Flag.Oversized) ? oversized(m, list) : list);
+
 /** One step of an iteration: the element and the iterator after it, or the end. */
 export interface Step {
   readonly state: State;
@@ -170,7 +182,7 @@ export function advance(m: Machine, state: State, iterator: Value, site: Site, i
     isTable && list?.isExact ? { items: list.items, isExact: true, roots: [] } : elementsOf(m, state, source);
   // A long list of untracked data is not unrolled. One unknown element represents all of them.
   const isLong = !isTable && all.items.length > MAX_UNROLLED && !all.items.some((item) => isTracked(item));
-  const element = isLong ? elementOf(m, source) : undefined;
+  const element = isLong ? elementOfLong(m, state, source) : undefined;
   const { items, isExact, roots } = element ? { items: [element], isExact: false, roots: [element] } : all;
   const at = (path: State, position: number): Step[] => {
     const item = items[position];

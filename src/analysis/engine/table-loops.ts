@@ -5,11 +5,11 @@
 import { isTracked } from '../domain/reachability.js';
 import type { Site } from '../domain/sites.js';
 import type { State } from '../domain/state.js';
-import { Flag, type Cursor, type Value } from '../domain/values.js';
+import type { Cursor, Value } from '../domain/values.js';
 import type { Block, Instruction } from '../ir/instructions.js';
 import type { Loop } from '../ir/loop-shapes.js';
 import { isModelCode } from '../project/project.js';
-import { MAX_UNROLLED, pairsOf } from './collections.js';
+import { MAX_UNROLLED, oversized, pairsOf } from './collections.js';
 import { MAX_ROWS } from './limits.js';
 import type { Frame, Machine, Position, Round } from './machine.js';
 import { holdsError, isTable, noteRows, resolveTable } from './tables.js';
@@ -74,13 +74,15 @@ export class TableLoops {
     const onlyComputes = this.#onlyComputes(loop);
     if (!isSearch && !onlyComputes) return undefined;
     noteRows(m, list.items);
-    if (list.items.length > MAX_UNROLLED && list.items.length <= MAX_ROWS)
-      addFuel(m, STEPS_PER_ROW * list.items.length);
-    const allowance = Math.min(ALLOWANCE.steps, m.fuel * ALLOWANCE.share);
+    const rows = list.items.length;
+    const extra = rows > MAX_UNROLLED && rows <= MAX_ROWS ? STEPS_PER_ROW * rows : 0;
+    const { fuel } = m;
+    addFuel(m, extra);
+    const allowance = Math.min(ALLOWANCE.steps, m.fuel - fuel + fuel * ALLOWANCE.share);
     return {
       isSearch,
       minFuel: outer?.minFuel ?? m.fuel - allowance,
-      mayBeCut: (outer !== undefined || list.items.length > MAX_UNROLLED) && !list.items.some(isTracked),
+      mayBeCut: (outer !== undefined || rows > MAX_UNROLLED) && !list.items.some(isTracked),
     };
   }
 
@@ -155,7 +157,7 @@ export class TableLoops {
     const plan = this.#plans.get(loop)?.get(source);
     if (!plan) return [cursor, false];
     return this.#isCut(plan, state.get(source)?.items.length ?? 0)
-      ? [values.cursor(0, values.term('part', [source], { flags: Flag.Oversized })), false]
+      ? [values.cursor(0, oversized(this.m, source)), false]
       : [values.cursor(cursor.index, source), true];
   }
 
