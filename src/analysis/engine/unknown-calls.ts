@@ -9,7 +9,17 @@ import { digest, isTrackedIn, reachable, taintOf } from '../domain/reachability.
 import { isWithin, type Site } from '../domain/sites.js';
 import { returning, type Outcome, type State } from '../domain/state.js';
 import type { TermOperator } from '../domain/term-operators.js';
-import { isFunction, isNullish, libraryNameOf, ownersOf, shapeOf, union, type Shape, type TermOptions, type Value } from '../domain/values.js';
+import {
+  isFunction,
+  isNullish,
+  libraryNameOf,
+  ownersOf,
+  shapeOf,
+  union,
+  type Shape,
+  type TermOptions,
+  type Value,
+} from '../domain/values.js';
 import { isPassedOn } from '../ir/uses.js';
 import { noteLayers } from './applications.js';
 import { age, caughtErrors, doubt, errorsIn, errorsWhere, surface, throwOwnError } from './error-flow.js';
