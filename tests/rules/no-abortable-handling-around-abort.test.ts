@@ -177,7 +177,7 @@ export async function rollBack() {
           suggestions: [
             {
               messageId: 'abortOnce',
-              desc: 'Remove the retry, and abort once. A second abort can succeed: check that the producer is replaced.',
+              desc: 'Remove the retry, and abort once. With this client a second abort can succeed. Without it, check that the producer is replaced after a failed abort.',
             },
           ],
         },
@@ -272,7 +272,7 @@ export async function publish(messages) {
           suggestions: [
             {
               messageId: 'abortOnce',
-              desc: 'Remove the retry, and abort once. A second abort can succeed: check that the producer is replaced.',
+              desc: 'Remove the retry, and abort once. With this client a second abort can succeed. Without it, check that the producer is replaced after a failed abort.',
             },
           ],
         },
@@ -300,7 +300,7 @@ export async function publish(messages) {
           suggestions: [
             {
               messageId: 'removeBranch',
-              desc: 'Remove the check and its branch. A second abort can succeed: check that the producer is replaced.',
+              desc: 'Remove the check and its branch. With this client a second abort can succeed. Without it, check that the producer is replaced after a failed abort.',
             },
           ],
         },
@@ -371,7 +371,7 @@ export async function publish(messages) {
           suggestions: [
             {
               messageId: 'removeBranch',
-              desc: 'Remove the check and its branch. A second abort can succeed: check that the producer is replaced.',
+              desc: 'Remove the check and its branch. With this client a second abort can succeed. Without it, check that the producer is replaced after a failed abort.',
             },
           ],
         },
@@ -392,14 +392,6 @@ export class Orders {
   }
 }
 `),
-      output: nestjs(`
-export class Orders {
-  constructor(private readonly client: ClientKafka) {}
-  async rollBack(transaction: Transaction) {
-    await transaction.abort();
-  }
-}
-`),
       errors: [
         {
           messageId: 'abortableTest',
@@ -409,6 +401,20 @@ export class Orders {
           column: 11,
           endLine: 8,
           endColumn: 72,
+          suggestions: [
+            {
+              messageId: 'removeBranch',
+              desc: 'Remove the check and its branch. Check that no wrapper around the producer changes its errors.',
+              output: nestjs(`
+export class Orders {
+  constructor(private readonly client: ClientKafka) {}
+  async rollBack(transaction: Transaction) {
+    await transaction.abort();
+  }
+}
+`),
+            },
+          ],
         },
       ],
     },
