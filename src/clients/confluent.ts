@@ -321,6 +321,8 @@ export const confluent: ClientProfile = {
     ...rdkafka.behaviour,
     initialisedBy: 'connect',
     needsConnect: 'begin',
+    // lib/kafkajs/_producer.js: a second connect() throws.
+    renewedByReconnect: false,
     // lib/kafkajs/_producer.js of 1.11.1, send: awaits the serializers before it produces.
     delaysSends: ['js.key.serializer.builder', 'js.value.serializer.builder'],
     // types/kafkajs.d.ts, MessageSetEntry

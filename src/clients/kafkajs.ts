@@ -418,6 +418,8 @@ export const kafkajs: ClientProfile = {
     // src/producer/index.js, transaction(): the first one sends InitProducerId.
     initialisedBy: 'begin',
     needsConnect: 'send',
+    // src/producer/index.js: disconnect() keeps the transaction manager and its state.
+    renewedByReconnect: false,
     // src/producer/eosManager/index.js, commit(): waits for no send.
     commitFlushes: false,
     // src/producer/sendMessages.js: a failed request gives back its sequence numbers, and the next send takes them.

@@ -400,6 +400,8 @@ export const platformatic: ClientProfile = {
     reusableAfterFailedSend: 'never',
     initialisedBy: 'begin',
     needsConnect: undefined,
+    // dist/clients/base/base.js: a closed client stays closed.
+    renewedByReconnect: false,
     // dist/clients/producer/transaction.js, commit(): waits for no send.
     commitFlushes: false,
     // dist/clients/producer/producer.js, #performSend(): older releases advance the sequence number only on a response.

@@ -170,6 +170,8 @@ export interface Behaviour {
   readonly initialisedBy: 'init' | 'connect' | 'begin';
   /** The first operation that is refused until `connect()` has completed. Undefined if the client connects by itself. */
   readonly needsConnect: 'init' | 'begin' | 'send' | undefined;
+  /** Whether a producer that is disconnected, connected and initialised again is as good as a new one. */
+  readonly renewedByReconnect: boolean;
   /** Does commit wait for unawaited sends? */
   readonly commitFlushes: boolean;
   /** The settings with which a send awaits something before it queues its records, so that a commit does not wait for it. */

@@ -465,6 +465,8 @@ export const rdkafka: ClientProfile = {
     reusableAfterFailedSend: 'always',
     initialisedBy: 'init',
     needsConnect: 'init',
+    // src/producer.cc: Disconnect() deletes the native producer, and Connect() creates another.
+    renewedByReconnect: true,
     // rd_kafka_commit_transaction flushes.
     commitFlushes: true,
     // librdkafka numbers the records in one queue for each partition.

@@ -1,5 +1,5 @@
 import { createRule } from './create-rule.js';
-import { wordsOf } from './wording.js';
+import { restartAdvice, wordsOf } from './wording.js';
 
 const MESSAGE_IDS = {
   reused: 'reused',
@@ -7,6 +7,10 @@ const MESSAGE_IDS = {
   'next-call': 'nextCall',
   'failed-abort': 'failedAbort',
   factory: 'factory',
+  closed: 'closed',
+  reconnected: 'reconnected',
+  stale: 'stale',
+  unconnected: 'unconnected',
 } as const;
 
 export const noDefunctProducerReuse = createRule({
@@ -31,6 +35,24 @@ export const noDefunctProducerReuse = createRule({
       problem: 'The next call gets this unusable producer if {{call}} fails and the abort {{at}} fails too.',
       help: 'Catch the error of the abort, so that the recovery after it runs.',
     },
+    closed: {
+      problem:
+        'After {{call}} fails, the producer is closed but kept, so this transaction gets the closed producer.',
+      help: '{{replace}}',
+    },
+    reconnected: {
+      problem: 'After {{call}} fails, the same producer is connected again, which does not make it usable.',
+      help: '{{replace}}',
+    },
+    stale: {
+      problem:
+        'After {{call}} fails, this transaction still gets the old producer, because the recovery replaces it only in another variable.',
+      help: 'Also replace it in the variable, field or cached promise from which this call gets it.',
+    },
+    unconnected: {
+      problem: 'After {{call}} fails, this transaction gets a new producer that was never connected.',
+      help: 'Set up the new producer like the first one, and wait for its `connect()` before the next transaction.',
+    },
     pooled: {
       problem: 'This keeps a producer for reuse after {{error}} from {{call}} has made it unusable.',
       help: 'Close it, and store a new, connected producer in its place.',
@@ -45,7 +67,12 @@ export const noDefunctProducerReuse = createRule({
   message: (finding) => ({
     messageId: MESSAGE_IDS[finding.detail],
     about: ['application-recoverable'],
-    // The message of a remote finding already ends with a place in that file.
-    data: finding.remote && finding.detail === 'next-call' ? { call: wordsOf(finding).method } : {},
+    data: {
+      replace: finding.isInConsumer
+        ? restartAdvice(finding)
+        : 'Discard it and let the next transaction create a new producer, or exit with a failure.',
+      // The message of a remote finding already ends with a place in that file.
+      ...(finding.remote && finding.detail === 'next-call' && { call: wordsOf(finding).method }),
+    },
   }),
 });

@@ -8,14 +8,19 @@ import { restartAdvice } from './wording.js';
 
 const [CATEGORY] = SKIPPED_RECOVERY.categories;
 
-function messageIdOf({ detail, node, rows }: Finding<'swallowed'>): 'swallowed' | 'noDefault' | 'skipped' {
+function messageIdOf({
+  detail,
+  node,
+  rows,
+}: Finding<'swallowed'>): 'swallowed' | 'noDefault' | 'skipped' | 'reconnected' {
   switch (detail) {
     case 'untested':
       return 'swallowed';
     case 'listed':
       return rows.has('unknown') && listedErrorsOf(node).lacksDefault ? 'noDefault' : 'swallowed';
     case 'skipped':
-      return 'skipped';
+    case 'reconnected':
+      return detail;
   }
 }
 
@@ -40,6 +45,10 @@ export const requireApplicationRecoverablePath = createRule({
   messages: {
     swallowed: {
       problem: `This handler swallows ${CATEGORY} errors from {{call}}, which leave the producer unusable.`,
+      help: '{{advice}}',
+    },
+    reconnected: {
+      problem: `This handler swallows ${CATEGORY} errors from {{call}}, and connecting the same producer again does not make it usable.`,
       help: '{{advice}}',
     },
     noDefault: {

@@ -1,7 +1,9 @@
 // The facts in the clients' profiles and in the manual that the fault table does not show by itself.
 
+import { promisify } from 'node:util';
 import type * as Platformatic from '@platformatic/kafka';
 import type kafkajs from 'kafkajs';
+import type * as Rdkafka from 'node-rdkafka';
 import { describe, expect, it } from 'vitest';
 import { LIBRDKAFKA_CODES } from '../../src/clients/codes/librdkafka.js';
 import { profileOf } from '../../src/clients/index.js';
@@ -30,6 +32,22 @@ const kafkaOf = async (scenario: Scenario, client: TestClient): Promise<kafkajs.
   return new (client.moduleFor(application) as typeof kafkajs).Kafka({ brokers: [application.address] });
 };
 
+/** Closes a producer, and sets the same object up again. */
+async function reconnect({ profile }: TestClient, native: unknown): Promise<void> {
+  if (profile === 'rdkafka') {
+    const producer = native as Rdkafka.Producer;
+    await promisify(producer.disconnect.bind(producer))();
+    await promisify(producer.connect.bind(producer))({});
+    await promisify(producer.initTransactions.bind(producer))();
+  } else if (profile === 'platformatic') {
+    await (native as Platformatic.Producer).close(true);
+    await (native as Platformatic.Producer).connectToBrokers();
+  } else {
+    await (native as kafkajs.Producer).disconnect();
+    await (native as kafkajs.Producer).connect();
+  }
+}
+
 // A stall of the machine adds a time-out to the injected fault; a wrong claim fails every attempt.
 describe.concurrent('on a real broker', { retry: 2 }, () => {
   describe.each(CLIENTS)('$name', (client) => {
@@ -46,6 +64,19 @@ describe.concurrent('on a real broker', { retry: 2 }, () => {
         expect(await succeeds(producer.begin())).toBe(false);
         expect(await succeeds(transaction.abort())).toBe(behaviour.abortsAfterFailedCommit);
         expect(await publishes(producer, 'next')).toBe(behaviour.ongoingAfterFailedCommit);
+      }));
+
+    it('is repaired by connecting the same producer again as the profile says', () =>
+      Scenario.run({}, async (scenario) => {
+        const producer = await warmProducer(scenario, client);
+        const transaction = await producer.begin();
+        await transaction.send('fenced');
+        await untilTransactionIs(scenario, 'Ongoing');
+        await scenario.fence();
+        await rejectionOf(transaction.commit());
+        await succeeds(reconnect(client, producer.native));
+
+        expect(await publishes(producer, 'next')).toBe(behaviour.renewedByReconnect);
       }));
 
     it('recovers from an injected refusal of its abort by a second abort as the profile says', () =>

@@ -94,21 +94,32 @@ describe('a producer that a failed commit can break', () => {
           kind: 'kept-producer',
           line: 7,
           recipeCommand: 'kafka-transactions recipe --client kafkajs --js',
-          message: expect.stringMatching(/`this\.producer`.*Replace it with a new producer after an error/) as string,
+          message: expect.stringMatching(
+            /`this\.producer`.*Replace it with a new producer after an error/,
+          ) as string,
         },
       ],
     });
     expect((await invoked(['check'], folder)).out).toContain('No problems, 1 note.');
   });
 
-  it.each(['this.producer = create(); throw error;', 'process.exit(1);'])(
-    'is not named after `%s`',
-    async (recovery) => {
-      const text = service(`try { await tx.commit(); } catch (error) { ${recovery} }`);
+  it('is not named if a flag makes the next call replace it', async () => {
+    const text = service('try { await tx.commit(); } catch (error) { this.isBroken = true; throw error; }');
+    const replacing = text.replace('const tx', 'if (this.isBroken) this.producer = create();\n$&');
 
-      expect((await checked(project({ 'a.js': text }))).notes).toEqual([]);
-    },
-  );
+    expect(await checked(project({ 'a.js': text }))).toMatchObject({ notes: [{ kind: 'kept-producer' }] });
+    expect(await checked(project({ 'a.js': replacing }))).toMatchObject({ notes: [] });
+  });
+
+  it.each([
+    'this.producer = create(); throw error;',
+    'process.exit(1);',
+    "this.emit('failed'); throw error;",
+  ])('is not named after `%s`', async (recovery) => {
+    const text = service(`try { await tx.commit(); } catch (error) { ${recovery} }`);
+
+    expect((await checked(project({ 'a.js': text }))).notes).toEqual([]);
+  });
 
   it('is not named if the run has seen that every caller recovers', async () => {
     const files = {

@@ -17,6 +17,7 @@ const MESSAGE_TESTS = [
   'tests/fixes/',
   'tests/runner/contract.test.ts',
   'tests/analysis/never-true.test.ts',
+  'tests/analysis/recovery.test.ts',
   'tests/analysis/late-calls.test.ts',
   'tests/analysis/models/races.test.ts',
 ];

@@ -1,10 +1,10 @@
 /* Reports a producer that is used for other records, or returned to a pool, after an error has made it unusable. */
 import { has, Status, type ErrorRecord, type Fault } from '../domain/errors.js';
-import { reachable } from '../domain/reachability.js';
 import { isWithin, type Site } from '../domain/sites.js';
 import { defunctVariants, sequenceBreakingVariants, unusableVariants } from '../kafka/effects.js';
 import { isOnProducer, relationOf } from '../kafka/transitions.js';
 import { certainFaults, reportFault, type Check } from './check.js';
+import { errorsOfPooled, eventsAfter } from './exits.js';
 import { callFrom } from './places.js';
 import type { DetailOf } from './finding-kind.js';
 
@@ -30,11 +30,11 @@ export const defunctReuse: Check = (context) => {
     for (const fault of certainFaults(error, effect(error.table)))
       reportFault(context, fault, {
         kind: 'defunct-reuse',
-        detail,
+        detail: detail === 'reused' && has(error, Status.Reconnected) ? 'reconnected' : detail,
         site: detail === 'pooled' ? callFrom(fault.handler, site) : placeOf(error, fault, site),
         offender: site,
         related: fault.site,
-        unless: () => context.fatalAborts.has(error.abort),
+        unless: () => context.fatalAborts.has(error.abort) || eventsAfter(context.m, fault).length > 0,
       });
   };
   return {
@@ -56,10 +56,7 @@ export const defunctReuse: Check = (context) => {
       }
     },
     retained(state, value, target, site) {
-      if (state.errors.length === 0 || (target.kind === 'object' && state.get(target)?.kind === 'record'))
-        return;
-      const held = reachable(context.m.values, state, [value], 'data');
-      for (const error of state.errors) if (held.has(error.producer)) report(error, site, 'pooled');
+      for (const error of errorsOfPooled(context.m, state, value, target)) report(error, site, 'pooled');
     },
   };
 };

@@ -1,6 +1,6 @@
 /* Queries about the state at an entry point's exit: which errors and values other code can see, and what became of the producer. */
 import { oncePer } from '../../support/memoize.js';
-import { has, Status, type ErrorRecord, type Fault } from '../domain/errors.js';
+import { has, Status, type ErrorRecord, type Fault, type Reaction } from '../domain/errors.js';
 import { contentsOf } from '../domain/heap.js';
 import { reachable, sharedAddresses } from '../domain/reachability.js';
 import { State } from '../domain/state.js';
@@ -9,6 +9,7 @@ import { errorsIn, errorsWhere } from '../engine/error-flow.js';
 import { isArgument } from '../engine/invoke.js';
 import type { Exit, Machine } from '../engine/machine.js';
 import { reactionsTo } from '../engine/reactions.js';
+import { listenersOf } from '../models/events.js';
 
 /**
  * The bit set of the errors that other code gets to see: those in the returned or thrown value, and those that were surfaced
@@ -41,6 +42,18 @@ export const isExportedOrReturned = (m: Machine, value: Value): boolean =>
  */
 export const mayEndProcess = (m: Machine, fault: Fault): boolean =>
   reactionsTo(m, fault).some(({ kind, callee }) => kind === 'call' && !isArgument(callee));
+
+/** The events that are emitted in reaction to an error. A listener may replace the producer or end the process. */
+export const eventsAfter = (m: Machine, fault: Fault): Reaction[] =>
+  reactionsTo(m, fault).filter(({ callee }) => callee === listenersOf(m));
+
+/** The errors whose producer goes back into a pool or a cache when `value` is added to `target`. */
+export function errorsOfPooled(m: Machine, state: State, value: Value, target: Value): ErrorRecord[] {
+  if (state.errors.length === 0 || (target.kind === 'object' && state.get(target)?.kind === 'record'))
+    return [];
+  const held = reachable(m.values, state, [value], 'data');
+  return state.errors.filter(({ producer }) => held.has(producer));
+}
 
 /**
  * Whether a shared variable or field that the path has written is null or undefined, as after `this.producer = null` in code

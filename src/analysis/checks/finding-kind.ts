@@ -5,13 +5,22 @@ interface Details {
   resend: 'loop' | 'handler' | 'offsets' | 'commit' | 'race' | 'never-true';
   'abortable-test': 'own' | 'shared';
   'abort-loop': 'repeated' | 'never-true';
-  swallowed: 'untested' | 'listed' | 'skipped';
+  swallowed: 'untested' | 'listed' | 'skipped' | 'reconnected';
   'abort-after-commit': 'doubt' | 'done';
   replay: 'doubt' | 'done' | 'redelivered';
   'commit-after-failed-send': 'send' | 'offsets';
   'left-open': 'throws' | 'returns' | 'stranded' | 'again' | 'refused-commit';
   'futile-retry': 'same-work' | 'endless';
-  'defunct-reuse': 'reused' | 'pooled' | 'next-call' | 'failed-abort' | 'factory';
+  'defunct-reuse':
+    | 'reused'
+    | 'pooled'
+    | 'next-call'
+    | 'failed-abort'
+    | 'factory'
+    | 'closed'
+    | 'reconnected'
+    | 'stale'
+    | 'unconnected';
   floating: 'never-awaited' | 'before-end' | 'before-close' | 'race' | 'dropped' | 'unhandled';
   outside: 'outside' | 'rejects' | 'consumer';
   'unguarded-abort': undefined;

@@ -10,6 +10,7 @@ import { defunctReuse } from './defunct-reuse.js';
 import { errorChecks, type TestRecord } from './error-checks.js';
 import { floating } from './floating.js';
 import { futileRetry } from './futile-retry.js';
+import { halfRecovery } from './half-recovery.js';
 import { invalidCall, undefinedGroup } from './invalid-call.js';
 import { invalidOrder } from './invalid-order.js';
 import { invalidProducer } from './invalid-producer.js';
@@ -48,6 +49,7 @@ const CHECKS: readonly Check[] = [
   futileRetry,
   defunctReuse,
   keptProducer,
+  halfRecovery,
   floating,
   outside,
   unguardedAbort,

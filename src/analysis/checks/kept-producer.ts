@@ -3,26 +3,30 @@
  * message or tick gets it. Reports nothing if the handler calls unknown code of the project, which may end the process. A failed
  * begin is not detected.
  */
-import type { ErrorRecord, Fault } from '../domain/errors.js';
+import { has, Status, type ErrorRecord, type Fault } from '../domain/errors.js';
 import type { Site } from '../domain/sites.js';
 import type { Value } from '../domain/values.js';
 import { traitsOf } from '../engine/entry-kinds.js';
 import { isArgument } from '../engine/invoke.js';
+import type { Entry } from '../engine/machine.js';
 import { lastingVariants } from '../kafka/effects.js';
 import { isInRunner } from '../kafka/runner.js';
 import { certainFaults, reportFault, type Check } from './check.js';
+import { mayRecoverInErrorHandler } from './error-handlers.js';
 import { mayEndProcess, recoveryOf } from './exits.js';
+import { originOf } from './places.js';
 import { mayRecoverFromTask } from './task-callers.js';
 
-/** A key that is equal for all producers created at the same place in the code. */
-const originOf = (producer: Value): string =>
-  producer.kind === 'term' && producer.site
-    ? `${producer.site.at.file}:${producer.site.at.start}`
-    : String(producer.id);
+interface Suspect {
+  readonly error: ErrorRecord;
+  readonly fault: Fault;
+  readonly begin: Site;
+  readonly entry: Entry | undefined;
+}
 
 export const keptProducer: Check = (context) => {
   const { m } = context;
-  const suspects: { readonly fault: Fault; readonly begin: Site; readonly error: ErrorRecord }[] = [];
+  const suspects: Suspect[] = [];
   /**
    * The producers that a runner's factory returns without creating them, as in `() => sharedProducer`, each with the place where
    * that runner is created.
@@ -62,19 +66,30 @@ export const keptProducer: Check = (context) => {
       // Skip a runner, which replaces its own producer, and a producer that is an argument, since the next call may get another.
       if (operation !== 'begin' || runner || isArgument(producer, errors[0]?.faults[0]?.site)) return;
       if (traitsOf(m.entry).passesErrorsOn && mayRecoverFromTask(m.project.linted)) return;
-      for (const error of session.isClosed ? [] : errors)
-        if (error.table && error.producer === producer)
-          for (const fault of certainFaults(error, lastingVariants(error.table)))
-            suspects.push({ fault, begin: site, error });
+      // A producer that is still closed, or was replaced and not connected again, is left to half-recovery.ts.
+      if (session.isClosed) return;
+      for (const error of errors) {
+        const isStale = has(error, Status.Replaced) && session.phase === 'unknown';
+        if (!error.table || error.producer !== producer || isStale) continue;
+        for (const fault of certainFaults(error, lastingVariants(error.table)))
+          suspects.push({ fault, begin: site, error, entry: m.entry });
+      }
     },
     finish() {
-      for (const { fault, begin, error } of suspects)
-        if (!mayEndProcess(m, fault) && !context.fatalAborts.has(error.abort))
+      for (const { fault, begin, error, entry } of suspects)
+        if (
+          !mayEndProcess(m, fault) &&
+          !context.fatalAborts.has(error.abort) &&
+          !mayRecoverInErrorHandler(m, entry, error)
+        )
           reportFault(context, fault, {
             kind: 'defunct-reuse',
             ...(error.abort && isGivenUp.get(fault.site)
               ? { detail: 'failed-abort', related: error.abort }
-              : { detail: 'next-call', related: fault.site }),
+              : {
+                  detail: has(error, Status.Recovered | Status.Reconnected) ? 'reconnected' : 'next-call',
+                  related: fault.site,
+                }),
             site: begin,
             producer: originOf(error.producer),
           });

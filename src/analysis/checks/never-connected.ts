@@ -15,6 +15,9 @@ export const neverConnected: Check = ({ m, report }) => {
       const isOwn = site.chain.length === 1 && site.caller?.at === m.project.linted.main.at;
       if (isOwn && path.length === 0) producers.set(created, undefined);
     },
+    called({ name, producer }) {
+      if (name === 'connect') producers.delete(producer);
+    },
     escaped(_state, values) {
       for (const producer of producers.keys()) if (values.has(producer)) producers.delete(producer);
     },

@@ -4,6 +4,7 @@ import { contains, isWithin, type Site } from '../domain/sites.js';
 import type { Machine } from '../engine/machine.js';
 import type { Location } from '../ir/instructions.js';
 import { isModelCode } from '../project/project.js';
+import type { Value } from '../domain/values.js';
 
 /** The nearest site in the project's own code. */
 export const userSite = (site: Site): Site =>
@@ -95,3 +96,9 @@ export class Transactions {
     return site.chain.findLast((step) => calls.includes(step)) ?? site;
   }
 }
+
+/** A key that is equal for all producers created at the same place in the code. */
+export const originOf = (producer: Value): string =>
+  producer.kind === 'term' && producer.site
+    ? `${producer.site.at.file}:${producer.site.at.start}`
+    : String(producer.id);

@@ -11,6 +11,7 @@ import {
   type Choice,
   type ErrorRecord,
   type Fault,
+  type Reaction,
 } from '../domain/errors.js';
 import { isWithin, type Site } from '../domain/sites.js';
 import type { State } from '../domain/state.js';
@@ -120,12 +121,20 @@ export class Recoveries {
   addDeferred(error: ErrorRecord): void {
     for (const fault of error.faults) {
       this.#of(fault).replaced |= fault.mask;
-      for (const { site } of fault.reactions.filter(({ kind }) => kind === 'store'))
-        this.#add(
-          fault,
-          site,
-          fault.choices.find(({ handler }) => handler && isWithin(site, handler))?.handler,
-        );
+      this.addReactions(
+        fault,
+        fault.reactions.filter(({ kind }) => kind === 'store'),
+      );
     }
+  }
+
+  /** Records reactions as recoveries, if they are in a handler that has tested the error. */
+  addReactions(fault: Fault, reactions: readonly Reaction[]): void {
+    for (const { site } of reactions)
+      this.#add(
+        fault,
+        site,
+        fault.choices.find(({ handler }) => handler && isWithin(site, handler))?.handler,
+      );
   }
 }

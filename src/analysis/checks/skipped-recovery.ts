@@ -14,16 +14,18 @@ import { union, type Value } from '../domain/values.js';
 import { type VariantTable } from '../domain/variants.js';
 import { traitsOf } from '../engine/entry-kinds.js';
 import { isArgument } from '../engine/invoke.js';
-import type { Exit, Machine } from '../engine/machine.js';
+import type { Entry, Exit, Machine } from '../engine/machine.js';
 import { reactionsTo } from '../engine/reactions.js';
 import { STOPPED } from '../engine/second-call.js';
 import { shapelessVariants, unknownVariants, variantsOfMistake } from '../kafka/effects.js';
-import { isOnProducer } from '../kafka/transitions.js';
+import { isOnProducer, isRenewal } from '../kafka/transitions.js';
 import { isModelCode } from '../project/project.js';
 import { certainFaults, reportFault, type Check } from './check.js';
-import { outliving } from './exits.js';
+import { mayRecoverInErrorHandler } from './error-handlers.js';
+import { errorsOfPooled, eventsAfter, outliving } from './exits.js';
 import { divergence, functionAround } from './places.js';
 import { Recoveries, soleError, type Recovered, type Recovery } from './recoveries.js';
+import { StoredTests } from './stored-tests.js';
 
 /** The unknown errors of an operation on a path that keeps their producer. */
 interface Suspect {
@@ -47,6 +49,9 @@ const hasImportedAbort = (m: Machine, { error: { abort }, table, recovery }: Ski
   abort !== undefined &&
   recovery.handler.at.file !== m.project.linted.file &&
   profileOf(table.client).behaviour.refusesAbortWhenFatal;
+
+const isKeptByHandler = (error: ErrorRecord): boolean =>
+  has(error, Status.Caught) && !has(error, Status.Recovered);
 
 const isInMap = ({ heap }: State, producer: Value): boolean =>
   [...heap.values()].some((object) => object.kind === 'map' && contentsOf(object).includes(producer));
@@ -119,10 +124,21 @@ function placeOf(m: Machine, handler: Site, call: Site): Site {
 export const skippedRecovery: Check = (context) => {
   const { m } = context;
   const recoveries = new Recoveries();
+  const storedTests = new StoredTests();
   /** The errors after which a path keeps the producer, and whether it is seen to be used again. */
   const kept = new Map<ErrorRecord, boolean>();
+  /** The entry point that has ended with each of those errors. */
+  const entries = new Map<ErrorRecord, Entry>();
   /** For each operation, the handlers that branch while they hold its unknown error. */
   const branching = new Map<Site, Set<Site | undefined>>();
+  const noteBranch = (state: State): void => {
+    const error = soleError(state);
+    if (!error?.table) return;
+    const unknown = unknownVariants(error.table);
+    for (const { site, mask, handler } of error.faults)
+      if (mask & unknown)
+        branching.set(site, (branching.get(site) ?? new Set<Site | undefined>()).add(handler));
+  };
   const suspectsOf = ([error, isReused]: [ErrorRecord, boolean]): Suspect[] => {
     const { table } = error;
     if (!table || context.fatalAborts.has(error.abort) || recoveries.probingAborts.has(error.abort))
@@ -135,8 +151,14 @@ export const skippedRecovery: Check = (context) => {
     );
   };
   const report = ({ error, fault, table, recovery }: Skip, needsOwner: boolean): void => {
-    const { handler, site } = recovery;
-    const choices = decidingChoices(fault, recovery);
+    const { site } = recovery;
+    const choices = decidingChoices(fault, recovery).map(storedTests.atOrigin);
+    // A `catch` may decide, and leave the recovery to its `finally` or to the next iteration.
+    const deciding = choices.at(-1)?.handler;
+    const handler =
+      deciding && (deciding.caller === recovery.handler.caller || !isWithin(site, recovery.handler))
+        ? deciding
+        : recovery.handler;
     const offender = divergence(choices.at(-1)?.site ?? handler, site);
     // Add to the report the fatal errors that the handler's list omits, which take the same path as the unknown error.
     const mask = certainFaults(error, variantsOfMistake(table, SKIPPED_RECOVERY) & ~recovery.mask)
@@ -150,38 +172,41 @@ export const skippedRecovery: Check = (context) => {
   };
   return {
     replacing: recoveries.observer.replacing,
-    branched(state) {
-      const error = soleError(state);
-      if (!error?.table) return;
-      const unknown = unknownVariants(error.table);
-      for (const { site, mask, handler } of error.faults)
-        if (mask & unknown)
-          branching.set(site, (branching.get(site) ?? new Set<Site | undefined>()).add(handler));
+    tested(state, test, site, isBranch) {
+      storedTests.tested(state, test, site, isBranch);
+      if (isBranch) noteBranch(state);
     },
+    branched: noteBranch,
     operation(event) {
       recoveries.observer.operation(event);
       const error = event.operation === 'begin' && !event.runner ? soleError(event.state) : undefined;
-      if (
-        error &&
-        has(error, Status.Caught) &&
-        !has(error, Status.Recovered) &&
-        isOnProducer(error, event.producer)
-      )
+      if (error && isKeptByHandler(error) && isOnProducer(error, event.producer)) kept.set(error, true);
+    },
+    retained(state, value, target) {
+      const error = soleError(state);
+      if (error && isKeptByHandler(error) && errorsOfPooled(m, state, value, target).length > 0)
         kept.set(error, true);
     },
     exit(exit) {
       recoveries.observer.exit(exit);
       const error = soleError(exit.state);
       if (!error || has(error, Status.Recovered) || kept.has(error) || m.entry?.isInTransaction) return;
-      if (branching.size > 0 && keepsProducer(m, exit, error)) kept.set(error, false);
+      if (branching.size === 0 || !keepsProducer(m, exit, error)) return;
+      kept.set(error, false);
+      entries.set(error, exit.entry);
     },
-    nextCall({ operation, producer, runner }, errors) {
-      if (operation !== 'begin' || runner) return;
+    nextCall(event, errors) {
+      const { operation, producer, runner } = event;
+      if ((operation !== 'begin' && !isRenewal(event)) || runner) return;
       for (const error of errors.filter((one) => kept.get(one) === false))
-        if (error.producer === producer) kept.set(error, !traitsOf(m.entry).passesErrorsOn);
+        if (error.producer === producer && operation === 'begin')
+          kept.set(error, !traitsOf(m.entry).passesErrorsOn);
         else if (kept.delete(error)) recoveries.addDeferred(error);
     },
     finish() {
+      // `if (isFenced(error)) this.emit('fatal')` leaves the recovery to a listener.
+      for (const fault of [...kept.keys()].flatMap(({ faults }) => faults))
+        recoveries.addReactions(fault, eventsAfter(m, fault));
       if (recoveries.byOperation.size === 0) return;
       const keptVariants = new Map<Site, bigint>();
       for (const { site, mask } of [...kept.keys()].flatMap((error) =>
@@ -197,7 +222,8 @@ export const skippedRecovery: Check = (context) => {
               ({ handler }) => branching.get(suspect.fault.site)?.has(handler) && !isModelCode(handler.at),
             )
             .map((recovery) => ({ ...suspect, recovery })),
-        );
+        )
+        .filter(({ error }) => !mayRecoverInErrorHandler(m, entries.get(error), error));
       const certain = skips.filter(
         ({ table, isReused, recovered, recovery }) =>
           table.operation !== 'init' && (isReused || recovery.mask & recovered.replaced),

@@ -7,7 +7,6 @@ import { SKIPPED_RECOVERY } from '../../taxonomy/index.js';
 import { Reason } from '../domain/doubts.js';
 import { has, Status, variantsOf, type ErrorRecord, type Fault } from '../domain/errors.js';
 import { contentsOf } from '../domain/heap.js';
-import { sharedContents } from '../domain/reachability.js';
 import { contains, isWithin, rootOf, type Site } from '../domain/sites.js';
 import type { State } from '../domain/state.js';
 import { Flag, hasFlag, PROGRESS } from '../domain/values.js';
@@ -17,7 +16,10 @@ import type { Location } from '../ir/instructions.js';
 import { lastingVariants, variantsOfMistake } from '../kafka/effects.js';
 import { certainFaults, reportFault, type Check } from './check.js';
 import { surfacedAtExit } from './exits.js';
+import { signalsIn } from './failure-signals.js';
+import type { DetailOf } from './finding-kind.js';
 import { divergence, userSite } from './places.js';
+import { Reconnects } from './reconnects.js';
 
 /**
  * Whether the path depends on a test that may have this outcome after every failure: a test of a counter or local flag that
@@ -65,9 +67,6 @@ function withDecidingHandler(fault: Fault, frame: Frame | undefined): Fault {
   return fault;
 }
 
-/** Whether the handler that last caught the error has tested which error it is. */
-const isListed = ({ choices, handler }: Fault): boolean => choices.some((one) => one.handler === handler);
-
 interface Suspect {
   readonly fault: Fault;
   /** The abort that has followed the error. */
@@ -79,11 +78,18 @@ interface Suspect {
    * makes it wrong to continue.
    */
   readonly isOnlyFatal: boolean;
+  readonly isReconnected: boolean;
+}
+
+function detailOf({ fault: { choices, handler }, isReconnected }: Suspect): DetailOf<'swallowed'> {
+  if (isReconnected) return 'reconnected';
+  return choices.some((one) => one.handler === handler) ? 'listed' : 'untested';
 }
 
 export const swallowed: Check = (context) => {
   const cleanUps = new Set<Location>();
   const suspects: Suspect[] = [];
+  const reconnects = new Reconnects(context.m);
   /** The call frame in which the last operation ran. */
   let frame: Frame | undefined;
   /** For each entry point, the contents of shared state that are common to all paths that commit and return without an error. */
@@ -100,8 +106,9 @@ export const swallowed: Check = (context) => {
     // is swallowed.
     if (context.m.entry?.isInTransaction) return;
     const others = errors.filter((other) => other !== error);
+    const next = reconnects.afterNextConnect(error);
     // If the abort failed too, report only the abort's error.
-    if (!isDropped(error) || others.some(({ table }) => table?.operation === 'abort')) return;
+    if (!isDropped(next) || others.some(({ table }) => table?.operation === 'abort')) return;
     const isOnlyFatal =
       !left &&
       others.length > 0 &&
@@ -118,11 +125,12 @@ export const swallowed: Check = (context) => {
         fault: left ? fault : withDecidingHandler(fault, frame),
         left,
         isOnlyFatal,
+        isReconnected: has(next, Status.Reconnected),
       });
   };
   const noteSuccess = ({ state, site, kind }: Exit): void => {
     if (kind !== 'return' || !state.sessions.some(({ phase }) => phase === 'committed')) return;
-    const left = sharedContents(state);
+    const left = signalsIn(state);
     afterSuccess.set(
       rootOf(site),
       afterSuccess.get(rootOf(site))?.filter((one) => left.includes(one)) ?? left,
@@ -138,6 +146,7 @@ export const swallowed: Check = (context) => {
     return reactionsTo(context.m, fault).some(({ kind }) => kind !== 'store' || !isAsAfterSuccess);
   };
   return {
+    called: reconnects.called,
     operation({ operation, state, site, session, invocation }) {
       ({ frame } = invocation);
       if (
@@ -164,7 +173,7 @@ export const swallowed: Check = (context) => {
       if (exit.kind !== 'return') return;
       for (const error of exit.state.errors)
         if (!(surfaced & error.bit) && !(error.loop && has(error, Status.Stored)))
-          judge(exit.state, exit.state.errors, error, sharedContents(exit.state));
+          judge(exit.state, exit.state.errors, error, signalsIn(exit.state));
     },
     finish() {
       const { main } = context.m.project.linted;
@@ -182,7 +191,7 @@ export const swallowed: Check = (context) => {
         if (fault.handler && !isExcused && !isReactedTo(suspect))
           reportFault(context, fault, {
             kind: 'swallowed',
-            detail: isListed(fault) ? 'listed' : 'untested',
+            detail: detailOf(suspect),
             site: fault.handler,
             endsScript: !continuing.has(fault.handler.at),
           });

@@ -29,6 +29,8 @@ export const Status = {
   Cancelled: 512,
   /** Its producer was dropped, or a new one was made. It is also `Recovered`. */
   Replaced: 1024,
+  /** Its producer was closed and then connected again. */
+  Reconnected: 2048,
 } as const;
 
 let lastStatus: number = Math.max(...Object.values(Status));

@@ -9,7 +9,7 @@ import { State, type Outcome } from '../domain/state.js';
 import { isFunction, libraryNameOf, nameIn, type Term, type Value } from '../domain/values.js';
 import type { IrFunction } from '../ir/instructions.js';
 import { instructionsOf } from '../ir/uses.js';
-import { layersAround, type Route } from './applications.js';
+import { layersAround, requestHooksOf, type Route } from './applications.js';
 import { isArgument, type Result } from './invoke.js';
 import { outerCall, type Entry, type Invocation, type Machine } from './machine.js';
 import { awaitValue } from './promises.js';
@@ -79,7 +79,11 @@ function stateAtNext(m: Machine, middleware: Value, site: Site): State | undefin
 export function initialState(m: Machine, { middleware = [], route }: Entry, site: Site): State {
   const state = new State(m.shared);
   const layers = route ? layersAround(m, route).filter((one) => one.isBefore && !one.isErrorHandler) : [];
-  for (const one of [...layers.map(({ value }) => value), ...middleware]) {
+  for (const one of [
+    ...layers.map(({ value }) => value),
+    ...(route ? requestHooksOf(m) : []),
+    ...middleware,
+  ]) {
     const before = stateAtNext(m, one, new Site(site.at));
     if (before) state.marks |= before.marks;
     else m.events.calledUnknown(one, outerCall(m, state, site), true);
@@ -107,6 +111,14 @@ const errorHandlersOf = oncePer((route: Route, m: Machine): ErrorHandler[] => {
       : [];
   });
 });
+
+/** The middleware and error handlers that apply to a route, whether or not its errors reach them. */
+export const functionsAround = oncePer((route: Route, m: Machine): IrFunction[] =>
+  layersAround(m, route).flatMap(({ value }) => {
+    const callee = resolverOf(m)(value);
+    return callee.kind === 'closure' ? callee.fn : [];
+  }),
+);
 
 /** The states after an error handler has run. Paths on which it exits the process are left out. */
 function statesAfter(

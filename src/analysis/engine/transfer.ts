@@ -23,6 +23,7 @@ import { evaluate, step } from './operators.js';
 import { awaitValue } from './promises.js';
 import { isClassified } from './results.js';
 import { lazyType, resolveType } from './shapes.js';
+import { assignCondition, isErrorCondition } from './stored-conditions.js';
 import { resolveTable } from './tables.js';
 import { escape } from './unknown-calls.js';
 import { newClosure, readVariable, writeVariable } from './variables.js';
@@ -31,6 +32,43 @@ export const valueOf = (m: Machine, state: State, operand: Operand): Value =>
   typeof operand === 'number'
     ? (state.registers[operand] ?? m.values.undefined)
     : m.values.constant(operand.constant);
+
+function write(
+  m: Machine,
+  state: State,
+  code: InstructionOf<'write'>,
+  frame: Frame,
+  at: () => Position,
+): Outcome[] | undefined {
+  const { variable, isAssignment } = code;
+  const value = valueOf(m, state, code.from);
+  if (isErrorCondition(value) && variable.depth < frame.closure.fn.depth)
+    return assignCondition(m, state, value, at().site, (path, truth): undefined => {
+      writeVariable(m, path, frame, variable, truth, at().site);
+    });
+  if (isAssignment && !isModelCode(code.at)) mark(state, errorsIn(m, state, [value]), Status.Stored);
+  if (variable.isCaptured) writeVariable(m, state, frame, variable, value, at().site);
+  else state.registers[variable.register] = value;
+  return undefined;
+}
+
+function storeProperty(
+  m: Machine,
+  state: State,
+  code: InstructionOf<'store'>,
+  position: Position,
+): Outcome[] | undefined {
+  const target = valueOf(m, state, code.object);
+  const key = resolveTable(m, state, valueOf(m, state, code.key), position);
+  const value = valueOf(m, state, code.from);
+  return isErrorCondition(value) &&
+    target.kind === 'object' &&
+    position.frame?.closure.fn.kind !== 'constructor'
+    ? assignCondition(m, state, value, position.site, (path, truth) =>
+        assignProperty(m, path, target, key, truth, position),
+      )
+    : assignProperty(m, state, target, key, value, position);
+}
 
 function invocationOf(m: Machine, state: State, code: Call, position: Position): Invocation {
   const args: Value[] = [];
@@ -184,13 +222,8 @@ export function transfer(
       return code.variable.isCaptured
         ? readVariable(m, state, frame.scopes, code.variable)
         : get(code.variable.register);
-    case 'write': {
-      const value = get(code.from);
-      if (code.isAssignment && !isModelCode(code.at)) mark(state, errorsIn(m, state, [value]), Status.Stored);
-      if (code.variable.isCaptured) writeVariable(m, state, frame, code.variable, value, at().site);
-      else state.registers[code.variable.register] = value;
-      return undefined;
-    }
+    case 'write':
+      return write(m, state, code, frame, at);
     case 'global':
       if (code.isOutOfScope && state.isBusy) return endPath(m, { state, site: at().site }, 'out-of-scope');
       return isModelCode(code.at) || m.models.isGlobal(code.name)
@@ -201,14 +234,7 @@ export function transfer(
     case 'load':
       return loadProperty(m, state, code, at());
     case 'store':
-      return assignProperty(
-        m,
-        state,
-        get(code.object),
-        resolveTable(m, state, get(code.key), at()),
-        get(code.from),
-        at(),
-      );
+      return storeProperty(m, state, code, at());
     case 'object':
       return newObject(m, state, code, at());
     case 'list':

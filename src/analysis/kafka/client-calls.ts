@@ -6,10 +6,10 @@ import type { MethodMember } from '../../clients/profile.js';
 import { newError, Status, type OperationCall } from '../domain/errors.js';
 import { isActive, newSession, type Session } from '../domain/sessions.js';
 import type { Site } from '../domain/sites.js';
-import { returning, type Outcome } from '../domain/state.js';
+import { returning, type Outcome, type State } from '../domain/state.js';
 import { isFunction, shapeOf, type Shape, type Term, type Value } from '../domain/values.js';
 import { variantTable, type VariantTable } from '../domain/variants.js';
-import { age, caughtErrors, mark, onCatch } from '../engine/error-flow.js';
+import { age, caughtErrors, errorsWhere, mark, markReplaced, onCatch } from '../engine/error-flow.js';
 import { followsFailure, joinContinuation } from '../engine/later-failures.js';
 import { endPath } from '../engine/limits.js';
 import type { Invocation, Machine } from '../engine/machine.js';
@@ -32,7 +32,7 @@ import {
   reportFailedDelivery,
 } from './listeners.js';
 import { payloadOf } from './records.js';
-import { advanceErrors, transition } from './transitions.js';
+import { advanceErrors, isRenewal, transition } from './transitions.js';
 
 /** The function to which a call reports its result, if it has one. */
 export function callbackOf({ method, invocation: { args } }: ClientCall): Value | undefined {
@@ -69,6 +69,9 @@ function styleOf(event: ClientCall): CallStyle {
 const isMisunderstood = ({ method, invocation: { args } }: ClientCall): boolean =>
   (method.style === 'promise' && args.some(isFunction)) ||
   (method.takes?.[0]?.is === 'options' && isFunction(args[0]));
+
+const errorsOf = (state: State, producer: Value): number =>
+  errorsWhere(state, (error) => error.producer === producer);
 
 /** The methods with which a consumer is told to deliver no more records. */
 const STOPPING: ReadonlySet<string> = new Set(['disconnect', 'close', 'stop', 'pause', 'unsubscribe']);
@@ -255,6 +258,7 @@ export class ClientCalls {
     if (operation === 'begin' || isActive(full.session)) [m.fuel, m.reserve] = [m.fuel + m.reserve, 0];
     this.observer.operation(full);
     if (state.isRoutine) this.#routine.set(site, producer);
+    if (isRenewal(full)) markReplaced(m, state, errorsOf(state, producer), site);
     const { errors } = state;
     const abandoned = advanceErrors(full);
     for (const error of abandoned) this.observer.abandoned(state, error, errors);
@@ -397,10 +401,10 @@ export class ClientCalls {
     this.observer.called(event);
     const callback = callbackOf(event);
     const { operation } = method;
-    if (operation === undefined || operation === 'create' || !this.#isTransactional(event)) {
-      const session = event.name === 'connect' ? state.sessionOf(event.producer) : undefined;
-      return session ? this.#connect(event, session, callback) : this.#callOther(event, callback);
-    }
+    const connected = event.name === 'connect' ? state.sessionOf(event.producer) : undefined;
+    if (connected?.isClosed) mark(state, errorsOf(state, event.producer), Status.Reconnected);
+    if (operation === undefined || operation === 'create' || !this.#isTransactional(event))
+      return connected ? this.#connect(event, connected, callback) : this.#callOther(event, callback);
     if (isMisunderstood(event)) return endPath(m, invocation, 'refused');
     const style = styleOf(event);
     const before = state.last;

@@ -270,9 +270,10 @@ export class KafkaHost implements Host {
   }
 
   outlastsCall(state: State, error: ErrorRecord): boolean {
-    // A producer that is only closed may be connected again.
-    const isKept = !has(error, Status.Recovered) || state.sessionOf(error.producer)?.isClosed === true;
-    return isKept && error.table !== undefined && lastingVariants(error.table) !== 0n;
+    if (!error.table || lastingVariants(error.table) === 0n) return false;
+    if (!has(error, Status.Recovered) || state.sessionOf(error.producer)?.isClosed) return true;
+    // The next call shows whether the new producer has taken the place of the old one.
+    return has(error, Status.Replaced) && state.errors.length === 1;
   }
 
   exit(exit: Exit): void {

@@ -45,6 +45,10 @@ export const isOnProducer = (error: ErrorRecord, producer: Value): boolean =>
   error.producer === producer &&
   !(producer.kind === 'term' && producer.roots.some((root) => hasAged(error, root)));
 
+/** Whether an operation initialises a closed producer again, with a client for which that makes it a new one. */
+export const isRenewal = ({ operation, session, client }: OperationEvent): boolean =>
+  operation === 'init' && session.isClosed && profileOf(client).behaviour.renewedByReconnect;
+
 /** Whether a failed begin is made again by a loop or by recursion, with nothing to suggest that it is for other work. */
 const isBeginRepeated = (error: ErrorRecord, site: Site, sends: ReadonlySet<Site>): boolean =>
   (error.loop !== undefined &&

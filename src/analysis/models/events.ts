@@ -99,14 +99,11 @@ const stopping = (isStopped: boolean): Native =>
     return m.values.undefined;
   });
 
-/** The listeners of an event are unknown code. */
+/** The listeners of an event are unknown code. This value is the callee of every `emit()`. */
+export const listenersOf = ({ values }: Machine): Value => values.term('unknown', [], { name: 'listeners' });
+
 const emit: Native = (m, call) =>
-  callUnknown(
-    m,
-    m.values.term('unknown', [], { name: 'listeners' }),
-    { ...call, receiver: m.values.undefined },
-    true,
-  );
+  callUnknown(m, listenersOf(m), { ...call, receiver: m.values.undefined }, true);
 
 /** The events that the streams, sockets and servers of Node.js emit once. */
 const SINGLE_EVENTS: ReadonlySet<string | undefined> = new Set([

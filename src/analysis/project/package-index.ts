@@ -1,13 +1,15 @@
 /* The index of a package that depends on a client: who imports a file, and who attaches values to Fastify. It answers what a file's own imports cannot. */
 import { basename, dirname, join } from 'node:path';
+import { oncePer } from '../../support/memoize.js';
 import { reachableFrom } from '../../support/work-list.js';
 import { perProject } from './epoch.js';
 import { scanFile } from './file-scan.js';
-import { entriesIn } from './file-system.js';
+import { entriesIn, readSource } from './file-system.js';
 import { isIgnored, listsAbove, listsFor, type IgnoreList } from './ignore-lists.js';
 import { dependenciesIn, manifestIn, packageFolderOf } from './manifest.js';
 import { hasClientDependency } from './packages.js';
 import { resolveSpecifier } from './resolver.js';
+import { mayHaveErrorHandler } from './scan.js';
 import { importedFiles, isBarrel, providersFor } from './source-files.js';
 import { hasTestName, isTestFolder } from './test-files.js';
 import { membersOf } from './workspace.js';
@@ -50,6 +52,7 @@ interface PackageIndex {
   readonly isComplete: boolean;
   /** The files that call Fastify's `decorate`, by the name that they attach. */
   readonly decorators: ReadonlyMap<string, readonly string[]>;
+  readonly files: readonly string[];
 }
 
 const indexOfFolder = perProject((folder, root): PackageIndex => {
@@ -67,10 +70,10 @@ const indexOfFolder = perProject((folder, root): PackageIndex => {
       if (!byStem.get(stem)?.push(file)) byStem.set(stem, [file]);
     for (const name of decorations) if (!decorators.get(name)?.push(file)) decorators.set(name, [file]);
   }
-  return { byStem, isComplete, decorators };
+  return { byStem, isComplete, decorators, files: isComplete ? files : [] };
 });
 
-const NO_INDEX: PackageIndex = { byStem: new Map(), isComplete: false, decorators: new Map() };
+const NO_INDEX: PackageIndex = { byStem: new Map(), isComplete: false, decorators: new Map(), files: [] };
 
 /** The analysis indexes only the packages that depend on a client. */
 const indexAround = perProject((folder, root) => {
@@ -81,6 +84,14 @@ const indexAround = perProject((folder, root) => {
 
 export const decoratorsNear = (file: string, root: string): PackageIndex['decorators'] =>
   indexAround(dirname(file), root).decorators;
+
+const errorHandlerFilesIn = oncePer(({ files }: PackageIndex): readonly string[] =>
+  files.filter((file) => mayHaveErrorHandler(readSource(file) ?? '')),
+);
+
+/** The sources of a file's package that may have a server's error handler. */
+export const errorHandlerFilesNear = (file: string, root: string): readonly string[] =>
+  errorHandlerFilesIn(indexAround(dirname(file), root));
 
 function directImportersOf(
   file: string,

@@ -5,11 +5,13 @@ import type { Import, IrModule, Location, Writer } from '../ir/instructions.js';
 import { instructionsOf } from '../ir/uses.js';
 import { reachableFrom } from '../../support/work-list.js';
 import { scanFile } from './file-scan.js';
-import { MAX_FILE_BYTES, versionOf } from './file-system.js';
+import { MAX_FILE_BYTES, readSource, versionOf } from './file-system.js';
 import type { ScannedImport } from './import-scan.js';
+import { errorHandlerFilesNear } from './package-index.js';
 import { loadModule, type Parser } from './parse.js';
 import { resolveByName, resolveSpecifier, type Target } from './resolver.js';
-import { filesExporting } from './source-files.js';
+import { mentions } from './scan.js';
+import { filesExporting, providersOf } from './source-files.js';
 
 /** The most dependencies that the analysis of one file loads. */
 export const MAX_FILES = 500;
@@ -149,6 +151,26 @@ export class ProjectModules {
       found.find(([, one]) => moduleShapeOf(one)) ?? (found.length === 1 ? found[0] : undefined) ?? [];
     const module = at === undefined ? undefined : this.load(at);
     return module && specifier !== undefined ? { module, binding: { specifier, name } } : undefined;
+  }
+
+  /** The modules of the linted file's package that may have a server's error handler. They are read, but never run. */
+  errorHandlerModules(): IrModule[] {
+    const { root, linted } = this;
+    const files = root === undefined ? [] : errorHandlerFilesNear(linted.file, root);
+    return [...new Set([linted.file, ...files])].flatMap((file) => this.#peek(file) ?? []);
+  }
+
+  /** The modules that a module imports and whose text has a name. They are read, but never run. */
+  importsMentioning(module: IrModule, name: string): IrModule[] {
+    const { root } = this;
+    return (root === undefined ? [] : providersOf(importsOf(module), module.file, root))
+      .filter((file) => mentions(readSource(file) ?? '', name))
+      .flatMap((file) => this.#peek(file) ?? []);
+  }
+
+  /** Like `load`, but the module does not become part of the analysed program. */
+  #peek(file: string): IrModule | undefined {
+    return this.#modules.get(file) ?? loadModule(file, this.parser);
   }
 
   /** The client of an imported transaction runner. */

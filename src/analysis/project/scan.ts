@@ -62,6 +62,13 @@ export function exportedTypesIn(code: string): string[] {
 export const decorationsIn = (code: string): string[] =>
   Array.from(code.matchAll(DECORATION), ([, name, local = '']) => copyOf(name ?? local));
 
+/** Fastify's and Hono's handlers, NestJS's filters and interceptors, Express's `(error, request, ...`, and Koa's middleware and listener. */
+const ERROR_HANDLER =
+  /\.setErrorHandler\b|\.onError\(|['"]onError['"]|@Catch\(|\bNestInterceptor\b|\(\s*_?e(?:rr\w*)?\b[^,()]{0,80},\s*_?req|\bawait next\(|['"]koa['"]/;
+
+/** Whether a text may define or register a server's error handler. */
+export const mayHaveErrorHandler = (code: string): boolean => ERROR_HANDLER.test(code);
+
 /** The offsets at which a text has a name as a word. */
 function* occurrencesOf(text: string, name: string): Generator<number> {
   for (let at = text.indexOf(name); at >= 0 && name !== ''; at = text.indexOf(name, at + name.length))

@@ -50,12 +50,15 @@ export function footprintOf(run: Run): Footprint {
   const { fates, coverage, escapes } = run;
   const commits = [...coverage.entries].flatMap(([entry, { calls }]) => {
     const isKept = new Map<string, boolean>();
-    for (const { faults, fate } of fates.filter((record) => record.entry === entry))
+    for (const { faults, fate, mayRecoverLater } of fates.filter((record) => record.entry === entry))
       for (const { site, call, mask } of faults) {
         // An abort repairs the producer after the other errors.
         if (call?.table.operation !== 'commit' || (mask & unusableVariants(call.table)) === 0n) continue;
         const commit = lineKeyOf(userSite(site).at);
-        isKept.set(commit, fate === 'kept' || fate === 'closed' || isKept.get(commit) === true);
+        isKept.set(
+          commit,
+          (fate === 'kept' && !mayRecoverLater) || fate === 'closed' || isKept.get(commit) === true,
+        );
       }
     const imported = [...calls].flatMap(({ at }) => (at.file === entry.at.file ? [] : lineKeyOf(at)));
     return Array.from(isKept, ([commit, kept]) => ({

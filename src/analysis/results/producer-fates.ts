@@ -3,12 +3,14 @@
  * use it to tell whether a change is safe on every path.
  */
 import type { CheckContext } from '../checks/check.js';
-import { exportedBy, outliving, recoveryOf, surfacedAtExit } from '../checks/exits.js';
+import { mayRecoverInErrorHandler } from '../checks/error-handlers.js';
+import { eventsAfter, exportedBy, outliving, recoveryOf, surfacedAtExit } from '../checks/exits.js';
 import { REWOUND } from '../checks/missing-rewind.js';
+import { Reason } from '../domain/doubts.js';
 import { has, Status, type ErrorRecord, type Fault } from '../domain/errors.js';
 import type { Value } from '../domain/values.js';
 import { isArgument } from '../engine/invoke.js';
-import type { Exit } from '../engine/machine.js';
+import type { Entry, Exit, Machine } from '../engine/machine.js';
 import { reactionsTo } from '../engine/reactions.js';
 import type { IrFunction } from '../ir/instructions.js';
 import type { Observer } from '../kafka/events.js';
@@ -23,6 +25,7 @@ export interface FateRecord {
   readonly isFailure: boolean;
   readonly isAborted: boolean;
   readonly isSurfaced: boolean;
+  readonly mayRecoverLater?: boolean;
 }
 
 function fateAt({ state, kind, entry, site }: Exit, error: ErrorRecord): Fate {
@@ -32,12 +35,29 @@ function fateAt({ state, kind, entry, site }: Exit, error: ErrorRecord): Fate {
   return isArgument(error.producer, site) ? 'returned' : 'kept';
 }
 
+/**
+ * Whether a producer that a path keeps may be replaced afterwards: by a listener, by a server's error handler, or, if the entry point can
+ * create a producer, depending on a flag such as `isBroken` or `isReconnecting`.
+ */
+function mayRecoverLater(m: Machine, error: ErrorRecord, entry: Entry, canCreate: boolean): boolean {
+  const usesFlag = (fault: Fault): boolean =>
+    ((fault.doubt?.reasons ?? 0) & Reason.SharedFlag) !== 0 ||
+    reactionsTo(m, fault).some(({ kind }) => kind === 'store');
+  return (
+    error.faults.every((fault) => eventsAfter(m, fault).length > 0 || (canCreate && usesFlag(fault))) ||
+    mayRecoverInErrorHandler(m, entry, error)
+  );
+}
+
 export function producerFates({ m }: CheckContext, records: FateRecord[]): Observer {
   /** The entry point that has made each producer, and those that use it. Code that runs muted makes a producer for all. */
   const makers = new Map<Value, IrFunction | undefined>();
   const users = new Map<Value, Set<IrFunction>>();
   /** The paths that end without passing their producer on. It is discarded unless another entry point uses it. */
   const unshared: (FateRecord & { readonly producer: Value })[] = [];
+  /** The entry points that can create a producer, also in a second call. */
+  const creating = new Set<IrFunction>();
+  const keptCommits = new Map<readonly Fault[], readonly [ErrorRecord, Entry]>();
   /** The path returns a status, or calls something that its caller has passed, such as a response. */
   const isAnswered = (fault: Fault): boolean =>
     reactionsTo(m, fault).some(
@@ -46,6 +66,7 @@ export function producerFates({ m }: CheckContext, records: FateRecord[]): Obser
   return {
     created({ created }) {
       makers.set(created, m.isMuted ? undefined : m.coverage.current);
+      if (!m.isMuted) creating.add(m.coverage.current);
     },
     operation({ state, operation, producer }) {
       const entry = m.coverage.current;
@@ -89,15 +110,20 @@ export function producerFates({ m }: CheckContext, records: FateRecord[]): Obser
         };
         if (isOwn) unshared.push({ ...record, producer });
         else records.push(record);
+        if (fate === 'kept' && error.table.operation === 'commit')
+          keptCommits.set(faults, [error, exit.entry]);
       }
     },
     finish() {
-      if (unshared.length === 0) return;
-      const exported = exportedBy(m);
       for (const { producer, ...record } of unshared) {
-        const isShared = exported.has(producer) || (users.get(producer)?.size ?? 0) > 1;
+        const isShared = exportedBy(m).has(producer) || (users.get(producer)?.size ?? 0) > 1;
         if (isShared) records.push(record);
         else records.push({ ...record, fate: record.fate === 'closed' ? 'replaced' : 'discarded' });
+      }
+      for (const [index, record] of records.entries()) {
+        const kept = record.fate === 'kept' ? keptCommits.get(record.faults) : undefined;
+        if (kept && mayRecoverLater(m, ...kept, creating.has(record.entry)))
+          records[index] = { ...record, mayRecoverLater: true };
       }
     },
   };

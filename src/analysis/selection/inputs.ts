@@ -1,6 +1,7 @@
 /* The files whose change can change the findings of others. */
 import { scanFile } from '../project/file-scan.js';
 import { readSource } from '../project/file-system.js';
+import { errorHandlerFilesNear } from '../project/package-index.js';
 import { barrelsBehind, importedFiles } from '../project/source-files.js';
 import { reachability, reachableFrom } from '../../support/work-list.js';
 import { dependenciesOf, reachesCandidate, reachesExposure, reachesKafka } from './roots.js';
@@ -13,7 +14,7 @@ export const filesUsedBy = (file: string, root: string): string[] => [
 ];
 
 /**
- * The files that may inject dependencies into a file, and the files that it imports. Empty if the file cannot be involved in a
+ * The files that may inject dependencies into a file or handle its routes' errors, and the files that it imports. Empty if the file cannot be involved in a
  * transaction.
  */
 function directInputsOf(file: string, root: string): string[] {
@@ -21,7 +22,7 @@ function directInputsOf(file: string, root: string): string[] {
   const { usesTransaction, operates } = scanFile(file).spelling;
   const mayTransact =
     importers.length > 0 || usesTransaction || (operates ? reachesExposure : reachesCandidate)(file, root);
-  return mayTransact ? [...importers, ...filesUsedBy(file, root)] : [];
+  return mayTransact ? [...importers, ...errorHandlerFilesNear(file, root), ...filesUsedBy(file, root)] : [];
 }
 
 /** All files that can affect the findings of `files`. This is an over-approximation, since nothing is parsed. */
@@ -32,8 +33,8 @@ export const inputsOf = (files: readonly string[], root: string): Set<string> =>
   );
 
 /**
- * Returns a test of whether a file depends on one of the `changed` files: it imports one, directly or indirectly, or is injected
- * with a value from one. `wiring` lists the files that inject into it; without that, any importer is assumed to.
+ * Returns a test of whether a file depends on one of the `changed` files: it imports one, directly or indirectly, is injected
+ * with a value from one, or may have its error handler there. `wiring` lists the files that inject into it; without that, any importer is assumed to.
  */
 export function dependenceOn(
   changed: ReadonlySet<string>,
@@ -49,6 +50,7 @@ export function dependenceOn(
     dependenciesOf(file, root).some((one) => reachesKafka(one, root) && importsChanged(one));
   return (file, wiring) =>
     importsChanged(file) ||
+    (reachesKafka(file, root) && errorHandlerFilesNear(file, root).some((one) => changed.has(one))) ||
     (surroundingsOf(file, readSource(file) ?? '', root).importers.some(mayInjectChanged) &&
       (wiring?.().some(mayInjectChanged) ?? true));
 }

@@ -25,11 +25,14 @@ export interface KeptProducer {
 
 /** A producer that survives some failed commits may rightly be kept after those, by code that recovers from the others. */
 function keepsBrokenProducer(
-  { call, client, operation, fate, isFailure }: ErrorOutcome,
+  { call, client, operation, fate, isFailure, mayRecoverLater }: ErrorOutcome,
   all: readonly ErrorOutcome[],
 ): boolean {
-  if (operation !== 'commit' || fate !== 'kept' || !isFailure) return false;
-  return breaksOnFailedEnd(client) || all.every((other) => other.call !== call || other.fate === 'kept');
+  if (operation !== 'commit' || fate !== 'kept' || !isFailure || mayRecoverLater) return false;
+  return (
+    breaksOnFailedEnd(client) ||
+    all.every((other) => other.call !== call || (other.fate === 'kept' && !other.mayRecoverLater))
+  );
 }
 
 /**
@@ -42,7 +45,11 @@ export function keptProducersIn(source: SourceFile, analysis: Analysis): KeptPro
   const own = analysis.sources.filter(({ node }) =>
     analysis.calleesAt(node).some(({ kind }) => kind === 'client'),
   );
-  if (own.length === 0 || analysis.findings.some(({ kind }) => kind === 'defunct-reuse')) return [];
+  if (
+    own.length === 0 ||
+    analysis.findings.some(({ kind, detail }) => kind === 'defunct-reuse' || detail === 'skipped')
+  )
+    return [];
 
   function producerAt(commit: TSESTree.Node): string {
     const begin = own.findLast(

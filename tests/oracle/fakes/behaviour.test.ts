@@ -106,6 +106,7 @@ const NOT_FAKED = [
   'parallelSends',
   'secondAbortCuresRefusedAbort',
   'refusesAbortWhenFatal',
+  'renewedByReconnect',
   // The generated programs always connect first.
   'needsConnect',
   // They have no serializers.

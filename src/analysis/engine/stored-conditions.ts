@@ -1,0 +1,28 @@
+/*
+ * Evaluates a test of an error when it is stored in shared state, as in `this.isBroken = error.type === 'INVALID_PRODUCER_EPOCH'`. The next
+ * call no longer has the error, so it could not evaluate the test itself.
+ */
+import type { Site } from '../domain/sites.js';
+import { returning, type Outcome, type State } from '../domain/state.js';
+import type { TermOperator } from '../domain/term-operators.js';
+import type { Value } from '../domain/values.js';
+import { assume } from './conditions.js';
+import type { Machine } from './machine.js';
+
+const BOOLEAN: ReadonlySet<TermOperator> = new Set(['!', '===', 'instanceof', 'any', 'predicate']);
+
+export const isErrorCondition = (value: Value): boolean =>
+  value.taint !== 0 && value.kind === 'term' && BOOLEAN.has(value.op);
+
+/** Runs `assign` with `true` for the errors that pass the test, and with `false` for the others. */
+export const assignCondition = (
+  m: Machine,
+  state: State,
+  condition: Value,
+  site: Site,
+  assign: (path: State, value: Value) => Outcome[] | undefined,
+): Outcome[] =>
+  assume(m, state, condition, site).flatMap((path, index) => {
+    const value = m.values.constant(index === 0);
+    return path ? (assign(path, value) ?? returning(path, value)) : [];
+  });
