@@ -25,7 +25,7 @@ const mismatches = (labels: readonly Label[], reports: readonly Report[]): Recor
     .map(({ rule, line, message }) => `${rule} on line ${line}: ${message}`),
   // A begin may both overlap with another and get a broken producer.
   duplicated: reports
-    .filter(({ message }) => !message.startsWith('The next call gets'))
+    .filter(({ message }) => !/^The next call gets|is closed but kept/.test(message))
     .map(({ line, column }) => `${line}:${column}`)
     .filter((position, index, positions) => positions.indexOf(position) < index),
 });

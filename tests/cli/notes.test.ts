@@ -114,7 +114,7 @@ describe('a producer that a failed commit can break', () => {
   it.each([
     'this.producer = create(); throw error;',
     'process.exit(1);',
-    "this.emit('failed'); throw error;",
+    "this.once('failed', restart); this.emit('failed'); throw error;",
   ])('is not named after `%s`', async (recovery) => {
     const text = service(`try { await tx.commit(); } catch (error) { ${recovery} }`);
 

@@ -43,9 +43,9 @@ export const isExportedOrReturned = (m: Machine, value: Value): boolean =>
 export const mayEndProcess = (m: Machine, fault: Fault): boolean =>
   reactionsTo(m, fault).some(({ kind, callee }) => kind === 'call' && !isArgument(callee));
 
-/** The events that are emitted in reaction to an error. A listener may replace the producer or end the process. */
+/** The events that are emitted in reaction to an error, if the program has listeners. One of those may replace the producer or end the process. */
 export const eventsAfter = (m: Machine, fault: Fault): Reaction[] =>
-  reactionsTo(m, fault).filter(({ callee }) => callee === listenersOf(m));
+  reactionsTo(m, fault).filter(({ callee }) => callee === listenersOf(m) && m.project.mayHaveListeners());
 
 /** The errors whose producer goes back into a pool or a cache when `value` is added to `target`. */
 export function errorsOfPooled(m: Machine, state: State, value: Value, target: Value): ErrorRecord[] {

@@ -112,9 +112,9 @@ const errorHandlersOf = oncePer((route: Route, m: Machine): ErrorHandler[] => {
   });
 });
 
-/** The middleware and error handlers that apply to a route, whether or not its errors reach them. */
+/** The middleware and error handlers of a route's applications, whether or not its errors reach them. */
 export const functionsAround = oncePer((route: Route, m: Machine): IrFunction[] =>
-  layersAround(m, route).flatMap(({ value }) => {
+  layersAround(m, { ...route, path: undefined }).flatMap(({ value }) => {
     const callee = resolverOf(m)(value);
     return callee.kind === 'closure' ? callee.fn : [];
   }),

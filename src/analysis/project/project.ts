@@ -7,7 +7,7 @@ import { reachableFrom } from '../../support/work-list.js';
 import { scanFile } from './file-scan.js';
 import { MAX_FILE_BYTES, readSource, versionOf } from './file-system.js';
 import type { ScannedImport } from './import-scan.js';
-import { errorHandlerFilesNear } from './package-index.js';
+import { errorHandlerFilesNear, importersOf } from './package-index.js';
 import { loadModule, type Parser } from './parse.js';
 import { resolveByName, resolveSpecifier, type Target } from './resolver.js';
 import { mentions } from './scan.js';
@@ -166,6 +166,17 @@ export class ProjectModules {
     return (root === undefined ? [] : providersOf(importsOf(module), module.file, root))
       .filter((file) => mentions(readSource(file) ?? '', name))
       .flatMap((file) => this.#peek(file) ?? []);
+  }
+
+  /** Whether a consulted module, or a file that imports the linted one, registers a listener for any event. */
+  mayHaveListeners(): boolean {
+    const { root, linted } = this;
+    const importers = root === undefined ? [] : importersOf(linted.file, root);
+    return ['on', 'once', 'addListener'].some(
+      (method) =>
+        [...this.#modules.values()].some((module) => module?.main.names.has(method)) ||
+        importers.some((file) => readSource(file)?.includes(`.${method}(`)),
+    );
   }
 
   /** Like `load`, but the module does not become part of the analysed program. */

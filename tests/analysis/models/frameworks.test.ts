@@ -28,7 +28,12 @@ describe('the error handler of a framework', () => {
     'no-defunct-producer-reuse',
     [
       twins('an Express handler that only logs', inExpress, LOG, EXIT),
-      twins('an Express handler that keeps the producer', inExpress, LOG, 'producer = make();'),
+      twins(
+        'an Express handler that keeps the producer',
+        inExpress,
+        LOG,
+        'producer = make(); producer.connect();',
+      ),
       twins(
         'an Express handler that gets the error from next()',
         (body) =>

@@ -21,7 +21,7 @@ async function store(reading, readings) {
     ${work}
     await transaction.commit();
   } catch (failure) {
-    producer = make();
+    producer = make(); await producer.connect();
     throw failure;
   }
 }

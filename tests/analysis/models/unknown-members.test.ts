@@ -89,7 +89,7 @@ describe('the listeners of a cockatiel policy', () => {
       policy.onRetry(() => { ${body} });
       export const write = (messages) => ${HERE} policy.execute(async () => { ${transaction()} });`,
         'console.log(1);',
-        'producer = make();',
+        'producer = make(); producer.connect();',
       ),
     ],
     ['no-replay-after-commit'],

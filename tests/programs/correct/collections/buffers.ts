@@ -4,6 +4,7 @@ const make = () => kafka.producer({ transactionalId: 't', idempotent: true, maxI
 let producer = make();
 const undo = (tx) => tx.abort().catch(console.warn);
 async function write(messages) {
+  await producer.connect();
   const tx = await producer.transaction();
   try {
     await tx.send({ topic: 't', messages });

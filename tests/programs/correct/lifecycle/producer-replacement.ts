@@ -8,6 +8,7 @@ export async function run(m, context: { own: import('kafkajs').Producer; recycle
   for (let attempt = 0; ; attempt++) {
     const isRetry = attempt !== 0;
     if (isRetry) producer = make();
+    await producer.connect();
     const tx = await producer.transaction();
     try {
       await tx.send(m);
