@@ -137,7 +137,7 @@ export type Callee =
 
 /** A limit that stopped the analysis of a transaction. */
 export interface ReachedLimit {
-  readonly kind: 'states' | 'depth' | 'steps' | 'nesting' | 'files' | 'size';
+  readonly kind: 'states' | 'depth' | 'steps' | 'rows' | 'nesting' | 'files' | 'size';
   /** The limit, if it is a fixed number. */
   readonly maximum?: number | undefined;
   /** Where it was reached, or the call or import that leads there. The `Program` if there is no better place. */
@@ -172,6 +172,8 @@ export interface ErrorOutcome {
   readonly isFailure: boolean;
   /** The producer was passed in by unknown code, as to a factory or a constructor. */
   readonly isInjected: boolean;
+  /** The producer is kept after a failed commit, but a listener, an error handler or the next call may replace it. */
+  readonly mayRecoverLater?: boolean;
   /** An abort has followed the error. */
   readonly isAborted: boolean;
   /** It is not only logged: it is thrown, returned, answered or passed to unknown code, or its consumer is rewound. */

@@ -103,14 +103,23 @@ describe('a producer that a failed commit can break', () => {
     expect((await invoked(['check'], folder)).out).toContain('No problems, 1 note.');
   });
 
-  it.each(['this.producer = create(); throw error;', 'process.exit(1);'])(
-    'is not named after `%s`',
-    async (recovery) => {
-      const text = service(`try { await tx.commit(); } catch (error) { ${recovery} }`);
+  it('is not named if a flag makes the next call replace it', async () => {
+    const text = service('try { await tx.commit(); } catch (error) { this.isBroken = true; throw error; }');
+    const replacing = text.replace('const tx', 'if (this.isBroken) this.producer = create();\n$&');
 
-      expect((await checked(project({ 'a.js': text }))).notes).toEqual([]);
-    },
-  );
+    expect(await checked(project({ 'a.js': text }))).toMatchObject({ notes: [{ kind: 'kept-producer' }] });
+    expect(await checked(project({ 'a.js': replacing }))).toMatchObject({ notes: [] });
+  });
+
+  it.each([
+    'this.producer = create(); throw error;',
+    'process.exit(1);',
+    "this.once('failed', restart); this.emit('failed'); throw error;",
+  ])('is not named after `%s`', async (recovery) => {
+    const text = service(`try { await tx.commit(); } catch (error) { ${recovery} }`);
+
+    expect((await checked(project({ 'a.js': text }))).notes).toEqual([]);
+  });
 
   it('is not named if the run has seen that every caller recovers', async () => {
     const files = {

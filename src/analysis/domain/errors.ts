@@ -29,6 +29,8 @@ export const Status = {
   Cancelled: 512,
   /** Its producer was dropped, or a new one was made. It is also `Recovered`. */
   Replaced: 1024,
+  /** Its producer was closed and then connected again. */
+  Reconnected: 2048,
 } as const;
 
 let lastStatus: number = Math.max(...Object.values(Status));
@@ -77,6 +79,8 @@ export interface Choice {
   readonly mask: bigint;
   /** The handler that had caught the error then. */
   readonly handler: Site | undefined;
+  /** Where the classifier that made the test then supplied its default, and for which variants. */
+  readonly fallback?: { readonly site: Site; readonly mask: bigint } | undefined;
 }
 
 /** One origin of an error. States that differ only in origins are joined, so that an error has many. */
@@ -179,7 +183,12 @@ export function joinChoices(a: readonly Choice[], b: readonly Choice[]): readonl
   for (const choice of b) {
     const index = joined.findIndex(({ site, side }) => site === choice.site && side === choice.side);
     const known = joined[index];
-    if (known) joined[index] = { ...known, mask: known.mask | choice.mask };
+    if (known)
+      joined[index] = {
+        ...known,
+        mask: known.mask | choice.mask,
+        fallback: known.fallback ?? choice.fallback,
+      };
     else joined.push(choice);
   }
   return joined.slice(-MAX_CHOICES);

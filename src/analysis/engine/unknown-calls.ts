@@ -23,6 +23,7 @@ import {
 import { isPassedOn } from '../ir/uses.js';
 import { noteLayers } from './applications.js';
 import { age, caughtErrors, doubt, errorsIn, errorsWhere, surface, throwOwnError } from './error-flow.js';
+import { isArgument } from './invoke.js';
 import { innerCall, type Invocation, type Machine } from './machine.js';
 import { awaitValue, mayThrow, observe } from './promises.js';
 import { noteEffect } from './reactions.js';
@@ -160,7 +161,13 @@ export function callThrough(m: Machine, callee: Value, call: Invocation, isTrace
     escape(m, state, others, site);
     m.events.calledUnknown(callee, call, true);
   }
-  return m.call(callback, callbackInvocation(m, callback, call, isTracer ? LOGGER : undefined));
+  // A function from the entry point's caller, as in `await work(emit)`, also has errors of its own.
+  const isWork = call.code?.isAwaited && !call.code.isMethod && isArgument(callee);
+  const failure = isWork && mayThrow(m, state, call) ? [throwOwnError(m, state.fork(), site)] : [];
+  return [
+    ...m.call(callback, callbackInvocation(m, callback, call, isTracer ? LOGGER : undefined)),
+    ...failure,
+  ];
 }
 
 /** Runs the callbacks of an unknown call now if they can affect the current transaction or error. The others become entry points. */

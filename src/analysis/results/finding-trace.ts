@@ -35,7 +35,12 @@ const ACTIONS: ByDetail<string | undefined> = {
     repeated: 'the transaction is aborted again',
     'never-true': 'the transaction would be aborted again, if the test were corrected',
   },
-  swallowed: { untested: SWALLOWED, listed: SWALLOWED, skipped: 'this handler keeps the producer' },
+  swallowed: {
+    untested: SWALLOWED,
+    listed: SWALLOWED,
+    skipped: 'this handler keeps the producer',
+    reconnected: SWALLOWED,
+  },
   'abort-after-commit': 'the abort follows the commit',
   replay: {
     doubt: REPLAYED,
@@ -52,6 +57,10 @@ const ACTIONS: ByDetail<string | undefined> = {
     pooled: 'the producer is kept for reuse',
     'next-call': 'the next call begins on the same producer',
     'failed-abort': 'the abort fails too, so the next call begins on the same producer',
+    closed: 'the next transaction begins on the closed producer',
+    reconnected: 'the next transaction begins on the same producer',
+    stale: 'the next transaction begins on the old producer',
+    unconnected: 'the next transaction begins on a producer that is not connected',
     factory: 'the runner asks for a new producer, and gets the same one',
   },
   'unguarded-abort': 'the abort fails, and its error replaces the first',
@@ -112,6 +121,13 @@ function decidingChoice({ choices, call }: Fault, error: NamedError | undefined)
   );
 }
 
+/** Where a classifier has supplied its default for the error. That is the line to change. */
+function defaultOf({ choices, call, mask }: Fault, error: NamedError | undefined): Site | undefined {
+  const { fallback } = choices.findLast((choice) => choice.fallback) ?? {};
+  const variants = fallback && call ? variantsIn(call.table, fallback.mask & mask) : [];
+  return variants.some(({ row }) => row === (error?.row ?? 'unknown')) ? fallback?.site : undefined;
+}
+
 /** From the failure to the last handler, and to the test that has chosen the branch. That test may be in an earlier handler. */
 function failureSteps(fault: Fault, error: NamedError | undefined): Step[] {
   const { site, call, handler } = fault;
@@ -123,11 +139,14 @@ function failureSteps(fault: Fault, error: NamedError | undefined): Step[] {
   const first = isEarlier ? choice.handler : handler;
   const choosing =
     choice?.side === undefined ? 'the error is classified here' : 'this test chooses the branch';
+  const fallback = neverTrue ? undefined : defaultOf(fault, error);
   const catching = (from: Site, to: Site | undefined): Step[] => [...callsBetween(from, to), [to, CAUGHT]];
   return [
     [site, subject ? `${subject} fails${error ? ` with ${error.name}` : ''}` : 'this throws'],
     ...catching(site, first),
-    [choice?.site, neverTrue ? 'this test is never true for that error' : choosing],
+    fallback
+      ? [fallback, 'the error gets this default']
+      : [choice?.site, neverTrue ? 'this test is never true for that error' : choosing],
     ...(first && first !== handler ? catching(first, handler) : []),
   ];
 }
