@@ -108,6 +108,8 @@ const errorHandlersOf = oncePer((route: Route, m: Machine): ErrorHandler[] => {
   });
 });
 
+const errorHandlerCalls = new WeakSet<Site>();
+
 /** The states after an error handler has run. Paths on which it exits the process are left out. */
 function statesAfter(
   m: Machine,
@@ -118,6 +120,7 @@ function statesAfter(
 ): State[] {
   const { values } = m;
   const site = route.child(callee, route.at);
+  errorHandlerCalls.add(site);
   const rest = values.term('arguments', [], { site });
   const args = isAroundNext
     ? [rest, values.bound(values.library('Promise.reject'), values.undefined, [error])]
@@ -169,6 +172,8 @@ export function afterNext(
 ): Outcome[] {
   const { route, callee: handler } = m.entry ?? {};
   if (!route || !error || handler?.kind !== 'closure' || m.isMuted || !isArgument(callee)) return outcomes;
+  // An error handler's own `next(error)` goes on to the later handlers, which `runErrorHandlers` runs anyway.
+  if (site.chain.some((call) => errorHandlerCalls.has(call))) return outcomes;
   return nameIn(callee, 'parameter') === (handler.fn.parameterNames[2] ?? '2')
     ? outcomes.flatMap((one) =>
         one.isThrow || one.state.errors.length === 0 ? [one] : runErrorHandlers(m, route, one, error, site),
