@@ -1,7 +1,7 @@
 /* The errors that a path has met, and how each has been handled. */
 import { areOpposite, subsumes, type Doubt } from './doubts.js';
 import type { Site } from './sites.js';
-import { union, type Term, type Value } from './values.js';
+import { changesWith, union, type Term, type Value } from './values.js';
 import type { VariantTable } from './variants.js';
 
 export const Status = {
@@ -29,6 +29,8 @@ export const Status = {
   Cancelled: 512,
   /** Its producer was dropped, or a new one was made. It is also `Recovered`. */
   Replaced: 1024,
+  /** It comes from a flush: the records are still queued, and a commit delivers them. */
+  Queued: 2048,
 } as const;
 
 let lastStatus: number = Math.max(...Object.values(Status));
@@ -156,7 +158,7 @@ export function newError(
 }
 
 export const hasAged = ({ aged }: ErrorRecord, root: Term): boolean =>
-  aged.some((mark) => mark === root || (mark.op === 'advanced' && mark.args[0] === root));
+  aged.some((mark) => changesWith(root, mark.op === 'advanced' ? mark.args[0] : mark));
 
 /** The variants that an error can be, whatever its origin. */
 export const variantsOf = ({ faults }: ErrorRecord): bigint =>

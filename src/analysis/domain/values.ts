@@ -74,6 +74,8 @@ export interface Term extends Base {
   readonly args: readonly Value[];
   /** The loop-variant symbols that it derives from. */
   readonly roots: readonly Term[];
+  /** For a root that is too deep for a summary to keep, the shallow root that takes its place there. */
+  readonly standIn: Term | undefined;
   readonly depth: number;
   readonly shape: Shape | undefined;
   readonly site: Site | undefined;
@@ -138,6 +140,10 @@ export interface TermOptions {
 
 /** Terms are cut off at this depth, which keeps their number finite. */
 const MAX_DEPTH = 14;
+/** A summary keeps the roots below this depth, and the stand-ins of the others. */
+const MAX_ROOT_DEPTH = MAX_DEPTH / 2;
+/** The terms that the analysis builds for its own comparisons. The program cannot nest them further, so they are never cut off. */
+const UNCUT: ReadonlySet<TermOperator> = new Set(['advanced', 'content', 'payload']);
 const NO_ROOTS: readonly Term[] = [];
 
 export const union = <T>(a: readonly T[], b: readonly T[]): readonly T[] => {
@@ -150,6 +156,9 @@ export const union = <T>(a: readonly T[], b: readonly T[]): readonly T[] => {
 
 export const hasFlag = ({ flags }: Value, flag: number): boolean => (flags & flag) !== 0;
 export const rootsOf = (value: Value): readonly Term[] => (value.kind === 'term' ? value.roots : NO_ROOTS);
+/** Whether a root takes a new value when `changed` does. */
+export const changesWith = (root: Term, changed: Value | undefined): boolean =>
+  root === changed || (changed?.kind === 'term' && root === changed.standIn);
 export const shapeOf = (value: Value | undefined): Shape | undefined =>
   value?.kind === 'term' ? value.shape : undefined;
 export const isNullish = (value: Value): boolean =>
@@ -290,8 +299,17 @@ export class Values {
       roots = union(roots, arg.roots);
       depth = Math.max(depth, arg.depth + 1);
     }
-    if (depth > MAX_DEPTH) return this.summary('deep', roots, { site, shape, flags, taint, isRoot });
+    if (depth > MAX_DEPTH && !UNCUT.has(op))
+      return this.summary('deep', roots, { site, shape, flags, taint, isRoot });
     const own = isRoot ? [...roots] : undefined;
+    const standIn =
+      isRoot && depth >= MAX_ROOT_DEPTH
+        ? this.term('deep', NO_ROOTS, {
+            name: op,
+            site: site ?? roots.findLast((root) => root.site)?.site,
+            isRoot,
+          })
+        : undefined;
     const term: Term = {
       kind: 'term',
       id: this.#count++,
@@ -301,6 +319,7 @@ export class Values {
       name,
       args,
       roots: own ?? roots,
+      standIn,
       depth,
       shape,
       site,
@@ -311,7 +330,9 @@ export class Values {
 
   /** A term of which only the roots are known. */
   summary(op: TermOperator, roots: readonly Term[], options: TermOptions): Term {
-    const shallow = roots.filter(({ depth }) => depth < MAX_DEPTH / 2);
+    const shallow = roots
+      .map((root) => root.standIn ?? root)
+      .filter((root, at, all) => all.indexOf(root) === at);
     return this.term(
       op,
       shallow.sort((a, b) => a.id - b.id),

@@ -13,7 +13,7 @@ import { reachable, taintOf, type Extent } from '../domain/reachability.js';
 import { isActive } from '../domain/sessions.js';
 import { isWithin, type Site } from '../domain/sites.js';
 import { throwing, type Outcome, type State } from '../domain/state.js';
-import type { Term, Value } from '../domain/values.js';
+import { changesWith, type Term, type Value } from '../domain/values.js';
 import type { Machine } from './machine.js';
 
 /** The bit set of the errors that the values hold. */
@@ -132,7 +132,8 @@ export function onCatch(m: Machine, state: State, value: Value, handler: Site, i
  * passes a separate `mark`, so that `undoAging` can remove it when the loop ends.
  */
 export function age(state: State, root: Term, mark: Term = root): void {
-  const isDerived = (value: Value): boolean => value.kind === 'term' && value.roots.includes(root);
+  const isDerived = (value: Value): boolean =>
+    value.kind === 'term' && value.roots.some((own) => changesWith(own, root));
   if (state.facts.some(({ term }) => isDerived(term)))
     state.facts = state.facts.filter(({ term }) => !isDerived(term));
   if (state.sessions.some(({ producer }) => isDerived(producer)))

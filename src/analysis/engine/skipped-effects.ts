@@ -3,13 +3,14 @@
  * knows of those variables, fields and collections is forgotten. Clients, errors and functions stay, since they are tracked separately.
  */
 import { oncePer } from '../../support/memoize.js';
-import { isEmptyCollection, opened, withField } from '../domain/heap.js';
+import { contentsOf, isEmptyCollection, opened, withField, type HeapObject } from '../domain/heap.js';
 import { capturedCells, isTracked, reachable } from '../domain/reachability.js';
 import { contains } from '../domain/sites.js';
 import type { State } from '../domain/state.js';
-import type { Closure, Value } from '../domain/values.js';
+import { isFunction, type Closure, type Value } from '../domain/values.js';
 import type { IrFunction, IrModule } from '../ir/instructions.js';
 import { reachableFrom } from '../../support/work-list.js';
+import { age } from './error-flow.js';
 import { setterField } from './keys.js';
 import type { Machine } from './machine.js';
 import { forgotten } from './shared-state.js';
@@ -91,6 +92,22 @@ function allowFields(m: Machine, state: State, address: Value, names: Iterable<s
   }
 }
 
+/** The functions in an object or array literal, such as `emit` in `work({ emit })`. */
+export function callbacksIn(state: State, value: Value, depth = 3): Value[] {
+  const object = value.kind === 'object' && depth > 0 ? state.heap.get(value) : undefined;
+  if (!object || object.prototype || (object.kind !== 'record' && object.kind !== 'list')) return [];
+  return contentsOf(object).flatMap((part) =>
+    isFunction(part) ? part : callbacksIn(state, part, depth - 1),
+  );
+}
+
+/** Makes the contents of a collection unknown. If it was empty, they are not those that it had when an earlier error was raised. */
+function fill(m: Machine, state: State, address: Value, collection: HeapObject): void {
+  if (state.errors.length > 0 && !collection.isOpen && isEmptyCollection(collection))
+    age(state, m.values.term('filled', [address]));
+  state.set(address, opened(collection));
+}
+
 /** Forgets what a function may change if it is called without being executed. `given` are its receiver and its arguments, if they are known. */
 export function forgetWrites(m: Machine, state: State, callee: Value, given: readonly Value[] = []): void {
   if (callee.kind === 'bound') forgetWrites(m, state, callee.target, [callee.receiver, ...callee.args]);
@@ -112,7 +129,7 @@ export function forgetWrites(m: Machine, state: State, callee: Value, given: rea
         roots.push(value);
         // A captured empty collection may be filled in ways that `writesOf` does not detect, so its contents become unknown.
         const object = state.heap.get(value);
-        if (object && !object.isOpen && isEmptyCollection(object)) state.set(value, opened(object));
+        if (object && !object.isOpen && isEmptyCollection(object)) fill(m, state, value, object);
       }
     }
   }
@@ -123,6 +140,6 @@ export function forgetWrites(m: Machine, state: State, callee: Value, given: rea
     if (object?.kind === 'record' || object?.kind === 'patch')
       forgetFields(m, state, address, (name) => fields.has(name));
     else if (resizes && (object?.kind === 'list' || object?.kind === 'map') && !object.items.some(isTracked))
-      state.set(address, opened(object));
+      fill(m, state, address, object);
   }
 }

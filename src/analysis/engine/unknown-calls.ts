@@ -31,7 +31,7 @@ import { registeredBy, type Registered } from './registrations.js';
 import { STOPPED } from './second-call.js';
 import { resultShape } from './shapes.js';
 import { publish } from './shared-state.js';
-import { forgetWrites } from './skipped-effects.js';
+import { callbacksIn, forgetWrites } from './skipped-effects.js';
 
 /** The shape of a logger's result and of a tracer's span. Calls on such a value count as logging. */
 export const LOGGER: Shape = { is: 'library', name: 'console()' };
@@ -181,6 +181,7 @@ function runCallbacks(m: Machine, call: Invocation, registered: Registered | und
     const isHandler = registration && arg === handler;
     const runsNow = isFunction(arg) && (isFailing || (isBusy && isRelevant(m, arg)));
     if (!runsNow) forgetWrites(m, state, arg);
+    for (const callback of callbacksIn(state, arg)) forgetWrites(m, state, callback);
     if (isHandler && !m.isMuted && !m.previous) publish(m, state, registration.middleware ?? []);
     if (!runsNow || (isHandler && !isFailing))
       m.expose(state, arg, isHandler ? registration : { kind: 'callback' });

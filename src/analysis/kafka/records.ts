@@ -99,11 +99,23 @@ export const requeues: Observer = {
   },
 };
 
+/** The objects of unknown contents that a value derives from. */
+const objectsIn = oncePer((value: Value): readonly Value[] => {
+  if (value.kind === 'object') return [value];
+  return value.kind === 'term' ? value.args.map(objectsIn).reduce(union, []) : [];
+});
+
+/** Whether the records come from a list that a callback has filled anew since the error. A counted attempt repeats the same work. */
+const isRefilled = (payload: Term, error: ErrorRecord): boolean =>
+  !has(error, Status.Counted) &&
+  error.aged.some(({ op, args: [list] }) => op === 'filled' && list && objectsIn(payload).includes(list));
+
 /** What a retry library awaits again is taken to be the same, and so is what a handler has put back into its queue. */
 function isAged(payload: Term, error: ErrorRecord): boolean {
   // A record that holds nothing but the time is another one once the clock is read again.
   if (!hasData(payload) && readingsIn(payload).some((reading) => !reading.site || hasAged(error, reading)))
     return true;
+  if (isRefilled(payload, error)) return true;
   const isLibraryRetry = error.loop && isModelCode(error.loop.at) && has(error, Status.Counted);
   return (
     !has(error, REQUEUED) &&
@@ -118,10 +130,12 @@ export const isRefetched = (payload: Term | undefined, error: ErrorRecord): bool
   isAged(payload, error) &&
   payload.roots.every((root) => root.op === 'await' || !hasAged(error, root));
 
-/** Whether a send carries records that an error has left in doubt: those of a failed send, which come first, or any of a failed commit. */
+/** Whether a send carries records that an error has left in doubt: those of a failed send, which come first, or any of a failed flush or commit. */
 export const isSamePayload = (payload: Term | undefined, error: ErrorRecord, fault: Fault): boolean =>
   payload !== undefined &&
-  (error.table?.operation === 'send' ? fault.payloads[0] === payload : fault.payloads.includes(payload)) &&
+  (error.table?.operation === 'send' && !has(error, Status.Queued)
+    ? fault.payloads[0] === payload
+    : fault.payloads.includes(payload)) &&
   !isAged(payload, error);
 
 /** Whether a send carries the records of one that has lost a race against a timer. Records that hold only the time are new each time. */
