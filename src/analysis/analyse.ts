@@ -128,7 +128,7 @@ export const analyseSource: typeof analyseTree = (sourceCode, ...rest) =>
     errorTests: new Map(),
     entryPoints: [],
     callers: () => [],
-    footprint: { begins: [], followed: new Set(), escapes: [], commits: [], unloaded: [] },
+    footprint: { begins: [], followed: new Set(), escapes: [], commits: [], unloaded: [], unsearched: [] },
     operationsAt: () => new Set(),
     retriedErrorsOf: () => [],
     fileOf: () => undefined,

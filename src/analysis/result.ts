@@ -240,6 +240,8 @@ export interface Footprint {
   readonly commits: readonly CommitFate[];
   /** The imported files that the run needed, but could not parse or load. */
   readonly unloaded: readonly string[];
+  /** The entry points that may lead to a transaction, but ran out of steps before they reached one. */
+  readonly unsearched: readonly Location[];
 }
 
 /** The result of analysing one file. */

@@ -54,6 +54,8 @@ export interface MethodMember {
    * returns its resume function, a query of the transaction's state, or an end that the broker is not told of.
    */
   readonly role?: 'outside-send' | 'consumer-commit' | 'resolve-offset' | 'pause' | 'is-active' | 'local-end';
+  /** For a method that waits for the queued records, the errors with which it can give up. */
+  readonly flushErrors?: readonly ErrorVariant[];
 }
 
 export interface ValueMember {

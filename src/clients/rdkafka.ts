@@ -337,6 +337,13 @@ const CLIENT = {
 /** index.d.ts, TopicPartitionOffset */
 const POSITIONS: ArgumentShape = { is: 'list', item: objectOf('topic', 'partition', 'offset') };
 
+/** src/workers.cc, ProducerFlush. Confluent's package passes librdkafka's code on; node-rdkafka keeps only the message, and says -1. */
+const FLUSH_ERRORS: readonly ErrorVariant[] = [
+  variant('TimeoutException', LIBRDKAFKA_CODES.ERR__TIMED_OUT),
+  variant('TimeoutException', LIBRDKAFKA_CODES.ERR_UNKNOWN),
+  local('ERR__STATE'),
+];
+
 /** lib/producer.js */
 const PRODUCER = {
   ...CLIENT,
@@ -347,7 +354,7 @@ const PRODUCER = {
   sendOffsetsToTransaction: { ...callback('sendOffsets'), takes: [POSITIONS, { is: 'consumer' }] },
   commitTransaction: callback('commit'),
   abortTransaction: callback('abort'),
-  flush: { ...callback(), returns: 'this' },
+  flush: { ...callback(), returns: 'this', flushErrors: FLUSH_ERRORS },
   poll: chained,
   setPollInterval: chained,
   setPollInBackground: sync,

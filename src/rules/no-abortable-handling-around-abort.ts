@@ -6,7 +6,14 @@ import { leavesProducerUsable, REPEATED_ABORT } from '../taxonomy/index.js';
 import { createRule } from './create-rule.js';
 
 type MessageId =
-  'abortableTest' | 'sharedTest' | 'again' | 'anyClient' | 'ended' | 'neverTrue' | 'neverTrueUnlessWrapped';
+  | 'abortableTest'
+  | 'sharedTest'
+  | 'sharedLoop'
+  | 'again'
+  | 'anyClient'
+  | 'ended'
+  | 'neverTrue'
+  | 'neverTrueUnlessWrapped';
 
 function messageIdOf({ client, detail, mayBeWrapped }: Finding<'abortable-test' | 'abort-loop'>): MessageId {
   switch (detail) {
@@ -14,6 +21,8 @@ function messageIdOf({ client, detail, mayBeWrapped }: Finding<'abortable-test' 
       return 'abortableTest';
     case 'shared':
       return 'sharedTest';
+    case 'abortable':
+      return 'sharedLoop';
     case 'never-true':
       return mayBeWrapped ? 'neverTrueUnlessWrapped' : 'neverTrue';
     case 'repeated':
@@ -41,6 +50,11 @@ export const noAbortableHandlingAroundAbort = createRule({
       problem:
         'This passes the error from {{call}} to a check for `{{spelling}}`, but aborting again cannot repair a failed abort (KIP-1050).',
       help: 'Keep this error out of that check, and {{recover}} if the abort fails.',
+    },
+    sharedLoop: {
+      problem:
+        'This repeats {{call}} if its error passes the check for abortable errors {{at}}, but aborting again cannot repair a failed abort (KIP-1050).',
+      help: "Keep the abort's error out of that check, and {{recover}} if the abort fails.",
     },
     again: {
       problem: 'This repeats {{call}} even after {{error}}.',

@@ -4,7 +4,7 @@ import { surfacedSend } from '../fixes/rules/no-commit-after-failed-send.js';
 import { createRule } from './create-rule.js';
 import { restartAdvice } from './wording.js';
 
-const MESSAGE_IDS = { send: 'records', offsets: 'offsets' } as const;
+const MESSAGE_IDS = { send: 'records', 'maybe-resent': 'lostOrDuplicated', offsets: 'offsets' } as const;
 
 function adviceFor(finding: Finding): string {
   if (finding.hasRunner) return 'Rethrow the error, so that the runner aborts the transaction.';
@@ -25,6 +25,11 @@ export const noCommitAfterFailedSend = createRule({
   messages: {
     records: {
       problem: 'The commit {{at}} runs even if {{call}} fails with {{error}}, so records can be lost.',
+      help: '{{advice}}',
+    },
+    lostOrDuplicated: {
+      problem:
+        'The commit {{at}} runs even if {{call}} fails with {{error}}, so records can be lost, or duplicated if resent.',
       help: '{{advice}}',
     },
     offsets: {

@@ -22,6 +22,7 @@ const MESSAGE_IDS = {
   handler: 'handler',
   offsets: 'offsets',
   commit: 'commit',
+  flush: 'flush',
   race: 'race',
   'never-true': 'neverTrue',
 } as const;
@@ -53,6 +54,11 @@ export const noTransactionalSendRetry = createRule({
     commit: {
       problem: 'This repeats the send {{at}}, but {{call}} may have committed it despite {{error}}.',
       help: '{{advice}}',
+    },
+    flush: {
+      problem:
+        'This produces the same records again after {{call}} has timed out. They are still queued, so the transaction can commit them twice.',
+      help: 'Repeat only the flush, or go on to the commit, which waits for the queued records.',
     },
     race: {
       problem:

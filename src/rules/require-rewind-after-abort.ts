@@ -2,7 +2,7 @@ import { breaksOnFailedSend } from '../clients/possible-clients.js';
 import { redelivered } from '../fixes/rules/require-rewind-after-abort.js';
 import { createRule } from './create-rule.js';
 
-const MESSAGE_IDS = { 'next-record': 'skipped', 'dead-letter': 'deadLetter' } as const;
+const MESSAGE_IDS = { 'next-record': 'skipped', 'dead-letter': 'deadLetter', restart: 'restart' } as const;
 
 export const requireRewindAfterAbort = createRule({
   name: 'require-rewind-after-abort',
@@ -22,6 +22,11 @@ export const requireRewindAfterAbort = createRule({
       problem:
         'The abort also discards the record that this handler sends, and the next commit skips the input.',
       help: 'Abort first, then send the dead letter and the offset in a new transaction.',
+    },
+    restart: {
+      problem:
+        'The process exits after a failed transaction, but this stream ignores the committed offsets, so a restart skips or repeats input.',
+      help: "Pass `mode: 'committed'`, and `fallbackMode: 'earliest'` for partitions without a committed offset.",
     },
     resolved: {
       problem:
@@ -43,8 +48,5 @@ export const requireRewindAfterAbort = createRule({
           : 'Rewind the consumer to its committed offsets, or exit with a failure.',
     },
   }),
-  candidates: (context) =>
-    context.finding.kind === 'early-resolve' || context.finding.detail === 'dead-letter'
-      ? []
-      : redelivered(context),
+  candidates: (context) => (context.finding.detail === 'next-record' ? redelivered(context) : []),
 });

@@ -1,4 +1,7 @@
+import type { Finding } from '../analysis/result.js';
+import { breaksOnFailedSend } from '../clients/possible-clients.js';
 import { createRule } from './create-rule.js';
+import { restartAdvice } from './wording.js';
 
 const MESSAGE_IDS = {
   'not-connected': 'notConnected',
@@ -6,9 +9,16 @@ const MESSAGE_IDS = {
   'second-init': 'secondInit',
   'not-begun': 'notBegun',
   'no-transaction': 'noTransaction',
+  'after-abort': 'afterAbort',
   ended: 'ended',
   'ended-before': 'endedBefore',
 } as const;
+
+function adviceAfterAbort(finding: Finding): string {
+  if (finding.isInConsumer) return restartAdvice(finding);
+  const producer = breaksOnFailedSend(finding.client) ? ' with a new producer' : '';
+  return `Rethrow the error after the abort, or begin a new transaction${producer} and send all of the aborted records again.`;
+}
 
 export const validOperationOrder = createRule({
   name: 'valid-operation-order',
@@ -39,6 +49,10 @@ export const validOperationOrder = createRule({
       problem: '{{method}} is called on a transactional producer that has no open transaction.',
       help: 'Begin one first.',
     },
+    afterAbort: {
+      problem: '{{method}} can run after the abort {{at}}, when no transaction is open.',
+      help: '{{advice}}',
+    },
     ended: {
       problem: '{{method}} is called on a transaction that ended {{at}}.',
       help: 'Call it before the commit, or begin a new transaction.',
@@ -49,5 +63,8 @@ export const validOperationOrder = createRule({
     },
   },
   kinds: ['invalid-order'],
-  message: ({ detail }) => ({ messageId: MESSAGE_IDS[detail] }),
+  message: (finding) => ({
+    messageId: MESSAGE_IDS[finding.detail],
+    data: { advice: adviceAfterAbort(finding) },
+  }),
 });

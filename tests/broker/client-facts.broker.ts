@@ -1,7 +1,9 @@
 // The facts in the clients' profiles and in the manual that the fault table does not show by itself.
 
+import { promisify } from 'node:util';
 import type * as Platformatic from '@platformatic/kafka';
 import type kafkajs from 'kafkajs';
+import type * as Rdkafka from 'node-rdkafka';
 import { describe, expect, it } from 'vitest';
 import { LIBRDKAFKA_CODES } from '../../src/clients/codes/librdkafka.js';
 import { profileOf } from '../../src/clients/index.js';
@@ -11,7 +13,7 @@ import { CLIENTS, clientsOf } from './clients/index.js';
 import { FAULTS, inject, untilTransactionIs } from './harness/faults.js';
 import { publish, publishes, succeeds, warmProducer } from './harness/recovery.js';
 import { MAX_RECORD_BYTES, Scenario } from './harness/scenario.js';
-import { waitUntil } from './harness/wait.js';
+import { signal, waitUntil } from './harness/wait.js';
 
 const UNKNOWN_SERVER_ERROR = -1;
 const INVALID_TXN_STATE = 48;
@@ -83,6 +85,34 @@ describe.concurrent('on a real broker', { retry: 2 }, () => {
           expect(error).toMatchObject({ code: LIBRDKAFKA_CODES.ERR__FENCED });
           expect(await succeeds(producer.begin())).toBe(false);
         }),
+    );
+  });
+
+  describe.each(clientsOf('rdkafka'))('$name', (client) => {
+    it.for([
+      ['once if it goes on to the commit', []],
+      ['twice if it is produced again', ['a']],
+    ] as const)('commits a record whose flush has timed out %s', ([, resent]) =>
+      Scenario.run({}, async (scenario) => {
+        const producer = await client.connect(await scenario.startApplication());
+        const native = producer.native as Rdkafka.Producer;
+        const transaction = await producer.begin();
+        const answer = signal();
+        scenario.intercept = (api) =>
+          api === 'Produce' ? { kind: 'delay-response', until: answer.done } : undefined;
+        await transaction.send('a');
+        const error = await rejectionOf(promisify(native.flush.bind(native))(200));
+        answer.fire();
+        for (const value of resent) await transaction.send(value);
+        await transaction.commit();
+
+        expect(error).toMatchObject({
+          message: 'timed out',
+          code: client.name === 'node-rdkafka' ? -1 : LIBRDKAFKA_CODES.ERR__TIMED_OUT,
+        });
+        expect(error).not.toHaveProperty('isRetriable');
+        expect(await scenario.delivered()).toEqual(['a', ...resent]);
+      }),
     );
   });
 

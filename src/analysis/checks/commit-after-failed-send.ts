@@ -1,9 +1,11 @@
 /* A transaction is committed although one of its sends, or its offsets, failed. */
 import { Reason } from '../domain/doubts.js';
 import { has, Status, type Fault } from '../domain/errors.js';
+import type { Site } from '../domain/sites.js';
 import { maskOf } from '../domain/variants.js';
 import { relationOf } from '../kafka/transitions.js';
 import { certainFaults, reportFault, type Check } from './check.js';
+import { PossibleResends } from './possible-resends.js';
 
 export const commitAfterFailedSend: Check = (context) => {
   /**
@@ -14,28 +16,28 @@ export const commitAfterFailedSend: Check = (context) => {
     doubt !== undefined &&
     ((call !== undefined && call.table.beforeSend !== 0n) ||
       (handler !== undefined && context.m.ownErrorHandlers.has(handler)));
+  const resends = new PossibleResends();
+  const suspects: { readonly fault: Fault; readonly commit: Site }[] = [];
   return {
+    retained(state, value, _target, site) {
+      resends.noteStored(state, value, site);
+    },
     operation(event) {
       const { state, site, operation } = event;
+      if (operation === 'send') resends.noteSend(event);
       if (operation !== 'commit') return;
       for (const error of state.errors) {
         const { table } = error;
         if (
           (table?.operation !== 'send' && table?.operation !== 'sendOffsets') ||
+          has(error, Status.Queued) ||
           relationOf(error, event) !== 'continuation'
         )
           continue;
         const sent = table.raised & ~table.beforeSend;
         if (!error.abort)
           for (const fault of certainFaults(error, sent, Reason.ErrorTest))
-            reportFault(context, fault, {
-              kind: 'commit-after-failed-send',
-              detail: table.operation === 'send' ? 'send' : 'offsets',
-              site: fault.handler ?? site,
-              offender: site,
-              related: site,
-              unless: () => mayBeRight(fault),
-            });
+            suspects.push({ fault, commit: site });
         // The handler has aborted, so the commit commits nothing. It fails with a new error, which hides the original one.
         else if (!has(error, Status.Surfaced))
           for (const fault of certainFaults(error, table.raised & maskOf(table, 'application-recoverable')))
@@ -45,6 +47,19 @@ export const commitAfterFailedSend: Check = (context) => {
                 detail: 'untested',
                 site: fault.handler ?? site,
               });
+      }
+    },
+    finish() {
+      for (const { fault, commit } of suspects) {
+        if (mayBeRight(fault)) continue;
+        const ofSend = resends.has(fault.site) ? 'maybe-resent' : 'send';
+        reportFault(context, fault, {
+          kind: 'commit-after-failed-send',
+          detail: fault.call?.table.operation === 'send' ? ofSend : 'offsets',
+          site: fault.handler ?? commit,
+          offender: commit,
+          related: commit,
+        });
       }
     },
   };

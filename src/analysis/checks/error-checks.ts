@@ -31,6 +31,8 @@ export interface TestRecord extends Question {
   readonly ofRunner: 'error' | 'cause' | undefined;
   canBeTrue: boolean;
   seesOtherErrors: boolean;
+  /** It tests for abortable errors, after an abort in a loop and after another operation. See abortable-run.ts. */
+  mayRepeatAbort: boolean;
 }
 
 /**
@@ -172,6 +174,7 @@ function newRecord(question: Question, test: Term, site: Site): TestRecord {
     ofRunner: isWrapped ? part : undefined,
     canBeTrue: false,
     seesOtherErrors: false,
+    mayRepeatAbort: false,
   };
 }
 
@@ -200,8 +203,10 @@ export function errorChecks(context: CheckContext, records: Map<Location, TestRe
   const abortable: AbortableTests = new Map();
   const withEscapes = new Set<Entry | undefined>();
   const ofAborts: AbortTests = { beforeResume: new Set(), classifiers: new Set() };
+  const abortsInLoops = new Set<Site | undefined>();
   return {
-    operation({ session, operation, state }) {
+    operation({ session, operation, state, invocation }) {
+      if (operation === 'abort' && invocation.isInLoop) abortsInLoops.add(invocation.site);
       if (session.isEscaped) withEscapes.add(m.entry);
       for (const { table, faults } of operation === 'abort' ? state.errors : [])
         for (const { choices } of table?.operation === 'abort' ? faults : [])
@@ -241,6 +246,7 @@ export function errorChecks(context: CheckContext, records: Map<Location, TestRe
       const entry = abortable.get(site) ?? { question, faults: new Map<string, Fault>() };
       abortable.set(site, entry);
       entry.faults.set(error.table.operation, first);
+      record.mayRepeatAbort ||= entry.faults.size > 1 && abortsInLoops.has(entry.faults.get('abort')?.site);
     },
     finish() {
       reportAbortableTests(context, abortable, records, ofAborts);

@@ -2,13 +2,13 @@
 
 /** For each kind, its details: the cases that a message, a trace or a fix tells apart. A kind with one case has `undefined`. */
 interface Details {
-  resend: 'loop' | 'handler' | 'offsets' | 'commit' | 'race' | 'never-true';
+  resend: 'loop' | 'handler' | 'offsets' | 'commit' | 'flush' | 'race' | 'never-true';
   'abortable-test': 'own' | 'shared';
-  'abort-loop': 'repeated' | 'never-true';
+  'abort-loop': 'repeated' | 'abortable' | 'never-true';
   swallowed: 'untested' | 'listed' | 'skipped';
   'abort-after-commit': 'doubt' | 'done';
   replay: 'doubt' | 'done' | 'redelivered';
-  'commit-after-failed-send': 'send' | 'offsets';
+  'commit-after-failed-send': 'send' | 'maybe-resent' | 'offsets';
   'left-open': 'throws' | 'returns' | 'stranded' | 'again' | 'refused-commit';
   'futile-retry': 'same-work' | 'endless';
   'defunct-reuse': 'reused' | 'pooled' | 'next-call' | 'failed-abort' | 'factory';
@@ -33,7 +33,7 @@ interface Details {
     | 'fenced-on-restart'
     | 'long-timeout';
   'raw-offset': 'offset' | 'record' | 'appended';
-  'missing-rewind': 'next-record' | 'dead-letter';
+  'missing-rewind': 'next-record' | 'dead-letter' | 'restart';
   'early-resolve': undefined;
   'missing-offsets': 'missing' | 'unresolved';
   'unfinished-batch': 'early-exit' | 'watermark';
@@ -45,6 +45,7 @@ interface Details {
     | 'second-init'
     | 'not-begun'
     | 'no-transaction'
+    | 'after-abort'
     | 'ended'
     | 'ended-before';
   'auto-commit': 'options' | 'native' | 'settings';

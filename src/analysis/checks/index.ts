@@ -25,7 +25,9 @@ import { rawOffset } from './raw-offset.js';
 import { redelivery } from './redelivery.js';
 import { replay } from './replay.js';
 import { resend } from './resend.js';
+import { restartPosition } from './restart-position.js';
 import { rivalRunners } from './rival-runners.js';
+import { sendAfterAbort } from './send-after-abort.js';
 import { skippedRecovery } from './skipped-recovery.js';
 import { staleOffsets } from './stale-offsets.js';
 import { swallowed } from './swallowed.js';
@@ -55,6 +57,7 @@ const CHECKS: readonly Check[] = [
   invalidProducer,
   rawOffset,
   missingRewind,
+  restartPosition,
   missingOffsets,
   staleOffsets,
   unfinishedBatch,
@@ -62,6 +65,7 @@ const CHECKS: readonly Check[] = [
   rivalRunners,
   parallelSends,
   invalidOrder,
+  sendAfterAbort,
   neverBegins,
   neverConnected,
   autoCommit,

@@ -50,6 +50,10 @@ interface BranchRecord {
 export const branchKey = (site: Site): string =>
   [rootOf(site), ...site.chain].map(({ at }) => `${at.file}:${at.start}-${at.end}`).join(' ');
 
+/** Compares the sites of two runs of a module. */
+export const isSamePlace = (a: Site | undefined, b: Site | undefined): boolean =>
+  a !== undefined && b !== undefined && branchKey(a) === branchKey(b);
+
 const KAFKA_WORDS = /fenc|abortable|requires?_?abort|epoch/i;
 /** Words that also occur in tests for the errors of databases and HTTP clients. */
 const GENERAL_WORDS = /timed?.?out|retr[iy]able|fatal/i;

@@ -48,6 +48,17 @@ export function variantTable(
   const variants = distinguishable(
     profile.variantsOf(operation, style).filter(({ releases = '' }) => !excluded.includes(releases)),
   );
+  tables.set(key, (table = tableOf(client, operation, style, variants)));
+  return table;
+}
+
+/** Sorts variants into their categories. */
+export function tableOf(
+  client: ClientId,
+  operation: Operation,
+  style: CallStyle,
+  variants: readonly ErrorVariant[],
+): VariantTable {
   const masks = new Map<Category, bigint>();
   let [raised, beforeSend] = [0n, 0n];
   for (const [index, variant] of variants.entries()) {
@@ -57,7 +68,7 @@ export function variantTable(
     if (variant.beforeSend) beforeSend |= bit;
     else masks.set(category, (masks.get(category) ?? 0n) | bit);
   }
-  table = {
+  return {
     client,
     operation,
     style,
@@ -67,8 +78,6 @@ export function variantTable(
     raised,
     all: (1n << BigInt(variants.length)) - 1n,
   };
-  tables.set(key, table);
-  return table;
 }
 
 /** The variants of a table that a mask selects. */

@@ -2,10 +2,13 @@
  * Limits the cost of analysing one file. It is counted in steps: executed instructions, and the states, heaps and faults that
  * joins compare.
  */
-import type { IrModule } from '../ir/instructions.js';
+import type { IrFunction, IrModule } from '../ir/instructions.js';
 
-/** The steps of a file: a base, and a share for each of its instructions, up to a maximum. */
-const STEPS = { base: 300_000, perInstruction: 200, maximum: 1_000_000 };
+/**
+ * The steps of a file: a base, and a share for each instruction, up to a maximum. Imported instructions have a larger share,
+ * because only the functions that are executed count.
+ */
+const STEPS = { base: 300_000, perInstruction: 200, perImportedInstruction: 600, maximum: 1_000_000 };
 
 /**
  * In a file that begins no transaction itself, an entry point must reach one within this many steps to get the rest of its share
@@ -17,12 +20,21 @@ export const STEPS_TO_TRANSACTION = 12_000;
 const MIN_GRANT = 2_000;
 
 export class Budget {
-  readonly #total: number;
+  readonly #counted = new Set<IrFunction>();
+  #total = STEPS.base;
   spent = 0;
 
   constructor({ functions }: IrModule) {
-    const instructions = functions.reduce((sum, fn) => sum + fn.instructionCount, 0);
-    this.#total = Math.min(STEPS.maximum, STEPS.base + STEPS.perInstruction * instructions);
+    for (const fn of functions) this.include(fn, STEPS.perInstruction);
+  }
+
+  /** Adds the share of a function, once. Returns the number of steps that were added. */
+  include(fn: IrFunction, perInstruction = STEPS.perImportedInstruction): number {
+    if (this.#counted.has(fn)) return 0;
+    this.#counted.add(fn);
+    const steps = Math.min(STEPS.maximum - this.#total, perInstruction * fn.instructionCount);
+    this.#total += steps;
+    return steps;
   }
 
   get left(): number {

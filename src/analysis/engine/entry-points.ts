@@ -7,6 +7,7 @@ import { Site } from '../domain/sites.js';
 import { State } from '../domain/state.js';
 import type { Closure, Value } from '../domain/values.js';
 import type { IrFunction, IrModule } from '../ir/instructions.js';
+import { isModelCode } from '../project/project.js';
 import { namesBegin } from '../selection/relevance.js';
 import { STEPS_TO_TRANSACTION, type Budget } from './budget.js';
 import { traitsOf, type EntryKind } from './entry-kinds.js';
@@ -59,12 +60,22 @@ export class EntryPoints {
     const isSearch = m.entry?.kind !== 'module' && !namesBegin(this.module.main);
     m.fuel = isSearch ? Math.min(grant, STEPS_TO_TRANSACTION) : grant;
     m.reserve = grant - m.fuel;
+    const { left } = budget;
     run();
-    const spent = grant - m.fuel - m.reserve;
+    const spent = grant + (budget.left - left) - m.fuel - m.reserve;
     budget.spent += spent;
     m.coverage.spent(spent);
     m.reserve = 0;
     m.fuel = budget.grant;
+  }
+
+  /** See {@link Machine.refuel}. */
+  refuel(): void {
+    const { m, budget } = this;
+    [m.fuel, m.reserve] = [m.fuel + m.reserve, 0];
+    // Calls and tables measure their cost in fuel, so it is left alone while there is plenty.
+    if (m.fuel > budget.grant / 2) return;
+    for (const fn of m.entered) if (!isModelCode(fn.at)) m.fuel += budget.include(fn);
   }
 
   /** Whether a function is this module's and may perform an operation, or wraps one that is. */

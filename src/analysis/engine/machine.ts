@@ -285,6 +285,8 @@ export interface Machine {
   fuel: number;
   /** Further steps, which the entry point gets when it reaches a transaction. */
   reserve: number;
+  /** Gives an entry point that has reached a transaction its reserve and, once it runs low, the steps for the imported code. */
+  refuel(): void;
   /** True while code runs only to compute values. No operation fails and nothing is reported. */
   isMuted: boolean;
   /** Set while the wiring files run. */

@@ -79,6 +79,9 @@ export function runEngine({ budget, createHost, wiringFiles, isSearch, ...parts 
       probes--;
       return outcomes;
     },
+    refuel: () => {
+      entryPoints.refuel();
+    },
     expose: (state, value, registration) => {
       entryPoints.expose(state, value, registration);
     },

@@ -23,6 +23,7 @@ import type { Operation } from '../../taxonomy/index.js';
 import { clientShape, kindOf, partOf, RECORD, RECORDS } from './api.js';
 import type { Creations } from './creations.js';
 import type { ClientCall, Observer, OperationEvent } from './events.js';
+import { failedFlush } from './flush.js';
 import {
   awaitReady,
   callBack,
@@ -252,7 +253,7 @@ export class ClientCalls {
       const isLast = m.previous !== undefined && operation === 'begin';
       return { call, outcomes: isLast ? [] : transition(m.values, full, this.#resultOf(event), undefined) };
     }
-    if (operation === 'begin' || isActive(full.session)) [m.fuel, m.reserve] = [m.fuel + m.reserve, 0];
+    if (operation === 'begin' || isActive(full.session)) m.refuel();
     this.observer.operation(full);
     if (state.isRoutine) this.#routine.set(site, producer);
     const { errors } = state;
@@ -376,7 +377,10 @@ export class ClientCalls {
     registerHandlers(m, event);
     const isFlowing = method.record === 'counted' && args.length === 1;
     if (result.kind === 'term' && result.roots.includes(result)) age(state, result);
-    if (callback && !isFlowing) return this.#callBack(callback, [returning(state, result)], event);
+    if (callback && !isFlowing) {
+      const failures = failedFlush(m, event, (table) => this.#bitOf(table));
+      return this.#callBack(callback, [returning(state, result), ...failures], event);
+    }
     if (method.style === 'sync' || method.style === 'callback') return [returning(state, result)];
     // It can fail like any other call of a library.
     const shape: Shape = { is: 'promise', item: () => (result.kind === 'term' ? result.shape : undefined) };

@@ -1,10 +1,11 @@
 /* What the settings of a consumer say about how it calls its handlers and commits its offsets. */
 import type { ClientId } from '../../clients/index.js';
 import type { State } from '../domain/state.js';
-import type { Value } from '../domain/values.js';
+import { fieldNameOf, textOf, type Value } from '../domain/values.js';
 import { traitsOf, type EntryKind } from '../engine/entry-kinds.js';
 import type { Entry, Machine } from '../engine/machine.js';
 import { isBatchHandler } from './batches.js';
+import type { ClientCall } from './events.js';
 import { firstSetting, settingIn, type Setting } from './settings-reader.js';
 
 const constantOf = (setting: Setting): unknown =>
@@ -28,6 +29,19 @@ export function consumerKind(m: Machine, state: State, options: Value, name: str
 /** Whether a consumer calls an entry point again with the same records if it throws. */
 export const isRedelivering = (entry: Entry | undefined): boolean =>
   traitsOf(entry).consumes === true || isBatchHandler(entry);
+
+/**
+ * Whether a call opens a Platformatic stream at the end or the start of the topic. The default mode is 'latest'
+ * (dist/clients/consumer/messages-stream.js).
+ */
+export function ignoresCommittedOffsets(m: Machine, { client, name, invocation }: ClientCall): boolean {
+  const [options] = invocation.args;
+  if (client !== 'platformatic' || name !== 'consume' || !options) return false;
+  const mode = settingIn(m, invocation.state, options, ['mode']);
+  if (typeof mode !== 'object') return mode === 'absent';
+  // Either a string, or a member of `MessagesStreamModes`.
+  return /^(?:latest|earliest)$/i.test(textOf(mode.value) ?? fieldNameOf(mode.value) ?? '');
+}
 
 interface AutoCommit {
   /** The method whose options count first; only they count if `keys` is empty. */

@@ -58,7 +58,7 @@ const isBeginRepeated = (error: ErrorRecord, site: Site, sends: ReadonlySet<Site
     ));
 
 /** Whether a loop or recursion has led from an error to a site. */
-const isNextRound = ({ loop, faults }: ErrorRecord, site: Site): boolean =>
+export const isNextRound = ({ loop, faults }: ErrorRecord, site: Site): boolean =>
   loop !== undefined || faults.some((fault) => isRecursion(fault.site, site));
 
 /** Whether an operation is a second attempt at the start or the send that has failed on its producer. */
@@ -94,9 +94,20 @@ export function relationOf(error: ErrorRecord, event: OperationEvent): Relation 
   return failed === operation && operation !== 'send' ? 'retry' : 'continuation';
 }
 
+/**
+ * Forgets a producer that was replaced without being closed, once the path has left its errors behind. Otherwise a loop would run
+ * again for each phase in which the old producer was dropped.
+ */
+function forgetReplaced(state: State, before: readonly ErrorRecord[], current: Value): void {
+  for (const error of state.errors.length === 0 ? before : [])
+    if (error.producer !== current && has(error, Status.Replaced))
+      state.sessions = state.sessions.filter(({ producer }) => producer !== error.producer);
+}
+
 /** Gives up the errors that an operation supersedes, and notes it in the others. Gives those that the path has left behind for other work. */
 export function advanceErrors(event: OperationEvent): ErrorRecord[] {
   const { state, operation, site, producer, isRoutine } = event;
+  const { errors } = state;
   const abandoned: ErrorRecord[] = [];
   state.updateErrors((error) => {
     const relation = relationOf(error, event);
@@ -112,9 +123,11 @@ export function advanceErrors(event: OperationEvent): ErrorRecord[] {
     if (operation === 'begin') return withStatus(error, Status.Restarted);
     if (relation !== 'continuation') return error;
     if (operation === 'abort') return error.abort ? error : { ...error, abort: site };
+    if (operation === 'commit' && has(error, Status.Queued)) return undefined;
     // The application has dealt with its own error, and the transaction goes on.
     return error.table ? error : undefined;
   });
+  forgetReplaced(state, errors, producer);
   return abandoned;
 }
 

@@ -3,7 +3,7 @@ import type { Report } from '../checks/check.js';
 import { valueFor, type ByDetail } from '../checks/finding-kind.js';
 import { assumedBranchOf } from '../checks/never-true.js';
 import { isBefore, userSite } from '../checks/places.js';
-import type { Choice, Fault } from '../domain/errors.js';
+import type { Choice, Fault, OperationCall } from '../domain/errors.js';
 import { contains, isWithin, type Site } from '../domain/sites.js';
 import { variantsIn } from '../domain/variants.js';
 import type { Location } from '../ir/instructions.js';
@@ -27,12 +27,14 @@ const ACTIONS: ByDetail<string | undefined> = {
     handler: RESENT,
     offsets: RESENT,
     commit: RESENT,
+    flush: RESENT,
     race: RESENT,
     'never-true': 'the same records would be sent again, if the test were corrected',
   },
   'abortable-test': 'this tests for an abortable error',
   'abort-loop': {
     repeated: 'the transaction is aborted again',
+    abortable: 'the transaction is aborted again',
     'never-true': 'the transaction would be aborted again, if the test were corrected',
   },
   swallowed: { untested: SWALLOWED, listed: SWALLOWED, skipped: 'this handler keeps the producer' },
@@ -83,6 +85,9 @@ const SUBJECTS: Partial<Record<Operation, string>> = {
   sendOffsets: 'sending the offsets',
 };
 
+const subjectOf = ({ method, table: { operation } }: OperationCall): string =>
+  SUBJECTS[operation] ?? `the ${method === 'flush' ? method : operation}`;
+
 /** The calls that an error leaves on its way from a place to a handler. Of a long chain, the first and the last. */
 function callsBetween(site: Site, handler: Site | undefined): Step[] {
   const calls = userSite(site)
@@ -123,7 +128,7 @@ function failureSteps(fault: Fault, error: NamedError | undefined): Step[] {
   const { site, call, handler } = fault;
   const neverTrue = fault.choices.find(({ site: test }) => test === assumedBranchOf(fault));
   const choice = neverTrue ?? decidingChoice(fault, error);
-  const subject = call && (SUBJECTS[call.table.operation] ?? `the ${call.table.operation}`);
+  const subject = call && subjectOf(call);
   const isEarlier =
     choice?.handler && handler && choice.handler.at !== handler.at && !isWithin(handler, choice.handler);
   const first = isEarlier ? choice.handler : handler;

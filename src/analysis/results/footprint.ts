@@ -46,6 +46,17 @@ function followedCalls({ operations, resolutions, escapes, intended }: Run): Set
   ]);
 }
 
+/** A limit that is reached after a transaction was found is left out, because `require-complete-analysis` reports it. */
+function unsearchedEntries({ limits, operations, project }: Run): Location[] {
+  const entries = new Set(limits.flatMap(({ kind, site }) => (kind === 'steps' ? rootOf(site) : [])));
+  for (const { site, mayHideMistake } of limits) if (mayHideMistake) entries.delete(rootOf(site));
+  for (const call of operations.values()) if (isOfTransaction(call)) entries.delete(rootOf(call.site));
+  return [...entries].flatMap(({ at }) => {
+    const fn = project.linted.functions.findLast((one) => contains(one.at, at));
+    return fn && project.isTransacting(fn) ? at : [];
+  });
+}
+
 export function footprintOf(run: Run): Footprint {
   const { fates, coverage, escapes } = run;
   const commits = [...coverage.entries].flatMap(([entry, { calls }]) => {
@@ -72,5 +83,6 @@ export function footprintOf(run: Run): Footprint {
     escapes: [...escapes.values()],
     commits,
     unloaded,
+    unsearched: unsearchedEntries(run),
   };
 }

@@ -4,8 +4,7 @@
  */
 import type { Report } from '../checks/check.js';
 import { deadBranches, type DeadBranch } from '../checks/dead-branches.js';
-import { assumedBranchOf, assumedPasses, branchKey } from '../checks/never-true.js';
-import type { Site } from '../domain/sites.js';
+import { assumedBranchOf, assumedPasses, branchKey, isSamePlace } from '../checks/never-true.js';
 import type { Run, RunOptions } from './run-checks.js';
 
 /** For each branch on an error, whether it is never true or has an alternative that is. */
@@ -20,9 +19,6 @@ function neverTrueBranches({ branches, reports }: Run): Map<string, boolean> {
     ]),
   );
 }
-
-const isSamePlace = (a: Site | undefined, b: Site | undefined): boolean =>
-  a !== undefined && b !== undefined && branchKey(a) === branchKey(b);
 
 /** The main mistakes that only the second run has. */
 function hiddenMistakes(real: Run, intended: Run, branches: readonly DeadBranch[]): Report[] {

@@ -74,7 +74,12 @@ const SUPERSEDED_AT: Record<FindingKind, ((finding: Finding, other: Finding) => 
   'missing-rewind': ({ node }, other) => other.kind === 'swallowed' && !isSkip(other) && other.node === node,
   'abort-loop': ({ offender, call }, other) =>
     other.kind === 'abort-after-commit' && other.offender === offender && offender !== call,
-  'invalid-order': ({ call }, other) => isOneOf(other, 'invalid-call', 'floating') && other.call === call,
+  'invalid-order': ({ call, handler }, other) =>
+    (isOneOf(other, 'invalid-call', 'floating') && other.call === call) ||
+    // A handler that should not have gone on at all is the cause of the send after its abort.
+    (isOneOf(other, 'swallowed', 'futile-retry', 'defunct-reuse') &&
+      handler !== undefined &&
+      other.handler === handler),
   'dead-test': ({ node }, other) => other.kind === 'abortable-test' && other.offender === node,
   'missing-offsets': ({ call }, other) => other.kind === 'outside' && other.related === call,
   'parallel-sends': ({ call, node }, other) =>
@@ -139,12 +144,22 @@ const isPreferred = ({ detail }: Finding): boolean =>
 export function reportedAmong(findings: readonly Finding[], inherited: readonly Finding[] = []): Finding[] {
   // Findings that supersede each other share an error, a call or a node, except for a handler inside of another finding.
   const related = new Map<unknown, Finding[]>();
-  const keysOf = ({ error, node, call, offender, producer, related: place, kind }: Finding): unknown[] =>
+  const keysOf = ({
+    error,
+    node,
+    call,
+    offender,
+    handler,
+    producer,
+    related: place,
+    kind,
+  }: Finding): unknown[] =>
     [
       error,
       node,
       call,
       offender,
+      handler,
       producer,
       kind === 'floating' || kind === 'missing-rewind' ? 'enclosing' : kind === 'outside' ? place : undefined,
     ].filter((key) => key !== undefined);

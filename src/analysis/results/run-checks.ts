@@ -28,6 +28,7 @@ import type { Scope } from '../selection/scope.js';
 import type { Handovers } from '../selection/wiring.js';
 import type { Operation } from '../../taxonomy/index.js';
 import { recordEscapes } from './escapes.js';
+import { withAbortableRun } from './abortable-run.js';
 import { withIntendedRun } from './intended-run.js';
 import { lateFailures } from './late-failures.js';
 import { producerFates, type FateRecord } from './producer-fates.js';
@@ -214,7 +215,7 @@ function runWithClients(module: IrModule, environment: Environment, extraCheck?:
 /** @param extraCheck - It watches only what the module really does. */
 export function runChecks(module: IrModule, environment: Environment, extraCheck?: Check): Run {
   const run = runWithClients(module, environment, extraCheck);
-  return extraCheck || environment.isSearch
-    ? run
-    : withIntendedRun(run, (options) => runOnce(module, environment, run.assumptions, options));
+  if (extraCheck || environment.isSearch) return run;
+  const runAgain = (options: RunOptions): Run => runOnce(module, environment, run.assumptions, options);
+  return withAbortableRun(withIntendedRun(run, runAgain), runAgain);
 }

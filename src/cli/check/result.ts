@@ -83,6 +83,7 @@ export interface Note extends Partial<RecipePointer> {
     | 'component'
     | 'lost-transaction'
     | 'unknown-work'
+    | 'step-limit'
     | 'unfollowed-call';
   /** The setting that would have it checked. */
   readonly setting?: 'modules' | 'types' | 'crossFile';

@@ -73,6 +73,12 @@ export const unfollowedCall = (name: string, target: string | undefined): Cause 
       : `This \`${name}()\` seems to run the transaction at ${target}, but was not traced there, so its callback and its error handling are not checked. Import the function, or declare the receiver's class in TypeScript or JSDoc.`,
 });
 
+export const STEP_LIMIT: Cause = {
+  reason: 'step-limit',
+  message:
+    'This code seems to run a transaction, but the analysis reached its step limit before it found one, so its error handling is not checked. Move the call that runs the transaction, with its error handling, into a module of its own.',
+};
+
 export const UNKNOWN_WRAPPER: Cause = {
   reason: 'unfollowed-call',
   message:

@@ -22,6 +22,7 @@ import {
   COMPONENT,
   isMissing,
   lostTransaction,
+  STEP_LIMIT,
   unfollowedCall,
   UNKNOWN_ORIGIN,
   UNKNOWN_WRAPPER,
@@ -151,6 +152,7 @@ export class UncheckedTransactions {
     const notes = [
       ...this.#candidates.flatMap(({ begin, note }) => (followed.has(begin) ? [] : note)),
       ...this.#workNotes(begins, escapes),
+      ...footprints.flatMap(({ unsearched }) => unsearched.flatMap((at) => this.#note(at, () => STEP_LIMIT))),
     ];
     if (begins.length > 0) {
       const isUnnoted = (name: string): boolean => !notes.some(({ file }) => file === name);

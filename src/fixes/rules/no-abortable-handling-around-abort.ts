@@ -8,6 +8,8 @@ import { withoutRetry } from '../repairs/without-retry.js';
 export function abortHandling(context: FixContext): Candidate<'removeBranch' | 'abortOnce'>[] {
   if (context.finding.kind === 'abortable-test')
     return named('removeBranch', finished(context, forcedDeadTest(context)));
+  // The commit still needs the test and the loop.
+  if (context.finding.detail === 'abortable') return [];
   const removals = finished(context, withoutDeadRetry(context));
   return removals.length > 0 ? named('removeBranch', removals) : named('abortOnce', withoutRetry(context));
 }

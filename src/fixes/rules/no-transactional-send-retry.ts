@@ -12,6 +12,8 @@ const withoutResend = (context: FixContext): Candidate<'sendOnce'>[] =>
     .map((one) => ({ ...one, followUps: { 'dead-test': 'sendOnce' } }));
 
 export function singleSend(context: FixContext): Candidate<'sendOnce' | 'removeBranch'>[] {
+  // The repairs below remove a second attempt at the call that failed, but a flush may be repeated.
+  if (context.finding.detail === 'flush') return [];
   const removals = finished(context, withoutDeadRetry(context));
   return removals.length > 0 ? named('removeBranch', removals) : withoutResend(context);
 }
