@@ -27,6 +27,7 @@ import { redelivery } from './redelivery.js';
 import { replay } from './replay.js';
 import { resend } from './resend.js';
 import { rivalRunners } from './rival-runners.js';
+import { sendAfterAbort } from './send-after-abort.js';
 import { skippedRecovery } from './skipped-recovery.js';
 import { staleOffsets } from './stale-offsets.js';
 import { startPosition } from './start-position.js';
@@ -66,6 +67,7 @@ const CHECKS: readonly Check[] = [
   rivalRunners,
   parallelSends,
   invalidOrder,
+  sendAfterAbort,
   neverBegins,
   neverConnected,
   autoCommit,

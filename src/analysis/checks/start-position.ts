@@ -9,7 +9,7 @@
  *   const stream = await consumer.consume({ topics, autocommit: false, mode: 'committed' });
  */
 import type { Site } from '../domain/sites.js';
-import { textOf, type Value } from '../domain/values.js';
+import { fieldNameOf, textOf, type Value } from '../domain/values.js';
 import type { OperationEvent } from '../kafka/events.js';
 import { settingIn, type Setting } from '../kafka/settings-reader.js';
 import { about, type Check } from './check.js';
@@ -17,10 +17,14 @@ import type { DetailOf } from './finding-kind.js';
 
 type WrongMode = DetailOf<'start-position'>;
 
+/** `'latest'` for `MessagesStreamModes.LATEST`. */
+const constantNameOf = (mode: Value): string | undefined =>
+  /^[A-Z]+$/.exec(fieldNameOf(mode) ?? '')?.[0].toLowerCase();
+
 /** Undefined if the stream may start at the committed offsets. With 'manual', the program may have read them itself. */
 function wrongModeOf(mode: Setting): WrongMode | undefined {
   if (mode === 'unknown') return undefined;
-  const name = mode === 'absent' ? 'latest' : textOf(mode.value);
+  const name = mode === 'absent' ? 'latest' : (textOf(mode.value) ?? constantNameOf(mode.value));
   return name === 'latest' || name === 'earliest' ? name : undefined;
 }
 
