@@ -87,6 +87,8 @@ interface FindingFields {
   readonly endsScript: boolean;
   /** Its entry point replaces the producer after some errors. */
   readonly recreatesProducer: boolean;
+  /** The installed package that holds the producer, so that the project may have no way to replace it. */
+  readonly producerOwner: string | undefined;
   /** The client is known only from a type or from its methods, so the producer may be a wrapper that throws other errors. */
   readonly mayBeWrapped: boolean;
   /** The test that keeps the mistake from happening because it is never true, or the handler's call of the classifier that has it. */

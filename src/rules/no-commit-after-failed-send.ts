@@ -9,6 +9,7 @@ const MESSAGE_IDS = { send: 'records', offsets: 'offsets' } as const;
 function adviceFor(finding: Finding): string {
   if (finding.hasRunner) return 'Rethrow the error, so that the runner aborts the transaction.';
   if (finding.isInConsumer) return `Abort instead of committing. ${restartAdvice(finding)}`;
+  if (finding.producerOwner !== undefined) return 'Rethrow the error, so that the transaction is aborted.';
   return breaksOnFailedSend(finding.client)
     ? 'Abort instead of committing, recreate the producer, and rethrow the error.'
     : 'Abort instead of committing, and rethrow the error.';

@@ -3,7 +3,7 @@ import { breaksOnFailedEnd, breaksOnFailedSend } from '../clients/possible-clien
 import { singleSend } from '../fixes/rules/no-transactional-send-retry.js';
 import { RESEND } from '../taxonomy/index.js';
 import { createRule } from './create-rule.js';
-import { restartAdvice } from './wording.js';
+import { restartAdvice, ownedProducerAdvice } from './wording.js';
 
 function adviceFor(finding: Finding): string {
   const { client, operation, hasRunner, isInConsumer } = finding;
@@ -11,6 +11,8 @@ function adviceFor(finding: Finding): string {
     return "Let the callback throw, and repeat the whole `run()` only if the error's `outcome` is 'aborted'.";
   if (operation === 'commit' && !breaksOnFailedEnd(client)) return 'Repeat only the commit.';
   if (isInConsumer) return `Do not resend. ${restartAdvice(finding)}`;
+  const owned = ownedProducerAdvice(finding);
+  if (owned && (operation === 'commit' || breaksOnFailedSend(client))) return `Do not resend. ${owned}`;
   if (operation === 'commit') return 'Do not resend. Recreate the producer and rethrow the error.';
   return breaksOnFailedSend(client)
     ? "Abort, then send all of the transaction's records again with a new producer. Do not resend after a failed commit."

@@ -4,7 +4,7 @@ import { listedErrorsOf } from '../support/syntax/listed-errors.js';
 import { SKIPPED_RECOVERY } from '../taxonomy/index.js';
 import { createRule } from './create-rule.js';
 import { WHOLE_HANDLER_MESSAGES } from './whole-handler-messages.js';
-import { restartAdvice } from './wording.js';
+import { restartAdvice, ownedProducerAdvice } from './wording.js';
 
 const [CATEGORY] = SKIPPED_RECOVERY.categories;
 
@@ -23,6 +23,8 @@ function adviceFor(finding: Finding, isForUnknownErrors: boolean): string {
   const { isInConsumer, recreatesProducer, endsScript } = finding;
   if (isInConsumer) return restartAdvice(finding);
   if (endsScript && !recreatesProducer) return 'Exit with a failure, for example with `process.exit(1)`.';
+  const owned = ownedProducerAdvice(finding);
+  if (owned) return owned;
   const recreate = isForUnknownErrors ? 'After an unknown error, recreate' : 'Recreate';
   return `${recreate} the producer and rethrow${recreatesProducer ? '' : ', or exit with a failure'}.`;
 }

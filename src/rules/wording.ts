@@ -63,7 +63,8 @@ const placeOf = (node: TSESTree.Node, remote: RemoteLocation | undefined): strin
   remote ? `${remote.file}:${remote.line}` : `line ${node.loc.start.line}`;
 
 /** What to do about a broken producer. A consumer must go back to the committed offsets, or it repeats a commit that is in doubt. */
-function recoveryFor({ isInConsumer, recreatesProducer }: Finding): string {
+function recoveryFor({ isInConsumer, recreatesProducer, producerOwner }: Finding): string {
+  if (producerOwner !== undefined) return 'exit with a failure';
   if (!isInConsumer) return 'recreate the producer';
   return recreatesProducer ? 'recreate the producer and the consumer' : 'exit with a failure';
 }
@@ -73,6 +74,10 @@ export const restartAdvice = ({ recreatesProducer }: Finding): string =>
   recreatesProducer
     ? 'Recreate the producer and the consumer, and continue from the committed offsets.'
     : 'Exit with a failure, so that a restart continues from the committed offsets.';
+
+/** The advice for a broken producer that only an installed package can replace; undefined for any other producer. */
+export const ownedProducerAdvice = ({ producerOwner }: Finding): string | undefined =>
+  producerOwner && `Exit with a failure, unless '${producerOwner}' offers a way to replace its producer.`;
 
 /** The placeholders that all messages can use, besides those of {@link Finding.quoted}. */
 export interface Words extends Record<string, string> {

@@ -21,6 +21,7 @@ import { applySurfaceSetting, callLogger, isFormatting, writtenPath } from './lo
 import type { Invocation, Machine, Model } from './machine.js';
 import { afterNext } from './middleware.js';
 import { load, outcomesOf, resolveObject } from './objects.js';
+import { callPackage, entersPackage } from './package-calls.js';
 import { isClassified } from './results.js';
 import { memberName } from './shapes.js';
 import { hasWrites } from './skipped-effects.js';
@@ -141,8 +142,12 @@ function pathOfTerm(term: Value | undefined): readonly string[] {
 
 export function callValue(m: Machine, callee: Value, call: Invocation): Outcome[] {
   switch (callee.kind) {
-    case 'closure':
-      return call.isNew ? construct(m, callee, call) : callClosure(m, callee, call);
+    case 'closure': {
+      const execute = call.isNew ? construct : callClosure;
+      return entersPackage(m, callee, call)
+        ? callPackage(m, callee, call, () => execute(m, callee, call))
+        : execute(m, callee, call);
+    }
     case 'bound':
       return callValue(m, callee.target, {
         ...call,

@@ -7,7 +7,6 @@ import { Site } from '../domain/sites.js';
 import { State, type Outcome } from '../domain/state.js';
 import { fieldNameOf, isNullish, type Term, type Value } from '../domain/values.js';
 import type { Import, IrModule } from '../ir/instructions.js';
-import { runnerForwardedBy } from '../project/installed-runner.js';
 import { isEsModule } from '../project/project.js';
 import { muted } from './invoke.js';
 import { outerCall, outermost, type Machine } from './machine.js';
@@ -95,9 +94,7 @@ export function exportedValue(
     name === 'default'
       ? (state.get(exports)?.fields.get(name) ?? exports)
       : field(m, state, force(m, state, exports), name);
-  const forced = value && force(m, state, value);
-  const runner = forced?.kind === 'closure' ? undefined : runnerForwardedBy(file, name);
-  return runner === undefined ? forced : exportedValue(m, state, runner, name);
+  return value && force(m, state, value);
 }
 
 function lazyFileOf(m: Machine, value: Value | undefined): string | undefined {

@@ -1,4 +1,5 @@
 /* Records the paths that the engine abandons, and why. */
+import { oncePer } from '../../support/memoize.js';
 import type { Site } from '../domain/sites.js';
 import type { Outcome, State } from '../domain/state.js';
 import type { IrFunction } from '../ir/instructions.js';
@@ -29,12 +30,16 @@ export function noteOversizedTable(m: Machine, { errors }: State, site: Site): v
   if (errors.some(({ table }) => table)) m.limits.push({ kind: 'rows', site, mayHideMistake: true });
 }
 
+/** How many paths have ended by using `null` or `undefined` as an object or a function. */
+export const typeErrorsOf = oncePer<Machine, [], { count: number }>(() => ({ count: 0 }));
+
 /** Ends a path that reaches no exit. Nothing is concluded from it, and `explain` gives the reason. */
 export function endPath(
   m: Machine,
   { state, site }: Pick<Invocation, 'state' | 'site'>,
   reason: PathEnd,
 ): Outcome[] {
+  if (reason === 'nullish') typeErrorsOf(m).count++;
   m.events.ended(state, site, reason);
   return [];
 }

@@ -4,6 +4,8 @@ import { State } from '../domain/state.js';
 import type { LazyShape, Shape } from '../domain/values.js';
 import type { Import, IrModule } from '../ir/instructions.js';
 import type { TypeExpression } from '../ir/type-expression.js';
+import { isInstalledDeclaration } from '../project/installed-wrappers.js';
+import type { Export } from '../project/project.js';
 import type { Machine } from './machine.js';
 
 const LISTS: ReadonlySet<string> = new Set([
@@ -116,10 +118,14 @@ function importedType(
       ? undefined
       : { is: 'library', name: `${path.reduce(memberName, `${target.name}:`)}()` };
   const [first, ...others] = path;
+  if (target.kind !== 'file' || first === undefined) return undefined;
   const found =
-    target.kind === 'file' && first !== undefined && m.project.reachesClient(target.file, first)
-      ? m.project.findExport(target.file, first)
-      : undefined;
+    m.project.findDeclaredType(target.file, first) ??
+    (m.project.reachesClient(target.file, first) ? m.project.findExport(target.file, first) : undefined);
+  return exportedType(m, found, others);
+}
+
+function exportedType(m: Machine, found: Export | undefined, others: readonly string[]): Shape | undefined {
   if (!found) return undefined;
   return typeof found.binding === 'string'
     ? namedType(m, found.module, [found.binding, ...others])
@@ -135,7 +141,10 @@ function namedType(m: Machine, module: IrModule, [name = '', ...rest]: readonly 
   if (declared) return resolveType(m, module, declared);
   const imported = module.imports.get(name);
   if (imported) return importedType(m, module, imported, rest);
-  return module.variables.has(name) ? { is: 'instance', file: module.file, name } : undefined;
+  if (!module.variables.has(name)) return undefined;
+  return isInstalledDeclaration(module.file)
+    ? exportedType(m, m.project.findDeclaredClass(module.file, name), rest)
+    : { is: 'instance', file: module.file, name };
 }
 
 function genericType(

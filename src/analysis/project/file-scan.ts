@@ -1,12 +1,19 @@
 /* What is known of each file without parsing it. A scan outlives its epoch, so that saving one file does not make an editor read all others again. */
 import type { ClientId } from '../../clients/index.js';
+import { installedPackageOf } from './installed-paths.js';
 import { spellingOf, type Spelling } from './spelling.js';
 import { derivedClassesIn, type DerivedClass } from './derived-classes.js';
 import { perEpoch } from './epoch.js';
 import { readSource, versionOf } from './file-system.js';
 import { importsIn, type ScannedImports } from './import-scan.js';
 import { runnerIn } from './installed-runner.js';
-import { withoutComments, declaredExportsIn, decorationsIn, exportedTypesIn } from './scan.js';
+import {
+  withoutComments,
+  declaredExportsIn,
+  decorationsIn,
+  exportedTypesIn,
+  compiledExportsIn,
+} from './scan.js';
 
 /** A dependency that is larger than this is not even scanned. */
 export const MAX_SCANNED_BYTES = 20_000_000;
@@ -25,7 +32,7 @@ interface Scan extends ScannedImports {
 function scanText(text: string, file: string): Scan {
   const code = withoutComments(text);
   return {
-    ...importsIn(text),
+    ...importsIn(text, installedPackageOf(file) !== undefined),
     spelling: spellingOf(code),
     runner: runnerIn(text, file)?.client,
     exportedTypes: exportedTypesIn(code),
@@ -47,9 +54,8 @@ export const scanFile = perEpoch((file): Scan => {
 });
 
 /** A text that has the name of each export that a file gives itself. */
-export const declaredExportsOf = perEpoch((file): string =>
-  [
-    declaredExportsIn(withoutComments(readSource(file, MAX_SCANNED_BYTES) ?? '')),
-    ...scanFile(file).renamed,
-  ].join(' '),
-);
+export const declaredExportsOf = perEpoch((file): string => {
+  const code = withoutComments(readSource(file, MAX_SCANNED_BYTES) ?? '');
+  const compiled = installedPackageOf(file) === undefined ? '' : compiledExportsIn(code);
+  return [declaredExportsIn(code), compiled, ...scanFile(file).renamed].join(' ').trim();
+});

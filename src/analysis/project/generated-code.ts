@@ -23,7 +23,7 @@ const LONG_LINE = 400;
 const TIGHT_KEYWORD = /[;{}](?:await|catch|const|function|if|let|return|throw|var)\b/;
 
 /** Whether most of the code is on long lines without spacing. */
-function isMinified(text: string): boolean {
+export function isMinified(text: string): boolean {
   let balance = 0;
   for (let start = 0, end; start < text.length; start = end) {
     end = text.indexOf('\n', start) + 1 || text.length;

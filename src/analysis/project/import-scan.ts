@@ -51,7 +51,12 @@ function bindingsIn(clause: readonly string[]): { name: string; alias: string }[
   });
 }
 
-export function importsIn(source: string): ScannedImports {
+/** Whether the `require(` at the end of these tokens is a compiled `export *`: `__exportStar(require(` or `__reExport(a, require(`. */
+const isCompiledStar = (before: readonly Token[]): boolean =>
+  before.slice(-6).some(({ text }) => /^__(?:exportStar|reExport|export)$/.test(text));
+
+/** @param isInstalled - Whether the text may be build output, whose module syntax the parser will restore. */
+export function importsIn(source: string, isInstalled = false): ScannedImports {
   const imports: ScannedImport[] = [];
   const [stars, renamed, forwarded] = [[] as string[], [] as string[], new Map<string, string>()];
   const end = [...source.matchAll(BEFORE_SPECIFIER)].at(-1)?.index;
@@ -64,7 +69,8 @@ export function importsIn(source: string): ScannedImports {
       const { keyword, clause = [] } = before.at(-1)?.text === 'from' ? clauseOf(before) : {};
       const bindings = bindingsIn(clause);
       imports.push({ specifier, names: bindings?.map(({ name }) => name) });
-      if (keyword === 'export' && clause.join() === '*') stars.push(specifier);
+      if ((keyword === 'export' && clause.join() === '*') || (isInstalled && isCompiledStar(before)))
+        stars.push(specifier);
       for (const { name, alias } of keyword === 'export' ? (bindings ?? []) : [])
         if (name === alias) forwarded.set(name, specifier);
         else renamed.push(alias);

@@ -4,6 +4,7 @@ import { isClientPackage } from '../../clients/packages.js';
 import { reachableFrom } from '../../support/work-list.js';
 import { perProject } from './epoch.js';
 import { foldersUpTo, isFolder, isInside, realPathOf } from './file-system.js';
+import { wrapsClient } from './installed-wrappers.js';
 import {
   dependenciesIn,
   majorVersionOf,
@@ -83,9 +84,14 @@ const hasClientFrom = perProject((own, root): boolean => {
       const found = findPackage(name, folder, root);
       return found.kind === 'own' ? found.folder : [];
     });
-  return [...reachableFrom(packages, linkedTo)].some(declaresClient);
+  const installsWrapper = (folder: string): boolean =>
+    [...dependenciesIn(folder).keys()].some((name) => {
+      const installed = installedFolderOf(name, folder, root);
+      return installed !== undefined && wrapsClient(installed);
+    });
+  return [...reachableFrom(packages, linkedTo)].some((one) => declaresClient(one) || installsWrapper(one));
 });
 
-/** Whether a file's package, a package that is linked to it, or its workspace depends on a client. Without a valid manifest it may. */
+/** Whether a file's package, a package that is linked to it, or its workspace depends on a client or an installed wrapper. Without a valid manifest it may. */
 export const hasClientDependency = (file: string, root: string): boolean =>
   hasClientFrom(packageFolderOf(dirname(file), root), root);

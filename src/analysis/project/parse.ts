@@ -7,8 +7,11 @@ import { oncePer } from '../../support/memoize.js';
 import type { IrModule } from '../ir/instructions.js';
 import { lowerModule } from '../ir/lower.js';
 import { withinStack } from '../../support/syntax/within-stack.js';
+import { restoreSourceSyntax } from './build-output/restore.js';
 import { MAX_FILE_BYTES, readSource, versionOf } from './file-system.js';
 import { generatedKindOf } from './generated-code.js';
+import { installedPackageOf } from './installed-paths.js';
+import { obstacleIn } from './installed-wrappers.js';
 import { typescriptParser } from './typescript-parser.js';
 
 /** The part of an ESLint parser that gives a syntax tree. */
@@ -91,8 +94,16 @@ let cachedBytes = 0;
 
 function lowerFile(file: string, parser: Parser | undefined): IrModule | undefined {
   const text = readSource(file);
-  const ast = text === undefined || generatedKindOf(text) ? undefined : parseSource(text, file, parser);
-  return text !== undefined && ast ? withinStack(() => lowerModule({ file, text, ast })) : undefined;
+  const isInstalled = installedPackageOf(file) !== undefined;
+  if (text === undefined || (isInstalled ? obstacleIn(file) : generatedKindOf(text))) return undefined;
+  const ast = parseSource(text, file, parser);
+  return (
+    ast &&
+    withinStack(() => {
+      if (isInstalled && file.endsWith('js')) restoreSourceSyntax(ast, text, file);
+      return lowerModule({ file, text, ast });
+    })
+  );
 }
 
 let parserCount = 0;

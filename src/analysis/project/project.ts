@@ -5,11 +5,12 @@ import type { Import, IrModule, Location, Writer } from '../ir/instructions.js';
 import { instructionsOf } from '../ir/uses.js';
 import { reachableFrom } from '../../support/work-list.js';
 import { scanFile } from './file-scan.js';
-import { MAX_FILE_BYTES, versionOf } from './file-system.js';
+import { MAX_FILE_BYTES, versionOf, isFile } from './file-system.js';
 import type { ScannedImport } from './import-scan.js';
+import { isInstalledFor } from './installed-paths.js';
 import { loadModule, type Parser } from './parse.js';
 import { resolveByName, resolveSpecifier, type Target } from './resolver.js';
-import { filesExporting } from './source-files.js';
+import { filesExporting, filesDeclaringType } from './source-files.js';
 
 /** The most dependencies that the analysis of one file loads. */
 export const MAX_FILES = 500;
@@ -24,7 +25,7 @@ export interface FileLimit {
   readonly file: string;
 }
 
-interface Export {
+export interface Export {
   readonly module: IrModule;
   readonly binding: string | Import;
 }
@@ -76,6 +77,10 @@ export class ProjectModules {
     return [...this.#modules.keys()];
   }
 
+  isInstalled(file: string): boolean {
+    return isInstalledFor(this.linted.file, file);
+  }
+
   moduleOf(file: string): IrModule | undefined {
     return this.#modules.get(file);
   }
@@ -101,7 +106,8 @@ export class ProjectModules {
         : (versionOf(file)?.size ?? 0) > MAX_FILE_BYTES
           ? 'size'
           : undefined;
-    if (kind) this.limits.push({ kind, file });
+    // The project cannot split an installed file. `check` has a note for it.
+    if (kind === 'files' || (kind && !this.isInstalled(file))) this.limits.push({ kind, file });
     const module = kind ? undefined : loadModule(file, this.parser);
     this.#modules.set(file, module);
     return module;
@@ -124,6 +130,18 @@ export class ProjectModules {
       if (module && binding !== undefined) return { module, binding };
     }
     return name === 'default' ? undefined : this.#findInPackage(file, name);
+  }
+
+  /** A type that an installed package exports only from its declaration files. */
+  findDeclaredType(file: string, name: string): Export | undefined {
+    const declaring = this.root === undefined ? [] : filesDeclaringType(file, name, this.root);
+    return declaring.map((one) => this.findExport(one, name)).find((found) => found !== undefined);
+  }
+
+  /** The class that an installed declaration file describes, in the script beside it. */
+  findDeclaredClass(declarations: string, name: string): Export | undefined {
+    const script = declarations.replace(/\.d\.([cm]?)ts$/, '.$1js');
+    return isFile(script) ? this.findExport(script, name) : undefined;
   }
 
   /** The CommonJS file from which `export *` may take a name. */

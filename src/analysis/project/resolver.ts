@@ -1,23 +1,40 @@
 /*
  * Resolves import specifiers to the project's source files, in the order of TypeScript and Node.js. Unlike them, it needs no installed
- * dependencies and no build, prefers code to declarations, and enters an installed package only for a printed runner.
+ * dependencies and no build, prefers code to declarations, and enters an installed package only if it wraps a client.
  */
 import { isBuiltin } from 'node:module';
 import { dirname, join, relative, resolve, sep } from 'node:path';
 import { onceByKey } from '../../support/memoize.js';
 import { isClientPackage } from '../../clients/packages.js';
+import { stringsOf } from './config-file.js';
 import { perProject } from './epoch.js';
 import { isInside } from './file-system.js';
-import { installedPackageOf, mayHaveRunner, runnerBehind } from './installed-runner.js';
+import { installedPackageOf } from './installed-paths.js';
+import {
+  declarationsBeside,
+  isInstalledDeclaration,
+  isWrapper,
+  mayWrapClient,
+  unreadableBehind,
+} from './installed-wrappers.js';
 import { dependenciesIn, manifestIn, mappedTargets, packageFolderOf, splitSpecifier } from './manifest.js';
 import { findPackage, installedFolderOf, isOwnPath } from './packages.js';
-import { findFirst, findInPackage, findMain, findModule, findUnbuilt, preferCode } from './source-paths.js';
+import {
+  findFirst,
+  findInPackage,
+  findMain,
+  findModule,
+  findUnbuilt,
+  preferCode,
+  findByPath,
+  isDeclaration,
+} from './source-paths.js';
 import { tsconfigOf, type Tsconfig } from './tsconfig.js';
 
 export type Target =
   | { readonly kind: 'file'; readonly file: string }
-  /** `name` is the specifier, with the package's real name in the place of an alias. */
-  | { readonly kind: 'package'; readonly name: string }
+  /** `name` is the specifier, with the package's real name in the place of an alias. `entry` is that of a wrapper that cannot be read. */
+  | { readonly kind: 'package'; readonly name: string; readonly entry?: string }
   /** A module of the project that is not followed. An asset is no script, such as JSON or a style sheet. */
   | { readonly kind: 'unresolved'; readonly reason: 'not-found' | 'outside-root' | 'asset' };
 
@@ -67,6 +84,7 @@ function resolveRelative(specifier: string, from: string, root: string): Target 
     if (own !== undefined)
       file = findFirst(rootDirs, (other) => findPath(join(other, relative(own, path)) + suffix, root));
   }
+  if (file !== undefined && isInstalledDeclaration(from)) file = declarationsBeside(file) ?? file;
   return resolvedAs(file, specifier, root);
 }
 
@@ -117,12 +135,33 @@ function findExported(folder: string, subpath: string, scope: Scope): string | u
   ]);
 }
 
-/** The file of an installed package that a request names, if it leads to a printed runner. */
-function findRunnerEntry(name: string, subpath: string, scope: Scope): string | undefined {
-  const folder = installedFolderOf(name, scope.folder, scope.root);
-  if (folder === undefined || !mayHaveRunner(folder)) return undefined;
-  const file = findExported(folder, subpath, { ...scope, root: folder });
-  return file !== undefined && isInside(folder, file) && runnerBehind(file) !== undefined ? file : undefined;
+/** The file that Node.js loads for a request to an installed package. */
+function findBuilt(folder: string, subpath: string, { mode }: Scope): string | undefined {
+  const { exports, main } = manifestIn(folder) ?? {};
+  const paths = exports
+    ? mappedTargets(folder, 'exports', subpath, ['node', mode])
+    : stringsOf(subpath === '' ? [main, 'index'] : subpath);
+  return findFirst(paths, (path) => findByPath(join(folder, path)));
+}
+
+/** The entry of an installed wrapper: its build, or else its sources if it ships them and only they can be read. */
+function findWrapperEntry(name: string, subpath: string, scope: Scope): string | undefined {
+  // The dependencies of an installed package lie beside it, outside its own root.
+  const top = installedPackageOf(scope.root + sep) === scope.root ? undefined : scope.root;
+  const folder = installedFolderOf(name, scope.folder, top);
+  if (folder === undefined || !mayWrapClient(folder)) return undefined;
+  const asEntry = (file: string | undefined): string | undefined =>
+    file !== undefined &&
+    isInside(folder, file) &&
+    SOURCE_FILE.test(file) &&
+    !isDeclaration(file) &&
+    isWrapper(folder, file)
+      ? file
+      : undefined;
+  const built = asEntry(findBuilt(folder, subpath, scope));
+  if (built !== undefined && !unreadableBehind(built)) return built;
+  const source = asEntry(findExported(folder, subpath, { ...scope, root: folder }));
+  return source !== undefined && !unreadableBehind(source) ? source : (built ?? source);
 }
 
 function resolvePackage(specifier: string, scope: Scope): Target {
@@ -132,10 +171,10 @@ function resolvePackage(specifier: string, scope: Scope): Target {
   if (found.kind === 'missing') return NOT_FOUND;
   if (found.kind === 'own')
     return resolvedAs(findExported(found.folder, parts.subpath, scope), specifier, scope.root);
-  const file = findRunnerEntry(parts.name, parts.subpath, scope);
-  return file === undefined
-    ? { kind: 'package', name: found.name + specifier.slice(parts.name.length) }
-    : { kind: 'file', file };
+  const name = found.name + specifier.slice(parts.name.length);
+  const entry = isClientPackage(name) ? undefined : findWrapperEntry(parts.name, parts.subpath, scope);
+  if (entry === undefined) return { kind: 'package', name };
+  return unreadableBehind(entry) ? { kind: 'package', name, entry } : { kind: 'file', file: entry };
 }
 
 /** Resolves a `#name`, which stands for a file of the package or for another package. */

@@ -10,6 +10,7 @@ const TEMPLATE_SIGN = /\\`|\$\{|`(?<opens>[\w$@#{'"`])?/;
 
 const EXPORT =
   /\bexport\s*(?:(?:type|const|let|var)\s*)?\{[^{}]*\}(?!\s*from\b)|\bexport\s(?!\s*(?:type\s*)?[{*])[^\n(;'"]{1,200}|\bexport\s*(?:type\s*)?\*\s*as\s+[\w$]+/g;
+const COMPILED_EXPORT = /\bexports(?:\.|, ["'])[\w$]+|^__export\([^}]*/gm;
 const TYPE_DECLARATION =
   /\b(?:interface|type|abstract class) ([\w$]+)(?=\s*(?:[<={]|extends\b|implements\b))/g;
 const DECORATION = /\.decorate(?:Request)?(?:<[^(]*>)?\(\s*['"`]([\w$]+)|\bapp\.locals\.([\w$]+) = /g;
@@ -47,6 +48,10 @@ export function withoutComments(text: string): string {
 
 /** The parts of its `export` statements that have the names which a file itself declares. */
 export const declaredExportsIn = (code: string): string => copyOf(code.match(EXPORT)?.join(' ') ?? '');
+
+/** The same for the CommonJS that a compiler has made from those statements. */
+export const compiledExportsIn = (code: string): string =>
+  copyOf(code.match(COMPILED_EXPORT)?.join(' ') ?? '');
 
 /** The interfaces, types and abstract classes that a text exports, where it declares them or later as in `export type { Bus }`. */
 export function exportedTypesIn(code: string): string[] {

@@ -7,6 +7,7 @@ import { perProject } from './epoch.js';
 import { declaredExportsOf, scanFile } from './file-scan.js';
 import { readSource } from './file-system.js';
 import type { ScannedImport } from './import-scan.js';
+import { declarationsOf } from './installed-wrappers.js';
 import { resolveSpecifier } from './resolver.js';
 import { mentions } from './scan.js';
 
@@ -68,6 +69,15 @@ const isEsModule = (file: string): boolean => isBarrel(file) || declaredExportsO
 export const filesExporting = (file: string, name: string, root: string): readonly string[] =>
   name === 'default' ? [] : exportersIn(file, root)(name);
 
+/** The declaration files that may export a name which the code of an installed package does not, because it is only a type. */
+export function filesDeclaringType(file: string, name: string, root: string): readonly string[] {
+  const declarations = declarationsOf(file);
+  const isValue = (one: string): boolean => mentions(declaredExportsOf(one), name);
+  return declarations === undefined || filesExporting(file, name, root).some(isValue)
+    ? []
+    : filesExporting(declarations, name, root);
+}
+
 /** The files that provide what some imports take. One name from a barrel does not bring in all that the barrel exports. */
 export function providersOf(imports: Iterable<ScannedImport>, file: string, root: string): string[] {
   const providers = new Set<string>();
@@ -78,6 +88,8 @@ export function providersOf(imports: Iterable<ScannedImport>, file: string, root
       ? names.map((name) => filesExporting(target.file, name, root))
       : [[]])
       for (const provider of found.length > 0 ? found : [target.file]) providers.add(provider);
+    for (const name of names ?? [])
+      for (const provider of filesDeclaringType(target.file, name, root)) providers.add(provider);
   }
   return [...providers];
 }

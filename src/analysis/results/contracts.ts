@@ -8,6 +8,7 @@ import type { Site } from '../domain/sites.js';
 import type { IrModule } from '../ir/instructions.js';
 import { scanFile } from '../project/file-scan.js';
 import { readSource } from '../project/file-system.js';
+import { isOwnPath } from '../project/packages.js';
 import { loadModule } from '../project/parse.js';
 import type { Project } from '../selection/project.js';
 import { rollsBack } from '../selection/relevance.js';
@@ -87,6 +88,7 @@ function contractOf(module: IrModule, { settings, cwd, root, parser }: Scope): C
  */
 function isRoot(file: string, scope: ProjectScope): boolean {
   if (!isCandidate(file, scope.root)) return false;
+  if (!isOwnPath(file, scope.root)) return true;
   const module = loadModule(file, scope.parser);
   if (!module || (scanFile(file).spelling.isKafkaLike && !rollsBack(module))) return true;
   return withinStack(() => contractOf(module, scope)?.hasTransaction) ?? true;
@@ -106,7 +108,7 @@ export function isInherited(report: Report, project: Project, environment: Envir
   const files = site.chain.map(({ at }) => at.file);
   const after = files.slice(files.lastIndexOf(project.linted.file) + 1);
   return [...new Set([site.at.file, ...after.reverse()])].some((file) => {
-    const module = project.moduleOf(file);
+    const module = project.isInstalled(file) ? undefined : project.moduleOf(file);
     const contract = module && module !== project.linted ? contractOf(module, environment) : undefined;
     return keysOf(report).some((key) => contract?.mistakes.has(key));
   });
@@ -159,6 +161,8 @@ export function runWithContracts(module: IrModule, environment: Environment, ext
       .slice(calls.findLastIndex(({ file }) => file === module.file) + 1)
       .reverse()
       .some(({ file, start }) => {
+        // An installed file is never analysed alone, since nothing in it is reported.
+        if (project.isInstalled(file)) return true;
         const owner = project.moduleOf(file);
         return owner !== undefined && (contractOf(owner, environment)?.transactions.has(start) ?? true);
       });

@@ -14,11 +14,13 @@ import { rootOf, type Site } from '../domain/sites.js';
 import { rowsIn, variantsIn } from '../domain/variants.js';
 import type { Location } from '../ir/instructions.js';
 import { isInRunner } from '../kafka/runner.js';
+import { importPathOf, isInstalledFor } from '../project/installed-paths.js';
 import { isInherited } from './contracts.js';
 import { decisionsOf } from './decisions.js';
 import { liveTestsBeside, recreatesProducer } from './existing-handling.js';
 import { traceOf } from './finding-trace.js';
 import type { Analysis, Finding, RemoteLocation } from '../result.js';
+import { isMistakeOfPackage } from './package-mistakes.js';
 import type { Environment, Run } from './run-checks.js';
 import { mayBeWrapped } from './wrapped-producers.js';
 
@@ -38,6 +40,7 @@ export function remoteLocationOf(
   linted: string,
   { file, line }: Pick<Location, 'file' | 'line'>,
 ): RemoteLocation | undefined {
+  if (isInstalledFor(linted, file)) return { file: importPathOf(file), line };
   return file === linted ? undefined : { file: relativePath(file, dirname(linted)), line };
 }
 
@@ -91,6 +94,9 @@ function findingOf(report: Report, nodes: Nodes, run: Run): Finding | undefined 
       isInConsumer: consumers.has(rootOf(report.call)),
       endsScript: report.endsScript ?? false,
       recreatesProducer: recreatesProducer(run, report),
+      producerOwner: recreatesProducer(run, report)
+        ? undefined
+        : run.producerOwners.get(fault?.begin ?? report.call),
       mayBeWrapped: mayBeWrapped(run, report),
       deadTest: nodeOf(nodes, deadTest && callFrom(fault.handler, deadTest)),
       liveTests: kind === 'dead-test' ? liveTestsBeside(run, site) : [],
@@ -108,7 +114,9 @@ export function findingsOf(
 ): Pick<Analysis, 'allFindings' | 'inherited'> {
   const { reports, project } = run;
   const placed = reports.filter(({ site }) => nodeOf(nodes, site));
-  const inherited = new Set(placed.filter((report) => isInherited(report, project, environment)));
+  const inherited = new Set(
+    placed.filter((report) => isMistakeOfPackage(report, run) || isInherited(report, project, environment)),
+  );
   const findings = (some: readonly Report[]): Finding[] =>
     merged(some, nodes).flatMap((report) => findingOf(report, nodes, run) ?? []);
   return {

@@ -13,6 +13,7 @@ import type { Value } from '../domain/values.js';
 import { Budget } from '../engine/budget.js';
 import { Coverage } from '../engine/coverage.js';
 import type { Limit } from '../engine/machine.js';
+import { packageHolding } from '../engine/package-calls.js';
 import { runEngine } from '../engine/run.js';
 import type { IrFunction, IrModule, Location } from '../ir/instructions.js';
 import { broadcast } from '../kafka/broadcast.js';
@@ -64,6 +65,8 @@ export interface Run {
   readonly continued: ReadonlyMap<Site, ReadonlySet<Operation>>;
   /** The entry points that get the records of a consumer, by their sites. */
   readonly consumers: ReadonlyMap<Site, IrFunction>;
+  /** For each begin, the installed package that holds its producer, if one does. */
+  readonly producerOwners: ReadonlyMap<Site, string | undefined>;
   readonly escapes: ReadonlyMap<Site, Escape>;
   readonly tests: ReadonlyMap<Location, TestRecord>;
   readonly branches: ReadonlyMap<string, ErrorBranch>;
@@ -111,8 +114,10 @@ function runOnce(
   const continued = new Map<Site, Set<Operation>>();
   const escapes = new Map<Site, Escape>();
   const consumers = new Map<Site, IrFunction>();
+  const producerOwners = new Map<Site, string | undefined>();
   const noteOperation = ({ m, site, call, operation, invocation }: OperationEvent): void => {
     operations.set(site, call);
+    if (operation === 'begin') producerOwners.set(site, packageHolding(m, call.producer, invocation));
     // Code that sends offsets serves some consumer, unless it reads them from the broker.
     const hasInput = operation === 'sendOffsets' && !invocation.frame?.closure.fn.names.has('fetchOffsets');
     if (hasInput || isRedelivering(m.entry)) consumers.set(rootOf(site), m.coverage.current);
@@ -180,6 +185,7 @@ function runOnce(
     operations,
     continued,
     consumers,
+    producerOwners,
     escapes,
     tests,
     branches,

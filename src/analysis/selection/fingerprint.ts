@@ -4,6 +4,8 @@ import { join, resolve } from 'node:path';
 import { relativePath } from '../../support/relative-path.js';
 import { refresh } from '../project/epoch.js';
 import { readSource, realPathOf, versionOf } from '../project/file-system.js';
+import { installedPackageOf } from '../project/installed-paths.js';
+import { manifestIn } from '../project/manifest.js';
 import { projectRootOf } from '../project/project-root.js';
 import { filesUsedBy, inputsOf } from './inputs.js';
 
@@ -18,8 +20,13 @@ function* sourcesIn(folder: string): Generator<string> {
   }
 }
 
+function installedVersionOf(file: string): unknown {
+  const folder = installedPackageOf(file);
+  return folder && manifestIn(folder)?.['version'];
+}
+
 /**
- * A hash of the project's files that transactional code imports, directly or indirectly, or that inject its publisher. Used as
+ * A hash of the project's files and installed wrappers that transactional code imports, directly or indirectly, or that inject its publisher. Used as
  * the setting `fingerprint`, it invalidates ESLint's cache when one of them changes.
  *
  * @param folder - The folder with the linted files. The default is the working directory.
@@ -43,6 +50,7 @@ export function fingerprint(folder = '.'): string {
           nameOf(file),
           readSource(file) ?? versionOf(file)?.size,
           filesUsedBy(file, root).map(nameOf),
+          installedVersionOf(file),
         ]),
       );
   return hash.digest('hex');

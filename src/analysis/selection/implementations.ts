@@ -4,6 +4,7 @@
  */
 import { perProject } from '../project/epoch.js';
 import { scanFile } from '../project/file-scan.js';
+import { isInstalledDeclaration } from '../project/installed-wrappers.js';
 import { importersOf } from '../project/package-index.js';
 import { importsClient, providersFor } from '../project/source-files.js';
 import { reachableFrom } from '../../support/work-list.js';
@@ -19,7 +20,7 @@ const MAX_ALTERNATIVES = 4;
 
 /** The implementation of each exported type of a file that has one, by the type's name. */
 export const implementationsIn = perProject((port, root): ReadonlyMap<string, Implementation> => {
-  const types = scanFile(port).exportedTypes;
+  const types = isInstalledDeclaration(port) ? [] : scanFile(port).exportedTypes;
   const classes = (types.length > 0 ? [port, ...importersOf(port, root)] : []).flatMap((file) =>
     scanFile(file).derivedClasses.map((one) => ({ ...one, file })),
   );

@@ -7,6 +7,7 @@ import type { Import, IrModule } from '../ir/instructions.js';
 import { scanFile } from '../project/file-scan.js';
 import { readSource } from '../project/file-system.js';
 import type { ScannedImport } from '../project/import-scan.js';
+import { isOwnPath } from '../project/packages.js';
 import { loadModule } from '../project/parse.js';
 import { importsOf } from '../project/project.js';
 import { withoutComments, mayCall, mentions } from '../project/scan.js';
@@ -146,6 +147,8 @@ function nextReachOf(file: string, scope: ProjectScope): Reach {
     accessNamedIn(withoutComments(text), imported) !== 0 ||
     (imports.length > stars.length && hasImportWithAccess(imports, file, scope));
   const module = mayHaveAccess ? loadModule(file, scope.parser) : undefined;
+  // So may any export of an installed file that does not parse. Its importers are analysed, so that `check` can name it.
+  if (mayHaveAccess && !module && !isOwnPath(file, scope.root)) return { ...NOTHING, whole: Access.Unknown };
   const { names, whole, hasExport, transacts, passed } = module
     ? accessWith(module, isOwner ? unionOf([METHODS, imported]) : imported, scope)
     : NOTHING;

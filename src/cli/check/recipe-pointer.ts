@@ -61,7 +61,7 @@ const RECIPES: ByDetail<RecipeName | undefined> = {
 function recipeFor(finding: Finding): RecipeName | 'page' | undefined {
   const { kind, operation, isInConsumer, hasRunner } = finding;
   const recipe = valueFor(RECIPES, finding);
-  if (hasRunner || recipe === undefined) return undefined;
+  if (hasRunner || finding.producerOwner !== undefined || recipe === undefined) return undefined;
   if (isInConsumer) return 'consumer';
   // A begin or an init outside the callback may still be the start-up of a consumer.
   return kind === 'swallowed' && (operation === 'init' || operation === 'begin') ? 'page' : recipe;

@@ -77,6 +77,7 @@ export interface Note extends Partial<RecipePointer> {
   /** Why a transaction is unchecked, as a stable name. */
   readonly reason?:
     | 'unknown-package'
+    | 'unreadable-package'
     | 'unresolved-import'
     | 'imports-not-followed'
     | 'unknown-origin'

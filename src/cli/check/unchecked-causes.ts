@@ -1,4 +1,7 @@
 /* Why a transaction was not checked, and what helps. */
+import { MAX_FILE_BYTES } from '../../analysis/project/file-system.js';
+import { importPathOf, packageNameOf } from '../../analysis/project/installed-paths.js';
+import type { Obstacle, UnreadableFile } from '../../analysis/project/installed-wrappers.js';
 import type { Target } from '../../analysis/project/resolver.js';
 import type { Note } from './result.js';
 
@@ -23,7 +26,41 @@ export const COMPONENT: Cause = {
 const unknownPackage = (specifier: string): Cause => ({
   reason: 'unknown-package',
   setting: 'modules',
-  message: `${NOT_CHECKED} its producer comes from '${specifier}', which is not a known Kafka client. Describe that package in the setting \`modules\`.`,
+  message: `${NOT_CHECKED} its producer comes from '${specifier}', which is neither a Kafka client nor an installed package that depends on one. Install the dependencies, or describe that package in the setting \`modules\`.`,
+});
+
+/** What is wrong with a wrapper's file, and what would make it readable. */
+const OBSTACLES: Readonly<Record<Obstacle, readonly [problem: string, remedy: string]>> = {
+  'too-large': [`is too large (over ${MAX_FILE_BYTES / 1e6} MB)`, 'Build the package without bundling'],
+  minified: ['is minified', 'Build the package without minifying'],
+  es5: ['is compiled to ES5', 'Build the package for ES2016 or later'],
+  'inlined-client': [
+    'has the Kafka client bundled into it',
+    'Build the package with the client as an external dependency',
+  ],
+  'other-compiler': [
+    'is in a build format that is not supported',
+    'Build the package with tsc or esbuild, as CommonJS or ES modules',
+  ],
+  unparsable: ['cannot be parsed', 'Reinstall or upgrade the package'],
+  linked: ['is linked from outside the project', 'Install the package from a tarball or a registry'],
+};
+
+export function unreadableWrapper(name: string, { file, obstacle }: UnreadableFile): Cause {
+  const [problem, remedy] = OBSTACLES[obstacle];
+  const subject = obstacle === 'linked' ? 'it' : importPathOf(file);
+  return {
+    reason: 'unreadable-package',
+    setting: 'modules',
+    message: `Transactions through '${name}' are not checked, because ${subject} ${problem}. ${remedy}, or describe it in the setting \`modules\`.`,
+  };
+}
+
+/** `file` has the begin. */
+export const lostInPackage = (file: string): Cause => ({
+  reason: 'lost-transaction',
+  setting: 'modules',
+  message: `${NOT_CHECKED} its sends could not be followed through '${packageNameOf(file)}'. Describe that package in the setting \`modules\`.`,
 });
 
 /** `subject` is a sentence up to the import's specifier. */

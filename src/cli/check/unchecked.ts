@@ -1,12 +1,14 @@
 /* Names the transactions that a run could not check. */
 import type { FileLine } from '../../analysis/explanation.js';
 import { analysisOf } from '../../analysis/index.js';
+import { isInstalledFor } from '../../analysis/project/installed-paths.js';
+import { splitSpecifier } from '../../analysis/project/manifest.js';
 import { lineKeyOf, locationKey } from '../../analysis/results/line-key.js';
 import type { Begin, Escape, Footprint } from '../../analysis/result.js';
 import { mayHaveUntracedBegin } from '../map/kafka-lookalikes.js';
 import { untracedBegins } from '../map/untraced-begins.js';
 import { scanFile } from '../../analysis/project/file-scan.js';
-import { readSource, realPathOf } from '../../analysis/project/file-system.js';
+import { realPathOf } from '../../analysis/project/file-system.js';
 import { importersOf } from '../../analysis/project/package-index.js';
 import { hasClientDependency } from '../../analysis/project/packages.js';
 import { projectRootOf } from '../../analysis/project/project-root.js';
@@ -16,6 +18,7 @@ import { SETTINGS_KEY, settingsOf } from '../../settings.js';
 import type { Operation } from '../../taxonomy/index.js';
 import { isComponent } from '../component-file.js';
 import { contextOf, parseSourceFile, type ParsedFile, type SourceFile } from '../source-file.js';
+import { lineOfImport, type Place } from './place.js';
 import { notePlace, UNCHECKED, type Note } from './result.js';
 import {
   causeOfImport,
@@ -28,25 +31,20 @@ import {
   unknownWork,
   unresolvedImport,
   type Cause,
+  lostInPackage,
 } from './unchecked-causes.js';
 import { modulePathOf, unfollowedCalls } from './unfollowed-calls.js';
-
-/** A file as the analysis sees it. */
-interface Place {
-  readonly name: string;
-  readonly file: string;
-  readonly root: string;
-  readonly source: SourceFile;
-}
+import { unreadableWrapperNotes } from './unreadable-wrappers.js';
 
 /** The unresolved imports that, after their alias, spell the path of a file with a transaction. */
-function importNotes({ name, file, root }: Place, transacting: readonly string[]): Note[] {
+function importNotes(place: Place, transacting: readonly string[]): Note[] {
+  const { name, file, root } = place;
   return scanFile(file).imports.flatMap(({ specifier }) => {
     const path = /^[^./][^/]*(\/.+)/.exec(modulePathOf(specifier))?.[1];
     if (path === undefined || !transacting.some((one) => one.endsWith(path))) return [];
     const target = resolveSpecifier(specifier, file, root);
     if (!isMissing(target)) return [];
-    const line = (readSource(file) ?? '').split('\n').findIndex((text) => text.includes(specifier)) + 1;
+    const line = lineOfImport(place, specifier);
     const cause = unresolvedImport('This file is not checked for what it does with', specifier, target);
     return { kind: UNCHECKED, file: name, line, ...cause };
   });
@@ -62,7 +60,11 @@ function causeOfEscape({ callee, specifier, wrapped }: Escape, { file, root }: P
 
 /** Collects the candidates file by file. Whether the run of another file has traced a begin is known only at the end. */
 export class UncheckedTransactions {
-  readonly #candidates: { readonly begin: string; readonly note: Note }[] = [];
+  readonly #candidates: {
+    readonly begin: string;
+    readonly specifier: string | undefined;
+    readonly note: Note;
+  }[] = [];
   readonly #importers: Place[] = [];
   readonly #places = new Map<string, Place>();
   /** The lines of the calls that lead to a transaction whose work was not seen. Complete after {@link notes}. */
@@ -90,7 +92,11 @@ export class UncheckedTransactions {
           ? UNKNOWN_ORIGIN
           : causeOfImport(specifier, resolveSpecifier(specifier, file, root), crossFile);
       const note = { kind: UNCHECKED, file: name, line, ...cause };
-      this.#candidates.push({ begin: locationKey({ file, start: call.range[0], end: call.range[1] }), note });
+      this.#candidates.push({
+        begin: locationKey({ file, start: call.range[0], end: call.range[1] }),
+        specifier,
+        note,
+      });
     }
   }
 
@@ -112,7 +118,11 @@ export class UncheckedTransactions {
   }
 
   /** The notes on transactions that were seen to begin, but whose work was not followed. */
-  #workNotes(begins: readonly Begin[], escapes: readonly Escape[]): Note[] {
+  #workNotes(
+    begins: readonly Begin[],
+    escapes: readonly Escape[],
+    hasNote: (specifier?: string) => boolean,
+  ): Note[] {
     const linesWith = (...wanted: Operation[]): Set<string | undefined> =>
       new Set(
         begins.flatMap(({ at, operations }) =>
@@ -127,13 +137,19 @@ export class UncheckedTransactions {
           (!working.has(begin) && !escapes.some((other) => other.isPassed && other.begin === begin))) &&
         (!isFromCaller || specifier !== undefined || this.#hasCallers(at.file)),
     );
-    const notes = unknown.flatMap((escape) => this.#note(escape.at, (place) => causeOfEscape(escape, place)));
+    const notes = unknown
+      .filter(({ specifier }) => !hasNote(specifier))
+      .flatMap((escape) => this.#note(escape.at, (place) => causeOfEscape(escape, place)));
     for (const { at, entry, calls } of begins) {
       const line = lineKeyOf(at);
       const isNoted = unknown.some(({ begin }) => begin === line);
       if (working.has(line) || (ending.has(line) && !isNoted)) continue;
       for (const call of calls) this.lost.add(this.#spell(call.at));
-      if (!isNoted) notes.push(...this.#note(at, () => lostTransaction(this.#spell(entry))));
+      const caller = calls.findLast((call) => this.#places.has(call.at.file))?.at;
+      if (caller && isInstalledFor(caller.file, at.file)) {
+        if (!unknown.some((one) => one.begin === line && this.#places.has(one.at.file)))
+          notes.push(...this.#note(caller, () => lostInPackage(at.file)));
+      } else if (!isNoted) notes.push(...this.#note(at, () => lostTransaction(this.#spell(entry))));
     }
     return notes;
   }
@@ -148,9 +164,16 @@ export class UncheckedTransactions {
           !followed.has(locationKey(at)) &&
           (!wrapped || begins.some(({ entry }) => locationKey(entry) === locationKey(wrapped))),
       );
+    const unreadable = unreadableWrapperNotes(
+      this.#importers,
+      footprints.flatMap((one) => one.unloaded),
+    );
+    const hasNote = (specifier = ''): boolean => unreadable.has(splitSpecifier(specifier)?.name ?? '');
     const notes = [
-      ...this.#candidates.flatMap(({ begin, note }) => (followed.has(begin) ? [] : note)),
-      ...this.#workNotes(begins, escapes),
+      ...this.#candidates.flatMap(({ begin, specifier, note }) =>
+        followed.has(begin) || hasNote(specifier) ? [] : note,
+      ),
+      ...this.#workNotes(begins, escapes, hasNote),
     ];
     if (begins.length > 0) {
       const isUnnoted = (name: string): boolean => !notes.some(({ file }) => file === name);
@@ -164,6 +187,6 @@ export class UncheckedTransactions {
       );
       notes.push(...calls.filter(({ file }) => isUnnoted(file)));
     }
-    return [...new Map(notes.map((note) => [notePlace(note), note])).values()];
+    return [...unreadable.values(), ...new Map(notes.map((note) => [notePlace(note), note])).values()];
   }
 }

@@ -15,7 +15,7 @@ export function childrenOf(node: TSESTree.Node, keys: VisitorKeys): TSESTree.Nod
   return children;
 }
 
-const isNode = (value: unknown): value is TSESTree.Node =>
+export const isNode = (value: unknown): value is TSESTree.Node =>
   typeof value === 'object' && value !== null && typeof (value as { type?: unknown }).type === 'string';
 
 /** Visits a node and everything below it, in the order of the text. */

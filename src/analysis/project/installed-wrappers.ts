@@ -1,0 +1,124 @@
+/* Decides which installed packages are read like the project's own code, and why one of them cannot be. */
+import { join, resolve } from 'node:path';
+import { CLIENT_PACKAGES, isClientPackage } from '../../clients/packages.js';
+import { reachableFrom } from '../../support/work-list.js';
+import { fieldsOf, stringsOf } from './config-file.js';
+import { perEpoch } from './epoch.js';
+import { MAX_SCANNED_BYTES, scanFile } from './file-scan.js';
+import { isFile, isInside, MAX_FILE_BYTES, readSource, versionOf } from './file-system.js';
+import { isMinified } from './generated-code.js';
+import { installedPackageOf } from './installed-paths.js';
+import { dependenciesIn, manifestIn, mappedTargets } from './manifest.js';
+import { findModule, isDeclaration } from './source-paths.js';
+
+/** Many packages depend on this for transports other than Kafka. */
+const NEST_TRANSPORT = '@nestjs/microservices';
+
+/** The most files that are searched from one entry. */
+const MAX_SEARCHED_FILES = 300;
+
+/** Whether an installed package uses a client at run time. */
+export const wrapsClient = (folder: string): boolean =>
+  ['dependencies', 'peerDependencies', 'optionalDependencies']
+    .flatMap((field) => Object.entries(fieldsOf(manifestIn(folder)?.[field]) ?? {}))
+    .some(
+      ([name, range]) => name !== NEST_TRANSPORT && (isClientPackage(name) || isClientPackage(String(range))),
+    );
+
+/** Whether the manifest of an installed package allows that it is a wrapper. {@link isWrapper} decides. */
+export const mayWrapClient = (folder: string): boolean =>
+  wrapsClient(folder) ||
+  (!/[\\/]@nestjs[\\/][^\\/]+$/.test(folder) && [...dependenciesIn(folder).keys()].some(isClientPackage));
+
+/** An entry of a package, and the scripts that it leads to by relative imports. */
+export const filesBehind = perEpoch((entry): readonly string[] => {
+  const folder = installedPackageOf(entry);
+  if (folder === undefined) return [entry];
+  let count = 0;
+  const files = reachableFrom([entry], (file) =>
+    (count++ < MAX_SEARCHED_FILES && obstacleIn(file) !== 'too-large' ? scanFile(file).imports : []).flatMap(
+      ({ specifier }) => {
+        const next = specifier.startsWith('.')
+          ? findModule(resolve(file, '..', specifier), folder)
+          : undefined;
+        return next !== undefined && isInside(folder, next) && /\.[cm]?[jt]sx?$/.test(next) ? next : [];
+      },
+    ),
+  );
+  return [...files].slice(0, MAX_SEARCHED_FILES);
+});
+
+/** The runner needs only a client's types, and NestJS's transport may serve another broker. For such packages the code decides. */
+export const isWrapper = (folder: string, entry: string): boolean =>
+  wrapsClient(folder) ||
+  filesBehind(entry)
+    .map(scanFile)
+    .some(
+      ({ runner, spelling }) =>
+        runner !== undefined || (spelling.isKafkaLike && dependenciesIn(folder).has(NEST_TRANSPORT)),
+    );
+
+/** Why the code of a wrapper is not read. */
+export type Obstacle =
+  'too-large' | 'minified' | 'es5' | 'inlined-client' | 'other-compiler' | 'unparsable' | 'linked';
+
+const MARKS: readonly (readonly [Obstacle, RegExp])[] = [
+  // esbuild's `__toCommonJS`, with shortened names
+  ['minified', /\bmodule\.exports ?= ?[\w$]{1,2}\([\w$]{1,2}\);/],
+  ['inlined-client', new RegExp(`node_modules/(?:${CLIENT_PACKAGES.join('|')})/\\S+js\\r?\\n\\s*var `)],
+  ['es5', /_generator\)?\(this, function|__extends\)?\([\w$]+, _super\)|regeneratorRuntime/],
+  // webpack and ncc, Babel, SWC, UMD, and the `export *` of Babel and Rollup
+  [
+    'other-compiler',
+    /function __(?:webpack|nccwpck)_require__\(|_asyncToGenerator|_async_to_generator|function _export(?:_star)?\(|factory\((?:require, )?exports\b|\.defineProperty\(exports, k(?:ey)?,/,
+  ],
+];
+
+/** Why an installed file is not read, as far as that shows without parsing it. */
+export const obstacleIn = perEpoch((file): Obstacle | undefined => {
+  if ((versionOf(file)?.size ?? 0) > MAX_FILE_BYTES) return 'too-large';
+  const text = readSource(file);
+  if (text === undefined) return 'unparsable';
+  return isMinified(text) ? 'minified' : MARKS.find(([, mark]) => mark.test(text))?.[0];
+});
+
+/** A file that cannot even be searched counts too. */
+export const mentionsTransactions = (file: string): boolean =>
+  /transaction/i.test(readSource(file, MAX_SCANNED_BYTES) ?? 'transaction');
+
+export interface UnreadableFile {
+  readonly file: string;
+  readonly obstacle: Obstacle;
+}
+
+/** The file that keeps a wrapper from being read. A file that has nothing to do with transactions is only unknown code. */
+export const unreadableBehind = perEpoch((entry): UnreadableFile | undefined => {
+  if (installedPackageOf(entry) === undefined) return { file: entry, obstacle: 'linked' };
+  const files = filesBehind(entry);
+  for (const file of files) {
+    const obstacle = obstacleIn(file);
+    if (obstacle && (file === entry || mentionsTransactions(file))) return { file, obstacle };
+  }
+  return undefined;
+});
+
+export const isInstalledDeclaration = (file: string): boolean =>
+  isDeclaration(file) && installedPackageOf(file) !== undefined;
+
+export const declarationsBeside = (script: string): string | undefined =>
+  ['.d.$1ts', '.d.ts']
+    .map((end) => script.replace(/\.([cm]?)js$/, end))
+    .find((one) => isDeclaration(one) && isFile(one));
+
+/** The declaration file with the types that a compiler has removed from an installed script. */
+export function declarationsOf(script: string): string | undefined {
+  const folder = installedPackageOf(script);
+  if (folder === undefined || !script.endsWith('js')) return undefined;
+  const { types, typings, exports } = manifestIn(folder) ?? {};
+  return (
+    declarationsBeside(script) ??
+    stringsOf([types, typings, ...(exports ? mappedTargets(folder, 'exports', '', ['types', 'import']) : [])])
+      .map((path) => join(folder, path))
+      .find((one) => isDeclaration(one) && isInside(folder, one) && isFile(one))
+  );
+}

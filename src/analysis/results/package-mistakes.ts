@@ -1,0 +1,88 @@
+/*
+ * Tells the mistakes of an installed package from those of the project that calls it. A file of the project is analysed alone for this
+ * (see contracts.ts). For a package that would take long and, without its types, miss mistakes, so the call chains decide.
+ */
+import type { Report } from '../checks/check.js';
+import { valueFor, type ByDetail } from '../checks/finding-kind.js';
+import { userSite } from '../checks/places.js';
+import type { Site } from '../domain/sites.js';
+import { projectCallOf } from '../engine/package-calls.js';
+import type { Run } from './run-checks.js';
+
+/**
+ * Whose mistake a report inside a package is.
+ *
+ * - `package`: the reported code has to change, such as a handler that swallows an error.
+ * - `project`: it depends on when and how the package is called, such as from overlapping requests.
+ * - `combination`: the project's if it takes two of its calls, as with `writer.abort()` after `writer.commit()`.
+ */
+const OWNERS: ByDetail<'package' | 'project' | 'combination'> = {
+  resend: 'package',
+  'abortable-test': 'package',
+  'abort-loop': 'package',
+  swallowed: 'package',
+  'abort-after-commit': 'combination',
+  replay: { doubt: 'package', done: 'package', redelivered: 'project' },
+  'commit-after-failed-send': 'combination',
+  'left-open': 'combination',
+  'futile-retry': 'package',
+  'defunct-reuse': 'combination',
+  floating: 'package',
+  outside: 'combination',
+  'unguarded-abort': 'combination',
+  'dead-test': 'package',
+  'invalid-call': 'package',
+  'invalid-producer': 'package',
+  'raw-offset': 'package',
+  'missing-rewind': 'package',
+  'early-resolve': 'package',
+  'missing-offsets': 'project',
+  'unfinished-batch': 'package',
+  concurrent: 'project',
+  'parallel-sends': 'combination',
+  'invalid-order': 'combination',
+  'auto-commit': 'package',
+};
+
+/** The exceptions to that table: the project has left out a step that only it can take. */
+const OMISSIONS: ReadonlySet<Report['detail']> = new Set([
+  'next-call',
+  'no-id',
+  'not-connected',
+  'not-initialised',
+  'not-begun',
+]);
+
+const REPETITIONS: ReadonlySet<Report['kind']> = new Set([
+  'resend',
+  'abort-loop',
+  'replay',
+  'futile-retry',
+  'defunct-reuse',
+]);
+
+export function isMistakeOfPackage(report: Report, { project, operations }: Run): boolean {
+  const { kind, detail, site, related, fault } = report;
+  const isInstalled = (one: Site | undefined): boolean =>
+    one !== undefined && project.isInstalled(userSite(one).at.file);
+  const call = projectCallOf(project, site);
+  if (!call) return isInstalled(site);
+  const isUnderCall = (one: Site | undefined): boolean =>
+    isInstalled(one) && projectCallOf(project, one) === call;
+  // A report on a helper's loop or handler has been moved to its call. The project has chosen what `retry(() => tx.send())` repeats,
+  // but not what a helper does with a transaction that it begins itself.
+  if (!isInstalled(site))
+    return (
+      isUnderCall(fault?.begin) &&
+      isUnderCall(fault?.handler) &&
+      (kind === 'swallowed' || (REPETITIONS.has(kind) && report.offender?.chain.includes(call) === true))
+    );
+  if (OMISSIONS.has(detail)) return false;
+  const owner = valueFor(OWNERS, report);
+  if (owner !== 'combination') return owner === 'package';
+  if (kind === 'left-open')
+    return [...operations.values()].some((one) => one.table.operation === 'commit' && isUnderCall(one.site));
+  return (
+    isUnderCall(fault?.handler) || [report.call, related].every((one) => one?.chain.includes(call) ?? true)
+  );
+}
