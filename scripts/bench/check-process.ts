@@ -4,7 +4,7 @@ import { readFileSync, writeSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { cpuTime, peakMemory } from './measure.js';
 
-const { cwd } = JSON.parse(readFileSync(0, 'utf8')) as { cwd: string };
+const { cwd, build = '../..' } = JSON.parse(readFileSync(0, 'utf8')) as { cwd: string; build?: string };
 
 process.chdir(cwd);
 process.argv.splice(2, Infinity, 'check');
@@ -14,4 +14,4 @@ process.on('exit', (status) => {
   if (status === 1) process.exitCode = 0;
   writeSync(1, JSON.stringify({ time: cpuTime(), memory: peakMemory() }));
 });
-createRequire(import.meta.url)('../../dist/cli.cjs');
+createRequire(import.meta.url)(`${build}/dist/cli.cjs`);

@@ -10,6 +10,8 @@ type Config = Linter.Config;
 export interface Job {
   readonly setup: keyof typeof SETUPS;
   readonly cwd: string;
+  /** The checkout whose build is measured. The default is this one. */
+  readonly build?: string;
   readonly files: string[];
   /** Includes all the files. */
   readonly tsconfig: string;
@@ -44,7 +46,7 @@ const SETUPS = {
       },
     ];
   },
-  'this plugin': async () => [(await importPlugin()).configs.strict],
+  'this plugin': async () => [(await importPlugin(job.build)).configs.strict],
   'eslint-plugin-promise': async () => [
     (await import('eslint-plugin-promise')).default.configs['flat/recommended'],
   ],

@@ -1,28 +1,32 @@
 // Measures what the plugin costs, as ratios of CPU time. Every measurement runs in a process of its own.
 //
-//   npm run bench -- [peers] [startup] [no-kafka] [wrapper] [growth] [--project FOLDER]... [--typed] [--edits] [--memory] [--rounds 3]
+//   npm run bench -- [peers] [startup] [no-kafka] [wrapper] [installed] [growth] [--against FOLDER] [--project FOLDER]... [--typed] [--edits] [--memory] [--rounds 3]
 //
-// Without arguments it runs the five parts. --project lints a repository, or each checkout in a folder that is not a repository itself;
+// Without arguments it runs the six parts. --project lints a repository, or each checkout in a folder that is not a repository itself;
 // it writes nothing there and runs none of its code. --typed adds a type-checked lint of each. --edits and --memory measure edits of
 // its slowest file instead of the whole lint.
+// --against compares the part `installed` with a built checkout of another version.
 // The exit code is 1 if a larger program loses findings or takes over a minute.
 
 import { availableParallelism } from 'node:os';
+import { resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { ESLint } from 'eslint';
 import { build } from 'tsdown';
 import { benchEdits, benchMemory } from './edits.js';
 import { COMPILED } from './measure.js';
 import { benchGrowth } from './growth.js';
+import { benchInstalled } from './installed.js';
 import { benchNoKafka, benchPeers, benchStartup } from './projects.js';
 import { benchRepositories, checkoutsIn } from './repositories.js';
 import { benchWrapper } from './wrapper.js';
 
-const PARTS: Readonly<Record<string, (rounds: number) => string>> = {
+const PARTS: Readonly<Record<string, (rounds: number, against?: string) => string>> = {
   peers: benchPeers,
   startup: benchStartup,
   'no-kafka': benchNoKafka,
   wrapper: benchWrapper,
+  installed: benchInstalled,
   growth: benchGrowth,
 };
 
@@ -30,6 +34,7 @@ const { values, positionals } = parseArgs({
   allowPositionals: true,
   options: {
     project: { type: 'string', multiple: true },
+    against: { type: 'string' },
     typed: { type: 'boolean', default: false },
     edits: { type: 'boolean', default: false },
     memory: { type: 'boolean', default: false },
@@ -61,7 +66,8 @@ process.stdout.write(
 );
 const isAll = positionals.length === 0 && !checkouts;
 for (const [name, part] of Object.entries(PARTS))
-  if (isAll || positionals.includes(name)) process.stdout.write(`\n${part(rounds)}`);
+  if (isAll || positionals.includes(name))
+    process.stdout.write(`\n${part(rounds, values.against && resolve(values.against))}`);
 if (checkouts && values.edits) process.stdout.write(`\n${benchEdits(checkouts, rounds)}`);
 if (checkouts && values.memory) process.stdout.write(`\n${benchMemory(checkouts)}`);
 if (checkouts && (values.typed || !(values.edits || values.memory)))

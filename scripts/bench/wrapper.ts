@@ -7,7 +7,7 @@ import { benchRepositories } from './repositories.js';
 
 const SENDERS = 50;
 
-const WRAPPER = `import { Kafka, type ProducerRecord, type Transaction } from 'kafkajs';
+export const WRAPPER = `import { Kafka, type ProducerRecord, type Transaction } from 'kafkajs';
 
 export class Bus {
   private readonly kafka = new Kafka({ brokers: ['localhost:9092'] });
@@ -35,7 +35,7 @@ export class Bus {
 }
 `;
 
-const senderOf = (name: string): string => `import type { Bus } from './bus';
+export const senderOf = (name: string): string => `import type { Bus } from './bus';
 
 interface Item {
   readonly id: string;

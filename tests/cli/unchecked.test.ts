@@ -26,7 +26,7 @@ describe('a begin that was not traced', () => {
 
     expect([code, out]).toEqual([
       0,
-      `note: a.js:3: This transaction is not checked, because its producer comes from '@acme/kafka', which is not a known Kafka client. Describe that package in the setting \`modules\`.
+      `note: a.js:3: This transaction is not checked, because its producer comes from '@acme/kafka', which is neither a Kafka client nor an installed package that depends on one. Install the dependencies, or describe that package in the setting \`modules\`.
 Checked no transactions in 1 source file. Preset: strict.
 Could not check transactions in 1 place: see the notes.
 `,

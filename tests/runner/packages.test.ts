@@ -74,6 +74,25 @@ describe('the callers of a runner are checked', () => {
     expect(reportsWith(below(INSTALLED, sources))).toEqual([REPLAY, []]);
   });
 
+  it("in an installed package that needs only the client's types", () => {
+    const manifest = { devDependencies: MANIFEST.dependencies };
+
+    expect(reportsWith(below(INSTALLED, built('kafkajs', undefined, manifest)))).toEqual([REPLAY, []]);
+  });
+
+  it('by the type in the declaration files of an installed package', () => {
+    const declarations = ts.transpileDeclaration(runnerSource('kafkajs'), {
+      compilerOptions: { removeComments: true },
+    }).outputText;
+    const project = new TestProject({
+      ...below(INSTALLED, { ...built('kafkajs'), 'dist/runner.d.ts': declarations }),
+      'app.ts': `import type { TransactionRunner } from '@acme/kafka';
+      export const publish = (runner: TransactionRunner, record) => runner.run((tx) => tx.send(record)).catch(() => runner.run((tx) => tx.send(record)));`,
+    });
+
+    expect(project.lint('app.ts')).toEqual(REPLAY);
+  });
+
   it.each(RUNNER_CLIENTS)('in an installed package that is compiled, for %s', (client) => {
     expect(reportsWith(below(INSTALLED, built(client)), client)).toEqual([REPLAY, []]);
   });
@@ -88,7 +107,7 @@ describe('the callers of a runner are checked', () => {
   );
 });
 
-describe('an installed package is not followed', () => {
+describe('an installed package is not taken for a runner', () => {
   it('if it depends on no client', () => {
     expect(reportsWith(below(INSTALLED, built('kafkajs', undefined, {})))).toEqual([[], []]);
   });
@@ -98,6 +117,12 @@ describe('an installed package is not followed', () => {
       return { async run(work) { const tx = await create().transaction(); await work(tx); await tx.commit(); } };
     }`;
 
-    expect(reportsWith(below(INSTALLED, { ...built('kafkajs'), 'dist/runner.js': other }))).toEqual([[], []]);
+    // It is read as any other wrapper. Unlike the runner, it neither connects the producer nor queues the sends.
+    const rules = ['valid-operation-order', 'no-parallel-sends', 'valid-operation-order'];
+
+    expect(reportsWith(below(INSTALLED, { ...built('kafkajs'), 'dist/runner.js': other }))).toEqual([
+      rules,
+      rules,
+    ]);
   });
 });

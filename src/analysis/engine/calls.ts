@@ -16,7 +16,7 @@ import { passesDependency } from './dependencies.js';
 import { errorsIn } from './error-flow.js';
 import { isUnderContract } from './imported-calls.js';
 import { nameOf } from './keys.js';
-import { endPath } from './limits.js';
+import { endPath, ignoresTypeErrorAt } from './limits.js';
 import { applySurfaceSetting, callLogger, isFormatting, writtenPath } from './logger-calls.js';
 import type { Invocation, Machine, Model } from './machine.js';
 import { afterNext } from './middleware.js';
@@ -145,7 +145,7 @@ export function callValue(m: Machine, callee: Value, call: Invocation): Outcome[
     case 'closure': {
       const execute = call.isNew ? construct : callClosure;
       return entersPackage(m, callee, call)
-        ? callPackage(m, callee, call, () => execute(m, callee, call))
+        ? callPackage(m, callee, call, (one) => execute(m, callee, one))
         : execute(m, callee, call);
     }
     case 'bound':
@@ -216,7 +216,10 @@ export function callMethod(m: Machine, given: Value, original: Invocation): Outc
     : original.receiver;
   const written = isErrorLookUp || isDispatch ? m.force(original.state, table) : table;
   const receiver = resolveObject(m, original.state, written);
-  if (isNullish(receiver)) return endPath(m, original, 'nullish');
+  if (isNullish(receiver))
+    return ignoresTypeErrorAt(m, original.site)
+      ? callUnknown(m, m.values.field(receiver, name), original, true)
+      : endPath(m, original, 'nullish');
   const call = receiver === original.receiver ? original : { ...original, receiver };
   const model = builtInMethod(m, call, name);
   if (model) {

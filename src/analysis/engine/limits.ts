@@ -30,8 +30,14 @@ export function noteOversizedTable(m: Machine, { errors }: State, site: Site): v
   if (errors.some(({ table }) => table)) m.limits.push({ kind: 'rows', site, mayHideMistake: true });
 }
 
-/** How many paths have ended by using `null` or `undefined` as an object or a function. */
-export const typeErrorsOf = oncePer<Machine, [], { count: number }>(() => ({ count: 0 }));
+/** The uses of `null` or `undefined` as an object or a function inside installed packages. See package-calls.ts. */
+export const typeErrorsOf = oncePer<Machine, [], { count: number; areIgnored: boolean }>(() => ({
+  count: 0,
+  areIgnored: false,
+}));
+
+export const ignoresTypeErrorAt = (m: Machine, { at }: Site): boolean =>
+  typeErrorsOf(m).areIgnored && m.project.isInstalled(at.file);
 
 /** Ends a path that reaches no exit. Nothing is concluded from it, and `explain` gives the reason. */
 export function endPath(
@@ -39,7 +45,7 @@ export function endPath(
   { state, site }: Pick<Invocation, 'state' | 'site'>,
   reason: PathEnd,
 ): Outcome[] {
-  if (reason === 'nullish') typeErrorsOf(m).count++;
+  if (reason === 'nullish' && m.project.isInstalled(site.at.file)) typeErrorsOf(m).count++;
   m.events.ended(state, site, reason);
   return [];
 }

@@ -17,7 +17,7 @@ import { attach, isLocals } from './attached.js';
 import { append, elementsOf, sizeOf } from './collections.js';
 import { errorsIn, mark } from './error-flow.js';
 import { fieldFor, hasConstantKeys, isComputed, loadComputed, nameOf, setterField } from './keys.js';
-import { endPath } from './limits.js';
+import { endPath, ignoresTypeErrorAt } from './limits.js';
 import { readByError, rowsFor, selectsAny } from './look-ups.js';
 import type { Machine, Position } from './machine.js';
 import { spreadWith } from './object-literals.js';
@@ -280,7 +280,10 @@ export function load(
   position: Position,
 ): Value | Outcome[] {
   const object = resolveObject(m, state, from);
-  if (isNullish(object)) return endPath(m, { state, site: position.site }, 'nullish');
+  if (isNullish(object))
+    return ignoresTypeErrorAt(m, position.site)
+      ? m.values.field(object, nameOf(key))
+      : endPath(m, { state, site: position.site }, 'nullish');
   const own = state.heap.get(object);
   const patched = own?.kind === 'patch' ? own.fields.get(nameOf(key)) : undefined;
   if (patched) return withDeclaredClient(m, state, object, nameOf(key), patched);

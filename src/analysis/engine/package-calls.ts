@@ -16,26 +16,27 @@ export const entersPackage = ({ project }: Machine, { fn }: Closure, { site }: I
   project.isInstalled(fn.at.file) && !project.isInstalled(site.at.file);
 
 /**
- * Executes a package's function. If its paths end in a TypeError and none returns, the analysis has probably missed some of the package's
- * set-up. The function then counts as unknown code, so that the project's code after the call is still checked.
+ * Executes a package's function. If it cannot succeed because of a TypeError, as in `this.serializer.encode(record)` with no serializer,
+ * the package has a bug or the analysis has missed its set-up. The project's code must still be checked, so the function runs again with
+ * the missing object as unknown code. If that does not help, the whole function is unknown code.
  */
 export function callPackage(
   m: Machine,
-  callee: Closure,
+  { fn }: Closure,
   call: Invocation,
-  execute: () => Outcome[],
+  execute: (call: Invocation) => Outcome[],
 ): Outcome[] {
   const state = call.state.fork();
-  const before = typeErrorsOf(m).count;
-  const outcomes = execute();
-  const hasSucceeded = outcomes.some((one) => !one.isThrow && one.state.errors.length <= state.errors.length);
-  if (hasSucceeded || typeErrorsOf(m).count === before) return outcomes;
-  return callUnknown(
-    m,
-    m.values.library(`${packageNameOf(callee.fn.at.file)}:${callee.fn.name ?? ''}`),
-    { ...call, state },
-    true,
-  );
+  const typeErrors = typeErrorsOf(m);
+  const { count, areIgnored } = typeErrors;
+  const isSuccess = (one: Outcome): boolean => !one.isThrow && one.state.errors.length <= state.errors.length;
+  const outcomes = execute(call);
+  if (typeErrors.count === count || outcomes.some(isSuccess)) return outcomes;
+  typeErrors.areIgnored = true;
+  const again = execute({ ...call, state: state.fork() });
+  typeErrors.areIgnored = areIgnored;
+  const unknown = m.values.library(`${packageNameOf(fn.at.file)}:${fn.name ?? ''}`);
+  return again.length > 0 ? again : callUnknown(m, unknown, { ...call, state }, true);
 }
 
 /** The name of the package that makes a call on a producer, unless the project has passed that producer to it. */

@@ -1,9 +1,10 @@
 /* Decides which installed packages are read like the project's own code, and why one of them cannot be. */
+import { readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { CLIENT_PACKAGES, isClientPackage } from '../../clients/packages.js';
 import { reachableFrom } from '../../support/work-list.js';
 import { fieldsOf, stringsOf } from './config-file.js';
-import { perEpoch } from './epoch.js';
+import { observed, perEpoch } from './epoch.js';
 import { MAX_SCANNED_BYTES, scanFile } from './file-scan.js';
 import { isFile, isInside, MAX_FILE_BYTES, readSource, versionOf } from './file-system.js';
 import { isMinified } from './generated-code.js';
@@ -17,8 +18,18 @@ const NEST_TRANSPORT = '@nestjs/microservices';
 /** The most files that are searched from one entry. */
 const MAX_SEARCHED_FILES = 300;
 
+/** Rules out most packages with one read. A project may have hundreds, and every client has "kafka" in its name. */
+const manifestMentionsKafka = observed((folder): boolean => {
+  try {
+    return readFileSync(`${folder}/package.json`, 'utf8').includes('kafka');
+  } catch {
+    return false;
+  }
+}, String);
+
 /** Whether an installed package uses a client at run time. */
 export const wrapsClient = (folder: string): boolean =>
+  manifestMentionsKafka(folder) &&
   ['dependencies', 'peerDependencies', 'optionalDependencies']
     .flatMap((field) => Object.entries(fieldsOf(manifestIn(folder)?.[field]) ?? {}))
     .some(
@@ -104,6 +115,9 @@ export const unreadableBehind = perEpoch((entry): UnreadableFile | undefined => 
 
 export const isInstalledDeclaration = (file: string): boolean =>
   isDeclaration(file) && installedPackageOf(file) !== undefined;
+
+export const scriptBeside = (declarations: string): string =>
+  declarations.replace(/\.d\.([cm]?)ts$/, '.$1js');
 
 export const declarationsBeside = (script: string): string | undefined =>
   ['.d.$1ts', '.d.ts']

@@ -6,7 +6,7 @@ import { scanFile } from './file-scan.js';
 import { entriesIn } from './file-system.js';
 import { isIgnored, listsAbove, listsFor, type IgnoreList } from './ignore-lists.js';
 import { dependenciesIn, manifestIn, packageFolderOf } from './manifest.js';
-import { hasClientDependency } from './packages.js';
+import { hasClientDependency, isOwnPath } from './packages.js';
 import { resolveSpecifier } from './resolver.js';
 import { importedFiles, isBarrel, providersFor } from './source-files.js';
 import { hasTestName, isTestFolder } from './test-files.js';
@@ -50,27 +50,37 @@ interface PackageIndex {
   readonly isComplete: boolean;
   /** The files that call Fastify's `decorate`, by the name that they attach. */
   readonly decorators: ReadonlyMap<string, readonly string[]>;
+  /** All of its sources if one of them imports an installed wrapper, or else none. */
+  readonly withWrappers: readonly string[];
 }
 
 const indexOfFolder = perProject((folder, root): PackageIndex => {
   const [byStem, decorators] = [new Map<string, string[]>(), new Map<string, string[]>()];
   const files = sourcesOf(folder, root);
   const isComplete = files.length <= MAX_INDEXED_FILES;
+  const imported = new Set<string>();
   for (const file of isComplete ? files : []) {
     const { imports, decorations } = scanFile(file);
     // An alias need not resemble the file that it names.
     const paths = imports.map(({ specifier }) => {
       const target = specifier.startsWith('.') ? undefined : resolveSpecifier(specifier, file, root);
+      if (target?.kind === 'file') imported.add(target.file);
       return target?.kind === 'file' ? target.file : specifier;
     });
     for (const stem of new Set(paths.map(stemOf)))
       if (!byStem.get(stem)?.push(file)) byStem.set(stem, [file]);
     for (const name of decorations) if (!decorators.get(name)?.push(file)) decorators.set(name, [file]);
   }
-  return { byStem, isComplete, decorators };
+  const withWrappers = [...imported].some((file) => !isOwnPath(file, root)) ? files : [];
+  return { byStem, isComplete, decorators, withWrappers };
 });
 
-const NO_INDEX: PackageIndex = { byStem: new Map(), isComplete: false, decorators: new Map() };
+const NO_INDEX: PackageIndex = {
+  byStem: new Map(),
+  isComplete: false,
+  decorators: new Map(),
+  withWrappers: [],
+};
 
 /** The analysis indexes only the packages that depend on a client. */
 const indexAround = perProject((folder, root) => {
@@ -81,6 +91,9 @@ const indexAround = perProject((folder, root) => {
 
 export const decoratorsNear = (file: string, root: string): PackageIndex['decorators'] =>
   indexAround(dirname(file), root).decorators;
+
+export const sourcesWithWrappers = (folder: string, root: string): readonly string[] =>
+  indexAround(folder, root).withWrappers;
 
 function directImportersOf(
   file: string,

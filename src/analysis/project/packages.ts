@@ -3,7 +3,7 @@ import { dirname, join, relative, resolve, sep } from 'node:path';
 import { isClientPackage } from '../../clients/packages.js';
 import { reachableFrom } from '../../support/work-list.js';
 import { perProject } from './epoch.js';
-import { foldersUpTo, isFolder, isInside, realPathOf } from './file-system.js';
+import { foldersUpTo, isFolder, isInside, realPathOf, entriesIn } from './file-system.js';
 import { wrapsClient } from './installed-wrappers.js';
 import {
   dependenciesIn,
@@ -79,17 +79,21 @@ const hasClientMember = perProject((_, root) => [...membersOf(root)].some(declar
 const hasClientFrom = perProject((own, root): boolean => {
   const packages = [...foldersUpTo(own, root)].filter(manifestIn);
   if (packages.length === 0 || packages.some(declaresClient) || hasClientMember('', root)) return true;
-  const linkedTo = (folder: string): string[] =>
-    [...dependenciesIn(folder).keys()].flatMap((name) => {
-      const found = findPackage(name, folder, root);
-      return found.kind === 'own' ? found.folder : [];
+  const installed: string[] = [];
+  const linked = reachableFrom(packages, (folder) => {
+    const copies = join(folder, 'node_modules');
+    const entries = new Set(entriesIn(copies));
+    return [...dependenciesIn(folder)].flatMap(([name, range]) => {
+      // A shortcut for most dependencies: a folder that is no link, installed for a version range.
+      const isCopy = entries.has(`${name}/`) && /^[\d^~*]/.test(range);
+      const found = isCopy ? undefined : findPackage(name, folder, root);
+      if (found?.kind === 'own') return found.folder;
+      const path = isCopy ? copies + sep + name : installedFolderOf(name, folder, root);
+      if (path !== undefined) installed.push(path);
+      return [];
     });
-  const installsWrapper = (folder: string): boolean =>
-    [...dependenciesIn(folder).keys()].some((name) => {
-      const installed = installedFolderOf(name, folder, root);
-      return installed !== undefined && wrapsClient(installed);
-    });
-  return [...reachableFrom(packages, linkedTo)].some((one) => declaresClient(one) || installsWrapper(one));
+  });
+  return [...linked].some(declaresClient) || installed.some(wrapsClient);
 });
 
 /** Whether a file's package, a package that is linked to it, or its workspace depends on a client or an installed wrapper. Without a valid manifest it may. */

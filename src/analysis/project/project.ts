@@ -8,6 +8,7 @@ import { scanFile } from './file-scan.js';
 import { MAX_FILE_BYTES, versionOf, isFile } from './file-system.js';
 import type { ScannedImport } from './import-scan.js';
 import { isInstalledFor } from './installed-paths.js';
+import { isInstalledDeclaration, scriptBeside } from './installed-wrappers.js';
 import { loadModule, type Parser } from './parse.js';
 import { resolveByName, resolveSpecifier, type Target } from './resolver.js';
 import { filesExporting, filesDeclaringType } from './source-files.js';
@@ -140,7 +141,7 @@ export class ProjectModules {
 
   /** The class that an installed declaration file describes, in the script beside it. */
   findDeclaredClass(declarations: string, name: string): Export | undefined {
-    const script = declarations.replace(/\.d\.([cm]?)ts$/, '.$1js');
+    const script = scriptBeside(declarations);
     return isFile(script) ? this.findExport(script, name) : undefined;
   }
 
@@ -171,7 +172,8 @@ export class ProjectModules {
 
   /** The client of an imported transaction runner. */
   runnerClientOf(file: string): ClientId | undefined {
-    return file === this.linted.file ? undefined : scanFile(file).runner;
+    if (file === this.linted.file) return undefined;
+    return scanFile(isInstalledDeclaration(file) ? scriptBeside(file) : file).runner;
   }
 
   propertyWriters(name: string): readonly Writer[] {

@@ -68,7 +68,7 @@ export const decorationsIn = (code: string): string[] =>
   Array.from(code.matchAll(DECORATION), ([, name, local = '']) => copyOf(name ?? local));
 
 /** The offsets at which a text has a name as a word. */
-function* occurrencesOf(text: string, name: string): Generator<number> {
+export function* occurrencesOf(text: string, name: string): Generator<number> {
   for (let at = text.indexOf(name); at >= 0 && name !== ''; at = text.indexOf(name, at + name.length))
     if (!/[\w$]/.test(text.charAt(at - 1) + text.charAt(at + name.length))) yield at;
 }

@@ -14,12 +14,13 @@ import type { Run } from './run-checks.js';
  *
  * - `package`: the reported code has to change, such as a handler that swallows an error.
  * - `project`: it depends on when and how the package is called, such as from overlapping requests.
- * - `combination`: the project's if it takes two of its calls, as with `writer.abort()` after `writer.commit()`.
+ * - `combination`: the project's if another of its calls takes part, as with `writer.abort()` after `writer.commit()`, or a callback that
+ *   commits the transaction of a helper.
  */
 const OWNERS: ByDetail<'package' | 'project' | 'combination'> = {
   resend: 'package',
   'abortable-test': 'package',
-  'abort-loop': 'package',
+  'abort-loop': 'combination',
   swallowed: 'package',
   'abort-after-commit': 'combination',
   replay: { doubt: 'package', done: 'package', redelivered: 'project' },
@@ -53,6 +54,13 @@ const OMISSIONS: ReadonlySet<Report['detail']> = new Set([
   'not-begun',
 ]);
 
+const MISPLACED_CALLS: ReadonlySet<Report['kind']> = new Set([
+  'abort-loop',
+  'outside',
+  'invalid-order',
+  'parallel-sends',
+]);
+
 const REPETITIONS: ReadonlySet<Report['kind']> = new Set([
   'resend',
   'abort-loop',
@@ -82,7 +90,8 @@ export function isMistakeOfPackage(report: Report, { project, operations }: Run)
   if (owner !== 'combination') return owner === 'package';
   if (kind === 'left-open')
     return [...operations.values()].some((one) => one.table.operation === 'commit' && isUnderCall(one.site));
-  return (
-    isUnderCall(fault?.handler) || [report.call, related].every((one) => one?.chain.includes(call) ?? true)
-  );
+  const parts = [report.call, related].filter((one) => one !== undefined);
+  if (MISPLACED_CALLS.has(kind)) return parts.every(isUnderCall);
+  // A callback's send that fails is no mistake: what matters is who handles its error.
+  return isUnderCall(fault?.handler) || parts.every(({ chain }) => chain.includes(call));
 }

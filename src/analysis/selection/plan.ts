@@ -23,6 +23,7 @@ import { isInProject, type ProjectScope, type Scope, type Subject } from './scop
 import type { subjectOf } from './subject.js';
 import { surroundingsOf } from './surroundings.js';
 import type { mayUseRecipient } from './recipients.js';
+import { hasOnlyUnusedWrappers } from './unused-wrappers.js';
 
 /** The reasons for which a file is not analysed. Each text completes "The file is not analysed, because". */
 export const SKIP_REASONS = {
@@ -85,6 +86,8 @@ function reasonInCode(source: Source, file: string, scope: Scope, core: () => Co
   if (!isInProject(scope)) return 'imports-not-followed';
   const { root } = scope;
   if (settings.modules.length === 0 && !hasClientDependency(file, root)) return 'no-client-dependency';
+  if (settings.modules.length === 0 && !usesTransaction && hasOnlyUnusedWrappers(file, source.text, root))
+    return 'transaction-not-used';
 
   const { imports, providers, importers } = surroundingsOf(file, source.text, root);
   if (

@@ -1,5 +1,6 @@
 /* Restores `?.` and `??`, which the analysis tells apart from a test that the author wrote. */
 import { AST_NODE_TYPES as T } from '../../../support/syntax/estree.js';
+import { pathOf } from '../../ir/names.js';
 import { isVoid, nameOf, nodeAt, type Node, type Rewrite } from './nodes.js';
 
 /** The `x` of esbuild's `x == null`, or of tsc's `x === null || x === void 0`; likewise for their negations. */
@@ -49,9 +50,11 @@ export const restoreOptionalCall: Rewrite = (node) => {
   const { object, property, optional } = call.callee;
   const method = object.type === T.ChainExpression ? object.expression : object;
   const [receiver, ...rest] = call.arguments;
-  const isTemporary = nameOf(receiver)?.startsWith('_') === true;
-  if (!optional || nameOf(property) !== 'call' || method.type !== T.MemberExpression || !isTemporary)
+  if (!optional || nameOf(property) !== 'call' || method.type !== T.MemberExpression || !receiver)
     return undefined;
+  const isSameReceiver =
+    nameOf(receiver)?.startsWith('_') === true || pathOf(receiver).join() === pathOf(method.object).join();
+  if (!isSameReceiver) return undefined;
   if (method.object.type === T.AssignmentExpression) method.object = method.object.right;
   Object.assign(call, { callee: method, arguments: rest, optional: true });
   return node;

@@ -1,0 +1,43 @@
+/* Recognises a package that uses an installed wrapper, but none of its transactions. The wrapper then need not be parsed. */
+import { dirname } from 'node:path';
+import { reachableFrom } from '../../support/work-list.js';
+import { perProject } from '../project/epoch.js';
+import { scanFile } from '../project/file-scan.js';
+import { readSource } from '../project/file-system.js';
+import { packageFolderOf } from '../project/manifest.js';
+import { sourcesWithWrappers } from '../project/package-index.js';
+import { isOwnPath } from '../project/packages.js';
+import { mentions, withoutComments } from '../project/scan.js';
+import { importedFiles, providersFor } from '../project/source-files.js';
+import { isDeclaration } from '../project/source-paths.js';
+import { transactingNamesIn } from '../project/wrapper-outline.js';
+import { mayExpose } from './roots.js';
+
+/** A wrapper's class may call the methods of a subclass inside a transaction. */
+const mayExtendWrapper = (file: string, root: string): boolean =>
+  scanFile(file).derivedClasses.length > 0 &&
+  providersFor(file, root).some((one) => !isOwnPath(one, root)) &&
+  mentions(readSource(file) ?? '', 'extends');
+
+/** The sources of a package and all that they import, if no transaction can begin in any of them. Otherwise none. */
+const filesWithoutTransactions = perProject((folder, root): ReadonlySet<string> => {
+  const files = [
+    ...reachableFrom(sourcesWithWrappers(folder, root), (file) => [
+      ...importedFiles(file, root),
+      ...providersFor(file, root),
+    ]),
+  ];
+  const isWrapperCode = (file: string): boolean => !isOwnPath(file, root) && !isDeclaration(file);
+  if (files.some((file) => !isWrapperCode(file) && mayExpose(file, root))) return new Set();
+  const names = transactingNamesIn(files.filter(isWrapperCode));
+  const own = files.filter((file) => isOwnPath(file, root));
+  const mayTransact = (file: string): boolean => {
+    const code = withoutComments(readSource(file) ?? '');
+    return !names || names.some((name) => mentions(code, name)) || mayExtendWrapper(file, root);
+  };
+  return new Set(own.some(mayTransact) ? [] : own);
+});
+
+/** Whether a file's package imports a wrapper and has no transaction. False for a text that is not saved yet. */
+export const hasOnlyUnusedWrappers = (file: string, text: string, root: string): boolean =>
+  filesWithoutTransactions(packageFolderOf(dirname(file), root), root).has(file) && readSource(file) === text;

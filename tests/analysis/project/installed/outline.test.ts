@@ -1,0 +1,22 @@
+import { expect, it } from 'vitest';
+import { transactingNamesIn } from '../../../../src/analysis/project/wrapper-outline.js';
+import { TestProject } from '../project.js';
+import { compiledByTsc } from './wrapper.js';
+
+const BEGIN = '{\n const tx = await producer.transaction();\n }';
+
+it.each([
+  [`async function begin() ${BEGIN} export { begin as open };`, ['begin', 'open']],
+  [`export class Bus { async run() ${BEGIN} send() {} retry = () => this.run(); }`, ['run', 'retry']],
+  [`export const createBus = () => ({ async run() ${BEGIN} });`, ['createBus']],
+  [`async function run() ${BEGIN} function send() { throw new Error('Do not run this'); }`, ['run']],
+  [`export default async function run() ${BEGIN}`, undefined],
+  [`register(async () => ${BEGIN});`, undefined],
+])('the names that begin a transaction in %j are %j', (source, expected) => {
+  for (const options of [{ target: 'es2016' }, { module: 'es2022' }]) {
+    const project = new TestProject({ 'a.js': compiledByTsc(source, options) });
+    const names = transactingNamesIn([project.path('a.js')]);
+
+    expect(names?.filter((name) => !/transaction|offsets/i.test(name))).toEqual(expected);
+  }
+});
