@@ -1,53 +1,28 @@
 /* Decides which installed packages are read like the project's own code, and why one of them cannot be. */
-import { readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { CLIENT_PACKAGES, isClientPackage } from '../../clients/packages.js';
+import { CLIENT_PACKAGES } from '../../clients/packages.js';
 import { reachableFrom } from '../../support/work-list.js';
-import { fieldsOf, stringsOf } from './config-file.js';
-import { observed, perEpoch } from './epoch.js';
+import { stringsOf } from './config-file.js';
+import { perEpoch } from './epoch.js';
 import { MAX_SCANNED_BYTES, scanFile } from './file-scan.js';
 import { isFile, isInside, MAX_FILE_BYTES, readSource, versionOf } from './file-system.js';
 import { isMinified } from './generated-code.js';
 import { installedPackageOf } from './installed-paths.js';
 import { dependenciesIn, manifestIn, mappedTargets } from './manifest.js';
 import { findModule, isDeclaration } from './source-paths.js';
+import { NEST_TRANSPORT, wrapsClient } from './wrapper-manifests.js';
 
-/** Many packages depend on this for transports other than Kafka. */
-const NEST_TRANSPORT = '@nestjs/microservices';
-
-/** The most files that are searched from one entry. */
-const MAX_SEARCHED_FILES = 300;
-
-/** Rules out most packages with one read. A project may have hundreds, and every client has "kafka" in its name. */
-const manifestMentionsKafka = observed((folder): boolean => {
-  try {
-    return readFileSync(`${folder}/package.json`, 'utf8').includes('kafka');
-  } catch {
-    return false;
-  }
-}, String);
-
-/** Whether an installed package uses a client at run time. */
-export const wrapsClient = (folder: string): boolean =>
-  manifestMentionsKafka(folder) &&
-  ['dependencies', 'peerDependencies', 'optionalDependencies']
-    .flatMap((field) => Object.entries(fieldsOf(manifestIn(folder)?.[field]) ?? {}))
-    .some(
-      ([name, range]) => name !== NEST_TRANSPORT && (isClientPackage(name) || isClientPackage(String(range))),
-    );
-
-/** Whether the manifest of an installed package allows that it is a wrapper. {@link isWrapper} decides. */
-export const mayWrapClient = (folder: string): boolean =>
-  wrapsClient(folder) ||
-  (!/[\\/]@nestjs[\\/][^\\/]+$/.test(folder) && [...dependenciesIn(folder).keys()].some(isClientPackage));
+/** The most files that are searched from one entry: of a wrapper, and of a package that only may be one. */
+const MAX_SEARCHED_FILES = { wrapper: 500, other: 100 };
 
 /** An entry of a package, and the scripts that it leads to by relative imports. */
 export const filesBehind = perEpoch((entry): readonly string[] => {
   const folder = installedPackageOf(entry);
   if (folder === undefined) return [entry];
+  const limit = MAX_SEARCHED_FILES[wrapsClient(folder) ? 'wrapper' : 'other'];
   let count = 0;
   const files = reachableFrom([entry], (file) =>
-    (count++ < MAX_SEARCHED_FILES && obstacleIn(file) !== 'too-large' ? scanFile(file).imports : []).flatMap(
+    (count++ < limit && obstacleIn(file) !== 'too-large' ? scanFile(file).imports : []).flatMap(
       ({ specifier }) => {
         const next = specifier.startsWith('.')
           ? findModule(resolve(file, '..', specifier), folder)
@@ -56,7 +31,7 @@ export const filesBehind = perEpoch((entry): readonly string[] => {
       },
     ),
   );
-  return [...files].slice(0, MAX_SEARCHED_FILES);
+  return [...files].slice(0, limit);
 });
 
 /** The runner needs only a client's types, and NestJS's transport may serve another broker. For such packages the code decides. */

@@ -4,7 +4,6 @@ import { isClientPackage } from '../../clients/packages.js';
 import { reachableFrom } from '../../support/work-list.js';
 import { perProject } from './epoch.js';
 import { foldersUpTo, isFolder, isInside, realPathOf, entriesIn } from './file-system.js';
-import { wrapsClient } from './installed-wrappers.js';
 import {
   dependenciesIn,
   majorVersionOf,
@@ -13,6 +12,7 @@ import {
   packageFolderOf,
 } from './manifest.js';
 import { membersByName, membersOf } from './workspace.js';
+import { wrapsClient } from './wrapper-manifests.js';
 
 export type Package =
   | { readonly kind: 'own'; readonly folder: string }

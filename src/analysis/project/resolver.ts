@@ -14,7 +14,6 @@ import {
   declarationsBeside,
   isInstalledDeclaration,
   isWrapper,
-  mayWrapClient,
   unreadableBehind,
 } from './installed-wrappers.js';
 import { dependenciesIn, manifestIn, mappedTargets, packageFolderOf, splitSpecifier } from './manifest.js';
@@ -30,6 +29,7 @@ import {
   isDeclaration,
 } from './source-paths.js';
 import { tsconfigOf, type Tsconfig } from './tsconfig.js';
+import { mayWrapClient } from './wrapper-manifests.js';
 
 export type Target =
   | { readonly kind: 'file'; readonly file: string }

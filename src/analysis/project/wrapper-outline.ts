@@ -18,7 +18,7 @@ const FIELD = /(?<=^\s+(?:this\.|__publicField\(this, "))[\w$]+(?=(?: =|",) .*(?
 const LISTING = /^(?:import |export \{|__export\()/;
 const NEW_NAME = /(?<= as )[\w$]+|[\w$]+(?=: )/g;
 /** Top-level statements that only repeat names. */
-const NO_DEFINITION = /^(?:0 && |exports\..* = void 0;|[\w$.]*__decorate|__name\()/;
+const NO_DEFINITION = /^(?:0 && |exports\..* = void 0;|__name\()/;
 /** Callers need not spell the name of these. */
 const UNNAMED = /^(?:default|constructor|exports)$/;
 
@@ -44,6 +44,8 @@ function linesAround(code: string, offset: number): string[] {
 function namesDefinedBy(lines: readonly string[]): string[] | undefined {
   const [outermost = '', inner = ''] = lines.toReversed();
   if (NO_DEFINITION.test(outermost)) return [];
+  // `], Bus.prototype, "run", null);` only names a decorated method. A decorator itself may give any method a transaction.
+  if (outermost.includes('__decorate')) return lines[0]?.startsWith(']') ? [] : undefined;
   if (LISTING.test(outermost)) return lines[0]?.match(NEW_NAME) ?? [];
   // A destructuring or a second declaration on the line defines more than its first name.
   if (/^\S+ [{[]|, exports\./.test(outermost)) return undefined;

@@ -30,14 +30,23 @@ export function unreadableWrapperNotes(
 ): Map<string, Note> {
   const hasTransactions = onceByKey((entry: string) => filesBehind(entry).some(mentionsTransactions));
 
-  function unreadableFor(specifier: string, { file, root }: Place): UnreadableFile | undefined {
+  const searched = new Set<string>();
+
+  /** Also looks into the wrappers that a wrapper imports. */
+  function unreadableFor(specifier: string, file: string, root: string): UnreadableFile | undefined {
     const target = resolveSpecifier(specifier, file, root);
     // A package such as a compression codec depends on a client too, but hides no transaction.
     if (target.kind === 'package' && target.entry !== undefined)
       return hasTransactions(target.entry) ? unreadableBehind(target.entry) : undefined;
-    if (target.kind !== 'file' || isOwnPath(target.file, root)) return undefined;
+    if (target.kind !== 'file' || isOwnPath(target.file, root) || searched.has(target.file)) return undefined;
+    searched.add(target.file);
     const needed = unloaded.find((one) => installedPackageOf(one) === installedPackageOf(target.file));
-    return needed === undefined ? undefined : { file: needed, obstacle: obstacleIn(needed) ?? 'unparsable' };
+    if (needed !== undefined) return { file: needed, obstacle: obstacleIn(needed) ?? 'unparsable' };
+    return filesBehind(target.file).flatMap((inner) =>
+      scanFile(inner).imports.flatMap(
+        (one) => (splitSpecifier(one.specifier) && unreadableFor(one.specifier, inner, root)) ?? [],
+      ),
+    )[0];
   }
 
   const notes = new Map<string, Note>();
@@ -45,8 +54,8 @@ export function unreadableWrapperNotes(
     for (const { specifier } of scanFile(place.file).imports) {
       const name = splitSpecifier(specifier)?.name;
       if (name === undefined || notes.has(name)) continue;
-      const { file, source } = place;
-      const unreadable = unreadableFor(specifier, place);
+      const { file, root, source } = place;
+      const unreadable = unreadableFor(specifier, file, root);
       if (
         !unreadable ||
         findWrapper(settingsOf(source.config.settings[SETTINGS_KEY]), specifier, file, contextOf(source).cwd)

@@ -22,7 +22,14 @@ const metadataIn = (list: readonly Node[], key: string): Node | undefined =>
   list.map((one) => argumentsOf(one, '__metadata')).find(([name]) => stringOf(name) === key)?.[1];
 
 /** Declares the class of an injected field or parameter. */
-function annotate(target: Node | undefined, typeName: Node | undefined): void {
+function annotate(target: Node | undefined, recorded: Node | undefined): void {
+  // For a class that it cannot resolve, tsc writes `typeof (_a = typeof Bus !== "undefined" && Bus) === "function" ? _a : Object`.
+  let typeName = recorded;
+  if (recorded?.type === T.ConditionalExpression)
+    rewrite(recorded.test, (one) => {
+      if (one.type === T.LogicalExpression) typeName = one.right;
+      return undefined;
+    });
   if (!target || typeName?.type !== T.Identifier) return;
   const typeAnnotation = nodeAt(typeName, T.TSTypeReference, { typeName });
   Object.assign(target, { typeAnnotation: nodeAt(typeName, T.TSTypeAnnotation, { typeAnnotation }) });

@@ -5,6 +5,7 @@ import {
   below,
   builtByEsbuild,
   builtByTsc,
+  compiledByTsc,
   projectWith,
   RESEND,
   RESENDING,
@@ -78,9 +79,44 @@ describe('the callers of a wrapper are checked', () => {
   it.each<Parameters<typeof builtByEsbuild>[0]>([
     { target: 'es2016', keepNames: true, tsconfigRaw: { compilerOptions: LEGACY } },
     { target: 'es2022' },
+    // A dynamic import makes esbuild wrap each module in a function.
+    {
+      entryPoints: [],
+      entryNames: 'index',
+      stdin: {
+        contents: "export * from './index'; export const load = () => import('./index');",
+        resolveDir: '.',
+      },
+    },
     { target: 'es2019', bundle: false, entryPoints: ['*.ts'] },
     { target: 'es2016', format: 'esm', splitting: true, entryPoints: ['*.ts'] },
   ])('when esbuild has built it with %j', (options) => {
     expect(reportsIn(projectWith(builtByEsbuild(options), files))).toEqual(expected);
   });
+});
+
+it('follows the decorators and the injected classes of a compiled service', () => {
+  const service = `import { Injectable } from '@nestjs/common';
+  import { Writer } from './writer';
+  function Transactional(target, key, descriptor) {
+    const method = descriptor.value;
+    descriptor.value = async function (value) {
+      await this.writer.start();
+      await method.call(this, value);
+      await this.writer.finish();
+    };
+  }
+  @Injectable()
+  export class Service {
+    constructor(private writer: Writer) {}
+    @Transactional
+    async publish(value) { await this.writer.write(value); }
+  }`;
+  const wrapper = { ...builtByTsc(LEGACY), 'dist/index.js': compiledByTsc(service, LEGACY) };
+  const text = `import type { Service } from '@acme/kafka';
+  export const publish = (service: Service, value) => service.publish(value).catch(() => {});`;
+
+  expect(projectWith(wrapper, { 'app.ts': text }).lint('app.ts')).toEqual([
+    'require-application-recoverable-path',
+  ]);
 });

@@ -243,6 +243,16 @@ describe('a wrapper that cannot be read', () => {
     ).toMatchObject({ code: 0, notes: [] });
   });
 
+  it('gets a note behind another wrapper', async () => {
+    const outer = { 'package.json': JSON.stringify(MANIFEST), 'index.js': "export * from 'inner';" };
+    const { root } = projectWith(outer, {
+      ...APP,
+      ...below('node_modules/inner', builtByEsbuild({ minify: true })),
+    });
+
+    expect((await checked(root)).notes[0]?.message).toContain('inner/dist/index.js is minified');
+  });
+
   it('gets no note if it has no transactions', async () => {
     const { root } = projectWith({ ...BUILT, 'dist/index.js': ';if(a)b()'.repeat(200) }, APP);
 
