@@ -13,6 +13,7 @@ import {
   decorationsIn,
   exportedTypesIn,
   compiledExportsIn,
+  withoutEvidentComments,
 } from './scan.js';
 
 /** A dependency that is larger than this is not even scanned. */
@@ -30,9 +31,10 @@ interface Scan extends ScannedImports {
 }
 
 function scanText(text: string, file: string): Scan {
-  const code = withoutComments(text);
+  const isInstalled = installedPackageOf(file) !== undefined;
+  const code = isInstalled ? withoutEvidentComments(text) : withoutComments(text);
   return {
-    ...importsIn(text, installedPackageOf(file) !== undefined),
+    ...importsIn(isInstalled ? code : text, isInstalled),
     spelling: spellingOf(code),
     runner: runnerIn(text, file)?.client,
     exportedTypes: exportedTypesIn(code),
@@ -55,7 +57,9 @@ export const scanFile = perEpoch((file): Scan => {
 
 /** A text that has the name of each export that a file gives itself. */
 export const declaredExportsOf = perEpoch((file): string => {
-  const code = withoutComments(readSource(file, MAX_SCANNED_BYTES) ?? '');
-  const compiled = installedPackageOf(file) === undefined ? '' : compiledExportsIn(code);
+  const text = readSource(file, MAX_SCANNED_BYTES) ?? '';
+  const isInstalled = installedPackageOf(file) !== undefined;
+  const code = isInstalled ? withoutEvidentComments(text) : withoutComments(text);
+  const compiled = isInstalled ? compiledExportsIn(code) : '';
   return [declaredExportsIn(code), compiled, ...scanFile(file).renamed].join(' ').trim();
 });

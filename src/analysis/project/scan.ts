@@ -5,6 +5,8 @@ import { tokensOf } from './tokens.js';
 /** Comments that start a line. Telling others from strings and regular expressions takes the lexer, which is too slow for every file. */
 const COMMENT = /^[ \t]*(?:\/\/.*|\/\*(?=[*\s])[^]*?\*\/)/gm;
 
+const JSDOC = /^[ \t]*\/\*\*.*(?:\r?\n[ \t]*\*.*)*$/;
+
 /** The first sign of a template in a comment. The backtick that ends a template is not followed by a word, a quote or a brace. */
 const TEMPLATE_SIGN = /\\`|\$\{|`(?<opens>[\w$@#{'"`])?/;
 
@@ -45,6 +47,12 @@ export function withoutComments(text: string): string {
     return isCode || hasTypeTag(comment) ? comment : '';
   });
 }
+
+/** The same without the lexer, for an installed file, which may be a large bundle. A comment that may hide code stays, unless it is JSDoc. */
+export const withoutEvidentComments = (text: string): string =>
+  text.replace(COMMENT, (comment: string, start: number) =>
+    hasTypeTag(comment) || (!JSDOC.test(comment) && mayLeaveLiteral(comment, text, start)) ? comment : '',
+  );
 
 /** The parts of its `export` statements that have the names which a file itself declares. */
 export const declaredExportsIn = (code: string): string => copyOf(code.match(EXPORT)?.join(' ') ?? '');

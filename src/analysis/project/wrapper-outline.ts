@@ -3,7 +3,7 @@
  * functions around a line are the less indented lines above it. The estimate may have too many names; selection/reach.ts has the exact ones.
  */
 import { readSource } from './file-system.js';
-import { occurrencesOf, withoutComments } from './scan.js';
+import { occurrencesOf, withoutEvidentComments } from './scan.js';
 
 const CLIENT_METHODS = ['transaction', 'beginTransaction', 'sendOffsets', 'sendOffsetsToTransaction'];
 
@@ -65,7 +65,7 @@ function isInProse(code: string, offset: number): boolean {
 /** Code that uses none of these names begins no transaction through `files`. Undefined if that cannot be told from names. */
 export function transactingNamesIn(files: readonly string[]): string[] | undefined {
   if (files.some((file) => !file.endsWith('js'))) return undefined;
-  const code = files.map((file) => `${withoutComments(readSource(file) ?? '')}\n`).join('');
+  const code = files.map((file) => `${withoutEvidentComments(readSource(file) ?? '')}\n`).join('');
   const names = new Set(CLIENT_METHODS);
   for (const name of names)
     for (const at of occurrencesOf(code, name)) {
