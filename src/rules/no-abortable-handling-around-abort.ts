@@ -54,7 +54,7 @@ export const noAbortableHandlingAroundAbort = createRule({
     sharedLoop: {
       problem:
         'This repeats {{call}} if its error passes the check for abortable errors {{at}}, but aborting again cannot repair a failed abort (KIP-1050).',
-      help: "Keep the abort's error out of that check, and {{recover}} if the abort fails.",
+      help: "Keep the abort's error out of that check, and {{recover}} {{when}}.",
     },
     again: {
       problem: 'This repeats {{call}} even after {{error}}.',

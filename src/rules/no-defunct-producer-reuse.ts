@@ -1,5 +1,5 @@
 import { createRule } from './create-rule.js';
-import { restartAdvice, wordsOf } from './wording.js';
+import { ownedProducerAdvice, restartAdvice, wordsOf } from './wording.js';
 
 const MESSAGE_IDS = {
   reused: 'reused',
@@ -70,7 +70,8 @@ export const noDefunctProducerReuse = createRule({
     data: {
       replace: finding.isInConsumer
         ? restartAdvice(finding)
-        : 'Discard it and let the next transaction create a new producer, or exit with a failure.',
+        : (ownedProducerAdvice(finding) ??
+          'Discard it and let the next transaction create a new producer, or exit with a failure.'),
       // The message of a remote finding already ends with a place in that file.
       ...(finding.remote && finding.detail === 'next-call' && { call: wordsOf(finding).method }),
     },

@@ -5,7 +5,7 @@ import { isFunction } from '../support/syntax/node-kinds.js';
 import { SKIPPED_RECOVERY } from '../taxonomy/index.js';
 import { createRule } from './create-rule.js';
 import { WHOLE_HANDLER_MESSAGES } from './whole-handler-messages.js';
-import { restartAdvice } from './wording.js';
+import { restartAdvice, ownedProducerAdvice } from './wording.js';
 
 const [CATEGORY] = SKIPPED_RECOVERY.categories;
 
@@ -29,6 +29,8 @@ function adviceFor(finding: Finding, isForUnknownErrors: boolean): string {
   const { isInConsumer, recreatesProducer, endsScript } = finding;
   if (isInConsumer) return restartAdvice(finding);
   if (endsScript) return 'Exit with a failure, for example with `process.exit(1)`.';
+  const owned = ownedProducerAdvice(finding);
+  if (owned) return owned;
   const recreate = isForUnknownErrors ? 'After an unknown error, recreate' : 'Recreate';
   // What an error-first callback throws is an uncaught exception.
   const passOn =

@@ -80,7 +80,7 @@ describe('one test for the errors of a commit and an abort', () => {
   it('names the test, and offers no fix, because the commit needs it', () => {
     expect(textsOf(lastError('while'), 'recommended')).toMatchInlineSnapshot(`
       [
-        "This repeats \`abort()\` (line 5) if its error passes the check for abortable errors on line 5, but aborting again cannot repair a failed abort (KIP-1050). Keep the abort's error out of that check, and recreate the producer if the abort fails.",
+        "This repeats \`abort()\` (line 5) if its error passes the check for abortable errors on line 5, but aborting again cannot repair a failed abort (KIP-1050). Keep the abort's error out of that check, and recreate the producer if the abort has failed.",
       ]
     `);
     expect(fixesOf(lastError('while'))).toEqual([]);

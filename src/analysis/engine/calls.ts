@@ -16,11 +16,12 @@ import { passesDependency } from './dependencies.js';
 import { errorsIn } from './error-flow.js';
 import { isUnderContract } from './imported-calls.js';
 import { nameOf } from './keys.js';
-import { endPath } from './limits.js';
+import { endPath, ignoresTypeErrorAt } from './limits.js';
 import { applySurfaceSetting, callLogger, isFormatting, writtenPath } from './logger-calls.js';
 import type { Invocation, Machine, Model } from './machine.js';
 import { afterNext } from './middleware.js';
 import { load, outcomesOf, resolveObject } from './objects.js';
+import { callPackage, entersPackage } from './package-calls.js';
 import { isClassified } from './results.js';
 import { memberName } from './shapes.js';
 import { hasWrites } from './skipped-effects.js';
@@ -141,8 +142,12 @@ function pathOfTerm(term: Value | undefined): readonly string[] {
 
 export function callValue(m: Machine, callee: Value, call: Invocation): Outcome[] {
   switch (callee.kind) {
-    case 'closure':
-      return call.isNew ? construct(m, callee, call) : callClosure(m, callee, call);
+    case 'closure': {
+      const execute = call.isNew ? construct : callClosure;
+      return entersPackage(m, callee, call)
+        ? callPackage(m, callee, call, (one) => execute(m, callee, one))
+        : execute(m, callee, call);
+    }
     case 'bound':
       return callValue(m, callee.target, {
         ...call,
@@ -211,7 +216,10 @@ export function callMethod(m: Machine, given: Value, original: Invocation): Outc
     : original.receiver;
   const written = isErrorLookUp || isDispatch ? m.force(original.state, table) : table;
   const receiver = resolveObject(m, original.state, written);
-  if (isNullish(receiver)) return endPath(m, original, 'nullish');
+  if (isNullish(receiver))
+    return ignoresTypeErrorAt(m, original.site)
+      ? callUnknown(m, m.values.field(receiver, name), original, true)
+      : endPath(m, original, 'nullish');
   const call = receiver === original.receiver ? original : { ...original, receiver };
   const model = builtInMethod(m, call, name);
   if (model) {

@@ -7,7 +7,7 @@ import { scanFile } from './file-scan.js';
 import { entriesIn, readSource } from './file-system.js';
 import { isIgnored, listsAbove, listsFor, type IgnoreList } from './ignore-lists.js';
 import { dependenciesIn, manifestIn, packageFolderOf } from './manifest.js';
-import { hasClientDependency } from './packages.js';
+import { hasClientDependency, isOwnPath } from './packages.js';
 import { resolveSpecifier } from './resolver.js';
 import { mayHaveErrorHandler } from './scan.js';
 import { importedFiles, isBarrel, providersFor } from './source-files.js';
@@ -53,27 +53,38 @@ interface PackageIndex {
   /** The files that call Fastify's `decorate`, by the name that they attach. */
   readonly decorators: ReadonlyMap<string, readonly string[]>;
   readonly files: readonly string[];
+  /** All of its sources if one of them imports an installed wrapper, or else none. */
+  readonly withWrappers: readonly string[];
 }
 
 const indexOfFolder = perProject((folder, root): PackageIndex => {
   const [byStem, decorators] = [new Map<string, string[]>(), new Map<string, string[]>()];
   const files = sourcesOf(folder, root);
   const isComplete = files.length <= MAX_INDEXED_FILES;
+  const imported = new Set<string>();
   for (const file of isComplete ? files : []) {
     const { imports, decorations } = scanFile(file);
     // An alias need not resemble the file that it names.
     const paths = imports.map(({ specifier }) => {
       const target = specifier.startsWith('.') ? undefined : resolveSpecifier(specifier, file, root);
+      if (target?.kind === 'file') imported.add(target.file);
       return target?.kind === 'file' ? target.file : specifier;
     });
     for (const stem of new Set(paths.map(stemOf)))
       if (!byStem.get(stem)?.push(file)) byStem.set(stem, [file]);
     for (const name of decorations) if (!decorators.get(name)?.push(file)) decorators.set(name, [file]);
   }
-  return { byStem, isComplete, decorators, files: isComplete ? files : [] };
+  const withWrappers = [...imported].some((file) => !isOwnPath(file, root)) ? files : [];
+  return { byStem, isComplete, decorators, withWrappers, files: isComplete ? files : [] };
 });
 
-const NO_INDEX: PackageIndex = { byStem: new Map(), isComplete: false, decorators: new Map(), files: [] };
+const NO_INDEX: PackageIndex = {
+  byStem: new Map(),
+  isComplete: false,
+  decorators: new Map(),
+  withWrappers: [],
+  files: [],
+};
 
 /** The analysis indexes only the packages that depend on a client. */
 const indexAround = perProject((folder, root) => {
@@ -92,6 +103,9 @@ const errorHandlerFilesIn = oncePer(({ files }: PackageIndex): readonly string[]
 /** The sources of a file's package that may have a server's error handler. */
 export const errorHandlerFilesNear = (file: string, root: string): readonly string[] =>
   errorHandlerFilesIn(indexAround(dirname(file), root));
+
+export const sourcesWithWrappers = (folder: string, root: string): readonly string[] =>
+  indexAround(folder, root).withWrappers;
 
 function directImportersOf(
   file: string,

@@ -5,13 +5,15 @@ import type { Import, IrModule, Location, Writer } from '../ir/instructions.js';
 import { instructionsOf } from '../ir/uses.js';
 import { reachableFrom } from '../../support/work-list.js';
 import { scanFile } from './file-scan.js';
-import { MAX_FILE_BYTES, readSource, versionOf } from './file-system.js';
+import { isFile, MAX_FILE_BYTES, readSource, versionOf } from './file-system.js';
 import type { ScannedImport } from './import-scan.js';
+import { isInstalledFor } from './installed-paths.js';
+import { isInstalledDeclaration, scriptBeside } from './installed-wrappers.js';
 import { errorHandlerFilesNear, importersOf } from './package-index.js';
 import { loadModule, type Parser } from './parse.js';
 import { resolveByName, resolveSpecifier, type Target } from './resolver.js';
 import { mentions } from './scan.js';
-import { filesExporting, providersOf } from './source-files.js';
+import { filesDeclaringType, filesExporting, providersOf } from './source-files.js';
 
 /** The most dependencies that the analysis of one file loads. */
 export const MAX_FILES = 500;
@@ -26,7 +28,7 @@ export interface FileLimit {
   readonly file: string;
 }
 
-interface Export {
+export interface Export {
   readonly module: IrModule;
   readonly binding: string | Import;
 }
@@ -78,6 +80,10 @@ export class ProjectModules {
     return [...this.#modules.keys()];
   }
 
+  isInstalled(file: string): boolean {
+    return isInstalledFor(this.linted.file, file);
+  }
+
   moduleOf(file: string): IrModule | undefined {
     return this.#modules.get(file);
   }
@@ -103,7 +109,8 @@ export class ProjectModules {
         : (versionOf(file)?.size ?? 0) > MAX_FILE_BYTES
           ? 'size'
           : undefined;
-    if (kind) this.limits.push({ kind, file });
+    // The project cannot split an installed file. `check` has a note for it.
+    if (kind === 'files' || (kind && !this.isInstalled(file))) this.limits.push({ kind, file });
     const module = kind ? undefined : loadModule(file, this.parser);
     this.#modules.set(file, module);
     return module;
@@ -126,6 +133,18 @@ export class ProjectModules {
       if (module && binding !== undefined) return { module, binding };
     }
     return name === 'default' ? undefined : this.#findInPackage(file, name);
+  }
+
+  /** A type that an installed package exports only from its declaration files. */
+  findDeclaredType(file: string, name: string): Export | undefined {
+    const declaring = this.root === undefined ? [] : filesDeclaringType(file, name, this.root);
+    return declaring.map((one) => this.findExport(one, name)).find((found) => found !== undefined);
+  }
+
+  /** The class that an installed declaration file describes, in the script beside it. */
+  findDeclaredClass(declarations: string, name: string): Export | undefined {
+    const script = scriptBeside(declarations);
+    return isFile(script) ? this.findExport(script, name) : undefined;
   }
 
   /** The CommonJS file from which `export *` may take a name. */
@@ -186,7 +205,8 @@ export class ProjectModules {
 
   /** The client of an imported transaction runner. */
   runnerClientOf(file: string): ClientId | undefined {
-    return file === this.linted.file ? undefined : scanFile(file).runner;
+    if (file === this.linted.file) return undefined;
+    return scanFile(isInstalledDeclaration(file) ? scriptBeside(file) : file).runner;
   }
 
   propertyWriters(name: string): readonly Writer[] {

@@ -5,11 +5,14 @@ import { tokensOf } from './tokens.js';
 /** Comments that start a line. Telling others from strings and regular expressions takes the lexer, which is too slow for every file. */
 const COMMENT = /^[ \t]*(?:\/\/.*|\/\*(?=[*\s])[^]*?\*\/)/gm;
 
+const JSDOC = /^[ \t]*\/\*\*.*(?:\r?\n[ \t]*\*.*)*$/;
+
 /** The first sign of a template in a comment. The backtick that ends a template is not followed by a word, a quote or a brace. */
 const TEMPLATE_SIGN = /\\`|\$\{|`(?<opens>[\w$@#{'"`])?/;
 
 const EXPORT =
   /\bexport\s*(?:(?:type|const|let|var)\s*)?\{[^{}]*\}(?!\s*from\b)|\bexport\s(?!\s*(?:type\s*)?[{*])[^\n(;'"]{1,200}|\bexport\s*(?:type\s*)?\*\s*as\s+[\w$]+/g;
+const COMPILED_EXPORT = /\bexports(?:\.|, ["'])[\w$]+|^__export\([^}]*/gm;
 const TYPE_DECLARATION =
   /\b(?:interface|type|abstract class) ([\w$]+)(?=\s*(?:[<={]|extends\b|implements\b))/g;
 const DECORATION = /\.decorate(?:Request)?(?:<[^(]*>)?\(\s*['"`]([\w$]+)|\bapp\.locals\.([\w$]+) = /g;
@@ -45,8 +48,18 @@ export function withoutComments(text: string): string {
   });
 }
 
+/** The same without the lexer, for an installed file, which may be a large bundle. A comment that may hide code stays, unless it is JSDoc. */
+export const withoutEvidentComments = (text: string): string =>
+  text.replace(COMMENT, (comment: string, start: number) =>
+    hasTypeTag(comment) || (!JSDOC.test(comment) && mayLeaveLiteral(comment, text, start)) ? comment : '',
+  );
+
 /** The parts of its `export` statements that have the names which a file itself declares. */
 export const declaredExportsIn = (code: string): string => copyOf(code.match(EXPORT)?.join(' ') ?? '');
+
+/** The same for the CommonJS that a compiler has made from those statements. */
+export const compiledExportsIn = (code: string): string =>
+  copyOf(code.match(COMPILED_EXPORT)?.join(' ') ?? '');
 
 /** The interfaces, types and abstract classes that a text exports, where it declares them or later as in `export type { Bus }`. */
 export function exportedTypesIn(code: string): string[] {
@@ -70,7 +83,7 @@ const ERROR_HANDLER =
 export const mayHaveErrorHandler = (code: string): boolean => ERROR_HANDLER.test(code);
 
 /** The offsets at which a text has a name as a word. */
-function* occurrencesOf(text: string, name: string): Generator<number> {
+export function* occurrencesOf(text: string, name: string): Generator<number> {
   for (let at = text.indexOf(name); at >= 0 && name !== ''; at = text.indexOf(name, at + name.length))
     if (!/[\w$]/.test(text.charAt(at - 1) + text.charAt(at + name.length))) yield at;
 }
