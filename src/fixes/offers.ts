@@ -41,7 +41,7 @@ import { outdatesComment } from './preconditions/comments.js';
 import { safetyOfDeadBranch } from './preconditions/dead-branches.js';
 import { propagationFrom } from './preconditions/rejection.js';
 import { isImportedFile, compileTargetOf } from './target.js';
-import { CORRUPTS_OUTPUT } from './verification/compare-findings.js';
+import { hasTrait } from './kind-traits.js';
 import { reparsed } from './verification/reparsed.js';
 import { bareVerdict, expectedCost, verify, type Verdict } from './verification/verify.js';
 
@@ -134,18 +134,6 @@ function verdictOn(
   return verdict;
 }
 
-/** The findings whose fixes alter which errors leave a function. */
-const ALTERS_ERRORS: readonly Finding['kind'][] = [
-  'abort-after-commit',
-  'abort-loop',
-  'commit-after-failed-send',
-  'floating',
-  'missing-rewind',
-  'resend',
-  'swallowed',
-  'unguarded-abort',
-];
-
 /** Adds to a candidate what the analysis of the changed text would not show: its effect on comments, declarations and callers. */
 function optionOf<Ids extends string>(candidate: Candidate<Ids>, of: FixContext): Option<Ids> {
   const { change, raisesAt, autofix, applicability: own = SAFE } = candidate;
@@ -157,7 +145,7 @@ function optionOf<Ids extends string>(candidate: Candidate<Ids>, of: FixContext)
     autofix !== undefined &&
     meetsConditions(of, autofix) &&
     isSafeDeletion(of, [...change, ...cleanUp], deadCode);
-  const altersErrors = ALTERS_ERRORS.includes(of.finding.kind) && autofix?.is !== 'remove-branch';
+  const altersErrors = hasTrait(of.finding.kind, 'alters-errors') && autofix?.is !== 'remove-branch';
   const applicability = weakest(
     own,
     outdatesComment(of.sourceCode, change) ? OUTDATES_COMMENT : SAFE,
@@ -238,7 +226,7 @@ function offerAmong<Ids extends string>(
     const verdict = applicability.tier === 'none' ? undefined : verdictOn([option], of.analysis, context);
     const newKinds = [...(verdict?.newKinds ?? [])];
     const messages = newKinds.map((kind) => followUps[kind]);
-    const mayUncover = option.removesCrash && !newKinds.some((kind) => CORRUPTS_OUTPUT.includes(kind));
+    const mayUncover = option.removesCrash && !newKinds.some((kind) => hasTrait(kind, 'corrupts-output'));
     const found = weakest(
       applicability,
       verdict?.applicability ?? TOO_COSTLY,
@@ -272,22 +260,13 @@ function recoveryLeftBy(
   verdict?: Verdict,
 ): Applicability {
   const { kind, call, isInConsumer } = of.finding;
-  if (hasReason(found, KEPT_PRODUCER, STAYS_UP) || !HANDLER_FIXES.includes(kind)) return SAFE;
+  if (hasReason(found, KEPT_PRODUCER, STAYS_UP) || !hasTrait(kind, 'changes-handler')) return SAFE;
   const [start, end] = (
     kind === 'swallowed' && resolves.length === 1 ? call : (enclosingFunction(call) ?? call)
   ).range;
   if (!verdict?.unrecovered.some((at) => start <= at && at < end)) return SAFE;
   return isInConsumer ? STILL_CONSUMING : STILL_BROKEN;
 }
-
-/** The findings whose fixes change how a handler deals with a failure. */
-const HANDLER_FIXES: readonly Finding['kind'][] = [
-  'abort-after-commit',
-  'commit-after-failed-send',
-  'left-open',
-  'missing-rewind',
-  'swallowed',
-];
 
 /** Splits changes into batches that ESLint can apply in one pass: within a batch no two of them touch. */
 function disjointBatches<Item extends { readonly change: Change }>(items: readonly Item[]): Item[][] {

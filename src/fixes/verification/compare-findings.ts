@@ -5,9 +5,6 @@ import { oncePer } from '../../support/memoize.js';
 import type { FindingKind } from '../../analysis/checks/finding-kind.js';
 import type { ChangedText, ToOld } from '../editing/change.js';
 
-/** The mistakes that duplicate or lose records. They are worse than a crash, so no fix may make one reachable. */
-export const CORRUPTS_OUTPUT: readonly FindingKind[] = ['resend', 'replay', 'commit-after-failed-send'];
-
 interface Comparison {
   /** The findings that the change is for are gone. */
   readonly isResolved: boolean;

@@ -1,6 +1,5 @@
 /* If a fix removes the last report about a broken producer that the program keeps, it becomes an editor fix that says so. */
 import type { Analysis, EntryPoint, Finding } from '../../analysis/result.js';
-import type { FindingKind } from '../../analysis/checks/finding-kind.js';
 import { breaksOnFailedEnd } from '../../clients/possible-clients.js';
 import { contains, enclosingClass } from '../../support/syntax/enclosing.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
@@ -8,26 +7,12 @@ import { lastNameOf } from '../../support/syntax/static-name.js';
 import { someNode } from '../../support/syntax/walk.js';
 import { KEPT_PRODUCER, SAFE, type Applicability } from '../applicability.js';
 import type { Source } from '../candidate.js';
+import { hasTrait, type Trait } from '../kind-traits.js';
 import { isConsumerCallback } from '../preconditions/consumers.js';
 import { breakagesOf, type Breakage } from './recovery.js';
 
-/** The findings about a commit whose failure the program does not recover from. */
-const ABOUT_COMMIT: readonly FindingKind[] = ['abort-after-commit', 'swallowed'];
-
-/** The findings that cannot be corrected without deciding how to replace a broken producer. */
-const ABOUT_RECOVERY: readonly FindingKind[] = [
-  ...ABOUT_COMMIT,
-  'abort-loop',
-  'commit-after-failed-send',
-  'defunct-reuse',
-  'futile-retry',
-  'missing-rewind',
-  'replay',
-  'resend',
-];
-
-const hasKind = (findings: readonly Finding[], kinds: readonly FindingKind[]): boolean =>
-  findings.some(({ kind }) => kinds.includes(kind));
+const someHas = (findings: readonly Finding[], trait: Trait): boolean =>
+  findings.some(({ kind }) => hasTrait(kind, trait));
 
 /** After any failed commit such a producer refuses every transaction. */
 const keepsStuckProducer = ({ outcomes }: EntryPoint): boolean =>
@@ -57,7 +42,7 @@ export function safetyOfKeptProducer(
   after: Analysis,
   source: Source,
 ): Applicability {
-  if (!hasKind(resolved, ABOUT_RECOVERY) || hasKind(after.allFindings, ABOUT_RECOVERY)) return SAFE;
+  if (!someHas(resolved, 'needs-recovery') || someHas(after.allFindings, 'needs-recovery')) return SAFE;
   const consumers = after.entryPoints.filter(({ node }) => isConsumerCallback(source, node));
   const isResolved = ({ operation, rows }: Breakage): boolean =>
     resolved.some((one) => one.operation === operation && [...one.rows].some((row) => rows.includes(row)));
@@ -66,5 +51,5 @@ export function safetyOfKeptProducer(
   const isKept = after.entryPoints.some(
     (entry) => keepsStuckProducer(entry) && !belongsToCaller(entry, after, source),
   );
-  return isKept && hasKind(resolved, ABOUT_COMMIT) ? KEPT_PRODUCER : SAFE;
+  return isKept && someHas(resolved, 'about-commit') ? KEPT_PRODUCER : SAFE;
 }

@@ -8,6 +8,7 @@ import { oncePer } from '../../support/memoize.js';
 import type { FindingKind } from '../../analysis/checks/finding-kind.js';
 import { reachableFrom } from '../../support/work-list.js';
 import type { Proposal, Source } from '../candidate.js';
+import { hasTrait } from '../kind-traits.js';
 
 /** The part of a file that is analysed again. */
 export interface Scope {
@@ -16,15 +17,9 @@ export interface Scope {
   readonly skipped: ReadonlySet<number>;
 }
 
-/** These findings combine what several entry points do. */
-const WHOLE_FILE: ReadonlySet<FindingKind> = new Set(['auto-commit', 'invalid-producer']);
-
-/** These findings are dropped if another entry point makes the test true, handles the error or ends the transaction. */
-const EXCUSABLE: readonly FindingKind[] = ['dead-test', 'abortable-test', 'swallowed', 'left-open'];
-
 /** Whether some findings may be new only because the entry point that excuses them was skipped. */
 export const mayExcuse = ({ skipped }: Scope, newKinds: ReadonlySet<FindingKind>): boolean =>
-  skipped.size > 0 && EXCUSABLE.some((kind) => newKinds.has(kind));
+  skipped.size > 0 && [...newKinds].some((kind) => hasTrait(kind, 'excusable'));
 
 export const wholeFile = ({ entryPoints }: Analysis): Scope => ({ entryPoints, skipped: new Set() });
 
@@ -55,7 +50,7 @@ export function concernedBy(
   analysis: Analysis,
   source: Source,
 ): ReadonlySet<EntryPoint> | undefined {
-  if (!analysis.complete || resolves.some(({ kind }) => WHOLE_FILE.has(kind))) return undefined;
+  if (!analysis.complete || resolves.some(({ kind }) => hasTrait(kind, 'whole-file'))) return undefined;
   const { running, registering, startingAt, innermost, testing } = indexOf(analysis);
   const changed = [...resolves.map(({ node }) => node), ...change].map(({ range: [start, end] }) => {
     let fn = innermost(source.getNodeByRangeIndex(start) ?? undefined);

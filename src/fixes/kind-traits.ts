@@ -1,0 +1,49 @@
+/* What the verification of a fix must know about each kind of finding. */
+import type { FindingKind } from '../analysis/checks/finding-kind.js';
+
+export type Trait =
+  /** Its fix changes which errors leave a function. */
+  | 'alters-errors'
+  /** Its fix changes how a handler deals with a failure. */
+  | 'changes-handler'
+  /** It duplicates or loses records. That is worse than a crash, so no fix may make it reachable. */
+  | 'corrupts-output'
+  /** It can be about a failed commit from which the program does not recover. */
+  | 'about-commit'
+  /** It cannot be corrected without deciding how to replace a broken producer. */
+  | 'needs-recovery'
+  /** It combines what several entry points do, so all of them are analysed again. */
+  | 'whole-file'
+  /** It is dropped if another entry point makes the test true, handles the error or ends the transaction. */
+  | 'excusable';
+
+const TRAITS: Readonly<Record<FindingKind, readonly Trait[]>> = {
+  resend: ['alters-errors', 'corrupts-output', 'needs-recovery'],
+  'abortable-test': ['excusable'],
+  'abort-loop': ['alters-errors', 'needs-recovery'],
+  swallowed: ['alters-errors', 'changes-handler', 'about-commit', 'needs-recovery', 'excusable'],
+  'abort-after-commit': ['alters-errors', 'changes-handler', 'about-commit', 'needs-recovery'],
+  replay: ['corrupts-output', 'needs-recovery'],
+  'commit-after-failed-send': ['alters-errors', 'changes-handler', 'corrupts-output', 'needs-recovery'],
+  'left-open': ['changes-handler', 'excusable'],
+  'futile-retry': ['needs-recovery'],
+  'defunct-reuse': ['needs-recovery'],
+  floating: ['alters-errors'],
+  outside: [],
+  'unguarded-abort': ['alters-errors'],
+  'dead-test': ['excusable'],
+  'invalid-call': [],
+  'invalid-producer': ['whole-file'],
+  'raw-offset': [],
+  'missing-rewind': ['alters-errors', 'changes-handler', 'needs-recovery'],
+  'early-resolve': [],
+  'start-position': [],
+  'missing-offsets': [],
+  'unfinished-batch': [],
+  concurrent: [],
+  'parallel-sends': [],
+  'invalid-order': [],
+  'auto-commit': ['whole-file'],
+};
+
+export const hasTrait = (kind: FindingKind, trait: Trait): boolean => TRAITS[kind].includes(trait);
