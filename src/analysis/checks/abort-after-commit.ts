@@ -1,6 +1,14 @@
 /*
+ * Rule: no-abort-after-commit
+ *
  * Reports an abort after a commit that has succeeded or is in doubt. It is not reported if every path then rethrows the error
  * and closes or replaces the producer.
+ *
+ * Reported:
+ *   try { await tx.send(record); await tx.commit(); } catch (error) { await tx.abort(); throw error; }
+ * Accepted:
+ *   try { await tx.send(record); } catch (error) { await tx.abort().catch(console.error); throw error; }
+ *   await tx.commit();
  */
 import type { ErrorRecord } from '../domain/errors.js';
 import { inDoubtVariants } from '../kafka/effects.js';

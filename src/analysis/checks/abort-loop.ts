@@ -1,6 +1,13 @@
 /*
+ * Rule: no-abortable-handling-around-abort
+ *
  * Reports an abort that is retried after an error from which it cannot resume. A second abort elsewhere that only cleans up is
  * allowed.
+ *
+ * Reported:
+ *   await tx.abort().catch(() => tx.abort());
+ * Accepted:
+ *   await tx.abort().catch(() => process.exit(1));
  */
 import { Reason } from '../domain/doubts.js';
 import type { ErrorRecord, Fault } from '../domain/errors.js';

@@ -1,6 +1,13 @@
 /*
+ * Rule: no-consumer-auto-commit
+ *
  * Reports a consumer that has auto-commit on although its offsets are sent in a transaction. Reports nothing unless all of its
  * settings are known.
+ *
+ * Reported:
+ *   await consumer.run({ eachMessage: transactWithOffsets });
+ * Accepted:
+ *   await consumer.run({ eachMessage: transactWithOffsets, autoCommit: false });
  */
 import type { ClientId } from '../../clients/index.js';
 import { reachable } from '../domain/reachability.js';

@@ -1,4 +1,15 @@
-/* A transaction is committed although one of its sends, or its offsets, failed. */
+/*
+ * Rule: no-commit-after-failed-send
+ *
+ * A transaction is committed although one of its sends, or its offsets, failed.
+ *
+ * Reported:
+ *   await tx.send(record).catch(console.error);
+ *   await tx.commit();
+ * Accepted:
+ *   await tx.send(record).catch(() => process.exit(1));
+ *   await tx.commit();
+ */
 import { Reason } from '../domain/doubts.js';
 import { has, Status, type Fault } from '../domain/errors.js';
 import { maskOf } from '../domain/variants.js';

@@ -1,4 +1,13 @@
-/* Reports a producer that is used for other records, or returned to a pool, after an error has made it unusable. */
+/*
+ * Rule: no-defunct-producer-reuse
+ *
+ * Reports a producer that is used for other records, or returned to a pool, after an error has made it unusable.
+ *
+ * Reported:
+ *   await transact(record).catch(() => transact(deadLetter));
+ * Accepted:
+ *   await transact(record).catch(async () => { producer = await connectProducer(); await transact(deadLetter); });
+ */
 import { has, Status, type ErrorRecord, type Fault } from '../domain/errors.js';
 import { isWithin, type Site } from '../domain/sites.js';
 import { defunctVariants, sequenceBreakingVariants, unusableVariants } from '../kafka/effects.js';

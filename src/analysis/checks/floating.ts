@@ -1,4 +1,15 @@
-/* Reports the promise of an operation that is not awaited before its transaction ends, or is never awaited. */
+/*
+ * Rule: no-floating-transaction-call
+ *
+ * Reports the promise of an operation that is not awaited before its transaction ends, or is never awaited.
+ *
+ * Reported:
+ *   tx.send(record);
+ *   await tx.commit();
+ * Accepted:
+ *   await tx.send(record);
+ *   await tx.commit();
+ */
 import { profileOf } from '../../clients/index.js';
 import { has, Status } from '../domain/errors.js';
 import { contains, isWithin, type Site } from '../domain/sites.js';

@@ -1,6 +1,13 @@
 /*
+ * Rule: no-futile-retry
+ *
  * Reports two kinds of retry on the same producer: of an error that a retry cannot fix, and without a limit of an error that may
  * persist.
+ *
+ * Reported:
+ *   await transact(record).catch(() => transact(record));
+ * Accepted:
+ *   await transact(record).catch(() => process.exit(1));
  */
 import { profileOf } from '../../clients/index.js';
 import { has, Status, type ErrorRecord } from '../domain/errors.js';

@@ -1,12 +1,13 @@
 /*
- * Rule: no-defunct-producer-reuse. A handler closes or replaces the producer, but the next call or iteration does not get a working one.
+ * Rule: no-defunct-producer-reuse
+ *
+ * A handler closes or replaces the producer, but the next call or iteration does not get a working one.
  * A timer or a later failure may complete the recovery, so nothing is reported if any path from the failure gets a working producer or stops.
  *
- * Reported, in a route or a loop:
- *   catch (error) { await producer.disconnect(); throw error; }
- *   catch (error) { producer = kafka.producer(settings); throw error; }
+ * Reported, in a route:
+ *   try { await transact(record); } catch (error) { await producer.disconnect(); throw error; }
  * Accepted:
- *   catch (error) { await producer.disconnect(); producer = await connectProducer(); throw error; }
+ *   try { await transact(record); } catch (error) { await producer.disconnect(); producer = await connectProducer(); throw error; }
  */
 import { profileOf } from '../../clients/index.js';
 import { has, Status, variantsOf, type ErrorRecord, type Fault } from '../domain/errors.js';

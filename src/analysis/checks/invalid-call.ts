@@ -1,4 +1,13 @@
-/* Reports a call of a method that the client does not have, or with arguments or a calling style that it does not support. */
+/*
+ * Rule: valid-transaction-call
+ *
+ * Reports a call of a method that the client does not have, or with arguments or a calling style that it does not support.
+ *
+ * Reported:
+ *   await tx.commitTransaction();
+ * Accepted:
+ *   await tx.commit();
+ */
 import { oncePer } from '../../support/memoize.js';
 import {
   methodsOf,

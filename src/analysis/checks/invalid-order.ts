@@ -1,6 +1,15 @@
 /*
+ * Rule: valid-operation-order
+ *
  * Reports an operation that the client rejects in the producer's current state. Either every error-free path must reach it in
  * such a state, or one path must use a transaction after its end with no undecided branch in between.
+ *
+ * Reported:
+ *   await tx.commit();
+ *   await tx.send(record);
+ * Accepted:
+ *   await tx.send(record);
+ *   await tx.commit();
  */
 import { profileOf } from '../../clients/index.js';
 import { hasEnded } from '../domain/sessions.js';

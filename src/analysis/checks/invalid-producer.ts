@@ -1,6 +1,13 @@
 /*
+ * Rule: valid-transactional-producer
+ *
  * Reports a producer that begins transactions but was created without a stable transactional id, or without the settings that
  * transactions need.
+ *
+ * Reported:
+ *   await kafka.producer({ ...settings, transactionalId: `orders-${Math.random()}` }).transaction();
+ * Accepted:
+ *   await kafka.producer({ ...settings, transactionalId: `orders-${process.env.POD_NAME}` }).transaction();
  */
 import { profileOf, profiles } from '../../clients/index.js';
 import type { Site } from '../domain/sites.js';

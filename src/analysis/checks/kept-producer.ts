@@ -1,7 +1,14 @@
 /*
+ * Rule: no-defunct-producer-reuse
+ *
  * Reports an entry point that runs repeatedly and keeps a producer that an error has made unusable, so that the next request,
  * message or tick gets it. Reports nothing if the handler calls unknown code of the project, which may end the process. A failed
  * begin is not detected.
+ *
+ * Reported, in a route:
+ *   await transact(record);
+ * Accepted:
+ *   await transact(record).catch(() => process.exit(1));
  */
 import { has, Status, type ErrorRecord, type Fault } from '../domain/errors.js';
 import type { Site } from '../domain/sites.js';

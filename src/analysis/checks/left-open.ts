@@ -1,4 +1,17 @@
-/* A transaction is still open when its entry point ends or the next one begins, and no other code can end it. */
+/*
+ * Rule: require-transaction-end
+ *
+ * A transaction is still open when its entry point ends or the next one begins, and no other code can end it.
+ *
+ * Reported:
+ *   const tx = await producer.transaction();
+ *   if (records.length === 0) return;
+ *   await tx.commit();
+ * Accepted:
+ *   if (records.length === 0) return;
+ *   const tx = await producer.transaction();
+ *   await tx.commit();
+ */
 import { has, Status, type ErrorRecord, type Fault } from '../domain/errors.js';
 import type { Session } from '../domain/sessions.js';
 import type { Site } from '../domain/sites.js';

@@ -1,7 +1,17 @@
 /*
+ * Rule: require-matching-offsets
+ *
  * Reports a transaction that sends data derived from a consumed record, and is committed without any offsets. Reports nothing if
  * some path sends offsets in it, if unknown code gets the transaction, or if the consumers use other brokers. A send that only
  * happens after an error is assumed to be a dead letter.
+ *
+ * Reported, in eachMessage:
+ *   await tx.send({ topic: 'out', messages: [{ value: message.value }] });
+ *   await tx.commit();
+ * Accepted:
+ *   await tx.send({ topic: 'out', messages: [{ value: message.value }] });
+ *   await tx.sendOffsets(nextOffsets);
+ *   await tx.commit();
  */
 import { reachable } from '../domain/reachability.js';
 import type { Site } from '../domain/sites.js';

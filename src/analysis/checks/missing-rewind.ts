@@ -1,7 +1,18 @@
 /*
+ * Rule: require-rewind-after-abort
+ *
  * Reports a consumer that aborts a transaction with offsets and goes on to the next record, so that the next commit skips the
  * aborted input. If `resolveOffset` was already called for that input, it is skipped even when the handler throws. Reports
  * nothing if the handler seeks or stops the consumer, sends a dead letter that is not aborted, or calls unknown code.
+ *
+ * Reported, in eachMessage:
+ *   await tx.sendOffsets(nextOffsets);
+ *   try { await validate(message); } catch { return tx.abort(); }
+ *   await tx.commit();
+ * Accepted:
+ *   await tx.sendOffsets(nextOffsets);
+ *   try { await validate(message); } catch (error) { await tx.abort(); throw error; }
+ *   await tx.commit();
  */
 import { has, newStatus, Status, type ErrorRecord, type Fault } from '../domain/errors.js';
 import { hasEnded, isActive } from '../domain/sessions.js';

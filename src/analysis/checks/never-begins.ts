@@ -1,4 +1,15 @@
-/* A transactional librdkafka producer sends, although no code begins a transaction on it. Silent unless the producer is private to its file. */
+/*
+ * Rule: valid-operation-order
+ *
+ * A transactional librdkafka producer sends, although no code begins a transaction on it. Silent unless the producer is private to its file.
+ *
+ * Reported, with Confluent's client:
+ *   await producer.send(record);
+ * Accepted:
+ *   await producer.transaction();
+ *   await producer.send(record);
+ *   await producer.commit();
+ */
 import { profileOf } from '../../clients/index.js';
 import type { Value } from '../domain/values.js';
 import { idsOf } from '../kafka/creations.js';

@@ -1,6 +1,16 @@
 /*
+ * Rule: valid-operation-order
+ *
  * Reports an HTTP route that uses a module-level producer which nothing connects. invalid-order.ts covers a use on the same path
  * that created the producer.
+ *
+ * Reported, as a module:
+ *   const producer = kafka.producer(settings);
+ *   app.post('/orders', (request) => transact(request.body));
+ * Accepted:
+ *   const producer = kafka.producer(settings);
+ *   await producer.connect();
+ *   app.post('/orders', (request) => transact(request.body));
  */
 import { profileOf } from '../../clients/index.js';
 import type { Value } from '../domain/values.js';

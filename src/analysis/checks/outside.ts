@@ -1,4 +1,15 @@
-/* Reports two calls that bypass an open transaction: a send that is not part of it, and an offset commit through the consumer. */
+/*
+ * Rule: no-operation-outside-transaction
+ *
+ * Reports two calls that bypass an open transaction: a send that is not part of it, and an offset commit through the consumer.
+ *
+ * Reported:
+ *   await producer.send(record);
+ *   await tx.commit();
+ * Accepted:
+ *   await tx.send(record);
+ *   await tx.commit();
+ */
 import type { Site } from '../domain/sites.js';
 import { about, type Check, type Report } from './check.js';
 import { Transactions } from './places.js';

@@ -1,8 +1,14 @@
 /*
+ * Rule: no-parallel-sends
+ *
  * A send starts while another of its transaction is pending, with a client that then mixes up their sequence numbers.
  *
- * Reported: `Promise.all(records.map((record) => transaction.send(record)))`.
- * Missed: the same through `p-limit` or `p-queue`, whose models do not read the concurrency.
+ * Missed: sends through `p-limit` or `p-queue`, whose models do not read the concurrency.
+ *
+ * Reported:
+ *   await Promise.all(records.map((record) => tx.send(record)));
+ * Accepted:
+ *   for (const record of records) await tx.send(record);
  */
 import { profileOf, type ClientId } from '../../clients/index.js';
 import { isWithin, type Site } from '../domain/sites.js';

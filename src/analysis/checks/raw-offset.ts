@@ -1,6 +1,13 @@
 /*
+ * Rule: require-next-offset
+ *
  * Reports `sendOffsets` with the offset of a consumed record. Kafka expects the offset of the next record to read, which is one
  * more.
+ *
+ * Reported, in eachMessage:
+ *   await tx.sendOffsets(offsetsAt(message.offset));
+ * Accepted:
+ *   await tx.sendOffsets(offsetsAt(String(BigInt(message.offset) + 1n)));
  */
 import { profileOf, typeOf } from '../../clients/index.js';
 import type { State } from '../domain/state.js';

@@ -1,7 +1,14 @@
 /*
+ * Rule: no-replay-after-commit
+ *
  * Reports a consumer callback that throws after a commit has timed out, if the redelivered records then get a new producer. The
  * consumer redelivers from its in-memory position, so the records are written twice if the commit did succeed. Reports nothing
  * if the program may read the committed offsets again, or may tell the consumer not to retry.
+ *
+ * Reported, in eachMessage:
+ *   try { await transactWithOffsets({ message }); } catch (error) { producer = await connectProducer(); throw error; }
+ * Accepted:
+ *   try { await transactWithOffsets({ message }); } catch { process.exit(1); }
  */
 import type { ErrorRecord, Fault } from '../domain/errors.js';
 import { rootOf, type Site } from '../domain/sites.js';

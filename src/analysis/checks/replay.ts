@@ -1,4 +1,14 @@
-/* The records of a commit that succeeded, or may have, are sent again in a new transaction. */
+/*
+ * Rule: no-replay-after-commit
+ *
+ * The records of a commit that succeeded, or may have, are sent again in a new transaction.
+ *
+ * Reported:
+ *   try { await tx.send(record); await tx.commit(); } catch { producer = await connectProducer(); await transact(record); }
+ * Accepted:
+ *   try { await tx.send(record); } catch { producer = await connectProducer(); return transact(record); }
+ *   await tx.commit();
+ */
 import { profileOf } from '../../clients/index.js';
 import { has, Status } from '../domain/errors.js';
 import { inDoubtVariants } from '../kafka/effects.js';

@@ -1,6 +1,13 @@
 /*
+ * Rule: no-transactional-send-retry
+ *
  * Reports records that are sent again in the same transaction, after a retriable error of a send, sendOffsets or commit, or
  * after a timer has won a race against a send. Resending only the failed part of a batch is not detected.
+ *
+ * Reported:
+ *   await tx.send(record).catch(() => tx.send(record));
+ * Accepted:
+ *   await tx.send(record).catch(() => process.exit(1));
  */
 import { RESEND } from '../../taxonomy/index.js';
 import { Reason } from '../domain/doubts.js';

@@ -1,6 +1,15 @@
 /*
+ * Rule: no-concurrent-transactions
+ *
  * Two runners exist together, and their producers have the same constant transactional id on the same brokers, so each fences the other.
  * Silent if the first is closed before the second runs, or if one expression makes both for different entry points.
+ *
+ * Reported, with the runner:
+ *   const orders = runnerWithId('shop-0');
+ *   const payments = runnerWithId('shop-0');
+ * Accepted:
+ *   const orders = runnerWithId('orders-0');
+ *   const payments = runnerWithId('payments-0');
  */
 import { contentsOf } from '../domain/heap.js';
 import { digest } from '../domain/reachability.js';

@@ -1,7 +1,16 @@
 /*
+ * Rule: require-application-recoverable-path
+ *
  * Reports a handler that recovers only from the errors that it lists, so that an unknown error leaves the producer in use. If
  * the handler replaces the producer for the listed errors, it is reported even if it rethrows the others. If it only closes the
  * producer or exits, it is reported only when another transaction is seen to begin on that producer.
+ *
+ * Reported:
+ *   try { await transact(record); }
+ *   catch (error) { if (error.type === 'INVALID_PRODUCER_EPOCH') producer = await connectProducer(); throw error; }
+ * Accepted:
+ *   try { await transact(record); }
+ *   catch (error) { producer = await connectProducer(); throw error; }
  */
 import { profileOf } from '../../clients/index.js';
 import { SKIPPED_RECOVERY } from '../../taxonomy/index.js';

@@ -1,6 +1,17 @@
 /*
+ * Rule: require-matching-offsets
+ *
  * A transaction sends the output of a batch with `uncommittedOffsets()`, before `resolveOffset` has been called for that batch. kafkajs
  * gives only resolved offsets, so the committed offsets stay one batch behind the output.
+ *
+ * Reported, in eachBatch:
+ *   for (const { value } of batch.messages) await tx.send({ topic: 'out', messages: [{ value }] });
+ *   await tx.sendOffsets({ consumerGroupId, topics: uncommittedOffsets().topics });
+ *   await tx.commit();
+ * Accepted:
+ *   for (const { value } of batch.messages) await tx.send({ topic: 'out', messages: [{ value }] });
+ *   await tx.sendOffsets(offsetsAt(String(BigInt(batch.lastOffset()) + 1n)));
+ *   await tx.commit();
  */
 import { rootOf, type Site } from '../domain/sites.js';
 import { newMark } from '../domain/state.js';

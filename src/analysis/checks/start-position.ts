@@ -1,12 +1,15 @@
 /*
- * Rule: require-rewind-after-abort. A Platformatic consumer stops after a failed transaction, but its next stream does not start at the
+ * Rule: require-rewind-after-abort
+ *
+ * A Platformatic consumer stops after a failed transaction, but its next stream does not start at the
  * committed offsets. The client reads `mode` only in `consume()`, and the default is 'latest' (dist/clients/consumer/messages-stream.js).
  *
- * Reported:
+ * Reported, with Platformatic:
  *   const stream = await consumer.consume({ topics, autocommit: false });
  *   for await (const message of stream) await transact(message).catch(() => process.exit(1));
  * Accepted:
  *   const stream = await consumer.consume({ topics, autocommit: false, mode: 'committed' });
+ *   for await (const message of stream) await transact(message).catch(() => process.exit(1));
  */
 import type { Site } from '../domain/sites.js';
 import { textOf, type Value } from '../domain/values.js';

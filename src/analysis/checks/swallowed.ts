@@ -1,7 +1,14 @@
 /*
+ * Rule: require-application-recoverable-path
+ *
  * Reports a handler that catches an application-recoverable error and continues as if nothing had happened. This is decided when
  * the path leaves its entry point or starts on other records. If an abort fails while cleaning up after another error, it is
  * enough to log that failure, unless the same producer is then used for other records.
+ *
+ * Reported:
+ *   try { await transact(record); } catch (error) { console.error(error); }
+ * Accepted:
+ *   try { await transact(record); } catch (error) { console.error(error); throw error; }
  */
 import { SKIPPED_RECOVERY } from '../../taxonomy/index.js';
 import { Reason } from '../domain/doubts.js';

@@ -1,4 +1,18 @@
-/* A commit fails with an abortable error, and the next transaction begins on that producer without the abort. */
+/*
+ * Rule: require-transaction-end
+ *
+ * A commit fails with an abortable error, and the next transaction begins on that producer without the abort.
+ *
+ * Reported, with Confluent's client:
+ *   for (const record of records) {
+ *     await producer.transaction();
+ *     await producer.send(record).catch(() => process.exit(1));
+ *     await producer.commit().catch((error) => (error.code === ABORTABLE ? console.warn(error) : process.exit(1)));
+ *   }
+ * Accepted:
+ *   await producer.transaction();
+ *   await producer.commit().catch((error) => (error.code === ABORTABLE ? producer.abort() : process.exit(1)));
+ */
 import { profileOf } from '../../clients/index.js';
 import { has, Status, type ErrorRecord } from '../domain/errors.js';
 import type { State } from '../domain/state.js';

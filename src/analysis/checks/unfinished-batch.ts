@@ -1,9 +1,20 @@
 /*
+ * Rule: require-matching-offsets
+ *
  * A loop over a batch is left early, and the transaction then commits the offset of the batch's last record. Or it commits the
  * partition's high watermark, which can lie beyond the batch.
  *
  * Silent if a test that cannot be decided follows the loop, since it may tell that the loop was left early, or if there is a second loop.
  * Missed: a loop with an index.
+ *
+ * Reported, in eachBatch:
+ *   for (const message of batch.messages) { if (!isRunning()) break; await tx.send({ topic: 'out', messages: [message] }); }
+ *   await tx.sendOffsets(offsetsAt(String(BigInt(batch.lastOffset()) + 1n)));
+ *   await tx.commit();
+ * Accepted:
+ *   for (const message of batch.messages) await tx.send({ topic: 'out', messages: [message] });
+ *   await tx.sendOffsets(offsetsAt(String(BigInt(batch.lastOffset()) + 1n)));
+ *   await tx.commit();
  */
 import { isWithin, rootOf, type Site } from '../domain/sites.js';
 import { newMark, type State } from '../domain/state.js';

@@ -1,6 +1,13 @@
 /*
- * Reports an abort whose failure hides the error that led to it, as in `catch (error) { await tx.abort(); throw error; }`. The
- * code that would have received the original error receives the abort's error instead.
+ * Rule: no-unguarded-abort
+ *
+ * Reports an abort whose failure hides the error that led to it.
+ * The code that would have received the original error receives the abort's error instead.
+ *
+ * Reported:
+ *   try { await tx.send(record); } catch (error) { await tx.abort(); throw error; }
+ * Accepted:
+ *   try { await tx.send(record); } catch (error) { await tx.abort().catch(console.error); throw error; }
  */
 import { has, Status, type ErrorRecord, type Fault } from '../domain/errors.js';
 import { isWithin, type Site } from '../domain/sites.js';
