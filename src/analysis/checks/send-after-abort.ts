@@ -1,11 +1,14 @@
 /*
- * For `valid-operation-order`: a handler aborts, and the program goes on to send without beginning another transaction.
+ * Rule: valid-operation-order
  *
- *   for (const record of records) {
- *     try { await producer.send(record); } catch { await producer.abort(); continue; }
- *     await producer.commit();
- *     await producer.transaction();
- *   }
+ * A handler aborts, and the program goes on to send without beginning another transaction.
+ *
+ * Reported, with Confluent's client:
+ *   await producer.transaction();
+ *   for (const record of records) await producer.send(record).catch(() => producer.abort());
+ * Accepted:
+ *   await producer.transaction();
+ *   try { for (const record of records) await producer.send(record); } catch (error) { await producer.abort(); throw error; }
  */
 import type { Site } from '../domain/sites.js';
 import { newMark } from '../domain/state.js';
