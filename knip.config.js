@@ -18,7 +18,7 @@ export default {
   ],
   project: ['src/**/*.ts', 'tests/**/*.ts', 'scripts/**/*.{ts,mjs}', 'examples/**/*.{js,ts}'],
   vitest: {
-    config: ['vitest.config.ts', 'tests/broker/vitest.config.ts', 'tests/*.vitest.config.ts'],
+    config: ['vitest.config.ts', 'tests/broker/vitest.config.ts', 'tests/configs/*.vitest.config.ts'],
   },
   ignore: ['tests/programs/**', 'examples/setups/**', 'examples/ci/**'],
   // tests/ has its own manifest, but is not a workspace: an install from git would fetch its packages.

@@ -1,12 +1,12 @@
 import { defineConfig } from 'vitest/config';
 import { messageCoverage } from './tests/message-coverage/reporter.js';
-import { IS_EXHAUSTIVE } from './tests/thoroughness.js';
+import { IS_EXHAUSTIVE } from './tests/harness/thoroughness.js';
 
 /** Whether V8 has its quick optimising compiler beside the thorough one. */
 const hasMaglev = Number.parseInt(process.versions.node, 10) >= 24;
 
 /** Tests that need more than Node.js (a registry, git, pre-commit, Chromium), or that run other linters. */
-const HOST_TESTS = ['tests/packed/*.test.ts', 'tests/linters.test.ts', 'tests/cli/map/page.test.ts'];
+const HOST_TESTS = ['tests/packed/*.test.ts', 'tests/plugin/linters.test.ts', 'tests/cli/map/page.test.ts'];
 
 /** Tests that generate, transform, run or type-check many programs. */
 const PROPERTY_TESTS = [
@@ -14,7 +14,7 @@ const PROPERTY_TESTS = [
   'tests/guide/guide.test.ts',
   'tests/runner/{behaviour,generated,rivals}.test.ts',
   'tests/refactorings/*.test.ts',
-  'tests/robustness.test.ts',
+  'tests/integration/robustness.test.ts',
   'tests/analysis/certain-values.test.ts',
   'tests/fixes/fixpoint.test.ts',
   'tests/analysis/project/type-checker.test.ts',

@@ -36,5 +36,9 @@ run('npm', ['ls', '--depth=0'], folder);
 
 symlinkSync(path.join(root, 'src'), path.join(folder, 'src'), 'junction');
 cpSync(path.join(root, 'tests/clients'), path.join(folder, 'tests/clients'), { recursive: true });
-const vitest = ['node_modules/vitest/vitest.mjs', 'run', '--config=tests/newest-clients.vitest.config.ts'];
+const vitest = [
+  'node_modules/vitest/vitest.mjs',
+  'run',
+  '--config=tests/configs/newest-clients.vitest.config.ts',
+];
 run(process.execPath, [...vitest, ...process.argv.slice(2)], root);

@@ -8,7 +8,7 @@ import { parsed } from './options.js';
 import { textOf, writeMessages, writeResult } from './output.js';
 import { argumentPathOf } from './paths.js';
 import { readSourceFile } from './source-file.js';
-import type { Io } from './terminal-io.js';
+import type { Io } from './terminal/io.js';
 import { UsageError } from './usage-error.js';
 
 const OPTIONS = {

@@ -3,7 +3,8 @@ import type { ClientEvidence, Stop, StopReason, StopSubject } from '../analysis/
 import { SKIP_REASONS } from '../analysis/selection/plan.js';
 import { functionNameAt } from './map/function-name.js';
 import type { MapReport } from './map/handling-map.js';
-import { fullPlace, shortCode } from './map/places.js';
+import { fullPlace } from './map/places.js';
+import { shortCode } from './terminal/short-code.js';
 import { UNSEEN_WORDS } from './map/words.js';
 import { OPERATIONS } from '../taxonomy/index.js';
 import type { ExplainedFile } from './explain-file.js';

@@ -9,8 +9,9 @@ import { MAP_HELP } from './help.js';
 import { mappedFiles } from './mapped-files.js';
 import { parsed } from './options.js';
 import { textOf, writeMessages, writeResult } from './output.js';
-import { progressOn } from './progress.js';
-import { painter, wantsColor, widthOf, type Io } from './terminal-io.js';
+import { progressOn } from './terminal/progress.js';
+import { wantsColor, widthOf, type Io } from './terminal/io.js';
+import { painter } from './terminal/paint.js';
 import { UsageError } from './usage-error.js';
 
 const OPTIONS = {

@@ -4,7 +4,7 @@ import { handlingMapOf } from './map/handling-map-of.js';
 import { reportsOf } from './map/reports.js';
 import { withSuppressions } from './map/suppressions.js';
 import type { Configuration } from './configuration.js';
-import type { Progress } from './progress.js';
+import type { Progress } from './terminal/progress.js';
 import { selectedFiles } from './selected-files.js';
 import {
   crashOf,

@@ -1,7 +1,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
-import { withVisibleControls } from './map/control-characters.js';
-import type { Io } from './terminal-io.js';
+import { withVisibleControls } from './terminal/control-characters.js';
+import type { Io } from './terminal/io.js';
 import { reasonOf, UsageError } from './usage-error.js';
 
 /**

@@ -5,7 +5,7 @@ import { mayHaveRelease } from '../analysis/project/releases.js';
 import { chooseClient, javaScriptFlagAt, type ClientChoice } from './client-choice.js';
 import { packageFolder } from './invocation.js';
 import { writeMessages } from './output.js';
-import type { Io } from './terminal-io.js';
+import type { Io } from './terminal/io.js';
 import { UsageError } from './usage-error.js';
 
 export const MODULE_OPTIONS = {

@@ -13,7 +13,7 @@ import {
 } from './printed-module.js';
 import { RECIPE_HEADINGS, RECIPE_NAMES, RECIPE_PAGES, type RecipeName } from './recipes.js';
 import { withoutLocalLinks } from './rule-pages.js';
-import type { Io } from './terminal-io.js';
+import type { Io } from './terminal/io.js';
 import { UsageError } from './usage-error.js';
 
 const RECIPE_HELP = `Usage: kafka-transactions recipe [options] [${RECIPE_NAMES.join('|')}]

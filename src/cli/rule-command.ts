@@ -2,7 +2,7 @@ import plugin from '../index.js';
 import { RULE_HELP } from './help.js';
 import { parsed } from './options.js';
 import { pageOf, ruleNamed } from './rule-pages.js';
-import type { Io } from './terminal-io.js';
+import type { Io } from './terminal/io.js';
 import { UsageError } from './usage-error.js';
 
 /** `kafka-transactions rule`: returns the exit code. */

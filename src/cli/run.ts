@@ -10,7 +10,7 @@ import { recipeCommand } from './recipe-command.js';
 import { ruleCommand } from './rule-command.js';
 import { runnerCommand } from './runner-command.js';
 import { taxonomyCommand } from './taxonomy-command.js';
-import type { Io } from './terminal-io.js';
+import type { Io } from './terminal/io.js';
 import { UsageError } from './usage-error.js';
 
 const COMMANDS: Readonly<Record<string, (args: readonly string[], io: Io) => number | Promise<number>>> = {

@@ -8,7 +8,7 @@ import {
   moduleText,
   writeCaveats,
 } from './printed-module.js';
-import type { Io } from './terminal-io.js';
+import type { Io } from './terminal/io.js';
 import { UsageError } from './usage-error.js';
 
 const RUNNER_HELP = `Usage: kafka-transactions runner [options] > src/transaction-runner.ts

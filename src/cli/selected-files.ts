@@ -4,7 +4,7 @@ import { readSource } from '../analysis/project/file-system.js';
 import { mentionsKafkaApi } from '../clients/looks-like-kafka.js';
 import type { Configuration } from './configuration.js';
 import { findFiles } from './find-files.js';
-import type { Progress } from './progress.js';
+import type { Progress } from './terminal/progress.js';
 import { readSourceFile, type SkippedFile, type SourceFile } from './source-file.js';
 import { UsageError } from './usage-error.js';
 

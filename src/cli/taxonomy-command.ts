@@ -1,9 +1,9 @@
 import { appearancesOf, type Appearance, type Appearances } from '../clients/appearances.js';
 import { knownNames, rowsCalled, type Called } from '../clients/called.js';
 import { constantsOf, profileOf, profiles, type ClientId, type ErrorLayer } from '../clients/index.js';
-import type { Paint } from './map/terminal.js';
+import type { Paint } from './terminal/paint.js';
 import { HEADINGS } from './map/words.js';
-import { wrapped } from './map/wrap.js';
+import { wrapped } from './terminal/wrap.js';
 import {
   CATEGORIES,
   categoryDoc,
@@ -22,7 +22,8 @@ import {
 import { closeNames } from '../support/syntax/close-names.js';
 import { TAXONOMY_HELP } from './help.js';
 import { parsed } from './options.js';
-import { painter, wantsColor, widthOf, type Io } from './terminal-io.js';
+import { wantsColor, widthOf, type Io } from './terminal/io.js';
+import { painter } from './terminal/paint.js';
 import { UsageError } from './usage-error.js';
 
 /** `kafka-transactions taxonomy`: returns the exit code. */

@@ -1,6 +1,6 @@
 /* Advice does not ask for what the code already does. */
 import { describe, expect, it } from 'vitest';
-import { lint } from '../lint.js';
+import { lint } from '../harness/lint.js';
 
 const messagesIn = (code: string): string[] =>
   lint(code, 'worker.js', 'recommended').map(({ message }) => message);

@@ -2,8 +2,8 @@
 import { expect, it } from 'vitest';
 import { analyse } from '../../src/analysis/index.js';
 import { checked } from '../cli/checked.js';
-import { lint } from '../lint.js';
-import { sourceOf } from '../source-of.js';
+import { lint } from '../harness/lint.js';
+import { sourceOf } from '../harness/source-of.js';
 import { KAFKA_MODULE, TestProject } from './project/project.js';
 import { KAFKAJS, transaction } from './twins.js';
 

@@ -6,8 +6,8 @@ import { runInThisContext } from 'node:vm';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { analysisOf } from '../../src/analysis/index.js';
-import { sourceOf } from '../source-of.js';
-import { IS_EXHAUSTIVE } from '../thoroughness.js';
+import { sourceOf } from '../harness/source-of.js';
+import { IS_EXHAUSTIVE } from '../harness/thoroughness.js';
 import { KAFKAJS } from './twins.js';
 
 const SEED = 1050;

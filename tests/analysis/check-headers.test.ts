@@ -62,9 +62,8 @@ ${code}`,
 const HEADER = /^\/\*\nRules?: (.+)\n[^]*?\nReported,? ?(.*):\n([^]+?)\nAccepted:\n([^]+?)\n \*\//;
 
 const checks = readdirSync(CHECKS)
-  .filter((name) => name.endsWith('.ts'))
-  .map((name) => ({ name, text: readFileSync(new URL(name, CHECKS), 'utf8') }))
-  .filter(({ name, text }) => /: Check\b/.test(text) || name === 'error-checks.ts');
+  .filter((name) => name.endsWith('.ts') && !['index.ts', 'check.ts', 'finding-kind.ts'].includes(name))
+  .map((name) => ({ name, text: readFileSync(new URL(name, CHECKS), 'utf8') }));
 
 it.each(checks)('$name shows what its rule reports and accepts', ({ text }) => {
   const [, names = '', context = '', reported = '', accepted = ''] =

@@ -4,7 +4,7 @@ import { basename } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { analyse, skipReasonOf } from '../../src/analysis/index.js';
 import { KAFKA_MODULE, TestProject } from './project/project.js';
-import { sourceOf } from '../source-of.js';
+import { sourceOf } from '../harness/source-of.js';
 
 /** The commit is on line 6, and the handler on line 7. */
 const publishing = (handler: string): string => `${KAFKA_MODULE}

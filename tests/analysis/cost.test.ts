@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { analyse, skipReasonOf } from '../../src/analysis/index.js';
 import type { Analysis } from '../../src/analysis/result.js';
 import { KAFKA_MODULE, TestProject } from './project/project.js';
-import { sourceOf } from '../source-of.js';
+import { sourceOf } from '../harness/source-of.js';
 
 const times = (count: number, part: (index: number) => string): string =>
   Array.from({ length: count }, (_, index) => part(index)).join('\n');

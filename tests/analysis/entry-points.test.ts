@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { analyse } from '../../src/analysis/index.js';
-import { sourceOf } from '../source-of.js';
+import { sourceOf } from '../harness/source-of.js';
 
 const PRELUDE = `import { Kafka } from 'kafkajs';
 const kafka = new Kafka({ brokers: ['b'] });

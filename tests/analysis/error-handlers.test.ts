@@ -1,7 +1,7 @@
 /* A server's error handler may exit or replace the producer, wherever it is registered. */
 import { expect, it } from 'vitest';
 import { fingerprint } from '../../src/analysis/selection/fingerprint.js';
-import { lint } from '../lint.js';
+import { lint } from '../harness/lint.js';
 import { TestProject } from './project/project.js';
 import { KAFKAJS, transaction } from './twins.js';
 

@@ -1,6 +1,6 @@
 /* Code that listeners, callbacks, timers and servers run. */
 import { describe, expect, it } from 'vitest';
-import { lint } from '../lint.js';
+import { lint } from '../harness/lint.js';
 import { HERE, itTellsApart, KAFKAJS, transaction, twins } from './twins.js';
 
 const RDKAFKA = `import { Producer } from 'node-rdkafka';

@@ -5,7 +5,7 @@ import { runChecks } from '../../src/analysis/results/run-checks.js';
 import type { State } from '../../src/analysis/domain/state.js';
 import { lowerModule } from '../../src/analysis/ir/lower.js';
 import { NO_SETTINGS } from '../../src/settings.js';
-import { sourceOf } from '../source-of.js';
+import { sourceOf } from '../harness/source-of.js';
 import { ABORT, KAFKAJS } from './twins.js';
 
 /* In each piece, `#` becomes a number that no other piece has, so that the branches are independent. */

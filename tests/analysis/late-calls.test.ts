@@ -1,6 +1,6 @@
 /* Calls that come too early or too late for the call before them. */
 import { describe, expect, it } from 'vitest';
-import { lint, messagesOf } from '../lint.js';
+import { lint, messagesOf } from '../harness/lint.js';
 
 const reportsIn = (code: string): string[] =>
   lint(code, 'job.ts').map(({ line, message }) => `${line} ${message}`);

@@ -1,6 +1,6 @@
 /* A producer that a handler creates on first use keeps its origin, although registering the handler makes its location unknown. */
 import { describe, expect, it } from 'vitest';
-import { lint } from '../lint.js';
+import { lint } from '../harness/lint.js';
 
 const rulesOf = (code: string): string[] => lint(code, 'a.js').map(({ rule }) => rule);
 

@@ -1,7 +1,7 @@
 /* A test of an error that is never true does not hide a main mistake. */
 import { describe, expect, it } from 'vitest';
-import { lint, messagesOf } from '../lint.js';
-import { blocksUnder, documentOf } from '../rule-documents.js';
+import { lint, messagesOf } from '../harness/lint.js';
+import { blocksUnder, documentOf } from '../manual/rule-documents.js';
 
 const RESEND = 'no-transactional-send-retry';
 const ABORT = 'no-abortable-handling-around-abort';

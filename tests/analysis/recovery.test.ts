@@ -1,6 +1,6 @@
 /* A recovery is judged by the producer that the next call or iteration gets. */
 import { describe, expect, it } from 'vitest';
-import { lint } from '../lint.js';
+import { lint } from '../harness/lint.js';
 import { HERE, itTellsApart, KAFKAJS, transaction, twins } from './twins.js';
 
 const CALLERS = {

@@ -1,6 +1,6 @@
 /* Repeated sends and aborts that depend on how the analysis tells records and errors apart. */
 import { describe, expect, it } from 'vitest';
-import { lint, messagesOf } from '../lint.js';
+import { lint, messagesOf } from '../harness/lint.js';
 import { confluent, kafkajs, platformatic, rdkafka } from '../rules/clients.js';
 import { ABORT, HERE, itTellsApart, KAFKAJS, twins } from './twins.js';
 

@@ -1,6 +1,6 @@
 /* An entry point that is called again must not get a producer that the last call has left unusable. */
 import { describe, expect, it } from 'vitest';
-import { lint } from '../lint.js';
+import { lint } from '../harness/lint.js';
 import { TestProject } from './project/project.js';
 import { ABORT, HERE, itTellsApart, KAFKAJS, transaction, twins } from './twins.js';
 

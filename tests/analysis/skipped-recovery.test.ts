@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { lint } from '../lint.js';
+import { lint } from '../harness/lint.js';
 import { TestProject } from './project/project.js';
-import { blocksUnder, documentOf } from '../rule-documents.js';
+import { blocksUnder, documentOf } from '../manual/rule-documents.js';
 import { HERE, itTellsApart, KAFKAJS, transaction, twins } from './twins.js';
 
 const RULE = 'require-application-recoverable-path';

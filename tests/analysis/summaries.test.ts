@@ -8,9 +8,9 @@ import type { Summaries } from '../../src/analysis/engine/summaries.js';
 import type { Location } from '../../src/analysis/ir/instructions.js';
 import { lowerModule } from '../../src/analysis/ir/lower.js';
 import { NO_SETTINGS } from '../../src/settings.js';
-import { labelledPrograms } from '../labelled-programs.js';
+import { labelledPrograms } from '../harness/labelled-programs.js';
 import { KAFKA_MODULE } from './project/project.js';
-import { sourceOf } from '../source-of.js';
+import { sourceOf } from '../harness/source-of.js';
 
 const ENVIRONMENT: Environment = { settings: NO_SETTINGS, cwd: '.', root: undefined, parser: undefined };
 

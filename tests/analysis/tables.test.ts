@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { analyse } from '../../src/analysis/index.js';
-import { lint } from '../lint.js';
-import { sourceOf } from '../source-of.js';
+import { lint } from '../harness/lint.js';
+import { sourceOf } from '../harness/source-of.js';
 import {
   by,
   fencedIf,

@@ -1,6 +1,6 @@
 /* A report on a producer of unknown origin must hold for every client and factory that it may come from. */
 import { expect, it } from 'vitest';
-import { lint } from '../lint.js';
+import { lint } from '../harness/lint.js';
 
 const rulesOf = (code: string): string[] => lint(code, 'a.js').map(({ rule }) => rule);
 

@@ -1,6 +1,6 @@
 /* Ordinary JavaScript whose values decide a report. certain-values.test.ts generates more of it. */
 import { expect, it } from 'vitest';
-import { lint } from '../lint.js';
+import { lint } from '../harness/lint.js';
 import { ABORT, KAFKAJS, transaction } from './twins.js';
 
 const rulesIn = (code: string): string[] => lint(`${KAFKAJS}\n${code}`, 'program.js').map(({ rule }) => rule);

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { lint } from '../lint.js';
+import { lint } from '../harness/lint.js';
 import { exampleFile } from '../runner/runners.js';
 import { CLIENTS } from './clients/index.js';
 import { CORRECT_PROGRAMS } from './correct-programs.js';

@@ -2,7 +2,7 @@
 
 import { recipeSource } from '../../scripts/build/recipe-source.js';
 import { RECIPE_NAMES, type RecipeName } from '../../src/cli/recipes.js';
-import { blocksUnder } from '../rule-documents.js';
+import { blocksUnder } from '../manual/rule-documents.js';
 import type { RunnerClient } from '../runner/runners.js';
 import type { TestClient } from './clients/client.js';
 import { CLIENTS } from './clients/index.js';

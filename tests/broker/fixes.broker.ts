@@ -3,8 +3,8 @@
 
 import { describe, expect, it } from 'vitest';
 import { rules } from '../../src/rules/index.js';
-import { messagesOf } from '../lint.js';
-import { IS_EXHAUSTIVE } from '../thoroughness.js';
+import { messagesOf } from '../harness/lint.js';
+import { IS_EXHAUSTIVE } from '../harness/thoroughness.js';
 import type { TestClient } from './clients/client.js';
 import { CLIENTS, clientsOf, IS_EXTRA, STANDARD_CLIENTS } from './clients/index.js';
 import {

@@ -1,7 +1,7 @@
 // KAFKA-20310 needs a coordinator failover on Kafka 4.0.0, so the proxy injects the errors that it causes.
 
 import { describe, expect, it } from 'vitest';
-import { lint } from '../lint.js';
+import { lint } from '../harness/lint.js';
 import { clientsOf } from './clients/index.js';
 import { runUnderFault } from './harness/failing-run.js';
 import type { Fault } from './harness/faults.js';

@@ -2,7 +2,7 @@
 
 import { describe, expect, it } from 'vitest';
 import { rejectionOf } from '../clients/observed-error.js';
-import { lint } from '../lint.js';
+import { lint } from '../harness/lint.js';
 import type { TestClient } from './clients/client.js';
 import { clientsOf } from './clients/index.js';
 import { FAULTS, inject } from './harness/faults.js';

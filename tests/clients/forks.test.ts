@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { moduleShapeOf } from '../../src/clients/index.js';
-import { lint } from '../lint.js';
+import { lint } from '../harness/lint.js';
 
 describe('drop-in forks', () => {
   it.each([

@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 import type { CheckResult } from '../../src/cli/check/result.js';
 import { invoked } from '../cli/invoked.js';
 import { project } from '../cli/project.js';
-import { lint } from '../lint.js';
+import { lint } from '../harness/lint.js';
 
 const examples = path.resolve(import.meta.dirname, '../../examples');
 const services = ['order-service', 'enrichment-pipeline'];

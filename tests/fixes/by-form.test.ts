@@ -3,7 +3,7 @@ import * as parser from '@typescript-eslint/parser';
 import { Linter } from 'eslint';
 import { describe, expect, it } from 'vitest';
 import plugin from '../../src/index.js';
-import { messagesOf } from '../lint.js';
+import { messagesOf } from '../harness/lint.js';
 import { confluent, kafkajs, platformatic, rdkafka } from '../rules/clients.js';
 import { offersOf } from './offered.js';
 

@@ -1,6 +1,6 @@
 /* The four autofixes. Each table starts from a program that `--fix` changes, and each twin fails one condition. */
 import { describe, expect, it } from 'vitest';
-import { messagesOf } from '../lint.js';
+import { messagesOf } from '../harness/lint.js';
 import { confluent, kafkajs, rdkafka } from '../rules/clients.js';
 
 /** A name, a part of the program, and what takes its place. */

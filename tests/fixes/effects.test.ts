@@ -5,7 +5,7 @@ import { effectsOf, type Effect } from '../../src/fixes/effects.js';
 import { AST_NODE_TYPES as T } from '../../src/support/syntax/estree.js';
 import { nodesIn } from '../../src/support/syntax/walk.js';
 import { kafkajs } from '../rules/clients.js';
-import { sourceOf } from '../source-of.js';
+import { sourceOf } from '../harness/source-of.js';
 
 /** The effects of some statements inside a transaction. */
 function effectsIn(code: string): Effect[] {

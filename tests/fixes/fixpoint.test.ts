@@ -7,8 +7,8 @@ import ts from 'typescript';
 import { describe, expect, it } from 'vitest';
 import { analysisOf } from '../../src/analysis/index.js';
 import plugin from '../../src/index.js';
-import { CLIENT_TYPES } from '../client-types.js';
-import { parses } from '../lint.js';
+import { CLIENT_TYPES } from '../harness/client-types.js';
+import { parses } from '../harness/lint.js';
 import { afterFirstOffer } from './offered.js';
 
 const root = path.join(import.meta.dirname, '../..');

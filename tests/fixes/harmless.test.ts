@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { checked, read } from '../cli/checked.js';
 import { invoked } from '../cli/invoked.js';
 import { project } from '../cli/project.js';
-import { messagesOf } from '../lint.js';
+import { messagesOf } from '../harness/lint.js';
 import { CONSUMER, KAFKAJS, supervised } from './preludes.js';
 
 /** Every rethrow in a consumer asks to check that no record always fails, so that check tells no twins apart. */

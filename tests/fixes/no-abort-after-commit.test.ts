@@ -1,5 +1,5 @@
 import * as parser from '@typescript-eslint/parser';
-import { RuleTester } from '../rule-tester.js';
+import { RuleTester } from '../harness/rule-tester.js';
 import { noAbortAfterCommit } from '../../src/rules/no-abort-after-commit.js';
 import { confluent, kafkajs, platformatic } from '../rules/clients.js';
 import { relayed, supervised } from './preludes.js';

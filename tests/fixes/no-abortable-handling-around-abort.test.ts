@@ -1,4 +1,4 @@
-import { RuleTester } from '../rule-tester.js';
+import { RuleTester } from '../harness/rule-tester.js';
 import { noAbortableHandlingAroundAbort } from '../../src/rules/no-abortable-handling-around-abort.js';
 import { confluent, kafkajs, platformatic, rdkafka } from '../rules/clients.js';
 import { supervised } from './preludes.js';

@@ -1,4 +1,4 @@
-import { RuleTester } from '../rule-tester.js';
+import { RuleTester } from '../harness/rule-tester.js';
 import { noCommitAfterFailedSend } from '../../src/rules/no-commit-after-failed-send.js';
 import { confluent, kafkajs } from '../rules/clients.js';
 import { relayed, supervised } from './preludes.js';

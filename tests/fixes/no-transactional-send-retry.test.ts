@@ -1,4 +1,4 @@
-import { RuleTester } from '../rule-tester.js';
+import { RuleTester } from '../harness/rule-tester.js';
 import { noTransactionalSendRetry } from '../../src/rules/no-transactional-send-retry.js';
 import { kafkajs } from '../rules/clients.js';
 import { supervised } from './preludes.js';

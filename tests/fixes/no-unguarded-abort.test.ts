@@ -1,4 +1,4 @@
-import { RuleTester } from '../rule-tester.js';
+import { RuleTester } from '../harness/rule-tester.js';
 import { noUnguardedAbort } from '../../src/rules/no-unguarded-abort.js';
 import { kafkajs } from '../rules/clients.js';
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { messagesOf } from '../lint.js';
+import { messagesOf } from '../harness/lint.js';
 import { offersOf } from './offered.js';
 import {
   CONFLUENT,

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { CONFLUENT, consumed, CONSUMER, WRITE } from './preludes.js';
-import { messagesOf } from '../lint.js';
+import { messagesOf } from '../harness/lint.js';
 
 /** What the only report of a program offers. */
 function offerIn(code: string): 'autofix' | 'suggestion' | 'partial' | 'nothing' {

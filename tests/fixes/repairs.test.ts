@@ -7,7 +7,7 @@ import path from 'node:path';
 import { diffLines } from 'diff';
 import ts from 'typescript';
 import { expect, it } from 'vitest';
-import { CLIENT_TYPES } from '../client-types.js';
+import { CLIENT_TYPES } from '../harness/client-types.js';
 import { offersOf } from './offered.js';
 
 const MAIN_RULES = /send-retry|around-abort|recoverable-path/;

@@ -1,4 +1,4 @@
-import { RuleTester } from '../rule-tester.js';
+import { RuleTester } from '../harness/rule-tester.js';
 import { requireApplicationRecoverablePath } from '../../src/rules/require-application-recoverable-path.js';
 import { confluent, kafkajs, platformatic, rdkafka } from '../rules/clients.js';
 import { relayed, supervised } from './preludes.js';

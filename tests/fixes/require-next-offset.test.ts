@@ -1,4 +1,4 @@
-import { RuleTester } from '../rule-tester.js';
+import { RuleTester } from '../harness/rule-tester.js';
 import { requireNextOffset } from '../../src/rules/require-next-offset.js';
 import { confluent, kafkajs, rdkafka } from '../rules/clients.js';
 

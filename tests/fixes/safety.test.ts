@@ -10,7 +10,7 @@ import {
   type Template,
   inTransaction as inExportedTransaction,
 } from './preludes.js';
-import { messagesOf } from '../lint.js';
+import { messagesOf } from '../harness/lint.js';
 import { afterFirstOffer } from './offered.js';
 
 const inTransaction = (work: string, parameter?: string): string =>

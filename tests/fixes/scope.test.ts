@@ -2,8 +2,8 @@ import { expect, it } from 'vitest';
 import { analyse } from '../../src/analysis/index.js';
 import { inserted } from '../../src/fixes/editing/change.js';
 import { scopeOf } from '../../src/fixes/verification/scope.js';
-import { messagesOf } from '../lint.js';
-import { sourceOf } from '../source-of.js';
+import { messagesOf } from '../harness/lint.js';
+import { sourceOf } from '../harness/source-of.js';
 import { afterFirstOffer } from './offered.js';
 import { KAFKAJS } from './preludes.js';
 

@@ -1,4 +1,4 @@
-import { RuleTester } from '../rule-tester.js';
+import { RuleTester } from '../harness/rule-tester.js';
 import { validTransactionalProducer } from '../../src/rules/valid-transactional-producer.js';
 
 new RuleTester().run('fixes of valid-transactional-producer', validTransactionalProducer, {

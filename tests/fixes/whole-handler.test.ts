@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { messagesOf } from '../lint.js';
+import { messagesOf } from '../harness/lint.js';
 import { confluent, kafkajs } from '../rules/clients.js';
 import { relayed, supervised } from './preludes.js';
 

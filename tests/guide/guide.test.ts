@@ -13,7 +13,7 @@ import { isPropagated, violationsOf, type Invariant } from '../oracle/invariants
 import { compiledProgram } from '../oracle/program.js';
 import { run, type Driver } from '../oracle/run.js';
 import type { Fault, Trace } from '../oracle/trace.js';
-import { blocksUnder } from '../rule-documents.js';
+import { blocksUnder } from '../manual/rule-documents.js';
 import { RUNNER_SPECIFIER, runnerExports, type RunnerClient } from '../runner/runners.js';
 
 /**

@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { expect, it } from 'vitest';
 import { compiledProgram } from '../oracle/program.js';
-import { blocksUnder } from '../rule-documents.js';
+import { blocksUnder } from '../manual/rule-documents.js';
 import { KafkajsCluster, REQUEST_TIMED_OUT } from '../runner/kafkajs-cluster.js';
 import { RUNNER_SPECIFIER, runnerExports } from '../runner/runners.js';
 

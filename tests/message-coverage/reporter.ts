@@ -12,7 +12,7 @@ declare module 'vitest' {
 
 /** The tests that assert messages. Only they count, and only a run that includes them all is judged. */
 const MESSAGE_TESTS = [
-  'tests/meta.test.ts',
+  'tests/plugin/meta.test.ts',
   'tests/rules/',
   'tests/fixes/',
   'tests/runner/contract.test.ts',

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { knownIssues } from '../../src/taxonomy/index.js';
 import { profileOf, type ErrorVariant } from '../../src/clients/index.js';
-import { lint } from '../lint.js';
+import { lint } from '../harness/lint.js';
 import { fakes } from './fakes/index.js';
 import { isPropagated } from './invariants.js';
 import { plainProgram } from './program.js';

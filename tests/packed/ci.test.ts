@@ -3,7 +3,7 @@ import { cp, readFile, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { parse } from 'yaml';
-import { IS_EXHAUSTIVE } from '../thoroughness.js';
+import { IS_EXHAUSTIVE } from '../harness/thoroughness.js';
 import { installed, run, succeeds, type Project } from './fresh-project.js';
 import { plantSecondAbort } from './second-abort.js';
 

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { ATOMICALLY, KAFKA_MODULE } from '../analysis/project/project.js';
-import { IS_EXHAUSTIVE } from '../thoroughness.js';
+import { IS_EXHAUSTIVE } from '../harness/thoroughness.js';
 import { BIN, INSTALL, copied, run, succeeds } from './fresh-project.js';
 import { committedRepository, IDENTITY } from './repository.js';
 import { ABORTS_ONCE, withSecondAbort } from './second-abort.js';

@@ -9,7 +9,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import semver from 'semver';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import { IS_EXHAUSTIVE } from '../thoroughness.js';
+import { IS_EXHAUSTIVE } from '../harness/thoroughness.js';
 import { BIN, INSTALL, run, succeeds } from './fresh-project.js';
 import { committedRepository, IDENTITY } from './repository.js';
 

@@ -1,9 +1,9 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import { IS_EXHAUSTIVE } from '../thoroughness.js';
-import { linksLeaving } from '../document-links.js';
-import { changesIn } from '../documented-changes.js';
+import { IS_EXHAUSTIVE } from '../harness/thoroughness.js';
+import { linksLeaving } from '../manual/document-links.js';
+import { changesIn } from '../manual/documented-changes.js';
 import { BIN, copied, installed, packed, run, succeeds, type Project } from './fresh-project.js';
 
 const SLOW = 300_000;

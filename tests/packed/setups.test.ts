@@ -2,7 +2,7 @@ import { readdir, readFile } from 'node:fs/promises';
 import path from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import plugin from '../../src/index.js';
-import { IS_EXHAUSTIVE } from '../thoroughness.js';
+import { IS_EXHAUSTIVE } from '../harness/thoroughness.js';
 import { installed, run, succeeds, type Project } from './fresh-project.js';
 import { ABORTS_ONCE, plantSecondAbort } from './second-abort.js';
 

@@ -2,7 +2,7 @@ import { cp, rm, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import type { ESLint } from 'eslint';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import { copyPrograms, IS_EXHAUSTIVE } from '../thoroughness.js';
+import { copyPrograms, IS_EXHAUSTIVE } from '../harness/thoroughness.js';
 import { copied, INSTALL, packed, run, succeeds, type Project } from './fresh-project.js';
 import { plantSecondAbort } from './second-abort.js';
 
@@ -110,7 +110,7 @@ describe('ESLint 8.57.0 with typescript-eslint 8.0.0', () => {
   it('runs map', () => expectWorkingMap(project));
 });
 
-// tests/linters.test.ts compares the newest ESLint 9.
+// tests/plugin/linters.test.ts compares the newest ESLint 9.
 if (IS_EXHAUSTIVE)
   it('gives the same reports and fixes, and runs map, with ESLint 9.0.0', async () => {
     const project = await projectWith('eslint@9.0.0 @typescript-eslint/parser@8.0.0');

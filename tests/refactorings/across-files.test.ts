@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { ATOMICALLY, caller, FLOATING, KAFKA_MODULE, TestProject } from '../analysis/project/project.js';
-import { sourceOf } from '../source-of.js';
+import { sourceOf } from '../harness/source-of.js';
 import { differencesIn, programAt, programsOneIn, splitting } from './comparison.js';
 import { LINK_DIFFERENCES } from './link-differences.js';
 import { LINKS, NAMED } from './links.js';

@@ -3,7 +3,7 @@ import { Linter } from 'eslint';
 import { describe, expect, it } from 'vitest';
 import plugin from '../../src/index.js';
 import { KAFKA_MODULE } from '../analysis/project/project.js';
-import { sourceOf } from '../source-of.js';
+import { sourceOf } from '../harness/source-of.js';
 import { programAt, programsOneIn } from './comparison.js';
 import { movedToTopLevel } from './top-level.js';
 

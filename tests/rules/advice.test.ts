@@ -1,6 +1,6 @@
 /* The advice of a message must lead to a correct program: it depends on the cause, and on whether a consumer delivers the records again. */
 import { describe, expect, it } from 'vitest';
-import { messagesOf } from '../lint.js';
+import { messagesOf } from '../harness/lint.js';
 
 const said = (code: string): unknown[] =>
   messagesOf(code, 'program.js').map(({ messageId, message }) => [messageId, message]);

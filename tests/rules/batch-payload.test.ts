@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { lint } from '../lint.js';
+import { lint } from '../harness/lint.js';
 import { eachBatch, sendOffsets } from './batch-programs.js';
 
 /** The text of the lines that no-operation-outside-transaction reports. */

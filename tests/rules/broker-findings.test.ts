@@ -1,7 +1,7 @@
 // What the rules should report, given the client behaviour that tests/broker shows.
 
 import { describe, expect, it } from 'vitest';
-import { lint } from '../lint.js';
+import { lint } from '../harness/lint.js';
 
 /** Asserts that exactly the lines marked `// report: <rule>` are reported. */
 function expectReports(code: string): void {

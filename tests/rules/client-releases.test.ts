@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { profiles } from '../../src/clients/index.js';
-import { lint } from '../lint.js';
+import { lint } from '../harness/lint.js';
 import { TestProject } from '../analysis/project/project.js';
 import { confluent, platformatic } from './clients.js';
 

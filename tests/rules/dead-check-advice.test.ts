@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { lint } from '../lint.js';
+import { lint } from '../harness/lint.js';
 import { confluent, kafkajs, platformatic, rdkafka } from './clients.js';
 
 const around = (operation: string, check: string): string => `

@@ -1,4 +1,4 @@
-import { RuleTester } from '../rule-tester.js';
+import { RuleTester } from '../harness/rule-tester.js';
 import { noAbortAfterCommit } from '../../src/rules/no-abort-after-commit.js';
 import { supervised } from '../fixes/preludes.js';
 import { confluent, kafkajs, nestjs, platformatic, rdkafka } from './clients.js';

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { noConcurrentTransactions } from '../../src/rules/no-concurrent-transactions.js';
 import { ATOMICALLY, KAFKA_MODULE, NEW_PRODUCER, TestProject } from '../analysis/project/project.js';
-import { RuleTester } from '../rule-tester.js';
+import { RuleTester } from '../harness/rule-tester.js';
 import { confluent, kafkajs, platformatic, rdkafka } from './clients.js';
 
 const MESSAGES = {

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { noConsumerAutoCommit } from '../../src/rules/no-consumer-auto-commit.js';
 import { KAFKA_MODULE, TestProject } from '../analysis/project/project.js';
-import { RuleTester } from '../rule-tester.js';
+import { RuleTester } from '../harness/rule-tester.js';
 import { confluent, kafkajs, platformatic, rdkafka } from './clients.js';
 
 const message = (advice: string): string =>

@@ -1,4 +1,4 @@
-import { RuleTester } from '../rule-tester.js';
+import { RuleTester } from '../harness/rule-tester.js';
 import { noDeadErrorCheck } from '../../src/rules/no-dead-error-check.js';
 import { confluent, kafkajs, nestjs, platformatic, rdkafka } from './clients.js';
 

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { lint } from '../lint.js';
-import { RuleTester } from '../rule-tester.js';
+import { lint } from '../harness/lint.js';
+import { RuleTester } from '../harness/rule-tester.js';
 import { noDefunctProducerReuse } from '../../src/rules/no-defunct-producer-reuse.js';
 import { confluent, kafkajs, nestjs, platformatic, rdkafka } from './clients.js';
 

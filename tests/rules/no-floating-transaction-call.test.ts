@@ -1,4 +1,4 @@
-import { RuleTester } from '../rule-tester.js';
+import { RuleTester } from '../harness/rule-tester.js';
 import { noFloatingTransactionCall } from '../../src/rules/no-floating-transaction-call.js';
 import { confluent, kafkajs, nestjs, platformatic, rdkafka } from './clients.js';
 

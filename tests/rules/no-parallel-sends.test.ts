@@ -2,7 +2,7 @@ import * as parser from '@typescript-eslint/parser';
 import { expect, it } from 'vitest';
 import { noParallelSends } from '../../src/rules/no-parallel-sends.js';
 import { TestProject } from '../analysis/project/project.js';
-import { RuleTester } from '../rule-tester.js';
+import { RuleTester } from '../harness/rule-tester.js';
 import { confluent, kafkajs, platformatic } from './clients.js';
 
 /** The body starts on line 5. */

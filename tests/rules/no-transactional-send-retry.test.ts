@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { lint, messagesOf } from '../lint.js';
-import { RuleTester } from '../rule-tester.js';
+import { lint, messagesOf } from '../harness/lint.js';
+import { RuleTester } from '../harness/rule-tester.js';
 import { noTransactionalSendRetry } from '../../src/rules/no-transactional-send-retry.js';
 import { supervised } from '../fixes/preludes.js';
 import { confluent, kafkajs, nestjs, platformatic, rdkafka } from './clients.js';

@@ -1,4 +1,4 @@
-import { RuleTester } from '../rule-tester.js';
+import { RuleTester } from '../harness/rule-tester.js';
 import { noUnguardedAbort } from '../../src/rules/no-unguarded-abort.js';
 import { confluent, kafkajs, nestjs, platformatic, rdkafka } from './clients.js';
 

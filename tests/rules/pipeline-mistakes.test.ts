@@ -1,6 +1,6 @@
 /* Mistakes in the settings and offsets of a pipeline, each beside the correct programs that resemble it. */
 import { describe, expect, it } from 'vitest';
-import { messagesOf } from '../lint.js';
+import { messagesOf } from '../harness/lint.js';
 
 /** The id and the text of each message of one rule. */
 const said = (rule: string, code: string): unknown[] =>

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { lint } from '../lint.js';
+import { lint } from '../harness/lint.js';
 
 const HEAD = `const { Kafka, ErrorCodes } = require('@confluentinc/kafka-javascript').KafkaJS;
 // The consumers commit their offsets.

@@ -1,4 +1,4 @@
-import { RuleTester } from '../rule-tester.js';
+import { RuleTester } from '../harness/rule-tester.js';
 import { requireApplicationRecoverablePath } from '../../src/rules/require-application-recoverable-path.js';
 import { supervised } from '../fixes/preludes.js';
 import { confluent, kafkajs, nestjs, platformatic, rdkafka } from './clients.js';

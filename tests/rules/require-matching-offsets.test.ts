@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { requireMatchingOffsets } from '../../src/rules/require-matching-offsets.js';
-import { lint } from '../lint.js';
-import { RuleTester } from '../rule-tester.js';
+import { lint } from '../harness/lint.js';
+import { RuleTester } from '../harness/rule-tester.js';
 import { eachBatch, SEND, sendOffsets } from './batch-programs.js';
 import { confluent, kafkajs, platformatic, rdkafka } from './clients.js';
 

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { requireRewindAfterAbort } from '../../src/rules/require-rewind-after-abort.js';
-import { lint } from '../lint.js';
+import { lint } from '../harness/lint.js';
 import { KAFKA_MODULE, TestProject } from '../analysis/project/project.js';
-import { RuleTester } from '../rule-tester.js';
+import { RuleTester } from '../harness/rule-tester.js';
 import * as batches from './batch-programs.js';
 import { confluent, kafkajs, platformatic, rdkafka } from './clients.js';
 const SKIPS =

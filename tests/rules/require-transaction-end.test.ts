@@ -1,4 +1,4 @@
-import { RuleTester } from '../rule-tester.js';
+import { RuleTester } from '../harness/rule-tester.js';
 import { requireTransactionEnd } from '../../src/rules/require-transaction-end.js';
 import { confluent, kafkajs, nestjs, platformatic, rdkafka } from './clients.js';
 

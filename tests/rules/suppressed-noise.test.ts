@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { lint } from '../lint.js';
+import { lint } from '../harness/lint.js';
 import { kafkajs } from './clients.js';
 
 it('reports once an abort that can follow both a failed commit and a failed abort', () => {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { lint, messagesOf } from '../lint.js';
+import { lint, messagesOf } from '../harness/lint.js';
 
 const RETRY = 'no-transactional-send-retry';
 const ABORT = 'no-abortable-handling-around-abort';

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { validOperationOrder } from '../../src/rules/valid-operation-order.js';
 import { KAFKA_MODULE, NEW_PRODUCER, TestProject } from '../analysis/project/project.js';
-import { RuleTester } from '../rule-tester.js';
+import { RuleTester } from '../harness/rule-tester.js';
 import { confluent, kafkajs, platformatic, rdkafka } from './clients.js';
 
 const CREATE = {

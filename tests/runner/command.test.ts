@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import path from 'node:path';
 import ts from 'typescript';
 import { describe, expect, it } from 'vitest';
-import { CLIENT_TYPES } from '../client-types.js';
+import { CLIENT_TYPES } from '../harness/client-types.js';
 import ownManifest from '../../package.json' with { type: 'json' };
 import { invoked } from '../cli/invoked.js';
 import { project } from '../cli/project.js';

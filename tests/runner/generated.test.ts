@@ -7,7 +7,7 @@ import fc from 'fast-check';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { createRunner, type Adapter } from '../../runners/core.js';
 import type * as Kafkajs from '../../runners/kafkajs.js';
-import { IS_EXHAUSTIVE } from '../thoroughness.js';
+import { IS_EXHAUSTIVE } from '../harness/thoroughness.js';
 import { expectTrueOutcomes, oneIn, sleep, workloads } from './generated-calls.js';
 import {
   byKey,

@@ -4,7 +4,7 @@ import { Linter } from 'eslint';
 import { describe, expect, it } from 'vitest';
 import plugin from '../../src/index.js';
 import { project } from '../cli/project.js';
-import { lint } from '../lint.js';
+import { lint } from '../harness/lint.js';
 import { FORMS, printed } from './printed.js';
 import { DIALECTS } from './programs.js';
 import { RUNNER_CLIENTS, type RunnerClient } from './runners.js';

@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import path from 'node:path';
 import { expect, it } from 'vitest';
 import type { Category, RowId } from '../../src/taxonomy/index.js';
-import { lint } from '../lint.js';
+import { lint } from '../harness/lint.js';
 import { confluent, kafkajs, platformatic } from '../rules/clients.js';
 
 function rulesAfterChange(row: RowId, category: Category, programs: readonly string[]): unknown {

@@ -14,8 +14,8 @@ import type { ErrorRecord } from '../domain/errors.js';
 import { inDoubtVariants } from '../kafka/effects.js';
 import { relationOf } from '../kafka/transitions.js';
 import { certainFaults, type Check } from './check.js';
-import { CleanUpAborts } from './clean-up-aborts.js';
-import { callFrom } from './places.js';
+import { CleanUpAborts } from './queries/clean-up-aborts.js';
+import { callFrom } from './queries/places.js';
 
 const isAfterCommit = ({ table, faults }: ErrorRecord): boolean =>
   table ? table.operation === 'commit' : faults.some(({ commit }) => commit);

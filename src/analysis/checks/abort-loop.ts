@@ -15,8 +15,8 @@ import type { Site } from '../domain/sites.js';
 import { finalAbortVariants } from '../kafka/effects.js';
 import { relationOf } from '../kafka/transitions.js';
 import { certainOrAssumedFaults, reportFault, type Check } from './check.js';
-import { CleanUpAborts } from './clean-up-aborts.js';
-import { repetitionOf } from './places.js';
+import { CleanUpAborts } from './queries/clean-up-aborts.js';
+import { repetitionOf } from './queries/places.js';
 
 export const abortLoop: Check = (context) => {
   const cleanUps = new CleanUpAborts();

@@ -16,7 +16,7 @@ import type { Site } from '../domain/sites.js';
 import { maskOf } from '../domain/variants.js';
 import { relationOf } from '../kafka/transitions.js';
 import { certainFaults, reportFault, type Check } from './check.js';
-import { PossibleResends } from './possible-resends.js';
+import { PossibleResends } from './queries/possible-resends.js';
 
 export const commitAfterFailedSend: Check = (context) => {
   /**

@@ -21,7 +21,7 @@ import { idsOf } from '../kafka/creations.js';
 import type { ClientCall, OperationEvent } from '../kafka/events.js';
 import { isLibraryModel } from '../models/index.js';
 import type { Check, Report } from './check.js';
-import { GUARDED, Guards } from './guards.js';
+import { GUARDED, Guards } from './queries/guards.js';
 import type { DetailOf } from './finding-kind.js';
 
 /** Whether a producer is made by, or chosen for, the invocation that starts at `root`. */

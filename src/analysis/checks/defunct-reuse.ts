@@ -13,8 +13,8 @@ import { isWithin, type Site } from '../domain/sites.js';
 import { defunctVariants, sequenceBreakingVariants, unusableVariants } from '../kafka/effects.js';
 import { isOnProducer, relationOf } from '../kafka/transitions.js';
 import { certainFaults, reportFault, type Check } from './check.js';
-import { errorsOfPooled, eventsAfter } from './exits.js';
-import { callFrom } from './places.js';
+import { errorsOfPooled, eventsAfter } from './queries/exits.js';
+import { callFrom } from './queries/places.js';
 import type { DetailOf } from './finding-kind.js';
 
 /** Where to report: the call that leads to the operation, in the handler or else in the loop that continued after the error. */

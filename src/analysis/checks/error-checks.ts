@@ -22,7 +22,7 @@ import type { ErrorTests } from '../kafka/error-tests.js';
 import type { Observer } from '../kafka/events.js';
 import { isCanonicalName, REPEATED_ABORT } from '../../taxonomy/index.js';
 import type { CheckContext } from './check.js';
-import { callFrom, userSite } from './places.js';
+import { callFrom, userSite } from './queries/places.js';
 import {
   asksForAbortable,
   asksForFailedSend,
@@ -31,8 +31,8 @@ import {
   NAMING,
   questionOf,
   type Question,
-} from './questions.js';
-import { hasSecondAbort } from './unreached-abort.js';
+} from './queries/questions.js';
+import { hasSecondAbort } from './queries/unreached-abort.js';
 
 export interface TestRecord extends Question {
   readonly site: Site;

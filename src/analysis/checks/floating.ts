@@ -22,8 +22,8 @@ import { allInstructionsOf, instructionsOf } from '../ir/uses.js';
 import { firstSetting } from '../kafka/settings-reader.js';
 import { CLIENT_METHODS } from '../selection/relevance.js';
 import { about, certainFaults, type Check } from './check.js';
-import { outliving } from './exits.js';
-import { divergence, userSite } from './places.js';
+import { outliving } from './queries/exits.js';
+import { divergence, userSite } from './queries/places.js';
 import type { DetailOf } from './finding-kind.js';
 
 const isDirect = ({ site, call }: Pending): boolean => site === call.site;

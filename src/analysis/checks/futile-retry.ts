@@ -16,7 +16,7 @@ import { maskOf, type VariantTable } from '../domain/variants.js';
 import { defunctVariants } from '../kafka/effects.js';
 import { isOnProducer, relationOf } from '../kafka/transitions.js';
 import { certainFaults, reportFault, type Check } from './check.js';
-import { repetitionOf } from './places.js';
+import { repetitionOf } from './queries/places.js';
 
 /** The errors after which the same producer refuses a second attempt. */
 function incurableVariants(error: ErrorRecord, table: VariantTable): bigint {

@@ -24,10 +24,10 @@ import { lastingVariants, unknownVariants } from '../kafka/effects.js';
 import type { OperationEvent } from '../kafka/events.js';
 import { isRenewal } from '../kafka/transitions.js';
 import { certainFaults, reportFault, type Check } from './check.js';
-import { CloseWatchers } from './close-watchers.js';
-import { mayRecoverInErrorHandler } from './error-handlers.js';
-import { mayEndProcess } from './exits.js';
-import { originOf } from './places.js';
+import { CloseWatchers } from './queries/close-watchers.js';
+import { mayRecoverInErrorHandler } from './queries/error-handlers.js';
+import { mayEndProcess } from './queries/exits.js';
+import { originOf } from './queries/places.js';
 
 type Defect = 'closed' | 'reconnected' | 'stale' | 'unconnected';
 

@@ -20,7 +20,7 @@ import { firstSetting, settingIn, type Setting } from '../kafka/settings-reader.
 import { durationOf, LONGEST_TRANSACTION } from '../models/events.js';
 import { hasTestName } from '../project/test-files.js';
 import type { Check } from './check.js';
-import { isExportedOrReturned } from './exits.js';
+import { isExportedOrReturned } from './queries/exits.js';
 import type { DetailOf } from './finding-kind.js';
 
 interface Problem {

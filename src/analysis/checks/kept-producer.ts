@@ -19,10 +19,10 @@ import type { Entry } from '../engine/machine.js';
 import { lastingVariants } from '../kafka/effects.js';
 import { isInRunner } from '../kafka/runner.js';
 import { certainFaults, reportFault, type Check } from './check.js';
-import { mayRecoverInErrorHandler } from './error-handlers.js';
-import { mayEndProcess, recoveryOf } from './exits.js';
-import { originOf } from './places.js';
-import { mayRecoverFromTask } from './task-callers.js';
+import { mayRecoverInErrorHandler } from './queries/error-handlers.js';
+import { mayEndProcess, recoveryOf } from './queries/exits.js';
+import { originOf } from './queries/places.js';
+import { mayRecoverFromTask } from './queries/task-callers.js';
 
 interface Suspect {
   readonly error: ErrorRecord;

@@ -19,8 +19,8 @@ import type { State } from '../domain/state.js';
 import type { Value } from '../domain/values.js';
 import { maskOf } from '../domain/variants.js';
 import { about, certainFaults, type Check, type Report } from './check.js';
-import { isExportedOrReturned, outliving } from './exits.js';
-import { Transactions } from './places.js';
+import { isExportedOrReturned, outliving } from './queries/exits.js';
+import { Transactions } from './queries/places.js';
 import type { DetailOf } from './finding-kind.js';
 
 /**

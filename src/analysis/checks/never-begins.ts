@@ -14,7 +14,7 @@ import { profileOf } from '../../clients/index.js';
 import type { Value } from '../domain/values.js';
 import { idsOf } from '../kafka/creations.js';
 import { about, type Check } from './check.js';
-import { isExportedOrReturned } from './exits.js';
+import { isExportedOrReturned } from './queries/exits.js';
 
 /**
  * Whether a value is certainly set, because it is a literal, a template or a concatenation. A variable such as `process.env.ID`

@@ -15,7 +15,7 @@
 import { profileOf } from '../../clients/index.js';
 import type { Value } from '../domain/values.js';
 import { about, type Check, type Report } from './check.js';
-import { isExportedOrReturned } from './exits.js';
+import { isExportedOrReturned } from './queries/exits.js';
 
 export const neverConnected: Check = ({ m, report }) => {
   /** The producers that the top level makes and unknown code never gets, each with its first use that needs a connection. */

@@ -12,7 +12,7 @@
  */
 import type { Site } from '../domain/sites.js';
 import { about, type Check, type Report } from './check.js';
-import { Transactions } from './places.js';
+import { Transactions } from './queries/places.js';
 
 export const outside: Check = ({ report }) => {
   const transactions = new Transactions();

@@ -20,7 +20,7 @@ import { isInRunner } from '../kafka/runner.js';
 import { isLibraryModel } from '../models/index.js';
 import { hasRelease } from '../project/releases.js';
 import type { Check } from './check.js';
-import { userSite } from './places.js';
+import { userSite } from './queries/places.js';
 
 function hasUnsafeParallelSends(client: ClientId, file: string): boolean {
   const { parallelSends } = profileOf(client).behaviour;

@@ -21,7 +21,7 @@ import { retriableVariants } from '../kafka/effects.js';
 import { isInRunner } from '../kafka/runner.js';
 import { settingIn } from '../kafka/settings-reader.js';
 import { certainFaults, reportFault, type Check } from './check.js';
-import { recoveryOf } from './exits.js';
+import { recoveryOf } from './queries/exits.js';
 
 /** The methods and the class with which code reads the committed offsets, moves the consumer, or marks an error as final. */
 const PRECAUTIONS: readonly string[] = ['fetchOffsets', 'committed', 'seek', 'KafkaJSNonRetriableError'];

@@ -15,7 +15,7 @@ import { inDoubtVariants } from '../kafka/effects.js';
 import { isSamePayload } from '../kafka/records.js';
 import { isOnProducer, relationOf } from '../kafka/transitions.js';
 import { certainFaults, reportFault, type Check } from './check.js';
-import { repetitionOf } from './places.js';
+import { repetitionOf } from './queries/places.js';
 
 export const replay: Check = (context) => ({
   operation(event) {

@@ -21,7 +21,7 @@ import type { OperationEvent } from '../kafka/events.js';
 import { hasAdvanced, isResent, repeatsOverdueSend } from '../kafka/records.js';
 import { isNextRound, relationOf } from '../kafka/transitions.js';
 import { about, certainOrAssumedFaults, reportFault, type Check } from './check.js';
-import { divergence, outsideHelper, repetitionOf } from './places.js';
+import { divergence, outsideHelper, repetitionOf } from './queries/places.js';
 
 /**
  * An error status: the retry after a failed flush, sendOffsets or commit has tested a counter, flag or collection, and so may skip the

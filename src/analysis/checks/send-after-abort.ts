@@ -16,7 +16,7 @@ import { Flag, hasFlag, type Value } from '../domain/values.js';
 import { STOPPED } from '../engine/second-call.js';
 import type { OperationEvent } from '../kafka/events.js';
 import { about, certainFaults, type Check } from './check.js';
-import { mayEndProcess } from './exits.js';
+import { mayEndProcess } from './queries/exits.js';
 
 /** Since its abort, the path has passed an undecided test that may have detected that abort. */
 const GUARDED = newMark();

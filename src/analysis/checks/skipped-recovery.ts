@@ -30,11 +30,11 @@ import { shapelessVariants, unknownVariants, variantsOfMistake } from '../kafka/
 import { isOnProducer, isRenewal } from '../kafka/transitions.js';
 import { isModelCode } from '../project/project.js';
 import { certainFaults, reportFault, type Check } from './check.js';
-import { mayRecoverInErrorHandler } from './error-handlers.js';
-import { errorsOfPooled, eventsAfter, outliving } from './exits.js';
-import { divergence, functionAround } from './places.js';
-import { Recoveries, soleError, type Recovered, type Recovery } from './recoveries.js';
-import { StoredTests } from './stored-tests.js';
+import { mayRecoverInErrorHandler } from './queries/error-handlers.js';
+import { errorsOfPooled, eventsAfter, outliving } from './queries/exits.js';
+import { divergence, functionAround } from './queries/places.js';
+import { Recoveries, soleError, type Recovered, type Recovery } from './queries/recoveries.js';
+import { StoredTests } from './queries/stored-tests.js';
 
 /** The unknown errors of an operation on a path that keeps their producer. */
 interface Suspect {

@@ -22,11 +22,11 @@ import { reactionsTo } from '../engine/reactions.js';
 import type { Location } from '../ir/instructions.js';
 import { lastingVariants, variantsOfMistake } from '../kafka/effects.js';
 import { certainFaults, reportFault, type Check } from './check.js';
-import { surfacedAtExit } from './exits.js';
-import { signalsIn } from './failure-signals.js';
+import { surfacedAtExit } from './queries/exits.js';
+import { signalsIn } from './queries/failure-signals.js';
 import type { DetailOf } from './finding-kind.js';
-import { divergence, userSite } from './places.js';
-import { Reconnects } from './reconnects.js';
+import { divergence, userSite } from './queries/places.js';
+import { Reconnects } from './queries/reconnects.js';
 
 /**
  * Whether the path depends on a test that may have this outcome after every failure: a test of a counter or local flag that

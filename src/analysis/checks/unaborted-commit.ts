@@ -22,7 +22,7 @@ import { isArgument } from '../engine/invoke.js';
 import type { OperationEvent } from '../kafka/events.js';
 import { isOnProducer } from '../kafka/transitions.js';
 import { certainFaults, reportFault, type Check } from './check.js';
-import { mayEndProcess } from './exits.js';
+import { mayEndProcess } from './queries/exits.js';
 
 function isUnaborted(state: State, error: ErrorRecord): boolean {
   if (error.table?.operation !== 'commit' || has(error, Status.Recovered | Status.Cancelled)) return false;

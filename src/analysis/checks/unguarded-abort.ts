@@ -13,7 +13,7 @@ import { has, Status, type ErrorRecord, type Fault } from '../domain/errors.js';
 import { isWithin, type Site } from '../domain/sites.js';
 import { errorsIn } from '../engine/error-flow.js';
 import { certainFaults, reportFault, type Check } from './check.js';
-import { callFrom } from './places.js';
+import { callFrom } from './queries/places.js';
 
 /** Where an error ends up: a handler, an unknown call, or `caller` for the caller of the entry point. */
 type Sink = Site | 'caller';

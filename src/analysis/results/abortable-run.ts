@@ -8,8 +8,8 @@
  * and lets the abort's errors pass. A guard such as `&& !hasAborted` is then evaluated like any other code.
  */
 import type { Report } from '../checks/check.js';
-import { assumedBranchOf, isSamePlace } from '../checks/never-true.js';
-import { alternativesOf, questionOf } from '../checks/questions.js';
+import { assumedBranchOf, isSamePlace } from '../checks/queries/never-true.js';
+import { alternativesOf, questionOf } from '../checks/queries/questions.js';
 import { finalAbortVariants } from '../kafka/effects.js';
 import type { AssumedPasses } from '../kafka/error-tests.js';
 import type { Run, RunOptions } from './run-checks.js';

@@ -1,5 +1,5 @@
 /* Says how the analysis has decided which client a transaction belongs to. */
-import { userSite } from '../checks/places.js';
+import { userSite } from '../checks/queries/places.js';
 import type { OperationCall } from '../domain/errors.js';
 import { ownersOf } from '../domain/values.js';
 import type { Assumptions } from '../kafka/inference.js';

@@ -2,7 +2,7 @@
 import { onceByKey } from '../../support/memoize.js';
 import type { Check, Report } from '../checks/check.js';
 import type { FindingKind } from '../checks/finding-kind.js';
-import { userSite } from '../checks/places.js';
+import { userSite } from '../checks/queries/places.js';
 import { isOfTransaction } from '../domain/errors.js';
 import type { Site } from '../domain/sites.js';
 import type { IrModule } from '../ir/instructions.js';

@@ -1,6 +1,6 @@
 /* Runs a module with the recorder of stops, and groups what it has recorded by transaction. The recorder changes no state, so that the run is the one that the rules see. */
 import { AST_NODE_TYPES as T, type TSESLint, type TSESTree } from '../../support/syntax/estree.js';
-import { userSite } from '../checks/places.js';
+import { userSite } from '../checks/queries/places.js';
 import { isOfTransaction, type OperationCall } from '../domain/errors.js';
 import { rootOf, type Site } from '../domain/sites.js';
 import type { IrModule, Location } from '../ir/instructions.js';

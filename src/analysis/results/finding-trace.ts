@@ -1,8 +1,8 @@
 /* The steps that lead to a finding, each at its real place. They come from the sites of the report, and need no further run. */
 import type { Report } from '../checks/check.js';
 import { valueFor, type ByDetail } from '../checks/finding-kind.js';
-import { assumedBranchOf } from '../checks/never-true.js';
-import { isBefore, userSite } from '../checks/places.js';
+import { assumedBranchOf } from '../checks/queries/never-true.js';
+import { isBefore, userSite } from '../checks/queries/places.js';
 import type { Choice, Fault, OperationCall } from '../domain/errors.js';
 import { contains, isWithin, type Site } from '../domain/sites.js';
 import { variantsIn } from '../domain/variants.js';

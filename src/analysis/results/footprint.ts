@@ -1,5 +1,5 @@
 /* What a run has reached in all files, as plain data, so that `check` can compare the runs of different files. */
-import { userSite } from '../checks/places.js';
+import { userSite } from '../checks/queries/places.js';
 import { isOfTransaction, type OperationCall } from '../domain/errors.js';
 import { contains, rootOf, type Site } from '../domain/sites.js';
 import type { Location } from '../ir/instructions.js';

@@ -3,8 +3,8 @@
  * therefore runs a second time, as its author meant it. That run adds the main mistakes, and says what the branch behind each test would do.
  */
 import type { Report } from '../checks/check.js';
-import { deadBranches, type DeadBranch } from '../checks/dead-branches.js';
-import { assumedBranchOf, assumedPasses, branchKey, isSamePlace } from '../checks/never-true.js';
+import { deadBranches, type DeadBranch } from '../checks/queries/dead-branches.js';
+import { assumedBranchOf, assumedPasses, branchKey, isSamePlace } from '../checks/queries/never-true.js';
 import type { Run, RunOptions } from './run-checks.js';
 
 /** For each branch on an error, whether it is never true or has an alternative that is. */

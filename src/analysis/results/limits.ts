@@ -1,5 +1,5 @@
 /* Places the limits that an analysis has reached in the linted file. */
-import { userSite } from '../checks/places.js';
+import { userSite } from '../checks/queries/places.js';
 import { isOfTransaction } from '../domain/errors.js';
 import { rootOf } from '../domain/sites.js';
 import { MAX_CALL_DEPTH, MAX_ROWS, MAX_STATES } from '../engine/limits.js';

@@ -4,7 +4,7 @@
  */
 import type { Report } from '../checks/check.js';
 import { valueFor, type ByDetail } from '../checks/finding-kind.js';
-import { userSite } from '../checks/places.js';
+import { userSite } from '../checks/queries/places.js';
 import type { Site } from '../domain/sites.js';
 import { projectCallOf } from '../engine/package-calls.js';
 import type { Run } from './run-checks.js';

@@ -3,8 +3,8 @@
  * use it to tell whether a change is safe on every path.
  */
 import type { CheckContext } from '../checks/check.js';
-import { mayRecoverInErrorHandler } from '../checks/error-handlers.js';
-import { eventsAfter, exportedBy, outliving, recoveryOf, surfacedAtExit } from '../checks/exits.js';
+import { mayRecoverInErrorHandler } from '../checks/queries/error-handlers.js';
+import { eventsAfter, exportedBy, outliving, recoveryOf, surfacedAtExit } from '../checks/queries/exits.js';
 import { REWOUND } from '../checks/missing-rewind.js';
 import { Reason } from '../domain/doubts.js';
 import { has, Status, type ErrorRecord, type Fault } from '../domain/errors.js';

@@ -2,10 +2,10 @@
 import { onceByKey } from '../../support/memoize.js';
 import type { Check, CheckContext, Report } from '../checks/check.js';
 import type { TestRecord } from '../checks/error-checks.js';
-import { FatalAborts } from '../checks/fatal-aborts.js';
+import { FatalAborts } from '../checks/queries/fatal-aborts.js';
 import { KINDS } from '../checks/finding-kind.js';
 import { startChecks } from '../checks/index.js';
-import { errorBranches, type ErrorBranch } from '../checks/never-true.js';
+import { errorBranches, type ErrorBranch } from '../checks/queries/never-true.js';
 import type { ErrorVariant } from '../../clients/index.js';
 import type { OperationCall } from '../domain/errors.js';
 import { rootOf, type Site } from '../domain/sites.js';

@@ -5,7 +5,7 @@
  * failed, only the abort's own error is recorded: the error that led to it is recorded on the path where the abort succeeds.
  */
 import type { Check } from '../checks/check.js';
-import { userSite } from '../checks/places.js';
+import { userSite } from '../checks/queries/places.js';
 import type { ClientId } from '../../clients/index.js';
 import type { Doubt } from '../domain/doubts.js';
 import { has, Status, type ErrorRecord, type Fault, type MapStep } from '../domain/errors.js';

@@ -7,7 +7,7 @@
 import type { TSESLint } from '@typescript-eslint/utils';
 import { onceByKey } from '../../support/memoize.js';
 import type { Report } from '../checks/check.js';
-import { userSite } from '../checks/places.js';
+import { userSite } from '../checks/queries/places.js';
 import type { OperationCall } from '../domain/errors.js';
 import { rootOf, type Site } from '../domain/sites.js';
 import { maskOf, type VariantTable } from '../domain/variants.js';

@@ -1,7 +1,7 @@
 /* Tells a producer whose creation was seen from one that only has a client's type, and may be a wrapper. */
 import { oncePer } from '../../support/memoize.js';
 import type { Report } from '../checks/check.js';
-import { userSite } from '../checks/places.js';
+import { userSite } from '../checks/queries/places.js';
 import { ownersOf, type Value } from '../domain/values.js';
 import type { Location } from '../ir/instructions.js';
 import type { Run } from './run-checks.js';

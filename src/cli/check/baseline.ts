@@ -1,7 +1,7 @@
 /* Compares the errors of a run with the counts in the suppressions file, and updates those. */
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { counted } from '../map/words.js';
+import { counted } from '../terminal/counted.js';
 import { isInside } from '../../analysis/project/file-system.js';
 import { quoted } from '../invocation.js';
 import { allowedIn, writeBaseline, type BaselineFile, type Entries } from './baseline-file.js';

@@ -11,7 +11,7 @@ import { joined } from '../../rules/diagnostics.js';
 import { relativePath } from '../../support/relative-path.js';
 import { scriptsOf } from '../component-file.js';
 import type { Configuration } from '../configuration.js';
-import type { Progress } from '../progress.js';
+import type { Progress } from '../terminal/progress.js';
 import { selectedFiles, type Selection } from '../selected-files.js';
 import {
   crashOf,

@@ -1,15 +1,15 @@
 import { presets } from '../../presets.js';
 import { relativePath } from '../../support/relative-path.js';
-import { counted } from '../map/words.js';
+import { counted } from '../terminal/counted.js';
 import { CONFIGURATION_OPTIONS, loadConfiguration } from '../configuration.js';
 import { CHECK_HELP } from '../help.js';
 import { quoted } from '../invocation.js';
 import { choice, parsed } from '../options.js';
 import { writeMessages } from '../output.js';
 import { argumentPathOf } from '../paths.js';
-import { progressOn } from '../progress.js';
+import { progressOn } from '../terminal/progress.js';
 import { ruleNamed } from '../rule-pages.js';
-import type { Io } from '../terminal-io.js';
+import type { Io } from '../terminal/io.js';
 import { UsageError } from '../usage-error.js';
 import { DEFAULT_LOCATION, readBaseline } from './baseline-file.js';
 import { applyBaseline } from './baseline.js';

@@ -1,5 +1,5 @@
 import { NAMESPACE } from '../../presets.js';
-import { withVisibleControls } from '../map/control-characters.js';
+import { withVisibleControls } from '../terminal/control-characters.js';
 import { noteText, withRecipe, type CheckResult } from './result.js';
 
 /** The runner decodes `%`, CR and LF in a message, and also `:` and `,` in a property. */

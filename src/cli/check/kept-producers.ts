@@ -2,7 +2,7 @@ import { lineKeyOf } from '../../analysis/results/line-key.js';
 import type { Analysis, CommitFate, ErrorOutcome, Footprint } from '../../analysis/result.js';
 import type { ClientId } from '../../clients/index.js';
 import { breaksOnFailedEnd } from '../../clients/possible-clients.js';
-import { shortCode } from '../map/places.js';
+import { shortCode } from '../terminal/short-code.js';
 import { realPathOf } from '../../analysis/project/file-system.js';
 import { importersOf } from '../../analysis/project/package-index.js';
 import { projectRootOf } from '../../analysis/project/project-root.js';

@@ -1,6 +1,6 @@
 import { relativePath } from '../../support/relative-path.js';
-import { withVisibleControls } from '../map/control-characters.js';
-import type { Paint } from '../map/terminal.js';
+import { withVisibleControls } from '../terminal/control-characters.js';
+import type { Paint } from '../terminal/paint.js';
 import { foldersUpTo, isInside } from '../../analysis/project/file-system.js';
 import { repositoryOf } from '../paths.js';
 import type { FileChange } from './fix-files.js';

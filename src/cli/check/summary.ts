@@ -1,4 +1,4 @@
-import { counted } from '../map/words.js';
+import { counted } from '../terminal/counted.js';
 import { UNKNOWN_CLIENT } from './coverage.js';
 import { UNCHECKED, unsafeFixOf, type CheckResult, type FileCoverage, type Report } from './result.js';
 

@@ -1,7 +1,7 @@
 import { NAMESPACE } from '../../presets.js';
-import { withVisibleControls } from '../map/control-characters.js';
-import type { Paint } from '../map/terminal.js';
-import { wrapped } from '../map/wrap.js';
+import { withVisibleControls } from '../terminal/control-characters.js';
+import type { Paint } from '../terminal/paint.js';
+import { wrapped } from '../terminal/wrap.js';
 import { textOf } from '../output.js';
 import {
   notePlace,

@@ -1,6 +1,6 @@
 import { categoryDoc, CATEGORIES } from '../../taxonomy/index.js';
 import { rules } from '../../rules/index.js';
-import { withVisibleControls } from './control-characters.js';
+import { withVisibleControls } from '../terminal/control-characters.js';
 import type {
   Cell,
   HandlingMap,
@@ -26,7 +26,8 @@ import {
 import { fullPlace, lineOf, shortPlace } from './places.js';
 import { reportsOf } from './reports.js';
 import { totalsOf } from './totals.js';
-import { counted, HEADINGS, LEGEND, legendVerdicts, LOST_PATH, MARKS, OWN_NAMES } from './words.js';
+import { HEADINGS, LEGEND, legendVerdicts, LOST_PATH, MARKS, OWN_NAMES } from './words.js';
+import { counted } from '../terminal/counted.js';
 
 export interface PageOptions {
   /** Whether each cell's list of errors is expanded from the start. */

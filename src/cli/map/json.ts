@@ -1,4 +1,4 @@
-import { withVisibleControls } from './control-characters.js';
+import { withVisibleControls } from '../terminal/control-characters.js';
 import { SCHEMA_VERSION, type HandlingMap, type MapStep } from './handling-map.js';
 import { totalsOf } from './totals.js';
 

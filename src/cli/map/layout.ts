@@ -13,7 +13,8 @@ import type {
 } from './handling-map.js';
 import { shortPlace } from './places.js';
 import { worstOf } from './verdicts.js';
-import { counted, HEADINGS, LOST_PATH, MARKS } from './words.js';
+import { HEADINGS, LOST_PATH, MARKS } from './words.js';
+import { counted } from '../terminal/counted.js';
 
 /** One verdict in a cell. */
 export interface Entry extends Assessment {

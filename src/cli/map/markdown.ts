@@ -1,4 +1,4 @@
-import { withVisibleControls } from './control-characters.js';
+import { withVisibleControls } from '../terminal/control-characters.js';
 import type { HandlingMap, MapReport, TransactionTable } from './handling-map.js';
 import {
   columnsOf,

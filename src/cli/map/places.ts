@@ -23,14 +23,3 @@ export const fullPlace = (mapped: string, { file = mapped, line, column }: Place
 export const lineOf = ({ via, begun, operations }: TransactionTable): number =>
   [via, begun, ...operations.map(({ call }) => call)].find((place) => place && place.file === undefined)
     ?.line ?? 1;
-
-/** The source text of a call in one short line. */
-export function shortCode(code: string): string {
-  const line = code
-    .replaceAll(/\s+/g, ' ')
-    .replaceAll('( ', '(')
-    .replaceAll(/ (?=\??\.\w)/g, '');
-  const open = line.indexOf('(');
-  const call = line.length > 48 && open > 0 ? `${line.slice(0, open)}(…)` : line;
-  return call.length > 60 ? `${call.slice(0, 59)}…` : call;
-}

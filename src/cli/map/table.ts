@@ -25,7 +25,8 @@ import type {
   TransactionTable,
 } from './handling-map.js';
 import { pathsKey, pathsOf } from './paths.js';
-import { placeOf, shortCode } from './places.js';
+import { placeOf } from './places.js';
+import { shortCode } from '../terminal/short-code.js';
 import { isAboutHandling, reportOf } from './reports.js';
 import { worstOf } from './verdicts.js';
 import { stepWords } from './words.js';

@@ -1,12 +1,5 @@
 /* Maps as text: a grid if the terminal is wide enough, otherwise a list. */
-import type {
-  Cell,
-  HandlingMap,
-  MapReport,
-  OperationLine,
-  TransactionTable,
-  Verdict,
-} from './handling-map.js';
+import type { Cell, HandlingMap, MapReport, OperationLine, TransactionTable } from './handling-map.js';
 import {
   cellText,
   columnsOf,
@@ -22,12 +15,8 @@ import {
 import { fullPlace, lineOf, shortPlace } from './places.js';
 import { totalsOf, totalsText } from './totals.js';
 import { HEADINGS, LEGEND, legendVerdicts, MARKS, OWN_NAMES } from './words.js';
-import { wrapped } from './wrap.js';
-
-export type Style = Verdict | 'strong' | 'faint';
-
-/** Styles a text; returns it unchanged if colour is off. */
-export type Paint = (style: Style, text: string) => string;
+import { wrapped } from '../terminal/wrap.js';
+import type { Paint, Style } from '../terminal/paint.js';
 
 export interface TerminalOptions {
   /** The number of characters in a line. */

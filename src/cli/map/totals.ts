@@ -1,6 +1,7 @@
 import type { HandlingMap, Verdict } from './handling-map.js';
 import { reportsOf } from './reports.js';
-import { counted, MARKS } from './words.js';
+import { MARKS } from './words.js';
+import { counted } from '../terminal/counted.js';
 
 export interface Totals {
   readonly files: number;

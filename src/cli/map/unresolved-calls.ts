@@ -3,7 +3,8 @@ import type { Analysis } from '../../analysis/result.js';
 import { SETTINGS_KEY } from '../../settings.js';
 import type { Source } from '../../support/syntax/estree.js';
 import type { UnresolvedCall } from './handling-map.js';
-import { placeOf, shortCode } from './places.js';
+import { placeOf } from './places.js';
+import { shortCode } from '../terminal/short-code.js';
 import { untracedBegins, type UntracedBegin } from './untraced-begins.js';
 
 function describe(source: Source, { call, specifier }: UntracedBegin): UnresolvedCall {

@@ -102,5 +102,3 @@ export const OWN_NAMES: Readonly<Record<OwnLine['of'], string>> = {
 };
 
 export const LOST_PATH = 'not followed';
-
-export const counted = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? '' : 's'}`;

@@ -7,7 +7,7 @@ import { State } from '../../../src/analysis/domain/state.js';
 import { Values } from '../../../src/analysis/domain/values.js';
 import { variantTable } from '../../../src/analysis/domain/variants.js';
 import { KAFKA_MODULE } from '../project/project.js';
-import { sourceOf } from '../../source-of.js';
+import { sourceOf } from '../../harness/source-of.js';
 import { newSite } from './new-site.js';
 
 const site = newSite();

@@ -3,7 +3,7 @@ import { Builder } from '../../../src/analysis/ir/builder.js';
 import type { Block, IrFunction, IrModule } from '../../../src/analysis/ir/instructions.js';
 import { assertValidModule } from '../../../src/analysis/ir/invariants.js';
 import { lowerModule } from '../../../src/analysis/ir/lower.js';
-import { sourceOf } from '../../source-of.js';
+import { sourceOf } from '../../harness/source-of.js';
 
 const TEXT = `let outer;
 function f(tx) { while (outer) try { tx.send(); } catch (error) { outer = error; } }`;

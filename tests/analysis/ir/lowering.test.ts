@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import type { IrModule } from '../../../src/analysis/ir/instructions.js';
 import { lowerModule } from '../../../src/analysis/ir/lower.js';
 import { printFunction, printModule } from '../../../src/analysis/ir/print.js';
-import { sourceOf } from '../../source-of.js';
+import { sourceOf } from '../../harness/source-of.js';
 
 const lowered = (text: string): IrModule =>
   lowerModule({ file: 'text.ts', text, ast: sourceOf(text, 'text.ts').ast });

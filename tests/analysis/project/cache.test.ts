@@ -4,7 +4,7 @@ import { pathToFileURL } from 'node:url';
 import { ESLint } from 'eslint';
 import { describe, expect, it } from 'vitest';
 import plugin from '../../../src/index.js';
-import { blocksUnder } from '../../rule-documents.js';
+import { blocksUnder } from '../../manual/rule-documents.js';
 import { ATOMICALLY, caller, KAFKA_MODULE, TestProject } from './project.js';
 
 const HELPER = `import { producer } from './kafka.js'; export ${ATOMICALLY}`;

@@ -7,7 +7,7 @@ import { refresh } from '../../../src/analysis/project/epoch.js';
 import { projectRootOf } from '../../../src/analysis/project/project-root.js';
 import { unresolvedImportsOf } from '../../../src/analysis/project/project.js';
 import { resolveSpecifier } from '../../../src/analysis/project/resolver.js';
-import { sourceOf } from '../../source-of.js';
+import { sourceOf } from '../../harness/source-of.js';
 import { TestProject } from './project.js';
 
 /** An object is written as JSON, and `-> path` is a symbolic link. */

@@ -9,7 +9,7 @@ import {
   typedFixtures,
   typesAskedIn,
   type TypedReport,
-} from '../../typed-lint.js';
+} from '../../harness/typed-lint.js';
 
 const origins = readdirSync(typedFixtures, { withFileTypes: true })
   .filter((entry) => entry.isDirectory() && entry.name !== 'support')

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { globSync } from 'tinyglobby';
 import { expect, it } from 'vitest';
 import { asOneRun } from '../../../src/analysis/project/epoch.js';
-import { labelledPrograms } from '../../labelled-programs.js';
+import { labelledPrograms } from '../../harness/labelled-programs.js';
 import { ATOMICALLY, KAFKA_MODULE, TestProject } from '../project/project.js';
 import { lostFindings } from './lost-findings.js';
 

@@ -10,7 +10,7 @@ import type { SkipReason } from '../../../src/analysis/selection/plan.js';
 import { reachesKafka } from '../../../src/analysis/selection/roots.js';
 import { NO_SETTINGS } from '../../../src/settings.js';
 import { reachableFrom } from '../../../src/support/work-list.js';
-import { sourceOf } from '../../source-of.js';
+import { sourceOf } from '../../harness/source-of.js';
 
 const parser = { parseForESLint } as Parser;
 

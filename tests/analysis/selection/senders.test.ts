@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { skipReasonOf } from '../../../src/analysis/index.js';
 import { ATOMICALLY, KAFKA_MODULE, MANIFEST, TestProject, type Files } from '../project/project.js';
-import { sourceOf } from '../../source-of.js';
+import { sourceOf } from '../../harness/source-of.js';
 import { lostFindings } from './lost-findings.js';
 
 const RETRY = ['no-transactional-send-retry'];

@@ -5,7 +5,7 @@ import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import path from 'node:path';
 import ts from 'typescript';
-import { blocksUnder, brokerExamplesOf, documentOf } from '../../rule-documents.js';
+import { blocksUnder, brokerExamplesOf, documentOf } from '../../manual/rule-documents.js';
 import { RUNNER_SPECIFIER, runnerExports, type RunnerClient } from '../../runner/runners.js';
 import type { TestClient } from '../clients/client.js';
 import type { Application } from './scenario.js';

@@ -2,7 +2,7 @@ import { expect } from 'vitest';
 import type { HandlingMap, MapReport } from '../../../src/cli/map/handling-map.js';
 import { isAboutHandling } from '../../../src/cli/map/reports.js';
 import { rules } from '../../../src/rules/index.js';
-import type { Report } from '../../lint.js';
+import type { Report } from '../../harness/lint.js';
 
 const handlingRules = new Set<string>(
   Object.values(rules)

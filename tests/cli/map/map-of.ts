@@ -3,7 +3,7 @@ import path from 'node:path';
 import type { HandlingMap } from '../../../src/cli/map/handling-map.js';
 import { handlingMapOf } from '../../../src/cli/map/handling-map-of.js';
 import { SETTINGS_KEY, type KafkaTransactionsSettings } from '../../../src/settings.js';
-import { lastSource, lint, type Report } from '../../lint.js';
+import { lastSource, lint, type Report } from '../../harness/lint.js';
 
 const root = path.resolve(import.meta.dirname, '../../..');
 

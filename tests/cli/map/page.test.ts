@@ -6,7 +6,7 @@ import type { AxeResults } from 'axe-core';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { htmlPage } from '../../../src/cli/map/html.js';
-import { IS_EXHAUSTIVE } from '../../thoroughness.js';
+import { IS_EXHAUSTIVE } from '../../harness/thoroughness.js';
 import { startChromium } from './chromium.js';
 import { mapOfFile } from './map-of.js';
 

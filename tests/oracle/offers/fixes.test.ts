@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { IS_EXHAUSTIVE } from '../../thoroughness.js';
+import { IS_EXHAUSTIVE } from '../../harness/thoroughness.js';
 import { runsOf } from '../generated/runs.js';
 import { nameOf, newViolations } from './new-violations.js';
 import { fixedText } from './offers.js';

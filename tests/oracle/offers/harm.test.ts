@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { IS_EXHAUSTIVE } from '../../thoroughness.js';
+import { IS_EXHAUSTIVE } from '../../harness/thoroughness.js';
 import { dialectOf } from '../generated/dialects/index.js';
 import { ANNOUNCEMENT } from '../generated/surroundings.js';
 import { harmOf } from './harm.js';

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { Analysis } from '../../../src/analysis/result.js';
-import { IS_EXHAUSTIVE } from '../../thoroughness.js';
+import { IS_EXHAUSTIVE } from '../../harness/thoroughness.js';
 import { analysisOfText } from '../analysis-of-text.js';
 import type { Exploration } from '../comparison/explore.js';
 import type { GeneratedProgram } from '../generated/program-text.js';

@@ -2,7 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import type { ErrorVariant } from '../../../src/clients/index.js';
 import { variantTable } from '../../../src/analysis/domain/variants.js';
-import { messagesOf } from '../../lint.js';
+import { messagesOf } from '../../harness/lint.js';
 import { fakes } from '../fakes/index.js';
 import { dialectOf } from '../generated/dialects/index.js';
 import { plainProgram } from '../program.js';

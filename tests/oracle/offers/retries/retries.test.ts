@@ -1,6 +1,6 @@
 import { createPatch } from 'diff';
 import { expect, it } from 'vitest';
-import { IS_EXHAUSTIVE } from '../../../thoroughness.js';
+import { IS_EXHAUSTIVE } from '../../../harness/thoroughness.js';
 import { compiledProgram, type Program } from '../../program.js';
 import { changesIn } from '../services/changes.js';
 import type { Tier } from '../services/promises.js';

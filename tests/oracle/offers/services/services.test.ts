@@ -3,7 +3,7 @@
 import { inspect } from 'node:util';
 import { createPatch } from 'diff';
 import { expect, it } from 'vitest';
-import { IS_EXHAUSTIVE } from '../../../thoroughness.js';
+import { IS_EXHAUSTIVE } from '../../../harness/thoroughness.js';
 import { changesIn, type Change } from './changes.js';
 import { generatedServices, withDeadBranch } from './grammar.js';
 import { play } from './play.js';

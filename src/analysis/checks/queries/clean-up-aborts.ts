@@ -1,0 +1,50 @@
+/*
+ * Identifies the aborts that only clean up, as in `catch (error) { await tx.abort(); await producer.disconnect(); throw error;
+ * }`. Such an abort is not reported.
+ */
+import { profileOf } from '../../../clients/index.js';
+import { has, Status, variantsOf, type ErrorRecord } from '../../domain/errors.js';
+import type { Site } from '../../domain/sites.js';
+import type { Exit, Machine } from '../../engine/machine.js';
+import { timeOuts } from '../../kafka/effects.js';
+import { surfacedAtExit } from './exits.js';
+
+/**
+ * Whether the handler of a failed commit has to abort. That is so after any error but a timeout, if the client keeps the
+ * transaction open and does not mark errors as abortable.
+ */
+function needsAbort(error: ErrorRecord): boolean {
+  if (error.table?.operation !== 'commit') return false;
+  const { alwaysFalse, ongoingAfterFailedCommit } = profileOf(error.table.client).behaviour;
+  return (
+    ongoingAfterFailedCommit &&
+    alwaysFalse.includes('abortable') &&
+    !(variantsOf(error) & timeOuts(error.table))
+  );
+}
+
+export class CleanUpAborts {
+  readonly #verdicts = new Map<Site, boolean>();
+
+  /**
+   * Records, for the abort that followed each of `errors`, whether this path has handled the error properly by the time it
+   * exits.
+   */
+  note(m: Machine, exit: Exit, errors: readonly ErrorRecord[]): void {
+    for (const error of errors) {
+      if (!error.abort) continue;
+      const isRecovered = has(error, Status.Recovered);
+      // Once the producer is closed or replaced, it is enough that the error has reached a handler or unknown code, even if it
+      // goes no further.
+      const isHandled =
+        surfacedAtExit(m, exit) & error.bit
+          ? isRecovered || needsAbort(error)
+          : isRecovered && error.sink !== undefined;
+      this.#verdicts.set(error.abort, isHandled && this.#verdicts.get(error.abort) !== false);
+    }
+  }
+
+  has(abort: Site): boolean {
+    return this.#verdicts.get(abort) === true;
+  }
+}

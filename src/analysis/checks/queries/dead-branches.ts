@@ -1,0 +1,99 @@
+/*
+ * Finds out what the branch behind a never-true test would do if an error reached it. This observes the second run of
+ * never-true.ts, which lets errors pass such tests.
+ */
+import type { Fault } from '../../domain/errors.js';
+import type { Site } from '../../domain/sites.js';
+import type { State } from '../../domain/state.js';
+import { type VariantTable } from '../../domain/variants.js';
+import { finalAbortVariants, unknownVariants } from '../../kafka/effects.js';
+import type { Observer, OperationEvent } from '../../kafka/events.js';
+import { isResent } from '../../kafka/records.js';
+import { relationOf } from '../../kafka/transitions.js';
+import { assumedBranchOf } from './never-true.js';
+import { soleError } from './recoveries.js';
+
+export interface DeadBranch {
+  /** The site of its condition. */
+  readonly site: Site;
+  /**
+   * `repeats`: the branch sends or aborts again. `recovers`: it closes or replaces the producer or exits, which no branch does
+   * for the unknown error.
+   */
+  readonly action: 'repeats' | 'recovers';
+  readonly fault: Fault;
+  /**
+   * Whether the same retry is also reached where it is correct, after a full queue or an abort that can be resumed. A fix must
+   * then keep it.
+   */
+  readonly hasValidUse: boolean;
+}
+
+/** The errors that reach a retry or a recovery. `assumed` are those that were let through a never-true test. */
+interface Arrivals {
+  readonly assumed: Fault[];
+  /** For each failed operation, the variants that reach it without passing a never-true test. */
+  readonly real: Map<Site, bigint>;
+}
+
+const newArrivals = (): Arrivals => ({ assumed: [], real: new Map() });
+
+function add({ assumed, real }: Arrivals, fault: Fault): void {
+  if (assumedBranchOf(fault)) assumed.push(fault);
+  else real.set(fault.site, fault.mask | (real.get(fault.site) ?? 0n));
+}
+
+/**
+ * The faults of the calls that this operation retries in the same transaction: a failed abort, or a failed call whose records
+ * are sent again.
+ */
+const repeatedBy = (event: OperationEvent): Fault[] =>
+  event.state.errors.flatMap((error) => {
+    const relation = error.table ? relationOf(error, event) : 'unrelated';
+    if (event.operation === 'abort') return relation === 'retry' ? error.faults : [];
+    return event.operation === 'send' && !error.abort && (relation === 'retry' || relation === 'continuation')
+      ? error.faults.filter((fault) => isResent(event, error, fault))
+      : [];
+  });
+
+/** The errors after which it is right to make the same call again. */
+const repeatableVariants = (table: VariantTable): bigint =>
+  table.operation === 'abort' ? table.raised & ~finalAbortVariants(table) : table.beforeSend;
+
+/** Returns an observer that adds its results to `branches` when the run ends. */
+export function deadBranches(branches: DeadBranch[]): Observer {
+  const repeats = new Map<Site, Arrivals>();
+  const recoveries = newArrivals();
+  const noteRecovery = (state: State): void => {
+    for (const fault of soleError(state)?.faults ?? []) add(recoveries, fault);
+  };
+  const collect = ({ assumed, real }: Arrivals, action: DeadBranch['action']): void => {
+    for (const fault of assumed) {
+      const [site, table] = [assumedBranchOf(fault), fault.call?.table];
+      const others = real.get(fault.site) ?? 0n;
+      // Skip a test that makes no difference to which errors reach the action, such as one that only chooses a log message.
+      if (!site || !table || (fault.mask & ~others) === 0n) continue;
+      // If the unknown error is recovered from too, the program does not depend on this branch for its recovery.
+      if (action === 'recovers' && others & unknownVariants(table)) continue;
+      branches.push({ site, action, fault, hasValidUse: (others & repeatableVariants(table)) !== 0n });
+    }
+  };
+  return {
+    operation(event) {
+      if (event.operation === 'close') noteRecovery(event.state);
+      for (const fault of repeatedBy(event)) {
+        const arrivals = repeats.get(event.site) ?? newArrivals();
+        repeats.set(event.site, arrivals);
+        add(arrivals, fault);
+      }
+    },
+    replacing: noteRecovery,
+    exit({ kind, state }) {
+      if (kind === 'exit') noteRecovery(state);
+    },
+    finish() {
+      for (const arrivals of repeats.values()) collect(arrivals, 'repeats');
+      collect(recoveries, 'recovers');
+    },
+  };
+}

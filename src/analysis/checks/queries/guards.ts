@@ -1,0 +1,103 @@
+/* Recognises what may keep invocations from overlapping: a busy flag, a promise queue, a lock, or an unknown wrapper. */
+import { isWithin, rootOf, type Site } from '../../domain/sites.js';
+import { newMark, type State } from '../../domain/state.js';
+import { Flag, hasFlag, libraryNameOf, shapeOf, type Value } from '../../domain/values.js';
+import { mayBeTested } from '../../ir/uses.js';
+import type { Observer } from '../../kafka/events.js';
+import { isRequestBody } from '../../models/request-bodies.js';
+import type { Project } from '../../selection/project.js';
+import { divergence, isBefore } from './places.js';
+
+/** A mark on a path that has passed something that may serialise invocations. */
+export const GUARDED = newMark();
+
+/**
+ * Whether awaiting a value may wait for a lock: it is a promise that other code settles, or an unknown value from the project's
+ * own code. After a caught exception, such a promise is taken to be the delay before a retry. A real lock is also awaited on the
+ * path without the exception.
+ */
+const isUnknownWait = (state: State, value: Value): boolean =>
+  !isRequestBody(value) &&
+  (value.kind === 'term'
+    ? libraryNameOf(value) === undefined && shapeOf(value)?.is !== 'promise' && value.op !== 'resource'
+    : state.get(value)?.kind === 'deferred' && !state.hasCaught);
+
+/** Whether a wait follows a begin in the same invocation, so that it cannot hold back the begin of another. */
+const isAfterOwnBegin = ({ sessions, pending }: State, wait: Site): boolean =>
+  sessions.some(
+    ({ begin, phase }) =>
+      begin &&
+      isBefore(begin, wait) &&
+      // A wait after a transaction has ended does not count if it is in the entry point itself, which may take a lock between
+      // two transactions.
+      (phase === 'open' || divergence(begin, wait).chain.length > 1) &&
+      !pending.some(({ site }) => isWithin(begin, site) && !isWithin(wait, site)),
+  );
+
+/** Whether a value that is shared may be a lock: a flag or a promise. */
+const isLockLike = (state: State, value: Value): boolean =>
+  value.kind === 'promise' ||
+  (value.kind === 'constant' && value.value === true) ||
+  state.get(value)?.kind === 'deferred';
+
+/** The part of a library function's name that names its object or package: `async-sema:Sema().` for `async-sema:Sema().acquire`. */
+const ownerOf = (name: string): string => name.replace(/[^.:]*$/, '');
+
+/**
+ * Whether a call may release what an earlier call acquired: it calls the earlier result, as `release()` does after `release =
+ * await mutex.acquire()`, or another function of the same object.
+ */
+const mayRelease = (later: string, earlier: string): boolean =>
+  later.startsWith(`${earlier}()`) || (later !== earlier && ownerOf(later) === ownerOf(earlier));
+
+export class Guards {
+  /**
+   * The values read from shared locations that are reassigned. Awaiting one may be a promise queue, as in `tail =
+   * tail.then(task)`.
+   */
+  readonly #replaced = new Set<Value>();
+  /** The library functions that each entry point calls before a transaction, and after it. */
+  readonly #calls = new Map<Site, Record<'before' | 'after', Set<string>>>();
+  readonly #awaited = new Set<string | undefined>();
+
+  constructor(private readonly project: Project) {}
+
+  readonly observer: Observer = {
+    branched(state, test, { loopExit }) {
+      if (hasFlag(test, Flag.Shared | Flag.Local) && !loopExit) state.marks |= GUARDED;
+    },
+    readShared: (value) => {
+      if (value.kind !== 'constant') this.#replaced.add(value);
+    },
+    storedShared: (state, value, { at }) => {
+      const isTestedCounter =
+        hasFlag(value, Flag.Counter) && mayBeTested(at, this.project.moduleOf(at.file)?.functions ?? []);
+      if (isTestedCounter || isLockLike(state, value)) state.marks |= GUARDED;
+    },
+    awaited: (state, value, { site }) => {
+      if (this.#replaced.has(value) || (isUnknownWait(state, value) && !isAfterOwnBegin(state, site)))
+        state.marks |= GUARDED;
+      this.#awaited.add(libraryNameOf(value));
+    },
+    calledUnknown: (callee, { state, site }, isWrapper) => {
+      if (isWrapper) state.marks |= GUARDED;
+      const name = libraryNameOf(callee);
+      if (name === undefined) return;
+      const calls = this.#calls.get(rootOf(site)) ?? { before: new Set(), after: new Set() };
+      this.#calls.set(rootOf(site), calls);
+      calls[state.sessions.some(({ end }) => end) ? 'after' : 'before'].add(name);
+    },
+  };
+
+  /**
+   * Whether an entry point seems to hold a library's lock: it awaits a library function before its transaction, and makes a call
+   * that may release it afterwards.
+   */
+  hasLock(entry: Site): boolean {
+    const { before = [], after = [] } = this.#calls.get(entry) ?? {};
+    return [...before].some(
+      (earlier) =>
+        this.#awaited.has(`${earlier}()`) && [...after].some((later) => mayRelease(later, earlier)),
+    );
+  }
+}

@@ -1,0 +1,162 @@
+/*
+ * Finds the branches that test for an error by a name which the client does not use there, such as `error.type ===
+ * 'REQUEST_TIMED_OUT'` after a kafkajs send. A second run lets some errors pass these tests, to see what their authors meant to
+ * happen.
+ *
+ * The errors of a send are judged in each calling context, because clients wrap them: a classifier may work for a commit, and
+ * never for a send. After any other operation, a test that can be true in some other context is assumed to be meant for that
+ * context.
+ */
+import { profileOf } from '../../../clients/index.js';
+import { Reason } from '../../domain/doubts.js';
+import { variantsOf, type Fault } from '../../domain/errors.js';
+import { rootOf, type Site } from '../../domain/sites.js';
+import { fieldNameOf, type Term, type Value } from '../../domain/values.js';
+import { maskOf, type VariantTable } from '../../domain/variants.js';
+import type { Machine } from '../../engine/machine.js';
+import type { Location } from '../../ir/instructions.js';
+import { unknownVariants } from '../../kafka/effects.js';
+import type { AssumedPasses } from '../../kafka/error-tests.js';
+import type { Observer } from '../../kafka/events.js';
+import { isCanonicalName, isRetriable, RETRIABLE_CATEGORIES } from '../../../taxonomy/index.js';
+import type { CheckContext } from '../check.js';
+import { userSite } from './places.js';
+import {
+  alternativesOf,
+  categoryAskedFor,
+  isAboutKafka,
+  isOwnField,
+  questionOf,
+  wordsIn,
+} from './questions.js';
+
+/** A branch on the error of an operation, in one calling context. */
+export interface ErrorBranch {
+  /** The locations of the comparisons and flag reads that make up its condition. They may be in a classifier function or a list. */
+  readonly tests: ReadonlySet<Location>;
+  /** Whether it tests for a Kafka error, but no error that reaches it can pass. */
+  readonly isNeverTrue: boolean;
+}
+
+interface BranchRecord {
+  readonly condition: Term;
+  readonly tests: Set<Location>;
+  readonly handlers: Set<Site | undefined>;
+  canBeTrue: boolean;
+  followsSend: boolean;
+}
+
+/** Identifies a branch and its calling context in all runs of a module. */
+export const branchKey = (site: Site): string =>
+  [rootOf(site), ...site.chain].map(({ at }) => `${at.file}:${at.start}-${at.end}`).join(' ');
+
+/** Compares the sites of two runs of a module. */
+export const isSamePlace = (a: Site | undefined, b: Site | undefined): boolean =>
+  a !== undefined && b !== undefined && branchKey(a) === branchKey(b);
+
+const KAFKA_WORDS = /fenc|abortable|requires?_?abort|epoch/i;
+/** Words that also occur in tests for the errors of databases and HTTP clients. */
+const GENERAL_WORDS = /timed?.?out|retr[iy]able|fatal/i;
+
+/**
+ * Whether a test seems to be written for a Kafka error, judging by the names in it.
+ *
+ * @param seesOtherErrors - The errors of other code reach the test too, and it may be meant for those.
+ */
+function isMeantForKafka(m: Machine, test: Term, seesOtherErrors: boolean): boolean {
+  const question = questionOf(test);
+  if (test.args.some(({ kind }) => kind === 'closure') || isCanonicalName(String(question?.expected)))
+    return false;
+  if (question && isOwnField(m, question)) return false;
+  if (question && isAboutKafka(question)) return true;
+  // A test that names no error counts only if it is a method call or `instanceof`. Others, such as `error.abortable === undefined`, check
+  // on purpose whether a field is missing.
+  if (!question && !['method', 'instanceof'].includes(test.op)) return false;
+  const words = wordsIn(test);
+  return KAFKA_WORDS.test(words) || (!seesOtherErrors && GENERAL_WORDS.test(words));
+}
+
+/** Fills `branches` with every branch on an operation's error, by its {@link branchKey}. */
+export function errorBranches({ m, tests }: CheckContext, branches: Map<string, ErrorBranch>): Observer {
+  const records = new Map<Site, BranchRecord>();
+  const computedAt = new Map<Value, Location>();
+  /** An imported function that runs and handles a whole transaction is judged in its own file. */
+  const isImported = ({ site, begin, handler }: Fault): boolean =>
+    begin !== undefined &&
+    [userSite(site), handler].every((one) => one?.at.file !== m.project.linted.file) &&
+    m.hasContract(begin);
+  return {
+    tested(state, condition, site, isBranch) {
+      if (!isBranch) return void computedAt.set(condition, site.at);
+      const error = state.errors.find(({ bit }) => bit === condition.taint);
+      if (!error?.table || condition.op === 'nullish' || error.faults.every(isImported)) return;
+      const record = records.get(site) ?? {
+        condition,
+        tests: new Set(),
+        handlers: new Set(),
+        canBeTrue: false,
+        followsSend: false,
+      };
+      records.set(site, record);
+      record.canBeTrue ||= (variantsOf(error) & ~tests.answers(condition, error).no) !== 0n;
+      record.followsSend ||= error.table.operation === 'send';
+      for (const { handler } of error.faults) record.handlers.add(handler);
+      for (const test of alternativesOf(condition)) {
+        const at = fieldNameOf(test) === undefined ? computedAt.get(test) : test.site?.at;
+        record.tests.add(at ?? site.at);
+      }
+    },
+    finish() {
+      // If the analysis hit a limit, it may have missed the error that passes a test.
+      if (m.limits.length > 0) return;
+      const live = new Set([...records.values()].flatMap((one) => (one.canBeTrue ? [...one.tests] : [])));
+      for (const [site, { condition, tests: places, handlers, canBeTrue, followsSend }] of records) {
+        const key = branchKey(site);
+        const seesOtherErrors = [...handlers].some((handler) => handler && m.ownErrorHandlers.has(handler));
+        const isNeverTrue =
+          !canBeTrue &&
+          (followsSend || ![...places].some((at) => live.has(at))) &&
+          branches.get(key)?.isNeverTrue !== false &&
+          alternativesOf(condition).some((test) => isMeantForKafka(m, test, seesOtherErrors));
+        branches.set(key, { tests: places, isNeverTrue });
+      }
+    },
+  };
+}
+
+/** Of the variants in `mask`, those that a condition may be meant for. The unknown error is never among them. */
+function intendedVariants(condition: Term, table: VariantTable, mask: bigint): bigint {
+  const named = mask & table.raised & ~unknownVariants(table) & ~table.beforeSend;
+  return alternativesOf(condition).reduce((all, test) => {
+    const category = categoryAskedFor(test, table.operation);
+    // Once the test is corrected, it is right to wait for a full queue, or to resume an abort that has timed out.
+    if (category === 'before-send') return all;
+    if (!category) return all | named;
+    if (
+      isRetriable(category) &&
+      table.operation === 'abort' &&
+      profileOf(table.client).behaviour.resumesAbort
+    )
+      return all;
+    return (
+      all | (named & maskOf(table, ...(isRetriable(category) ? RETRIABLE_CATEGORIES : [category])) || named)
+    );
+  }, 0n);
+}
+
+/** The never-true branch that a fault was let through in the second run, if any. */
+export const assumedBranchOf = ({ doubt }: Fault): Site | undefined =>
+  doubt?.reason === Reason.NeverTrue ? doubt.site : undefined;
+
+/**
+ * Lets errors pass the branches that the first run found to be never true. In `error.retriable && error.code === 7`, the first
+ * run never reached the second test, so errors that are let through the first are let through the second too.
+ */
+export function assumedPasses(isNeverTrue: ReadonlyMap<string, boolean>): AssumedPasses {
+  return (condition, site, fault) => {
+    const isAssumed =
+      isNeverTrue.get(branchKey(site)) ??
+      (assumedBranchOf(fault) !== undefined && alternativesOf(condition).some(questionOf));
+    return isAssumed && fault.call ? intendedVariants(condition, fault.call.table, fault.mask) : 0n;
+  };
+}

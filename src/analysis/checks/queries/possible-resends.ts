@@ -1,0 +1,37 @@
+/*
+ * Finds the failed sends whose records may be sent again, although the analysis cannot prove it:
+ *
+ *   while (queue.length > 0) {
+ *     const messages = queue.splice(0, 100);
+ *     await tx.send({ topic, messages }).catch(() => queue.unshift(...messages));
+ *   }
+ */
+import { has, Status } from '../../domain/errors.js';
+import { isWithin, type Site } from '../../domain/sites.js';
+import type { State } from '../../domain/state.js';
+import type { Value } from '../../domain/values.js';
+import type { OperationEvent } from '../../kafka/events.js';
+import { hasAdvanced } from '../../kafka/records.js';
+
+export class PossibleResends {
+  /** The failed calls whose handlers have stored data, which may be the records. */
+  readonly #stored = new Set<Site>();
+  readonly #resent = new Set<Site>();
+
+  noteStored({ errors }: State, value: Value, at: Site): void {
+    if (value.kind === 'constant' || value.taint !== 0) return;
+    for (const { faults } of errors)
+      for (const { site, handler } of faults) if (handler && isWithin(at, handler)) this.#stored.add(site);
+  }
+
+  /** A later send may take the stored records. So may the failed call itself, unless its loop has moved to the next element. */
+  noteSend({ state, site: send }: OperationEvent): void {
+    for (const error of state.errors)
+      for (const { site } of has(error, Status.Restarted) ? [] : error.faults)
+        if (this.#stored.has(site) || (site === send && !hasAdvanced(error))) this.#resent.add(site);
+  }
+
+  has(failedSend: Site): boolean {
+    return this.#resent.has(failedSend);
+  }
+}

@@ -1,0 +1,140 @@
+/*
+ * Records where handlers recover, by replacing or closing the producer or stopping the program, and which errors of each
+ * operation get there.
+ */
+import { profileOf } from '../../../clients/index.js';
+import {
+  has,
+  variantsOf,
+  joinChoices,
+  Status,
+  type Choice,
+  type ErrorRecord,
+  type Fault,
+  type Reaction,
+} from '../../domain/errors.js';
+import { isWithin, type Site } from '../../domain/sites.js';
+import type { State } from '../../domain/state.js';
+import { STOPPED } from '../../engine/second-call.js';
+import { unknownVariants } from '../../kafka/effects.js';
+import type { Observer } from '../../kafka/events.js';
+import { recoveryOf } from './exits.js';
+
+export interface Recovery {
+  readonly handler: Site;
+  /** Where the recovery starts: the close, the creation or assignment of a new producer, or the exit. */
+  readonly site: Site;
+  /** The variants that reach it. */
+  readonly mask: bigint;
+  readonly choices: readonly Choice[];
+}
+
+/** The recoveries from the errors of one operation. */
+export interface Recovered {
+  readonly bySite: Map<Site, Recovery>;
+  /** The variants after which some path replaces the producer. */
+  replaced: bigint;
+  /**
+   * The keys of the reactions (unknown calls and shared stores) on paths that also replace the producer or exit. Since those
+   * paths recover by other means, these reactions are not the recovery.
+   */
+  readonly incidental: Set<string>;
+}
+
+/** The error of a path on which one operation has failed, other than an abort, and nothing else has. */
+export function soleError({ errors }: State): ErrorRecord | undefined {
+  const error = errors.length === 1 ? errors[0] : undefined;
+  return error?.table && error.table.operation !== 'abort' ? error : undefined;
+}
+
+export class Recoveries {
+  readonly byOperation = new Map<Site, Recovered>();
+  /**
+   * The aborts that serve as a test for a fatal error: the client refuses them after one, and the program replaces the producer
+   * when they fail.
+   */
+  readonly probingAborts = new Set<Site | undefined>();
+
+  #of({ site }: Fault): Recovered {
+    const known = this.byOperation.get(site) ?? { bySite: new Map(), replaced: 0n, incidental: new Set() };
+    this.byOperation.set(site, known);
+    return known;
+  }
+
+  #add(fault: Fault, site: Site, handler: Site | undefined): void {
+    if (!handler) return;
+    const { bySite } = this.#of(fault);
+    const { mask = 0n, choices = [] } = bySite.get(site) ?? {};
+    bySite.set(site, {
+      handler,
+      site,
+      mask: mask | fault.mask,
+      choices: joinChoices(choices, fault.choices),
+    });
+  }
+
+  /** Only the first step of a recovery is recorded. */
+  #start(state: State, site: Site): void {
+    const error = soleError(state);
+    if (error && !has(error, Status.Recovered))
+      for (const fault of error.faults) this.#add(fault, site, fault.handler);
+  }
+
+  #complete({ faults }: ErrorRecord, isReplaced: boolean): void {
+    for (const fault of faults) {
+      const recovered = this.#of(fault);
+      if (isReplaced) recovered.replaced |= fault.mask;
+      for (const { key } of fault.reactions) recovered.incidental.add(key);
+    }
+  }
+
+  readonly observer = {
+    replacing: (state, site) => {
+      this.#start(state, site);
+      const [first, second] = state.errors;
+      if (!first?.abort || !first.table || second?.table?.operation !== 'abort') return;
+      if (
+        profileOf(first.table.client).behaviour.refusesAbortWhenFatal &&
+        variantsOf(first) & unknownVariants(first.table)
+      )
+        this.probingAborts.add(first.abort);
+    },
+    operation: ({ operation, state, site, producer }) => {
+      const error = soleError(state);
+      if (operation === 'close' && error?.producer === producer) this.#start(state, site);
+      if (operation === 'begin' && error && has(error, Status.Replaced)) this.#complete(error, true);
+    },
+    exit: ({ state, kind, site }) => {
+      const error = soleError(state);
+      if (!error) return;
+      if (kind === 'exit') this.#start(state, site);
+      if (kind === 'exit' || recoveryOf(state, error) === 'replaced') this.#complete(error, kind !== 'exit');
+      else if (state.marks & STOPPED && !has(error, Status.Recovered))
+        for (const fault of error.faults) {
+          const choice = fault.choices.at(-1);
+          if (choice) this.#add(fault, choice.site, choice.handler);
+        }
+    },
+  } satisfies Observer;
+
+  /** Records a delayed recovery: the handler only set a flag, and the next call of the entry point created a new producer. */
+  addDeferred(error: ErrorRecord): void {
+    for (const fault of error.faults) {
+      this.#of(fault).replaced |= fault.mask;
+      this.addReactions(
+        fault,
+        fault.reactions.filter(({ kind }) => kind === 'store'),
+      );
+    }
+  }
+
+  /** Records reactions as recoveries, if they are in a handler that has tested the error. */
+  addReactions(fault: Fault, reactions: readonly Reaction[]): void {
+    for (const { site } of reactions)
+      this.#add(
+        fault,
+        site,
+        fault.choices.find(({ handler }) => handler && isWithin(site, handler))?.handler,
+      );
+  }
+}

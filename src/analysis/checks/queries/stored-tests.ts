@@ -1,0 +1,28 @@
+/*
+ * Finds the handler that has tested an error, where the result is stored and used later:
+ *
+ *   catch (error) { isBroken = error.type === 'INVALID_PRODUCER_EPOCH'; throw error; }
+ *   finally { await (isBroken ? pool.destroy(lease) : pool.release(lease)); }
+ */
+import type { Choice } from '../../domain/errors.js';
+import type { Site } from '../../domain/sites.js';
+import type { State } from '../../domain/state.js';
+import type { Term } from '../../domain/values.js';
+
+type Origin = Pick<Choice, 'site' | 'handler'>;
+
+export class StoredTests {
+  readonly #byTest = new Map<Term, Origin>();
+  readonly #byBranch = new Map<Site, Origin>();
+
+  readonly tested = ({ errors }: State, test: Term, site: Site, isBranch: boolean): void => {
+    const handler = errors[0]?.faults[0]?.handler;
+    const origin = this.#byTest.get(test);
+    if (!isBranch) this.#byTest.set(test, { site, handler });
+    else if (origin && origin.handler !== handler && origin.handler?.caller === handler?.caller)
+      this.#byBranch.set(site, origin);
+  };
+
+  /** The choice at the place of its test, if an earlier handler of the same function has made that test. */
+  readonly atOrigin = (choice: Choice): Choice => ({ ...choice, ...this.#byBranch.get(choice.site) });
+}

@@ -1,0 +1,46 @@
+/*
+ * An abort never raises an abortable error, so the engine never executes a handler's branch for one. This file inspects the IR
+ * of the handler instead.
+ */
+import type { Fault } from '../../domain/errors.js';
+import { contains, type Site } from '../../domain/sites.js';
+import type { Machine } from '../../engine/machine.js';
+import type { Location } from '../../ir/instructions.js';
+import { allInstructionsOf } from '../../ir/uses.js';
+
+const ABORTS: readonly string[] = ['abort', 'abortTransaction'];
+
+/**
+ * Whether the handler of an abort's error may abort again: it or a function on the way to `test` has an abort call, or it is in
+ * a loop that repeats the abort but not the begin.
+ */
+export function hasSecondAbort(
+  { project }: Machine,
+  { site: abort, handler, begin }: Fault,
+  test: Site,
+): boolean {
+  const functions = handler && project.moduleOf(handler.at.file)?.functions;
+  if (!handler || !functions) return false;
+  const code = functions
+    .filter(({ at }) => contains(at, handler.at) || contains(handler.at, at))
+    .flatMap(allInstructionsOf);
+  const leadsTo = (site: Site | undefined, place: Location): boolean =>
+    site?.chain.some(({ at }) => at !== place && contains(place, at)) === true;
+  const calls = code.filter((one) => one.op === 'call');
+  const first = calls.filter((call) => abort.chain.some(({ at }) => at === call.at));
+  const names = [...ABORTS, ...first.flatMap(({ path }) => path.slice(-1))];
+  const helpers = test.chain
+    .slice(handler.chain.length)
+    .map(({ at }) => project.moduleOf(at.file)?.functions.findLast((fn) => contains(fn.at, at)));
+  return (
+    calls.some(({ at, path }) => contains(handler.at, at) && names.includes(path.at(-1) ?? '')) ||
+    helpers.some((fn) => ABORTS.some((name) => fn?.names.has(name))) ||
+    code.some(
+      (one) =>
+        one.op === 'repeat' &&
+        contains(one.at, handler.at) &&
+        leadsTo(abort, one.at) &&
+        !leadsTo(begin, one.at),
+    )
+  );
+}

@@ -1,0 +1,72 @@
+import * as parser from '@typescript-eslint/parser';
+import type { TSESLint } from '@typescript-eslint/utils';
+import { Linter } from 'eslint';
+import plugin from '../../src/index.js';
+import { SETTINGS_KEY, type KafkaTransactionsSettings } from '../../src/settings.js';
+
+const linter = new Linter();
+
+/** A report of this plugin: the rule without its namespace, where it starts, and what it says. */
+export interface Report {
+  readonly rule: string;
+  readonly line: number;
+  readonly column: number;
+  readonly message: string;
+}
+
+type Preset = 'recommended' | 'strict';
+
+/** What ESLint says of a program with a preset, fixes and suggestions included. */
+export function messagesOf(
+  code: string,
+  filename: string,
+  preset: Preset = 'strict',
+  settings: KafkaTransactionsSettings = {},
+): Linter.LintMessage[] {
+  return linter.verify(
+    code,
+    [
+      {
+        files: ['**/*.{js,mjs,cjs,jsx,ts,mts,cts,tsx}'],
+        linterOptions: { reportUnusedDisableDirectives: 'off' },
+      },
+      { files: ['**/*.cjs'], languageOptions: { sourceType: 'commonjs' } },
+      {
+        files: ['**/*.{js,mjs,cjs,jsx,ts,mts,cts,tsx}'],
+        languageOptions: {
+          parser,
+          parserOptions: { ecmaFeatures: { jsx: /\.[jt]sx$/.test(filename) } },
+        },
+      },
+      { files: ['**/*'], ...plugin.configs[preset] },
+      { settings: { [SETTINGS_KEY]: settings } },
+    ],
+    filename,
+  );
+}
+
+/** Lints a program with a preset. Throws where a program does not parse or a rule crashes. */
+export function lint(
+  code: string,
+  filename: string,
+  preset?: Preset,
+  settings?: KafkaTransactionsSettings,
+): Report[] {
+  return messagesOf(code, filename, preset, settings).map(({ ruleId, line, column, message }) => {
+    if (ruleId === null) throw new SyntaxError(`${filename}:${line} ${message}`);
+    return { rule: ruleId.replace('kafka-transactions/', ''), line, column, message };
+  });
+}
+
+/** The program that was linted last, as the rules got it. */
+export const lastSource = (): TSESLint.SourceCode => linter.getSourceCode() as unknown as TSESLint.SourceCode;
+
+/** Does a program parse? */
+export function parses(code: string, filename: string): boolean {
+  try {
+    parser.parse(code, { filePath: filename, jsx: /\.[jt]sx$/.test(filename) });
+    return true;
+  } catch {
+    return false;
+  }
+}

@@ -1,0 +1,78 @@
+import { readdirSync } from 'node:fs';
+import path from 'node:path';
+import { describe, expect, it } from 'vitest';
+import { rules } from '../../src/rules/index.js';
+import { labelledPrograms, PROGRAMS_ROOT, type Label } from '../harness/labelled-programs.js';
+import { lint, type Report } from '../harness/lint.js';
+import { expectConsistent } from '../cli/map/consistency.js';
+import { lintedAndMapped } from '../cli/map/map-of.js';
+import { IS_EXHAUSTIVE } from '../harness/thoroughness.js';
+
+const covers = ({ rule, lines: [first, last] }: Label, report: Report): boolean =>
+  rule === report.rule && first <= report.line && report.line <= last;
+
+/** The labels without a report, the known misses with one, the reports without a label, and the positions with several reports. */
+const mismatches = (labels: readonly Label[], reports: readonly Report[]): Record<string, string[]> => ({
+  missed: labels
+    .filter((label) => label.optional !== true && label.knownMiss === undefined)
+    .filter((label) => !reports.some((report) => covers(label, report)))
+    .map(({ rule, lines, why }) => `${rule} on lines ${lines.join(' to ')}: ${why}`),
+  noLongerMissed: labels
+    .filter((label) => label.knownMiss !== undefined && reports.some((report) => covers(label, report)))
+    .map(({ rule, lines }) => `${rule} on lines ${lines.join(' to ')}: remove knownMiss`),
+  unexpected: reports
+    .filter((report) => !labels.some((label) => covers(label, report)))
+    .map(({ rule, line, message }) => `${rule} on line ${line}: ${message}`),
+  // A begin may both overlap with another and get a broken producer.
+  duplicated: reports
+    .filter(({ message }) => !/^The next call gets|is closed but kept/.test(message))
+    .map(({ line, column }) => `${line}:${column}`)
+    .filter((position, index, positions) => positions.indexOf(position) < index),
+});
+
+describe('the reports match the labels, and the handling map matches the reports', () => {
+  for (const [index, { name, text, labels }] of labelledPrograms.entries()) {
+    it(name, () => {
+      const file = path.basename(name);
+      // The map takes as long as the lint.
+      const isMapped = IS_EXHAUSTIVE || index % 4 === 0;
+      const { reports, map } = isMapped ? lintedAndMapped(text, file) : { reports: lint(text, file) };
+
+      expect(mismatches(labels, reports)).toEqual({
+        missed: [],
+        noLongerMissed: [],
+        unexpected: [],
+        duplicated: [],
+      });
+      if (map) expectConsistent(file, map, reports);
+    });
+  }
+});
+
+describe('the labelled programs', () => {
+  it('are all listed in an expected.json', () => {
+    const files = readdirSync(PROGRAMS_ROOT, { recursive: true, encoding: 'utf8' })
+      .filter((file) => /\.[cm]?[jt]sx?$/.test(file))
+      .map((file) => file.replaceAll(path.sep, '/'));
+
+    expect(labelledPrograms.map(({ name }) => name).sort()).toEqual(files.sort());
+  });
+
+  it('are in a folder that fits their labels', () => {
+    const misplaced = labelledPrograms.filter(({ name, labels }) =>
+      name.startsWith('incorrect/')
+        ? !labels.some(({ rule }) => name.startsWith(`incorrect/${rule}/`))
+        : name.startsWith('known-misses/')
+          ? labels.every(({ knownMiss }) => knownMiss === undefined)
+          : labels.length > 0,
+    );
+
+    expect(misplaced.map(({ name }) => name)).toEqual([]);
+  });
+
+  it('are labelled with rules that exist', () => {
+    const labelled = labelledPrograms.flatMap(({ labels }) => labels.map(({ rule }) => rule));
+
+    expect(labelled.filter((rule) => !Object.hasOwn(rules, rule))).toEqual([]);
+  });
+});

@@ -1,0 +1,43 @@
+import { describe, expect, it } from 'vitest';
+import { RECIPE_PAGES } from '../../src/cli/recipes.js';
+import { rules } from '../../src/rules/index.js';
+import { lint } from '../harness/lint.js';
+import { blocksUnder, brokerExamplesOf, documentOf } from './rule-documents.js';
+import { exampleFile } from '../runner/runners.js';
+
+// Code that reaches a limit is too long for a page.
+const withExamples = Object.keys(rules).filter((name) => name !== 'require-complete-analysis');
+
+describe.each(withExamples)('the page of %s', (name) => {
+  const text = documentOf(name);
+  const examplesUnder = (heading: string) =>
+    [text, brokerExamplesOf(name)].flatMap((page) => blocksUnder(page, heading));
+
+  it('has an incorrect and a correct example, the reason, the fix and the exceptions', () => {
+    const headings = [...text.matchAll(/^## (.*)/gm)].map(([, heading]) => heading);
+
+    expect(headings).toEqual(['Incorrect', 'Correct', 'Why', 'Fix', 'When not to use it']);
+    expect(blocksUnder(text, 'Incorrect').length).toBeGreaterThan(0);
+    expect(blocksUnder(text, 'Correct').length).toBeGreaterThan(0);
+  });
+
+  it.each(examplesUnder('Incorrect'))(
+    'has an incorrect example on line $line that the rule reports',
+    ({ language, code }) => {
+      expect(lint(code, exampleFile({ code, language })).map(({ rule }) => rule)).toContain(name);
+    },
+  );
+
+  it.each(examplesUnder('Correct'))(
+    'has a correct example on line $line that no rule reports',
+    ({ language, code }) => {
+      expect(lint(code, exampleFile({ code, language }))).toEqual([]);
+    },
+  );
+});
+
+it.each(Object.keys(rules))('the page of %s links to the recipes before its first section', (name) => {
+  const [top = ''] = documentOf(name).split(/^## /m);
+
+  for (const page of Object.values(RECIPE_PAGES)) expect(top).toContain(`](../recipes/${page})`);
+});
