@@ -97,6 +97,23 @@ ${caller}`;
     expect(messagesOf(reconnecting(''))).toEqual([expect.stringContaining('connected again')]);
   });
 
+  it("accepts librdkafka's abort as the test for a fatal error, if its failure replaces the producer", () => {
+    const probing = (onFailure: string): string => `${IMPORTS}
+import { KafkaJS } from '@confluentinc/kafka-javascript';
+let producer;
+async function publish(record) {
+  try {
+    if (!producer) { producer = new KafkaJS.Kafka({}).producer({ kafkaJS: { transactionalId: 'a' } }); await producer.connect(); }
+    await producer.transaction(); await producer.send(record);
+  } catch (error) { await producer.abort().catch(() => { ${onFailure} }); throw error; }
+  await producer.commit().catch(() => process.exit(1));
+}
+${caller}`;
+
+    expect(messagesOf(probing('producer = undefined;'))).toEqual([]);
+    expect(messagesOf(probing(''))).toEqual([expect.stringContaining('left unusable')]);
+  });
+
   const choosing =
     (before: string, start: string, handler: string, cleanUp = '') =>
     (test: string): string => `${HEAD}
