@@ -38,11 +38,11 @@ export const noDefunctProducerReuse = createRule({
     closed: {
       problem:
         'After {{call}} fails, the producer is closed but kept, so this transaction gets the closed producer.',
-      help: '{{replace}}',
+      help: '{{advice}}',
     },
     reconnected: {
       problem: 'After {{call}} fails, the same producer is connected again, which does not make it usable.',
-      help: '{{replace}}',
+      help: '{{advice}}',
     },
     stale: {
       problem:
@@ -68,7 +68,7 @@ export const noDefunctProducerReuse = createRule({
     messageId: MESSAGE_IDS[finding.detail],
     about: ['application-recoverable'],
     data: {
-      replace: finding.isInConsumer
+      advice: finding.isInConsumer
         ? restartAdvice(finding)
         : (ownedProducerAdvice(finding) ??
           'Discard it and let the next transaction create a new producer, or exit with a failure.'),

@@ -90,6 +90,14 @@ it('reports a route that keeps its error from the handler', () => {
   ]);
 });
 
+it('ignores the handler of another service in the package', () => {
+  const other = `${PUBLISHER}\n${FASTIFY} app.setErrorHandler(fail); app.${ROUTE}`;
+
+  expect(projectOf(CONTROLLER, other, 'process.exit(1);').lint('routes.ts')).toEqual([
+    'no-defunct-producer-reuse',
+  ]);
+});
+
 it('changes the fingerprint with a filter that the routes do not import', () => {
   const project = projectOf(CONTROLLER, '@Catch() export class All { catch() { process.exit(1); } }', '');
   const before = fingerprint(project.root);

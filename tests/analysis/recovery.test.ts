@@ -1,6 +1,7 @@
 /* A recovery is judged by the producer that the next call or iteration gets. */
 import { describe, expect, it } from 'vitest';
 import { lint } from '../harness/lint.js';
+import { offersOf } from '../fixes/offered.js';
 import { HERE, itTellsApart, KAFKAJS, transaction, twins } from './twins.js';
 
 const CALLERS = {
@@ -138,6 +139,17 @@ ${caller}`;
       `if (${flag}) { producer = await connected(); ${flag} = false; }`,
       `${flag} = TEST;`,
     );
+
+  it('offers no fix that would release a producer and then destroy it', () => {
+    const code = pooling('if (TEST) await pool.destroy(producer); else await pool.release(producer);')(
+      FENCED,
+    );
+
+    expect(offersOf(code.replace(/finally .*/, ''), 'app.js', /recoverable-path/)[0]?.summary).toMatch(
+      /^none/,
+    );
+  });
+
   const ANY = '!(error instanceof SyntaxError)';
 
   itTellsApart('require-application-recoverable-path', [
@@ -184,6 +196,7 @@ export async function publish(messages) {
     expect(messagesOf(code)).toEqual([
       'This handler swallows application-recoverable errors from CALL, and connecting the same producer again does not make it usable. Recreate the producer and rethrow, or exit with a failure.',
     ]);
+    expect(offersOf(code, 'app.js', /recoverable-path/)[0]?.summary).toMatch(/^none/);
     expect(messagesOf(`${code}\nawait publish([{ value: 'once' }]);`)).toEqual([]);
   });
 });

@@ -40,7 +40,7 @@ async function reconnect({ profile }: TestClient, native: unknown): Promise<void
     await promisify(producer.connect.bind(producer))({});
     await promisify(producer.initTransactions.bind(producer))();
   } else if (profile === 'platformatic') {
-    await (native as Platformatic.Producer).close(true);
+    await (native as Platformatic.Producer).close();
     await (native as Platformatic.Producer).connectToBrokers();
   } else {
     await (native as kafkajs.Producer).disconnect();

@@ -304,7 +304,7 @@ export async function publish(messages) {
   await transaction.commit();
 }
 `),
-      errors: [{ messageId: 'records', suggestions: [] }],
+      errors: [{ messageId: 'lostOrDuplicated', suggestions: [] }],
     },
     {
       name: 'offers nothing where an unknown caller would have to abort',

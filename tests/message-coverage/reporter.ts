@@ -19,6 +19,7 @@ const MESSAGE_TESTS = [
   'tests/analysis/never-true.test.ts',
   'tests/analysis/recovery.test.ts',
   'tests/analysis/repeats.test.ts',
+  'tests/analysis/tables.test.ts',
   'tests/analysis/late-calls.test.ts',
   'tests/analysis/models/races.test.ts',
 ];

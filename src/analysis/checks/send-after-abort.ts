@@ -5,7 +5,10 @@
  *
  * Reported, with Confluent's client:
  *   await producer.transaction();
- *   for (const record of records) await producer.send(record).catch(() => producer.abort());
+ *   for (const record of records) {
+ *     try { await producer.send(record); }
+ *     catch (error) { if (error.code !== ABORTABLE) throw error; await producer.abort(); }
+ *   }
  * Accepted:
  *   await producer.transaction();
  *   try { for (const record of records) await producer.send(record); } catch (error) { await producer.abort(); throw error; }

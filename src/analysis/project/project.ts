@@ -13,7 +13,7 @@ import { errorHandlerFilesNear, importersOf } from './package-index.js';
 import { loadModule, type Parser } from './parse.js';
 import { resolveByName, resolveSpecifier, type Target } from './resolver.js';
 import { mentions } from './scan.js';
-import { filesDeclaringType, filesExporting, providersOf } from './source-files.js';
+import { filesDeclaringType, filesExporting, importsClient, providersOf } from './source-files.js';
 
 /** The most dependencies that the analysis of one file loads. */
 export const MAX_FILES = 500;
@@ -175,7 +175,12 @@ export class ProjectModules {
   /** The modules of the linted file's package that may have a server's error handler. They are read, but never run. */
   errorHandlerModules(): IrModule[] {
     const { root, linted } = this;
-    const files = root === undefined ? [] : errorHandlerFilesNear(linted.file, root);
+    if (root === undefined) return [linted];
+    const callers = reachableFrom([linted.file], (file) => importersOf(file, root));
+    // A file that nothing imports, and that has its own client and no path to the linted file, is another service.
+    const isOtherService = (file: string): boolean =>
+      !callers.has(file) && importsClient(file, root) && importersOf(file, root).length === 0;
+    const files = errorHandlerFilesNear(linted.file, root).filter((file) => !isOtherService(file));
     return [...new Set([linted.file, ...files])].flatMap((file) => this.#peek(file) ?? []);
   }
 

@@ -12,8 +12,12 @@ type MessageIds = 'rethrow' | 'removeCatch' | 'makeDefault' | 'exitCode' | 'call
 
 /** Runs the handler's recovery for an error that it swallows, or surfaces the error by a throw, a callback or the exit code. */
 export function surfaced(context: FixContext): Candidate<MessageIds>[] {
-  const { node, detail } = context.finding;
-  const defaults = named('makeDefault', defaultRecovery(context));
+  const { node, detail, error } = context.finding;
+  // A rethrow would remove the report, and the next call would still connect the broken producer.
+  if (detail === 'reconnected') return [];
+  // The default branch keeps its own statements, so it would both release and destroy a pool's producer.
+  const isPooled = context.analysis.allFindings.some((one) => one.detail === 'pooled' && one.error === error);
+  const defaults = isPooled ? [] : named('makeDefault', defaultRecovery(context));
   if (detail === 'skipped') return defaults;
   const others = isFunction(node) ? fromFunction(context, node) : rethrown(context, node);
   return [...wholeHandler(context), ...defaults, ...others];
