@@ -65,7 +65,7 @@ export const requireApplicationRecoverablePath = createRule({
     skipped: {
       problem:
         'This handler recovers only from the errors that it recognises, so any other error from {{call}} can leave a broken producer in use.',
-      help: '{{Recover}} after unknown errors too, for example in an `else` or `default` branch.',
+      help: '{{Recover}} after unknown errors too, for example in an `else` branch or as the default of a table.',
     },
   },
   fixes: {

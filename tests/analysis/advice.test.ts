@@ -28,10 +28,10 @@ await kafka.consumer({}).run({
 
   it('is told to exit only if it does not recreate its producer', () => {
     expect(adviceFor('process.exit(1)')).toEqual([
-      'Exit with a failure after unknown errors too, for example in an `else` or `default` branch.',
+      'Exit with a failure after unknown errors too, for example in an `else` branch or as the default of a table.',
     ]);
     expect(adviceFor('producer = make()')).toEqual([
-      'Recreate the producer and the consumer after unknown errors too, for example in an `else` or `default` branch.',
+      'Recreate the producer and the consumer after unknown errors too, for example in an `else` branch or as the default of a table.',
     ]);
   });
 });

@@ -32,3 +32,14 @@ it.each([
 
   expect(offersOf(code, 'app.js', /after-commit/)[0]?.summary).toMatch(summary);
 });
+
+it.each([
+  ['', /Remove the retry/],
+  ['producer.poll();', /^none: .* recovering/],
+])('keeps a retry that first makes room in the queue: %s', (drain, summary) => {
+  const send = "producer.produce('t', null, value);";
+  const code = `${HEAD}\nexport function write(value) { try { ${send} } catch (error) { ${drain} ${send} } }
+export const end = (done) => producer.commitTransaction(done);`;
+
+  expect(offersOf(code, 'app.js', /send-retry/)[0]?.summary).toMatch(summary);
+});

@@ -6,11 +6,6 @@ interface Difference {
 
 /** The known limits of the analysis: the programs whose findings a change alters. */
 export const DIFFERENCES: Readonly<Record<string, Difference>> = {
-  'correct/disposal/confluent-state.ts': {
-    changes: { 'for-of-to-index': '+abort-loop' },
-    cause:
-      'An indexed loop is not known to visit each element once, so the one undo function seems to run twice.',
-  },
   'correct/error-tests/check-for-consumer-error.ts': {
     changes: { 'try-to-chain': '+dead-test' },
     cause:
@@ -32,14 +27,18 @@ export const DIFFERENCES: Readonly<Record<string, Difference>> = {
     changes: { 'move-helpers': '+swallowed' },
     cause: 'The move exports the base object, whose own hook does swallow the error.',
   },
-  'incorrect/no-commit-after-failed-send/regatta-results.js': {
-    changes: { 'for-of-to-index': '-commit-after-failed-send' },
+  'incorrect/no-concurrent-transactions/confluent-flags.ts': {
+    changes: { 'move-helpers': '-swallowed' },
     cause:
-      'A name that is read by its index is not known, so the methods that the loop promisifies are not either.',
+      'The handler only closes, so its own file leaves the error to the caller, whose file reports just the reuse.',
   },
   'incorrect/no-concurrent-transactions/two-consumers-one-producer.js': {
     changes: { 'move-helpers': '-concurrent' },
     cause: 'The file that starts both consumers does not enter the handlers of another file.',
+  },
+  'incorrect/no-dead-error-check/seat-upgrades.service.ts': {
+    changes: { 'move-constants': '-dead-test', 'move-variables': '-dead-test', 'move-helpers': '-dead-test' },
+    cause: 'The two dead names of an imported set share one report, at its look-up.',
   },
   'incorrect/no-floating-transaction-call/photo-tagger.ts': {
     changes: { 'if-to-switch': '-floating' },

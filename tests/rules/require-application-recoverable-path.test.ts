@@ -135,7 +135,7 @@ export async function publishAll(batches) {
         {
           messageId: 'skipped',
           message:
-            'This handler recovers only from the errors that it recognises, so any other error from `commit()` (line 7) can leave a broken producer in use. Recreate the producer after unknown errors too, for example in an `else` or `default` branch.',
+            'This handler recovers only from the errors that it recognises, so any other error from `commit()` (line 7) can leave a broken producer in use. Recreate the producer after unknown errors too, for example in an `else` branch or as the default of a table.',
           line: 8,
           column: 7,
           endLine: 8,

@@ -41,7 +41,7 @@ interface ReportFields {
 export interface CheckContext {
   readonly m: Machine;
   readonly tests: ErrorTests;
-  readonly fatalAborts: Pick<ReadonlySet<Site | undefined>, 'has'>;
+  readonly fatalAborts: Record<'has' | 'preventsReuse', (abort: Site | undefined) => boolean>;
   readonly report: (report: Report) => void;
 }
 

@@ -43,7 +43,8 @@ export const defunctReuse: Check = (context) => {
         site: detail === 'pooled' ? callFrom(fault.handler, site) : placeOf(error, fault, site),
         offender: site,
         related: fault.site,
-        unless: () => context.fatalAborts.has(error.abort) || eventsAfter(context.m, fault).length > 0,
+        unless: () =>
+          context.fatalAborts.preventsReuse(error.abort) || eventsAfter(context.m, fault).length > 0,
       });
   };
   return {

@@ -86,7 +86,7 @@ export const keptProducer: Check = (context) => {
       for (const { fault, begin, error, entry } of suspects)
         if (
           !mayEndProcess(m, fault) &&
-          !context.fatalAborts.has(error.abort) &&
+          !context.fatalAborts.preventsReuse(error.abort) &&
           !mayRecoverInErrorHandler(m, entry, error)
         )
           reportFault(context, fault, {

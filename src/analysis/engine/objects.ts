@@ -25,6 +25,7 @@ import { memberShape } from './shapes.js';
 import { initialValues, publish } from './shared-state.js';
 import { isConstantColumn } from './tables.js';
 import { closureIn, forkOver, onSharedStore } from './variables.js';
+import { noteOwnErrorName } from './own-error-names.js';
 
 const instances = oncePer<Machine, [], Map<Value, Value>>(() => new Map());
 
@@ -356,5 +357,6 @@ export function store(
     if (isLocals(address)) attach(m, state, name, value, isLocals);
   }
   mark(state, object?.prototype ? 0 : errorsIn(m, state, [value]), Status.Stored);
+  if (name === 'name' || name === 'type' || name === 'code') noteOwnErrorName(m, state, value);
   m.events.retained(state, value, address, site);
 }

@@ -16,6 +16,7 @@ import {
 import { age } from './error-flow.js';
 import type { Machine } from './machine.js';
 import { asErrorClass, isClassified } from './results.js';
+import { noteOwnErrorName } from './own-error-names.js';
 
 /** The name of the model that applies a method's decorator. */
 export const DECORATE_METHOD = 'decorate method';
@@ -212,6 +213,7 @@ function compare(m: Machine, state: State, operator: string, left: Value, right:
         ? looselyEquals(m, a, b)
         : equals(m, a, b);
   if (test.kind === 'term' && isErrorPath(test.args[0])) m.events.tested(state, test, site, false);
+  if (a === b && a.kind === 'constant' && typeof a.value === 'string') noteOwnErrorName(m, state, a);
   return operator.startsWith('!') ? negate(m, test) : test;
 }
 

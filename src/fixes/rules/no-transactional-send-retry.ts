@@ -7,7 +7,10 @@ import { withoutRetry } from '../repairs/without-retry.js';
 
 /** Removes the retry of a transactional send, so that the first error goes where the last one did. */
 const withoutResend = (context: FixContext): Candidate<'sendOnce'>[] =>
-  named('sendOnce', limited(withoutRetry(context), waitsForQueue(context) ? LOSES_RECOVERY : SAFE))
+  named(
+    'sendOnce',
+    limited(withoutRetry(context), waitsForQueue(context) || drainsQueue(context) ? LOSES_RECOVERY : SAFE),
+  )
     // Without the retry, a test in a shared helper may become dead. That is no reason to withhold this fix.
     .map((one) => ({ ...one, followUps: { 'dead-test': 'sendOnce' } }));
 
@@ -27,3 +30,9 @@ const waitsForQueue = ({ analysis, finding }: FixContext): boolean =>
       )
       .some(({ beforeSend, layers }) => beforeSend && layers[0].fields['code'] === expected),
   );
+
+/** Whether a full queue is among the errors that are retried, and the handler makes room first, as with `await flush()`. */
+const drainsQueue = ({ analysis, finding: { handler, call }, sourceCode }: FixContext): boolean =>
+  handler !== undefined &&
+  sourceCode.getTokens(handler).some(({ value }) => /^(?:flush|poll)/.test(value)) &&
+  analysis.retriedErrorsOf(call).some(({ beforeSend }) => beforeSend);

@@ -1,6 +1,6 @@
 /*
- * Finds the aborts whose failure always ends the program or replaces the producer. librdkafka refuses to abort after a fatal
- * error, so such a program never continues with an unusable producer.
+ * Finds the aborts whose failure always ends the program. librdkafka refuses to abort after a fatal error, so a program that
+ * exits or stops whenever its abort fails never continues with an unusable producer.
  */
 import { profileOf } from '../../../clients/index.js';
 import { has, Status, type ErrorRecord } from '../../domain/errors.js';
@@ -10,18 +10,22 @@ import type { Observer } from '../../kafka/events.js';
 import { certainFaults } from '../check.js';
 
 export class FatalAborts implements Observer {
-  /** For each abort that has failed, whether every path from its failure has ended the program or replaced the producer. */
+  /** For each abort that has failed, whether every path from its failure has ended the program. */
   readonly #isFatal = new Map<Site, boolean>();
+  /** The same, where a path may also have replaced the producer. */
+  readonly #isRecovered = new Map<Site, boolean>();
 
-  #note(errors: readonly ErrorRecord[], hasStopped: boolean): void {
+  #note(errors: readonly ErrorRecord[], isOver: boolean): void {
     for (const error of errors) {
       const { table } = error;
       if (table?.operation !== 'abort' || !profileOf(table.client).behaviour.refusesAbortWhenFatal) continue;
-      const isOver = hasStopped || has(error, Status.Replaced);
       // A path that continues counts only if it is certain. One behind an undecided test, such as `if (isShuttingDown) return`,
       // may be infeasible.
       for (const { site } of isOver ? error.faults : certainFaults(error))
         this.#isFatal.set(site, isOver && this.#isFatal.get(site) !== false);
+      const isRecovered = isOver || has(error, Status.Replaced);
+      for (const { site } of isRecovered ? error.faults : certainFaults(error))
+        this.#isRecovered.set(site, isRecovered && this.#isRecovered.get(site) !== false);
     }
   }
 
@@ -34,10 +38,15 @@ export class FatalAborts implements Observer {
   };
 
   /**
-   * Whether every failure of this abort does one of those, so that a path which gets past it has a usable producer. The answer is
+   * Whether every failure of this abort ends the program, so that a path which gets past it has a usable producer. The answer is
    * final once all entry points have run.
    */
   has(abort: Site | undefined): boolean {
     return abort !== undefined && this.#isFatal.get(abort) === true;
+  }
+
+  /** Whether every failure of this abort ends the program or replaces the producer. That rules out a reuse, but not a swallowed error. */
+  preventsReuse(abort: Site | undefined): boolean {
+    return abort !== undefined && this.#isRecovered.get(abort) === true;
   }
 }

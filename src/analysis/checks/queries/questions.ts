@@ -19,6 +19,7 @@ import {
   type Operation,
   type RowId,
 } from '../../../taxonomy/index.js';
+import { ownErrorNamesOf } from '../../engine/own-error-names.js';
 
 /** What a test asks of an error. */
 export interface Question {
@@ -74,9 +75,11 @@ export const alternativesOf = (condition: Term): Term[] =>
 /** The fields that say which error it is. */
 export const NAMING: ReadonlySet<string> = new Set(['name', 'type', 'code']);
 
-/** Whether the project itself sets the field that a test reads. */
-export const isOwnField = ({ project }: Machine, { property }: Question): boolean =>
-  !NAMING.has(property) && project.propertyWriters(property).length > 0;
+/** Whether the project itself sets the field that a test reads, or the name or code that it looks for. */
+export const isOwnField = (m: Machine, { property, expected }: Question): boolean =>
+  NAMING.has(property)
+    ? expected !== undefined && ownErrorNamesOf(m).has(expected)
+    : m.project.propertyWriters(property).length > 0;
 
 function rowNamedBy(expected: Question['expected']): RowId | undefined {
   if (typeof expected === 'number') return rowByProtocolCode(expected)?.id;
