@@ -1,6 +1,6 @@
 repos:
   - repo: REPOSITORY_URL
-    rev: 93e106717e7665ce9eae51262a4199c80401bac6
+    rev: 3f9b068fbdd2fc878bd9864900ac28224544fc4e
     hooks:
       - id: kafka-transactions
         args: [--fix]
