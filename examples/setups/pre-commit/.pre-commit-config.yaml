@@ -1,6 +1,6 @@
 repos:
   - repo: REPOSITORY_URL
-    rev: 3f9b068fbdd2fc878bd9864900ac28224544fc4e
+    rev: 4b3c3da7f024017911a503cde28b4e1be49c0409
     hooks:
       - id: kafka-transactions
         args: [--fix]
