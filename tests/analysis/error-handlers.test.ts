@@ -82,6 +82,16 @@ it.each([
   expect(projectOf(routes, other, 'process.exit(1);').lint('routes.ts')).toEqual([]);
 });
 
+it.each([
+  ['', ['no-defunct-producer-reuse']],
+  ['client = make();', []],
+])('judges a handler by what it does, whatever its names: %s', (action, rules) => {
+  const routes = `${EXPRESS} let client; export function renew() { ${action} } router.${ROUTE}`;
+  const other = `${MOUNT} import { renew } from './routes.js'; const build = () => (a, b, c, d) => renew(); app.use(build());`;
+
+  expect(projectOf(routes, other, '').lint('routes.ts')).toEqual(rules);
+});
+
 it('reports a route that keeps its error from the handler', () => {
   const routes = `${EXPRESS} router.post('/', async (req, res) => { try { await send(req.body); } catch { res.sendStatus(503); } });`;
 

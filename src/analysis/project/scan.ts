@@ -75,9 +75,9 @@ export function exportedTypesIn(code: string): string[] {
 export const decorationsIn = (code: string): string[] =>
   Array.from(code.matchAll(DECORATION), ([, name, local = '']) => copyOf(name ?? local));
 
-/** Fastify's and Hono's handlers, NestJS's filters and interceptors, Express's `(error, request, ...`, and Koa's middleware and listener. */
+/** Fastify's and Hono's handlers, NestJS's filters and interceptors, middleware, and Koa's error listener. */
 const ERROR_HANDLER =
-  /\.setErrorHandler\b|\.onError\(|['"]onError['"]|@Catch\(|\bNestInterceptor\b|\(\s*_?e(?:rr\w*)?\b[^,()]{0,80},\s*_?req|\bawait next\(|['"]koa['"]/;
+  /\.setErrorHandler\b|\.onError\(|['"]onError['"]|@Catch\(|\bNestInterceptor\b|\.use\(|['"]koa['"]/;
 
 /** Whether a text may define or register a server's error handler. */
 export const mayHaveErrorHandler = (code: string): boolean => ERROR_HANDLER.test(code);

@@ -34,5 +34,5 @@ const waitsForQueue = ({ analysis, finding }: FixContext): boolean =>
 /** Whether a full queue is among the errors that are retried, and the handler makes room first, as with `await flush()`. */
 const drainsQueue = ({ analysis, finding: { handler, call }, sourceCode }: FixContext): boolean =>
   handler !== undefined &&
-  sourceCode.getTokens(handler).some(({ value }) => /^(?:flush|poll)/.test(value)) &&
+  sourceCode.getTokens(handler).some(({ value }) => value === 'flush' || value === 'poll') &&
   analysis.retriedErrorsOf(call).some(({ beforeSend }) => beforeSend);

@@ -1,8 +1,7 @@
 /*
  * The engine runs only the error handlers that are registered on a route's own application. This file looks for the others, such as a NestJS
- * filter or a handler in the file that mounts a router, and judges them by the names that they use. Each is assumed to cover every route.
+ * filter or a handler in the file that mounts a router, and judges them by their calls and assignments. Each is assumed to cover every route.
  */
-import { isProducerName } from '../../../clients/looks-like-kafka.js';
 import { oncePer } from '../../../support/memoize.js';
 import { has, Status, type ErrorRecord } from '../../domain/errors.js';
 import { contains } from '../../domain/sites.js';
@@ -10,7 +9,7 @@ import type { Entry, Machine } from '../../engine/machine.js';
 import { functionsAround } from '../../engine/middleware.js';
 import type { Call, IrFunction, IrModule, Location } from '../../ir/instructions.js';
 import { instructionsOf } from '../../ir/uses.js';
-import { BEGIN_METHODS, relevanceOf, SEND_METHODS } from '../../selection/relevance.js';
+import { BEGIN_METHODS, CREATE_METHODS, relevanceOf, SEND_METHODS } from '../../selection/relevance.js';
 
 /** The calls that may stop the process or the server, directly or through a listener. */
 const STOPPING: ReadonlySet<string> = new Set([
@@ -36,15 +35,11 @@ interface Code {
 
 const nameOf = ({ path }: Call): string => path.at(-1) ?? '';
 
-function isErrorHandler(fn: IrFunction): boolean {
-  const { name, parameterNames } = fn;
-  const isForExpress = parameterNames.length === 4 && /^_?e(?:rr|$)/.test(parameterNames[0] ?? '');
-  const isAroundNext =
-    parameterNames.length === 2 && parameterNames[1] === 'next' && instructionsOf([fn], 'catch').length > 0;
-  return isForExpress || isAroundNext || NEST_METHODS.includes(name);
-}
+/** Express passes errors to middleware with four parameters. Koa's middleware has two, and catches them. */
+const isErrorMiddleware = ({ fn }: Code): boolean =>
+  fn.parameters.length === 4 || (fn.parameters.length === 2 && instructionsOf([fn], 'catch').length > 0);
 
-function registersErrorHandler(call: Call): boolean {
+function registersErrorHandler(call: Call, { imports }: IrModule): boolean {
   const first = call.args[0]?.value;
   const event = typeof first === 'object' ? first.constant : undefined;
   switch (nameOf(call)) {
@@ -54,7 +49,7 @@ function registersErrorHandler(call: Call): boolean {
     case 'addHook':
       return event === 'onError';
     case 'on':
-      return event === 'error' && /app|koa/i.test(call.path.at(-2) ?? '');
+      return event === 'error' && [...imports.values()].some(({ specifier }) => specifier === 'koa');
     default:
       return false;
   }
@@ -89,32 +84,55 @@ function functionsNamed({ project }: Machine, from: IrModule, local: string): Co
 }
 
 /** The calls and the route options with which a function registers error handlers. */
-const registrationsIn = (fn: IrFunction): Location[] =>
+const registrationsIn = ({ module, fn }: Code): Location[] =>
   [
-    ...instructionsOf([fn], 'call').filter(registersErrorHandler),
+    ...instructionsOf([fn], 'call').filter((call) => registersErrorHandler(call, module)),
     ...instructionsOf([fn], 'object').filter(({ properties }) =>
       properties.some(({ key }) => typeof key === 'object' && ROUTE_OPTIONS.includes(key.constant)),
     ),
   ].map(({ at }) => at);
 
-function errorHandlersIn(m: Machine, module: IrModule): Code[] {
-  const own = module.functions.filter(isErrorHandler);
-  const named: Code[] = [];
-  for (const owner of module.functions)
-    for (const at of registrationsIn(owner)) {
-      own.push(
-        ...module.functions.filter(
-          (fn) => fn.parent === owner && contains(at, fn.at) && fn.name !== 'handler',
-        ),
-      );
-      named.push(
-        ...variablesWithin({ module, fn: owner }, at).flatMap((name) => functionsNamed(m, module, name)),
-      );
-    }
-  return [...own.map((fn) => ({ module, fn })), ...named];
+/** The functions that are written or mentioned in a part of a function. The `handler` of route options is the route itself. */
+function functionsWithin(m: Machine, owner: Code, at: Location): Code[] {
+  const { module } = owner;
+  const written = module.functions.filter(
+    (fn) => fn.parent === owner.fn && contains(at, fn.at) && fn.name !== 'handler',
+  );
+  return [
+    ...written.map((fn) => ({ module, fn })),
+    ...variablesWithin(owner, at).flatMap((name) => functionsNamed(m, module, name)),
+  ];
 }
 
-/** Whether a handler, or a function that it calls, may stop the program or touch a producer. */
+/** A function and those directly inside it, one of which a factory returns in `app.use(createHandler())`. */
+const withInnerFunctions = ({ module, fn: outer }: Code): Code[] =>
+  module.functions.filter((fn) => fn === outer || fn.parent === outer).map((fn) => ({ module, fn }));
+
+const errorHandlersIn = (m: Machine, module: IrModule): Code[] =>
+  module.functions.flatMap((fn) => {
+    const owner = { module, fn };
+    const middleware = instructionsOf([fn], 'call')
+      .filter((call) => nameOf(call) === 'use')
+      .flatMap(({ at }) => functionsWithin(m, owner, at).flatMap(withInnerFunctions));
+    return [
+      ...(NEST_METHODS.includes(fn.name) ? [owner] : []),
+      ...middleware.filter(isErrorMiddleware),
+      ...registrationsIn(owner).flatMap((at) => functionsWithin(m, owner, at)),
+    ];
+  });
+
+/** Whether a function assigns an outer variable or a field, in a module that creates a producer or begins transactions. */
+function mayReplaceProducer({ module, fn }: Code): boolean {
+  const hasProducer =
+    publishingFunctionsOf(module).size > 0 ||
+    instructionsOf(module.functions, 'call').some((call) => CREATE_METHODS.includes(nameOf(call)));
+  const assigns =
+    instructionsOf([fn], 'write').some(({ variable }) => variable.depth < fn.depth) ||
+    instructionsOf([fn], 'store').length > 0;
+  return hasProducer && assigns;
+}
+
+/** Whether a handler, or a function that it calls, may stop the program or replace a producer. */
 function mayRecover(m: Machine, handler: Code): boolean {
   const reached = new Map([[handler.fn, handler.module]]);
   for (const [fn, module] of reached) {
@@ -122,7 +140,7 @@ function mayRecover(m: Machine, handler: Code): boolean {
       module.functions.filter(({ at }) => contains(fn.at, at)),
       'call',
     ).map(nameOf);
-    if (called.some((name) => STOPPING.has(name)) || [...fn.names].some(isProducerName)) return true;
+    if (called.some((name) => STOPPING.has(name)) || mayReplaceProducer({ module, fn })) return true;
     // A function may be passed on and not called, as in `setImmediate(shutDown)`.
     for (const name of new Set([...called, ...variablesWithin({ module, fn }, fn.at)]))
       for (const callee of functionsNamed(m, module, name)) reached.set(callee.fn, callee.module);
