@@ -4,6 +4,7 @@ import { fieldNameOf, isFunction, libraryNameOf, ownersOf, textOf, type Value } 
 import { testsFirstParameter } from '../ir/uses.js';
 import { routeOf } from './applications.js';
 import type { EntryKind } from './entry-kinds.js';
+import { hooksIn } from './hooks.js';
 import type { Invocation, Machine, Registration } from './machine.js';
 
 /** Whether a value is `'/orders'`, or is put together from such a text. */
@@ -60,10 +61,12 @@ export function registeredBy(m: Machine, callee: Value, call: Invocation): Regis
       : m.models.entryKindOf(library, site.at.file);
   if (!kind) return undefined;
   const others = args.includes(handler) ? args.slice(0, args.lastIndexOf(handler)) : args;
+  const hooks = others.flatMap((arg) => hooksIn(m, state, arg));
   const middleware = others
     .flatMap((arg, index) =>
       index === 0 && !isFunction(arg) && arg !== last ? [] : [...reachable(m.values, state, [arg], 'data')],
     )
-    .filter((part) => part !== handler && (isFunction(part) || part.kind === 'term'));
-  return { handler, registration: { kind, at: site.at, middleware, route: routeOf(m, callee, call) } };
+    .filter((part) => part !== handler && (isFunction(part) || part.kind === 'term'))
+    .filter((part) => !hooks.some(({ value }) => value === part));
+  return { handler, registration: { kind, at: site.at, middleware, hooks, route: routeOf(m, callee, call) } };
 }
