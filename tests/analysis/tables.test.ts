@@ -59,6 +59,42 @@ describe.each<[string, Record<string, string>]>([
   });
 });
 
+describe('a pattern of ts-pattern for a key that the error lacks', () => {
+  it.each([
+    'P._',
+    'P.select()',
+    "P.select('issues')",
+    'P.nullish',
+    'undefined',
+    "P.not('MILD')",
+    'P.when((issues) => !issues)',
+    'P.union(P.string, P.nullish)',
+    'P.optional(P.string).select()',
+  ])('does not match with %s, so the default is judged', (pattern) => {
+    const form = matching(`.with({ issues: ${pattern} }, () => 'abort').with({ code: 47 }`);
+
+    expect([rulesOf(form, 'abort'), rulesOf(form, 'renew')]).toEqual([[RULE], []]);
+  });
+
+  it.each(['P.optional(P.string)', 'P.string.optional()'])('matches with %s', (pattern) => {
+    const form = matching(
+      `.with({ code: 47 }, () => 'renew').with({ issues: ${pattern} }, () => 'abort').with(1`,
+    );
+
+    expect(rulesOf(form, 'renew')).toEqual([RULE]);
+  });
+
+  it('does not take a negation for a recovery from all other errors', () => {
+    const form = matching(".with({ code: 47 }, { issues: P.not('MILD') }");
+
+    expect([rulesOf(form, 'abort'), rulesOf(form, 'renew')]).toEqual([[RULE], []]);
+  });
+
+  it('may match `cause`, which can exist without a value', () => {
+    expect(rulesOf(matching('.with({ cause: P._ }'), 'abort')).toEqual([]);
+  });
+});
+
 it.each(Object.entries(IMPORTED))('judges the default with %s from another file', (_, [table, form]) => {
   const project = new TestProject({
     'table.ts': named(table),

@@ -8,7 +8,7 @@ import { assume } from '../engine/conditions.js';
 import { caughtErrors } from '../engine/error-flow.js';
 import { hasConstantKeys } from '../engine/keys.js';
 import { innerCall, type Invocation, type Machine, type Native } from '../engine/machine.js';
-import { load, outcomesOf } from '../engine/objects.js';
+import { hasProperty, load, outcomesOf } from '../engine/objects.js';
 import { evaluate, isMissing, isNullishTest, negate } from '../engine/operators.js';
 import { computing } from './intrinsics.js';
 
@@ -31,6 +31,34 @@ const isTrue = ({ value }: Outcome): boolean => value.kind === 'constant' && val
 
 const andThen = (outcomes: readonly Outcome[], next: (value: Value) => Test): Outcome[] =>
   outcomes.flatMap((one) => (one.isThrow ? one : next(one.value)(one.state)));
+
+/** The wildcards that match `undefined`, and the operators that can. */
+const MATCH_UNDEFINED: ReadonlySet<string> = new Set(['_', 'any', 'unknown', 'nullish', 'not', 'when']);
+
+/** Whether a modelled pattern may match `undefined`, as `P.not('X')` does and `P.string` does not. */
+function mayMatchUndefined(m: Machine, state: State, lazyPattern: Value, depth = 0): boolean {
+  const pattern = m.force(state, lazyPattern);
+  if (pattern === m.values.undefined || isMissing(pattern)) return true;
+  const object = depth < MAX_NESTING ? state.get(pattern) : undefined;
+  const name = textOf(object?.fields.get(OPERATOR)) ?? MEMBER.exec(libraryNameOf(pattern) ?? '')?.[2];
+  if (name === undefined) return false;
+  if (name === 'optional' || MATCH_UNDEFINED.has(name)) return true;
+  const mayMatch = (part: Value): boolean => mayMatchUndefined(m, state, part, depth + 1);
+  const base = object?.fields.get(BASE);
+  if (base) return mayMatch(base);
+  const parts = object?.items ?? [];
+  if (name === 'union') return parts.some(mayMatch);
+  if (name === 'intersection') return parts.every(mayMatch);
+  return name === 'select' && parts.slice(textOf(parts[0]) === undefined ? 0 : 1).every(mayMatch);
+}
+
+/**
+ * A pattern for a field matches only if the key exists, unless it is `P.optional()`. That takes a test of
+ * its own only if the pattern could match the `undefined` that is read from an absent key.
+ */
+const dependsOnKey = (m: Machine, state: State, pattern: Value): boolean =>
+  textOf(state.get(m.force(state, pattern))?.fields.get(OPERATOR)) !== 'optional' &&
+  mayMatchUndefined(m, state, pattern);
 
 class Matcher {
   constructor(
@@ -133,6 +161,20 @@ class Matcher {
     return first && second && this.#while(true, [first, second]);
   }
 
+  /** Tests `key in owner`, where the matched value is `owner[key]`. */
+  #isKeyOf(owner: Value, key: Value): Test {
+    const { m, call } = this;
+    return (state) => {
+      const known = hasProperty(m, state, key, owner, call);
+      if (known) return this.#holds(known)(state);
+      const isDefined = this.#compares('!==', m.values.undefined, m.force(state, this.value));
+      // A key can exist with the value `undefined`, as `cause` does in the errors of kafkajs. The other
+      // fields of an error are absent unless they have a value.
+      const mayBeUndefined = owner.kind !== 'term' || textOf(key) === 'cause';
+      return this.#while(false, [isDefined, ...(mayBeUndefined ? [this.#undecided(key)] : [])])(state);
+    };
+  }
+
   /** An object or a tuple of patterns. */
   #structure(object: HeapObject): Test | undefined {
     const { m, call, value, depth } = this;
@@ -143,18 +185,18 @@ class Matcher {
       kind === 'list'
         ? [['length', m.values.constant(items.length)] as const, ...items.entries()]
         : [...fields];
-    const tests = parts.map(
-      ([key, pattern]): Test =>
-        (state) =>
-          andThen(outcomesOf(state, load(m, state, value, m.values.constant(key), call)), (field) =>
-            new Matcher(
-              m,
-              { ...call, site: call.site.beside(object.written?.get(String(key))) },
-              field,
-              depth + 1,
-            ).#matches(pattern),
-          ),
-    );
+    const tests = parts.map(([name, pattern]): Test => (state) => {
+      const key = m.values.constant(name);
+      const site = call.site.beside(object.written?.get(String(name)));
+      const needsKey = kind !== 'list' && dependsOnKey(m, state, pattern);
+      return andThen(outcomesOf(state, load(m, state, value, key, call)), (field) => {
+        const inner = new Matcher(m, { ...call, site }, field, depth + 1);
+        return this.#while(true, [
+          ...(needsKey ? [inner.#isKeyOf(value, key)] : []),
+          inner.#matches(pattern),
+        ]);
+      });
+    });
     const isMissingValue = evaluate(m, call.state, 'missing', [value], call.site);
     return this.#while(true, [this.#holds(negate(m, isMissingValue)), ...tests]);
   }
