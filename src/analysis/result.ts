@@ -174,7 +174,7 @@ export interface ErrorOutcome {
   readonly isFailure: boolean;
   /** The producer was passed in by unknown code, as to a factory or a constructor. */
   readonly isInjected: boolean;
-  /** The producer is kept after a failed commit, but a listener, an error handler or the next call may replace it. */
+  /** The producer is kept, but a listener, an error handler or the next call may replace it. */
   readonly mayRecoverLater?: boolean;
   /** An abort has followed the error. */
   readonly isAborted: boolean;

@@ -29,6 +29,11 @@ export const MENTIONS_ABORT = of(
   'complete',
   'Update the messages and comments that still announce an abort.',
 );
+export const DROPS_LOG = of('complete', 'The log line of the old default is removed.');
+export const OUTDATES_LOG = of(
+  'complete',
+  'Check that what the default branch logs or records is still true.',
+);
 export const KEEPS_COMMENT = of('complete', 'Check the comment above the removed code.');
 export const LOGS_ABORT_ERROR = of('complete', 'A failure of the abort is then only logged.');
 export const LEAVES_LOGGER = of('complete', 'The logger of the class is then unused.');
@@ -48,6 +53,10 @@ export const CALLERS_PRODUCER = of(
 export const KEPT_PRODUCER = of(
   'partial',
   'The fix does not replace a broken producer, so check that the process exits after the error.',
+);
+export const RECOVERS_ELSEWHERE = of(
+  'partial',
+  'Check that your recovery code also runs after these errors.',
 );
 export const NEEDS_RESTART = of('partial', 'Check that a supervisor restarts the process.');
 export const STILL_OPEN = of('partial', 'You still need to abort the transaction after a failed send.');
@@ -104,6 +113,14 @@ export const MAY_SKIP_LOOP = of(
 export const ENDS_PENDING_COMMIT = of(
   'partial',
   'Check that no code repeats a failed commit later, because the producer is now closed.',
+);
+export const QUEUE_MAY_FILL = of(
+  'partial',
+  'Check that you do not need the retry to wait for a full local queue (`ERR__QUEUE_FULL`).',
+);
+export const EMPTIES_HANDLER = of(
+  'partial',
+  'The handler is then empty: check that every error can be ignored here.',
 );
 export const UNCOVERS_MISTAKE = of(
   'partial',

@@ -22,7 +22,7 @@ import { mayNeedSecondAbort, outcomesIn, RECOVERED } from './verification/recove
 export function meetsConditions(context: FixContext, autofix: Autofix): boolean {
   switch (autofix.is) {
     case 'remove-branch':
-      return isDeadBranch(context);
+      return isDeadBranch(context) && !holdsOnlyAbort(context, autofix.deadCode);
     case 'remove-repeat':
       return (
         beginsTransaction(context) &&
@@ -55,6 +55,19 @@ function isDeadBranch(context: FixContext): boolean {
     hasOneClient(context) &&
     !mayNeedSecondAbort(finding)
   );
+}
+
+/** Whether a branch has an abort, and its handler gets the errors of a send that no other code aborts. */
+function holdsOnlyAbort(context: FixContext, branch: readonly TSESTree.Node[]): boolean {
+  const { analysis, finding, sourceCode } = context;
+  const aborts = branch
+    .flatMap((code) => nodesIn(sourceCode, code))
+    .some((node) => directOperationsAt(context, node).has('abort'));
+  if (!aborts || !isHandler(finding.handler)) return false;
+  const sends = outcomesIn(analysis, attemptOf(finding.handler)).filter(
+    ({ operation }) => operation === 'send',
+  );
+  return sends.length > 0 && !sends.some(({ isAborted }) => isAborted);
 }
 
 /** The function with the retry has begun the transaction, so no other producer or client shares the code. */

@@ -7,8 +7,8 @@ import type { TSESLint, TSESTree } from '@typescript-eslint/utils';
 import type { Analysis, Finding } from '../analysis/result.js';
 import { lazy, oncePer } from '../support/memoize.js';
 import { CHECKS_INVARIANTS } from '../support/invariant.js';
-import { enclosingFunction } from '../support/syntax/enclosing.js';
-import { isFunction } from '../support/syntax/node-kinds.js';
+import { contains, enclosingFunction } from '../support/syntax/enclosing.js';
+import { isFunction, isHandler } from '../support/syntax/node-kinds.js';
 import {
   failureOf,
   hasReason,
@@ -39,6 +39,7 @@ import { losesDirective } from './editing/directives.js';
 import { withoutUnused } from './editing/unused.js';
 import { outdatesComment } from './preconditions/comments.js';
 import { safetyOfDeadBranch } from './preconditions/dead-branches.js';
+import { attemptOf } from './preconditions/handlers.js';
 import { propagationFrom } from './preconditions/rejection.js';
 import { isImportedFile, compileTargetOf } from './target.js';
 import { hasTrait } from './kind-traits.js';
@@ -145,7 +146,9 @@ function optionOf<Ids extends string>(candidate: Candidate<Ids>, of: FixContext)
     autofix !== undefined &&
     meetsConditions(of, autofix) &&
     isSafeDeletion(of, [...change, ...cleanUp], deadCode);
-  const altersErrors = hasTrait(of.finding.kind, 'alters-errors') && autofix?.is !== 'remove-branch';
+  const altersErrors =
+    (hasTrait(of.finding.kind, 'alters-errors') && autofix?.is !== 'remove-branch') ||
+    (of.finding.kind === 'abortable-test' && raisesAt !== undefined);
   const applicability = weakest(
     own,
     outdatesComment(of.sourceCode, change) ? OUTDATES_COMMENT : SAFE,
@@ -259,11 +262,12 @@ function recoveryLeftBy(
   found: Applicability,
   verdict?: Verdict,
 ): Applicability {
-  const { kind, call, isInConsumer } = of.finding;
+  const { kind, call, handler, isInConsumer } = of.finding;
   if (hasReason(found, KEPT_PRODUCER, STAYS_UP) || !hasTrait(kind, 'changes-handler')) return SAFE;
-  const [start, end] = (
-    kind === 'swallowed' && resolves.length === 1 ? call : (enclosingFunction(call) ?? call)
-  ).range;
+  // The note is about the errors that the changed handler gets, and not about a begin before its `try`.
+  const attempt = isHandler(handler) ? attemptOf(handler) : undefined;
+  const handled = attempt && contains(attempt, call) ? attempt : (enclosingFunction(call) ?? call);
+  const [start, end] = (kind === 'swallowed' && resolves.length === 1 ? call : handled).range;
   if (!verdict?.unrecovered.some((at) => start <= at && at < end)) return SAFE;
   return isInConsumer ? STILL_CONSUMING : STILL_BROKEN;
 }

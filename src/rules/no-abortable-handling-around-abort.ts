@@ -80,6 +80,7 @@ export const noAbortableHandlingAroundAbort = createRule({
   },
   fixes: {
     removeBranch: 'Remove the check and its branch.{{remaining}}',
+    removeCatch: 'Remove the handler so that the error propagates.{{remaining}}',
     abortOnce: 'Remove the retry, and abort once.{{remaining}}',
   },
   kinds: ['abortable-test', 'abort-loop'],

@@ -33,13 +33,12 @@ it.each([
   expect(offersOf(code, 'app.js', /after-commit/)[0]?.summary).toMatch(summary);
 });
 
-it.each([
-  ['', /Remove the retry/],
-  ['producer.poll();', /^none: .* recovering/],
-])('keeps a retry that first makes room in the queue: %s', (drain, summary) => {
+it.each(['', 'producer.poll();'])('leaves a retry that a full queue reaches to the editor: %s', (drain) => {
   const send = "producer.produce('t', null, value);";
   const code = `${HEAD}\nexport function write(value) { try { ${send} } catch (error) { ${drain} ${send} } }
 export const end = (done) => producer.commitTransaction(done);`;
 
-  expect(offersOf(code, 'app.js', /send-retry/)[0]?.summary).toMatch(summary);
+  expect(offersOf(code, 'app.js', /send-retry/)[0]?.summary).toBe(
+    'partial: Remove the retry, and send once. Check that you do not need the retry to wait for a full local queue (`ERR__QUEUE_FULL`). You still need to abort the transaction after a failed send.',
+  );
 });

@@ -187,7 +187,7 @@ describe('a commit stays in its try', () => {
 
   it('where the handler ends the process', () => {
     expect(offer(program(GUARDED, 'console.error(e); process.exit(1);'))).toEqual([
-      `Abort only if \`tx.isActive()\`. ${REMAINING}`,
+      'Abort only if `tx.isActive()`.',
     ]);
   });
 

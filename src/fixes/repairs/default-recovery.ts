@@ -12,10 +12,12 @@ import { resolved, usesOf } from '../../support/syntax/variables.js';
 import { nodesIn } from '../../support/syntax/walk.js';
 import {
   CLOSES_IN_USE,
+  DROPS_LOG,
   ENDS_PENDING_COMMIT,
   IN_DOUBT,
   LOSES_RECOVERY,
   NEEDS_RESTART,
+  OUTDATES_LOG,
   PASSES_WORK_ON,
   RECONNECTS,
   RUNS_RECOVERY,
@@ -48,7 +50,7 @@ import {
 } from '../preconditions/handlers.js';
 import { fatesIn, outcomesOf } from '../verification/recovery.js';
 import { forced } from './forced-test.js';
-import { canForce, finished } from './repair.js';
+import { canForce, finished, type Repair } from './repair.js';
 
 type Branch = TSESTree.IfStatement | TSESTree.SwitchCase;
 
@@ -144,11 +146,10 @@ export function defaultRecovery(context: FixContext): Unnamed[] {
   const common = {
     applicability: safetyAsDefault(context, handler, own, alike),
     raisesAt: throws && finding.detail !== 'skipped' ? handler.parent : undefined,
-    // The fix may delete only duplicates of the recovery and, if the recovery throws, the log line or `return` of the old
-    // default.
-    mayDrop: (one: TSESTree.Node) =>
-      (throws && (onlyLogs(one) || (one.type === T.ReturnStatement && !one.argument))) ||
-      code.some((twin) => isSameCode(sourceCode, [twin], [one])),
+    // The fix may delete only duplicates of the recovery and, if that throws, the old default's `return`.
+    mayDrop: (statement: TSESTree.Node) =>
+      (throws && statement.type === T.ReturnStatement && !statement.argument) ||
+      code.some((twin) => isSameCode(sourceCode, [twin], [statement])),
   };
   const autofix = { is: 'make-default', branch } as const;
   const isWhole = own.length === code.length && canForce(context, condition);
@@ -158,10 +159,27 @@ export function defaultRecovery(context: FixContext): Unnamed[] {
       ? relabelled(branch)
       : !hidesLaterTest(branch, code) && [forced(condition, value)]);
   const copy = value && condition === branch.test && copied(sourceCode, branch, own);
-  const repairs = [
-    ...(direct ? [{ ...common, change: direct, autofix }] : []),
-    ...(copy ? [{ ...common, change: copy, autofix }] : []),
-  ];
+  const repairs: Repair[] = [];
+  if (direct) repairs.push({ ...common, change: direct, autofix });
+  if (copy) {
+    // A line such as `console.warn('skipped')` may be false once a throw follows it.
+    const { statements } = defaultOf(sourceCode, branch);
+    const isOutdated =
+      throws &&
+      statements.some((statement) => !alwaysLeaves(statement)) &&
+      !exitsOf(statements).some(({ type }) => type === T.ThrowStatement);
+    const applicability = weakest(common.applicability, isOutdated ? OUTDATES_LOG : SAFE);
+    repairs.push({ ...common, change: copy, autofix, applicability });
+  }
+  // The last resort deletes the log line of the old default, and says so.
+  if (direct && throws) {
+    repairs.push({
+      ...common,
+      change: direct,
+      applicability: weakest(common.applicability, DROPS_LOG),
+      mayDrop: (statement) => common.mayDrop(statement) || onlyLogs(statement),
+    });
+  }
   return finished(context, repairs).slice(0, 1);
 }
 

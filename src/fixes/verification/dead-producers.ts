@@ -1,11 +1,11 @@
 /* If a fix removes the last report about a broken producer that the program keeps, it becomes an editor fix that says so. */
-import type { Analysis, EntryPoint, Finding } from '../../analysis/result.js';
+import type { Analysis, EntryPoint, ErrorOutcome, Finding } from '../../analysis/result.js';
 import { breaksOnFailedEnd } from '../../clients/possible-clients.js';
 import { contains, enclosingClass } from '../../support/syntax/enclosing.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
 import { lastNameOf } from '../../support/syntax/static-name.js';
 import { someNode } from '../../support/syntax/walk.js';
-import { KEPT_PRODUCER, SAFE, type Applicability } from '../applicability.js';
+import { KEPT_PRODUCER, RECOVERS_ELSEWHERE, SAFE, type Applicability } from '../applicability.js';
 import type { Source } from '../candidate.js';
 import { hasTrait, type Trait } from '../kind-traits.js';
 import { isConsumerCallback } from '../preconditions/consumers.js';
@@ -15,8 +15,8 @@ const someHas = (findings: readonly Finding[], trait: Trait): boolean =>
   findings.some(({ kind }) => hasTrait(kind, trait));
 
 /** After any failed commit such a producer refuses every transaction. */
-const keepsStuckProducer = ({ outcomes }: EntryPoint): boolean =>
-  outcomes.some(
+const stuckCommitsOf = ({ outcomes }: EntryPoint): ErrorOutcome[] =>
+  outcomes.filter(
     ({ operation, client, fate, isInjected, rows }) =>
       rows.size > 0 && !isInjected && operation === 'commit' && fate === 'kept' && breaksOnFailedEnd(client),
   );
@@ -46,10 +46,15 @@ export function safetyOfKeptProducer(
   const consumers = after.entryPoints.filter(({ node }) => isConsumerCallback(source, node));
   const isResolved = ({ operation, rows }: Breakage): boolean =>
     resolved.some((one) => one.operation === operation && [...one.rows].some((row) => rows.includes(row)));
-  if (breakagesOf(consumers, (offset) => offset).some((one) => one.fate === 'kept' && isResolved(one)))
-    return KEPT_PRODUCER;
-  const isKept = after.entryPoints.some(
-    (entry) => keepsStuckProducer(entry) && !belongsToCaller(entry, after, source),
+  const inConsumers = breakagesOf(consumers, (offset) => offset).filter(
+    (breakage) => breakage.fate === 'kept' && isResolved(breakage),
   );
-  return isKept && someHas(resolved, 'about-commit') ? KEPT_PRODUCER : SAFE;
+  const stuck = someHas(resolved, 'about-commit')
+    ? after.entryPoints.flatMap((entry) =>
+        stuckCommitsOf(entry).filter(() => !belongsToCaller(entry, after, source)),
+      )
+    : [];
+  const kept = [...inConsumers, ...stuck];
+  if (kept.length === 0) return SAFE;
+  return kept.every(({ mayRecoverLater }) => mayRecoverLater) ? RECOVERS_ELSEWHERE : KEPT_PRODUCER;
 }

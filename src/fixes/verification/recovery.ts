@@ -25,6 +25,7 @@ import type { ToOld } from '../editing/change.js';
 
 /** Errors of one call that break the producer, and what one path does with that producer. */
 export interface Breakage extends Pick<ErrorOutcome, 'operation' | 'fate' | 'isFailure'> {
+  readonly mayRecoverLater: boolean;
   /** The offset of the failed call in the old text; undefined for a call that the change adds. */
   readonly at: number | undefined;
   readonly rows: readonly string[];
@@ -33,14 +34,16 @@ export interface Breakage extends Pick<ErrorOutcome, 'operation' | 'fate' | 'isF
 export const breakagesOf = (entryPoints: readonly EntryPoint[], toOld: ToOld): Breakage[] =>
   entryPoints
     .flatMap(({ outcomes }) => outcomes)
-    .flatMap(({ call, client, operation, rows: all, fate, isFailure }) => {
+    .flatMap(({ call, client, operation, rows: all, fate, isFailure, mayRecoverLater = false }) => {
       const isEnd = operation === 'commit' || operation === 'abort';
       const breaksAlways =
         operation === 'send' ? breaksOnFailedSend(client) : isEnd && breaksOnFailedEnd(client);
       const rows = [...all].filter(
         (row) => breaksAlways || categoryOf(row, operation) === 'application-recoverable',
       );
-      return rows.length > 0 ? { at: toOld(call.range[0]), operation, rows, fate, isFailure } : [];
+      return rows.length > 0
+        ? { at: toOld(call.range[0]), operation, rows, fate, isFailure, mayRecoverLater }
+        : [];
     });
 
 export const RECOVERED: readonly Fate[] = ['replaced', 'closed', 'exits'];
@@ -77,10 +80,13 @@ export function safetyOfBreakages(before: readonly Breakage[], after: readonly B
   return after.some(staysUp) ? STAYS_UP : SAFE;
 }
 
-/** The offsets of the calls after whose error a producer that needs replacing can stay in use. */
-export const unrecoveredCalls = (breakages: readonly Breakage[]): number[] => [
-  ...new Set(breakages.flatMap(({ at, fate }) => (at !== undefined && CARRIED_ON.includes(fate) ? at : []))),
-];
+/** The offsets of the calls after whose error a broken producer stays in use, with no code to replace it. */
+export function unrecoveredCalls(breakages: readonly Breakage[]): number[] {
+  const unrecovered = breakages.filter(
+    ({ fate, mayRecoverLater }) => CARRIED_ON.includes(fate) && !mayRecoverLater,
+  );
+  return [...new Set(unrecovered.flatMap(({ at }) => at ?? []))];
+}
 
 /** The errors of some entry points, in the order of their calls in the old text. */
 const outcomesByOffset = oncePer((entryPoints: readonly EntryPoint[], toOld: ToOld) =>

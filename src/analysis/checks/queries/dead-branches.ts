@@ -56,6 +56,12 @@ const repeatedBy = (event: OperationEvent): Fault[] =>
       : [];
   });
 
+/** If the operation is the first abort after a failed send, sendOffsets or commit, the faults of that call. */
+function abortedBy({ operation, state }: OperationEvent): readonly Fault[] {
+  const error = operation === 'abort' ? soleError(state) : undefined;
+  return error?.table && error.table.operation !== 'abort' && !error.abort ? error.faults : [];
+}
+
 /** The errors after which it is right to make the same call again. */
 const repeatableVariants = (table: VariantTable): bigint =>
   table.operation === 'abort' ? table.raised & ~finalAbortVariants(table) : table.beforeSend;
@@ -64,6 +70,11 @@ const repeatableVariants = (table: VariantTable): bigint =>
 export function deadBranches(branches: DeadBranch[]): Observer {
   const repeats = new Map<Site, Arrivals>();
   const recoveries = newArrivals();
+  /**
+   * The branches that abort after another operation has failed. Such a test must be corrected, not removed,
+   * even if the error of a deliberate abort reaches it too.
+   */
+  const aborting = new Set<Site | undefined>();
   const noteRecovery = (state: State): void => {
     for (const fault of soleError(state)?.faults ?? []) add(recoveries, fault);
   };
@@ -73,6 +84,7 @@ export function deadBranches(branches: DeadBranch[]): Observer {
       const others = real.get(fault.site) ?? 0n;
       // Skip a test that makes no difference to which errors reach the action, such as one that only chooses a log message.
       if (!site || !table || (fault.mask & ~others) === 0n) continue;
+      if (table.operation === 'abort' && action === 'repeats' && aborting.has(site)) continue;
       // If the unknown error is recovered from too, the program does not depend on this branch for its recovery.
       if (action === 'recovers' && others & unknownVariants(table)) continue;
       branches.push({ site, action, fault, hasValidUse: (others & repeatableVariants(table)) !== 0n });
@@ -81,6 +93,7 @@ export function deadBranches(branches: DeadBranch[]): Observer {
   return {
     operation(event) {
       if (event.operation === 'close') noteRecovery(event.state);
+      for (const fault of abortedBy(event)) aborting.add(assumedBranchOf(fault));
       for (const fault of repeatedBy(event)) {
         const arrivals = repeats.get(event.site) ?? newArrivals();
         repeats.set(event.site, arrivals);

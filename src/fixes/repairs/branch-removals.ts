@@ -1,0 +1,49 @@
+/*
+ * Finishes the removal of a branch that cannot run. If the handler has nothing else, the removal would
+ * leave `catch {}`, so the first choice is to remove the handler and let the error propagate:
+ *
+ *   try { await tx.abort(); } catch (error) { if (isAbortable(error)) await tx.abort(); }
+ */
+import { AST_NODE_TYPES as T } from '../../support/syntax/estree.js';
+import { isHandler, type Handler } from '../../support/syntax/node-kinds.js';
+import { chainEnd, discardOf, rejectionHandlerOf } from '../../support/syntax/promise-chain.js';
+import { EMPTIES_HANDLER, weakest } from '../applicability.js';
+import { limited, named, type Candidate, type FixContext, type Source } from '../candidate.js';
+import { isKept, type Change } from '../editing/change.js';
+import { withoutHandler } from '../editing/removal.js';
+import { safetyOfDeadBranch } from '../preconditions/dead-branches.js';
+import { safetyOfLeaving } from '../preconditions/handlers.js';
+import { finished, type Repair } from './repair.js';
+
+export type RemovalIds = 'removeBranch' | 'removeCatch';
+
+/** The tokens of a body that does nothing, such as `{}`, `{ return; }` or the `undefined` of an arrow. */
+const IDLE_TOKENS: ReadonlySet<string> = new Set(['{', '}', '(', ')', ';', 'return', 'undefined', 'null']);
+
+function leavesEmpty(source: Source, { body }: Handler, change: Change): boolean {
+  const kept = source.getTokens(body).filter((token) => isKept(token, change));
+  return kept.length > 0 && kept.every(({ value }) => IDLE_TOKENS.has(value));
+}
+
+/** Removes the handler that `removal` would leave empty, unless a comment would remain in it. */
+function propagation(context: FixContext, handler: Handler, removal: Change): Candidate<RemovalIds>[] {
+  const { sourceCode } = context;
+  const { parent } = handler;
+  const canPropagate =
+    handler.type === T.CatchClause ||
+    (rejectionHandlerOf(parent) === handler && !discardOf(chainEnd(parent)));
+  const keepsComment = sourceCode.getCommentsInside(handler).some((comment) => isKept(comment, removal));
+  const change = canPropagate && !keepsComment && withoutHandler(sourceCode, handler);
+  if (!change) return [];
+  const applicability = weakest(safetyOfLeaving(context, handler), safetyOfDeadBranch(context));
+  return named('removeCatch', finished(context, [{ change, applicability, raisesAt: parent }]));
+}
+
+export function branchRemovals(context: FixContext, repairs: readonly Repair[]): Candidate<RemovalIds>[] {
+  const { handler } = context.finding;
+  return named('removeBranch', finished(context, repairs)).flatMap((removal) =>
+    isHandler(handler) && leavesEmpty(context.sourceCode, handler, removal.change)
+      ? [...propagation(context, handler, removal.change), ...limited([removal], EMPTIES_HANDLER)]
+      : [removal],
+  );
+}
