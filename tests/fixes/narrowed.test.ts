@@ -92,6 +92,7 @@ describe('the only branch of a handler', () => {
     `try { await ${ABORT}; } catch (error) { if (${TEST}) await ${ABORT}; }`,
     `try { await ${ABORT}; } catch (error) { if (!(${TEST})) return; await ${ABORT}; }`,
     `for (;;) { try { await ${ABORT}; break; } catch (error) { if (!(${TEST})) break; } }`,
+    `try { await ${ABORT}; } catch (error) { switch (error.name) { case 'TransactionAbortableException': await ${ABORT}; break; default: break; } }`,
     `await ${ABORT}.catch((error) => { if (${TEST}) return ${ABORT}; });`,
     `await ${ABORT}.catch((error) => (${TEST} ? ${ABORT} : undefined));`,
   ])('goes together with the handler, by a suggestion: %s', (body) => {

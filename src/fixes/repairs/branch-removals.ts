@@ -7,6 +7,7 @@
 import { AST_NODE_TYPES as T } from '../../support/syntax/estree.js';
 import { isHandler, type Handler } from '../../support/syntax/node-kinds.js';
 import { chainEnd, discardOf, rejectionHandlerOf } from '../../support/syntax/promise-chain.js';
+import { nodesIn } from '../../support/syntax/walk.js';
 import { EMPTIES_HANDLER, weakest } from '../applicability.js';
 import { limited, named, type Candidate, type FixContext, type Source } from '../candidate.js';
 import { isKept, type Change } from '../editing/change.js';
@@ -17,12 +18,17 @@ import { finished, type Repair } from './repair.js';
 
 export type RemovalIds = 'removeBranch' | 'removeCatch';
 
-/** The tokens of a body that does nothing, such as `{}`, `{ return; }` or the `undefined` of an arrow. */
-const IDLE_TOKENS: ReadonlySet<string> = new Set(['{', '}', '(', ')', ';', 'return', 'undefined', 'null']);
+/** The tokens of a body that does nothing, such as `{ return; }` or `{ switch (…) { default: break; } }`. */
+const IDLE_TOKEN = /^(?:[{}();:]|return|undefined|null|switch|default|break)$/;
 
 function leavesEmpty(source: Source, { body }: Handler, change: Change): boolean {
+  const discriminants = nodesIn(source, body).flatMap((node) =>
+    node.type === T.SwitchStatement ? source.getTokens(node.discriminant) : [],
+  );
   const kept = source.getTokens(body).filter((token) => isKept(token, change));
-  return kept.length > 0 && kept.every(({ value }) => IDLE_TOKENS.has(value));
+  return (
+    kept.length > 0 && kept.every((token) => IDLE_TOKEN.test(token.value) || discriminants.includes(token))
+  );
 }
 
 /** Removes the handler that `removal` would leave empty, unless a comment would remain in it. */
