@@ -85,6 +85,10 @@ interface FindingFields {
   readonly isInConsumer: boolean;
   /** Only the module's top level reaches the handler, and no transaction follows it there. */
   readonly endsScript: boolean;
+  /** The first failure on its path, if there is one: an operation's, or an error of the application's own. */
+  readonly failure: Operation | 'application' | undefined;
+  /** Every path on which its operation fails already replaces the producer, or exits. */
+  readonly isRecovered: boolean;
   /** Its entry point replaces the producer after some errors. */
   readonly recreatesProducer: boolean;
   /** The installed package that holds the producer, so that the project may have no way to replace it. */

@@ -11,12 +11,14 @@ import {
 import { similarTable } from '../fixes/repairs/code-table.js';
 import { nearSpelling, rowNamed } from '../fixes/rules/no-dead-error-check.js';
 import { categoryOf, type RowId } from '../taxonomy/index.js';
-import { errorSpellingOf, type ErrorSpelling } from './error-spelling.js';
+import { constantAccess, errorSpellingOf, type ErrorSpelling } from './error-spelling.js';
 
 const REMOVE = 'Check for an error that this client raises, or remove the check.';
 
 /** Clients have different flags for the same question. Two that match one pattern mean the same. */
-const FLAG_MEANINGS = [/retr[iy]/i, /fatal/i, /abort/i];
+const RETRIABLE = /retr[iy]/i;
+const ABORTABLE = /abort/i;
+const FLAG_MEANINGS = [RETRIABLE, /fatal/i, ABORTABLE];
 
 /** The operation's errors in every release of the client. Advice must hold for all of them. */
 const commonVariants = ({ client, operation }: Finding): ErrorVariant[] =>
@@ -40,11 +42,13 @@ function isChecked({ liveTests, client }: Finding, field: string, value?: string
 const covered = (spelling: string): string => `Remove it: the handler already checks ${spelling}.`;
 
 function checkFor(finding: Finding, { field, name, on }: ErrorSpelling, property: string): string {
-  const value = field === 'code' || field === 'class' ? `\`${name}\`` : `'${name}'`;
+  const spelled = field === 'code' ? constantAccess(finding.client, name) : name;
+  const value = field === 'code' || field === 'class' ? `\`${spelled}\`` : `'${name}'`;
   if (isChecked(finding, field === 'class' ? 'instanceof' : field, name)) return covered(`for ${value}`);
   if (field === 'class') return `Check for ${value}.`;
   if (on === 'inner') return `Use \`findBy('${field}', ${value})\`.`;
   if (on === 'cause') return `Check \`cause.${field}\` for ${value}.`;
+  if (finding.quoted?.['path']) return `Check \`${field}\` of the error itself for ${value}.`;
   return field === property ? `Check for ${value}.` : `Check \`${field}\` for ${value}.`;
 }
 
@@ -70,9 +74,18 @@ export function flagAdvice(finding: Finding, flag: string): string {
   if (own !== undefined && own !== flag) return checkFlag(finding, own);
   const { field } = errorSpellingOf('ProducerFencedException', client, operation) ?? {};
   if ((field !== 'code' && field !== 'type') || !neverOccurs(client, flag, true)) return REMOVE;
-  return isChecked(finding, field)
-    ? `Remove it, and rely on the check of \`${field}\`.`
-    : `Check \`${field}\` instead.`;
+  if (ABORTABLE.test(flag)) return abortableAdvice(finding);
+  if (isChecked(finding, field)) return `Remove it, and rely on the check of \`${field}\`.`;
+  if (RETRIABLE.test(flag)) return rowAdvice(finding, 'TimeoutException', flag) ?? REMOVE;
+  const fencing = rowAdvice(finding, 'ProducerFencedException', flag);
+  return fencing ? `${fencing} Treat unknown errors as fatal too.` : REMOVE;
+}
+
+/** Advice for a client that has no flag for abortable errors. No short list of codes can take its place. */
+function abortableAdvice({ operation }: Finding): string {
+  return operation === 'send' || operation === 'sendOffsets'
+    ? 'Abort after every error before the commit, without this check.'
+    : 'Remove the check, and treat these errors like unknown ones, which need a new producer.';
 }
 
 /** Advice for a table of codes that does not exist, given as `Table.CONSTANT`. */
@@ -88,9 +101,16 @@ export function valueAdvice(finding: Finding, property: string, value: string | 
     layer !== undefined &&
     (isClass ? layer.classes.includes(String(value)) : layer.fields[property] === value);
   const variants = commonVariants(finding);
-  // The spelling is right, but an earlier check has taken these errors.
-  if (variants.some(({ layers }) => matches(layers[0])))
+  const { path, shadowed } = finding.quoted ?? {};
+  if (shadowed)
     return 'An earlier check has already taken these errors: move this one before it, or remove it.';
+  if (variants.some(({ layers }) => matches(layers[0]))) {
+    // Without a path the spelling is right, but only another form of the call raises that error, such as one with a callback.
+    if (!path) return REMOVE;
+    return isChecked(finding, property, value)
+      ? covered('the error itself for it')
+      : `This error is not wrapped: check ${isClass ? '' : `\`${property}\` of `}the error itself.`;
+  }
   if (isChecked(finding, property, value)) return covered('the nested error for it');
   if (variants.some(({ layers }) => matches(layers[1])))
     return isClass ? "Check the error's `cause`." : `Check \`cause.${property}\`.`;
@@ -111,6 +131,6 @@ function rowAdvice(finding: Finding, row: RowId, property: string): string | und
   const { client, operation } = finding;
   const spelling = errorSpellingOf(row, client, operation);
   if (spelling) return checkFor(finding, spelling, property);
-  const flag = categoryOf(row, operation) === 'producer-abortable' && flagMatching(finding, /abort/i);
+  const flag = categoryOf(row, operation) === 'producer-abortable' && flagMatching(finding, ABORTABLE);
   return flag ? checkFlag(finding, flag) : undefined;
 }

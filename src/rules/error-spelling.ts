@@ -27,6 +27,27 @@ const LOCAL_CODES: Readonly<Partial<Record<RowId, string>>> = {
   InvalidProducerEpochException: 'ERR__FENCED',
 };
 
+/** The object that has a client's codes, from the package's exports. */
+const CODE_TABLES: Readonly<Partial<Record<ClientId, string>>> = {
+  confluent: 'KafkaJS.ErrorCodes',
+  rdkafka: 'CODES.ERRORS',
+};
+
+/** The expression for a constant such as `ERR__FENCED`. A code is a number, so the name alone invites a wrong comparison. */
+export const constantAccess = (client: ClientId, name: string): string =>
+  [CODE_TABLES[client] ?? [], name].flat().join('.');
+
+/**
+ * For each client that can repeat a commit or an abort, a test of `error` that is true only where that is allowed. The flags of
+ * Confluent's KafkaJS API are always false, and Platformatic nests its errors and gives timeouts the code of network errors.
+ */
+export const RESUMABLE_TESTS: Readonly<Partial<Record<ClientId, string>>> = {
+  confluent: `error.code === ${constantAccess('confluent', 'ERR__TIMED_OUT')}`,
+  rdkafka: 'error.isRetriable',
+  platformatic: "error.findBy?.('code', 'PLT_KFK_NETWORK')",
+  'kip-1050': "error.name === 'TimeoutException'",
+};
+
 function spellingsOn(
   on: ErrorSpelling['on'],
   { classes, fields }: ErrorLayer,

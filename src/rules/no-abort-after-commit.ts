@@ -4,6 +4,7 @@ import { breaksOnFailedEnd } from '../clients/possible-clients.js';
 import { withoutLateAbort } from '../fixes/rules/no-abort-after-commit/index.js';
 import { createRule } from './create-rule.js';
 import { WHOLE_HANDLER_MESSAGES } from './whole-handler-messages.js';
+import { ifResumable, wordsOf } from './wording.js';
 
 function messageIdOf({
   detail,
@@ -19,6 +20,24 @@ function messageIdOf({
   }
 }
 
+/** What to do about a commit that is in doubt. */
+function adviceFor(finding: Finding): string {
+  const { client, isRecovered } = finding;
+  const { recover } = wordsOf(finding);
+  const abortEarlier = 'Abort only for errors before the commit.';
+  if (isRecovered)
+    return `${abortEarlier} Keep the recovery for a failed commit, and do not resend the records.`;
+  if (breaksOnFailedEnd(client))
+    return `${abortEarlier} If the commit fails, ${recover}, and do not resend the records.`;
+  const repeat = `Repeat the commit a few times ${ifResumable(finding)}`;
+  // Only these clients can tell an abortable error of a commit from the others.
+  if (client === 'rdkafka')
+    return `${repeat}, abort only if \`error.isTxnRequiresAbort\`, and otherwise ${recover}.`;
+  if (client === 'kip-1050')
+    return `${repeat}, abort only after an abortable error, and otherwise ${recover}.`;
+  return `${abortEarlier} ${repeat}, and otherwise ${recover}.`;
+}
+
 export const noAbortAfterCommit = createRule({
   name: 'no-abort-after-commit',
   meta: {
@@ -30,15 +49,15 @@ export const noAbortAfterCommit = createRule({
   messages: {
     inDoubt: {
       problem: 'The commit {{at}} may have succeeded despite {{error}}, and this abort cannot undo it.',
-      help: 'Commit again after a timeout, abort only after an abortable error, and {{recover}} after any other.',
+      help: '{{advice}}',
     },
     anyClient: {
       problem: 'The commit {{at}} may have succeeded despite {{error}}, and this abort cannot undo it.',
-      help: 'Abort only for errors before the commit. If the commit fails, {{recover}}, and do not resend the records.',
+      help: '{{advice}}',
     },
     ended: {
       problem: '{{client}} cannot abort after the commit {{at}} fails, even with {{error}}.',
-      help: 'Abort only for errors before the commit. If the commit fails, {{recover}}, and do not resend the records.',
+      help: '{{advice}}',
     },
     done: {
       problem: 'This abort can run after the commit {{at}} has succeeded, when there is nothing to abort.',
@@ -57,6 +76,6 @@ export const noAbortAfterCommit = createRule({
     checkActive: 'Abort only if `{{test}}`.{{remaining}}',
   },
   kinds: ['abort-after-commit'],
-  message: (finding) => ({ messageId: messageIdOf(finding) }),
+  message: (finding) => ({ messageId: messageIdOf(finding), data: { advice: adviceFor(finding) } }),
   candidates: withoutLateAbort,
 });

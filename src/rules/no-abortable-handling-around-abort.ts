@@ -4,6 +4,7 @@ import { breaksOnFailedEnd, breaksOnFailedSend } from '../clients/possible-clien
 import { abortHandling } from '../fixes/rules/no-abortable-handling-around-abort.js';
 import { leavesProducerUsable, REPEATED_ABORT } from '../taxonomy/index.js';
 import { createRule } from './create-rule.js';
+import { ifResumable, wordsOf } from './wording.js';
 
 type MessageId =
   | 'abortableTest'
@@ -44,29 +45,29 @@ export const noAbortableHandlingAroundAbort = createRule({
     abortableTest: {
       problem:
         'This checks the error from {{call}} for `{{spelling}}`, but aborting again cannot repair a failed abort (KIP-1050).',
-      help: 'Remove the branch, and {{recover}} {{when}}.',
+      help: 'Remove the branch{{andRecover}}.',
     },
     sharedTest: {
       problem:
         'This passes the error from {{call}} to a check for `{{spelling}}`, but aborting again cannot repair a failed abort (KIP-1050).',
-      help: 'Keep this error out of that check, and {{recover}} {{when}}.',
+      help: 'Keep this error out of that check{{andRecover}}.',
     },
     sharedLoop: {
       problem:
         'This repeats {{call}} if its error passes the check for abortable errors {{at}}, but aborting again cannot repair a failed abort (KIP-1050).',
-      help: "Keep the abort's error out of that check, and {{recover}} {{when}}.",
+      help: "Keep the abort's error out of that check{{andRecover}}.",
     },
     again: {
       problem: 'This repeats {{call}} even after {{error}}.',
-      help: 'Abort again only if the abort timed out, and {{recover}} {{when}}.',
+      help: 'Abort again only {{ifResumable}}{{andRecover}}.',
     },
     anyClient: {
       problem: 'This repeats {{call}} even after {{error}}.',
-      help: 'Abort once, and {{recover}} {{when}}.',
+      help: 'Abort once{{andRecover}}.',
     },
     ended: {
       problem: '{{client}} rejects a second abort once {{call}} has failed, even with {{error}}.',
-      help: 'Abort once, and {{recover}} {{when}}.',
+      help: 'Abort once{{andRecover}}.',
     },
     neverTrue: {
       problem: 'This retry never runs, because no error from {{call}} matches its condition.',
@@ -75,7 +76,7 @@ export const noAbortableHandlingAroundAbort = createRule({
     neverTrueUnlessWrapped: {
       problem:
         'This retry never runs unless a wrapper changes the errors from {{call}}, and then the second abort fails too.',
-      help: 'Abort once, and {{recover}} {{when}}.',
+      help: 'Abort once{{andRecover}}.',
     },
   },
   fixes: {
@@ -87,7 +88,11 @@ export const noAbortableHandlingAroundAbort = createRule({
     const messageId = messageIdOf(finding);
     // The example shows best why a second abort is useless if it is an error that no abort can repair.
     const about = REPEATED_ABORT.categories.filter((category) => !leavesProducerUsable(category));
-    const data = { when: `if ${breaksOnFailedSend(finding.client) ? 'a send or ' : ''}the abort has failed` };
+    const when = `if ${breaksOnFailedSend(finding.client) ? 'a send or ' : ''}the abort has failed`;
+    const data = {
+      andRecover: finding.isRecovered ? '' : `, and ${wordsOf(finding).recover} ${when}`,
+      ifResumable: ifResumable(finding),
+    };
     return messageId === 'again' || messageId === 'anyClient'
       ? { messageId, about, data }
       : { messageId, data };

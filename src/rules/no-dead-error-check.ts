@@ -6,18 +6,20 @@ import { branchAdvice, flagAdvice, tableAdvice, valueAdvice } from './dead-check
 function messageOf(
   finding: Finding,
 ): Message<'runnerError' | 'deadClass' | 'deadFlag' | 'deadValue' | 'missingConstant' | 'throws'> {
-  const { property = '', spelling = '', missing } = finding.quoted ?? {};
+  const { property = '', spelling = '', missing, path } = finding.quoted ?? {};
+  const field = path ? `${path}.${property}` : property;
   if (finding.detail === 'runner') return { messageId: 'runnerError' };
   const advice = branchAdvice(finding);
   if (property === 'throws')
     return { messageId: 'throws', data: { advice: advice ?? tableAdvice(finding, spelling) } };
   if (spelling === 'true' || spelling === property)
-    return { messageId: 'deadFlag', data: { advice: advice ?? flagAdvice(finding, property) } };
+    return { messageId: 'deadFlag', data: { field, advice: advice ?? flagAdvice(finding, property) } };
   const isNumber = /^-?\d+$/.test(spelling);
   return {
     messageId:
       missing !== undefined ? 'missingConstant' : property === 'instanceof' ? 'deadClass' : 'deadValue',
     data: {
+      field,
       literal: isNumber || spelling === 'false' ? spelling : `'${spelling}'`,
       advice: advice ?? valueAdvice(finding, property, isNumber ? Number(spelling) : spelling),
     },
@@ -46,11 +48,11 @@ export const noDeadErrorCheck = createRule({
       help: '{{advice}}',
     },
     deadFlag: {
-      problem: '{{client}} does not set `{{property}}` here.',
+      problem: '{{client}} does not set `{{field}}` here.',
       help: '{{advice}}',
     },
     deadValue: {
-      problem: '{{client}} never sets `{{property}}` to {{literal}} here.',
+      problem: '{{client}} never sets `{{field}}` to {{literal}} here.',
       help: '{{advice}}',
     },
     runnerError: {

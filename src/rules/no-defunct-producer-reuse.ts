@@ -47,15 +47,15 @@ export const noDefunctProducerReuse = createRule({
     stale: {
       problem:
         'After {{call}} fails, this transaction still gets the old producer, because the recovery replaces it only in another variable.',
-      help: 'Also replace it in the variable, field or cached promise from which this call gets it.',
+      help: 'Clear the variable, field or cached promise from which this call gets it, and let the next transaction create a new producer.',
     },
     unconnected: {
       problem: 'After {{call}} fails, this transaction gets a new producer that was never connected.',
-      help: 'Set up the new producer like the first one, and wait for its `connect()` before the next transaction.',
+      help: 'Let the next transaction set up a new producer like the first one, and wait for its `connect()`. A `connect()` in the handler fails during an outage.',
     },
     pooled: {
       problem: 'This keeps a producer for reuse after {{error}} from {{call}} has made it unusable.',
-      help: 'Close it, and store a new, connected producer in its place.',
+      help: 'Close it instead of keeping it, and let the next transaction create a new producer.',
     },
     factory: {
       problem:

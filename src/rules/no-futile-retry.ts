@@ -1,7 +1,19 @@
+import type { Finding } from '../analysis/result.js';
 import { createRule } from './create-rule.js';
-import { restartAdvice } from './wording.js';
+import { ownedProducerAdvice, restartAdvice } from './wording.js';
 
 const MESSAGE_IDS = { 'same-work': 'sameWork', endless: 'endless' } as const;
+
+function adviceFor(finding: Finding): string {
+  const { isInConsumer, operation, recreatesProducer } = finding;
+  if (isInConsumer) return restartAdvice(finding);
+  if (operation === 'commit') {
+    const recover =
+      ownedProducerAdvice(finding) ?? 'Recreate the producer and rethrow, or exit with a failure.';
+    return `${recover} Do not resend the records: the commit may have succeeded.`;
+  }
+  return `${recreatesProducer ? 'Repeat' : 'Exit with a failure, or repeat'} the whole transaction with a new producer. Do not repeat it after a failed commit.`;
+}
 
 export const noFutileRetry = createRule({
   name: 'no-futile-retry',
@@ -25,10 +37,6 @@ export const noFutileRetry = createRule({
   message: (finding) => ({
     messageId: MESSAGE_IDS[finding.detail],
     about: finding.detail === 'endless' ? undefined : ['application-recoverable'],
-    data: {
-      advice: finding.isInConsumer
-        ? restartAdvice(finding)
-        : `${finding.recreatesProducer ? 'Repeat' : 'Exit with a failure, or repeat'} the whole transaction with a new producer. Do not repeat it after a failed commit.`,
-    },
+    data: { advice: adviceFor(finding) },
   }),
 });

@@ -3,13 +3,14 @@ import { breaksOnFailedEnd, breaksOnFailedSend } from '../clients/possible-clien
 import { singleSend } from '../fixes/rules/no-transactional-send-retry.js';
 import { RESEND } from '../taxonomy/index.js';
 import { createRule } from './create-rule.js';
-import { restartAdvice, ownedProducerAdvice } from './wording.js';
+import { ifResumable, restartAdvice, ownedProducerAdvice } from './wording.js';
 
 function adviceFor(finding: Finding): string {
   const { client, operation, hasRunner, isInConsumer } = finding;
   if (hasRunner)
     return "Let the callback throw, and repeat the whole `run()` only if the error's `outcome` is 'aborted'.";
-  if (operation === 'commit' && !breaksOnFailedEnd(client)) return 'Repeat only the commit.';
+  if (operation === 'commit' && !breaksOnFailedEnd(client))
+    return `Repeat only the commit, and only ${ifResumable(finding)}.`;
   if (isInConsumer) return `Do not resend. ${restartAdvice(finding)}`;
   const owned = ownedProducerAdvice(finding);
   if (owned && (operation === 'commit' || breaksOnFailedSend(client))) return `Do not resend. ${owned}`;
@@ -60,7 +61,7 @@ export const noTransactionalSendRetry = createRule({
     flush: {
       problem:
         'This produces the same records again after {{call}} has timed out. They are still queued, so the transaction can commit them twice.',
-      help: 'Repeat only the flush, or go on to the commit, which waits for the queued records.',
+      help: 'After a timeout, repeat only the flush. Abort if it keeps failing.',
     },
     race: {
       problem:

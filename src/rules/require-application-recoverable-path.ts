@@ -1,24 +1,23 @@
 import type { Finding } from '../analysis/result.js';
 import { surfaced } from '../fixes/rules/require-application-recoverable-path.js';
-import { listedErrorsOf } from '../support/syntax/listed-errors.js';
 import { isFunction } from '../support/syntax/node-kinds.js';
 import { SKIPPED_RECOVERY } from '../taxonomy/index.js';
 import { createRule } from './create-rule.js';
+import { routeOfUnknownErrors } from './unknown-error-route.js';
 import { WHOLE_HANDLER_MESSAGES } from './whole-handler-messages.js';
 import { restartAdvice, ownedProducerAdvice } from './wording.js';
 
 const [CATEGORY] = SKIPPED_RECOVERY.categories;
 
-function messageIdOf({
-  detail,
-  node,
-  rows,
-}: Finding<'swallowed'>): 'swallowed' | 'noDefault' | 'skipped' | 'reconnected' {
+function messageIdOf(
+  finding: Finding<'swallowed'>,
+): 'swallowed' | 'noDefault' | 'wrongBranch' | 'skipped' | 'reconnected' {
+  const { detail } = finding;
   switch (detail) {
     case 'untested':
       return 'swallowed';
     case 'listed':
-      return rows.has('unknown') && listedErrorsOf(node).lacksDefault ? 'noDefault' : 'swallowed';
+      return routeOfUnknownErrors(finding) ?? 'swallowed';
     case 'skipped':
     case 'reconnected':
       return detail;
@@ -62,6 +61,11 @@ export const requireApplicationRecoverablePath = createRule({
         'This handler lists errors and has no default, so unknown errors from {{call}} skip the recovery.',
       help: '{{advice}}',
     },
+    wrongBranch: {
+      problem:
+        'In this handler, unknown errors from {{call}} take a branch that does not recover the producer.',
+      help: '{{advice}}',
+    },
     skipped: {
       problem:
         'This handler recovers only from the errors that it recognises, so any other error from {{call}} can leave a broken producer in use.',
@@ -79,7 +83,10 @@ export const requireApplicationRecoverablePath = createRule({
   kinds: ['swallowed'],
   message(finding) {
     const messageId = messageIdOf(finding);
-    return { messageId, data: { advice: adviceFor(finding, messageId === 'noDefault') } };
+    return {
+      messageId,
+      data: { advice: adviceFor(finding, messageId === 'noDefault' || messageId === 'wrongBranch') },
+    };
   },
   candidates: surfaced,
 });

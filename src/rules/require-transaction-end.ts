@@ -1,6 +1,8 @@
+import type { Finding } from '../analysis/result.js';
+import { breaksOnFailedSend } from '../clients/possible-clients.js';
 import { transactionEnd } from '../fixes/rules/require-transaction-end.js';
 import { createRule } from './create-rule.js';
-import { wordsOf } from './wording.js';
+import { restartAdvice, wordsOf } from './wording.js';
 
 const MESSAGE_IDS = {
   throws: 'throws',
@@ -9,6 +11,23 @@ const MESSAGE_IDS = {
   again: 'again',
   'refused-commit': 'refusedCommit',
 } as const;
+
+/** The messages for a path with an error, where a commit would keep only a part of the transaction. */
+const MESSAGE_IDS_AFTER_ERROR = {
+  ...MESSAGE_IDS,
+  returns: 'returnsAfterError',
+  again: 'againAfterError',
+} as const;
+
+/** What must follow the abort on the reported path, as a further sentence. Empty if the abort is enough. */
+function afterAbort(finding: Finding): string {
+  const { client, detail, failure, isInConsumer, recreatesProducer } = finding;
+  // A consumer that goes on after the abort skips the aborted input.
+  if (isInConsumer && detail !== 'throws') return ` ${restartAdvice(finding)}`;
+  return failure === 'send' && breaksOnFailedSend(client) && !recreatesProducer
+    ? ` After a failed send, also ${wordsOf(finding).recover}.`
+    : '';
+}
 
 export const requireTransactionEnd = createRule({
   name: 'require-transaction-end',
@@ -21,7 +40,7 @@ export const requireTransactionEnd = createRule({
   messages: {
     throws: {
       problem: 'This transaction is still open when the function throws.',
-      help: 'Abort it before the error propagates.',
+      help: 'Abort it before the error propagates.{{afterAbort}}',
     },
     stranded: {
       problem:
@@ -35,6 +54,14 @@ export const requireTransactionEnd = createRule({
     again: {
       problem: 'This transaction is still open when the next one begins {{at}}.',
       help: 'Commit it first, or abort it if you mean to discard its records.',
+    },
+    returnsAfterError: {
+      problem: 'After an error, this transaction is still open when the function returns{{where}}.',
+      help: 'Abort it before returning, because it may have only some of its records.{{afterAbort}}',
+    },
+    againAfterError: {
+      problem: 'After an error, this transaction is still open when the next one begins {{at}}.',
+      help: 'Abort it first, because it may have only some of its records.{{afterAbort}}',
     },
     refusedCommit: {
       problem:
@@ -51,8 +78,8 @@ export const requireTransactionEnd = createRule({
   },
   kinds: ['left-open'],
   message: (finding) => ({
-    messageId: MESSAGE_IDS[finding.detail],
-    data: { where: finding.related ? ` ${wordsOf(finding).at}` : '' },
+    messageId: (finding.failure ? MESSAGE_IDS_AFTER_ERROR : MESSAGE_IDS)[finding.detail],
+    data: { where: finding.related ? ` ${wordsOf(finding).at}` : '', afterAbort: afterAbort(finding) },
   }),
   candidates: (context) => (context.finding.detail === 'refused-commit' ? [] : transactionEnd(context)),
 });

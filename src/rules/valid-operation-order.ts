@@ -16,9 +16,15 @@ const MESSAGE_IDS = {
 
 function adviceAfterAbort(finding: Finding): string {
   if (finding.isInConsumer) return restartAdvice(finding);
+  if (finding.failure === 'commit')
+    return 'Rethrow the error after the abort. Do not resend the records: the commit may have succeeded.';
   const producer = breaksOnFailedSend(finding.client) ? ' with a new producer' : '';
   return `Rethrow the error after the abort, or begin a new transaction${producer} and send all of the aborted records again.`;
 }
+
+/** Advice to make such a call earlier would turn an abort into a commit, or the reverse. */
+const isSecondEnd = ({ detail, operation }: Finding): boolean =>
+  detail === 'ended' && (operation === 'commit' || operation === 'abort');
 
 export const validOperationOrder = createRule({
   name: 'valid-operation-order',
@@ -55,7 +61,11 @@ export const validOperationOrder = createRule({
     },
     ended: {
       problem: '{{method}} is called on a transaction that ended {{at}}.',
-      help: 'Call it before the commit, or begin a new transaction.',
+      help: 'Call it before the transaction ends, or begin a new one.',
+    },
+    endedTwice: {
+      problem: '{{method}} is called on a transaction that ended {{at}}.',
+      help: 'End the transaction only once: return or throw after its first commit or abort.',
     },
     endedBefore: {
       problem: 'When this function runs again, it reuses the transaction that it ended {{at}}.',
@@ -64,7 +74,7 @@ export const validOperationOrder = createRule({
   },
   kinds: ['invalid-order'],
   message: (finding) => ({
-    messageId: MESSAGE_IDS[finding.detail],
+    messageId: isSecondEnd(finding) ? 'endedTwice' : MESSAGE_IDS[finding.detail],
     data: { advice: adviceAfterAbort(finding) },
   }),
 });

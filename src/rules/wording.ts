@@ -5,7 +5,7 @@ import { categoryOfError } from '../clients/overrides.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../support/syntax/estree.js';
 import { lastNameOf } from '../support/syntax/static-name.js';
 import type { Category, RowId } from '../taxonomy/index.js';
-import { errorNameAmong } from './error-spelling.js';
+import { errorNameAmong, RESUMABLE_TESTS } from './error-spelling.js';
 
 /** The errors that most readers have met. A message names the first that applies. */
 const FAMILIAR: readonly RowId[] = [
@@ -35,7 +35,8 @@ export function exampleOf(
     const { row } = variant;
     if (row === 'unknown' || row === 'local') return undefined;
     const alike = [...variants].filter((one) => one.row === row && categoryIn(one) === categoryIn(variant));
-    const name = errorNameAmong(alike, row, client, operation);
+    const name =
+      errorNameAmong(alike, row, client, operation) ?? (row === 'TimeoutException' ? 'a timeout' : undefined);
     return name === undefined ? undefined : { row, name };
   };
   const example = candidates.find(named) ?? candidates[0];
@@ -69,7 +70,13 @@ function recoveryFor({ isInConsumer, recreatesProducer, producerOwner }: Finding
   return recreatesProducer ? 'recreate the producer and the consumer' : 'exit with a failure';
 }
 
-/** The same for a consumer, as a sentence. */
+/** The condition under which a failed commit or abort may be repeated, in the client's own terms. */
+export function ifResumable({ client }: Finding): string {
+  const test = RESUMABLE_TESTS[client];
+  return test === undefined ? 'after a timeout' : `if \`${test}\``;
+}
+
+/** What to do about a consumer's broken producer, as a sentence. */
 export const restartAdvice = ({ recreatesProducer }: Finding): string =>
   recreatesProducer
     ? 'Recreate the producer and the consumer, and continue from the committed offsets.'

@@ -40,7 +40,11 @@ export interface TestRecord extends Question {
   readonly entries: Set<Entry | undefined>;
   /** Set if the test reads the error that the transaction runner throws (`error`), or its `cause`. */
   readonly ofRunner: 'error' | 'cause' | undefined;
+  /** The fields that lead from the client's error to the object that is tested: `['cause']` for `error.cause.type`. */
+  readonly path: readonly string[];
   canBeTrue: boolean;
+  /** Some errors of the operation would pass it, whether or not they reach it. */
+  matchesSomeError: boolean;
   seesOtherErrors: boolean;
   /** It tests for abortable errors, after an abort in a loop and after another operation. See abortable-run.ts. */
   mayRepeatAbort: boolean;
@@ -129,7 +133,8 @@ function reportAbortableTests(
       operation: 'abort',
       call: fault.site,
       fault: { ...fault, choices: [] },
-      quoted: quote(question),
+      // `error.abortable === true` is a check for `abortable`.
+      quoted: quote(question.expected === true ? { ...question, expected: undefined } : question),
     });
   }
 }
@@ -168,7 +173,11 @@ function reportDeadTests(
       client,
       operation,
       call: fault.site,
-      quoted: quote(record),
+      quoted: {
+        ...quote(record),
+        path: record.path.join('.'),
+        ...(record.matchesSomeError && { shadowed: 'true' }),
+      },
     });
   }
 }
@@ -177,13 +186,18 @@ function newRecord(question: Question, test: Term, site: Site): TestRecord {
   const owners = ownersOf(test);
   const isWrapped = owners.some((owner) => owner.kind === 'term' && owner.op === 'wrapped');
   const part = owners.some((owner) => fieldNameOf(owner) === 'cause') ? 'cause' : 'error';
+  const fields = owners.flatMap((owner) => fieldNameOf(owner) ?? []).reverse();
+  // The last field is the tested property. The runner's error has the client's in its `cause`.
+  const path = fields.slice(isWrapped ? 1 : 0, fields.at(-1) === question.property ? -1 : undefined);
   return {
     ...question,
     site,
+    path,
     faults: new Map(),
     entries: new Set(),
     ofRunner: isWrapped ? part : undefined,
     canBeTrue: false,
+    matchesSomeError: false,
     seesOtherErrors: false,
     mayRepeatAbort: false,
   };
@@ -239,6 +253,7 @@ export function errorChecks(context: CheckContext, records: Map<Location, TestRe
         (!contains(first.handler.at, site.at) && mayHaveOtherCallers(m, site));
       if (!error?.table || !first) return;
       record.canBeTrue ||= question.names !== 'missing' && canHold(tests, state, test, error);
+      record.matchesSomeError ||= (error.table.raised & tests.answers(test, error).yes) !== 0n;
       record.entries.add(m.entry);
       for (const fault of error.faults) record.faults.set(fault.site, fault);
       if (

@@ -106,6 +106,17 @@ function verdictOf(m: Machine, creation: Creation): Verdict {
   return { hasId: ids.some((id) => typeof id === 'object'), problems };
 }
 
+/** Whether a setting that transactions need cannot be read, as in `new Producer({ ...options })` with unknown options. */
+export function hasUnknownSettings(m: Machine, { client, state, settings, path }: Creation): boolean {
+  const { idKeys, required, toReuseId = {} } = profileOf(client).transactional;
+  const keys = [
+    ...idKeys,
+    ...required.map((setting) => setting.path),
+    ...Object.keys(toReuseId).map((key) => [key]),
+  ];
+  return keys.some((key) => firstSetting(m, state, settings, [...path, ...key]) === 'unknown');
+}
+
 export const invalidProducer: Check = ({ m, report }) => {
   /** The verdict of each path on which a producer is made. */
   const made = new Map<Value, { readonly creation: Creation; readonly verdicts: Verdict[] }>();

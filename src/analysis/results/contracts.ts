@@ -1,11 +1,11 @@
 /* What the analysis of a dependency alone tells its importers. Each result is computed once, until a file changes. */
 import { onceByKey } from '../../support/memoize.js';
 import type { Check, Report } from '../checks/check.js';
-import type { FindingKind } from '../checks/finding-kind.js';
+import type { FindingKind, KindAndDetail } from '../checks/finding-kind.js';
 import { userSite } from '../checks/queries/places.js';
 import { isOfTransaction } from '../domain/errors.js';
 import type { Site } from '../domain/sites.js';
-import type { IrModule } from '../ir/instructions.js';
+import type { IrModule, Location } from '../ir/instructions.js';
 import { scanFile } from '../project/file-scan.js';
 import { readSource } from '../project/file-system.js';
 import { isOwnPath } from '../project/packages.js';
@@ -19,6 +19,10 @@ import { reachability } from '../../support/work-list.js';
 import { runChecks, type Environment, type Run } from './run-checks.js';
 import { wiringOf } from './wiring.js';
 
+/** A mistake in the settings of a producer, without the sites of the run that has found it. */
+export type SettingMistake = KindAndDetail<'invalid-producer'> &
+  Pick<Report, 'client' | 'quoted'> & { readonly at: Pick<Location, 'file' | 'start'> };
+
 /** What a file has settled by itself, in terms that hold for every caller. */
 interface Contract {
   readonly hasTransaction: boolean;
@@ -26,6 +30,9 @@ interface Contract {
   readonly transactions: ReadonlySet<number>;
   /** The mistakes that it reports, or that one of its own imports does. */
   readonly mistakes: ReadonlySet<string>;
+  /** The offsets at which it creates a producer from settings that only its callers know. */
+  readonly unknownSettings: ReadonlySet<number>;
+  readonly settingMistakes: readonly SettingMistake[];
 }
 
 interface Results {
@@ -62,10 +69,16 @@ function contractFrom(run: Run): Contract {
     hasTransaction: hasTransaction(run),
     transactions: new Set(begins),
     mistakes: new Set(reports.filter(({ needsOwner }) => !needsOwner).flatMap(keysOf)),
+    unknownSettings: new Set(Array.from(run.unknownSettings.keys(), ({ start }) => start)),
+    settingMistakes: reports.flatMap(({ kind, detail, client, quoted = {}, site: { at } }) =>
+      kind === 'invalid-producer'
+        ? { kind, detail, client, quoted, at: { file: at.file, start: at.start } }
+        : [],
+    ),
   };
 }
 
-function contractOf(module: IrModule, { settings, cwd, root, parser }: Scope): Contract | undefined {
+export function contractOf(module: IrModule, { settings, cwd, root, parser }: Scope): Contract | undefined {
   if (root === undefined) return undefined;
   const scope = { settings, cwd, root, parser };
   const known = resultsIn(scope)(module.file);

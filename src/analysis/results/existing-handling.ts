@@ -12,6 +12,12 @@ export function recreatesProducer({ fates, intended }: Run, { call }: Report): b
   );
 }
 
+/** Whether every path on which the call of a report fails replaces the producer, or exits. */
+export function isRecovered({ fates }: Run, { call }: Report): boolean {
+  const own = fates.filter(({ faults }) => faults.some(({ site }) => site === call));
+  return own.length > 0 && own.every(({ fate }) => fate === 'replaced' || fate === 'exits');
+}
+
 /** The tests that some errors pass, in the handlers that reach the test at a site. */
 export function liveTestsBeside({ tests }: Run, { at }: Site): TestRecord[] {
   const handlers = new Set([...(tests.get(at)?.faults.values() ?? [])].map(({ handler }) => handler));

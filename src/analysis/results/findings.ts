@@ -15,9 +15,10 @@ import { rowsIn, variantsIn } from '../domain/variants.js';
 import type { Location } from '../ir/instructions.js';
 import { isInRunner } from '../kafka/runner.js';
 import { importPathOf, isInstalledFor } from '../project/installed-paths.js';
+import { callerSettingReports, isReportedAtCreation } from './caller-settings.js';
 import { isInherited } from './contracts.js';
 import { decisionsOf } from './decisions.js';
-import { liveTestsBeside, recreatesProducer } from './existing-handling.js';
+import { isRecovered, liveTestsBeside, recreatesProducer } from './existing-handling.js';
 import { traceOf } from './finding-trace.js';
 import type { Analysis, Finding, RemoteLocation } from '../result.js';
 import { isMistakeOfPackage } from './package-mistakes.js';
@@ -44,6 +45,26 @@ export function remoteLocationOf(
   return file === linted ? undefined : { file: relativePath(file, dirname(linted)), line };
 }
 
+function failureOf({ earlier, fault }: Report): Finding['failure'] {
+  const first = earlier ?? fault;
+  return first && (first.call?.table.operation ?? 'application');
+}
+
+const hasTimeout = ({ fault }: Report): boolean =>
+  fault?.call !== undefined && rowsIn(fault.call.table, fault.mask).has('TimeoutException');
+
+/**
+ * Ranks the paths that lead to one finding. The message describes the highest.
+ *
+ * The advice for a transaction that stays open after a failed send is safe on the other paths too, but not the reverse. A
+ * timeout explains a resend best, because it leaves open whether the records were written.
+ */
+function rankOf(report: Report): number {
+  if (report.kind === 'resend') return Number(hasTimeout(report));
+  if (report.kind !== 'left-open' || !report.earlier) return 0;
+  return failureOf(report) === 'send' ? 2 : 1;
+}
+
 /** Reports that are one finding are merged: the variants of their errors add up. */
 function merged(reports: readonly Report[], nodes: Nodes): Report[] {
   const byKey = new Map<string, Report>();
@@ -57,7 +78,7 @@ function merged(reports: readonly Report[], nodes: Nodes): Report[] {
       // The choices of another calling context do not belong to this path.
       const choices = joinChoices(known.fault.choices, fault.site === known.fault.site ? fault.choices : []);
       byKey.set(key, { ...known, fault: { ...known.fault, mask: known.fault.mask | fault.mask, choices } });
-    }
+    } else if (rankOf(report) > rankOf(known)) byKey.set(key, report);
   }
   return [...byKey.values()];
 }
@@ -93,6 +114,8 @@ function findingOf(report: Report, nodes: Nodes, run: Run): Finding | undefined 
       hasRunner: [report.call, report.related, fault?.begin].some(isInRunner),
       isInConsumer: consumers.has(rootOf(report.call)),
       endsScript: report.endsScript ?? false,
+      failure: failureOf(report),
+      isRecovered: isRecovered(run, report),
       recreatesProducer: recreatesProducer(run, report),
       producerOwner: recreatesProducer(run, report)
         ? undefined
@@ -113,9 +136,16 @@ export function findingsOf(
   environment: Environment,
 ): Pick<Analysis, 'allFindings' | 'inherited'> {
   const { reports, project } = run;
-  const placed = reports.filter(({ site }) => nodeOf(nodes, site));
+  const placed = [...reports, ...callerSettingReports(run, environment)].filter(({ site }) =>
+    nodeOf(nodes, site),
+  );
   const inherited = new Set(
-    placed.filter((report) => isMistakeOfPackage(report, run) || isInherited(report, project, environment)),
+    placed.filter(
+      (report) =>
+        isMistakeOfPackage(report, run) ||
+        isInherited(report, project, environment) ||
+        isReportedAtCreation(report, project, environment),
+    ),
   );
   const findings = (some: readonly Report[]): Finding[] =>
     merged(some, nodes).flatMap((report) => findingOf(report, nodes, run) ?? []);

@@ -11,7 +11,8 @@ import { enclosingFunction } from '../../support/syntax/enclosing.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
 import { contextOf, type SourceFile } from '../source-file.js';
 import { recipePointer } from './recipe-pointer.js';
-import type { Note } from './result.js';
+import { producerApiOf } from './recreation-example.js';
+import { KEPT_PRODUCER, type Note } from './result.js';
 
 /** A commit whose failure leaves its producer in use. */
 export interface KeptProducer {
@@ -108,10 +109,11 @@ export function keptProducerNotes(
       first.set(key, one);
   }
   return Array.from(first.values(), ({ source, line, producer, client }) => ({
-    kind: 'kept-producer',
+    kind: KEPT_PRODUCER,
     file: source.name,
     line,
     message: `A failed commit can leave ${producer} unusable, and this code keeps it. Recreate the producer after a failed begin, send, commit or abort, unless every caller then exits.`,
+    recreate: producerApiOf(client),
     ...recipePointer('page', client, source, invocation),
   }));
 }

@@ -7,6 +7,7 @@ import { rules, type RuleName } from '../../rules/index.js';
 import { relativePath } from '../../support/relative-path.js';
 import type { LintedFile, SourceFile } from '../source-file.js';
 import { recipePointerFor } from './recipe-pointer.js';
+import { apiToRecreate } from './recreation-example.js';
 import type { Report, Step } from './result.js';
 import { nameInId } from '../rule-ids.js';
 
@@ -39,6 +40,7 @@ export function reportOf(
   });
   const finding = own && diagnostic?.finding;
   const { suggest = [], refusal } = (finding && own.offerFor?.(finding)) ?? {};
+  const recreate = finding && apiToRecreate(finding, diagnostic.help);
   return {
     file: file.name,
     line,
@@ -54,6 +56,7 @@ export function reportOf(
     source: linted.sourceCode.lines[line - 1] ?? '',
     trace: finding ? traceOf(own, finding, file, linted) : [],
     ...(finding && recipePointerFor(finding, file, invocation)),
+    ...(recreate && { recreate }),
     ...(fix && { fix: { ...fix, description: (finding && own.fixText?.(finding)) ?? '' } }),
     suggestions: suggestions.map((suggestion, index) => ({
       description: suggestion.desc,

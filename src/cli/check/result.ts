@@ -11,6 +11,9 @@ export interface Step extends Pick<Report, 'file' | 'line' | 'column' | 'endColu
   readonly message: string;
 }
 
+/** The APIs that differ in how a producer is recreated. Confluent's package has those of kafkajs and of rdkafka. */
+export type ProducerApi = 'kafkajs' | 'rdkafka' | 'platformatic' | 'kip-1050';
+
 /** Where to find a program that shows the remedy. */
 export interface RecipePointer {
   /** A sentence that ends with the command. */
@@ -49,6 +52,8 @@ export interface Report extends Partial<RecipePointer> {
   })[];
   /** Why a rule that has fixes offers none here. */
   readonly noFixReason?: string;
+  /** Present if the help asks a publisher for a new producer: the API of that producer. */
+  readonly recreate?: ProducerApi;
 }
 
 export const unsafeFixOf = ({ suggestions }: Report): Report['suggestions'][number] | undefined =>
@@ -65,6 +70,8 @@ export interface FileCoverage {
 
 /** The kind of the notes that `--error-on-unchecked` fails on. */
 export const UNCHECKED = 'unchecked';
+
+export const KEPT_PRODUCER = 'kept-producer';
 
 /** Something that the reader should know, but that is no report. */
 export interface Note extends Partial<RecipePointer> {
@@ -88,6 +95,8 @@ export interface Note extends Partial<RecipePointer> {
     | 'unfollowed-call';
   /** The setting that would have it checked. */
   readonly setting?: 'modules' | 'types' | 'crossFile';
+  /** See {@link Report.recreate}. */
+  readonly recreate?: ProducerApi;
 }
 
 export const notePlace = ({ file, line }: Note): string => (line === undefined ? file : `${file}:${line}`);

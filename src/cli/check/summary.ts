@@ -1,12 +1,22 @@
 import { counted } from '../terminal/counted.js';
 import { UNKNOWN_CLIENT } from './coverage.js';
-import { UNCHECKED, unsafeFixOf, type CheckResult, type FileCoverage, type Report } from './result.js';
+import {
+  KEPT_PRODUCER,
+  UNCHECKED,
+  unsafeFixOf,
+  type CheckResult,
+  type FileCoverage,
+  type Report,
+} from './result.js';
 
 export const countOf = (reports: readonly Report[], severity: Report['severity']): number =>
   reports.filter((report) => report.severity === severity).length;
 
 export const uncheckedIn = ({ notes }: CheckResult): number =>
   notes.filter(({ kind }) => kind === UNCHECKED).length;
+
+const keptProducersIn = (notes: CheckResult['notes']): number =>
+  notes.filter(({ kind }) => kind === KEPT_PRODUCER).length;
 
 const transactionsIn = (coverage: readonly FileCoverage[]): number =>
   coverage.reduce((sum, { transactions }) => sum + transactions, 0);
@@ -24,7 +34,8 @@ function problemsText({
   const counts = (['error', 'warning'] as const)
     .filter((severity) => countOf(reports, severity) > 0)
     .map((severity) => counted(countOf(reports, severity), severity));
-  const none = hiddenWarnings > 0 ? 'No errors' : baselined > 0 ? 'No new problems' : 'No problems';
+  const noun = keptProducersIn(notes) > 0 ? 'errors' : 'problems';
+  const none = hiddenWarnings > 0 ? 'No errors' : `No ${baselined > 0 ? 'new ' : ''}${noun}`;
   const parts = [
     counts.join(' and ') || (errors.length > 0 ? `${none} in the other files` : none),
     fixable > 0 && `${fixable} fixable with --fix`,
@@ -63,11 +74,13 @@ function coverageText(result: CheckResult, hasReports: boolean): string {
 export function summaryOf(result: CheckResult): string[] {
   const { reports, coverage, fixed, errors, pruneCommands } = result;
   const unchecked = uncheckedIn(result);
+  const kept = keptProducersIn(result.notes);
   const hasReports = reports.length + result.suppressed + result.baselined + result.hiddenWarnings > 0;
   return [
     ...(fixed.length > 0 ? [`Fixed ${counted(fixed.length, 'file')}.`] : []),
     ...(hasReports || coverage.length > 0 ? [problemsText(result)] : []),
     `${coverageText(result, hasReports)} Preset: ${result.preset}.`,
+    ...(kept > 0 ? [`${counted(kept, 'producer')} may stay unusable after a failure: see the notes.`] : []),
     ...(unchecked > 0
       ? [`Could not check transactions in ${counted(unchecked, 'place')}: see the notes.`]
       : []),

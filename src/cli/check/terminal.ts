@@ -3,12 +3,14 @@ import { withVisibleControls } from '../terminal/control-characters.js';
 import type { Paint } from '../terminal/paint.js';
 import { wrapped } from '../terminal/wrap.js';
 import { textOf } from '../output.js';
+import { HOW_TO_RECREATE, recreationExample } from './recreation-example.js';
 import {
   notePlace,
   noteText,
   unsafeFixOf,
   withRecipe,
   type CheckResult,
+  type ProducerApi,
   type RecipePointer,
   type Report,
   type Step,
@@ -110,12 +112,12 @@ function reportLines(report: Report, width: number, paint: Paint): string[] {
   return [headOf(report, paint), ...body.map((line) => INDENT + line)];
 }
 
-/** A handler that connects the new producer itself keeps the old one if that connect fails, as it does during an outage. */
-const HOW_TO_RECREATE =
-  'To recreate a producer: clear its variable, close it, and let the next transaction create and connect a new one.';
-
-const asksForNewProducer = ({ message }: { readonly message: string }): boolean =>
-  /recreate the producer|a new producer/i.test(message);
+/** The code that recreates a producer, once for all reports and notes that ask for it. Code is never wrapped. */
+function recreationLines(apis: readonly ProducerApi[], width: number): string[] {
+  if (apis.length === 0) return [];
+  const code = recreationExample([...new Set(apis)]).split('\n');
+  return [...wrapped(HOW_TO_RECREATE, width), '', ...code.map((line) => line && INDENT + line)];
+}
 
 /** Each report with its labelled source lines, then each note with its places. */
 export function terminalText(
@@ -134,10 +136,11 @@ export function terminalText(
         .map((note) => INDENT + withVisibleControls(notePlace(note))),
       ...recipeLines(first, width - INDENT.length, paint).map((line) => INDENT + line),
     ]),
-    [
-      ...(rule ? [withVisibleControls(`To read about a rule: ${invocation} rule ${rule}`)] : []),
-      ...([...reports, ...notes].some(asksForNewProducer) ? wrapped(HOW_TO_RECREATE, width) : []),
-    ],
+    rule ? [withVisibleControls(`To read about a rule: ${invocation} rule ${rule}`)] : [],
+    recreationLines(
+      [...reports, ...notes].flatMap(({ recreate }) => recreate ?? []),
+      width,
+    ),
   ];
   return paragraphs.map((lines) => (lines.length > 0 ? `${lines.join('\n')}\n\n` : '')).join('');
 }

@@ -3,6 +3,7 @@ import { MAX_FILE_BYTES } from '../../analysis/project/file-system.js';
 import { importPathOf, packageNameOf } from '../../analysis/project/installed-paths.js';
 import type { Obstacle, UnreadableFile } from '../../analysis/project/installed-wrappers.js';
 import type { Target } from '../../analysis/project/resolver.js';
+import { isClientPackage } from '../../clients/packages.js';
 import type { Note } from './result.js';
 
 export type Cause = Required<Pick<Note, 'reason' | 'message'>> & Pick<Note, 'setting'>;
@@ -22,6 +23,11 @@ export const COMPONENT: Cause = {
   reason: 'component',
   message: `${NOT_CHECKED} \`check\` does not analyse Vue, Svelte or Astro files. Move it to a JavaScript or TypeScript module, or lint the file with ESLint and the framework's parser.`,
 };
+
+const unknownClientApi = (specifier: string): Cause => ({
+  ...UNKNOWN_ORIGIN,
+  message: `${NOT_CHECKED} its producer comes from '${specifier}' in a way that the analysis does not follow. Give the producer the client's type, in TypeScript or JSDoc, or turn on the setting \`types\`.`,
+});
 
 const unknownPackage = (specifier: string): Cause => ({
   reason: 'unknown-package',
@@ -78,7 +84,8 @@ export const isMissing = (target: Target): boolean =>
 
 /** The cause for a begin whose receiver comes from an import. */
 export function causeOfImport(specifier: string, target: Target, followsImports: boolean): Cause {
-  if (target.kind === 'package') return unknownPackage(specifier);
+  if (target.kind === 'package')
+    return isClientPackage(target.name) ? unknownClientApi(specifier) : unknownPackage(specifier);
   if (!followsImports) return IMPORTS_OFF;
   return isMissing(target)
     ? unresolvedImport(`${NOT_CHECKED} its producer comes from`, specifier, target)

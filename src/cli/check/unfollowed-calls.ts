@@ -2,7 +2,8 @@
  * Finds the calls that no run has followed, but that are spelled like a send in a transaction, or like a function that runs one. A name
  * alone is often a coincidence, so the receiver must be named after that function's file, or the name must have no other meaning.
  */
-import { join, parse } from 'node:path';
+import { dirname, join, parse } from 'node:path';
+import { dependenciesIn, manifestIn, packageFolderOf } from '../../analysis/project/manifest.js';
 import { locationKey } from '../../analysis/results/line-key.js';
 import type { Begin } from '../../analysis/result.js';
 import type { Location } from '../../analysis/ir/instructions.js';
@@ -23,7 +24,7 @@ export interface UnfollowedCall {
 
 /** Methods that libraries have too. */
 const COMMON =
-  /^(?:(?:begin|start|with)?[Tt]ransaction|send(?:Batch|Message)?|produce|consume|connect|commit|run|start|stop|close|emit|write|add|push|get|set|create|save|update|delete|execute|next)$/;
+  /^(?:(?:begin|start|with)?[Tt]ransaction|send(?:Batch|Message)?|produce|consume|connect|commit|run|start|stop|close|emit|write|add|push|get|post|put|patch|use|set|create|save|update|delete|execute|next)$/;
 
 export const modulePathOf = (path: string): string =>
   path.replaceAll('\\', '/').replace(/(?:\/index)?(?:\.[cm]?[jt]sx?)?$/, '');
@@ -54,6 +55,15 @@ function pointsTo(source: Source, call: TSESTree.CallExpression, file: string, t
     isNamedAfter(source, receiver, target) ||
     (name === 'execute' && /^(?:commandB|b)us$/.test(spelledName(receiver)))
   );
+}
+
+/** Whether two files are in one package, or in two of which one depends on the other. */
+function areInRelatedPackages(file: string, other: string): boolean {
+  const folderOf = (path: string): string => packageFolderOf(dirname(path), parse(path).root);
+  const dependsOn = (folder: string, dependency: string): boolean =>
+    dependenciesIn(folder).has(String(manifestIn(dependency)?.['name']));
+  const [first, second] = [folderOf(file), folderOf(other)];
+  return first === second || dependsOn(first, second) || dependsOn(second, first);
 }
 
 function declaredName(node: TSESTree.Node): string | undefined {
@@ -107,7 +117,7 @@ export function unfollowedCalls(
       }
       const at = { file, line: node.loc.start.line };
       const { receiver } = calledMethod(node) ?? {};
-      const others = own.filter((target) => target.file !== file);
+      const others = own.filter((target) => target.file !== file && areInRelatedPackages(file, target.file));
       const named = own.find((target) => pointsTo(sourceCode, node, file, target.file));
       if (receiver && TRANSACTIONAL_SEND.test(`${spelledName(receiver)}.${name}(`))
         found.push({ at, name, target: undefined, isCertain: true });
