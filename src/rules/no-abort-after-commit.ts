@@ -26,7 +26,7 @@ function adviceFor(finding: Finding): string {
   const { recover } = wordsOf(finding);
   const abortEarlier = 'Abort only for errors before the commit.';
   if (isRecovered)
-    return `${abortEarlier} Keep the recovery for a failed commit, and do not resend the records.`;
+    return `${abortEarlier} Keep the recovery or exit for a failed commit, and do not resend the records.`;
   if (breaksOnFailedEnd(client))
     return `${abortEarlier} If the commit fails, ${recover}, and do not resend the records.`;
   const repeat = `Repeat the commit a few times ${ifResumable(finding)}`;

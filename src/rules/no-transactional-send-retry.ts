@@ -61,7 +61,7 @@ export const noTransactionalSendRetry = createRule({
     flush: {
       problem:
         'This produces the same records again after {{call}} has timed out. They are still queued, so the transaction can commit them twice.',
-      help: 'After a timeout, repeat only the flush. Abort if it keeps failing.',
+      help: 'After a timeout, repeat only the flush, and abort if it keeps failing.',
     },
     race: {
       problem:

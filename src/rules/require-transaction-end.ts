@@ -57,11 +57,11 @@ export const requireTransactionEnd = createRule({
     },
     returnsAfterError: {
       problem: 'After an error, this transaction is still open when the function returns{{where}}.',
-      help: 'Abort it before returning, because it may have only some of its records.{{afterAbort}}',
+      help: 'Abort it after the error, because it may have only some of its records.{{afterAbort}}',
     },
     againAfterError: {
       problem: 'After an error, this transaction is still open when the next one begins {{at}}.',
-      help: 'Abort it first, because it may have only some of its records.{{afterAbort}}',
+      help: 'Abort it after the error, because it may have only some of its records.{{afterAbort}}',
     },
     refusedCommit: {
       problem:

@@ -63,9 +63,12 @@ export async function publish() {
 }`;
 
   it.each([
-    ['[90, -144].includes(error.code)', 'Remove it: the handler already checks for `ERR__FENCED`.'],
+    [
+      '[90, -144].includes(error.code)',
+      'Remove it: the handler already checks for `KafkaJS.ErrorCodes.ERR__FENCED`.',
+    ],
     ['error.fatal || error.code === -144', 'Remove it, and rely on the check of `code`.'],
-    ['error.code === 90', 'Check for `ERR__FENCED`.'],
+    ['error.code === 90', 'Check for `KafkaJS.ErrorCodes.ERR__FENCED`.'],
   ])('is not to be replaced by that one: %s', (test, advice) => {
     expect(messagesIn(publisher(test)).map((message) => message.replace(/.*? here\. /, ''))).toEqual([
       advice,

@@ -100,7 +100,9 @@ describe('a producer that a failed commit can break', () => {
         },
       ],
     });
-    expect((await invoked(['check'], folder)).out).toContain('No problems, 1 note.');
+    expect((await invoked(['check'], folder)).out).toMatch(
+      /\nNo errors, 1 note\.\nChecked .*\n1 producer may stay unusable after a failure: see the notes\.\n$/,
+    );
   });
 
   it('is not named if a flag makes the next call replace it', async () => {

@@ -216,3 +216,44 @@ describe('a transaction whose begin was traced', () => {
     expect(await notesIn({ ...USED, 'a.js': text })).toEqual([]);
   });
 });
+
+it('does not say that a supported client is no client', async () => {
+  const { notes } = await checked(
+    project({
+      ...MANIFEST,
+      'a.js': `import { connect } from 'kafkajs'; const producer = connect();\n${BEGIN.replace('await tx.send(record);', '').replace('await tx.commit();', 'return tx;')}`,
+    }),
+  );
+
+  expect(notes.map(({ reason, message }) => [reason, message])).toEqual([
+    [
+      'unknown-origin',
+      "This transaction is not checked, because its producer comes from 'kafkajs' in a way that the analysis does not follow. Give the producer the client's type, in TypeScript or JSDoc, or turn on the setting `types`.",
+    ],
+  ]);
+});
+
+describe('a method with the name of a function that runs a transaction', () => {
+  const notesWith = (name: string, dependencies: object) =>
+    notesIn({
+      'package.json': '{ "workspaces": ["*"], "dependencies": { "kafkajs": "2" } }',
+      'ledger/package.json': '{ "name": "ledger" }',
+      'ledger/entries.js': CORRECT.replace('publish', name),
+      'web/package.json': JSON.stringify({ name: 'web', dependencies }),
+      'web/routes.js': `export default (app) => app.${name}('/', () => 'ok');`,
+    });
+
+  it('has a note in a package that depends on that function', async () => {
+    expect(await notesWith('announce', { ledger: '*' })).toEqual([
+      ['web/routes.js:1', 'unfollowed-call', undefined],
+    ]);
+  });
+
+  it('has none in an unrelated package', async () => {
+    expect(await notesWith('announce', {})).toEqual([]);
+  });
+
+  it('has none if web frameworks have that method too', async () => {
+    expect(await notesWith('post', { ledger: '*' })).toEqual([]);
+  });
+});

@@ -2,6 +2,7 @@ import { readdirSync } from 'node:fs';
 import path from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { rules } from '../../src/rules/index.js';
+import { harmfulAdviceIn } from '../harness/harmful-advice.js';
 import { labelledPrograms, PROGRAMS_ROOT, type Label } from '../harness/labelled-programs.js';
 import { lint, type Report } from '../harness/lint.js';
 import { expectConsistent } from '../cli/map/consistency.js';
@@ -30,7 +31,7 @@ const mismatches = (labels: readonly Label[], reports: readonly Report[]): Recor
     .filter((position, index, positions) => positions.indexOf(position) < index),
 });
 
-describe('the reports match the labels, and the handling map matches the reports', () => {
+describe('the reports match the labels, their advice fits their paths, and the handling map matches the reports', () => {
   for (const [index, { name, text, labels }] of labelledPrograms.entries()) {
     it(name, () => {
       const file = path.basename(name);
@@ -44,6 +45,7 @@ describe('the reports match the labels, and the handling map matches the reports
         unexpected: [],
         duplicated: [],
       });
+      expect(harmfulAdviceIn(reports)).toEqual([]);
       if (map) expectConsistent(file, map, reports);
     });
   }

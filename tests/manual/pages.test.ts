@@ -259,7 +259,7 @@ describe('README.md', () => {
 
     expect(textOf('examples/kafkajs/src/publish.js')).toContain(code?.replaceAll(/^/gm, '  '));
     expect(out.split('\n\nTo read about')[0]).toBe(report);
-    expect(out).toContain('\nTo recreate a producer: clear its variable, close it, and let the next');
+    expect(out).toContain('\nTo recreate a producer, close it and clear its variable, and let the next');
   });
 
   it('shows the three mistakes that its example command reports', async () => {
