@@ -40,11 +40,11 @@ ${caller}`;
     ],
     [
       'current = await connected();',
-      'this transaction still gets the old producer, because the recovery replaces it only in another variable. Also replace it in the variable, field or cached promise from which this call gets it.',
+      'this transaction still gets the old producer, because the recovery replaces it only in another variable. Clear the variable, field or cached promise from which this call gets it, and let the next transaction create a new producer.',
     ],
     [
       'producer = make();',
-      'this transaction gets a new producer that was never connected. Set up the new producer like the first one, and wait for its `connect()` before the next transaction.',
+      'this transaction gets a new producer that was never connected. Let the next transaction set up a new producer like the first one, and wait for its `connect()`. A `connect()` in the handler fails during an outage.',
     ],
   ])('reports the half recovery %s', (handler, message) => {
     expect(messagesOf(program(handler))).toEqual([`After CALL fails, ${message}`]);

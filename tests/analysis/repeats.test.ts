@@ -160,7 +160,7 @@ describe('a flush that fails', () => {
   it('has its own message, and no fix', () => {
     expect(textsOf(onTimeout(produce()))).toMatchInlineSnapshot(`
       [
-        "This produces the same records again after \`flush()\` (line 6) has timed out. They are still queued, so the transaction can commit them twice. Repeat only the flush, or go on to the commit, which waits for the queued records.",
+        "This produces the same records again after \`flush()\` (line 6) has timed out. They are still queued, so the transaction can commit them twice. After a timeout, repeat only the flush, and abort if it keeps failing.",
       ]
     `);
     expect(fixesOf(onTimeout(produce()))).toEqual([]);

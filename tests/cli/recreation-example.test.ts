@@ -145,11 +145,11 @@ describe.each(['kafkajs', 'rdkafka', 'platformatic', 'kip-1050'] as const)('the 
   });
 });
 
-it('would still fail after the outage with the connect before the `try`', async () => {
-  const code = recreationExample(['kafkajs']).replace(/(try \{)(\s+if \(!producer\) \{[^}]+\})/, '$2 $1');
+it('would stay broken with the connect and the begin before the `try`', async () => {
+  const code = recreationExample(['kafkajs']).replace(/(try \{)(.*?producer\.transaction\(\);)/s, '$2 $1');
   const { after } = await outage(code, 'kafkajs', OUTAGE);
 
-  expect(after).toContain(false);
+  expect(after).toEqual([false, false, false]);
 });
 
 it.each([

@@ -386,7 +386,8 @@ export async function finish() {
       errors: [
         {
           messageId: 'deadFlag',
-          message: '@confluentinc/kafka-javascript does not set `fatal` here. Check `code` instead.',
+          message:
+            '@confluentinc/kafka-javascript does not set `fatal` here. Check `code` for `KafkaJS.ErrorCodes.ERR__FENCED`. Treat unknown errors as fatal too.',
         },
       ],
     },

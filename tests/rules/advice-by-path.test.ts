@@ -62,6 +62,14 @@ describe('a transaction that stays open', () => {
     ]);
   });
 
+  it('may be committed before the next one begins if nothing has failed', () => {
+    const body = 'await tx.send(record).catch(() => process.exit(1)); await producer.transaction();';
+
+    expect(said(kafkajs(publishing(body)))[0]).toBe(
+      'This transaction is still open when the next one begins on line 1. Commit it first, or abort it if you mean to discard its records.',
+    );
+  });
+
   it("needs no new producer after an error of the application's own", () => {
     const body = 'try { await enrich(record); } catch (error) { return { error }; } await tx.commit();';
 

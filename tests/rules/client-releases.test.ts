@@ -41,7 +41,7 @@ try { await producer.connect(); } catch (error) { if (${condition}) console.erro
 
   it('gets advice that holds in every release', () => {
     expect(deadChecks('error.fatal', {})).toEqual([
-      `${CONFLUENT} does not set \`fatal\` here. Check \`code\` instead.`,
+      `${CONFLUENT} does not set \`fatal\` here. Check \`code\` for \`KafkaJS.ErrorCodes.ERR__FENCED\`. Treat unknown errors as fatal too.`,
     ]);
   });
 });

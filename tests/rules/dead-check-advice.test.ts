@@ -25,12 +25,12 @@ it.each([
   [
     "the broker's code where librdkafka has its own",
     rdkafka(around('await commit();', 'error.code === 90')),
-    'node-rdkafka never sets `code` to 90 here. Check for `ERR__FENCED`.',
+    'node-rdkafka never sets `code` to 90 here. Check for `CODES.ERRORS.ERR__FENCED`.',
   ],
   [
     'a type of kafkajs with the Confluent client',
     confluent(around('await producer.commit();', "error.type === 'PRODUCER_FENCED'")),
-    "@confluentinc/kafka-javascript never sets `type` to 'PRODUCER_FENCED' here. Check `code` for `ERR__FENCED`.",
+    "@confluentinc/kafka-javascript never sets `type` to 'PRODUCER_FENCED' here. Check `code` for `KafkaJS.ErrorCodes.ERR__FENCED`.",
   ],
   [
     'a type of kafkajs with Platformatic',

@@ -149,7 +149,7 @@ export async function save(client, row) {
         {
           messageId: 'anyClient',
           message:
-            'The commit on line 5 may have succeeded despite a producer-retriable error, and this abort cannot undo it. Abort only for errors before the commit. If the commit fails, recreate the producer, and do not resend the records.',
+            'The commit on line 5 may have succeeded despite a producer-retriable error such as a timeout, and this abort cannot undo it. Abort only for errors before the commit. If the commit fails, recreate the producer, and do not resend the records.',
           line: 7,
           column: 11,
           endLine: 7,
@@ -178,7 +178,7 @@ export async function publish(messages) {
         {
           messageId: 'ended',
           message:
-            'kafkajs cannot abort after the commit on line 6 fails, even with a producer-retriable error such as REQUEST_TIMED_OUT. Abort only for errors before the commit. If the commit fails, recreate the producer, and do not resend the records.',
+            'kafkajs cannot abort after the commit on line 6 fails, even with a producer-retriable error such as REQUEST_TIMED_OUT. Abort only for errors before the commit. Keep the recovery or exit for a failed commit, and do not resend the records.',
           line: 8,
           column: 11,
           endLine: 8,
@@ -252,7 +252,7 @@ export async function publish(messages) {
         {
           messageId: 'ended',
           message:
-            'kafkajs cannot abort after the commit on line 7 fails, even with a producer-retriable error such as REQUEST_TIMED_OUT. Abort only for errors before the commit. If the commit fails, recreate the producer, and do not resend the records.',
+            'kafkajs cannot abort after the commit on line 7 fails, even with a producer-retriable error such as REQUEST_TIMED_OUT. Abort only for errors before the commit. Keep the recovery or exit for a failed commit, and do not resend the records.',
           line: 10,
           column: 22,
           endLine: 10,
@@ -297,7 +297,7 @@ export async function finish() {
         {
           messageId: 'inDoubt',
           message:
-            'The commit on line 4 may have succeeded despite a producer-retriable error such as ERR__TIMED_OUT, and this abort cannot undo it. Commit again after a timeout, abort only after an abortable error, and recreate the producer after any other.',
+            'The commit on line 4 may have succeeded despite a producer-retriable error such as ERR__TIMED_OUT, and this abort cannot undo it. Repeat the commit a few times if `error.isRetriable`, abort only if `error.isTxnRequiresAbort`, and otherwise recreate the producer.',
           line: 6,
           column: 62,
           endLine: 6,
@@ -343,7 +343,7 @@ export function finish(done) {
         {
           messageId: 'inDoubt',
           message:
-            'The commit on line 3 may have succeeded despite a producer-retriable error such as ERR__TIMED_OUT, and this abort cannot undo it. Commit again after a timeout, abort only after an abortable error, and recreate the producer after any other.',
+            'The commit on line 3 may have succeeded despite a producer-retriable error such as ERR__TIMED_OUT, and this abort cannot undo it. Repeat the commit a few times if `error.isRetriable`, abort only if `error.isTxnRequiresAbort`, and otherwise recreate the producer.',
           line: 4,
           column: 23,
           endLine: 4,
@@ -388,7 +388,7 @@ export async function publish(messages) {
         {
           messageId: 'inDoubt',
           message:
-            'The commit on line 6 may have succeeded despite a producer-retriable error such as ERR__TIMED_OUT, and this abort cannot undo it. Commit again after a timeout, abort only after an abortable error, and recreate the producer after any other.',
+            'The commit on line 6 may have succeeded despite a producer-retriable error such as ERR__TIMED_OUT, and this abort cannot undo it. Abort only for errors before the commit. Repeat the commit a few times if `error.code === KafkaJS.ErrorCodes.ERR__TIMED_OUT`, and otherwise recreate the producer.',
           line: 8,
           column: 11,
           endLine: 8,

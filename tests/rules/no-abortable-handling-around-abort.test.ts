@@ -169,7 +169,7 @@ export async function rollBack() {
         {
           messageId: 'again',
           message:
-            'This repeats `abort()` (line 5) even after an application-recoverable error such as ERR__FENCED. Abort again only if the abort timed out, and recreate the producer if the abort has failed.',
+            'This repeats `abort()` (line 5) even after an application-recoverable error such as ERR__FENCED. Abort again only if `error.code === KafkaJS.ErrorCodes.ERR__TIMED_OUT`, and recreate the producer if the abort has failed.',
           line: 3,
           column: 3,
           endLine: 3,
@@ -245,7 +245,7 @@ export async function publish(messages) {
         {
           messageId: 'again',
           message:
-            'This repeats `abort()` (line 4) even after an application-recoverable error such as PRODUCER_FENCED. Abort again only if the abort timed out, and recreate the producer if a send or the abort has failed.',
+            "This repeats `abort()` (line 4) even after an application-recoverable error such as PRODUCER_FENCED. Abort again only if `error.findBy?.('code', 'PLT_KFK_NETWORK')`, and recreate the producer if a send or the abort has failed.",
           line: 6,
           column: 11,
           endLine: 6,
@@ -264,7 +264,7 @@ export async function publish(messages) {
         {
           messageId: 'again',
           message:
-            'This repeats `abort()` (line 3) even after an application-recoverable error such as ERR__FENCED. Abort again only if the abort timed out, and recreate the producer if the abort has failed.',
+            'This repeats `abort()` (line 3) even after an application-recoverable error such as ERR__FENCED. Abort again only if `error.isRetriable`, and recreate the producer if the abort has failed.',
           line: 3,
           column: 31,
           endLine: 3,

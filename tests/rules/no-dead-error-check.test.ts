@@ -210,7 +210,8 @@ export async function publish(messages) {
       errors: [
         {
           messageId: 'deadFlag',
-          message: '@confluentinc/kafka-javascript does not set `fatal` here. Check `code` instead.',
+          message:
+            '@confluentinc/kafka-javascript does not set `fatal` here. Check `code` for `KafkaJS.ErrorCodes.ERR__FENCED`. Treat unknown errors as fatal too.',
           line: 7,
           column: 9,
           endLine: 7,

@@ -219,7 +219,7 @@ export async function publish(messages) {
         {
           messageId: 'pooled',
           message:
-            'This keeps a producer for reuse after an application-recoverable error such as INVALID_PRODUCER_EPOCH from `send()` (line 7) has made it unusable. Close it, and store a new, connected producer in its place.',
+            'This keeps a producer for reuse after an application-recoverable error such as INVALID_PRODUCER_EPOCH from `send()` (line 7) has made it unusable. Close it instead of keeping it, and let the next transaction create a new producer.',
           line: 12,
           column: 5,
           endLine: 12,

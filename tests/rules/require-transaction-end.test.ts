@@ -133,7 +133,7 @@ export async function publish(messages) {
         {
           messageId: 'throws',
           message:
-            'This transaction is still open when the function throws. Abort it before the error propagates.',
+            'This transaction is still open when the function throws. Abort it before the error propagates. After a failed send, also recreate the producer.',
           line: 3,
           column: 29,
           endLine: 3,
@@ -204,7 +204,7 @@ export async function publish(messages) {
         {
           messageId: 'throws',
           message:
-            'This transaction is still open when the function throws. Abort it before the error propagates.',
+            'This transaction is still open when the function throws. Abort it before the error propagates. After a failed send, also recreate the producer.',
           line: 3,
           column: 29,
           endLine: 3,
@@ -230,9 +230,9 @@ export async function publish(batches) {
 `),
       errors: [
         {
-          messageId: 'again',
+          messageId: 'againAfterError',
           message:
-            'This transaction is still open when the next one begins on line 4. Commit it first, or abort it if you mean to discard its records.',
+            'After an error, this transaction is still open when the next one begins on line 4. Abort it after the error, because it may have only some of its records. After a failed send, also recreate the producer.',
           line: 4,
           column: 31,
           endLine: 4,
@@ -326,9 +326,9 @@ export async function publish(order) {
 `),
       errors: [
         {
-          messageId: 'returns',
+          messageId: 'returnsAfterError',
           message:
-            'This transaction is still open when the function returns on line 4. Commit it before returning, or abort it if you mean to discard its records.',
+            'After an error, this transaction is still open when the function returns on line 8. Abort it after the error, because it may have only some of its records.',
           line: 3,
           column: 29,
           endLine: 3,
@@ -382,7 +382,7 @@ export class Orders {
         {
           messageId: 'throws',
           message:
-            'This transaction is still open when the function throws. Abort it before the error propagates.',
+            'This transaction is still open when the function throws. Abort it before the error propagates. After a failed send, also recreate the producer.',
           line: 8,
           column: 33,
           endLine: 8,

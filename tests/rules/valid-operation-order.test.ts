@@ -41,9 +41,13 @@ const noTransaction = (method: string) => ({
   messageId: 'noTransaction',
   message: `\`${method}()\` is called on a transactional producer that has no open transaction. Begin one first.`,
 });
+const endedTwice = (line: number) => ({
+  messageId: 'endedTwice',
+  message: `\`commit()\` is called on a transaction that ended on line ${line}. End the transaction only once: return or throw after its first commit or abort.`,
+});
 const ended = (method: string, line: number) => ({
   messageId: 'ended',
-  message: `\`${method}()\` is called on a transaction that ended on line ${line}. Call it before the commit, or begin a new transaction.`,
+  message: `\`${method}()\` is called on a transaction that ended on line ${line}. Call it before the transaction ends, or begin a new one.`,
 });
 const NOT_INITIALISED = {
   messageId: 'notInitialised',
@@ -166,9 +170,9 @@ export async function publish(record) { await producer.transaction(); await prod
       'a commit after the abort',
       'kafkajs',
       [CONNECT, BEGIN, 'await tx.abort();', COMMIT],
-      ended('commit', 5),
+      endedTwice(5),
     ),
-    invalid('a second commit', 'platformatic', [BEGIN_PLATFORMATIC, COMMIT, COMMIT], ended('commit', 4)),
+    invalid('a second commit', 'platformatic', [BEGIN_PLATFORMATIC, COMMIT, COMMIT], endedTwice(4)),
   ],
 });
 
@@ -187,7 +191,7 @@ export async function place(record) {
     {
       line: 5,
       message:
-        '`send()` is called on a transaction that ended at kafka.js:3. Call it before the commit, or begin a new transaction.',
+        '`send()` is called on a transaction that ended at kafka.js:3. Call it before the transaction ends, or begin a new one.',
     },
   ]);
 });
