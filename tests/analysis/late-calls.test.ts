@@ -33,7 +33,7 @@ describe('after a commit that has timed out', () => {
       messagesOf(repeating('await transaction.send(record);'), 'job.ts').map(({ messageId }) => messageId),
     ).toContain('commit');
     expect(reportsIn(repeating('await transaction.send(record); await transaction.commit();'))).toEqual([
-      '9 This repeats the send on line 9, but `commit()` (line 7) may have committed it despite a producer-retriable error such as ERR__TIMED_OUT. Repeat only the commit, and only if `error.isRetriable`.',
+      '9 This repeats the send on line 9, but `commit()` (line 7) may have committed it despite a producer-retriable error such as ERR__TIMED_OUT. Repeat only the commit, and only if `error.code === KafkaJS.ErrorCodes.ERR__TIMED_OUT`.',
     ]);
   });
 
