@@ -1,16 +1,17 @@
 /* Decides which installed packages are read like the project's own code, and why one of them cannot be. */
 import { join, resolve } from 'node:path';
-import { CLIENT_PACKAGES } from '../../clients/packages.js';
+import { mentionsProducer } from '../../clients/looks-like-kafka.js';
+import { CLIENT_PACKAGES, isClientPackage } from '../../clients/packages.js';
 import { reachableFrom } from '../../support/work-list.js';
 import { stringsOf } from './config-file.js';
 import { perEpoch } from './epoch.js';
 import { MAX_SCANNED_BYTES, scanFile } from './file-scan.js';
-import { isFile, isInside, MAX_FILE_BYTES, readSource, versionOf } from './file-system.js';
+import { entriesIn, isFile, isInside, MAX_FILE_BYTES, readSource, versionOf } from './file-system.js';
 import { isMinified } from './generated-code.js';
 import { installedPackageOf } from './installed-paths.js';
 import { dependenciesIn, manifestIn, mappedTargets } from './manifest.js';
 import { findModule, isDeclaration } from './source-paths.js';
-import { NEST_TRANSPORT, wrapsClient } from './wrapper-manifests.js';
+import { NEST_TRANSPORT, requiresClient, wrapsClient } from './wrapper-manifests.js';
 
 /** The most files that are searched from one entry: of a wrapper, and of a package that only may be one. */
 const MAX_SEARCHED_FILES = { wrapper: 500, other: 100 };
@@ -34,15 +35,48 @@ export const filesBehind = perEpoch((entry): readonly string[] => {
   return [...files].slice(0, limit);
 });
 
-/** The runner needs only a client's types, and NestJS's transport may serve another broker. For such packages the code decides. */
-export const isWrapper = (folder: string, entry: string): boolean =>
-  wrapsClient(folder) ||
-  filesBehind(entry)
+/** The scripts of a package, whether or not an entry leads to them. */
+const scriptsIn = (folder: string): string[] =>
+  entriesIn(folder).flatMap((entry) => {
+    if (entry.endsWith('/')) {
+      return entry === 'node_modules/' ? [] : scriptsIn(join(folder, entry.slice(0, -1)));
+    }
+    return /\.[cm]?[jt]sx?$/.test(entry) && !isDeclaration(entry) ? join(folder, entry) : [];
+  });
+
+/** `return this.producer;` or `(options) => kafka.producer(options)`, but not `return this.producer.send(record)`. */
+const RETURNED_PRODUCER =
+  /(?:\breturn\b|=>(?! ?\{)) ?(?:[^;\n]{0,200}\.producer\(|[\w$.#]*producer\s*[;}]|new [\w$.]*producer\()/i;
+const EXPORTED_PRODUCER = /\b(?:export (?:const|let|var) |exports\.)[\w$]*producer ?=/i;
+
+/** Whether a file has a Kafka transaction, or gives a producer or the client itself to its callers. */
+function offersKafka(file: string): boolean {
+  const text = readSource(file, MAX_SCANNED_BYTES) ?? '';
+  if (!mentionsProducer(text)) return false;
+  const { spelling, stars, forwarded } = scanFile(file);
+  return (
+    spelling.isKafkaLike ||
+    spelling.declaresTransaction ||
+    [...stars, ...forwarded.values()].some(isClientPackage) ||
+    [RETURNED_PRODUCER, EXPORTED_PRODUCER].some((sign) => sign.test(text))
+  );
+}
+
+/**
+ * Whether a package is read. If it does not require a client, its code decides: a framework may use Kafka only
+ * as an internal transport, NestJS's transport may serve another broker, and the runner needs only a client's types.
+ */
+export function isWrapper(folder: string, entry: string): boolean {
+  if (requiresClient(folder)) return true;
+  // Reading all scripts of a framework is much faster than scanning them for imports.
+  if (wrapsClient(folder)) return scriptsIn(folder).some(offersKafka) && filesBehind(entry).some(offersKafka);
+  return filesBehind(entry)
     .map(scanFile)
     .some(
       ({ runner, spelling }) =>
         runner !== undefined || (spelling.isKafkaLike && dependenciesIn(folder).has(NEST_TRANSPORT)),
     );
+}
 
 /** Why the code of a wrapper is not read. */
 export type Obstacle =

@@ -17,14 +17,28 @@ const manifestMentionsKafka = observed((folder): boolean => {
   }
 }, String);
 
-/** Whether an installed package uses a client at run time. */
+/** The names under which one field of a manifest lists clients. */
+const clientsIn = (folder: string, field: string): string[] =>
+  Object.entries(fieldsOf(manifestIn(folder)?.[field]) ?? {})
+    .filter(([name, range]) => isClientPackage(name) || isClientPackage(String(range)))
+    .map(([name]) => name)
+    .filter((name) => name !== NEST_TRANSPORT);
+
+/** Whether an installed package may use a client at run time. */
 export const wrapsClient = (folder: string): boolean =>
   manifestMentionsKafka(folder) &&
-  ['dependencies', 'peerDependencies', 'optionalDependencies']
-    .flatMap((field) => Object.entries(fieldsOf(manifestIn(folder)?.[field]) ?? {}))
-    .some(
-      ([name, range]) => name !== NEST_TRANSPORT && (isClientPackage(name) || isClientPackage(String(range))),
-    );
+  ['dependencies', 'peerDependencies', 'optionalDependencies'].some(
+    (field) => clientsIn(folder, field).length > 0,
+  );
+
+/** Whether a package cannot work without a client. A framework with many transports lists its client as optional. */
+export function requiresClient(folder: string): boolean {
+  const peers = fieldsOf(manifestIn(folder)?.['peerDependenciesMeta']);
+  const optional = clientsIn(folder, 'optionalDependencies');
+  return [...clientsIn(folder, 'dependencies'), ...clientsIn(folder, 'peerDependencies')].some(
+    (name) => !optional.includes(name) && fieldsOf(peers?.[name])?.['optional'] !== true,
+  );
+}
 
 /** Whether the manifest of an installed package allows that it is a wrapper. `isWrapper` in installed-wrappers.ts decides. */
 export const mayWrapClient = (folder: string): boolean =>

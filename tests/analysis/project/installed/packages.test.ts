@@ -2,6 +2,7 @@ import { mkdirSync, readFileSync, symlinkSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { fingerprint } from '../../../../src/analysis/selection/fingerprint.js';
 import { refresh } from '../../../../src/analysis/project/epoch.js';
+import { resolveSpecifier } from '../../../../src/analysis/project/resolver.js';
 import { hasOnlyUnusedWrappers } from '../../../../src/analysis/selection/unused-wrappers.js';
 import { checked } from '../../../cli/checked.js';
 import { invoked } from '../../../cli/invoked.js';
@@ -185,6 +186,43 @@ describe('an installed package', () => {
 
     expect(reports).toEqual([[], RESEND, RESEND, []]);
     expect(fingerprints.size).toBe(versions.length);
+  });
+});
+
+describe('a package whose client is optional', () => {
+  const OPTIONAL_PEER = {
+    peerDependencies: MANIFEST.dependencies,
+    peerDependenciesMeta: { kafkajs: { optional: true } },
+  };
+  const TRANSPORT = `exports.Transport = class {
+    connect(options) { this.producer = new (require('kafkajs').Kafka)(options).producer(options.producer); }
+    publish(record) { return this.producer.send(record); }
+  };`;
+
+  it.each([OPTIONAL_PEER, { optionalDependencies: MANIFEST.dependencies }])(
+    'is not read if it keeps its producer to itself, with the manifest %j',
+    (manifest) => {
+      const project = projectWith({ 'package.json': JSON.stringify(manifest), 'index.js': TRANSPORT }, APP);
+
+      expect(resolveSpecifier('@acme/kafka', project.path('app.ts'), project.root)).toEqual({
+        kind: 'package',
+        name: '@acme/kafka',
+      });
+    },
+  );
+
+  it('is read if it has transactions', () => {
+    expect(projectWith(withManifest(OPTIONAL_PEER), APP).lint('app.ts')).toEqual(RESEND);
+  });
+
+  it('is read if it returns a producer', () => {
+    const wrapper = {
+      'package.json': JSON.stringify(OPTIONAL_PEER),
+      'index.js': "exports.open = (options) => new (require('kafkajs').Kafka)({}).producer(options);",
+    };
+    const head = "import { open } from '@acme/kafka'; const producer = open({ transactionalId: 'a' });";
+
+    expect(projectWith(wrapper, { 'app.ts': mistake(head) }).lint('app.ts')).toContain(MISTAKE[0]);
   });
 });
 
