@@ -105,6 +105,22 @@ describe('a producer that a failed commit can break', () => {
     );
   });
 
+  it('is not named if it was taken out of a list and is not put back', async () => {
+    const notesWith = async (take: string) => {
+      const text = `${KAFKAJS.replace('producer =', 'create = () =>')}const idle = [create()];
+export async function publish() {
+  const producer = ${take} ?? create();
+  const tx = await producer.transaction();
+  await tx.commit();
+  idle.push(producer);
+}`;
+      return (await checked(project({ 'a.js': text }))).notes;
+    };
+
+    expect(await notesWith('idle.pop()')).toEqual([]);
+    expect(await notesWith('idle[0]')).toMatchObject([{ kind: 'kept-producer' }]);
+  });
+
   it('is not named if a flag makes the next call replace it', async () => {
     const text = service('try { await tx.commit(); } catch (error) { this.isBroken = true; throw error; }');
     const replacing = text.replace('const tx', 'if (this.isBroken) this.producer = create();\n$&');
