@@ -1,8 +1,8 @@
 /*
  * Rule: no-abort-after-commit
  *
- * Reports an abort after a commit that has succeeded or is in doubt. It is not reported if every path then rethrows the error
- * and closes or replaces the producer.
+ * Reports an abort after a commit that has succeeded or is in doubt. It is not reported if every path then exits, or rethrows
+ * the error and closes or replaces the producer.
  *
  * Reported:
  *   try { await tx.send(record); await tx.commit(); } catch (error) { await tx.abort(); throw error; }

@@ -13,7 +13,7 @@
 import { contentsOf } from '../domain/heap.js';
 import { reachable, sharedAddresses } from '../domain/reachability.js';
 import { isWithin, rootOf, type Site } from '../domain/sites.js';
-import { newMark } from '../domain/state.js';
+import { newMark, type State } from '../domain/state.js';
 import { rootsOf, textOf, union, type Value } from '../domain/values.js';
 import { traitsOf } from '../engine/entry-kinds.js';
 import { STOPPED } from '../engine/second-call.js';
@@ -23,6 +23,8 @@ import { isLibraryModel } from '../models/index.js';
 import type { Check, Report } from './check.js';
 import { GUARDED, Guards } from './queries/guards.js';
 import type { DetailOf } from './finding-kind.js';
+import type { Machine } from '../engine/machine.js';
+import { isOneOfSeveral } from './queries/keyed-producers.js';
 
 /** Whether a producer is made by, or chosen for, the invocation that starts at `root`. */
 function isPerInvocation(value: Value, root: Site): boolean {
@@ -49,6 +51,11 @@ function hasUnawaitedTransaction({ producer, state: { pending } }: OperationEven
       isWithin(call.begin, site),
   );
 }
+
+/** Whether a producer is one of several that invocations choose from. */
+const isPooled = (m: Machine, state: State, producer: Value): boolean =>
+  isOneOfSeveral(m, state, producer) ||
+  [...m.shared.values()].some((object) => object.kind === 'map' && contentsOf(object).includes(producer));
 
 /** The path has started a consumer. */
 const CONSUMING = newMark();
@@ -92,12 +99,6 @@ export const concurrent: Check = ({ m, report }) => {
   const ids = new Map<Value, string | undefined>();
   const guards = new Guards(m.project);
   const consumers = new Consumers();
-  /** Whether a producer is one of several that invocations choose from. */
-  const isPooled = (producer: Value, site: Site): boolean =>
-    (producers.get(site) ?? producer) !== producer ||
-    [...m.shared.values()].some(
-      (object) => (object.kind === 'list' || object.kind === 'map') && contentsOf(object).includes(producer),
-    );
   const overlapOf = (event: OperationEvent): DetailOf<'concurrent'> | undefined => {
     const { producer, state, site, runner } = event;
     const { overlap } = traitsOf(m.entry);
@@ -127,7 +128,8 @@ export const concurrent: Check = ({ m, report }) => {
       if (state.marks & GUARDED || site.chain.some(({ at }) => isLibraryModel(at))) guarded.add(site);
       const detail = overlapOf(event);
       if (detail === undefined) return;
-      if (isPooled(producer, site)) guarded.add(site);
+      const isChosen = (producers.get(site) ?? producer) !== producer || isPooled(m, state, producer);
+      if (isChosen) guarded.add(site);
       producers.set(site, producer);
       found.set(site, { kind: 'concurrent', detail, site, client, operation, call: site });
     },

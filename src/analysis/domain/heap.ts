@@ -9,7 +9,7 @@ export interface HeapObject {
    */
   readonly kind: 'record' | 'list' | 'map' | 'cell' | 'deferred' | 'patch';
   readonly fields: ReadonlyMap<string, Value>;
-  /** The keys of a map, by the names of its fields. They tell `47` from `'47'`. */
+  /** The keys of a map, and the computed keys of a record, by the names of their fields. They tell `47` from `'47'`. */
   readonly keys: ReadonlyMap<string, Value> | undefined;
   /** The elements of a list in order if it is exact; otherwise the values that its elements may have. */
   readonly items: readonly Value[];

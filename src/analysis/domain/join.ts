@@ -22,6 +22,7 @@ import {
   type Value,
   type Values,
 } from './values.js';
+import { commonBranches } from './recovery-branches.js';
 
 /** How many states with one key are kept apart by their constants: during a transaction or a failure, and otherwise. */
 export interface Precision {
@@ -309,6 +310,10 @@ class Join {
       state.pending = [...a.pending, ...b.pending.filter(({ promise }) => !known.has(promise))];
       this.#keep(a.pending.length, state.pending.length);
     }
+    state.recoveryBranches = this.#keep(
+      a.recoveryBranches,
+      commonBranches(a.recoveryBranches, b.recoveryBranches),
+    );
     state.last = a.last ?? b.last;
     state.marks |= b.marks;
     state.hasCaught &&= b.hasCaught;

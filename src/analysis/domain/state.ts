@@ -3,6 +3,7 @@ import type { HeapObject } from './heap.js';
 import { isActive, sessionKey, type Session } from './sessions.js';
 import type { Site } from './sites.js';
 import type { Term, Value } from './values.js';
+import { NO_BRANCHES } from './recovery-branches.js';
 
 /** An entry of the path condition. */
 export interface Fact {
@@ -41,6 +42,7 @@ export class State {
   errors: readonly ErrorRecord[] = [];
   sessions: readonly Session[] = [];
   pending: readonly Pending[] = [];
+  recoveryBranches = NO_BRANCHES;
   /** The last operation that the running function has performed or awaited. */
   last: OperationCall | undefined;
   /** The last `return` statement of the user's that the path has executed. */
@@ -70,6 +72,7 @@ export class State {
     state.errors = this.errors;
     state.sessions = this.sessions;
     state.pending = this.pending;
+    state.recoveryBranches = this.recoveryBranches;
     state.last = this.last;
     state.lastReturn = this.lastReturn;
     state.marks = this.marks;
@@ -122,6 +125,7 @@ export class State {
     const changed = this.errors.map(change);
     if (changed.some((error, index) => error !== this.errors[index]))
       this.errors = changed.filter((error) => error !== undefined);
+    if (this.errors.length === 0) this.recoveryBranches = NO_BRANCHES;
   }
 
   putError(error: ErrorRecord): void {

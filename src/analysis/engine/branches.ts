@@ -12,7 +12,7 @@ import type { Branch } from '../ir/instructions.js';
 import { isModelCode } from '../project/project.js';
 import { assume, type Split } from './conditions.js';
 import { caughtErrors, doubt, errorsWhere, hasIsolatedFailure, markBounded } from './error-flow.js';
-import type { Machine, Position } from './machine.js';
+import { isAfterFailure, type Machine, type Position } from './machine.js';
 
 const isNumeric = (test: Value): boolean =>
   hasFlag(test, Flag.Counter | Flag.Numeric) || (test.kind === 'constant' && typeof test.value === 'number');
@@ -106,6 +106,14 @@ export function branch(m: Machine, state: State, code: Branch, test: Value, posi
   const [yes, no] = assume(m, state, test, position.site);
   if (yes) m.coverage.branched(code.at, yes, true);
   if (no) m.coverage.branched(code.at, no, false);
+  if (!isOnError && isAfterFailure(m, state)) {
+    if (yes && no) {
+      m.events.tookSide(yes, test, true, code, position.site);
+      m.events.tookSide(no, test, false, code, position.site);
+    } else {
+      m.events.decided(state, [test]);
+    }
+  }
   // For a test on an error, `host.split` has already recorded the doubts.
   if (!yes || !no || isOnError) return [yes, no];
   for (const path of [yes, no]) {

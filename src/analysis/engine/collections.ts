@@ -9,7 +9,7 @@ import type { Location } from '../ir/instructions.js';
 import { isModelCode } from '../project/project.js';
 import { age, hasIsolatedFailure, markBounded, undoAging } from './error-flow.js';
 import { MAX_ROWS } from './limits.js';
-import type { Machine, Position } from './machine.js';
+import { isAfterFailure, type Machine, type Position } from './machine.js';
 import { itemShape } from './shapes.js';
 import { isSetUp } from './tables.js';
 
@@ -38,9 +38,11 @@ export interface Elements {
 /** The list of a map's or a record's `[key, value]` pairs. */
 export function entriesOf(m: Machine, state: State, { site }: Ref, object: HeapObject): HeapObject {
   const items = [...object.fields].map(([name, value]) => {
-    const key = name.startsWith('[')
-      ? m.values.term('key', rootsOf(digest(m.values, state, value)))
-      : (object.keys?.get(name) ?? m.values.constant(name));
+    const key =
+      object.keys?.get(name) ??
+      (name.startsWith('[')
+        ? m.values.term('key', rootsOf(digest(m.values, state, value)))
+        : m.values.constant(name));
     return allocate(
       m,
       state,
@@ -147,6 +149,7 @@ export function allocate(m: Machine, state: State, site: Site, object: HeapObjec
 
 export function sizeOf(m: Machine, state: State, address: Value, list: HeapObject): Value {
   const count = list.kind === 'map' ? list.fields.size : list.items.length;
+  if (count > 0 && isAfterFailure(m, state)) m.events.decided(state, [address]);
   if (list.isExact || (count === 0 && !list.isOpen)) return m.values.constant(count);
   const site = address.kind === 'object' ? address.site : undefined;
   // The size of an input list says nothing about how far the transaction has got, unlike that of a list such as `sent`, which

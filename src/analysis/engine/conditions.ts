@@ -9,12 +9,16 @@ import { isMissing, isTruthy } from './operators.js';
 /** The states in which a condition is true and false. */
 export type Split = readonly [State | undefined, State | undefined];
 
+/** Whether a value is that of a shared location which is `null` or `undefined` until it is set. If it is falsy, it has not been set. */
+const startsNullish = ({ op, args }: Term): boolean => op === 'shared' && args.length > 1;
+
 /** The truth value of a term according to the path condition, or undefined if that does not decide it. */
 function knownTruthOf({ facts }: State, term: Term): boolean | undefined {
   const [subject, expected] = term.args;
   for (const { term: known, holds } of facts) {
     if (known === term) return holds;
     if (!holds && known.op === 'nullish' && known.args[0] === term && term.taint === 0) return true;
+    if (!holds && term.op === 'nullish' && known === subject && startsNullish(known)) return true;
     if (!holds) continue;
     const isAbsent = known.op === 'nullish';
     if (term.op === 'nullish' ? known === subject : isAbsent && known.args[0] === term) return false;

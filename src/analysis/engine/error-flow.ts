@@ -184,6 +184,10 @@ export function onBackEdge(state: State, loop: Site): void {
   state.isEnteringLoop = false;
   if (state.facts.some(({ site }) => isWithin(site, loop)))
     state.facts = state.facts.filter(({ site }) => !isWithin(site, loop));
+  // A path that starts a second iteration after its error has only skipped the first, as `if (isCoolingDown()) continue` does.
+  if (state.recoveryBranches.length > 0 && state.errors.some((error) => error.loop === loop)) {
+    state.recoveryBranches = state.recoveryBranches.filter(({ kind }) => kind === 'handler');
+  }
   state.updateErrors((error) =>
     error.loop !== loop && error.faults.some(({ site }) => isWithin(site, loop)) ? { ...error, loop } : error,
   );

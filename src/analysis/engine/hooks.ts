@@ -16,24 +16,38 @@ import { awaitValue } from './promises.js';
 import { publish } from './shared-state.js';
 
 export interface Hook {
+  readonly name: string;
   readonly value: Value;
+  /** It is added in a file that ran only in the search for error handlers. */
+  readonly isRemote?: boolean;
   /** It runs before the route's handler, and not when the request ends. */
   readonly isBefore: boolean;
 }
 
 const BEFORE_HANDLER = ['onRequest', 'preParsing', 'preValidation', 'preHandler'];
-const AT_END = ['preSerialization', 'onSend', 'onResponse', 'onError', 'onTimeout', 'onRequestAbort'];
+const AT_END = [
+  'preSerialization',
+  'onSend',
+  'onResponse',
+  'onError',
+  'onTimeout',
+  'onRequestAbort',
+  'errorHandler',
+];
 
 /** The hooks from `addHook()`. Plugins inherit them, so they are assumed to apply to every route. */
 export const addedHooksOf = oncePer<Machine, [], Hook[]>(() => []);
 
-export function addHook(m: Machine, state: State, name: string | undefined, value: Value): void {
-  const isBefore = BEFORE_HANDLER.includes(name ?? '');
-  if (!isBefore && !AT_END.includes(name ?? '')) return;
-  if (isBefore) publish(m, state, [value]);
+/** Whether the running code is a file that is searched for error handlers. */
+export const isRemoteCode = (m: Machine): boolean => m.wiring?.purpose === 'error-handlers';
+
+export function addHook(m: Machine, state: State, name: string, value: Value): void {
+  const isBefore = BEFORE_HANDLER.includes(name);
+  if (!isBefore && !AT_END.includes(name)) return;
+  publish(m, state, [value]);
   const hooks = addedHooksOf(m);
-  if (!hooks.some((hook) => hook.value === value && hook.isBefore === isBefore)) {
-    hooks.push({ value, isBefore });
+  if (!hooks.some((hook) => hook.value === value && hook.name === name)) {
+    hooks.push({ name, value, isBefore, isRemote: isRemoteCode(m) });
   }
 }
 
@@ -43,7 +57,7 @@ export function hooksIn(m: Machine, state: State, options: Value): Hook[] {
     const field = state.get(options)?.fields.get(name);
     return [...reachable(m.values, state, field ? [field] : [], 'data')]
       .filter((value) => isFunction(value) || value.kind === 'term')
-      .map((value) => ({ value, isBefore: BEFORE_HANDLER.includes(name) }));
+      .map((value) => ({ name, value, isBefore: BEFORE_HANDLER.includes(name) }));
   });
 }
 

@@ -1,7 +1,7 @@
 /* Calls a function as code outside of the analysis does: with unknown arguments. */
 import { rootOf, type Site } from '../domain/sites.js';
 import { State, type Outcome } from '../domain/state.js';
-import type { Value } from '../domain/values.js';
+import { fieldNameOf, ownersOf, type Value } from '../domain/values.js';
 import { outermost, type Entry, type Machine } from './machine.js';
 import { awaitValue } from './promises.js';
 
@@ -20,6 +20,13 @@ export const isArgument = (value: Value | undefined, entry?: Site): boolean =>
   (value.op === 'arguments'
     ? !entry || (value.site !== undefined && rootOf(value.site) === rootOf(entry))
     : isArgument(value.args[0], entry));
+
+/** The fields through which a request leads to its whole application, as in `request.server.close()`. */
+const APPLICATION_FIELDS: ReadonlySet<string | undefined> = new Set(['app', 'server']);
+
+/** Whether a function is an argument of the entry point or one of its methods, as `next` and `response.send` are. */
+export const isOnRequest = (callee: Value | undefined, entry?: Site): boolean =>
+  isArgument(callee, entry) && !ownersOf(callee).some((owner) => APPLICATION_FIELDS.has(fieldNameOf(owner)));
 
 /** Calls a function with unknown arguments, and awaits its result. */
 export function invoke(

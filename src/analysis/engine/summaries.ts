@@ -23,6 +23,7 @@ import type { Outcome, State } from '../domain/state.js';
 import { union, type Closure, type Value } from '../domain/values.js';
 import { errorsWhere } from './error-flow.js';
 import type { Invocation, Machine } from './machine.js';
+import { includesBranch, withBranch } from '../domain/recovery-branches.js';
 
 /** The statuses that a call can set on an error even if it does not receive that error. */
 const INCIDENTAL = Status.Bounded | Status.Counted;
@@ -215,6 +216,9 @@ function applyExit(
       (one) => !before.pending.includes(one) || state.pending.some(({ promise }) => promise === one.promise),
     ),
   ];
+  state.recoveryBranches = after.recoveryBranches
+    .filter((branch) => !includesBranch(before.recoveryBranches, branch))
+    .reduce(withBranch, state.recoveryBranches);
   if (after.last !== before.last) state.last = after.last;
   if (after.unfinished !== before.unfinished) state.unfinished = after.unfinished;
   state.lastReturn = after.lastReturn;

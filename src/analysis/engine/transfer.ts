@@ -16,7 +16,7 @@ import { noteAlternative } from './defaults.js';
 import { errorsIn, mark, onCatch } from './error-flow.js';
 import { keysOf, nameOf } from './keys.js';
 import { endPath } from './limits.js';
-import type { Frame, Invocation, Machine, Position } from './machine.js';
+import { isAfterFailure, type Frame, type Invocation, type Machine, type Position } from './machine.js';
 import { objectOf } from './object-literals.js';
 import { assignProperty, hasProperty, load } from './objects.js';
 import { evaluate, step } from './operators.js';
@@ -46,7 +46,10 @@ function write(
     return assignCondition(m, state, value, at().site, (path, truth): undefined => {
       writeVariable(m, path, frame, variable, truth, at().site);
     });
-  if (isAssignment && !isModelCode(code.at)) mark(state, errorsIn(m, state, [value]), Status.Stored);
+  if (isAssignment && state.errors.length > 0 && !isModelCode(code.at)) {
+    mark(state, errorsIn(m, state, [value]), Status.Stored);
+    m.events.wrote(state, value);
+  }
   if (variable.isCaptured) writeVariable(m, state, frame, variable, value, at().site);
   else state.registers[variable.register] = value;
   return undefined;
@@ -142,6 +145,7 @@ function primitive(
         : undefined;
   if (known) return known;
   const value = evaluate(m, state, operator, args, site);
+  if (value.kind === 'constant' && isAfterFailure(m, state)) m.events.decided(state, args);
   const hidden =
     value.kind === 'term' && args.some(({ kind }) => kind === 'object') ? errorsIn(m, state, args) : 0;
   return hidden === 0 ? value : m.values.term('holding', [value], { taint: hidden });

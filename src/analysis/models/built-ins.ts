@@ -6,7 +6,7 @@ import { allocate, elementsOf, entriesOf, listOf } from '../engine/collections.j
 import { age, throwOwnError } from '../engine/error-flow.js';
 import { nameOf } from '../engine/keys.js';
 import { innerCall, type Invocation, type Machine, type Native } from '../engine/machine.js';
-import { store } from '../engine/objects.js';
+import { store, withOwnStores } from '../engine/objects.js';
 import { negate } from '../engine/operators.js';
 import { mayThrow } from '../engine/promises.js';
 import { forgetFields } from '../engine/skipped-effects.js';
@@ -170,7 +170,7 @@ const defineProperty: Native = (m, call) => {
 };
 
 const objectValues = ofTable((m, call, source) => {
-  const object = call.state.get(source);
+  const object = withOwnStores(call.state, source);
   return object?.kind === 'record'
     ? allocate(m, call.state, call.site, valuesOf(object))
     : uninterpreted(m, source, call, 'part', {
@@ -179,7 +179,7 @@ const objectValues = ofTable((m, call, source) => {
 });
 
 const objectEntries = ofTable((m, call, source) => {
-  const object = call.state.get(source);
+  const object = withOwnStores(call.state, source);
   return object?.kind === 'record' && source.kind === 'object'
     ? allocate(m, call.state, call.site, entriesOf(m, call.state, source, object))
     : uninterpreted(m, source, call, 'built-in', { name: 'Object.entries' });

@@ -15,6 +15,7 @@ const REGISTRATIONS: readonly (readonly [RegExp, EntryKind])[] = [
     ),
     'request',
   ],
+  [/^koa:\w*\(\)\.(?:use\(\)\.)*use$/, 'request'],
   [new RegExp(`^@nestjs/common:${VERB}$`, 'i'), 'request'],
   [/^(?:https?:createServer|http2:create(?:Secure)?Server)$/, 'bare-request'],
   [

@@ -13,6 +13,7 @@ import { forgetWrites } from '../engine/skipped-effects.js';
 import { callUnknown, isRelevant } from '../engine/unknown-calls.js';
 import { isModelCode } from '../project/project.js';
 import { majorReleaseOf } from '../project/releases.js';
+import { nextInSecondCall } from '../engine/middleware.js';
 
 /** A native that gets its first two arguments, and may give a value in place of its outcomes. */
 export const computing =
@@ -42,6 +43,7 @@ export const INTRINSICS: ReadonlyMap<string, Native> = new Map<string, Native>([
       return m.values.undefined;
     }),
   ],
+  ['middlewareNextInSecondCall', nextInSecondCall],
   // A call of unknown code with these arguments.
   ['unknown', (m, call) => callUnknown(m, m.values.term('unknown'), call, true)],
   // Whether a value comes from code that the analysis cannot see.

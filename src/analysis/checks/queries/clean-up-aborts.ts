@@ -4,7 +4,7 @@
  */
 import { profileOf } from '../../../clients/index.js';
 import { has, Status, variantsOf, type ErrorRecord } from '../../domain/errors.js';
-import type { Site } from '../../domain/sites.js';
+import { isWithin, type Site } from '../../domain/sites.js';
 import type { Exit, Machine } from '../../engine/machine.js';
 import { timeOuts } from '../../kafka/effects.js';
 import { surfacedAtExit } from './exits.js';
@@ -23,6 +23,13 @@ function needsAbort(error: ErrorRecord): boolean {
   );
 }
 
+/** Whether the abort was unguarded, so that the process exits in an outer handler with the abort's error in the place of this one. */
+function isExitDueToAbort({ state, site }: Exit, error: ErrorRecord): boolean {
+  const ofAbort = state.errors.find(({ table }) => table?.operation === 'abort')?.faults[0]?.handler;
+  const own = error.faults[0]?.handler;
+  return ofAbort !== undefined && isWithin(site, ofAbort) && !(own && isWithin(ofAbort, own));
+}
+
 export class CleanUpAborts {
   readonly #verdicts = new Map<Site, boolean>();
 
@@ -37,9 +44,10 @@ export class CleanUpAborts {
       // Once the producer is closed or replaced, it is enough that the error has reached a handler or unknown code, even if it
       // goes no further.
       const isHandled =
-        surfacedAtExit(m, exit) & error.bit
+        (exit.kind === 'exit' && !isExitDueToAbort(exit, error)) ||
+        (surfacedAtExit(m, exit) & error.bit
           ? isRecovered || needsAbort(error)
-          : isRecovered && error.sink !== undefined;
+          : isRecovered && error.sink !== undefined);
       this.#verdicts.set(error.abort, isHandled && this.#verdicts.get(error.abort) !== false);
     }
   }

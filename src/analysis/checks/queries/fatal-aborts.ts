@@ -41,7 +41,7 @@ export class FatalAborts implements Observer {
    * Whether every failure of this abort ends the program, so that a path which gets past it has a usable producer. The answer is
    * final once all entry points have run.
    */
-  has(abort: Site | undefined): boolean {
+  endsProgram(abort: Site | undefined): boolean {
     return abort !== undefined && this.#isFatal.get(abort) === true;
   }
 

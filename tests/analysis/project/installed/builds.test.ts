@@ -27,7 +27,7 @@ const APPLICATIONS: Record<string, [text: string, rules: string[]]> = {
     ['require-application-recoverable-path'],
   ],
   'late-abort.ts': [
-    withWriter('await writer.write(value);', 'await writer.discard().catch(console.error); process.exit(1);'),
+    withWriter('await writer.write(value);', 'await writer.discard(); process.exit(1);'),
     ['no-abort-after-commit'],
   ],
   'injected.ts': [

@@ -1,0 +1,27 @@
+/*
+ * All producers that one line creates are the same value to the analysis. If they are stored under keys or indices, as in
+ * `producers[partition]`, that value stands for several producers.
+ */
+import type { HeapObject } from '../../domain/heap.js';
+import { reachable } from '../../domain/reachability.js';
+import type { State } from '../../domain/state.js';
+import type { Value } from '../../domain/values.js';
+import { hasConstantKeys } from '../../engine/keys.js';
+import type { Machine } from '../../engine/machine.js';
+import { elementInstancesOf } from '../../engine/objects.js';
+
+/** The contents of an object that may each stand for several values, like the elements of a list. */
+function summarisedIn(object: HeapObject): readonly Value[] {
+  if (object.kind === 'list') return object.items;
+  const values = [...object.fields.values()];
+  const isSingleEntry = values.length === 1 && hasConstantKeys({ ...object, isOpen: false });
+  const isRecord = object.kind !== 'map' && hasConstantKeys(object);
+  return isSingleEntry || isRecord
+    ? values.filter((value, index) => values.includes(value, index + 1))
+    : values;
+}
+
+export function isOneOfSeveral(m: Machine, state: State, producer: Value): boolean {
+  const summarised = [...state.shared.values(), ...state.heap.values()].flatMap(summarisedIn);
+  return reachable(m.values, state, [...summarised, ...elementInstancesOf(m)], 'data').has(producer);
+}
