@@ -1,11 +1,12 @@
 import { createRule } from './create-rule.js';
-import { ownedProducerAdvice, restartAdvice, wordsOf } from './wording.js';
+import { ifResumable, ownedProducerAdvice, restartAdvice, wordsOf } from './wording.js';
 
 const MESSAGE_IDS = {
   reused: 'reused',
   pooled: 'pooled',
   'next-call': 'nextCall',
   'failed-abort': 'failedAbort',
+  'pending-commit': 'pendingCommit',
   factory: 'factory',
   closed: 'closed',
   reconnected: 'reconnected',
@@ -34,6 +35,11 @@ export const noDefunctProducerReuse = createRule({
     failedAbort: {
       problem: 'The next call gets this unusable producer if {{call}} fails and the abort {{at}} fails too.',
       help: 'Catch the error of the abort, so that the recovery after it runs.',
+    },
+    pendingCommit: {
+      problem:
+        'If {{call}} times out, that commit stays pending, and the producer refuses the transaction of every later call.',
+      help: 'Commit again {{ifResumable}}, with a limit. If that fails, {{recover}}, and do not resend the records.',
     },
     closed: {
       problem:
@@ -68,6 +74,7 @@ export const noDefunctProducerReuse = createRule({
     messageId: MESSAGE_IDS[finding.detail],
     about: ['application-recoverable'],
     data: {
+      ifResumable: ifResumable(finding),
       advice: finding.isInConsumer
         ? restartAdvice(finding)
         : (ownedProducerAdvice(finding) ??

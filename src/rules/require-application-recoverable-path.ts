@@ -11,14 +11,17 @@ const [CATEGORY] = SKIPPED_RECOVERY.categories;
 
 function messageIdOf(
   finding: Finding<'swallowed'>,
-): 'swallowed' | 'noDefault' | 'wrongBranch' | 'skipped' | 'reconnected' {
+): 'swallowed' | 'noDefault' | 'wrongBranch' | 'skipped' | 'otherOperation' | 'unawaited' | 'reconnected' {
   const { detail } = finding;
   switch (detail) {
     case 'untested':
       return 'swallowed';
     case 'listed':
       return routeOfUnknownErrors(finding) ?? 'swallowed';
+    case 'other-operation':
+      return 'otherOperation';
     case 'skipped':
+    case 'unawaited':
     case 'reconnected':
       return detail;
   }
@@ -71,9 +74,20 @@ export const requireApplicationRecoverablePath = createRule({
         'This handler recovers only from the errors that it recognises, so any other error from {{call}} can leave a broken producer in use.',
       help: '{{Recover}} after unknown errors too, for example in an `else` branch or as the default of a table.',
     },
+    otherOperation: {
+      problem:
+        'The producer is replaced after a failed {{recovered}} ({{place}}), but kept after an unknown error from {{call}}, which leaves it unusable too.',
+      help: '{{Recover}} after a failed {{kept}} as well; an abort is not enough.',
+    },
+    unawaited: {
+      problem:
+        'This promise is returned without `await`, so errors from {{call}} bypass the recovery in the `catch` {{at}}.',
+      help: 'Use `return await`.',
+    },
   },
   fixes: {
     makeDefault: `Use the branch for ${CATEGORY} errors as the default.{{remaining}}`,
+    addAwait: 'Add `await`.{{remaining}}',
     rethrow: 'Rethrow `{{name}}`.{{remaining}}',
     removeCatch: 'Remove the handler so that the error propagates.{{remaining}}',
     ...WHOLE_HANDLER_MESSAGES,

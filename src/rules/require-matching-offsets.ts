@@ -4,6 +4,7 @@ import { createRule } from './create-rule.js';
 const MESSAGE_IDS = {
   missing: 'missing',
   unresolved: 'unresolved',
+  behind: 'behind',
   'early-exit': 'unfinished',
   watermark: 'watermark',
 } as const;
@@ -26,6 +27,11 @@ export const requireMatchingOffsets = createRule({
       problem:
         '`uncommittedOffsets()` has only resolved offsets, so this commits none of the current batch, and a restart duplicates its output.',
       help: 'Send `String(BigInt(batch.lastOffset()) + 1n)` as the offset.',
+    },
+    behind: {
+      problem:
+        'These offsets were read from `uncommittedOffsets()` before the current record was resolved, so a restart duplicates its output.',
+      help: 'Send `String(BigInt(message.offset) + 1n)` as the offset, for the last record of this transaction.',
     },
     watermark: {
       problem:

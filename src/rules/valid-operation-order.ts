@@ -1,7 +1,7 @@
 import type { Finding } from '../analysis/result.js';
 import { breaksOnFailedSend } from '../clients/possible-clients.js';
 import { createRule } from './create-rule.js';
-import { restartAdvice } from './wording.js';
+import { ifResumable, restartAdvice } from './wording.js';
 
 const MESSAGE_IDS = {
   'not-connected': 'notConnected',
@@ -10,6 +10,7 @@ const MESSAGE_IDS = {
   'not-begun': 'notBegun',
   'no-transaction': 'noTransaction',
   'after-abort': 'afterAbort',
+  'pending-commit': 'pendingCommit',
   ended: 'ended',
   'ended-before': 'endedBefore',
 } as const;
@@ -59,6 +60,11 @@ export const validOperationOrder = createRule({
       problem: '{{method}} can run after the abort {{at}}, when no transaction is open.',
       help: '{{advice}}',
     },
+    pendingCommit: {
+      problem:
+        '{{method}} is refused after the commit {{at}} has timed out, because that commit is still pending.',
+      help: 'Commit again {{ifResumable}}, with a limit. If that fails, {{recover}}, and do not resend the records.',
+    },
     ended: {
       problem: '{{method}} is called on a transaction that ended {{at}}.',
       help: 'Call it before the transaction ends, or begin a new one.',
@@ -75,6 +81,6 @@ export const validOperationOrder = createRule({
   kinds: ['invalid-order'],
   message: (finding) => ({
     messageId: isSecondEnd(finding) ? 'endedTwice' : MESSAGE_IDS[finding.detail],
-    data: { advice: adviceAfterAbort(finding) },
+    data: { advice: adviceAfterAbort(finding), ifResumable: ifResumable(finding) },
   }),
 });

@@ -5,7 +5,7 @@ interface Details {
   resend: 'loop' | 'handler' | 'offsets' | 'commit' | 'flush' | 'race' | 'never-true';
   'abortable-test': 'own' | 'shared';
   'abort-loop': 'repeated' | 'abortable' | 'never-true';
-  swallowed: 'untested' | 'listed' | 'skipped' | 'reconnected';
+  swallowed: 'untested' | 'listed' | 'skipped' | 'other-operation' | 'unawaited' | 'reconnected';
   'abort-after-commit': 'doubt' | 'done';
   replay: 'doubt' | 'done' | 'redelivered';
   'commit-after-failed-send': 'send' | 'maybe-resent' | 'offsets';
@@ -16,6 +16,7 @@ interface Details {
     | 'pooled'
     | 'next-call'
     | 'failed-abort'
+    | 'pending-commit'
     | 'factory'
     | 'closed'
     | 'reconnected'
@@ -45,7 +46,7 @@ interface Details {
   'missing-rewind': 'next-record' | 'dead-letter';
   'early-resolve': undefined;
   'start-position': 'latest' | 'earliest';
-  'missing-offsets': 'missing' | 'unresolved';
+  'missing-offsets': 'missing' | 'unresolved' | 'behind';
   'unfinished-batch': 'early-exit' | 'watermark';
   concurrent: 'requests' | 'partitions' | 'ticks' | 'calls' | 'consumers' | 'same-id' | 'two-runners';
   'parallel-sends': undefined;
@@ -56,6 +57,7 @@ interface Details {
     | 'not-begun'
     | 'no-transaction'
     | 'after-abort'
+    | 'pending-commit'
     | 'ended'
     | 'ended-before';
   'auto-commit': 'options' | 'native' | 'settings';

@@ -14,7 +14,7 @@
  *   try { await validate(message); } catch (error) { await tx.abort(); throw error; }
  *   await tx.commit();
  */
-import { has, newStatus, Status, type ErrorRecord, type Fault } from '../domain/errors.js';
+import { has, newStatus, Status, STORED, type ErrorRecord, type Fault } from '../domain/errors.js';
 import { hasEnded, isActive } from '../domain/sessions.js';
 import { isWithin, rootOf, type Site } from '../domain/sites.js';
 import { newMark, type State } from '../domain/state.js';
@@ -101,7 +101,7 @@ export const missingRewind: Check = ({ m, report }) => {
   };
   const judge = (state: State, error: ErrorRecord): void => {
     const { abort } = error;
-    if (abort && has(error, Status.Caught) && !has(error, Status.Surfaced | Status.Stored))
+    if (abort && has(error, Status.Caught) && !has(error, Status.Surfaced | STORED))
       for (const fault of abortedFaults(state, error)) suspects.push({ fault, abort });
   };
   const isUnhandled = (fault: Fault): boolean =>

@@ -13,7 +13,7 @@
  *   await tx.sendOffsets(offsetsAt(String(BigInt(batch.lastOffset()) + 1n)));
  *   await tx.commit();
  */
-import { rootOf, type Site } from '../domain/sites.js';
+import { isWithin, rootOf, type Site } from '../domain/sites.js';
 import { newMark } from '../domain/state.js';
 import { shapeOf } from '../domain/values.js';
 import { derivesFrom, isBatchPayload, isUncommittedOffsets } from '../kafka/batches.js';
@@ -34,6 +34,8 @@ export const staleOffsets: Check = ({ m, report }) => {
   const current = new Set<Site>();
   /** The entry points that call `resolveOffset` on some path, even if too late. */
   const resolving = new Set<Site>();
+  /** The loops that commit a transaction in each iteration. */
+  const recordLoops = new Set<Site>();
   /** Whether code that was not executed may resolve the offsets. */
   const mayResolveUnseen = (site: Site): boolean =>
     !resolving.has(rootOf(site)) &&
@@ -44,6 +46,15 @@ export const staleOffsets: Check = ({ m, report }) => {
       if (method.role !== 'resolve-offset') return;
       state.marks |= RESOLVED;
       resolving.add(rootOf(site));
+    },
+    // In a loop with one transaction for each record, the offsets that an earlier iteration has read are one record behind.
+    iterated(state, _source, loop, isDone) {
+      const hasCommitted = state.sessions.some(
+        ({ phase, end }) => phase === 'committed' && end && isWithin(end, loop),
+      );
+      if (!hasCommitted || isDone) return;
+      state.marks &= ~(RESOLVED | READ_RESOLVED);
+      recordLoops.add(loop);
     },
     calledUnknown(callee, { state, args }) {
       if (args.some((arg) => isBatchPayload(shapeOf(arg)))) state.marks |= RESOLVED;
@@ -58,7 +69,11 @@ export const staleOffsets: Check = ({ m, report }) => {
     finish() {
       for (const [site, event] of stale)
         if (!current.has(site) && !mayResolveUnseen(site))
-          report({ ...about(event), kind: 'missing-offsets', detail: 'unresolved' });
+          report({
+            ...about(event),
+            kind: 'missing-offsets',
+            detail: [...recordLoops].some((loop) => isWithin(site, loop)) ? 'behind' : 'unresolved',
+          });
     },
   };
 };

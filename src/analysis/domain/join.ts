@@ -87,6 +87,8 @@ class Join {
   }
 
   #canForget(value: Value, state: State): boolean {
+    // A counter that only some errors increase may be what starts a recovery.
+    if (this.#isPrecise && hasFlag(value, Flag.Counter) && haveDisjointErrors(this.a, this.b)) return false;
     // A constant of another file may be the class of an error.
     if (this.#isPrecise)
       return isUnknown(value) && (!isImportedConstant(value) || haveSameFailures(this.a, this.b));

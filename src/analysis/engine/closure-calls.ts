@@ -129,8 +129,10 @@ function enter(m: Machine, closure: Closure, call: Invocation, unrelatedDepth: n
   if (!m.isMuted && !m.previous) m.entered.add(fn);
   m.wiring?.entered(fn);
   m.coverage.called(fn, m.isMuted);
-  if (!isModelCode(fn.at) && isModelCode(site.at) && !m.models.isMatcher(site.at))
-    markAsHandler(m, closure, call);
+  const isCalledByLibrary = !isModelCode(fn.at) && isModelCode(site.at) && !m.models.isMatcher(site.at);
+  // The entry point is imported, and this is the error callback or the override for which it runs.
+  const isSuppliedHandler = m.entry?.at === fn.at;
+  if (isCalledByLibrary || isSuppliedHandler) markAsHandler(m, closure, call);
   const run = (): Outcome[] => summarised(m, closure, call, () => execute(m, closure, call, unrelatedDepth));
   if (fn.isAsync) return runAsync(m, state, site, run);
   const outcomes = run();

@@ -11,7 +11,7 @@ import {
 } from '../domain/errors.js';
 import { reachable, taintOf, type Extent } from '../domain/reachability.js';
 import { isActive } from '../domain/sessions.js';
-import { isWithin, type Site } from '../domain/sites.js';
+import { isWithin, rootOf, type Site } from '../domain/sites.js';
 import { throwing, type Outcome, type State } from '../domain/state.js';
 import { changesWith, type Term, type Value } from '../domain/values.js';
 import type { Machine } from './machine.js';
@@ -33,6 +33,31 @@ export const caughtErrors = (state: State): number =>
 
 export function mark(state: State, taint: number, status: number): void {
   if (taint !== 0) state.updateErrors((error) => (error.bit & taint ? withStatus(error, status) : error));
+}
+
+/**
+ * An error that was only copied to a variable, as in `catch (error) { failure = error; }`, is no longer kept once that variable is
+ * dead. `live` are the live variables of the activation. The callers cannot hold an error that was raised inside it.
+ */
+export function forgetDeadAssignments(
+  m: Machine,
+  state: State,
+  live: readonly Value[],
+  activation: Site,
+): void {
+  const assigned = errorsWhere(
+    state,
+    (error) =>
+      has(error, Status.Assigned) &&
+      error.faults.every(({ site }) => site.chain.includes(activation) || rootOf(site) === activation),
+  );
+  if (assigned === 0) {
+    return;
+  }
+  const dead = assigned & ~errorsIn(m, state, [...live, ...state.heap.keys()], 'local');
+  state.updateErrors((error) =>
+    error.bit & dead ? { ...error, status: error.status & ~Status.Assigned } : error,
+  );
 }
 
 /** Records that the code at `site` discards or replaces the producer that raised these errors. */

@@ -15,6 +15,7 @@ import {
   RECEIVER,
   REST,
   type Block,
+  type Call,
   type Instruction,
   type Location,
   type Terminator,
@@ -25,13 +26,15 @@ import { isModelCode } from '../project/project.js';
 import { branch } from './branches.js';
 import { advance, allocate, listOf } from './collections.js';
 import { noteReturnedDefault } from './defaults.js';
-import { onBackEdge, onThrow } from './error-flow.js';
+import { forgetDeadAssignments, onBackEdge, onThrow } from './error-flow.js';
 import { applyContract, isUnderContract, originOf } from './imported-calls.js';
 import { MAX_STATES, noteLimit } from './limits.js';
 import type { Frame, Invocation, Machine, Position, Round } from './machine.js';
 import { noteClassification, noteResult } from './results.js';
 import { TableLoops } from './table-loops.js';
 import { transfer, valueOf } from './transfer.js';
+import { isReturnedAtOnce } from '../ir/uses.js';
+import { muted } from './invoke.js';
 
 /** In a function with more instructions, paths without an open transaction or an error are joined at once. */
 const LONG_FUNCTION = 150;
@@ -60,8 +63,12 @@ class Execution {
   }
 
   run(state: State): Outcome[] {
-    const { blocks } = this.frame.closure.fn;
     this.#waiting[0] = [state];
+    return this.#runWaiting();
+  }
+
+  #runWaiting(): Outcome[] {
+    const { blocks } = this.frame.closure.fn;
     while (this.#next < this.#waiting.length && this.m.fuel > 0) {
       const index = this.#next++;
       const states = this.#waiting[index];
@@ -82,6 +89,7 @@ class Execution {
     const roots = live.map((register) => valueOf(this.m, state, register));
     this.m.fuel -= Math.floor(state.heap.size / ENTRIES_PER_STEP);
     collectGarbage(this.m.values, state, roots, inherited, keepsCells ? site : undefined);
+    forgetDeadAssignments(this.m, state, roots, site);
   }
 
   #newSet(site: Site, live: readonly number[], [first]: readonly State[]): StateSet {
@@ -202,6 +210,7 @@ class Execution {
       for (const outcome of result) {
         if (outcome.isThrow) this.#raise(block, outcome.state, outcome.value);
         else {
+          if (code.op === 'call' && block.handler) this.#noteBypass(block, code, outcome, at().site);
           if ('to' in code) outcome.state.registers[code.to] = outcome.value;
           this.#runFrom(block, index + 1, outcome.state);
         }
@@ -209,6 +218,23 @@ class Execution {
       return;
     }
     this.#terminate(block, block.terminator, state);
+  }
+
+  /** Tells the checks if a call's rejection bypasses the `catch` around it, as in `try { return publish(); } catch { … }`. */
+  #noteBypass(block: Block, call: Call, { state, value }: Outcome, site: Site): void {
+    const { m, frame } = this;
+    const caught = block.handler?.instructions[0];
+    if (value.kind !== 'promise' || !value.isRejected || caught?.op !== 'catch' || caught.isFinally) {
+      return;
+    }
+    if (isModelCode(call.at) || !isReturnedAtOnce(call, frame.closure.fn)) {
+      return;
+    }
+    m.events.bypassed(state, site, frame.site.child(caught, caught.at), () => {
+      const awaited = new Execution(m, frame);
+      awaited.#raise(block, state.fork(), value.value);
+      return muted(m, () => awaited.#runWaiting()).map((outcome) => outcome.state);
+    });
   }
 
   #return(state: State, value: Value, site: Site): void {

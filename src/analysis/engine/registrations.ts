@@ -68,5 +68,5 @@ export function registeredBy(m: Machine, callee: Value, call: Invocation): Regis
     )
     .filter((part) => part !== handler && (isFunction(part) || part.kind === 'term'))
     .filter((part) => !hooks.some(({ value }) => value === part));
-  return { handler, registration: { kind, at: site.at, middleware, hooks, route: routeOf(m, callee, call) } };
+  return { handler, registration: { kind, site, middleware, hooks, route: routeOf(m, callee, call) } };
 }

@@ -47,7 +47,7 @@ function write(
       writeVariable(m, path, frame, variable, truth, at().site);
     });
   if (isAssignment && state.errors.length > 0 && !isModelCode(code.at)) {
-    mark(state, errorsIn(m, state, [value]), Status.Stored);
+    mark(state, errorsIn(m, state, [value]), Status.Assigned);
     m.events.wrote(state, value);
   }
   if (variable.isCaptured) writeVariable(m, state, frame, variable, value, at().site);
@@ -145,7 +145,7 @@ function primitive(
         : undefined;
   if (known) return known;
   const value = evaluate(m, state, operator, args, site);
-  if (value.kind === 'constant' && isAfterFailure(m, state)) m.events.decided(state, args);
+  if (value.kind === 'constant' && isAfterFailure(m, state)) m.events.decided(state, args, site);
   const hidden =
     value.kind === 'term' && args.some(({ kind }) => kind === 'object') ? errorsIn(m, state, args) : 0;
   return hidden === 0 ? value : m.values.term('holding', [value], { taint: hidden });
@@ -186,7 +186,7 @@ function newList(m: Machine, state: State, code: InstructionOf<'list'>, position
   });
   const parts = items.map(({ value }) => value);
   if (items.some(({ isSpread }) => isSpread) && !isModelCode(code.at))
-    mark(state, errorsIn(m, state, parts), Status.Stored);
+    mark(state, errorsIn(m, state, parts), Status.Collected);
   return allocate(m, state, position.site, listOf(m, state, items));
 }
 

@@ -58,6 +58,14 @@ export const isPassedOn = oncePer((call: Call, fn: IrFunction): boolean =>
   ),
 );
 
+/** Whether a call's result is only returned, without an `await`. */
+export const isReturnedAtOnce = oncePer(
+  (call: Call, fn: IrFunction): boolean =>
+    !call.isAwaited &&
+    !call.isDiscarded &&
+    endsOf(call, fn, ({ op }) => COPIES.has(op)).every(({ op }) => op === 'return'),
+);
+
 /** Whether a call's result is used, and only to compute the arguments of calls that pass a test. */
 export function onlyReaches(call: Call, fn: IrFunction, test: (receiver: Call) => boolean): boolean {
   const isAccepted = (code: Code): boolean => code !== call && code.op === 'call' && test(code);

@@ -118,11 +118,7 @@ export function reportFailedDelivery(
 /** The functions that a method gets become entry points, with the records or payloads that the client calls them with. */
 export function registerHandlers(m: Machine, event: ClientCall): void {
   const { client, type, method, invocation } = event;
-  const {
-    state,
-    args,
-    site: { at },
-  } = invocation;
+  const { state, args, site } = invocation;
   const [first, second] = args;
   if (method.handlers && first) {
     for (const [key, handler] of state.get(first)?.fields ?? []) {
@@ -130,13 +126,13 @@ export function registerHandlers(m: Machine, event: ClientCall): void {
       const kind = consumerKind(m, state, first, key);
       m.expose(state, m.force(state, handler), {
         kind,
-        at,
+        site,
         shapes: payload === undefined ? [] : [clientShape(client, payload)],
       });
     }
   } else if (first?.kind === 'constant' && second && first.value === typeOf(client, type).recordEvent)
-    m.expose(state, second, { kind: 'listener', at, shapes: [RECORD] });
+    m.expose(state, second, { kind: 'listener', site, shapes: [RECORD] });
   else if (method.record === 'counted' && args.length === 1 && isFunction(first))
-    m.expose(state, first, { kind: 'listener', at, shapes: [undefined, RECORD] });
+    m.expose(state, first, { kind: 'listener', site, shapes: [undefined, RECORD] });
   else if (isListening(event) && second) register(m, second, invocation, 'detached');
 }

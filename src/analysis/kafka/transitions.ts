@@ -9,6 +9,7 @@ import {
   joinPayloads,
   newError,
   Status,
+  STORED,
   withStatus,
   type ErrorRecord,
 } from '../domain/errors.js';
@@ -54,7 +55,7 @@ const isBeginRepeated = (error: ErrorRecord, site: Site, sends: ReadonlySet<Site
   (error.loop !== undefined &&
     ![...sends].some((send) => error.loop && isWithin(send, error.loop)) &&
     error.aged.every(({ op }) => op !== 'advanced')) ||
-  (!has(error, Status.Stored) &&
+  (!has(error, STORED) &&
     error.faults.some((fault) =>
       fault.site === site
         ? error.aged.length === 0

@@ -41,6 +41,8 @@ const ACTIONS: ByDetail<string | undefined> = {
     untested: SWALLOWED,
     listed: SWALLOWED,
     skipped: 'this handler keeps the producer',
+    'other-operation': 'the path does not reach this replacement of the producer',
+    unawaited: 'this handler never gets the error',
     reconnected: SWALLOWED,
   },
   'abort-after-commit': 'the abort follows the commit',
@@ -58,6 +60,7 @@ const ACTIONS: ByDetail<string | undefined> = {
     reused: 'the same producer is used again',
     pooled: 'the producer is kept for reuse',
     'next-call': 'the next call begins on the same producer',
+    'pending-commit': 'the next call begins while that commit is pending',
     'failed-abort': 'the abort fails too, so the next call begins on the same producer',
     closed: 'the next transaction begins on the closed producer',
     reconnected: 'the next transaction begins on the same producer',
@@ -185,6 +188,9 @@ function stepsOf(report: Report, error: NamedError | undefined): Step[] {
   const fault = earlier ?? report.fault;
   if (action === undefined || (!fault && detail !== 'done')) return [];
   const failure = fault ? failureSteps(fault, earlier ? undefined : error) : [];
+  if (detail === 'other-operation') return [...failure, [offender, action]];
+  if (detail === 'unawaited')
+    return [...failure.slice(0, 1), [site, 'the promise is returned without `await`'], [related, action]];
   if (kind === 'swallowed' || kind === 'missing-rewind') return withOmission(failure, report, action);
   const isLoop = isWithin(offender, site) && !offender.chain.includes(site);
   return [

@@ -8,7 +8,7 @@ import type { Check } from '../checks/check.js';
 import { userSite } from '../checks/queries/places.js';
 import type { ClientId } from '../../clients/index.js';
 import type { Doubt } from '../domain/doubts.js';
-import { has, Status, type ErrorRecord, type Fault, type MapStep } from '../domain/errors.js';
+import { has, Status, STORED, type ErrorRecord, type Fault, type MapStep } from '../domain/errors.js';
 import type { Session } from '../domain/sessions.js';
 import type { Site } from '../domain/sites.js';
 import type { State } from '../domain/state.js';
@@ -161,7 +161,7 @@ export class TimelineRecorder {
     abandoned: (state, error, errors) => {
       if (!recordedErrors({ errors }).some(({ bit }) => bit === error.bit)) return;
       this.#end(state, error, (fault, timeline) =>
-        has(error, Status.Stored) ? [['stores', handlerOf(fault)]] : dropped(error, fault, timeline),
+        has(error, STORED) ? [['stores', handlerOf(fault)]] : dropped(error, fault, timeline),
       );
     },
     exit: (exit) => {

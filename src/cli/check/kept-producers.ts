@@ -1,5 +1,5 @@
 import { lineKeyOf } from '../../analysis/results/line-key.js';
-import type { Analysis, CommitFate, ErrorOutcome, Footprint } from '../../analysis/result.js';
+import type { Analysis, CommitFate, ErrorOutcome, Finding, Footprint } from '../../analysis/result.js';
 import type { ClientId } from '../../clients/index.js';
 import { breaksOnFailedEnd } from '../../clients/possible-clients.js';
 import { shortCode } from '../terminal/short-code.js';
@@ -23,6 +23,13 @@ export interface KeptProducer {
   readonly client: ClientId;
   readonly isInjected: boolean;
 }
+
+/** The reports of `require-application-recoverable-path` that already say that the producer is kept. */
+const SKIPPED_RECOVERIES: ReadonlySet<Finding['detail']> = new Set([
+  'skipped',
+  'other-operation',
+  'unawaited',
+]);
 
 /** A producer that survives some failed commits may rightly be kept after those, by code that recovers from the others. */
 function keepsBrokenProducer(
@@ -48,7 +55,7 @@ export function keptProducersIn(source: SourceFile, analysis: Analysis): KeptPro
   );
   if (
     own.length === 0 ||
-    analysis.findings.some(({ kind, detail }) => kind === 'defunct-reuse' || detail === 'skipped')
+    analysis.findings.some(({ kind, detail }) => kind === 'defunct-reuse' || SKIPPED_RECOVERIES.has(detail))
   )
     return [];
 

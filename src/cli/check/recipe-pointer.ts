@@ -19,7 +19,14 @@ const DESCRIPTIONS: Readonly<Record<RecipeName | 'page', string>> = {
 const RECIPES: ByDetail<RecipeName | undefined> = {
   resend: 'retry',
   'abort-loop': 'publisher',
-  swallowed: 'publisher',
+  swallowed: {
+    untested: 'publisher',
+    listed: 'publisher',
+    skipped: 'publisher',
+    'other-operation': 'publisher',
+    reconnected: 'publisher',
+    unawaited: undefined,
+  },
   'abort-after-commit': { doubt: 'publisher', done: undefined },
   replay: { doubt: 'retry', redelivered: 'retry', done: undefined },
   'futile-retry': 'retry',
@@ -28,6 +35,7 @@ const RECIPES: ByDetail<RecipeName | undefined> = {
     pooled: 'publisher',
     'next-call': 'publisher',
     'failed-abort': 'publisher',
+    'pending-commit': 'publisher',
     closed: 'publisher',
     reconnected: 'publisher',
     stale: 'publisher',

@@ -7,20 +7,35 @@ import { endingWith, rethrown } from '../editing/rethrow.js';
 import { defaultRecovery } from '../repairs/default-recovery.js';
 import { errorToCallback } from '../repairs/error-to-callback.js';
 import { wholeHandler, type WholeHandlerIds } from './no-abort-after-commit/whole-handler.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
+import { RUNS_RECOVERY } from '../applicability.js';
+import { inserted } from '../editing/change.js';
 
-type MessageIds = 'rethrow' | 'removeCatch' | 'makeDefault' | 'exitCode' | 'callBack' | WholeHandlerIds;
+type MessageIds =
+  'addAwait' | 'rethrow' | 'removeCatch' | 'makeDefault' | 'exitCode' | 'callBack' | WholeHandlerIds;
 
 /** Runs the handler's recovery for an error that it swallows, or surfaces the error by a throw, a callback or the exit code. */
 export function surfaced(context: FixContext): Candidate<MessageIds>[] {
   const { node, detail, error } = context.finding;
   // A rethrow would remove the report, and the next call would still connect the broken producer.
-  if (detail === 'reconnected') return [];
+  if (detail === 'reconnected' || detail === 'other-operation') return [];
+  if (detail === 'unawaited') return withAwait(node);
   // The default branch keeps its own statements, so it would both release and destroy a pool's producer.
   const isPooled = context.analysis.allFindings.some((one) => one.detail === 'pooled' && one.error === error);
   const defaults = isPooled ? [] : named('makeDefault', defaultRecovery(context));
   if (detail === 'skipped') return defaults;
   const others = isFunction(node) ? fromFunction(context, node) : rethrown(context, node);
   return [...wholeHandler(context), ...defaults, ...others];
+}
+
+/** Awaits the promise that a `try` returns, so that its `catch` gets the error. */
+function withAwait(call: TSESTree.Node): Candidate<MessageIds>[] {
+  if (call.parent?.type !== T.ReturnStatement || !enclosingFunction(call)?.async) {
+    return [];
+  }
+  return [
+    { change: [inserted(call.range[0], 'await ')], messageId: 'addAwait', applicability: RUNS_RECOVERY },
+  ];
 }
 
 function fromFunction(context: FixContext, fn: FunctionNode): Candidate<MessageIds>[] {

@@ -228,6 +228,12 @@ export class NextUses {
     return fault.mask & ~variantsWhere(uses, isDueToFailure) ? 'no' : 'yes';
   }
 
+  /** Whether the call after an error is seen to close its producer or to get another one. */
+  isReplacedInNextCall(error: ErrorRecord, { site }: Fault): boolean {
+    const uses = this.#byOperation.get(site) ?? [];
+    return uses.some((use) => use.error === error && use.time === 'next-call' && use.kind === 'recovers');
+  }
+
   /** Whether some path recovers from each variant of a fault, without waiting for a limit. */
   hasRecoveryFor({ site, mask }: Fault): boolean {
     return !(mask & ~variantsWhere(this.#byOperation.get(site) ?? [], isRecoveryInTime));

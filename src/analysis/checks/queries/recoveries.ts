@@ -19,6 +19,7 @@ import { STOPPED } from '../../engine/second-call.js';
 import { unknownVariants } from '../../kafka/effects.js';
 import type { Observer } from '../../kafka/events.js';
 import { recoveryOf } from './exits.js';
+import { isModelCode } from '../../project/project.js';
 
 export interface Recovery {
   readonly handler: Site;
@@ -41,6 +42,20 @@ export interface Recovered {
   readonly incidental: Set<string>;
 }
 
+/** A handler that replaces the producer after a failure in a transaction. That shows that the recovery is its function's job. */
+export interface Owner {
+  readonly handler: Site;
+  /** Where the replacement starts. */
+  readonly site: Site;
+  readonly fault: Fault;
+  /** It throws after the replacement, and so expects to be called again after a throw. */
+  throws: boolean;
+}
+
+/** Whether an error is that of a send, a commit or an abort. */
+export const isInTransaction = ({ table }: ErrorRecord): boolean =>
+  table !== undefined && ['send', 'sendOffsets', 'commit', 'abort'].includes(table.operation);
+
 /** The error of a path on which one operation has failed, other than an abort, and nothing else has. */
 export function soleError({ errors }: State): ErrorRecord | undefined {
   const error = errors.length === 1 ? errors[0] : undefined;
@@ -54,6 +69,30 @@ export class Recoveries {
    * when they fail.
    */
   readonly probingAborts = new Set<Site | undefined>();
+
+  /** The owner of each transaction's recovery, by its begin. */
+  readonly owners = new Map<Site | undefined, Owner>();
+
+  /** Of several handlers, one that holds the replacement itself is preferred. */
+  #addOwner(error: ErrorRecord, fault: Fault, site: Site): void {
+    const { begin, handler } = fault;
+    const known = this.owners.get(begin);
+    if (!begin || !handler || isModelCode(handler.at) || !isInTransaction(error)) {
+      return;
+    }
+    if (!known || (!isWithin(known.site, known.handler) && isWithin(site, handler))) {
+      this.owners.set(begin, { handler, site, fault, throws: known?.throws ?? false });
+    }
+  }
+
+  #noteThrow({ faults }: ErrorRecord): void {
+    for (const { begin } of faults) {
+      const owner = this.owners.get(begin);
+      if (owner) {
+        owner.throws = true;
+      }
+    }
+  }
 
   #of({ site }: Fault): Recovered {
     const known = this.byOperation.get(site) ?? { bySite: new Map(), replaced: 0n, incidental: new Set() };
@@ -91,6 +130,10 @@ export class Recoveries {
   readonly observer = {
     replacing: (state, site) => {
       this.#start(state, site);
+      const last = state.errors.findLast((error) => error.table && has(error, Status.Caught));
+      if (last?.faults[0] && !has(last, Status.Replaced)) {
+        this.#addOwner(last, last.faults[0], site);
+      }
       const [first, second] = state.errors;
       if (!first?.abort || !first.table || second?.table?.operation !== 'abort') return;
       if (
@@ -105,6 +148,9 @@ export class Recoveries {
       if (operation === 'begin' && error && has(error, Status.Replaced)) this.#complete(error, true);
     },
     exit: ({ state, kind, site }) => {
+      const [first] = state.errors;
+      if (first && kind === 'throw' && has(first, Status.Replaced) && !has(first, Status.Caught))
+        this.#noteThrow(first);
       const error = soleError(state);
       if (!error) return;
       if (kind === 'exit') this.#start(state, site);
@@ -117,14 +163,15 @@ export class Recoveries {
     },
   } satisfies Observer;
 
-  /** Records a delayed recovery: the handler only set a flag, and the next call of the entry point created a new producer. */
-  addDeferred(error: ErrorRecord): void {
-    for (const fault of error.faults) {
-      this.#of(fault).replaced |= fault.mask;
-      this.addReactions(
-        fault,
-        fault.reactions.filter(({ kind }) => kind === 'store'),
-      );
+  /** Records a delayed recovery: the handler only left a record, such as a flag, and the next call of the entry point created a new producer. */
+  addDeferred(fault: Fault): void {
+    const stores = fault.reactions.filter(({ kind }) => kind === 'store');
+    const choice = fault.choices.at(-1);
+    this.#of(fault).replaced |= fault.mask;
+    this.addReactions(fault, stores);
+    // A counter or a time is no reaction, so the test that leads to it stands for the recovery.
+    if (stores.length === 0 && choice) {
+      this.#add(fault, choice.site, choice.handler);
     }
   }
 

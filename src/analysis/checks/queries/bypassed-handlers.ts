@@ -1,0 +1,49 @@
+/*
+ * Finds the handlers that would recover, but never get the error, because their `try` returns a promise without `await`:
+ *
+ *   try { return transact(record); } catch (error) { await renew(); throw error; }
+ */
+import { has, Status, type ErrorRecord } from '../../domain/errors.js';
+import type { Site } from '../../domain/sites.js';
+import type { State } from '../../domain/state.js';
+import type { Machine } from '../../engine/machine.js';
+import { STOPPED } from '../../engine/second-call.js';
+import { unusableVariants } from '../../kafka/effects.js';
+import type { Observer } from '../../kafka/events.js';
+import { isInTransaction, soleError } from './recoveries.js';
+
+export interface Bypass {
+  /** The call whose promise is returned. */
+  readonly call: Site;
+  readonly handler: Site;
+}
+
+/** The variants of an error after which a handler ends with the producer kept. A path that exits has no state. */
+function keptVariantsIn(states: readonly State[], { bit, producer }: ErrorRecord): bigint {
+  return states
+    .filter((state) => !(state.marks & STOPPED) && !state.sessionOf(producer)?.isClosed)
+    .flatMap(({ errors }) => errors.filter((error) => error.bit === bit && !has(error, Status.Recovered)))
+    .flatMap(({ faults }) => faults)
+    .reduce((variants, { mask }) => variants | mask, 0n);
+}
+
+export class BypassedHandlers {
+  /** For each failed operation, the recovering handler that its error bypasses. Undefined if the handler does not recover. */
+  readonly byOperation = new Map<Site, Bypass | undefined>();
+
+  constructor(private readonly m: Machine) {}
+
+  readonly bypassed: Required<Observer>['bypassed'] = (state, call, handler, runHandler) => {
+    const error = soleError(state);
+    if (!error?.table || !isInTransaction(error) || has(error, Status.Recovered)) {
+      return;
+    }
+    const faults = error.faults.filter(({ site }) => !this.byOperation.has(site));
+    const kept = faults.length > 0 ? keptVariantsIn(runHandler(), error) : 0n;
+    for (const { site, mask } of faults) {
+      // Without fuel, the paths of the handler end as if they had exited.
+      const recovers = this.m.fuel > 0 && (mask & unusableVariants(error.table) & ~kept) !== 0n;
+      this.byOperation.set(site, recovers ? { call, handler } : undefined);
+    }
+  };
+}

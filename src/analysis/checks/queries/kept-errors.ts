@@ -1,0 +1,105 @@
+/* Collects the errors after which some path keeps the producer, and tells whether another transaction is seen to begin on it. */
+import { has, Status, type ErrorRecord } from '../../domain/errors.js';
+import { contentsOf } from '../../domain/heap.js';
+import { rootOf } from '../../domain/sites.js';
+import type { State } from '../../domain/state.js';
+import type { Value } from '../../domain/values.js';
+import { traitsOf } from '../../engine/entry-kinds.js';
+import { isArgument } from '../../engine/invoke.js';
+import type { Exit, Machine } from '../../engine/machine.js';
+import { STOPPED } from '../../engine/second-call.js';
+import type { Observer } from '../../kafka/events.js';
+import { isOnProducer } from '../../kafka/transitions.js';
+import { outliving } from './exits.js';
+import { Pools } from './pools.js';
+import { soleError } from './recoveries.js';
+
+export interface Kept {
+  readonly error: ErrorRecord;
+  /** Another transaction is seen to begin on the producer, or it goes back into a pool. */
+  readonly isReused: boolean;
+  /** The entry point throws, so that an unknown caller may exit. */
+  readonly isThrown: boolean;
+}
+
+const isKeptByHandler = (error: ErrorRecord): boolean =>
+  has(error, Status.Caught) && !has(error, Status.Recovered);
+
+const isInMap = ({ heap }: State, producer: Value): boolean =>
+  [...heap.values()].some((object) => object.kind === 'map' && contentsOf(object).includes(producer));
+
+/**
+ * Whether the program may continue after this exit with the same producer. A producer that was passed as an argument is the
+ * caller's responsibility, and does not count.
+ */
+function keepsProducer(m: Machine, exit: Exit, { producer, table }: ErrorRecord): boolean {
+  const { kind, entry, state, site } = exit;
+  const { isDetached, repeats } = traitsOf(entry);
+  if (kind === 'exit' || kind === 'side' || entry.kind === 'module' || state.marks & STOPPED) return false;
+  if ((kind === 'throw' && (isDetached ?? repeats === 'after-return')) || isArgument(producer, site))
+    return false;
+  const made = producer.kind === 'term' ? producer.site : undefined;
+  if (!made || rootOf(made) !== rootOf(site)) return true;
+  // A function that creates its producer creates another one on its next call, unless it looks in a cache first.
+  const mayBeFoundAgain = repeats !== undefined || table?.operation === 'init' || isInMap(state, producer);
+  return mayBeFoundAgain && outliving(m, exit).has(producer);
+}
+
+export class KeptErrors {
+  readonly #kept = new Map<ErrorRecord, Kept>();
+  readonly #pools: Pools;
+  /** The collection to which each error's producer was added. */
+  readonly #collections = new Map<ErrorRecord, Value>();
+
+  constructor(private readonly m: Machine) {
+    this.#pools = new Pools(m);
+  }
+
+  #noteReuse(error: ErrorRecord): void {
+    this.#kept.set(error, { error, isReused: true, isThrown: false });
+  }
+
+  readonly observer = {
+    operation: ({ operation, runner, state, producer }) => {
+      const error = operation === 'begin' && !runner ? soleError(state) : undefined;
+      if (error && isKeptByHandler(error) && isOnProducer(error, producer)) {
+        this.#noteReuse(error);
+      }
+    },
+    retained: (state, value, target, site) => {
+      const [error] = this.#pools.add(state, value, target, site);
+      if (error && error === soleError(state) && isKeptByHandler(error)) {
+        this.#collections.set(error, target);
+      }
+    },
+    exit: (exit) => {
+      const error = soleError(exit.state);
+      if (!error || has(error, Status.Recovered) || this.#kept.has(error) || exit.entry.isInTransaction) {
+        return;
+      }
+      if (keepsProducer(this.m, exit, error)) {
+        this.#kept.set(error, { error, isReused: false, isThrown: exit.kind === 'throw' });
+      }
+    },
+    nextCall: ({ operation, producer, runner }, errors) => {
+      if (operation !== 'begin' || runner || traitsOf(this.m.entry).passesErrorsOn) {
+        return;
+      }
+      for (const error of errors) {
+        if (this.#kept.has(error) && error.producer === producer) {
+          this.#noteReuse(error);
+        }
+      }
+    },
+  } satisfies Observer;
+
+  /** Call it once all entry points have run. */
+  all(): Kept[] {
+    for (const [error, collection] of this.#collections) {
+      if (this.#pools.has(collection)) {
+        this.#noteReuse(error);
+      }
+    }
+    return [...this.#kept.values()];
+  }
+}
