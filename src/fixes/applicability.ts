@@ -102,6 +102,10 @@ export const MAY_RESUME = of(
   'Check that the producer is replaced after a failed abort, which the retry could sometimes have repaired.',
 );
 export const MAY_BE_WRAPPED = of('partial', 'Check that no wrapper around the producer changes its errors.');
+export const OTHER_ERRORS = of(
+  'partial',
+  'The handler also gets the errors of other calls: check that none of them needs this branch.',
+);
 export const ANY_CODE = of(
   'partial',
   'Platformatic passes on any error code from the broker, so check that you do not rely on this branch.',

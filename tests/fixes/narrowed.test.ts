@@ -73,6 +73,23 @@ export const save = (record, isPreview) => attempt(record, isPreview).catch(() =
     expect(offerOf(code, /around-abort/)?.summary).toBe('autofix');
   });
 
+  it('is removed only by an editor fix if unknown code may send before the deliberate abort', () => {
+    const code = `export async function rehearse(producer, work) {
+      await producer.beginTransaction();
+      try {
+        await work(producer);
+        await producer.abortTransaction();
+      } catch (error) {
+        if (error.name === 'TransactionAbortableException') await producer.abortTransaction();
+        throw error;
+      }
+    }`;
+
+    expect(offerOf(code, /around-abort/)?.summary).toBe(
+      'partial: Remove the check and its branch. The handler also gets the errors of other calls: check that none of them needs this branch.',
+    );
+  });
+
   it('is not removed by an autofix together with a resend, if nothing else aborts', () => {
     const code = program(
       'try { await tx.send(record); await tx.commit(); }',

@@ -4,9 +4,12 @@ import { calledMethod } from '../../support/syntax/static-name.js';
 import { isParameter } from '../../support/syntax/variables.js';
 import { unwrapped } from '../../support/syntax/unwrapped.js';
 import { nodesIn } from '../../support/syntax/walk.js';
-import { ANY_CODE, MAY_BE_WRAPPED, SAFE, type Applicability } from '../applicability.js';
+import { ANY_CODE, MAY_BE_WRAPPED, OTHER_ERRORS, SAFE, type Applicability } from '../applicability.js';
 import type { FixContext } from '../candidate.js';
 import { isSameCode } from '../editing/statements.js';
+import { isHandler } from '../../support/syntax/node-kinds.js';
+import { awaitsUnknownCode } from './failures.js';
+import { attemptOf } from './handlers.js';
 
 /** The fields of a Platformatic error that depend on the code which the broker has sent. */
 const BROKER_FIELDS: ReadonlySet<string> = new Set(['apiId', 'apiCode', 'errorCode', 'message']);
@@ -40,5 +43,10 @@ function acceptsOtherProducer({ analysis, finding, sourceCode }: FixContext): bo
 /** The tier of a fix that relies on a test being never true. */
 export function safetyOfDeadBranch(context: FixContext): Applicability {
   if (testsUnexpectedCode(context)) return ANY_CODE;
-  return context.finding.mayBeWrapped || acceptsOtherProducer(context) ? MAY_BE_WRAPPED : SAFE;
+  const { handler, mayBeWrapped } = context.finding;
+  if (mayBeWrapped || acceptsOtherProducer(context)) {
+    return MAY_BE_WRAPPED;
+  }
+  // Unknown code may use the producer too, as in `await work(producer)`, and throw what the test looks for.
+  return isHandler(handler) && awaitsUnknownCode(context, attemptOf(handler)) ? OTHER_ERRORS : SAFE;
 }

@@ -6,7 +6,7 @@ import { contains, enclosingCatch, enclosingFunction } from '../../support/synta
 import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
 import { calledMethod, lastNameOf } from '../../support/syntax/static-name.js';
 import { unwrapped, wrapped } from '../../support/syntax/unwrapped.js';
-import { isCalled } from '../../support/syntax/usage.js';
+import { isAwaited, isCalled } from '../../support/syntax/usage.js';
 import {
   globalPathOf,
   initialiserOf,
@@ -100,6 +100,15 @@ export const hasOtherFailures = (context: FixContext, code: TSESTree.Node): bool
     node.type === T.ThrowStatement
       ? !contains(root, enclosingCatch(node) ?? context.sourceCode.ast)
       : !requiredBy(context, node).every((one) => isPresent(context, one)),
+  );
+
+/** Whether code awaits a call that the analysis does not follow, such as a callback or a database query. */
+export const awaitsUnknownCode = (context: FixContext, code: TSESTree.Node): boolean =>
+  reaches(
+    context,
+    code,
+    (node) =>
+      isAwaited(node) && context.analysis.operationsAt(node).size === 0 && mayDo(context, node, 'unknown'),
   );
 
 /** Whether only the client's calls can throw into a handler. Any other call can, even one that is known to compute or to log. */

@@ -2,7 +2,6 @@ import { enclosingTry } from '../../support/syntax/enclosing.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
 import { exitsOf } from '../../support/syntax/exits.js';
 import { isLoop, type Handler } from '../../support/syntax/node-kinds.js';
-import { isAwaited } from '../../support/syntax/usage.js';
 import { usesOf } from '../../support/syntax/variables.js';
 import {
   KEEPS_COMMENT,
@@ -17,13 +16,13 @@ import type { FixContext, Source, Unnamed } from '../candidate.js';
 import { nodesTouchedBy, statementsDeletedBy } from '../editing/affected.js';
 import { ChangedText, isKept, type Change } from '../editing/change.js';
 import { enclosingStatement, siblingsAfter } from '../editing/statements.js';
-import { reaches } from '../calls.js';
-import { doesOnly, mayDo } from '../effects.js';
+import { doesOnly } from '../effects.js';
 import { orphansComment } from '../preconditions/comments.js';
 import { announcesRetry, PROSE } from '../preconditions/prose.js';
 import { simplified } from '../simplifier/simplified.js';
 import { fatesIn } from '../verification/recovery.js';
 import { safetyOfEntering } from './attempt-count.js';
+import { awaitsUnknownCode } from '../preconditions/failures.js';
 
 /** An edit that follows from the path of a finding, before it is simplified. */
 export interface Repair extends Unnamed {
@@ -99,12 +98,10 @@ export const canForce = (context: FixContext, test: TSESTree.Node): boolean =>
 /** Lowers the tier if the attempt also awaits other work, such as a database call, which would lose its retry too. */
 export function safetyOfSingleAttempt(context: FixContext, attempt: TSESTree.Node): Applicability {
   const { analysis, finding } = context;
-  const awaitsOtherWork = reaches(
-    context,
-    attempt,
-    (node) => isAwaited(node) && analysis.operationsAt(node).size === 0 && mayDo(context, node, 'unknown'),
-  );
-  return !awaitsOtherWork ? SAFE : fatesIn(analysis, finding.call).includes('exits') ? STOPS : OTHER_WORK;
+  if (!awaitsUnknownCode(context, attempt)) {
+    return SAFE;
+  }
+  return fatesIn(analysis, finding.call).includes('exits') ? STOPS : OTHER_WORK;
 }
 
 /** For a retry whose handler never throws, the place from which errors will now propagate. Undefined if it can throw already. */
