@@ -129,6 +129,7 @@ const NEVER_ANSWERED: readonly RowId[] = [
   'FencedInstanceIdException',
   'UnknownMemberIdException',
   'IllegalGenerationException',
+  'GroupIdNotFoundException',
   'FencedMemberEpochException',
   'StaleMemberEpochException',
   'UnknownTopicIdException',
