@@ -228,6 +228,16 @@ describe('another preset', () => {
       { [CONFIG]: config('recommended') },
       ['--preset', 'recommended'],
     ],
+    [
+      'an .eslintrc in YAML has the same preset',
+      { '.eslintrc.yml': 'extends:\n  - plugin:kafka-transactions/strict-legacy # was recommended-legacy' },
+      [],
+    ],
+    [
+      'only a string looks like an import of another configuration',
+      { [CONFIG]: config('strict', `{ name: "copied from './base'" }`) },
+      [],
+    ],
     ['the run is given the settings', { [CONFIG]: config('strict', WRAPPER) }, ['--settings', '{}']],
     ['the file is named', { [CONFIG]: config('recommended') }, ['--suppressions-location', FILE]],
     [
