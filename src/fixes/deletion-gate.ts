@@ -6,7 +6,7 @@
  */
 import { contains } from '../support/syntax/enclosing.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../support/syntax/estree.js';
-import { isFunction } from '../support/syntax/node-kinds.js';
+import { hasType, TYPE_DECLARATIONS, isFunction } from '../support/syntax/node-kinds.js';
 import { calledMethod } from '../support/syntax/static-name.js';
 import { assigneeOf, isMutated, isWritten } from '../support/syntax/usage.js';
 import { variableOf } from '../support/syntax/variables.js';
@@ -22,8 +22,35 @@ import { loadedModuleOf, isPureModule } from './preconditions/modules.js';
 const ALLOWED_TEXT = /^;*(?:default|throw[\w$]+)?;*$/;
 
 /** Syntax that may lose its own keywords and brackets while some of its parts stay, as a `try` does around a send. */
-const CONTROL_FLOW =
-  /^(?:(?:Block|If|Try|Switch|For|ForOf|While|DoWhile)Statement|CatchClause|SwitchCase|(?:Logical|Conditional)Expression)$/;
+const CONTROL_FLOW = [
+  T.BlockStatement,
+  T.IfStatement,
+  T.TryStatement,
+  T.SwitchStatement,
+  T.ForStatement,
+  T.ForOfStatement,
+  T.WhileStatement,
+  T.DoWhileStatement,
+  T.CatchClause,
+  T.SwitchCase,
+  T.LogicalExpression,
+  T.ConditionalExpression,
+];
+
+const IMPORT_SYNTAX = [
+  T.ImportDeclaration,
+  T.ImportSpecifier,
+  T.ImportDefaultSpecifier,
+  T.ImportNamespaceSpecifier,
+  T.ImportAttribute,
+];
+
+const CLASS_MEMBERS = [
+  T.MethodDefinition,
+  T.PropertyDefinition,
+  T.TSAbstractMethodDefinition,
+  T.TSAbstractPropertyDefinition,
+];
 
 /** @param deadCode - The branch that cannot run, if the change removes one. */
 export function isSafeDeletion(
@@ -47,9 +74,10 @@ export function isSafeDeletion(
     if (deadCode.some((branch) => contains(branch, node))) return true;
     const loaded = loadedModuleOf(sourceCode, node);
     if (loaded !== undefined) return isPureModule(context, loaded);
-    if (node.type.startsWith('Import')) return node.type !== T.ImportExpression;
+    if (hasType(node, IMPORT_SYNTAX)) return true;
+    if (node.type === T.ImportExpression) return false;
     // Types, enums and class members are not on the list.
-    if (/^TS\w+Declaration$|Definition$/.test(node.type)) return false;
+    if (hasType(node, TYPE_DECLARATIONS) || hasType(node, CLASS_MEMBERS)) return false;
     if (deadCode.some((branch) => contains(node, branch)))
       return childrenOf(node, sourceCode.visitorKeys).every(mayDelete);
     const changed = nodesIn(sourceCode, node).filter(
@@ -74,7 +102,7 @@ export function isSafeDeletion(
     // Other nodes may lose only punctuation. In particular no function is inlined, which would change what `await`, `return` and
     // `this` mean.
     return (
-      CONTROL_FLOW.test(node.type) ||
+      hasType(node, CONTROL_FLOW) ||
       isCatchCall ||
       isImport ||
       lost.every(({ value }) => /^[,;()]$/.test(value))

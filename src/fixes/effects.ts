@@ -6,7 +6,7 @@ import { contains, enclosingFunction } from '../support/syntax/enclosing.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../support/syntax/estree.js';
 import { isProcessExit } from '../support/syntax/exits.js';
 import { importedFrom } from '../support/syntax/imported-from.js';
-import { isFunction, isLoop } from '../support/syntax/node-kinds.js';
+import { hasType, TYPESCRIPT_SYNTAX, isFunction, isLoop } from '../support/syntax/node-kinds.js';
 import { parametersOf } from '../support/syntax/parameters.js';
 import { discardOf, rejectionHandlerOf } from '../support/syntax/promise-chain.js';
 import { calledMethod, lastNameOf } from '../support/syntax/static-name.js';
@@ -42,8 +42,44 @@ export type Effect =
 export const PASSIVE: readonly Effect[] = ['log', 'record', 'compute', 'sleep'];
 
 /** Syntax that has no effect of its own. */
-const INERT_SYNTAX =
-  /^(?:(?:Private)?Identifier|Literal|Template(?:Literal|Element)|Property|SwitchCase|CatchClause|VariableDeclarator|(?:Spread|Rest)Element|(?:Array|Assignment|Object)Pattern|(?:Array|Binary|Chain|Conditional|Logical|Member|Object|Sequence|This|Unary)Expression|(?:Block|Break|Continue|Empty|Expression|If|Labeled|Return|Switch|Throw|Try)Statement|TS\w+)$/;
+const INERT_SYNTAX: ReadonlySet<T> = new Set([
+  T.Identifier,
+  T.PrivateIdentifier,
+  T.Literal,
+  T.TemplateLiteral,
+  T.TemplateElement,
+  T.Property,
+  T.SwitchCase,
+  T.CatchClause,
+  T.VariableDeclarator,
+  T.SpreadElement,
+  T.RestElement,
+  T.ArrayPattern,
+  T.AssignmentPattern,
+  T.ObjectPattern,
+  T.ArrayExpression,
+  T.BinaryExpression,
+  T.ChainExpression,
+  T.ConditionalExpression,
+  T.LogicalExpression,
+  T.MemberExpression,
+  T.ObjectExpression,
+  T.SequenceExpression,
+  T.ThisExpression,
+  T.UnaryExpression,
+  T.BlockStatement,
+  T.BreakStatement,
+  T.ContinueStatement,
+  T.EmptyStatement,
+  T.ExpressionStatement,
+  T.IfStatement,
+  T.LabeledStatement,
+  T.ReturnStatement,
+  T.SwitchStatement,
+  T.ThrowStatement,
+  T.TryStatement,
+  ...TYPESCRIPT_SYNTAX,
+]);
 
 /** Built-ins that only compute. `JSON.parse` is not among them, because it throws on bad input. */
 const PURE_GLOBALS =
@@ -155,7 +191,7 @@ export function effectsOf(
         return global === 'Promise' || node.parent.type === T.ThrowStatement ? ['compute'] : ['unknown'];
       }
       default:
-        return INERT_SYNTAX.test(node.type) ? [] : ['unknown'];
+        return INERT_SYNTAX.has(node.type) ? [] : ['unknown'];
     }
   }
 
@@ -194,7 +230,7 @@ export function effectsOf(
     if (node.type === T.LogicalExpression)
       return [node.left, node.right].every((one) => isBuiltInValue(one, frame));
     if (node.type === T.MemberExpression) return isCaughtError(node.object, frame);
-    return node.type.endsWith('Literal') || node.type === T.ArrayExpression || isCaughtError(node, frame);
+    return hasType(node, [T.Literal, T.TemplateLiteral, T.ArrayExpression]) || isCaughtError(node, frame);
   }
 
   enter({ source, node: code });

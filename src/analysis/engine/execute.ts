@@ -35,6 +35,7 @@ import { TableLoops } from './table-loops.js';
 import { transfer, valueOf } from './transfer.js';
 import { isReturnedAtOnce } from '../ir/uses.js';
 import { muted } from './invoke.js';
+import { appendTo } from '../../support/multimap.js';
 
 /** In a function with more instructions, paths without an open transaction or an error are joined at once. */
 const LONG_FUNCTION = 150;
@@ -106,7 +107,7 @@ class Execution {
     const byRound = new Map<string, State[]>();
     for (const state of states) {
       const key = this.#tables?.keyAt(block, state) ?? String(block.index);
-      if (!byRound.get(key)?.push(state)) byRound.set(key, [state]);
+      appendTo(byRound, key, state);
     }
     return [...byRound].flatMap(([key, group]) => this.#join(block, group, key));
   }

@@ -12,6 +12,7 @@ import type { Machine } from './machine.js';
 import { equals, isMissing } from './operators.js';
 import { asErrorClass } from './results.js';
 import { noteRows } from './tables.js';
+import { appendTo } from '../../support/multimap.js';
 
 export interface Row {
   /** Whether the error selects this row. */
@@ -118,7 +119,7 @@ export function lookUpByError(
   const byValue = new Map<Value, Row[]>();
   let taint = 0;
   for (const row of rows) {
-    if (!byValue.get(row.value)?.push(row)) byValue.set(row.value, [row]);
+    appendTo(byValue, row.value, row);
     taint |= row.test.taint;
   }
   noteRows(m, [...byValue.keys()]);

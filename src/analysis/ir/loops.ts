@@ -41,7 +41,9 @@ export function lowerLoop(b: Builder, node: LoopNode, labels: readonly string[])
     b.enter(header);
     lowerNext(b, node, iterator, done);
   } else {
-    if (node.type === T.ForStatement && node.init) b.module.lowerStatements(b, [node.init]);
+    const init = node.type === T.ForStatement ? node.init : null;
+    if (init?.type === T.VariableDeclaration) b.module.lowerStatements(b, [init]);
+    else if (init) b.expression(init);
     b.enter(header);
     if (node.type !== T.DoWhileStatement) lowerTest(b, node.test, done);
   }

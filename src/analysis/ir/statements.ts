@@ -176,10 +176,9 @@ function lowerStatement(b: Builder, statement: TSESTree.Node, labels: readonly s
     case T.FunctionDeclaration:
       break;
     default:
-      // What remains is the expression of `export default` or of a `for` loop's initialiser, or has no effect.
+      // What remains is the expression of `export default`, or has no effect.
       if (statement.type === T.ExportDefaultDeclaration)
         b.write(DEFAULT_EXPORT, b.expression(node, { tags: b.module.tagsOf(statement) }), node);
-      else if (node.type.endsWith('Expression')) b.expression(node);
   }
 }
 

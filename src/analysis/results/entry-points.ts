@@ -6,6 +6,7 @@ import type { IrFunction } from '../ir/instructions.js';
 import { nodeOf, type Nodes } from './findings.js';
 import type { EntryPoint, ErrorOutcome } from '../result.js';
 import type { Run } from './run-checks.js';
+import { appendTo } from '../../support/multimap.js';
 
 export function entryPointsOf({ coverage, fates, project, consumers }: Run, nodes: Nodes): EntryPoint[] {
   const outcomes = new Map<IrFunction, ErrorOutcome[]>();
@@ -25,7 +26,7 @@ export function entryPointsOf({ coverage, fates, project, consumers }: Run, node
         isInjected: isArgument(call.producer),
         rows: rowsIn(call.table, mask),
       };
-      if (!outcomes.get(entry)?.push(outcome)) outcomes.set(entry, [outcome]);
+      appendTo(outcomes, entry, outcome);
     }
   }
   const consuming = new Set(consumers.values());

@@ -8,6 +8,7 @@ import { installedPackageOf } from '../project/installed-paths.js';
 import { manifestIn } from '../project/manifest.js';
 import { projectRootOf } from '../project/project-root.js';
 import { filesUsedBy, inputsOf } from './inputs.js';
+import { appendTo } from '../../support/multimap.js';
 
 const LINTED_FILE = /\.(?:[cm]?[jt]sx?|vue|svelte|astro)$/;
 
@@ -38,7 +39,7 @@ export function fingerprint(folder = '.'): string {
   const byRoot = new Map<string, string[]>();
   for (const file of [...sourcesIn(start)].sort()) {
     const root = projectRootOf(file, start);
-    if (!byRoot.get(root)?.push(file)) byRoot.set(root, [file]);
+    appendTo(byRoot, root, file);
   }
   const nameOf = (file: string): string => relativePath(file, start);
   // Loaded here, because a top-level import of `node:crypto` would slow down every start of the plugin.

@@ -17,6 +17,7 @@ import { DIRECT, Access, accessIn, type ModuleAccess } from './access.js';
 import { namesBegin, TRANSACTION_METHODS } from './relevance.js';
 import { dependenciesOf, isCandidate, reachesCandidate } from './roots.js';
 import { perScope, type ProjectScope, type Subject } from './scope.js';
+import { appendTo } from '../../support/multimap.js';
 
 /** What a file offers to its importers. `names` includes those of its dependencies, since it may pass on what it imports. */
 type Reach = Omit<ModuleAccess, 'functions'>;
@@ -170,7 +171,7 @@ export function reachOf(file: string, scope: ProjectScope): Reach {
   const importers = new Map<string, string[]>();
   const open = reachableFrom([file].filter(isOpen), (at) => {
     const dependencies = dependenciesOf(at, root).filter(isOpen);
-    for (const next of dependencies) if (!importers.get(next)?.push(at)) importers.set(next, [at]);
+    for (const next of dependencies) appendTo(importers, next, at);
     return dependencies;
   });
   for (const one of open) solved.set(one, NOTHING);

@@ -9,6 +9,7 @@ import type { IrFunction, IrModule } from '../ir/instructions.js';
 import { instructionsOf } from '../ir/uses.js';
 import type { Operation } from '../../taxonomy/index.js';
 import { reachableFrom } from '../../support/work-list.js';
+import { appendTo } from '../../support/multimap.js';
 
 /** Many other APIs have a `transaction`, so only a call without arguments, `transaction()`, counts. */
 const usedNameOf = (method: string): string => (method === 'transaction' ? 'transaction()' : method);
@@ -75,8 +76,7 @@ export function relevanceOf(
   known: readonly IrFunction[] = [],
 ): Relevance {
   const users = new Map<string, IrFunction[]>();
-  for (const fn of module.functions)
-    for (const name of fn.names) if (!users.get(name)?.push(fn)) users.set(name, [fn]);
+  for (const fn of module.functions) for (const name of fn.names) appendTo(users, name, fn);
   const functions = reachableFrom(known, ({ parent }) => (parent ? [parent] : []));
   const names = reachableFrom([...seeds, ...[...functions].flatMap((fn) => fn.name ?? [])], (name) => {
     const using = users.get(name) ?? [];

@@ -1,6 +1,6 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
 import { alwaysLeaves } from '../../support/syntax/exits.js';
-import { isFunction } from '../../support/syntax/node-kinds.js';
+import { hasType, isFunction } from '../../support/syntax/node-kinds.js';
 import type { Source } from '../candidate.js';
 import { removed, replaced, type Change } from './change.js';
 import { deleted, hoisted } from './removal.js';
@@ -89,7 +89,13 @@ function withoutOperand(
     return whole.left === constant || isPure(other) ? decided(source, whole, truth, isPure) : undefined;
   if (whole.right === constant && !isTested(whole)) return undefined;
   // `(a || dead) && b` becomes `a && b`: the parentheses are removed too.
-  return /^(Identifier|Member|Call|Binary)/.test(other.type) && whole.parent.type === T.LogicalExpression
+  const bindsTighter = hasType(other, [
+    T.Identifier,
+    T.MemberExpression,
+    T.CallExpression,
+    T.BinaryExpression,
+  ]);
+  return bindsTighter && whole.parent.type === T.LogicalExpression
     ? { change: [replaced(withParentheses(source, whole), other.range)] }
     : { change: [replaced(whole.range, withParentheses(source, other))] };
 }

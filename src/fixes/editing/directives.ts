@@ -1,5 +1,5 @@
 /* Comments that instruct a linter, a compiler or a coverage tool. */
-import type { TSESTree } from '../../support/syntax/estree.js';
+import { AST_TOKEN_TYPES, type TSESTree } from '../../support/syntax/estree.js';
 import type { Source } from '../candidate.js';
 import { isKept, type Change } from './change.js';
 
@@ -9,7 +9,7 @@ const LINE_DIRECTIVE = /^\s*(?:(?:es|ox)lint-disable-(?:next-)?line|@ts-(?:ignor
 
 /** Whether a comment applies to a file or a region, as `eslint-disable` does, and so does not belong to the next statement. */
 export const isWideDirective = ({ type, value }: TSESTree.Comment): boolean =>
-  WIDE_DIRECTIVE.test(value) || (type.startsWith('Block') && /^\s*(?:globals?|exported)\s/.test(value));
+  WIDE_DIRECTIVE.test(value) || (type === AST_TOKEN_TYPES.Block && /^\s*(?:globals?|exported)\s/.test(value));
 
 /** Whether a change deletes a directive that may cover code which stays. */
 export const losesDirective = (source: Source, change: Change): boolean =>

@@ -1,5 +1,5 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
-import { isFunction, type FunctionNode } from '../../support/syntax/node-kinds.js';
+import { hasType, isFunction, type FunctionNode } from '../../support/syntax/node-kinds.js';
 import { wrapped } from '../../support/syntax/unwrapped.js';
 import type { Source } from '../candidate.js';
 import { inserted, isKept, removed, replaced, type Change, type Edit, type Piece } from './change.js';
@@ -221,7 +221,8 @@ export function ownerEndedBy(node: TSESTree.Node): TSESTree.Node | undefined {
   const { parent } = node;
   if (!parent || siblingsAfter(node).length > 0 || ('finalizer' in parent && parent.finalizer === node))
     return undefined;
-  return /^(Block|If|Try)Statement$|^CatchClause$/.test(parent.type) ? ownerEndedBy(parent) : parent;
+  const endsWithNode = hasType(parent, [T.BlockStatement, T.IfStatement, T.TryStatement, T.CatchClause]);
+  return endsWithNode ? ownerEndedBy(parent) : parent;
 }
 
 /** The statements before a node in each of its enclosing blocks, starting at the offset `from`. */

@@ -2,7 +2,7 @@
 import { contains, enclosingFunction } from '../../support/syntax/enclosing.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
 import { referencesTo } from '../../support/syntax/function-references.js';
-import { isFunction, type FunctionNode } from '../../support/syntax/node-kinds.js';
+import { hasType, isFunction, type FunctionNode } from '../../support/syntax/node-kinds.js';
 import { parametersOf } from '../../support/syntax/parameters.js';
 import { discardOf } from '../../support/syntax/promise-chain.js';
 import { isCalled, isWritten } from '../../support/syntax/usage.js';
@@ -27,7 +27,12 @@ import { layoutOf, trimmed } from './layout.js';
 import { deleted } from './removal.js';
 import { endOfLineComments, listOf, removedWithLine } from './statements.js';
 
-const DECLARATIONS = /^(?:Function|TSInterface|TSTypeAlias|TSEnum)Declaration$/;
+const DECLARATIONS = [
+  T.FunctionDeclaration,
+  T.TSInterfaceDeclaration,
+  T.TSTypeAliasDeclaration,
+  T.TSEnumDeclaration,
+];
 
 /** The statement, pattern or function that declares a name, and the list of its names. Undefined if the name has to stay. */
 function declarationOf(
@@ -36,7 +41,7 @@ function declarationOf(
 ): [TSESTree.Node, readonly TSESTree.Node[]] | undefined {
   const { parent } = name.parent?.type === T.AssignmentPattern ? name.parent : name;
   if (parent?.parent?.type === T.ImportDeclaration) return [parent.parent, parent.parent.specifiers];
-  if (parent && DECLARATIONS.test(parent.type) && 'id' in parent && parent.id === name)
+  if (parent && hasType(parent, DECLARATIONS) && 'id' in parent && parent.id === name)
     return [parent, [name]];
   const pattern = parent?.parent?.type === T.ObjectPattern ? parent.parent : undefined;
   // In `const { delay, ...record } = job`, removing `delay` would add that property to `record`.
@@ -52,7 +57,13 @@ function declarationOf(
 
 /** Whether TypeScript compiles a use of a name to nothing, as it does in an annotation. */
 const isInType = ({ parent }: TSESTree.Node): boolean =>
-  /^TS(?:TypeReference|TypeQuery|QualifiedName|InterfaceHeritage|ClassImplements)$/.test(parent?.type ?? '');
+  hasType(parent, [
+    T.TSTypeReference,
+    T.TSTypeQuery,
+    T.TSQualifiedName,
+    T.TSInterfaceHeritage,
+    T.TSClassImplements,
+  ]);
 
 /** Whether some names of an import make TypeScript load its module. */
 const loadsModule = ({ sourceCode }: FixContext, specifiers: readonly TSESTree.Node[]): boolean =>

@@ -3,7 +3,7 @@ import { oncePer } from '../../support/memoize.js';
 import { contains, enclosingFunction, topLevelOf } from '../../support/syntax/enclosing.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
 import { referencesTo } from '../../support/syntax/function-references.js';
-import { isFunction, type FunctionNode } from '../../support/syntax/node-kinds.js';
+import { hasType, isFunction, type FunctionNode } from '../../support/syntax/node-kinds.js';
 import { parametersOf } from '../../support/syntax/parameters.js';
 import { calledMethod, lastNameOf } from '../../support/syntax/static-name.js';
 import { unwrapped } from '../../support/syntax/unwrapped.js';
@@ -14,6 +14,7 @@ import { OTHER_FILES_CALL, SAFE, type Applicability } from '../applicability.js'
 import type { FixContext, Source } from '../candidate.js';
 import { bound, isGivenToConsumer } from './consumers.js';
 import { isCommonJsExport } from './modules.js';
+import { appendTo } from '../../support/multimap.js';
 
 /** Whether other files can call the function around a node, directly or through other functions of this file. */
 function isExposed(context: FixContext, node: TSESTree.Node, seen = new Set<FunctionNode>()): boolean {
@@ -62,8 +63,13 @@ const isTopLevel = (source: Source, definition: Definition): boolean =>
     .getAncestors(definition)
     .every(
       (one) =>
-        /^(?:Program$|Export|VariableDeclarat)/.test(one.type) ||
-        isCommonJsExport(source, one.type === T.AssignmentExpression ? one.parent : one),
+        hasType(one, [
+          T.Program,
+          T.ExportNamedDeclaration,
+          T.ExportDefaultDeclaration,
+          T.VariableDeclaration,
+          T.VariableDeclarator,
+        ]) || isCommonJsExport(source, one.type === T.AssignmentExpression ? one.parent : one),
     );
 
 /** Whether the name of a function or class occurs anywhere but in its declaration and its export. */
@@ -85,8 +91,7 @@ function isMentioned(source: Source, { id, parent }: Definition): boolean {
 const identifiersIn = oncePer((source: Source): ReadonlyMap<string, readonly TSESTree.Node[]> => {
   const byName = new Map<string, TSESTree.Node[]>();
   for (const node of nodesIn(source, source.ast))
-    if (node.type === T.Identifier || node.type === T.PrivateIdentifier)
-      if (!byName.get(node.name)?.push(node)) byName.set(node.name, [node]);
+    if (node.type === T.Identifier || node.type === T.PrivateIdentifier) appendTo(byName, node.name, node);
   return byName;
 });
 

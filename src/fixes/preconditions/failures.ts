@@ -19,6 +19,7 @@ import type { FixContext } from '../candidate.js';
 import { isConsumerCallback } from './consumers.js';
 import { directOperationsAt, isPromiseCall, reaches } from '../calls.js';
 import { mayDo, onlyRecords } from '../effects.js';
+import { hasType } from '../../support/syntax/node-kinds.js';
 
 /** Built-ins that do not throw for any argument. */
 const TOTAL =
@@ -26,6 +27,18 @@ const TOTAL =
 
 /** The fields that a consumer always passes to its callback. A record's key, value and headers can be null. */
 const GIVEN = /^(batch|messages?|topic|partition|offset|lastOffset)$/;
+
+/** Expressions whose value does not come from the input. */
+const SELF_CONTAINED = [
+  T.Literal,
+  T.TemplateLiteral,
+  T.ArrayExpression,
+  T.ObjectExpression,
+  T.NewExpression,
+  T.BinaryExpression,
+  T.FunctionExpression,
+  T.ArrowFunctionExpression,
+];
 
 /** Whether a value cannot be null or undefined, whatever the input. */
 function isPresent(context: FixContext, expression: TSESTree.Node): boolean {
@@ -44,8 +57,7 @@ function isPresent(context: FixContext, expression: TSESTree.Node): boolean {
   let root: TSESTree.Node = node;
   while (root.type === T.MemberExpression && !root.computed) root = unwrapped(root.object);
   if (root.type === T.ThisExpression) return true;
-  if (root.type !== T.Identifier)
-    return root === node && /Literal$|^(Array|Object|New|Binary|.*Function)Expression$/.test(node.type);
+  if (root.type !== T.Identifier) return root === node && hasType(node, SELF_CONTAINED);
   const variable = variableOf(sourceCode, root);
   const [definition] = variable?.defs ?? [];
   if (!variable || !definition) return true;

@@ -1,10 +1,12 @@
 /* What comments and messages tell their readers. This can withhold a change or add to its description; it never shows that a change is safe. */
-import type { TSESTree } from '../../support/syntax/estree.js';
+import { AST_TOKEN_TYPES, type TSESTree } from '../../support/syntax/estree.js';
 import type { Source } from '../candidate.js';
 import { enclosingStatement } from '../editing/statements.js';
 
 /** The types of the tokens that hold the user's text. */
-export const PROSE = /^(?:String|Template|Line|Block)$/;
+const PROSE = [AST_TOKEN_TYPES.String, AST_TOKEN_TYPES.Template, AST_TOKEN_TYPES.Line, AST_TOKEN_TYPES.Block];
+
+export const isProse = ({ type }: TSESTree.Token): boolean => PROSE.includes(type);
 
 const ON_PURPOSE =
   /ignor|swallow|suppress|best.effort|no.?op\b|non.?fatal|carry on|continu|(?:n't|not|never) (?:re-?)?throw/i;
@@ -16,7 +18,7 @@ const RETRY =
 export const explainsSwallowing = (source: Source, handler: TSESTree.Node): boolean =>
   [
     ...source.getCommentsBefore(enclosingStatement(handler.parent ?? handler) ?? handler),
-    ...source.getTokens(handler, { includeComments: true }).filter(({ type }) => PROSE.test(type)),
+    ...source.getTokens(handler, { includeComments: true }).filter(isProse),
   ].some(({ value }) => ON_PURPOSE.test(value));
 
 /** Whether some statements may tell somebody that the transaction was aborted. */

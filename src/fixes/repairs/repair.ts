@@ -18,7 +18,7 @@ import { ChangedText, isKept, type Change } from '../editing/change.js';
 import { enclosingStatement, siblingsAfter } from '../editing/statements.js';
 import { doesOnly } from '../effects.js';
 import { orphansComment } from '../preconditions/comments.js';
-import { announcesRetry, PROSE } from '../preconditions/prose.js';
+import { announcesRetry, isProse } from '../preconditions/prose.js';
 import { simplified } from '../simplifier/simplified.js';
 import { fatesIn } from '../verification/recovery.js';
 import { safetyOfEntering } from './attempt-count.js';
@@ -88,7 +88,7 @@ function leavesRetryProse({ sourceCode, finding: { node, handler } }: FixContext
       ...sourceCode.getCommentsBefore(one),
       ...sourceCode.getTokens(one, { includeComments: true }),
     ])
-    .some((token) => PROSE.test(token.type) && isKept(token, change) && announcesRetry(token.value));
+    .some((token) => isProse(token) && isKept(token, change) && announcesRetry(token.value));
 }
 
 /** Whether a condition can be replaced by a constant. It may count the attempts, but must do nothing else. */

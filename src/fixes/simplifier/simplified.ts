@@ -4,7 +4,13 @@
  */
 import { contains, enclosingFunction, topLevelOf } from '../../support/syntax/enclosing.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
-import { isBoolean, isEmptyBlock, isLoop } from '../../support/syntax/node-kinds.js';
+import {
+  TYPE_DECLARATIONS,
+  hasType,
+  isBoolean,
+  isEmptyBlock,
+  isLoop,
+} from '../../support/syntax/node-kinds.js';
 import { nodesIn } from '../../support/syntax/walk.js';
 import type { FixContext } from '../candidate.js';
 import { removed, spanOf, type Change } from '../editing/change.js';
@@ -35,8 +41,16 @@ export function simplified(
   // Only the declaration that has the edit is parsed again.
   const fn = enclosingFunction(sourceCode.getNodeByRangeIndex(from) ?? ast);
   const top = fn && topLevelOf(fn);
-  const unit: TSESTree.Range =
-    top && /Declaration$|^Expression/.test(top.type) && to <= top.range[1] ? top.range : [0, text.length];
+  const standsAlone = hasType(top, [
+    T.FunctionDeclaration,
+    T.ClassDeclaration,
+    T.VariableDeclaration,
+    T.ExportNamedDeclaration,
+    T.ExportDefaultDeclaration,
+    T.ExpressionStatement,
+    ...TYPE_DECLARATIONS,
+  ]);
+  const unit: TSESTree.Range = top && standsAlone && to <= top.range[1] ? top.range : [0, text.length];
   const omitted = unit === top?.range ? [removed([all[0], unit[0]]), removed([unit[1], all[1]])] : [];
   const [head, tail] = unit === top?.range ? [all[0], text.length - all[1]] : [0, 0];
 

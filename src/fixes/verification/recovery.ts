@@ -22,6 +22,7 @@ import {
   type Applicability,
 } from '../applicability.js';
 import type { ToOld } from '../editing/change.js';
+import { appendTo } from '../../support/multimap.js';
 
 /** Errors of one call that break the producer, and what one path does with that producer. */
 export interface Breakage extends Pick<ErrorOutcome, 'operation' | 'fate' | 'isFailure'> {
@@ -58,7 +59,7 @@ function lookUp(
   test: (one: Breakage) => boolean,
 ): (one: Breakage, row: string) => boolean {
   const byCall = new Map<string, Breakage[]>();
-  for (const one of all.filter(test)) if (!byCall.get(keyOf(one))?.push(one)) byCall.set(keyOf(one), [one]);
+  for (const one of all.filter(test)) appendTo(byCall, keyOf(one), one);
   return (one, row) => byCall.get(keyOf(one))?.some(({ rows }) => rows.includes(row)) ?? false;
 }
 

@@ -9,6 +9,7 @@ import type { FindingKind } from '../../analysis/checks/finding-kind.js';
 import { reachableFrom } from '../../support/work-list.js';
 import type { Proposal, Source } from '../candidate.js';
 import { hasTrait } from '../kind-traits.js';
+import { appendTo } from '../../support/multimap.js';
 
 /** The part of a file that is analysed again. */
 export interface Scope {
@@ -27,8 +28,7 @@ export const wholeFile = ({ entryPoints }: Analysis): Scope => ({ entryPoints, s
 const indexOf = oncePer(({ entryPoints, errorTests }: Analysis) => {
   const entriesBy = (nodesOf: (entry: EntryPoint) => Iterable<TSESTree.Node | undefined>) => {
     const byNode = new Map<TSESTree.Node | undefined, EntryPoint[]>();
-    for (const entry of entryPoints)
-      for (const node of nodesOf(entry)) if (!byNode.get(node)?.push(entry)) byNode.set(node, [entry]);
+    for (const entry of entryPoints) for (const node of nodesOf(entry)) appendTo(byNode, node, entry);
     return byNode;
   };
   const running = entriesBy(({ calls }) => calls);

@@ -12,6 +12,22 @@ export type LoopNode =
   | TSESTree.WhileStatement
   | TSESTree.DoWhileStatement;
 
+export const hasType = (node: TSESTree.Node | undefined, types: readonly T[]): boolean =>
+  node !== undefined && types.includes(node.type);
+
+/** Every type of node that only TypeScript has. */
+export const TYPESCRIPT_SYNTAX: readonly T[] = Object.values(T).filter((type) => type.startsWith('TS'));
+
+/** The declarations that only TypeScript has. */
+export const TYPE_DECLARATIONS: readonly T[] = [
+  T.TSInterfaceDeclaration,
+  T.TSTypeAliasDeclaration,
+  T.TSEnumDeclaration,
+  T.TSModuleDeclaration,
+  T.TSImportEqualsDeclaration,
+  T.TSNamespaceExportDeclaration,
+];
+
 export const isFunction = (node: TSESTree.Node): node is FunctionNode =>
   node.type === T.FunctionDeclaration ||
   node.type === T.FunctionExpression ||

@@ -1,5 +1,6 @@
 import { AST_NODE_TYPES as T, type Source, type TSESLint, type TSESTree } from './estree.js';
 import { unwrapped } from './unwrapped.js';
+import { hasType } from './node-kinds.js';
 
 export type Variable = TSESLint.Scope.Variable;
 
@@ -48,7 +49,7 @@ export const isDeclaredAsExport = ({ defs }: Variable): boolean =>
   defs.some(({ name, node }) => {
     const declaration = node.type === T.VariableDeclarator ? node.parent : node;
     const isOwnName = node.type === T.VariableDeclarator || ('id' in node && node.id === name);
-    return isOwnName && /^Export(Named|Default)Declaration$/.test(declaration.parent.type);
+    return isOwnName && hasType(declaration.parent, [T.ExportNamedDeclaration, T.ExportDefaultDeclaration]);
   });
 
 /** The initialiser of a variable that is never reassigned. */

@@ -16,6 +16,7 @@ import { isRelevant } from '../../engine/unknown-calls.js';
 import type { Observer } from '../../kafka/events.js';
 import { isExportedOrReturned } from './exits.js';
 import { originOf } from './places.js';
+import { addTo } from '../../../support/multimap.js';
 
 /** The clients' members that tell whether a producer is connected. */
 const STATUS_MEMBERS: readonly string[] = ['isConnected', 'closed', 'DISCONNECT'];
@@ -46,8 +47,7 @@ export class CloseWatchers {
   #addEffect({ isRoutine, errors: [error] }: State, effect: Site): void {
     if (isRoutine) this.#ordinary.add(effect);
     if (!error || this.#ordinary.has(effect)) return;
-    for (const { site } of error.faults)
-      if (!this.#effects.get(site)?.add(effect)) this.#effects.set(site, new Set([effect]));
+    for (const { site } of error.faults) addTo(this.#effects, site, effect);
   }
 
   readonly observer = {

@@ -13,6 +13,7 @@ import type { Value } from '../../domain/values.js';
 import type { Machine } from '../../engine/machine.js';
 import type { Location } from '../../ir/instructions.js';
 import type { ClientCall } from '../../kafka/events.js';
+import { addTo } from '../../../support/multimap.js';
 
 export class Reconnects {
   /** For each exported entry point, the producers that it connects and has not created. */
@@ -29,7 +30,7 @@ export class Reconnects {
     const creation = producer.kind === 'term' && producer.op === 'resource' ? producer.site : undefined;
     const entry = rootOf(site);
     if (this.#reached.has(site.at) || !state.isRoutine || !creation || rootOf(creation) === entry) return;
-    if (!this.#producers.get(entry)?.add(producer)) this.#producers.set(entry, new Set([producer]));
+    addTo(this.#producers, entry, producer);
   };
 
   /** The error as it will be after the next call's `connect()`. */

@@ -7,15 +7,16 @@ import { contains } from '../../domain/sites.js';
 import type { Call, IrFunction, IrModule } from '../../ir/instructions.js';
 import { allInstructionsOf, instructionsOf } from '../../ir/uses.js';
 import { relevanceOf } from '../../selection/relevance.js';
+import { STOPPING_METHODS } from '../../domain/stopping-methods.js';
 
 const ADDING: readonly string[] = ['push', 'pushAsync', 'unshift', 'unshiftAsync'];
 
 /** The names of the calls that end the process or the queue, or that close or create a producer. */
 const RECOVERING: readonly string[] = [
+  ...STOPPING_METHODS,
   'exit',
   'kill',
   'disconnect',
-  'close',
   'producer',
   'Producer',
   'HighLevelProducer',

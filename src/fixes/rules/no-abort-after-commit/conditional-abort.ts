@@ -27,6 +27,7 @@ import { doesOnly, PASSIVE } from '../../effects.js';
 import { isUnguarded } from '../../preconditions/handlers.js';
 import { mentionsRollback } from '../../preconditions/prose.js';
 import { abortConditionOf, type AbortCondition } from './abort-condition.js';
+import { hasType } from '../../../support/syntax/node-kinds.js';
 
 /** An abort that can be skipped without skipping anything else. */
 export interface LateAbort {
@@ -77,7 +78,9 @@ export function skipping(source: Source, { statement, condition }: LateAbort, ed
   if (outer?.type === T.IfStatement && !outer.alternate) {
     const old = outer.test;
     const isLoose =
-      old.type === T.LogicalExpression ? old.operator !== '&&' : /^(Conditional|Assignment)/.test(old.type);
+      old.type === T.LogicalExpression
+        ? old.operator !== '&&'
+        : hasType(old, [T.ConditionalExpression, T.AssignmentExpression]);
     return [
       ...change,
       ...edits,
