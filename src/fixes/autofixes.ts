@@ -92,32 +92,30 @@ function isTimeoutResend(context: FixContext, attempt: TSESTree.Node): boolean {
   const { analysis, finding, sourceCode } = context;
   const retried = [...statementsBefore(attempt, finding.node.range[0]), attempt];
   const sends = retried
-    .flatMap((one) => nodesIn(sourceCode, one))
-    .filter((one) => directOperationsAt(context, one).has('send'));
+    .flatMap((statement) => nodesIn(sourceCode, statement))
+    .filter((node) => directOperationsAt(context, node).has('send'));
   const errors = analysis.retriedErrorsOf(finding.call);
   // librdkafka reports every retriable error as a timeout once its own retries are spent.
   const formOf = ({ layers }: ErrorVariant): string => JSON.stringify(layers);
   const timeouts = errors.filter(({ row }) => row === 'TimeoutException').map(formOf);
+  const repeatsOnlySend =
+    sends.length === 1 &&
+    retried.every((statement) => doesOnly(context, statement, 'send', 'assign', 'sleep', 'log'));
+  const followsOnlyTimeout =
+    errors.length > 0 && errors.every((error) => !error.beforeSend && timeouts.includes(formOf(error)));
   return (
     finding.operation === 'send' &&
     !breaksOnFailedSend(finding.client) &&
     isAlwaysInOwnTransaction(context, finding.call) &&
-    sends.length === 1 &&
-    retried.every((one) => doesOnly(context, one, 'send', 'assign', 'sleep', 'log')) &&
-    errors.length > 0 &&
-    errors.every((error) => !error.beforeSend && timeouts.includes(formOf(error)))
+    repeatsOnlySend &&
+    followsOnlyTimeout
   );
 }
 
-/** The handler aborts after abortable errors. Its last branch tests only the error, and logs, closes the producer and rethrows. */
-function suitsDefault(context: FixContext, branch: TSESTree.IfStatement | TSESTree.SwitchCase): boolean {
-  const { node: handler, client } = context.finding;
-  if (client !== 'kip-1050' || handler.type !== T.CatchClause || handler.param?.type !== T.Identifier)
-    return false;
-  const { name } = handler.param;
-  const { branches, lacksDefault } = listedErrorsOf(handler);
-  const statements = [branch.consequent].flat().flatMap(bodyOf);
-  const attempt = attemptOf(handler);
+type Branch = TSESTree.IfStatement | TSESTree.SwitchCase;
+
+/** Whether only the calls of a transaction can fail in a `try`, and an abort follows each of their abortable errors. */
+function abortsAbortableErrors(context: FixContext, attempt: TSESTree.Node): boolean {
   const abortable = outcomesIn(context.analysis, attempt).filter(({ rows }) =>
     rows.has('TransactionAbortableException'),
   );
@@ -125,17 +123,41 @@ function suitsDefault(context: FixContext, branch: TSESTree.IfStatement | TSESTr
     doesOnly(context, attempt, 'send', 'sendOffsets', 'commit') &&
     onlyClientCallsCanThrow(context, attempt) &&
     abortable.length > 0 &&
-    abortable.every(({ isAborted }) => isAborted) &&
+    abortable.every(({ isAborted }) => isAborted)
+  );
+}
+
+/** Whether a branch tests only the error, and does nothing but log, close the producer and rethrow. */
+function closesAndRethrows(context: FixContext, branch: Branch, errorName: string): boolean {
+  const test = branch.type === T.IfStatement ? branch.test : branch.parent.discriminant;
+  const statements = [branch.consequent].flat().flatMap(bodyOf);
+  const [firstExit] = exitsOf(statements);
+  return (
+    testsOnlyError(context, test, errorName) &&
+    isThrowOf(firstExit, errorName) &&
+    firstExit === statements.at(-1) &&
+    statements.every((statement) => doesOnly(context, statement, 'log', 'close')) &&
+    statements.some((statement) => performs(context, statement, 'close'))
+  );
+}
+
+/** Whether a rethrow from a handler skips nothing but log lines, and reaches no caller in the project. */
+const canRethrow = (context: FixContext, handler: TSESTree.CatchClause): boolean =>
+  !isInLoop(handler) &&
+  statementsAfter(handler.parent).every((statement) => doesOnly(context, statement, 'log')) &&
+  isUncalled(context, handler);
+
+/** Whether the last branch of a handler without a default can become that default. */
+function suitsDefault(context: FixContext, branch: Branch): boolean {
+  const { node: handler, client } = context.finding;
+  if (client !== 'kip-1050' || handler.type !== T.CatchClause || handler.param?.type !== T.Identifier)
+    return false;
+  const { branches, lacksDefault } = listedErrorsOf(handler);
+  return (
     lacksDefault &&
     branch === branches.at(-1) &&
-    testsOnlyError(context, branch.type === T.IfStatement ? branch.test : branch.parent.discriminant, name) &&
-    isThrowOf(exitsOf(statements)[0], name) &&
-    exitsOf(statements)[0] === statements.at(-1) &&
-    statements.every((one) => doesOnly(context, one, 'log', 'close')) &&
-    statements.some((one) => performs(context, one, 'close')) &&
-    // The rethrow skips what follows the `try`.
-    !isInLoop(handler) &&
-    statementsAfter(handler.parent).every((one) => doesOnly(context, one, 'log')) &&
-    isUncalled(context, handler)
+    abortsAbortableErrors(context, attemptOf(handler)) &&
+    closesAndRethrows(context, branch, handler.param.name) &&
+    canRethrow(context, handler)
   );
 }

@@ -28,11 +28,8 @@ export const abortLoop: Check = (context) => {
         if (!error.table || relationOf(error, event) !== 'retry') continue;
         const final = finalAbortVariants(error.table);
         // If no error of this abort can be resumed, a second abort is wrong whichever errors an undecided test lets through.
-        for (const fault of certainOrAssumedFaults(
-          error,
-          final,
-          final === error.table.raised ? Reason.ErrorTest : 0,
-        ))
+        const ignoredDoubts = final === error.table.raised ? Reason.ErrorTest : 0;
+        for (const fault of certainOrAssumedFaults(error, final, ignoredDoubts))
           suspects.push({ error, fault, abort: event.site });
       }
     },

@@ -37,9 +37,9 @@ function failedSends(event: OperationEvent, error: ErrorRecord, table: VariantTa
   if (relationOf(error, event) !== 'retry') return [];
   // A resend is wrong whichever errors an undecided test lets through, unless one of them may be a full local queue, where
   // nothing was sent.
-  const harmless =
-    Reason.SharedFlag | Reason.Progress | (variantsOf(error) & table.beforeSend ? 0 : Reason.ErrorTest);
-  return certainOrAssumedFaults(error, resentVariants(table), harmless).filter((fault) =>
+  const mayBeFullQueue = (variantsOf(error) & table.beforeSend) !== 0n;
+  const ignoredDoubts = Reason.SharedFlag | Reason.Progress | (mayBeFullQueue ? 0 : Reason.ErrorTest);
+  return certainOrAssumedFaults(error, resentVariants(table), ignoredDoubts).filter((fault) =>
     isResent(event, error, fault),
   );
 }
@@ -65,7 +65,9 @@ function failedLaterCalls(event: OperationEvent, error: ErrorRecord, table: Vari
 /** The call that has failed, if it is one that follows the sends. */
 function laterCallOf(error: ErrorRecord): 'flush' | 'offsets' | 'commit' | undefined {
   if (has(error, Status.Queued)) return 'flush';
-  const operation = RESEND.operations.find((one) => one !== 'send' && one === error.table?.operation);
+  const operation = RESEND.operations.find(
+    (listed) => listed !== 'send' && listed === error.table?.operation,
+  );
   return operation && (operation === 'commit' ? 'commit' : 'offsets');
 }
 
@@ -74,7 +76,8 @@ export const resend: Check = (context) => {
   const repeating = new Set<Site>();
   return {
     branched(state, test, { loopExit }) {
-      if (loopExit || test.kind === 'constant' || !hasFlag(test, PROGRESS | Flag.Shared)) return;
+      const testsProgress = test.kind !== 'constant' && hasFlag(test, PROGRESS | Flag.Shared);
+      if (loopExit || !testsProgress) return;
       const retried = errorsWhere(state, (error) => !!error.loop && !!laterCallOf(error));
       mark(state, retried, MAY_RESUME);
     },
@@ -82,7 +85,8 @@ export const resend: Check = (context) => {
       const { state, site, operation, payload } = event;
       if (operation !== 'send') return;
       const { overdue, payloads } = event.session;
-      if (state.isRoutine && payload?.roots.length === 0 && payloads.includes(payload)) repeating.add(site);
+      const repeatsFixedRecord = payload?.roots.length === 0 && payloads.includes(payload);
+      if (state.isRoutine && repeatsFixedRecord) repeating.add(site);
       if (overdue && repeatsOverdueSend(event))
         context.report({
           ...about({ ...overdue.table, site: overdue.site }),
@@ -96,7 +100,8 @@ export const resend: Check = (context) => {
         const { table } = error;
         if (!table || error.abort) continue;
         const later = laterCallOf(error);
-        for (const fault of (later ? failedLaterCalls : failedSends)(event, error, table))
+        const faults = later ? failedLaterCalls(event, error, table) : failedSends(event, error, table);
+        for (const fault of faults)
           reportFault(context, fault, {
             kind: 'resend',
             detail: later ?? (fault.site.at === site.at ? 'loop' : 'handler'),
