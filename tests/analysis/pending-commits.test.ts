@@ -49,3 +49,21 @@ it.each([LOOP, JOB])('accepts a commit that is resumed in %s', (caller) => {
 it('accepts a timeout that goes to an unknown caller', () => {
   expect(lint(publisher('throw error;', 'export { publish };'), 'a.js')).toEqual([]);
 });
+
+it.each([
+  ['begin', 'await producer.beginTransaction();', 1],
+  ['send', 'await tx.send({ messages: others }).catch(fail);', 0],
+])('with Platformatic, reports a following %s only if the client refuses it', (_, next, count) => {
+  const code = `import { Producer } from '@platformatic/kafka';
+    const producer = new Producer({ transactionalId: 'orders-0', idempotent: true });
+    const fail = () => process.exit(1);
+    export async function publish(messages, others) {
+      const tx = await producer.beginTransaction();
+      await tx.send({ messages }).catch(fail);
+      try { await tx.commit(); return; } catch (error) { console.warn(error); }
+      ${next}
+      fail();
+    }`;
+
+  expect(lint(code, 'a.js').filter(({ message }) => message.includes('still pending'))).toHaveLength(count);
+});

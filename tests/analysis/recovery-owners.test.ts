@@ -163,10 +163,18 @@ it('suggests the missing await, and does not apply it', () => {
   expect(report?.fix).toBeUndefined();
   expect(report?.suggestions).toMatchObject([
     {
-      desc: 'Add `await`. Check that your recovery code suits the errors that now reach it.',
+      desc: 'Add `await`. Check that your recovery code suits the errors that now reach it, and is safe while another call or a shutdown is in progress. A failed commit may have succeeded, so its records must not be sent again.',
       fix: { range: [start, start], text: 'await ' },
     },
   ]);
+});
+
+it('suggests no await if the catch passes the records on, which could send them twice', () => {
+  const code = returning('await renew(); return globalThis.requeue(messages);')('write(messages)');
+  const reports = messagesOf(code, 'a.js');
+
+  expect(reports.map(({ messageId }) => messageId)).toEqual(['unawaited']);
+  expect(reports[0]?.suggestions).toBeUndefined();
 });
 
 describe('an error callback that another file supplies', () => {

@@ -232,7 +232,7 @@ it('no documented command lets npx download another package, or fails on a git U
 
 const SEND = /(?:transaction|producer)\.(?:send|produce)\((?:[^()]|\(\w*\))*\)/;
 
-it('docs/fixes.md shows one change of each tier', async () => {
+it('docs/fixes.md shows each autofix, an unsafe fix and an editor fix', async () => {
   const changes = changesIn('docs/fixes.md');
   const offered = [];
   for (const { before } of changes) {
@@ -243,7 +243,7 @@ it('docs/fixes.md shows one change of each tier', async () => {
   }
 
   expect(offered).toEqual(
-    ['autofix', 'complete', 'partial'].map((tier, index) => [tier, changes[index]?.after]),
+    ['autofix', 'autofix', 'autofix', 'autofix', 'complete', 'partial'].map((tier, index) => [tier, changes[index]?.after]),
   );
 });
 

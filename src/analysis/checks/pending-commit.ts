@@ -16,7 +16,7 @@
  */
 import { profileOf } from '../../clients/index.js';
 import { breaksOnFailedEnd } from '../../clients/possible-clients.js';
-import { RETRIABLE_CATEGORIES } from '../../taxonomy/index.js';
+import { RETRIABLE_CATEGORIES, type Operation } from '../../taxonomy/index.js';
 import { maskOf, type VariantTable } from '../domain/variants.js';
 import { about, certainFaults, reportFault, type Check } from './check.js';
 import { isKeptInCall } from './queries/fates.js';
@@ -29,10 +29,14 @@ const resumableVariants = (table: VariantTable): bigint =>
     ? maskOf(table, ...RETRIABLE_CATEGORIES) & table.raised
     : 0n;
 
+/** Platformatic, whose sends belong to a transaction object, still accepts them. */
+const isRefused = (operation: Operation, { client }: VariantTable): boolean =>
+  operation === 'begin' || (operation === 'send' && profileOf(client).behaviour.operationsOn === 'producer');
+
 export const pendingCommit: Check = (context) =>
   afterUnfinishedCommits((error, event, isNextCall) => {
     const { operation, site } = event;
-    if (!error.table || (operation !== 'begin' && operation !== 'send')) {
+    if (!error.table || !isRefused(operation, error.table)) {
       return;
     }
     for (const fault of certainFaults(error, resumableVariants(error.table))) {

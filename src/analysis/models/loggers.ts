@@ -1,4 +1,4 @@
-/* Recognises loggers, metrics and error reporters: they read their arguments and let nothing escape. This is the only place where a user's identifier counts. */
+/* Recognises loggers, metrics and error reporters: they read their arguments and let nothing escape. */
 import { isNamed, type Settings } from '../../settings.js';
 
 const PACKAGES =

@@ -1,4 +1,4 @@
-import { enclosingFunction } from '../../support/syntax/enclosing.js';
+import { enclosingFunction, enclosingTry } from '../../support/syntax/enclosing.js';
 import { isFunction, type FunctionNode } from '../../support/syntax/node-kinds.js';
 import { chainEnd, discardOf, rejectionHandlerOf } from '../../support/syntax/promise-chain.js';
 import { isGlobalName } from '../../support/syntax/variables.js';
@@ -8,8 +8,9 @@ import { defaultRecovery } from '../repairs/default-recovery.js';
 import { errorToCallback } from '../repairs/error-to-callback.js';
 import { wholeHandler, type WholeHandlerIds } from './no-abort-after-commit/whole-handler.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
-import { RUNS_RECOVERY } from '../applicability.js';
+import { IN_DOUBT, PASSES_WORK_ON, RECONNECTS, weakest } from '../applicability.js';
 import { inserted } from '../editing/change.js';
+import { passesWorkOn } from '../preconditions/handlers.js';
 
 type MessageIds =
   'addAwait' | 'rethrow' | 'removeCatch' | 'makeDefault' | 'exitCode' | 'callBack' | WholeHandlerIds;
@@ -19,7 +20,7 @@ export function surfaced(context: FixContext): Candidate<MessageIds>[] {
   const { node, detail, error } = context.finding;
   // A rethrow would remove the report, and the next call would still connect the broken producer.
   if (detail === 'reconnected' || detail === 'other-operation') return [];
-  if (detail === 'unawaited') return withAwait(node);
+  if (detail === 'unawaited') return withAwait(context, node);
   // The default branch keeps its own statements, so it would both release and destroy a pool's producer.
   const isPooled = context.analysis.allFindings.some((one) => one.detail === 'pooled' && one.error === error);
   const defaults = isPooled ? [] : named('makeDefault', defaultRecovery(context));
@@ -29,13 +30,14 @@ export function surfaced(context: FixContext): Candidate<MessageIds>[] {
 }
 
 /** Awaits the promise that a `try` returns, so that its `catch` gets the error. */
-function withAwait(call: TSESTree.Node): Candidate<MessageIds>[] {
-  if (call.parent?.type !== T.ReturnStatement || !enclosingFunction(call)?.async) {
+function withAwait(context: FixContext, call: TSESTree.Node): Candidate<MessageIds>[] {
+  const handler = enclosingTry(call)?.handler;
+  if (!handler || call.parent?.type !== T.ReturnStatement || !enclosingFunction(call)?.async) {
     return [];
   }
-  return [
-    { change: [inserted(call.range[0], 'await ')], messageId: 'addAwait', applicability: RUNS_RECOVERY },
-  ];
+  // The handler has never run for these errors. It will now also get those of the begin and the commit.
+  const applicability = passesWorkOn(context, handler) ? PASSES_WORK_ON : weakest(RECONNECTS, IN_DOUBT);
+  return [{ change: [inserted(call.range[0], 'await ')], messageId: 'addAwait', applicability }];
 }
 
 function fromFunction(context: FixContext, fn: FunctionNode): Candidate<MessageIds>[] {
