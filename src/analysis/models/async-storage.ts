@@ -43,7 +43,7 @@ const run: Native = (m, call) => {
 function callWithout(m: Machine, name: string, call: Invocation, storages: readonly Value[]): Outcome[] {
   const callee = m.values.library(name);
   call.state.remove(storages);
-  return isTransparent(m, call, false)
+  return isTransparent(m, callee, call, false)
     ? callThrough(m, callee, call, false)
     : callUnknown(m, callee, call, false);
 }

@@ -1,13 +1,29 @@
 import { dirname } from 'node:path';
 import { CLIENT_PACKAGES } from '../../clients/packages.js';
 import { foldersUpTo } from './file-system.js';
-import { dependenciesIn } from './manifest.js';
+import { dependenciesIn, hasRunTimeDependencies } from './manifest.js';
 
-/** The package of the only client that the nearest manifest with a client names. NestJS's transport needs kafkajs beside it. */
-export function declaredClientPackage(file: string, root: string): string | undefined {
+/** The clients in the nearest manifest that names any. NestJS's transport needs kafkajs beside it. */
+function declaredClients(file: string, root: string): readonly string[] {
   const clients = CLIENT_PACKAGES.filter((name) => name !== '@nestjs/microservices');
   const declared = [...foldersUpTo(dirname(file), root)]
     .map((folder) => clients.filter((name) => dependenciesIn(folder).has(name)))
     .find((names) => names.length > 0);
-  return declared?.length === 1 ? declared[0] : undefined;
+  return declared ?? [];
+}
+
+/** The package of the only client that the nearest manifest with a client names. */
+export function declaredClientPackage(file: string, root: string): string | undefined {
+  const declared = declaredClients(file, root);
+  return declared.length === 1 ? declared[0] : undefined;
+}
+
+/** What a file runs with: a Kafka client, other packages only, or nothing that a manifest lists. */
+export type Dependencies = 'client' | 'other' | 'none';
+
+/** @param root - Undefined if no other file may be read. The dependencies can then be anything. */
+export function dependenciesAround(file: string, root: string | undefined): Dependencies {
+  if (root === undefined) return 'other';
+  if (declaredClients(file, root).length > 0) return 'client';
+  return [...foldersUpTo(dirname(file), root)].some(hasRunTimeDependencies) ? 'other' : 'none';
 }

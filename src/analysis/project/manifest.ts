@@ -5,6 +5,7 @@ import { perEpoch } from './epoch.js';
 import { foldersUpTo, readSource } from './file-system.js';
 import { loadLibrary } from './load-library.js';
 
+const RUN_TIME_FIELDS = ['peerDependencies', 'dependencies', 'optionalDependencies'];
 const DEPENDENCY_FIELDS = ['peerDependencies', 'devDependencies', 'dependencies', 'optionalDependencies'];
 
 /** An invalid manifest still marks a package. */
@@ -37,6 +38,9 @@ export const dependenciesIn = perEpoch(
       ).filter((entry): entry is [string, string] => typeof entry[1] === 'string'),
     ),
 );
+
+export const hasRunTimeDependencies = (folder: string): boolean =>
+  RUN_TIME_FIELDS.some((field) => Object.keys(fieldsOf(manifestIn(folder)?.[field]) ?? {}).length > 0);
 
 /** The major version of a version, or of a range that allows only one. */
 export function majorVersionOf(range: unknown): number | undefined {

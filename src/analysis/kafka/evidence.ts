@@ -1,0 +1,61 @@
+/* Decides from the calls on a value of unknown origin whether it is a Kafka producer or transaction. */
+import type { ClientId } from '../../clients/index.js';
+import { DATABASE_METHODS } from '../../clients/looks-like-kafka.js';
+import type { Location } from '../ir/instructions.js';
+import type { Dependencies } from '../project/declared-client.js';
+
+export const BOUNDARIES = ['beginTransaction', 'commitTransaction', 'abortTransaction'];
+export const ONLY_KAFKA = ['initTransactions', 'sendOffsetsToTransaction'];
+/** A producer that has `beginTransaction` calls its commit `commitTransaction`. A SQL connection calls it `commit`. */
+export const ONLY_DATABASES = [...DATABASE_METHODS, 'commit'];
+
+/** What one run has seen of the calls on a receiver. */
+export interface Usage {
+  readonly methods: Set<string>;
+  readonly calls: Set<Location>;
+  /** The code calls it `producer`, or something like it. */
+  isCalledProducer?: boolean;
+  /** Those of the package in which it gets `transaction()` without arguments. */
+  dependencies?: Dependencies;
+  /** The result of its `transaction()` gets an argument, or has a type, that only kafkajs's API has. */
+  hasKafkajsTransaction?: boolean;
+  /** One of {@link BOUNDARIES} gets a callback. */
+  hasCallback?: boolean;
+  /** The code around one of {@link BOUNDARIES} names an error of Kafka. */
+  expectsKafkaError?: boolean;
+  /** The handler of its `abort()` names an error that only Kafka has. */
+  abortsKafkaTransaction?: boolean;
+  /** It gets a send whose argument can be a record. */
+  hasSend?: boolean;
+  /** It gets a send with arguments that no client's transaction takes. */
+  hasForeignSend?: boolean;
+}
+
+const countOf = ({ methods }: Usage, names: readonly string[]): number =>
+  names.filter((name) => methods.has(name)).length;
+
+/** The client whose producer a receiver is, judging by its own calls. */
+export function clientOfProducer(usage: Usage): ClientId | undefined {
+  if (usage.hasKafkajsTransaction) return 'kafkajs-like';
+  const isProducer =
+    countOf(usage, ONLY_KAFKA) > 0 ||
+    (countOf(usage, ['send', 'produce']) > 0 && countOf(usage, BOUNDARIES) >= 2) ||
+    (usage.expectsKafkaError === true && countOf(usage, ONLY_DATABASES) === 0);
+  if (!isProducer) return undefined;
+  return usage.hasCallback || usage.methods.has('produce') ? 'rdkafka' : 'kip-1050';
+}
+
+/**
+ * Whether a receiver is a transaction of kafkajs's API, although its records do not show it, as in `tx.send(record)`.
+ *
+ * @param owner - The value whose `transaction()` has returned the receiver, if that call was seen.
+ */
+export function isKafkaTransaction(usage: Usage, owner: Usage | undefined): boolean {
+  const isDatabase = [usage, owner].some((part) => part && countOf(part, DATABASE_METHODS) > 0);
+  if (isDatabase || usage.hasForeignSend) return false;
+  if (usage.abortsKafkaTransaction) return true;
+  if (countOf(usage, ['commit', 'abort']) === 0) return false;
+  // In a package with dependencies, `transaction()`, `send()` and `commit()` may be those of any of them.
+  if (owner?.dependencies === 'none') return usage.hasSend === true;
+  return owner?.dependencies === 'client' && owner.isCalledProducer === true;
+}
