@@ -1,6 +1,7 @@
 /* A report on a producer of unknown origin must hold for every client and factory that it may come from. */
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { lint } from '../harness/lint.js';
+import { TestProject } from './project/project.js';
 
 const rulesOf = (code: string): string[] => lint(code, 'a.js').map(({ rule }) => rule);
 
@@ -46,4 +47,108 @@ it('recognises a call that only an error of the client leads to', () => {
 
   expect(rulesOf(code)).toContain('no-transactional-send-retry');
   expect(rulesOf(code)).not.toContain('no-commit-after-failed-send');
+});
+
+function rulesWith(dependencies: Readonly<Record<string, string>>, code: string): string[] {
+  const manifest = { dependencies, devDependencies: { eslint: '9' } };
+  return new TestProject({ 'package.json': JSON.stringify(manifest), 'a.js': code }).lint('a.js');
+}
+
+const [NONE, CLIENT, OTHER] = [{}, { kafkajs: '2', stompit: '1' }, { stompit: '1' }];
+
+describe('a transaction whose record is in a variable', () => {
+  const resend = (receiver: string, args = 'record', end = 'commit()'): string =>
+    `export async function publish(record) {
+  const tx = await ${receiver}.transaction();
+  await tx.send(${args}).catch(() => tx.send(${args}));
+  await tx.${end};
+}`;
+
+  it.each([
+    ['no dependencies', NONE, resend('link')],
+    ['a client, on a producer', CLIENT, resend('this.orderProducer')],
+    ['two clients, on a producer', { ...CLIENT, 'node-rdkafka': '3' }, resend('producer')],
+  ])('is checked in a package with %s', (_, dependencies, code) => {
+    expect(rulesWith(dependencies, code)).toContain('no-transactional-send-retry');
+  });
+
+  it.each([
+    ['the package has only other dependencies', OTHER, resend('producer')],
+    ['its receiver is not called a producer', CLIENT, resend('session')],
+    ['it sends to a destination', NONE, resend('producer', "'/queue/a', record")],
+    ['it is rolled back', CLIENT, resend('producer', 'record', 'commit().catch(() => tx.rollback())')],
+    ['it never ends', NONE, resend('link', 'record', 'wait()')],
+    ['it comes from another class', NONE, `import { Bus } from 'bus'; ${resend('new Bus()')}`],
+  ])('is left alone if %s', (_, dependencies, code) => {
+    expect(rulesWith(dependencies, code)).toEqual([]);
+  });
+});
+
+describe('an error that only Kafka has', () => {
+  const abortTwice = (call: string, test: string): string =>
+    `export async function cancel(handle) { try { await ${call}; } catch (error) { if (${test}) await ${call}; else throw error; } }`;
+
+  it.each([
+    abortTwice('handle.abortTransaction()', "error.code === 'TRANSACTION_ABORTABLE'"),
+    abortTwice('handle.abort()', 'error instanceof TransactionAbortableException'),
+    abortTwice('handle.abort()', "error.type === 'INVALID_TXN_STATE'"),
+    `const isBusy = (error) => error.type === 'INVALID_TXN_STATE'; ${abortTwice('handle.abort()', 'isBusy(error)')}`,
+    `const AGAIN = ['INVALID_TXN_STATE']; ${abortTwice('handle.abort()', 'AGAIN.includes(error.type)')}`,
+    "export const cancel = (t) => t.abort().catch((error) => { if (error.type !== 'INVALID_TXN_STATE') throw error; return t.abort(); });",
+  ])('identifies the receiver of an abort: %s', (code) => {
+    expect(rulesWith(OTHER, code)).toContain('no-abortable-handling-around-abort');
+  });
+
+  it.each([
+    abortTwice('handle.abort()', "error.code === 'REQUEST_TIMED_OUT'"),
+    abortTwice('handle.abort()', "error.name === 'TimeoutException'"),
+    `export async function save(store) {
+      try { await publish(); } catch (error) {
+        await store.abort().catch(() => store.abort());
+        if (error.type === 'PRODUCER_FENCED') process.exit(1);
+      }
+    }`,
+    `export async function save(session) {
+      try { await publish(); await session.commitTransaction(); } catch (error) {
+        await session.abortTransaction().catch(() => session.abortTransaction());
+        if (error.type === 'PRODUCER_FENCED') process.exit(1);
+      }
+    }`,
+  ])('is not what the handler of this call tests for: %s', (code) => {
+    expect(rulesWith(CLIENT, code)).toEqual([]);
+  });
+});
+
+describe.each([
+  [
+    'a variable',
+    'producer',
+    (body: string) =>
+      `let producer; export async function open() { producer = create(); } export async function ${body}`,
+  ],
+  [
+    'a field',
+    'this.producer',
+    (body: string) => `export class Bus { open() { this.producer = create(); } async ${body} }`,
+  ],
+])('an inferred producer in %s', (_, producer, wrap) => {
+  const publisher = (test: string): string =>
+    wrap(`publish(record) {
+  try {
+    await ${producer}.beginTransaction(); await ${producer}.send(record); await ${producer}.commitTransaction();
+  } catch (error) {
+    if (${test}) { await ${producer}.close(); ${producer} = create(); await ${producer}.initTransactions(); }
+    throw error;
+  }
+}`);
+
+  it('is reported if only a listed error replaces it', () => {
+    expect(rulesOf(publisher('error instanceof ProducerFencedException'))).toEqual([
+      'require-application-recoverable-path',
+    ]);
+  });
+
+  it('is accepted if every error replaces it', () => {
+    expect(rulesOf(publisher('true'))).toEqual([]);
+  });
 });

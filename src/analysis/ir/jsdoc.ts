@@ -94,9 +94,20 @@ export interface TypeTag {
   readonly type: TypeExpression;
 }
 
+/** Reads `@import { Producer as P } from 'kafkajs'` as the typedef of `P` that it amounts to. */
+const importTagsOf = (comment: string): TypeTag[] =>
+  [...comment.matchAll(/@import\s*\{([^{}]*)\}\s*from\s*['"]([^'"]+)/g)].flatMap(
+    ([, list = '', module = '']) =>
+      Array.from(list.matchAll(/([\w$]+)(?:\s+as\s+([\w$]+))?/g), ([, name = '', alias = name]): TypeTag => ({
+        tag: 'typedef',
+        name: alias,
+        type: { is: 'import', module, path: [name] },
+      })),
+  );
+
 /** Reads the type tags of a comment's text. */
 export function typeTagsOf(comment: string): TypeTag[] {
-  const tags: TypeTag[] = [];
+  const tags = importTagsOf(comment);
   const opening = /@(param|arg|argument|type|returns?|typedef)\s*\{/g;
   for (let match = opening.exec(comment); match; match = opening.exec(comment)) {
     let depth = 1;

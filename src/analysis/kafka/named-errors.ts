@@ -71,7 +71,8 @@ export function handlesKafkaError(
 ): boolean {
   const handler = handlerOf(call, fn);
   if (!handler) return false;
-  if (!mayShareHandler && handler.others.some((other) => receiverOf(other) !== receiverOf(call))) return false;
+  if (!mayShareHandler && handler.others.some((other) => receiverOf(other) !== receiverOf(call)))
+    return false;
   const code = fn.blocks.flatMap(({ instructions }) => instructions);
   const names = code.filter(({ at }) => contains(handler.at, at)).flatMap(namesIn);
   return leadsTo(module, new Set(names), namesKafkaError);

@@ -60,15 +60,34 @@ function withAction(
   return own.some(isSkipped) ? { ...report, detail: 'recovers' } : report;
 }
 
-/** Adds to a run what its never-true tests hide. */
-export function withIntendedRun(real: Run, runAgain: (options: RunOptions) => Run): Run {
-  const neverTrue = neverTrueBranches(real);
-  if (![...neverTrue.values()].includes(true)) return real;
+/**
+ * Runs the module with errors let through its never-true tests. That can reach a further such test, as in the handler of an abort
+ * that only an "abortable" error leads to. The module then runs once more, with errors let through that test too.
+ */
+function runAsIntended(
+  neverTrue: ReadonlyMap<string, boolean>,
+  runAgain: (options: RunOptions) => Run,
+  mayRepeat = true,
+): { intended: Run; branches: DeadBranch[] } {
   const branches: DeadBranch[] = [];
   const intended = runAgain({
     assumedPasses: assumedPasses(neverTrue),
     extraCheck: () => deadBranches(branches),
   });
+  const further = [...neverTrueBranches(intended)].filter(
+    ([key, isNeverTrue]) => isNeverTrue && !neverTrue.has(key),
+  );
+  if (!mayRepeat || further.length === 0) return { intended, branches };
+  const next = runAsIntended(new Map([...neverTrue, ...further]), runAgain, false);
+  next.intended.budget.spent += intended.budget.spent;
+  return next;
+}
+
+/** Adds to a run what its never-true tests hide. */
+export function withIntendedRun(real: Run, runAgain: (options: RunOptions) => Run): Run {
+  const neverTrue = neverTrueBranches(real);
+  if (![...neverTrue.values()].includes(true)) return real;
+  const { intended, branches } = runAsIntended(neverTrue, runAgain);
   real.budget.spent += intended.budget.spent;
   const all = [...real.reports, ...hiddenMistakes(real, intended, branches)];
   return {

@@ -77,11 +77,19 @@ function accessWith(module: IrModule, names: Names, scope: ProjectScope): Module
   });
 }
 
+/** Adds the modules that only a type names, as in `@param {import('./orders.js').Orders}`. The IR has no import for those. */
+const withTypeImports = (imports: readonly ScannedImport[], file: string): ScannedImport[] => [
+  ...imports,
+  ...scanFile(file).imports.filter(
+    (scanned) => !imports.some(({ specifier }) => specifier === scanned.specifier),
+  ),
+];
+
 /** The names by which a module can reach a transaction through its imports, and its functions that may reach one. */
 export const importedAccess = perScope((scope) =>
   oncePer((module: IrModule): Pick<ModuleAccess, 'names' | 'functions' | 'transacts'> => {
     const { file, main } = module;
-    const imports = importsOf(module);
+    const imports = withTypeImports(importsOf(module), file);
     const names = namesIn(providersOf(imports, file, scope.root), scope);
     const seeds = namesBegin(main) ? unionOf([METHODS, names]) : names;
     const mayHaveAccess = seeds.size > 0 || hasImportWithAccess(imports, file, scope);
