@@ -5,8 +5,9 @@ import { invoked } from './invoked.js';
 import { project } from './project.js';
 
 const MANIFEST = { 'package.json': '{ "dependencies": { "kafkajs": "2" } }' };
+/** A receiver that is called `producer` would be recognised, and so checked. */
 const BEGIN = `export async function publish(record) {
-  const tx = await producer.transaction();
+  const tx = await channel.transaction();
   await tx.send(record);
   await tx.commit();
 }`;
@@ -19,7 +20,10 @@ async function notesIn(files: Record<string, string>, ...args: string[]) {
 }
 
 describe('a begin that was not traced', () => {
-  const FORK = { 'a.js': `import { producer } from '@acme/kafka';\n${BEGIN}` };
+  const FORK = {
+    'package.json': '{ "dependencies": { "@acme/kafka": "1" } }',
+    'a.js': `import { channel } from '@acme/kafka';\n${BEGIN}`,
+  };
 
   it('is named with its reason and the setting that helps', async () => {
     const { code, out } = await invoked(['check', '-f', 'concise'], project(FORK));
@@ -34,7 +38,7 @@ Could not check transactions in 1 place: see the notes.
   });
 
   it('fails the run with --error-on-unchecked, until that setting is given', async () => {
-    const modules = { '@acme/kafka': { client: 'kafkajs', exports: { producer: { is: 'producer' } } } };
+    const modules = { '@acme/kafka': { client: 'kafkajs', exports: { channel: { is: 'producer' } } } };
     const flags = ['--error-on-unchecked', '--rule', 'require-transaction-end:off'];
 
     expect(await checked(project(FORK), ...flags)).toMatchObject({ code: 1, reports: [] });
@@ -45,14 +49,14 @@ Could not check transactions in 1 place: see the notes.
   });
 
   it.each([
-    ["import { producer } from '$lib/server/kafka';", 'unresolved-import', 'modules'],
-    ['const { producer } = globalThis;', 'unknown-origin', 'types'],
+    ["import { channel } from '$lib/server/kafka';", 'unresolved-import', 'modules'],
+    ['const { channel } = globalThis;', 'unknown-origin', 'types'],
   ])('after `%s` is %s', async (head, reason, setting) => {
     expect(await notesIn({ 'a.js': `${head}\n${BEGIN}` })).toEqual([['a.js:3', reason, setting]]);
   });
 
   it('is put down to `crossFile` if that is off', async () => {
-    const files = { 'a.js': `import { producer } from './b.js';\n${BEGIN}`, 'b.js': '' };
+    const files = { 'a.js': `import { channel } from './b.js';\n${BEGIN}`, 'b.js': '' };
 
     expect(await notesIn(files, '--settings', '{ "crossFile": false }')).toEqual([
       ['a.js:3', 'imports-not-followed', 'crossFile'],
@@ -62,7 +66,7 @@ Could not check transactions in 1 place: see the notes.
   it("is not named if another package's run has traced it", async () => {
     const files = {
       'lib/package.json': '{}',
-      'lib/kafka.js': BEGIN.replace('(record)', '(producer, record)'),
+      'lib/kafka.js': BEGIN.replace('(record)', '(channel, record)'),
       'a.js': `${CORRECT.replace('publish', 'other')} import { publish } from './lib/kafka.js';
         export const place = (record) => publish(producer, record);`,
     };
@@ -140,7 +144,7 @@ describe('a transaction whose begin was traced', () => {
     ).toEqual({
       counted: [],
       notes: [
-        "a.js:4 lost-transaction This transaction is not checked, because no send, commit or abort was reached from its begin: it is lost where the function at a.js:3 ends. Give it the client's transaction type where it is used, or begin and end it in one async function.",
+        'a.js:4 lost-transaction This transaction is not checked, because no send, commit or abort was reached from its begin: it is lost where the function at a.js:3 ends. Begin and end it in one async function.',
       ],
     });
   });
@@ -152,7 +156,7 @@ describe('a transaction whose begin was traced', () => {
     expect(await textsIn({ ...HELPER, 'main.js': main })).toEqual({
       counted: [],
       notes: [
-        "ledger.js:5 unknown-work The transaction is not checked inside `work()`, which could not be traced to a function. Import this file where that function is supplied, or give its parameter the client's transaction type.",
+        'ledger.js:5 unknown-work The transaction is not checked inside `work()`, which could not be traced to a function. Import this file where that function is supplied.',
       ],
     });
   });
@@ -184,7 +188,7 @@ describe('a transaction whose begin was traced', () => {
 
   it.each([
     'async function* all(r) { yield await placeOrder(r); } export async function f(r) { for await (const one of all(r)); }',
-    'export const f = (r) => new Guard().schedule(() => placeOrder(r));',
+    'export const f = (r) => ({ job: new Guard().schedule(() => placeOrder(r)) });',
     'const guard = new Guard(placeOrder); export async function f(r) { await guard.fire(r); }',
   ])('has a note where a library runs it for a caller: %s', async (call) => {
     const text = `import Guard from 'guard'; import { placeOrder } from './orders.js'; ${call}`;
@@ -192,6 +196,16 @@ describe('a transaction whose begin was traced', () => {
     expect((await textsIn({ ...USED, 'a.js': text })).notes).toEqual([
       'a.js:1 unfollowed-call This call runs a transaction through code that is not analysed, so what happens to its errors from here on is not checked. Recover the producer inside the wrapped function.',
     ]);
+  });
+
+  it('is followed through a library call whose result is returned', async () => {
+    const text = `import Guard from 'guard'; import { placeOrder } from './orders.js';
+      export const f = (r) => new Guard().schedule(() => placeOrder(r));`;
+
+    expect(await textsIn({ ...USED, 'a.js': text })).toEqual({
+      counted: expect.arrayContaining(['a.js']) as string[],
+      notes: [],
+    });
   });
 
   it.each([
@@ -221,7 +235,7 @@ it('does not say that a supported client is no client', async () => {
   const { notes } = await checked(
     project({
       ...MANIFEST,
-      'a.js': `import { connect } from 'kafkajs'; const producer = connect();\n${BEGIN.replace('await tx.send(record);', '').replace('await tx.commit();', 'return tx;')}`,
+      'a.js': `import { connect } from 'kafkajs'; const channel = connect();\n${BEGIN.replace('await tx.commit();', 'return tx;')}`,
     }),
   );
 
@@ -255,5 +269,76 @@ describe('a method with the name of a function that runs a transaction', () => {
 
   it('has none if web frameworks have that method too', async () => {
     expect(await notesWith('post', { ledger: '*' })).toEqual([]);
+  });
+});
+
+describe('a package that sets a transactional id', () => {
+  const CONFIG = {
+    'package.json': '{ "dependencies": { "bus": "1" } }',
+    'config.js': "export default { transactionalId: 'a' };",
+  };
+
+  it.each([
+    'export const open = (link) => link.transaction();',
+    'export const open = (link) => promisify(link.beginTransaction).call(link);',
+  ])('has a note for a begin without any other sign of Kafka: %s', async (text) => {
+    expect(await notesIn({ ...CONFIG, 'a.js': text })).toEqual([['a.js:1', 'unknown-origin', 'types']]);
+    expect(await notesIn({ ...CONFIG, 'config.js': '// transactionalId', 'a.js': text })).toEqual([]);
+  });
+
+  it.each([
+    'const t = await db.transaction(); await t.rollback();',
+    'await db.transaction((t) => t.insert(row));',
+    'export const idOf = (payment) => payment.transaction.id;',
+  ])('has none for %s', async (text) => {
+    expect(await notesIn({ ...CONFIG, 'a.js': text })).toEqual([]);
+  });
+
+  it('has none for such a begin once its Kafka transaction is found', async () => {
+    expect(
+      await notesIn({ 'a.js': CORRECT, 'b.js': 'export const open = (db) => db.transaction();' }),
+    ).toEqual([]);
+  });
+});
+
+describe('a decorator', () => {
+  const writer = (imports: string, onMethod: string, onClass = '', call = 'send(record)') => ({
+    'a.ts': `import type { Transaction } from 'kafkajs'; import ${imports};
+${onClass} export class Writer {
+  ${onMethod}
+  async add(tx: Transaction, record: never) { await tx.${call}; }
+}`,
+  });
+
+  it('from a package is named on a method that sends', async () => {
+    const { notes } = await checked(
+      project({ ...MANIFEST, ...writer("{ Insist } from 'insist'", '@Insist(3)') }),
+    );
+
+    expect(notes.map(({ line, reason, message }) => [line, reason, message])).toEqual([
+      [
+        3,
+        'unknown-work',
+        "What `@Insist` does with this method's sends is not checked, because 'insist' is not analysed. Make sure that it does not call the method again after an error, or drop the error.",
+      ],
+    ]);
+  });
+
+  it('from a framework is named if it says that it retries', async () => {
+    expect(await notesIn(writer("{ Service, Retry } from 'web'", '@Retry()', '@Service()'))).toEqual([
+      ['a.ts:3', 'unknown-work', undefined],
+    ]);
+  });
+
+  it.each([
+    ["{ Post, HttpCode } from '@nestjs/common'", '@Post() @HttpCode(202)'],
+    ["{ ApiOperation } from '@nestjs/swagger'", '@ApiOperation({})'],
+    ["{ Controller, Authorized } from 'web'", '@Authorized()', '@Controller()'],
+    ["{ Span } from 'tracing'", '@Span()'],
+    ["{ Insist } from 'insist'", '@Insist(3)', '', 'isActive()'],
+  ])('is not named: %s', async (imports, ...parts) => {
+    const [onMethod, onClass, call] = parts;
+
+    expect(await notesIn(writer(imports, onMethod, onClass, call))).toEqual([]);
   });
 });

@@ -95,7 +95,7 @@ export function causeOfImport(specifier: string, target: Target, followsImports:
 /** `entry` is the place of the outermost function that was followed. */
 export const lostTransaction = (entry: string): Cause => ({
   reason: 'lost-transaction',
-  message: `${NOT_CHECKED} no send, commit or abort was reached from its begin: it is lost where the function at ${entry} ends. Give it the client's transaction type where it is used, or begin and end it in one async function.`,
+  message: `${NOT_CHECKED} no send, commit or abort was reached from its begin: it is lost where the function at ${entry} ends. Begin and end it in one async function.`,
 });
 
 /** The cause for a call of unknown code during a transaction. `library` is the package that it comes from. */
@@ -103,9 +103,15 @@ export const unknownWork = (callee: string | undefined, library: string | undefi
   reason: 'unknown-work',
   message: `The transaction is not checked inside ${callee ? `\`${callee}()\`` : 'this call'}, ${
     library === undefined
-      ? "which could not be traced to a function. Import this file where that function is supplied, or give its parameter the client's transaction type."
+      ? 'which could not be traced to a function. Import this file where that function is supplied.'
       : `because '${library}' is not analysed. Make sure that it does not repeat a send or an abort, or drop their errors.`
   }`,
+});
+
+/** The cause for a decorator from a package on a method that sends. */
+export const unknownDecorator = (name: string, library: string): Cause => ({
+  reason: 'unknown-work',
+  message: `What \`@${name}\` does with this method's sends is not checked, because '${library}' is not analysed. Make sure that it does not call the method again after an error, or drop the error.`,
 });
 
 /** `target` is the place of the function that the call is spelled like; undefined for a send. */

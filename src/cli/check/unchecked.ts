@@ -18,6 +18,8 @@ import { SETTINGS_KEY, settingsOf } from '../../settings.js';
 import type { Operation } from '../../taxonomy/index.js';
 import { isComponent } from '../component-file.js';
 import { contextOf, parseSourceFile, type ParsedFile, type SourceFile } from '../source-file.js';
+import { decoratorNotes } from './unchecked-decorators.js';
+import { silentPackageNotes } from './unchecked-packages.js';
 import { lineOfImport, type Place } from './place.js';
 import { notePlace, UNCHECKED, type Note } from './result.js';
 import {
@@ -66,6 +68,7 @@ export class UncheckedTransactions {
     readonly specifier: string | undefined;
     readonly note: Note;
   }[] = [];
+  readonly #decorators: Note[] = [];
   readonly #importers: Place[] = [];
   readonly #places = new Map<string, Place>();
   /** The lines of the calls that lead to a transaction whose work was not seen. Complete after {@link notes}. */
@@ -82,6 +85,7 @@ export class UncheckedTransactions {
     const analysis = linted && analysisOf(linted.sourceCode, linted.context);
     if (crossFile && isKafkaProject && !isComponent(name)) this.#importers.push(place);
     this.#places.set(file, place);
+    if (analysis) this.#decorators.push(...decoratorNotes(place, linted.sourceCode, analysis));
     if (!mayHaveUntracedBegin(text, isKafkaProject)) return;
     const parsed = linted ?? parseSourceFile(source);
     if ('failure' in parsed) return;
@@ -189,6 +193,8 @@ export class UncheckedTransactions {
       );
       notes.push(...calls.filter(({ file }) => isUnnoted(file)));
     }
+    notes.push(...this.#decorators);
+    notes.push(...silentPackageNotes(this.#places, begins, followed, [...unreadable.values(), ...notes]));
     return [...unreadable.values(), ...new Map(notes.map((note) => [notePlace(note), note])).values()];
   }
 }

@@ -57,6 +57,21 @@ export function looksLikeBegin(source: Source, call: TSESTree.CallExpression): b
   return !isDatabase && (isNamedSo || methods.some((name) => SENDS.includes(name)));
 }
 
+/**
+ * Whether a member access may be a client's begin, without any further sign of Kafka: `source.transaction()`, or
+ * `promisify(client.beginTransaction)`. A transaction that is rolled back or queried is a database's.
+ */
+export function mayBeBegin(source: Source, member: TSESTree.MemberExpression): boolean {
+  const { parent } = member;
+  const name = lastNameOf(member) ?? '';
+  if (!BEGINS.includes(name)) return false;
+  if (parent.type !== T.CallExpression || parent.callee !== member) {
+    return name === 'beginTransaction' || /^(?:bind|call)$/.test(lastNameOf(parent) ?? '');
+  }
+  if (name === 'transaction' && parent.arguments.length > 0) return false;
+  return !methodsAround(source, parent, member.object).some((method) => DATABASE_METHODS.includes(method));
+}
+
 /** Finds, in a text, a send on something that is named like a transaction. */
 export const TRANSACTIONAL_SEND =
   /(?:\bt|T)(?:r?xn?|ransaction)(?:\(\))?[!?]?\s*\.(?:send(?:Batch|Offsets)?|produce)\(/;
