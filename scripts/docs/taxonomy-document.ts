@@ -84,6 +84,19 @@ function overrideCells({ clients, rows: ids, field, category, reason }: Category
   ];
 }
 
+const formatted = (text: string): Promise<string> =>
+  format(text, { parser: 'markdown', singleQuote: true, printWidth: 110 });
+
+/** The README, with a current table of the categories between its markers. */
+export async function withCategories(readme: string): Promise<string> {
+  const body = CATEGORIES.map((category) => [category, categoryDoc(category).duty]);
+  const text = await formatted(table(['Category', 'What your code does'], body));
+  return readme.replace(
+    /(?<=<!-- begin generated categories -->\n).*(?=<!-- end generated categories)/s,
+    `\n${text}\n`,
+  );
+}
+
 /** The text of docs/reference/taxonomy.md: the taxonomy and how its rows show up, as Markdown, formatted. */
 export function taxonomyDocument(): Promise<string> {
   const text = `# The error taxonomy
@@ -162,5 +175,5 @@ ${table(
   ]),
 )}
 `;
-  return format(text, { parser: 'markdown', singleQuote: true, printWidth: 110 });
+  return formatted(text);
 }

@@ -1,7 +1,9 @@
 import { execFileSync } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import path from 'node:path';
-import { Linter } from 'eslint';
+import { pathToFileURL } from 'node:url';
+import { runInThisContext } from 'node:vm';
+import { ESLint, Linter } from 'eslint';
 import * as parser from '@typescript-eslint/parser';
 import * as espree from 'espree';
 import GithubSlugger from 'github-slugger';
@@ -15,6 +17,7 @@ import { parse as parseYaml } from 'yaml';
 import testManifest from '../package.json' with { type: 'json' };
 import manifest from '../../package.json' with { type: 'json' };
 import { editorPage } from '../../scripts/docs/editor-picture.js';
+import { withCategories } from '../../scripts/docs/taxonomy-document.js';
 import type { CheckResult } from '../../src/cli/check/result.js';
 import { categoryOf, rowsCalled } from '../../src/taxonomy-exports.js';
 import plugin from '../../src/index.js';
@@ -250,29 +253,78 @@ it('docs/fixes.md shows one change of each tier', async () => {
 describe('README.md', () => {
   const { blocks } = read('README.md');
   const text = textOf('README.md');
+  const section = text.slice(text.indexOf('## Three mistakes'), text.indexOf('## What to do'));
+  const rules = [...section.matchAll(/\]\(docs\/rules\/(.+?)\.md\)/g)].map(([, rule = '']) => rule);
+  const [configuration, ...snippets] = blocks
+    .filter(({ language }) => language === 'js')
+    .map(({ code }) => code);
 
-  it('opens with kafkajs code, and its report as `check` prints it', async () => {
-    const [code, report] = blocks
-      .filter(({ language }) => language !== 'sh')
-      .map((block) => block.code.trimEnd());
-    const { out } = await invoked(['check', 'examples/kafkajs'], root);
+  /** An ESLint with the README's configuration, in a folder with nothing else but these files. */
+  function eslintWith(files: Readonly<Record<string, string>>, fix = false): ESLint {
+    const body = configuration?.replace(/^import .*/, '').replace('export default', '');
+    const overrideConfig = runInThisContext(`(kafkaTransactions) => ${body?.trim()}`) as (
+      given: unknown,
+    ) => Linter.Config[];
+    return new ESLint({
+      cwd: project(files),
+      overrideConfigFile: true,
+      overrideConfig: overrideConfig(plugin),
+      fix,
+    });
+  }
 
-    expect(textOf('examples/kafkajs/src/publish.js')).toContain(code?.replaceAll(/^/gm, '  '));
-    expect(out.split('\n\nTo read about')[0]).toBe(report);
-    expect(out).toContain('\nTo recreate a producer, close it and clear its variable, and let the next');
+  it.each([
+    ['an empty folder', {}],
+    ['a package with a client', { 'package.json': '{ "dependencies": { "kafkajs": "2" } }' }],
+  ])('has a snippet for each main rule, which that rule reports in %s', async (_, files) => {
+    const reported = [];
+    for (const code of snippets) {
+      const [result] = await eslintWith({ ...files, 'a.js': code }).lintFiles('a.js');
+      reported.push(result?.messages.map(({ ruleId }) => ruleId));
+    }
+
+    expect(rules).toHaveLength(3);
+    expect(reported).toEqual(rules.map((rule) => [`kafka-transactions/${rule}`]));
+  });
+
+  it('shows what --fix does, after which there is no report', async () => {
+    const [{ before = '', after = '' } = {}, ...others] = changesIn('README.md');
+
+    expect(await eslintWith({ 'a.js': before }, true).lintFiles('a.js')).toMatchObject([
+      { output: after, messages: [] },
+    ]);
+    expect(others).toEqual([]);
+  });
+
+  it('has a hook and a CI step that fail on a mistake', async () => {
+    const folder = project({
+      'a.js': snippets[0] ?? '',
+      'eslint.config.mjs':
+        configuration?.replace(manifest.name, pathToFileURL(path.join(root, 'dist/index.cjs')).href) ?? '',
+    });
+    const commands = [...text.matchAll(/(?:entry|run): npx --no -- kafka-transactions (.*)/g)];
+
+    expect(commands).toHaveLength(2);
+    for (const [, command = ''] of commands) {
+      expect(await invoked([...command.split(' '), 'a.js'], folder)).toMatchObject({
+        code: 1,
+        out: expect.stringContaining('no-transactional-send-retry') as string,
+      });
+    }
+  });
+
+  it('has the current categories (run npm run docs:taxonomy if not)', async () => {
+    expect(text).toContain('| producer-abortable ');
+    expect(await withCategories(text)).toBe(text);
   });
 
   it('shows the three mistakes that its example command reports', async () => {
     const command = /check examples\S+/.exec(text)?.[0].split(' ') ?? [];
     const { out } = await invoked([...command, '--format', 'json'], root);
     const { reports, notes } = JSON.parse(out) as CheckResult;
-    const section = text.slice(text.indexOf('## Three mistakes'), text.indexOf('## Limits'));
     const source = textOf('examples/three-mistakes/src/orders.js');
 
-    expect([reports.length, notes]).toEqual([3, []]);
-    expect([...section.matchAll(/\]\(docs\/rules\/(.+?)\.md\)/g)].map(([, rule]) => rule)).toEqual(
-      reports.map(({ rule }) => rule),
-    );
+    expect([reports.map(({ rule }) => rule), notes]).toEqual([rules, []]);
     expect(
       changesIn('examples/three-mistakes/README.md')
         .map(({ before }) => before)
