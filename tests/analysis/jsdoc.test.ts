@@ -4,7 +4,7 @@ import { checked } from '../cli/checked.js';
 import { project } from '../cli/project.js';
 
 const BODY = `{
-  const tx = await producer.transaction();
+  const tx = await source.transaction();
   try { await tx.send(record); } catch { await tx.send(record); }
   await tx.commit();
 }`;
@@ -15,14 +15,14 @@ async function rulesFor(text: string) {
 }
 
 it.each([
-  'export async function publish(producer, record)',
-  'export const publish = async (producer, record) =>',
-  'exports.publish = async (producer, record) =>',
-  'module.exports = async function publish(producer, record)',
-  'module.exports = exports = async function (producer, record)',
-  'Publisher.prototype.publish = async function (producer, record)',
+  'export async function publish(source, record)',
+  'export const publish = async (source, record) =>',
+  'exports.publish = async (source, record) =>',
+  'module.exports = async function publish(source, record)',
+  'module.exports = exports = async function (source, record)',
+  'Publisher.prototype.publish = async function (source, record)',
 ])('reads the comment of `%s`', async (head) => {
-  const comment = "/** @param {import('kafkajs').Producer} producer */";
+  const comment = "/** @param {import('kafkajs').Producer} source */";
 
   expect(await rulesFor(`${head} ${BODY}`)).toEqual([]);
   expect(await rulesFor(`${comment}\n${head} ${BODY}`)).toContain('no-transactional-send-retry');

@@ -44,6 +44,7 @@ beforeAll(() => {
   writeFileSync(path.join(folder, 'src/other.js'), 'export const answer = 42;\n');
   writeFileSync(path.join(folder, 'broken.js'), 'const a = 1;\nconst = 2;\n');
   writeFileSync(path.join(folder, 'wrapped.js'), WRAPPED);
+  writeFileSync(path.join(folder, 'package.json'), '{ "dependencies": { "@acme/kafka": "1" } }');
   writeFileSync(
     path.join(folder, 'acme.config.mjs'),
     `export default [{ files: ['**/*.js'], settings: { 'kafka-transactions': { modules: { '@acme/kafka': 'kafkajs' } } } }];\n`,

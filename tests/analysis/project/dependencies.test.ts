@@ -100,7 +100,7 @@ describe('a file is not read', () => {
 
   it('in a project that depends on no client', () => {
     const project = new TestProject({
-      'package.json': '{}',
+      'package.json': '{ "dependencies": { "express": "5" } }',
       'kafka.js': KAFKA_MODULE,
       'orders.js': mistake(from('./kafka.js')),
     });

@@ -64,10 +64,13 @@ export const NEW_PRODUCER =
 export const KAFKA_MODULE = `import { Kafka } from 'kafkajs';
 export const producer = ${NEW_PRODUCER};`;
 
-/** A function that aborts after a failed commit. Its text alone does not show that the producer is Kafka's. */
+/**
+ * A function that aborts after a failed commit. Its text alone does not show that the producer is Kafka's, because neither the
+ * record nor the name `source` is evidence.
+ */
 export const mistake = (imports: string, producer = 'producer'): string => `${imports}
 async function place(record) {
-  const tx = await ${producer}.transaction();
+  const source = ${producer}, tx = await source.transaction();
   try {
     await tx.send(record);
     await tx.commit();
