@@ -1,5 +1,7 @@
 /* A report on a producer of unknown origin must hold for every client and factory that it may come from. */
 import { describe, expect, it } from 'vitest';
+import { checked } from '../cli/checked.js';
+import { project } from '../cli/project.js';
 import { lint } from '../harness/lint.js';
 import { TestProject } from './project/project.js';
 
@@ -151,4 +153,26 @@ describe.each([
   it('is accepted if every error replaces it', () => {
     expect(rulesOf(publisher('true'))).toEqual([]);
   });
+});
+
+it.each([
+  ['!this.producer', []],
+  ['this.producer == null', []],
+  ['this.producer === null', []],
+  ['!this.other', ['kept-producer']],
+])('knows that an inferred producer exists after it has failed: `if (%s) return`', async (test, kinds) => {
+  const code = `export const methods = {
+  async close() { if (${test}) return; await this.producer.disconnect().finally(() => { this.producer = null; }); },
+  async publish(record) {
+    try {
+      this.producer = this.kafka.producer();
+      const tx = await this.producer.transaction();
+      await tx.send(record);
+      await tx.commit();
+    } catch (error) { await this.close(); throw error; }
+  },
+};`;
+  const { notes } = await checked(project({ 'a.js': code }));
+
+  expect(notes.map(({ kind }) => kind)).toEqual(kinds);
 });

@@ -337,7 +337,7 @@ ${onClass} export class Writer {
     ["{ Span } from 'tracing'", '@Span()'],
     ["{ Insist } from 'insist'", '@Insist(3)', '', 'isActive()'],
   ])('is not named: %s', async (imports, ...parts) => {
-    const [onMethod, onClass, call] = parts;
+    const [onMethod = '', onClass, call] = parts;
 
     expect(await notesIn(writer(imports, onMethod, onClass, call))).toEqual([]);
   });

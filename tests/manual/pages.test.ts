@@ -288,7 +288,7 @@ describe('README.md', () => {
   });
 
   it('shows what --fix does, after which there is no report', async () => {
-    const [{ before = '', after = '' } = {}, ...others] = changesIn('README.md');
+    const [{ before, after } = { before: '', after: '' }, ...others] = changesIn('README.md');
 
     expect(await eslintWith({ 'a.js': before }, true).lintFiles('a.js')).toMatchObject([
       { output: after, messages: [] },

@@ -12,10 +12,19 @@ export type Split = readonly [State | undefined, State | undefined];
 /** Whether a value is that of a shared location which is `null` or `undefined` until it is set. If it is falsy, it has not been set. */
 const startsNullish = ({ op, args }: Term): boolean => op === 'shared' && args.length > 1;
 
+/** Whether an unknown value was taken for a producer, and a call on it has failed. It is then an object, so `if (producer)` holds. */
+const isFailedProducer = ({ errors }: State, value: Value | undefined): boolean =>
+  errors.some(
+    ({ producer }) => producer.kind === 'term' && producer.op === 'typed' && producer.args[0] === value,
+  );
+
 /** The truth value of a term according to the path condition, or undefined if that does not decide it. */
-function knownTruthOf({ facts }: State, term: Term): boolean | undefined {
+function knownTruthOf(state: State, term: Term): boolean | undefined {
   const [subject, expected] = term.args;
-  for (const { term: known, holds } of facts) {
+  if (isFailedProducer(state, term)) return true;
+  const testsAbsence = term.op === 'nullish' || (term.op === '===' && expected?.kind === 'constant');
+  if (testsAbsence && isFailedProducer(state, subject)) return false;
+  for (const { term: known, holds } of state.facts) {
     if (known === term) return holds;
     if (!holds && known.op === 'nullish' && known.args[0] === term && term.taint === 0) return true;
     if (!holds && term.op === 'nullish' && known === subject && startsNullish(known)) return true;

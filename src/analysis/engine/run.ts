@@ -4,10 +4,11 @@ import { Values } from '../domain/values.js';
 import type { Budget } from './budget.js';
 import { callMethod, callValue } from './calls.js';
 import { EntryPoints } from './entry-points.js';
-import { force, importValue, isEager, isLazy, moduleVariable } from './imports.js';
+import { force, importValue, isEager, isLazy, moduleVariable, scopeOf } from './imports.js';
 import { invoke, muted } from './invoke.js';
 import type { Host, Machine } from './machine.js';
 import { Summaries } from './summaries.js';
+import { closureIn } from './variables.js';
 import { Wiring } from './wiring.js';
 
 /**
@@ -69,6 +70,10 @@ export function runEngine({ budget, createHost, wiringFiles, isSearch, ...parts 
     isLazy: (value) => isLazy(m, value),
     isEager: (value) => isEager(m, value),
     variable: (state, owner, name) => moduleVariable(m, state, owner, name),
+    topLevelClosure(fn) {
+      const owner = m.project.moduleOf(fn.at.file);
+      return owner && closureIn(m, [scopeOf(m, owner)], fn);
+    },
     probe(callee, receiver, isNew = false) {
       const site = new Site(callee.kind === 'closure' ? callee.fn.at : module.main.at);
       const args = callee.kind === 'closure' ? wiring.argumentsOf(callee.fn) : undefined;
