@@ -52,39 +52,158 @@ const rulesFor = (code: string) => [...new Set(lint(code, 'service.ts').map(({ r
 
 /** The callers with which a design is reported. */
 const reportedWith = (design: Design) =>
-  Object.entries(CALLERS).flatMap(([name, caller]) => (rulesFor(program(design, caller)).length > 0 ? name : []));
+  Object.entries(CALLERS).flatMap(([name, caller]) =>
+    rulesFor(program(design, caller)).length > 0 ? name : [],
+  );
 
 describe('a failure leaves a record that the next call reads', () => {
   it.each<[string, Design]>([
-    ['a generation', ['let epoch = 0, current = 0;', 'if (current !== epoch) { await renew(); current = epoch; }', 'epoch += 1;']],
-    ['a generation in a field', ['const state = { epoch: 0, current: 0 };', 'if (state.current < state.epoch) { await renew(); state.current = state.epoch; }', 'state.epoch = state.epoch + 1;']],
-    ['a version that is cleared', ['let built = 1, wanted = 1; process.on("SIGHUP", () => wanted++);', 'if (built !== wanted) { await renew(); built = wanted; }', 'built = null;']],
+    [
+      'a generation',
+      [
+        'let epoch = 0, current = 0;',
+        'if (current !== epoch) { await renew(); current = epoch; }',
+        'epoch += 1;',
+      ],
+    ],
+    [
+      'a generation in a field',
+      [
+        'const state = { epoch: 0, current: 0 };',
+        'if (state.current < state.epoch) { await renew(); state.current = state.epoch; }',
+        'state.epoch = state.epoch + 1;',
+      ],
+    ],
+    [
+      'a version that is cleared',
+      [
+        'let built = 1, wanted = 1; process.on("SIGHUP", () => wanted++);',
+        'if (built !== wanted) { await renew(); built = wanted; }',
+        'built = null;',
+      ],
+    ],
     ['a count', ['let failures = 0;', 'if (failures >= 1) { await renew(); failures = 0; }', 'failures++;']],
-    ['a count that is added up', ['let failures = 0;', 'if (failures > 0) { await renew(); failures = 0; }', 'failures = failures + 1;']],
-    ['a count with a limit on the renewals', ['let epoch = 0, current = 0;', 'if (current !== epoch) { if (epoch > 5) process.exit(1); await renew(); current = epoch; }', 'epoch++;']],
-    ['a deadline', ['let validUntil = new Date(0);', 'if (new Date() > validUntil) { await renew(); validUntil = new Date(Date.now() + 60_000); }', 'validUntil = new Date(0);']],
-    ['two times', ['let failedAt = 0, createdAt = 1;', 'if (failedAt > createdAt) { await renew(); createdAt = performance.now(); }', 'failedAt = performance.now();']],
-    ['a pause before the renewal', ['let failedAt;', 'if (failedAt !== undefined) { if (Date.now() - failedAt < 500) return; await renew(); failedAt = undefined; }', 'failedAt = Date.now();']],
-    ['a set of broken producers', ['const broken = new WeakSet();', 'if (broken.has(producer)) await renew();', 'broken.add(producer);']],
-    ['a list of broken producers', ['const broken = [];', 'if (broken.includes(producer)) await renew();', 'broken.push(producer);']],
-    ['an abort signal', ['let life = new AbortController();', 'const { signal } = life; if (signal.aborted) { await renew(); life = new AbortController(); }', 'life.abort();']],
-    ["a library's object", ["import { BehaviorSubject } from 'rxjs'; const health = new BehaviorSubject('up');", "if (health.getValue() === 'down') { await renew(); health.next('up'); }", "health.next('down');"]],
-    ['a test in a function that is not executed', ['let failures = 0; async function isHealthy() { return failures === 0; }', 'if (!(await isHealthy())) { await renew(); failures = 0; }', 'failures++;']],
-    ['a test in the handler itself', ['let epoch = 0, current = 0;', '', 'epoch++; if (current !== epoch) { await renew(); current = epoch; }']],
+    [
+      'a count that is added up',
+      ['let failures = 0;', 'if (failures > 0) { await renew(); failures = 0; }', 'failures = failures + 1;'],
+    ],
+    [
+      'a count with a limit on the renewals',
+      [
+        'let epoch = 0, current = 0;',
+        'if (current !== epoch) { if (epoch > 5) process.exit(1); await renew(); current = epoch; }',
+        'epoch++;',
+      ],
+    ],
+    [
+      'a deadline',
+      [
+        'let validUntil = new Date(0);',
+        'if (new Date() > validUntil) { await renew(); validUntil = new Date(Date.now() + 60_000); }',
+        'validUntil = new Date(0);',
+      ],
+    ],
+    [
+      'two times',
+      [
+        'let failedAt = 0, createdAt = 1;',
+        'if (failedAt > createdAt) { await renew(); createdAt = performance.now(); }',
+        'failedAt = performance.now();',
+      ],
+    ],
+    [
+      'a pause before the renewal',
+      [
+        'let failedAt;',
+        'if (failedAt !== undefined) { if (Date.now() - failedAt < 500) return; await renew(); failedAt = undefined; }',
+        'failedAt = Date.now();',
+      ],
+    ],
+    [
+      'a set of broken producers',
+      ['const broken = new WeakSet();', 'if (broken.has(producer)) await renew();', 'broken.add(producer);'],
+    ],
+    [
+      'a list of broken producers',
+      ['const broken = [];', 'if (broken.includes(producer)) await renew();', 'broken.push(producer);'],
+    ],
+    [
+      'an abort signal',
+      [
+        'let life = new AbortController();',
+        'const { signal } = life; if (signal.aborted) { await renew(); life = new AbortController(); }',
+        'life.abort();',
+      ],
+    ],
+    [
+      "a library's object",
+      [
+        "import { BehaviorSubject } from 'rxjs'; const health = new BehaviorSubject('up');",
+        "if (health.getValue() === 'down') { await renew(); health.next('up'); }",
+        "health.next('down');",
+      ],
+    ],
+    [
+      'a test in a function that is not executed',
+      [
+        'let failures = 0; async function isHealthy() { return failures === 0; }',
+        'if (!(await isHealthy())) { await renew(); failures = 0; }',
+        'failures++;',
+      ],
+    ],
+    [
+      'a test in the handler itself',
+      [
+        'let epoch = 0, current = 0;',
+        '',
+        'epoch++; if (current !== epoch) { await renew(); current = epoch; }',
+      ],
+    ],
   ])('%s is a recovery', (_name, design) => {
     expect(reportedWith(design)).toEqual([]);
   });
 
   it.each<[string, Design]>([
     ['an exit after five failures', ['let failures = 0;', '', 'if (++failures >= 5) process.exit(1);']],
-    ['a renewal after a configured number', ['let failures = 0; const limit_ = Number(process.env.LIMIT);', 'if (failures > limit_) { await renew(); failures = 0; }', 'failures++;']],
+    [
+      'a renewal after a configured number',
+      [
+        'let failures = 0; const limit_ = Number(process.env.LIMIT);',
+        'if (failures > limit_) { await renew(); failures = 0; }',
+        'failures++;',
+      ],
+    ],
     ['a budget that is counted down', ['let budget = 5;', 'if (budget <= 0) process.exit(1);', 'budget--;']],
-    ['a limit behind another test', ['let failures = 0;', 'if (failures > 0) { if (failures === 3) await renew(); }', 'failures++;']],
-    ['an exit after a minute of failures', ['let since = 0;', 'if (since && Date.now() - since > 60_000) process.exit(1);', 'since ||= Date.now();']],
+    [
+      'a limit behind another test',
+      ['let failures = 0;', 'if (failures > 0) { if (failures === 3) await renew(); }', 'failures++;'],
+    ],
+    [
+      'an exit after a minute of failures',
+      [
+        'let since = 0;',
+        'if (since && Date.now() - since > 60_000) process.exit(1);',
+        'since ||= Date.now();',
+      ],
+    ],
     ['a delay', ['let failures = 0;', 'if (failures > 0) await sleep(failures * 100);', 'failures++;']],
     ['a cool-down', ['let until = 0;', 'if (Date.now() < until) return;', 'until = Date.now() + 500;']],
-    ['a rotation that ignores the failure', ['let until = 0, failures = 0;', 'if (Date.now() > until) { await renew(); until = Date.now() + 60_000; }', 'failures++;']],
-    ['a generation that only connects again', ['let epoch = 0, current = 0;', 'if (current !== epoch) { await producer.connect(); current = epoch; }', 'epoch++;']],
+    [
+      'a rotation that ignores the failure',
+      [
+        'let until = 0, failures = 0;',
+        'if (Date.now() > until) { await renew(); until = Date.now() + 60_000; }',
+        'failures++;',
+      ],
+    ],
+    [
+      'a generation that only connects again',
+      [
+        'let epoch = 0, current = 0;',
+        'if (current !== epoch) { await producer.connect(); current = epoch; }',
+        'epoch++;',
+      ],
+    ],
   ])('%s is none', (_name, design) => {
     expect(reportedWith(design)).toEqual(Object.keys(CALLERS));
   });
@@ -128,7 +247,10 @@ describe('a failure stops the program', () => {
       await transact('tick').catch((error) => { console.error(error); ${record} });
     }, 300_000);`;
 
-  it.each([['if (failures > 0) return;', 'failures++;'], ['if (failure) return;', 'failure ??= error;']])('%s holds back the later calls', (guard, record) => {
+  it.each([
+    ['if (failures > 0) return;', 'failures++;'],
+    ['if (failure) return;', 'failure ??= error;'],
+  ])('%s holds back the later calls', (guard, record) => {
     expect(rulesFor(guardedBy(guard, record))).toEqual([]);
   });
 
@@ -171,14 +293,20 @@ describe('a transaction that is not aborted', () => {
     }`;
 
   it.each<Design>([
-    ["import { EventEmitter } from 'node:events'; const bus = new EventEmitter().on('failed', renew);", '', "bus.emit('failed');"],
+    [
+      "import { EventEmitter } from 'node:events'; const bus = new EventEmitter().on('failed', renew);",
+      '',
+      "bus.emit('failed');",
+    ],
     ['let isBroken = false;', 'if (isBroken) { await renew(); isBroken = false; }', 'isBroken = true;'],
   ])('is ended by the recovery in %s', (...design) => {
     expect(rulesFor(leaving(...design))).toEqual([]);
   });
 
   it('stays open if nothing reads the flag', () => {
-    expect(rulesFor(leaving('let isBroken = false;', '', 'isBroken = true;'))).toEqual(['require-transaction-end']);
+    expect(rulesFor(leaving('let isBroken = false;', '', 'isBroken = true;'))).toEqual([
+      'require-transaction-end',
+    ]);
   });
 });
 
@@ -229,7 +357,10 @@ describe('the engine does not guess', () => {
 
   it('a producer is connected until it is disconnected, whatever has failed', () => {
     expect(rulesFor(withStatus("if (producer.isConnected()) await call('disconnect');"))).toEqual([]);
-    expect(rulesFor(withStatus(''))).toEqual(['require-transaction-end', 'require-application-recoverable-path']);
+    expect(rulesFor(withStatus(''))).toEqual([
+      'require-transaction-end',
+      'require-application-recoverable-path',
+    ]);
   });
 
   const pooled = (options: string) => `${TRANSACT}
@@ -269,7 +400,9 @@ describe('the engine does not guess', () => {
   });
 
   it('a field of one instance is one shared producer', () => {
-    expect(rulesFor(inParallel('const lane: Lane = new Lane(0);', 'lane.producer'))).toEqual(['no-concurrent-transactions']);
+    expect(rulesFor(inParallel('const lane: Lane = new Lane(0);', 'lane.producer'))).toEqual([
+      'no-concurrent-transactions',
+    ]);
   });
 
   const byTenant = (cleanUp: string) => `${TRANSACT}
@@ -282,9 +415,15 @@ describe('the engine does not guess', () => {
     express().post('/:tenant', (request) => limit(() => publish(request.params.tenant)));`;
 
   it('a loop over an object sees the entries with computed keys', () => {
-    expect(rulesFor(byTenant('for (const [key] of Object.entries(producers)) delete producers[key];'))).toEqual([]);
-    expect(rulesFor(byTenant('for (const key of Object.keys(producers)) delete producers[key];'))).toEqual([]);
-    expect(rulesFor(byTenant('for (const [key] of Object.entries(producers)) console.log(key);'))).toEqual(REUSE);
+    expect(
+      rulesFor(byTenant('for (const [key] of Object.entries(producers)) delete producers[key];')),
+    ).toEqual([]);
+    expect(rulesFor(byTenant('for (const key of Object.keys(producers)) delete producers[key];'))).toEqual(
+      [],
+    );
+    expect(rulesFor(byTenant('for (const [key] of Object.entries(producers)) console.log(key);'))).toEqual(
+      REUSE,
+    );
   });
 
   const restarting = (source: string) => `${TRANSACT}
@@ -305,4 +444,32 @@ describe('the engine does not guess', () => {
     expect(rulesFor(restarting('read(queue)'))).toEqual([]);
     expect(rulesFor(restarting('queue'))).toEqual(['no-replay-after-commit']);
   });
+});
+
+it.each([
+  ['a generator yields a producer for each attempt', 'for await (const own of producers())', []],
+  [
+    'every attempt gets the same producer',
+    'const own = producer; for (const _ of [1, 2])',
+    ['require-application-recoverable-path'],
+  ],
+])('judges an error that is only logged if %s', (_, loop, rules) => {
+  const code = `${SET_UP}
+    async function* producers() {
+      for (;;) { const next = create(); try { yield next; } finally { await next.disconnect(); } }
+    }
+    await producer.connect();
+    ${loop} {
+      let tx;
+      try {
+        tx = await own.transaction();
+        await tx.send({ topic: 'orders', messages: await load() });
+        await tx.commit();
+      } catch (error) {
+        console.error(error);
+        if (tx?.isActive()) await tx.abort().catch(console.warn);
+      }
+    }`;
+
+  expect(lint(code, 'a.js').map(({ rule }) => rule)).toEqual(rules);
 });

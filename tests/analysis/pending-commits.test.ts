@@ -51,7 +51,7 @@ it('accepts a timeout that goes to an unknown caller', () => {
 });
 
 it.each([
-  ['begin', 'await producer.beginTransaction();', 1],
+  ['begin', 'const next = await producer.beginTransaction(); await next.commit().catch(fail);', 1],
   ['send', 'await tx.send({ messages: others }).catch(fail);', 0],
 ])('with Platformatic, reports a following %s only if the client refuses it', (_, next, count) => {
   const code = `import { Producer } from '@platformatic/kafka';
@@ -60,7 +60,7 @@ it.each([
     export async function publish(messages, others) {
       const tx = await producer.beginTransaction();
       await tx.send({ messages }).catch(fail);
-      try { await tx.commit(); return; } catch (error) { console.warn(error); }
+      try { await tx.commit(); return; } catch (error) { if (!error.findBy('code', 'PLT_KFK_NETWORK')) fail(); }
       ${next}
       fail();
     }`;

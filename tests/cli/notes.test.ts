@@ -132,9 +132,11 @@ export async function publish() {
   it.each([
     'this.producer = create(); throw error;',
     'process.exit(1);',
+    'halt.abort(error); throw error;',
     "this.once('failed', restart); this.emit('failed'); throw error;",
   ])('is not named after `%s`', async (recovery) => {
-    const text = service(`try { await tx.commit(); } catch (error) { ${recovery} }`);
+    const text = `${service(`try { await tx.commit(); } catch (error) { ${recovery} }`)}
+      const halt = new AbortController();`;
 
     expect((await checked(project({ 'a.js': text }))).notes).toEqual([]);
   });

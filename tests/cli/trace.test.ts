@@ -13,7 +13,7 @@ ${KAFKAJS}export async function publish() {
     await end(tx);
   } catch (error) {
     await tx.abort().catch(console.error);
-    process.exit(1);
+    throw error;
   }
 }`,
 };

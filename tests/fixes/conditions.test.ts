@@ -283,7 +283,7 @@ describe('making a branch the default', () => {
 
   it.each([
     ['console.warn(error);', /^complete/],
-    ['console.warn(error); waiting.push(producer);', /^none/],
+    ['console.warn(error); waiting.push(producer);', /^partial: .* repeats a failed commit/],
     ['console.warn(error); waiting.push(() => producer.commit());', /^partial: .* repeats a failed commit/],
   ])('does not close a producer whose commit may be resumed: %s', (otherwise, summary) => {
     const code = `${CONFLUENT}

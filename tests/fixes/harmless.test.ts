@@ -4,7 +4,7 @@ import { checked, read } from '../cli/checked.js';
 import { invoked } from '../cli/invoked.js';
 import { project } from '../cli/project.js';
 import { messagesOf } from '../harness/lint.js';
-import { CONSUMER, KAFKAJS, supervised } from './preludes.js';
+import { logged, CONSUMER, KAFKAJS, supervised } from './preludes.js';
 
 /** Every rethrow in a consumer asks to check that no record always fails, so that check tells no twins apart. */
 const ASKS_FOR_CHECK = /[Cc]heck that (?!no record always fails)/;
@@ -157,7 +157,7 @@ describe('an abort', () => {
   );
 
   it('is skipped on the line that it shares with other statements', () => {
-    const code = `${KAFKAJS}\n${supervised(exported(`if (!m) return; ${transaction('console.warn(e); await tx.abort().catch(console.warn); throw e;')}`))}`;
+    const code = `${KAFKAJS}\n${logged(exported(`if (!m) return; ${transaction('console.warn(e); await tx.abort().catch(console.warn); throw e;')}`))}`;
 
     expect(offersOf('no-abort-after-commit', code)).toEqual([
       expect.stringContaining('if (tx.isActive()) { await tx.abort().catch(console.warn); }'),

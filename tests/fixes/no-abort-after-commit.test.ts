@@ -2,10 +2,10 @@ import * as parser from '@typescript-eslint/parser';
 import { RuleTester } from '../harness/rule-tester.js';
 import { noAbortAfterCommit } from '../../src/rules/no-abort-after-commit.js';
 import { confluent, kafkajs, platformatic } from '../rules/clients.js';
-import { relayed, supervised } from './preludes.js';
+import { logged, relayed } from './preludes.js';
 
-/** A kafkajs program whose caller ends the process after a failure, so that no broken producer is kept. */
-const service = (code: string): string => supervised(kafkajs(code));
+/** A kafkajs program whose only caller is known, and handles a rejection. */
+const service = (code: string): string => logged(kafkajs(code));
 
 new RuleTester().run('fixes of no-abort-after-commit', noAbortAfterCommit, {
   valid: [],
@@ -101,7 +101,7 @@ new RuleTester().run('fixes of no-abort-after-commit', noAbortAfterCommit, {
       errors: [
         {
           messageId: 'ended',
-          suggestions: [{ messageId: 'moveCommit', desc: 'Move the commit after the `try`.' }],
+          suggestions: [{ messageId: 'moveCommit', desc: 'Move the commit after the `try`. A broken producer must still be recreated.' }],
         },
       ],
     },
@@ -133,7 +133,7 @@ new RuleTester().run('fixes of no-abort-after-commit', noAbortAfterCommit, {
       errors: [
         {
           messageId: 'ended',
-          suggestions: [{ messageId: 'checkActive', desc: 'Abort only if `transaction.isActive()`.' }],
+          suggestions: [{ messageId: 'checkActive', desc: 'Abort only if `transaction.isActive()`. A broken producer must still be recreated.' }],
         },
       ],
     },
@@ -156,7 +156,7 @@ new RuleTester().run('fixes of no-abort-after-commit', noAbortAfterCommit, {
       errors: [
         {
           messageId: 'ended',
-          suggestions: [{ messageId: 'moveCommit', desc: 'Move the commit after the `try`.' }],
+          suggestions: [{ messageId: 'moveCommit', desc: 'Move the commit after the `try`. A broken producer must still be recreated.' }],
         },
       ],
     },
@@ -179,7 +179,7 @@ new RuleTester().run('fixes of no-abort-after-commit', noAbortAfterCommit, {
       errors: [
         {
           messageId: 'ended',
-          suggestions: [{ messageId: 'moveCommit', desc: 'Move the commit after the `try`.' }],
+          suggestions: [{ messageId: 'moveCommit', desc: 'Move the commit after the `try`. A broken producer must still be recreated.' }],
         },
       ],
     },
@@ -196,7 +196,7 @@ new RuleTester().run('fixes of no-abort-after-commit', noAbortAfterCommit, {
       errors: [
         {
           messageId: 'ended',
-          suggestions: [{ messageId: 'moveCommit', desc: 'Move the commit after the `try`.' }],
+          suggestions: [{ messageId: 'moveCommit', desc: 'Move the commit after the `try`. A broken producer must still be recreated.' }],
         },
       ],
     },
@@ -218,7 +218,7 @@ new RuleTester().run('fixes of no-abort-after-commit', noAbortAfterCommit, {
       errors: [
         {
           messageId: 'ended',
-          suggestions: [{ messageId: 'moveCommit', desc: 'Move the commit after the `try`.' }],
+          suggestions: [{ messageId: 'moveCommit', desc: 'Move the commit after the `try`. A broken producer must still be recreated.' }],
         },
       ],
     },
@@ -261,7 +261,7 @@ export async function publish(messages) {
       errors: [
         {
           messageId: 'ended',
-          suggestions: [{ messageId: 'checkActive', desc: 'Abort only if `transaction.isActive()`.' }],
+          suggestions: [{ messageId: 'checkActive', desc: 'Abort only if `transaction.isActive()`. A broken producer must still be recreated.' }],
         },
       ],
     },
@@ -311,7 +311,7 @@ export async function publish(messages) {
       errors: [
         {
           messageId: 'ended',
-          suggestions: [{ messageId: 'checkActive', desc: 'Abort only if `transaction.isActive()`.' }],
+          suggestions: [{ messageId: 'checkActive', desc: 'Abort only if `transaction.isActive()`. A broken producer must still be recreated.' }],
         },
       ],
     },
@@ -337,7 +337,7 @@ export async function publish(messages) {
       errors: [
         {
           messageId: 'ended',
-          suggestions: [{ messageId: 'checkActive', desc: 'Abort only if `transaction.isActive()`.' }],
+          suggestions: [{ messageId: 'checkActive', desc: 'Abort only if `transaction.isActive()`. A broken producer must still be recreated.' }],
         },
       ],
     },
@@ -361,7 +361,7 @@ export async function publish(messages) {
       errors: [
         {
           messageId: 'ended',
-          suggestions: [{ messageId: 'checkActive', desc: 'Abort only if `transaction.isActive()`.' }],
+          suggestions: [{ messageId: 'checkActive', desc: 'Abort only if `transaction.isActive()`. A broken producer must still be recreated.' }],
         },
       ],
     },
@@ -389,7 +389,7 @@ export async function publish(messages) {
           suggestions: [
             {
               messageId: 'checkActiveAndRethrow',
-              desc: 'Abort only if `transaction.isActive()`, and rethrow `error`.',
+              desc: 'Abort only if `transaction.isActive()`, and rethrow `error`. A broken producer must still be recreated.',
             },
           ],
         },
@@ -489,7 +489,7 @@ export async function publish(messages) {
       errors: [
         {
           messageId: 'ended',
-          suggestions: [{ messageId: 'checkActive', desc: 'Abort only if `transaction.isActive()`.' }],
+          suggestions: [{ messageId: 'checkActive', desc: 'Abort only if `transaction.isActive()`. A broken producer must still be recreated.' }],
         },
       ],
     },
@@ -517,7 +517,7 @@ export async function publish(messages) {
       errors: [
         {
           messageId: 'ended',
-          suggestions: [{ messageId: 'checkActive', desc: 'Abort only if `transaction.isActive()`.' }],
+          suggestions: [{ messageId: 'checkActive', desc: 'Abort only if `transaction.isActive()`. A broken producer must still be recreated.' }],
         },
       ],
     },
@@ -543,7 +543,7 @@ export async function publish(messages) {
       errors: [
         {
           messageId: 'ended',
-          suggestions: [{ messageId: 'checkActive', desc: 'Abort only if `transaction.isActive()`.' }],
+          suggestions: [{ messageId: 'checkActive', desc: 'Abort only if `transaction.isActive()`. A broken producer must still be recreated.' }],
         },
       ],
     },
@@ -725,7 +725,7 @@ export async function finish() {
       errors: [
         {
           messageId: 'ended',
-          suggestions: [{ messageId: 'checkActive', desc: 'Abort only if `transaction.isActive()`.' }],
+          suggestions: [{ messageId: 'checkActive', desc: 'Abort only if `transaction.isActive()`. A broken producer must still be recreated.' }],
         },
       ],
     },
@@ -749,7 +749,7 @@ export async function finish() {
       errors: [
         {
           messageId: 'ended',
-          suggestions: [{ messageId: 'checkActive', desc: 'Abort only if `transaction.isActive()`.' }],
+          suggestions: [{ messageId: 'checkActive', desc: 'Abort only if `transaction.isActive()`. A broken producer must still be recreated.' }],
         },
       ],
     },

@@ -11,6 +11,7 @@ import {
   supervised,
   WRITE,
 } from './preludes.js';
+import { lint } from '../harness/lint.js';
 
 /** What the only report of a rule offers: the program after its autofix, or the texts of its suggestions. */
 function offerOf(rule: string, code: string): string | string[] {
@@ -185,10 +186,10 @@ describe('a commit stays in its try', () => {
     expect(offer(program(GUARDED, rest))).toEqual([`Abort only if \`tx.isActive()\`. ${REMAINING}`]);
   });
 
-  it('where the handler ends the process', () => {
-    expect(offer(program(GUARDED, 'console.error(e); process.exit(1);'))).toEqual([
-      'Abort only if `tx.isActive()`.',
-    ]);
+  it('and is not reported at all where the handler ends the process', () => {
+    const code = program(GUARDED, 'console.error(e); process.exit(1);');
+
+    expect(lint(code, 'app.js').map(({ rule }) => rule)).not.toContain('no-abort-after-commit');
   });
 
   it("and its error is thrown where only the abort's failure kept it from being swallowed", () => {

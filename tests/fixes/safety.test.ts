@@ -55,7 +55,7 @@ function itKeepsCommit(program: Template, variations: readonly string[][]): void
 
 describe('moving a commit after its try', () => {
   const program = (end: string, handler = ''): string => `${KAFKAJS}
-    export const start = (m, o) => run(m, o).catch(() => process.exit(1));
+    export const start = (m, o) => run(m, o).catch(console.error);
     async function run(m, o) {
       const tx = await producer.transaction();
       try {
@@ -375,7 +375,7 @@ describe('guarding an abort', () => {
 
 describe('moving a commit after its try, with a result that is returned after it', () => {
   const program = (declaration: string, before = '', result = 'out'): string => `${KAFKAJS}
-    export const start = (work) => within(work).catch(() => process.exit(1));
+    export const start = (work) => within(work).catch(console.error);
     async function within(work) {
       const tx = await producer.transaction();
       ${before}

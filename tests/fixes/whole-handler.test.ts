@@ -77,7 +77,7 @@ it.each([
   ],
 ])('%s', (_, handler, changed) => {
   const program = (text: string): string =>
-    kafkajs(publishing(text))
+    kafkajs(publishing(text, relayed))
       .replace('const producer = ', 'const make = () => ')
       .replace('const tx =', 'const producer = make(); await producer.connect(); const tx =');
 

@@ -65,6 +65,9 @@ function refusalOf(event: OperationEvent): Refusal | undefined {
  */
 const UNCERTAIN = newMark();
 
+/** Whether the transaction may have ended only after its last send, as with `if (--pending === 0) commit()`. */
+export const isEndUncertain = ({ marks }: State): boolean => (marks & UNCERTAIN) !== 0;
+
 const dependsOnProgress = ({ facts }: State): boolean =>
   facts.some(
     ({ term }) =>
@@ -97,7 +100,7 @@ export const invalidOrder: Check = ({ report }) => {
         report(reportOf(event, session.handle === event.producer ? 'no-transaction' : 'ended'));
       if (state.errors.length > 0) return;
       const detail = refusalOf(event);
-      if (detail && hasEnded(session) && !(state.marks & UNCERTAIN)) report(reportOf(event, detail));
+      if (detail && hasEnded(session) && !isEndUncertain(state)) report(reportOf(event, detail));
       if (!verdicts.has(site) || verdicts.get(site)) verdicts.set(site, detail && reportOf(event, detail));
       if (operation === 'commit' || operation === 'abort')
         state.marks = dependsOnProgress(state) ? state.marks | UNCERTAIN : state.marks & ~UNCERTAIN;

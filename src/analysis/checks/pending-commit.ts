@@ -22,6 +22,7 @@ import { about, certainFaults, reportFault, type Check } from './check.js';
 import { isKeptInCall } from './queries/fates.js';
 import { originOf } from './queries/places.js';
 import { afterUnfinishedCommits } from './queries/unfinished-commits.js';
+import { isEndUncertain } from './invalid-order.js';
 
 /** The errors of a commit after which the client waits for the same call again. */
 const resumableVariants = (table: VariantTable): bigint =>
@@ -37,6 +38,9 @@ export const pendingCommit: Check = (context) =>
   afterUnfinishedCommits((error, event, isNextCall) => {
     const { operation, site } = event;
     if (!error.table || !isRefused(operation, error.table)) {
+      return;
+    }
+    if (operation === 'send' && !isNextCall && isEndUncertain(event.state)) {
       return;
     }
     for (const fault of certainFaults(error, resumableVariants(error.table))) {

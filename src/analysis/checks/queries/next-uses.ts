@@ -66,6 +66,7 @@ function recoveredBeside(branch: RecoveryBranch, uses: readonly Use[]): bigint {
 export class NextUses {
   readonly #records: FailureRecords;
   readonly #byOperation = new Map<Site, Use[]>();
+  readonly #hasStopped = new Map<ErrorRecord, boolean>();
   /** The errors that the running second call follows. */
   #previous: readonly ErrorRecord[] = [];
 
@@ -194,6 +195,10 @@ export class NextUses {
     exit: ({ state, kind }) => {
       const isStopped = kind === 'exit' || (state.marks & STOPPED) !== 0;
       for (const error of this.#errorsOf(state)) {
+        if (!this.m.previous) {
+          const isDueToFailure = (state.marks & STOPPED_BY_FAILURE) !== 0;
+          this.#hasStopped.set(error, isDueToFailure && this.#hasStopped.get(error) !== false);
+        }
         if (isStopped || error.loop || this.m.previous) {
           this.#add(state, error, isStopped ? 'stops' : 'ends');
         }
@@ -232,6 +237,11 @@ export class NextUses {
   isReplacedInNextCall(error: ErrorRecord, { site }: Fault): boolean {
     const uses = this.#byOperation.get(site) ?? [];
     return uses.some((use) => use.error === error && use.time === 'next-call' && use.kind === 'recovers');
+  }
+
+  /** Whether every path of an error has stopped the server, the timer or the consumer that would make the next call. */
+  hasStopped(error: ErrorRecord): boolean {
+    return this.#hasStopped.get(error) === true;
   }
 
   /** Whether some path recovers from each variant of a fault, without waiting for a limit. */

@@ -35,6 +35,7 @@ export class ContractWriter {
       await tx.send({ topic: 'contracts.signed', messages: [{ key: contract.id, value }] });
     } catch (err) {
       await tx.abort().catch((abortErr) => console.warn('contracts: abort failed', abortErr));
+      await this.#replace().catch((e) => console.error('contracts: no new producer', e));
       throw err;
     }
 
