@@ -8,13 +8,20 @@ const hasMaglev = Number.parseInt(process.versions.node, 10) >= 24;
 /** Tests that need more than Node.js (a registry, git, pre-commit, Chromium), or that run other linters. */
 const HOST_TESTS = ['tests/packed/*.test.ts', 'tests/plugin/linters.test.ts', 'tests/cli/map/page.test.ts'];
 
-/** Tests that generate, transform, run or type-check many programs. */
+/** The slow tests, which lint, generate, transform, run or type-check many programs. */
 const PROPERTY_TESTS = [
   'tests/oracle/{fakes,generated,offers,real}/**/*.test.ts',
   'tests/guide/guide.test.ts',
   'tests/runner/{behaviour,generated,rivals}.test.ts',
   'tests/refactorings/*.test.ts',
-  'tests/integration/robustness.test.ts',
+  'tests/integration/{monorepo,programs,robustness}.test.ts',
+  'tests/cli/recipes.test.ts',
+  'tests/taxonomy/mistakes.test.ts',
+  'tests/analysis/{check-headers,growth}.test.ts',
+  'tests/analysis/models/containers.test.ts',
+  'tests/analysis/selection/everything.test.ts',
+  'tests/analysis/project/{freshness,hosts}.test.ts',
+  'tests/analysis/project/installed/builds.test.ts',
   'tests/analysis/certain-values.test.ts',
   'tests/fixes/fixpoint.test.ts',
   'tests/analysis/project/type-checker.test.ts',

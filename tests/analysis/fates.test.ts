@@ -447,10 +447,10 @@ describe('the engine does not guess', () => {
 });
 
 it.each([
-  ['a generator yields a producer for each attempt', 'for await (const own of producers())', []],
+  ['a generator yields a producer for each attempt', 'for await (const own of producers()) for (const line of queue.splice(0, 1))', []],
   [
     'every attempt gets the same producer',
-    'const own = producer; for (const _ of [1, 2])',
+    'const own = producer; for await (const line of process.stdin)',
     ['require-application-recoverable-path'],
   ],
 ])('judges an error that is only logged if %s', (_, loop, rules) => {
@@ -458,12 +458,13 @@ it.each([
     async function* producers() {
       for (;;) { const next = create(); try { yield next; } finally { await next.disconnect(); } }
     }
+    const queue = process.argv.slice(2);
     await producer.connect();
     ${loop} {
       let tx;
       try {
         tx = await own.transaction();
-        await tx.send({ topic: 'orders', messages: await load() });
+        await tx.send({ topic: 'orders', messages: [{ value: line }] });
         await tx.commit();
       } catch (error) {
         console.error(error);

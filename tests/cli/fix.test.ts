@@ -75,7 +75,7 @@ describe('check --fix', () => {
     const folder = project({ 'a.js': FIXABLE });
     const description = 'Remove the retry, and abort once.';
 
-    expect((await invoked(['check'], folder)).out).toContain(`\n  fix: ${description}\n`);
+    expect((await invoked(['check'], folder)).out).toContain(`\n  autofix: ${description}\n`);
     expect((await checked(folder)).reports).toMatchObject([{ fix: { description } }]);
   });
 

@@ -18,6 +18,8 @@ const MESSAGE_TESTS = [
   'tests/runner/contract.test.ts',
   'tests/analysis/never-true.test.ts',
   'tests/analysis/recovery.test.ts',
+  'tests/analysis/recovery-owners.test.ts',
+  'tests/analysis/pending-commits.test.ts',
   'tests/analysis/repeats.test.ts',
   'tests/analysis/tables.test.ts',
   'tests/analysis/late-calls.test.ts',

@@ -98,7 +98,7 @@ function reportLines(report: Report, width: number, paint: Paint): string[] {
     ...(cause !== undefined && trace.length === 0 ? labelled('cause', cause, width, paint) : []),
     ...(help ? labelled('help', help, width, paint) : []),
     ...recipeLines(report, width, paint),
-    ...(fix ? labelled('fix', fix.description, width, paint) : []),
+    ...(fix ? labelled('autofix', fix.description, width, paint) : []),
     ...(suggestion
       ? labelled(
           suggestion.tier === 'complete' ? 'unsafe fix' : 'editor fix',
