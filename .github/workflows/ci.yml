@@ -37,7 +37,7 @@ jobs:
           cache: npm
       - run: npm ci
       - run: npm run test:hosts
-      - run: npm run test -- tests/integration/programs.test.ts
+      - run: npm run test:properties -- tests/integration/programs.test.ts
       - run: npm run test:properties -- robustness offers/fixes
       - run: npm run test:broker -- fixes
       - run: npm run prove
