@@ -29,11 +29,14 @@ export type ValueKind = (typeof VALUE_KINDS)[number] | (string & Record<never, n
 export type MemberSetting =
   | { /** The export is such a value. */ readonly is: ValueKind }
   | {
-      /** A call of it returns such a value; a call that gives a transaction begins it. */ readonly returns: ValueKind;
+      /** A call of it returns such a value; a call that gives a transaction begins it. */
+      readonly returns: ValueKind;
     }
-  | { /** A call of it returns a promise of such a value. */ readonly resolves: ValueKind }
+  | { /** A call of it returns a promise of such a value. */
+ readonly resolves: ValueKind }
   | {
-      /** It calls the function it is given with such a value, and ends what it has begun. */ readonly passes: ValueKind;
+      /** It calls the function it is given with such a value, and ends what it has begun. */
+      readonly passes: ValueKind;
     };
 
 export type ExportSetting =

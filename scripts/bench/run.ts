@@ -1,6 +1,7 @@
 // Measures what the plugin costs, as ratios of CPU time. Every measurement runs in a process of its own.
 //
-//   npm run bench -- [peers] [startup] [no-kafka] [wrapper] [installed] [growth] [--against FOLDER] [--project FOLDER]... [--typed] [--edits] [--memory] [--rounds 3]
+//   npm run bench -- [peers] [startup] [no-kafka] [wrapper] [installed] [growth]
+//     [--against FOLDER] [--project FOLDER]... [--typed] [--edits] [--memory] [--rounds 3]
 //
 // Without arguments it runs the six parts. --project lints a repository, or each checkout in a folder that is not a repository itself;
 // it writes nothing there and runs none of its code. --typed adds a type-checked lint of each. --edits and --memory measure edits of

@@ -1,6 +1,7 @@
 // Starts a broker, runs the tests of this folder against it, and stops it. Arguments go to Vitest, except for these:
 //
-//   --extra-clients   test the clients of scripts/testing/install-broker-clients.ts in place of kafkajs and Platformatic 1
+//   --extra-clients   test the clients of scripts/testing/install-broker-clients.ts
+//                     in place of kafkajs and Platformatic 1
 //   --newest-clients  the same, with the releases that the script installs under `--newest`
 //   --update-docs     write the observed rows into fault-table.md in place of comparing them
 

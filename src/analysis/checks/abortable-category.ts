@@ -6,7 +6,9 @@
  *
  * Reported:
  *   const categoryOf = (error) => (error.retriable ? 'producer-retriable' : 'application-recoverable');
- *   await tx.abort().catch((error) => (categoryOf(error) === 'producer-abortable' ? tx.abort() : process.exit(1)));
+ *   await tx.abort().catch((error) =>
+ *     categoryOf(error) === 'producer-abortable' ? tx.abort() : process.exit(1),
+ *   );
  * Accepted:
  *   await tx.abort().catch(() => process.exit(1));
  */

@@ -4,10 +4,19 @@
  * Reports two mistakes in tests on errors: a test that is never true, and a test for abortable errors on the error of an abort.
  *
  * Reported:
- *   await tx.send(record).catch((error) => { if (error.type === 'PRODUCER_FENCED') console.error('fenced'); throw error; });
- *   await tx.abort().catch((error) => { if (error.name === 'TransactionAbortableException') return tx.abort(); throw error; });
+ *   await tx.send(record).catch((error) => {
+ *     if (error.type === 'PRODUCER_FENCED') console.error('fenced');
+ *     throw error;
+ *   });
+ *   await tx.abort().catch((error) => {
+ *     if (error.name === 'TransactionAbortableException') return tx.abort();
+ *     throw error;
+ *   });
  * Accepted:
- *   await tx.send(record).catch((error) => { if (error.type === 'INVALID_PRODUCER_EPOCH') console.error('fenced'); throw error; });
+ *   await tx.send(record).catch((error) => {
+ *     if (error.type === 'INVALID_PRODUCER_EPOCH') console.error('fenced');
+ *     throw error;
+ *   });
  *   await tx.abort();
  */
 import { neverOccurs } from '../../clients/index.js';

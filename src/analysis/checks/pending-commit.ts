@@ -8,7 +8,9 @@
  *   for (const record of records) {
  *     await producer.transaction();
  *     await producer.send(record).catch(() => process.exit(1));
- *     await producer.commit().catch((error) => (error.code === -185 ? console.warn(error) : process.exit(1)));
+ *     await producer.commit().catch((error) =>
+ *       error.code === -185 ? console.warn(error) : process.exit(1),
+ *     );
  *   }
  * Accepted:
  *   await producer.transaction();

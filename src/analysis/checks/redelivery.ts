@@ -6,7 +6,11 @@
  * if the program may read the committed offsets again, or may tell the consumer not to retry.
  *
  * Reported, in eachMessage:
- *   try { await transactWithOffsets({ message }); } catch (error) { producer = await connectProducer(); throw error; }
+ *   try { await transactWithOffsets({ message }); }
+ *   catch (error) {
+ *     producer = await connectProducer();
+ *     throw error;
+ *   }
  * Accepted:
  *   try { await transactWithOffsets({ message }); } catch { process.exit(1); }
  */

@@ -4,7 +4,11 @@
  * The records of a commit that succeeded, or may have, are sent again in a new transaction.
  *
  * Reported:
- *   try { await tx.send(record); await tx.commit(); } catch { producer = await connectProducer(); await transact(record); }
+ *   try { await tx.send(record); await tx.commit(); }
+ *   catch {
+ *     producer = await connectProducer();
+ *     await transact(record);
+ *   }
  * Accepted:
  *   try { await tx.send(record); } catch { producer = await connectProducer(); return transact(record); }
  *   await tx.commit();

@@ -11,7 +11,11 @@
  *   }
  * Accepted:
  *   await producer.transaction();
- *   try { for (const record of records) await producer.send(record); } catch (error) { await producer.abort(); throw error; }
+ *   try { for (const record of records) await producer.send(record); }
+ *   catch (error) {
+ *     await producer.abort();
+ *     throw error;
+ *   }
  */
 import type { Site } from '../domain/sites.js';
 import { newMark } from '../domain/state.js';

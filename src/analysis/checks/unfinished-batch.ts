@@ -8,7 +8,10 @@
  * Missed: a loop with an index.
  *
  * Reported, in eachBatch:
- *   for (const message of batch.messages) { if (!isRunning()) break; await tx.send({ topic: 'out', messages: [message] }); }
+ *   for (const message of batch.messages) {
+ *     if (!isRunning()) break;
+ *     await tx.send({ topic: 'out', messages: [message] });
+ *   }
  *   await tx.sendOffsets(offsetsAt(String(BigInt(batch.lastOffset()) + 1n)));
  *   await tx.commit();
  * Accepted:
