@@ -32,8 +32,10 @@ export type MemberSetting =
       /** A call of it returns such a value; a call that gives a transaction begins it. */
       readonly returns: ValueKind;
     }
-  | { /** A call of it returns a promise of such a value. */
- readonly resolves: ValueKind }
+  | {
+      /** A call of it returns a promise of such a value. */
+      readonly resolves: ValueKind;
+    }
   | {
       /** It calls the function it is given with such a value, and ends what it has begun. */
       readonly passes: ValueKind;
