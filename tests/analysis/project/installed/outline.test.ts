@@ -5,6 +5,11 @@ import { compiledByTsc } from './wrapper.js';
 
 const BEGIN = '{\n const tx = await producer.transaction();\n }';
 
+const namesIn = (text: string) =>
+  transactingNamesIn([new TestProject({ 'a.js': text }).path('a.js')])?.filter(
+    (name) => !/transaction|offsets/i.test(name),
+  );
+
 it.each([
   [`async function begin() ${BEGIN} export { begin as open };`, ['begin', 'open']],
   [`export class Bus { async run() ${BEGIN} send() {} retry = () => this.run(); }`, ['run', 'retry']],
@@ -14,9 +19,16 @@ it.each([
   [`register(async () => ${BEGIN});`, undefined],
 ])('the names that begin a transaction in %j are %j', (source, expected) => {
   for (const options of [{ target: 'es2016' }, { module: 'es2022' }]) {
-    const project = new TestProject({ 'a.js': compiledByTsc(source, options) });
-    const names = transactingNamesIn([project.path('a.js')]);
+    const text = compiledByTsc(source, options);
 
-    expect(names?.filter((name) => !/transaction|offsets/i.test(name))).toEqual(expected);
+    expect(namesIn(text)).toEqual(expected);
+    expect(namesIn(text.replace(/^ +/gm, ''))).toEqual(expected);
   }
+});
+
+it('tells statements apart without semicolons', () => {
+  const begin = `const begin = async () => ${BEGIN}\nconst port = 1\n`;
+
+  expect(namesIn(begin)).toEqual(['begin']);
+  expect(namesIn(`${begin}register(begin)`)).toBeUndefined();
 });
