@@ -2,6 +2,7 @@
  * What the analysis of one file gives to the rules, the fixes, the handling map and the oracle. Everything here is read-only, and every
  * node belongs to the linted file.
  */
+import type { UnreadableFile } from './project/installed-wrappers.js';
 import type { TSESTree } from '@typescript-eslint/utils';
 import type { FindingKind, KindAndDetail } from './checks/finding-kind.js';
 import type { CallStyle, ClientId, ErrorVariant } from '../clients/index.js';
@@ -244,6 +245,8 @@ export interface Footprint {
   readonly commits: readonly CommitFate[];
   /** The imported files that the run needed, but could not parse or load. */
   readonly unloaded: readonly string[];
+  /** For each installed package that the run did not understand, the place where that showed. */
+  readonly unread: readonly UnreadableFile[];
   /** The entry points that may lead to a transaction, but ran out of steps before they reached one. */
   readonly unsearched: readonly Location[];
 }

@@ -14,6 +14,7 @@ import { endPath, MAX_CALL_DEPTH, noteLimit } from './limits.js';
 import { applySurfaceSetting, callLogger, writtenPath } from './logger-calls.js';
 import type { Invocation, Machine } from './machine.js';
 import { load, outcomesOf } from './objects.js';
+import { wrapsPackageFunction } from './package-calls.js';
 import { runAsync } from './promises.js';
 import { isRecursive } from './recursion.js';
 import { summarised } from './summaries.js';
@@ -26,6 +27,7 @@ import {
   wasSkipped,
   wrapsOperation,
 } from './unknown-calls.js';
+import { checkEntered } from './unread-packages.js';
 
 /**
  * A function that is unrelated to transactions is executed only if it has at most `size` instructions and is nested at most
@@ -68,10 +70,12 @@ function markAsHandler(m: Machine, { fn }: Closure, { state, site, args }: Invoc
  * The number of consecutive calls on the stack that are unrelated to transactions, including this one. Zero if this one is
  * relevant.
  */
-function unrelatedDepthOf(m: Machine, { fn }: Closure, call: Invocation): number {
+function unrelatedDepthOf(m: Machine, closure: Closure, call: Invocation): number {
+  const { fn } = closure;
   const { frame } = call;
   const isNeeded = fn.kind === 'constructor' || m.project.isRelevant(fn) || m.wiring?.has(fn) === true;
-  if (!frame || isNeeded || receivesTrackedValue(m, call)) return 0;
+  if (!frame || isNeeded || receivesTrackedValue(m, call) || wrapsPackageFunction(m, call.state, closure))
+    return 0;
   // The callback of `TABLE.map()` is the body of a loop, and no deeper than its caller.
   return call.round && isModelCode(call.site.at)
     ? Math.max(1, frame.unrelatedDepth)
@@ -127,6 +131,7 @@ function enter(m: Machine, closure: Closure, call: Invocation, unrelatedDepth: n
     return callUnknown(m, closure, call, true);
   }
   if (!m.isMuted && !m.previous) m.entered.add(fn);
+  checkEntered(m, closure);
   m.wiring?.entered(fn);
   m.coverage.called(fn, m.isMuted);
   if (!isModelCode(fn.at) && isModelCode(site.at) && !m.models.isMatcher(site.at))

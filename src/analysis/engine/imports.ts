@@ -7,11 +7,12 @@ import { Site } from '../domain/sites.js';
 import { State, type Outcome } from '../domain/state.js';
 import { fieldNameOf, isNullish, type Term, type Value } from '../domain/values.js';
 import type { Import, IrModule } from '../ir/instructions.js';
-import { isEsModule } from '../project/project.js';
+import { isEsModule, type Export } from '../project/project.js';
 import { muted } from './invoke.js';
 import { outerCall, outermost, type Machine } from './machine.js';
 import { load, outcomesOf } from './objects.js';
 import { publish } from './shared-state.js';
+import { noteUnknownExport } from './unread-packages.js';
 import { readVariable } from './variables.js';
 
 const scopes = oncePer<Machine, [], Map<IrModule, Site>>(() => new Map());
@@ -72,13 +73,7 @@ const bindingValue = (
   return typeof binding === 'string' ? moduleVariable(m, state, module, binding) : undefined;
 };
 
-/** An export of a file, or all of them if `name` is undefined. */
-export function exportedValue(
-  m: Machine,
-  state: State,
-  file: string,
-  name: string | undefined,
-): Value | undefined {
+function valueInScript(m: Machine, state: State, file: string, name: string | undefined): Value | undefined {
   const found = name === undefined ? undefined : m.project.findExport(file, name);
   if (found) return bindingValue(m, state, found.module, found.binding);
   const module = m.project.load(file);
@@ -95,6 +90,39 @@ export function exportedValue(
       ? (state.get(exports)?.fields.get(name) ?? exports)
       : field(m, state, force(m, state, exports), name);
   return value && force(m, state, value);
+}
+
+/** What code may read from any module to find out what kind of module it is. */
+const PROBED_NAMES: ReadonlySet<string> = new Set(['then', 'default', '__esModule']);
+
+/** An export of a file, or all of them if `name` is undefined. */
+export function exportedValue(
+  m: Machine,
+  state: State,
+  file: string,
+  name: string | undefined,
+): Value | undefined {
+  const { project } = m;
+  const value = valueInScript(m, state, file, name);
+  if (name === undefined || !project.isInstalled(file)) {
+    return value;
+  }
+  const declared = !value || value.kind === 'term' ? project.findDeclaredEnum(file, name) : undefined;
+  if (declared) {
+    return bindingValue(m, state, declared.module, declared.binding);
+  }
+  if (value) {
+    noteUnknownExport(m, value, { file, name });
+  } else if (!PROBED_NAMES.has(name) && !isUnassigned(project.findExport(file, name))) {
+    project.noteUnread(file, name);
+  }
+  return value;
+}
+
+/** Whether an export without a value is a namespace, or a variable such as `export let producer` that a function assigns later. */
+function isUnassigned(found: Export | undefined): boolean {
+  const variable = typeof found?.binding === 'string' ? found.module.variables.get(found.binding) : undefined;
+  return found !== undefined && (!variable || variable.writers.length > 0);
 }
 
 function lazyFileOf(m: Machine, value: Value | undefined): string | undefined {

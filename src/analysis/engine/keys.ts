@@ -25,6 +25,9 @@ export const isOversizedKey = (name: string): boolean => name.endsWith(' oversiz
 /** The hidden field that holds the setter of a property. The property's own name is left to its getter. */
 export const setterField = (name: string): string => `[set ${name}]`;
 
+/** The hidden field that holds a getter which `Object.defineProperty` has added. */
+export const getterField = (name: string): string => `[get ${name}]`;
+
 /** The field in which a literal or a class keeps a member. */
 export const fieldFor = (key: Value, value: Value): string =>
   value.kind === 'closure' && value.fn.kind === 'setter' ? setterField(nameOf(key)) : nameOf(key);

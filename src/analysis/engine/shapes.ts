@@ -122,7 +122,15 @@ function importedType(
   const found =
     m.project.findDeclaredType(target.file, first) ??
     (m.project.reachesClient(target.file, first) ? m.project.findExport(target.file, first) : undefined);
-  return exportedType(m, found, others);
+  const shape = exportedType(m, found, others);
+  if (others.length > 0 || !m.project.isInstalled(target.file)) {
+    return shape;
+  }
+  // The class behind an installed type is whatever importing that name gives. A compiler may have renamed or wrapped it.
+  const isClass = found
+    ? shape?.is === 'instance' && isInstalledDeclaration(shape.file)
+    : m.project.definesClass(target.file, first);
+  return isClass ? { is: 'instance', file: module.file, name: first, specifier } : shape;
 }
 
 function exportedType(m: Machine, found: Export | undefined, others: readonly string[]): Shape | undefined {
@@ -141,10 +149,7 @@ function namedType(m: Machine, module: IrModule, [name = '', ...rest]: readonly 
   if (declared) return resolveType(m, module, declared);
   const imported = module.imports.get(name);
   if (imported) return importedType(m, module, imported, rest);
-  if (!module.variables.has(name)) return undefined;
-  return isInstalledDeclaration(module.file)
-    ? exportedType(m, m.project.findDeclaredClass(module.file, name), rest)
-    : { is: 'instance', file: module.file, name };
+  return module.variables.has(name) ? { is: 'instance', file: module.file, name } : undefined;
 }
 
 function genericType(

@@ -4,7 +4,7 @@ import { returning, type Outcome } from '../domain/state.js';
 import { Flag, hasFlag, isErrorPath, isFunction, libraryNameOf, type Value } from '../domain/values.js';
 import { allocate, elementsOf, entriesOf, listOf } from '../engine/collections.js';
 import { age, throwOwnError } from '../engine/error-flow.js';
-import { nameOf } from '../engine/keys.js';
+import { getterField, nameOf } from '../engine/keys.js';
 import { innerCall, type Invocation, type Machine, type Native } from '../engine/machine.js';
 import { store } from '../engine/objects.js';
 import { negate } from '../engine/operators.js';
@@ -75,7 +75,7 @@ const changing =
     forgetFields(m, call.state, target, (field) => key?.kind !== 'constant' || field === nameOf(key));
     const object = call.state.heap.get(target);
     if (object?.kind === 'record') call.state.set(target, { ...object, isOpen: true });
-    return computed(name)(m, call);
+    return name.startsWith('Object.') ? [returning(call.state, target)] : computed(name)(m, call);
   };
 
 const errorConstructor = (name: string): Native =>
@@ -146,7 +146,10 @@ const assign = computing((m, call, target) => {
 const readsConstant = (fn: IrFunction): boolean =>
   [...fn.captures].every(({ writeCount }) => writeCount <= 1) && instructionsOf([fn], 'call').length === 0;
 
-/** Compilers write CommonJS exports in this way. A getter that only reads a constant is read once, at its definition. */
+/**
+ * Compilers write exports and namespaces in this way. In the project, a getter that only reads a constant is read once, at its
+ * definition. In an installed package, the constant may not be initialised yet, so the getter is kept.
+ */
 const defineProperty: Native = (m, call) => {
   const {
     state,
@@ -155,9 +158,15 @@ const defineProperty: Native = (m, call) => {
     args: [target, key, descriptor],
   } = call;
   const fields = descriptor && state.get(descriptor)?.fields;
-  if (!target || !key || !fields || frame?.closure.fn.kind !== 'module')
+  const isInHelper =
+    m.project.isInstalled(site.at.file) && key?.kind === 'constant' && target && state.heap.has(target);
+  if (!target || !key || !fields || (frame?.closure.fn.kind !== 'module' && !isInHelper))
     return changing('Object.defineProperty')(m, call);
   const getter = fields.get('get');
+  if (isInHelper && getter?.kind === 'closure' && !state.get(target)?.fields.has(nameOf(key))) {
+    store(m, state, target, m.values.constant(getterField(nameOf(key))), getter, call);
+    return [returning(state, target)];
+  }
   const [only, other] =
     getter?.kind === 'closure' && readsConstant(getter.fn)
       ? m.call(getter, { ...innerCall(m, call, site, []), state: state.fork() })
@@ -259,6 +268,8 @@ const NATIVES: ReadonlyMap<string, Native> = new Map([
   ['Object.fromEntries', fromEntries],
   ['Object.groupBy', groupBy],
   ['Object.freeze', identity],
+  ['Object.seal', identity],
+  ['Object.preventExtensions', identity],
   ['structuredClone', identity],
   ['bluebird:promisifyAll', identity],
   ['JSON.parse', parse],

@@ -12,7 +12,7 @@ import { transactingMembersOf } from '../engine/dependencies.js';
 import { muted } from '../engine/invoke.js';
 import { isComputed, nameOf } from '../engine/keys.js';
 import { outerCall, type Machine } from '../engine/machine.js';
-import { patch } from '../engine/objects.js';
+import { classOfShape, patch } from '../engine/objects.js';
 import { resolveType } from '../engine/shapes.js';
 import { publish } from '../engine/shared-state.js';
 import { injectedField } from '../ir/instructions.js';
@@ -69,8 +69,7 @@ function declaredClass(m: Machine, state: State, { fn }: Closure, index: number)
   const type = instructionsOf([fn], 'hasType').find(({ from }) => from === fn.parameters[index])?.type;
   const module = m.project.moduleOf(fn.at.file);
   const shape = type && module && resolveType(m, module, type);
-  const owner = shape?.is === 'instance' && m.project.moduleOf(shape.file);
-  return owner ? m.variable(state, owner, shape.name) : undefined;
+  return shape?.is === 'instance' ? classOfShape(m, state, shape) : undefined;
 }
 
 function argumentsFor(

@@ -10,7 +10,7 @@ import { entriesIn, isFile, isInside, MAX_FILE_BYTES, readSource, versionOf } fr
 import { isMinified } from './generated-code.js';
 import { installedPackageOf } from './installed-paths.js';
 import { dependenciesIn, manifestIn, mappedTargets } from './manifest.js';
-import { findModule, isDeclaration } from './source-paths.js';
+import { findFirst, findModule, isDeclaration } from './source-paths.js';
 import { NEST_TRANSPORT, requiresClient, wrapsClient } from './wrapper-manifests.js';
 
 /** The most files that are searched from one entry: of a wrapper, and of a package that only may be one. */
@@ -35,13 +35,13 @@ export const filesBehind = perEpoch((entry): readonly string[] => {
   return [...files].slice(0, limit);
 });
 
-/** The scripts of a package, whether or not an entry leads to them. */
-const scriptsIn = (folder: string): string[] =>
+/** The scripts and declaration files of a package, whether or not an entry leads to them. */
+export const filesIn = (folder: string): string[] =>
   entriesIn(folder).flatMap((entry) => {
     if (entry.endsWith('/')) {
-      return entry === 'node_modules/' ? [] : scriptsIn(join(folder, entry.slice(0, -1)));
+      return entry === 'node_modules/' ? [] : filesIn(join(folder, entry.slice(0, -1)));
     }
-    return /\.[cm]?[jt]sx?$/.test(entry) && !isDeclaration(entry) ? join(folder, entry) : [];
+    return /\.[cm]?[jt]sx?$/.test(entry) ? join(folder, entry) : [];
   });
 
 /** `return this.producer;` or `(options) => kafka.producer(options)`, but not `return this.producer.send(record)`. */
@@ -69,7 +69,7 @@ function offersKafka(file: string): boolean {
 export function isWrapper(folder: string, entry: string): boolean {
   if (requiresClient(folder)) return true;
   // Reading all scripts of a framework is much faster than scanning them for imports.
-  if (wrapsClient(folder)) return scriptsIn(folder).some(offersKafka) && filesBehind(entry).some(offersKafka);
+  if (wrapsClient(folder)) return filesIn(folder).some(offersKafka) && filesBehind(entry).some(offersKafka);
   return filesBehind(entry)
     .map(scanFile)
     .some(
@@ -80,17 +80,26 @@ export function isWrapper(folder: string, entry: string): boolean {
 
 /** Why the code of a wrapper is not read. */
 export type Obstacle =
-  'too-large' | 'minified' | 'es5' | 'inlined-client' | 'other-compiler' | 'unparsable' | 'linked';
+  | 'too-large'
+  | 'minified'
+  | 'es5'
+  | 'inlined-client'
+  | 'other-compiler'
+  | 'unparsable'
+  | 'linked'
+  | 'missing'
+  | 'archived'
+  | 'not-understood';
 
 const MARKS: readonly (readonly [Obstacle, RegExp])[] = [
   // esbuild's `__toCommonJS`, with shortened names
   ['minified', /\bmodule\.exports ?= ?[\w$]{1,2}\([\w$]{1,2}\);/],
   ['inlined-client', new RegExp(`node_modules/(?:${CLIENT_PACKAGES.join('|')})/\\S+js\\r?\\n\\s*var `)],
   ['es5', /_generator\)?\(this, function|__extends\)?\([\w$]+, _super\)|regeneratorRuntime/],
-  // webpack and ncc, Babel, SWC, UMD, and the `export *` of Babel and Rollup
+  // webpack and ncc, UMD, and the interpreter that Sucrase writes for `?.`
   [
     'other-compiler',
-    /function __(?:webpack|nccwpck)_require__\(|_asyncToGenerator|_async_to_generator|function _export(?:_star)?\(|factory\((?:require, )?exports\b|\.defineProperty\(exports, k(?:ey)?,/,
+    /function __(?:webpack|nccwpck)_require__\(|factory\((?:require, )?exports\b|\b_(?:asyncO|o)ptionalChain\(\[/,
   ],
 ];
 
@@ -109,6 +118,37 @@ export const mentionsTransactions = (file: string): boolean =>
 export interface UnreadableFile {
   readonly file: string;
   readonly obstacle: Obstacle;
+  /** The function or the export that was not understood. */
+  readonly name?: string;
+}
+
+const declaresValues = (declarations: string | undefined): boolean =>
+  declarations !== undefined &&
+  /\bdeclare (?:abstract |async )?(?:class|function)\b/.test(readSource(declarations) ?? '');
+
+/** A script that is empty or absent, although a file re-exports it or its declaration file has classes or functions. */
+function findMissingScript(file: string): string | undefined {
+  if (isDeclaration(file)) {
+    return undefined;
+  }
+  if (versionOf(file)?.size === 0) {
+    return declaresValues(declarationsOf(file)) ? file : undefined;
+  }
+  const { imports, stars, forwarded } = scanFile(file);
+  return findFirst(imports, ({ specifier }) => {
+    const path = resolve(file, '..', specifier);
+    if (!specifier.startsWith('.') || !file.endsWith('js')) {
+      return undefined;
+    }
+    const found = findModule(path, installedPackageOf(file) ?? path);
+    if (found === undefined) {
+      return [...stars, ...forwarded.values()].includes(specifier) ? path : undefined;
+    }
+    // JSDoc may import a declaration file that has no script.
+    const isInCode = (): boolean =>
+      (readSource(file) ?? '').replace(/\/\*[^]*?\*\//g, '').includes(specifier);
+    return isDeclaration(found) && declaresValues(found) && isInCode() ? scriptBeside(found) : undefined;
+  });
 }
 
 /** The file that keeps a wrapper from being read. A file that has nothing to do with transactions is only unknown code. */
@@ -119,7 +159,8 @@ export const unreadableBehind = perEpoch((entry): UnreadableFile | undefined => 
     const obstacle = obstacleIn(file);
     if (obstacle && (file === entry || mentionsTransactions(file))) return { file, obstacle };
   }
-  return undefined;
+  const missing = findFirst(files, findMissingScript);
+  return missing === undefined ? undefined : { file: missing, obstacle: 'missing' };
 });
 
 export const isInstalledDeclaration = (file: string): boolean =>

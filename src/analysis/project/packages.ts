@@ -11,6 +11,7 @@ import {
   manifestProblemIn,
   packageFolderOf,
 } from './manifest.js';
+import { archivedWrappersFor } from './plug-and-play.js';
 import { membersByName, membersOf } from './workspace.js';
 import { wrapsClient } from './wrapper-manifests.js';
 
@@ -79,6 +80,8 @@ const hasClientMember = perProject((_, root) => [...membersOf(root)].some(declar
 const hasClientFrom = perProject((own, root): boolean => {
   const packages = [...foldersUpTo(own, root)].filter(manifestIn);
   if (packages.length === 0 || packages.some(declaresClient) || hasClientMember('', root)) return true;
+  const archived = archivedWrappersFor(root);
+  if (packages.some((folder) => [...archived].some((name) => dependenciesIn(folder).has(name)))) return true;
   const installed: string[] = [];
   const linked = reachableFrom(packages, (folder) => {
     const copies = join(folder, 'node_modules');
@@ -88,7 +91,7 @@ const hasClientFrom = perProject((own, root): boolean => {
       const isCopy = entries.has(`${name}/`) && /^[\d^~*]/.test(range);
       const found = isCopy ? undefined : findPackage(name, folder, root);
       if (found?.kind === 'own') return found.folder;
-      const path = isCopy ? copies + sep + name : installedFolderOf(name, folder, root);
+      const path = isCopy ? copies + sep + name : installedFolderOf(name, folder);
       if (path !== undefined) installed.push(path);
       return [];
     });

@@ -8,16 +8,19 @@ import { onceByKey } from '../../support/memoize.js';
 import { isClientPackage } from '../../clients/packages.js';
 import { stringsOf } from './config-file.js';
 import { perProject } from './epoch.js';
-import { isInside } from './file-system.js';
+import { isFile, isInside } from './file-system.js';
 import { installedPackageOf } from './installed-paths.js';
 import {
   declarationsBeside,
   isInstalledDeclaration,
   isWrapper,
   unreadableBehind,
+  type Obstacle,
+  type UnreadableFile,
 } from './installed-wrappers.js';
 import { dependenciesIn, manifestIn, mappedTargets, packageFolderOf, splitSpecifier } from './manifest.js';
 import { findPackage, installedFolderOf, isOwnPath } from './packages.js';
+import { archivedWrappersFor } from './plug-and-play.js';
 import {
   findFirst,
   findInPackage,
@@ -29,12 +32,12 @@ import {
   isDeclaration,
 } from './source-paths.js';
 import { tsconfigOf, type Tsconfig } from './tsconfig.js';
-import { mayWrapClient } from './wrapper-manifests.js';
+import { hasInvalidManifest, mayWrapClient, requiresClient } from './wrapper-manifests.js';
 
 export type Target =
   | { readonly kind: 'file'; readonly file: string }
-  /** `name` is the specifier, with the package's real name in the place of an alias. `entry` is that of a wrapper that cannot be read. */
-  | { readonly kind: 'package'; readonly name: string; readonly entry?: string }
+  /** `name` is the specifier, with the package's real name in the place of an alias. `unread` is set for a wrapper that cannot be read. */
+  | { readonly kind: 'package'; readonly name: string; readonly unread?: UnreadableFile }
   /** A module of the project that is not followed. An asset is no script, such as JSON or a style sheet. */
   | { readonly kind: 'unresolved'; readonly reason: 'not-found' | 'outside-root' | 'asset' };
 
@@ -135,21 +138,17 @@ function findExported(folder: string, subpath: string, scope: Scope): string | u
   ]);
 }
 
-/** The file that Node.js loads for a request to an installed package. */
-function findBuilt(folder: string, subpath: string, { mode }: Scope): string | undefined {
+/** The paths that Node.js tries for a request to an installed package. */
+function builtPathsOf(folder: string, subpath: string, { mode }: Scope): string[] {
   const { exports, main } = manifestIn(folder) ?? {};
   const paths = exports
     ? mappedTargets(folder, 'exports', subpath, ['node', mode])
     : stringsOf(subpath === '' ? [main, 'index'] : subpath);
-  return findFirst(paths, (path) => findByPath(join(folder, path)));
+  return paths.map((path) => join(folder, path));
 }
 
 /** The entry of an installed wrapper: its build, or else its sources if it ships them and only they can be read. */
-function findWrapperEntry(name: string, subpath: string, scope: Scope): string | undefined {
-  // The dependencies of an installed package lie beside it, outside its own root.
-  const top = installedPackageOf(scope.root + sep) === scope.root ? undefined : scope.root;
-  const folder = installedFolderOf(name, scope.folder, top);
-  if (folder === undefined || !mayWrapClient(folder)) return undefined;
+function findWrapperEntry(folder: string, subpath: string, scope: Scope): string | undefined {
   const asEntry = (file: string | undefined): string | undefined =>
     file !== undefined &&
     isInside(folder, file) &&
@@ -158,10 +157,43 @@ function findWrapperEntry(name: string, subpath: string, scope: Scope): string |
     isWrapper(folder, file)
       ? file
       : undefined;
-  const built = asEntry(findBuilt(folder, subpath, scope));
+  const built = asEntry(findFirst(builtPathsOf(folder, subpath, scope), findByPath));
   if (built !== undefined && !unreadableBehind(built)) return built;
   const source = asEntry(findExported(folder, subpath, { ...scope, root: folder }));
   return source !== undefined && !unreadableBehind(source) ? source : (built ?? source);
+}
+
+/** The script that the manifest of a wrapper names for a request, if it does not exist. A package of types names none. */
+function findMissingEntry(folder: string, subpath: string, scope: Scope): string | undefined {
+  const [path] = builtPathsOf(folder, subpath, scope);
+  const isNamed = manifestIn(folder)?.['exports'] !== undefined || subpath === '';
+  return isNamed && path !== undefined && /\.[cm]?js$/.test(path) && !isFile(path) ? path : undefined;
+}
+
+/** Resolves a request to a package that is not the project's own. `name` is what the target is called if it is not entered. */
+function resolveInstalled(request: { name: string; subpath: string }, name: string, scope: Scope): Target {
+  const unreadable = (file: string, obstacle: Obstacle): Target => ({
+    kind: 'package',
+    name,
+    unread: { file, obstacle },
+  });
+  const folder = installedFolderOf(request.name, scope.folder);
+  if (folder === undefined && archivedWrappersFor(scope.root).has(request.name)) {
+    return unreadable(request.name, 'archived');
+  }
+  if (folder === undefined || !mayWrapClient(folder)) {
+    return { kind: 'package', name };
+  }
+  if (hasInvalidManifest(folder)) {
+    return unreadable(join(folder, 'package.json'), 'unparsable');
+  }
+  const entry = findWrapperEntry(folder, request.subpath, scope);
+  if (entry !== undefined) {
+    const unread = unreadableBehind(entry);
+    return unread ? { kind: 'package', name, unread } : { kind: 'file', file: entry };
+  }
+  const missing = requiresClient(folder) ? findMissingEntry(folder, request.subpath, scope) : undefined;
+  return missing === undefined ? { kind: 'package', name } : unreadable(missing, 'missing');
 }
 
 function resolvePackage(specifier: string, scope: Scope): Target {
@@ -172,9 +204,7 @@ function resolvePackage(specifier: string, scope: Scope): Target {
   if (found.kind === 'own')
     return resolvedAs(findExported(found.folder, parts.subpath, scope), specifier, scope.root);
   const name = found.name + specifier.slice(parts.name.length);
-  const entry = isClientPackage(name) ? undefined : findWrapperEntry(parts.name, parts.subpath, scope);
-  if (entry === undefined) return { kind: 'package', name };
-  return unreadableBehind(entry) ? { kind: 'package', name, entry } : { kind: 'file', file: entry };
+  return isClientPackage(name) ? { kind: 'package', name } : resolveInstalled(parts, name, scope);
 }
 
 /** Resolves a `#name`, which stands for a file of the package or for another package. */

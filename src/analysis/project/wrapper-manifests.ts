@@ -1,21 +1,27 @@
 /* What the package.json of an installed package says about its use of a client. */
 import { readFileSync } from 'node:fs';
-import { isClientPackage } from '../../clients/packages.js';
+import { CLIENT_PACKAGES, isClientPackage } from '../../clients/packages.js';
 import { fieldsOf } from './config-file.js';
 import { observed } from './epoch.js';
-import { dependenciesIn, manifestIn } from './manifest.js';
+import { dependenciesIn, manifestIn, manifestProblemIn } from './manifest.js';
 
 /** Many packages depend on this for transports other than Kafka. */
 export const NEST_TRANSPORT = '@nestjs/microservices';
 
-/** Rules out most packages with one read. A project may have hundreds, and every client has "kafka" in its name. */
-const manifestMentionsKafka = observed((folder): boolean => {
+/** The text of a manifest that mentions Kafka, as every client's name does. This rules out most packages without parsing. */
+const textWithKafka = observed((folder): string => {
   try {
-    return readFileSync(`${folder}/package.json`, 'utf8').includes('kafka');
+    const text = readFileSync(`${folder}/package.json`, 'utf8');
+    return text.includes('kafka') ? text : '';
   } catch {
-    return false;
+    return '';
   }
 }, String);
+
+/** Whether the manifest of an installed package is invalid, and names a client. */
+export const hasInvalidManifest = (folder: string): boolean =>
+  CLIENT_PACKAGES.some((name) => name !== NEST_TRANSPORT && textWithKafka(folder).includes(`"${name}"`)) &&
+  manifestProblemIn(folder) !== undefined;
 
 /** The names under which one field of a manifest lists clients. */
 const clientsIn = (folder: string, field: string): string[] =>
@@ -26,10 +32,11 @@ const clientsIn = (folder: string, field: string): string[] =>
 
 /** Whether an installed package may use a client at run time. */
 export const wrapsClient = (folder: string): boolean =>
-  manifestMentionsKafka(folder) &&
-  ['dependencies', 'peerDependencies', 'optionalDependencies'].some(
-    (field) => clientsIn(folder, field).length > 0,
-  );
+  textWithKafka(folder) !== '' &&
+  (hasInvalidManifest(folder) ||
+    ['dependencies', 'peerDependencies', 'optionalDependencies'].some(
+      (field) => clientsIn(folder, field).length > 0,
+    ));
 
 /** Whether a package cannot work without a client. A framework with many transports lists its client as optional. */
 export function requiresClient(folder: string): boolean {

@@ -86,6 +86,7 @@ export function footprintOf(run: Run): Footprint {
     escapes: [...escapes.values()],
     commits,
     unloaded,
+    unread: run.project.excluded,
     unsearched: unsearchedEntries(run),
   };
 }

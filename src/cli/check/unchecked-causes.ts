@@ -42,17 +42,23 @@ const OBSTACLES: Readonly<Record<Obstacle, readonly [problem: string, remedy: st
     'is in a build format that is not supported',
     'Build the package with tsc or esbuild, as CommonJS or ES modules',
   ],
+  'not-understood': [
+    'has code that the analysis cannot follow',
+    'If a compiler has generated that code, build the package with tsc or esbuild',
+  ],
   unparsable: ['cannot be parsed', 'Reinstall or upgrade the package'],
+  missing: ['is missing or empty', 'Reinstall or upgrade the package'],
+  archived: ["is in an archive of Yarn's Plug'n'Play", 'Set `nodeLinker: node-modules` in .yarnrc.yml'],
   linked: ['is linked from outside the project', 'Install the package from a tarball or a registry'],
 };
 
-export function unreadableWrapper(name: string, { file, obstacle }: UnreadableFile): Cause {
+export function unreadableWrapper(name: string, { file, obstacle, name: part }: UnreadableFile): Cause {
   const [problem, remedy] = OBSTACLES[obstacle];
-  const subject = obstacle === 'linked' ? 'it' : importPathOf(file);
+  const subject = obstacle === 'linked' || obstacle === 'archived' ? 'it' : importPathOf(file);
   return {
     reason: 'unreadable-package',
     setting: 'modules',
-    message: `Transactions through '${name}' are not checked, because ${subject} ${problem}. ${remedy}, or describe it in the setting \`modules\`.`,
+    message: `Transactions through '${name}' are not checked, because ${subject} ${problem}${part ? `, at \`${part}\`` : ''}. ${remedy}, or describe it in the setting \`modules\`.`,
   };
 }
 

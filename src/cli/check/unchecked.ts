@@ -165,10 +165,7 @@ export class UncheckedTransactions {
           !followed.has(locationKey(at)) &&
           (!wrapped || begins.some(({ entry }) => locationKey(entry) === locationKey(wrapped))),
       );
-    const unreadable = unreadableWrapperNotes(
-      this.#importers,
-      footprints.flatMap((one) => one.unloaded),
-    );
+    const unreadable = unreadableWrapperNotes(this.#importers, footprints);
     const hasNote = (specifier = ''): boolean => unreadable.has(splitSpecifier(specifier)?.name ?? '');
     const notes = [
       ...this.#candidates.flatMap(({ begin, specifier, note }) =>

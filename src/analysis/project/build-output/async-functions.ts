@@ -1,8 +1,9 @@
 /* Restores `async`, `await` and `for await`. */
-import { AST_NODE_TYPES as T } from '../../../support/syntax/estree.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../../support/syntax/estree.js';
 import {
   argumentsOf,
   declaredBy,
+  identifier,
   nameOf,
   nodeAt,
   resultOf,
@@ -11,18 +12,45 @@ import {
   type Rewrite,
 } from './nodes.js';
 
+/** Turns a generator function into the `async` function that it was compiled from. Undefined for any other node. */
+export function asAsyncFunction(node: Node | undefined): TSESTree.FunctionExpression | undefined {
+  if (node?.type !== T.FunctionExpression || !node.generator) {
+    return undefined;
+  }
+  rewrite(
+    node.body,
+    (inner) =>
+      inner.type === T.YieldExpression
+        ? nodeAt(inner, T.AwaitExpression, { argument: inner.argument })
+        : undefined,
+    (inner) => !('generator' in inner),
+  );
+  return Object.assign(node, { async: true, generator: false });
+}
+
+/** `function (a) { return inner.apply(this, arguments); }` passes on `[a, ...rest]` instead, since the engine does not know `arguments`. */
+export const restoreArguments: Rewrite = (node) => {
+  if (node.type !== T.FunctionExpression && node.type !== T.FunctionDeclaration) {
+    return undefined;
+  }
+  const call = resultOf(node);
+  const isForwarding = nameOf(argumentsOf(call, 'apply')[1]) === 'arguments';
+  if (call?.type !== T.CallExpression || !isForwarding || !node.params.every(nameOf)) {
+    return undefined;
+  }
+  const argument = identifier(call, 'arguments');
+  const elements = [...node.params, nodeAt(call, T.SpreadElement, { argument })];
+  call.arguments[1] = nodeAt(call, T.ArrayExpression, { elements });
+  node.params.push(nodeAt(call, T.RestElement, { argument }));
+  return node;
+};
+
 /** `f() { return __awaiter(this, void 0, void 0, function* () { yield x; }); }` becomes `async f() { await x; }`. */
 export const restoreAsync: Rewrite = (node) => {
   if (!('generator' in node)) return undefined;
-  const generator = argumentsOf(resultOf(node), '__awaiter', '__async').at(-1);
-  if (generator?.type !== T.FunctionExpression || !generator.generator) return undefined;
-  const { body, params } = generator;
-  rewrite(
-    body,
-    (one) =>
-      one.type === T.YieldExpression ? nodeAt(one, T.AwaitExpression, { argument: one.argument }) : undefined,
-    (one) => !('generator' in one),
-  );
+  const inner = asAsyncFunction(argumentsOf(resultOf(node), '__awaiter', '__async').at(-1));
+  if (!inner) return undefined;
+  const { body, params } = inner;
   // A generator cannot use `super`, so tsc declares `_super` before it.
   const before = node.body?.type === T.BlockStatement ? node.body.body.slice(0, -1) : [];
   const kept = before.filter((one) => declaredBy(one).name !== '_super');

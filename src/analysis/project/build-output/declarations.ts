@@ -24,16 +24,17 @@ function enumProperties(node: Node | undefined, owner: string | undefined): Node
     : [property(left.property, right)];
 }
 
-/** `(function (Code) { Code["A"] = "a"; })(Code || (Code = {}))` becomes `Code = { A: "a" }`. */
+/** `(function (Code) { Code["A"] = "a"; })(Code || (Code = {}))` becomes `Code = { A: "a" }`. The argument may also be `{}`. */
 export function restoreEnum(node: Node): Node | undefined {
   if (node.type !== T.CallExpression || !('generator' in node.callee)) return undefined;
   const { body, params } = node.callee;
   const [target] = node.arguments;
-  if (body.type !== T.BlockStatement || target?.type !== T.LogicalExpression) return undefined;
+  if (body.type !== T.BlockStatement || !target) return undefined;
   const members = body.body
     .filter(({ type }) => type !== T.ReturnStatement)
     .map((statement) => enumProperties(expressionOf(statement), nameOf(params[0])));
-  let object = target.right;
+  const result = target.type === T.LogicalExpression ? target.right : target;
+  let object: Node = result;
   while (object.type === T.AssignmentExpression) object = object.right;
   if (
     object.type !== T.ObjectExpression ||
@@ -42,7 +43,7 @@ export function restoreEnum(node: Node): Node | undefined {
   )
     return undefined;
   Object.assign(object, { properties: members.flat() });
-  return target.right;
+  return result;
 }
 
 /** esbuild wraps a module that is imported on demand in `var init_a = __esm({ "a.ts"() { … } })`. Its code is moved to the top level. */
@@ -54,15 +55,6 @@ function withoutLazyModule(statement: Node): Node[] {
   return [variable(statement, name, empty), ...module.body.body];
 }
 
-/** For `export * as ns`, esbuild writes `__export(ns, { a: () => a })`. That becomes `var ns = { get a() { return a; } }`. */
-function withNamespace(statement: Node): Node {
-  const [target, table] = argumentsOf(expressionOf(statement), '__export');
-  const name = nameOf(target);
-  if (name === undefined || !table) return statement;
-  for (const property of propertiesOf(table)) property.kind = 'get';
-  return variable(statement, name, table);
-}
-
 export function restoreBundledModules(program: TSESTree.Program): void {
-  Object.assign(program, { body: program.body.flatMap(withoutLazyModule).map(withNamespace) });
+  Object.assign(program, { body: program.body.flatMap(withoutLazyModule) });
 }

@@ -2,9 +2,9 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '../../../support/syntax/estree.js';
 import type { ClassNode } from '../../../support/syntax/node-kinds.js';
 import { staticName } from '../../../support/syntax/static-name.js';
+import { helperOf } from './helper-names.js';
 import {
   argumentsOf,
-  helperOf,
   identifier,
   nameOf,
   nodeAt,
@@ -74,7 +74,10 @@ function applicationOf(call: TSESTree.CallExpression): Application | undefined {
     case '__decorate':
     case '__decorateClass':
       return third ? { list: first, key: third } : { list: first, result: second };
-    // Standard decorators, likewise
+    // The same, from Babel
+    case '__applyDecoratedDescriptor':
+      return { list: third, key: second };
+    // Standard decorators, from tsc and from esbuild
     case '__esDecorate':
       return stringOf(propertyOf(fourth, 'kind')) === 'class'
         ? { list: third, result: second }

@@ -2,10 +2,11 @@
 import { AST_NODE_TYPES as T } from '../../../support/syntax/estree.js';
 import { calledMethod, memberName } from '../../../support/syntax/static-name.js';
 import { requiredSpecifier } from '../../ir/calls.js';
+import { asAsyncFunction } from './async-functions.js';
+import { helperOf } from './helper-names.js';
 import {
   argumentsOf,
   assignment,
-  helperOf,
   identifier,
   isVoid,
   propertyOf,
@@ -19,8 +20,15 @@ import {
 } from './nodes.js';
 
 /** A private field is compiled to a WeakMap, whose name now serves as the field's. */
-const privateField = (at: Node, object: Node, map: Node): Node =>
-  member(at, object, nodeAt(map, T.PrivateIdentifier, { name: nameOf(map) }));
+function privateField(at: Node, first: Node, second: Node): Node {
+  // Babel and Oxc pass the map first.
+  const isMapFirst = /^_(?!this)/.test(nameOf(first) ?? '') && /^(?!_)|^_this/.test(nameOf(second) ?? '');
+  const [object, map] = isMapFirst ? [second, first] : [first, second];
+  return member(at, object, nodeAt(map, T.PrivateIdentifier, { name: nameOf(map) }));
+}
+
+const initialisation = (at: Node, object: Node, map: Node, value: Node | undefined): Node =>
+  value && !isVoid(value) ? assignment(at, privateField(at, object, map), value) : object;
 
 const accessorCall = (at: Node, accessor: Node, args: readonly (Node | undefined)[]): Node =>
   nodeAt(at, T.CallExpression, {
@@ -83,6 +91,8 @@ export const restoreHelperCall: Rewrite = (node) => {
         node.arguments.every(({ type }) => type !== T.SpreadElement)
         ? spread(node, node.arguments)
         : undefined;
+    case '__asyncToGenerator':
+      return asAsyncFunction(first);
     case '__spreadValues':
     case '__spreadProps':
       return spread(node, node.arguments);
@@ -92,14 +102,17 @@ export const restoreHelperCall: Rewrite = (node) => {
     case '__superGet':
       return third && member(node, nodeAt(node, T.Super, {}), third);
     case '__publicField':
-      return third ? assignment(node, member(node, first, second), third) : first;
+      return third && !isVoid(third) ? assignment(node, member(node, first, second), third) : first;
     case 'defineProperty': {
       // With `useDefineForClassFields`, tsc defines each field in the constructor.
       const value = first.type === T.ThisExpression ? propertyOf(third, 'value') : undefined;
       return value && (isVoid(value) ? first : assignment(node, member(node, first, second), value));
     }
     case '__privateAdd':
-      return third ? assignment(node, privateField(node, first, second), third) : first;
+      return initialisation(node, first, second, third);
+    // SWC passes a descriptor.
+    case '__privateInit':
+      return propertyOf(third, 'value') && initialisation(node, first, second, propertyOf(third, 'value'));
     case '__privateMethod':
       return third;
     case '__privateGet':

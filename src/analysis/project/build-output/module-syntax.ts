@@ -1,6 +1,6 @@
 /* Turns the CommonJS that was compiled from an ES module back into `import` and `export` statements. */
 import { AST_NODE_TYPES as T, type TSESTree } from '../../../support/syntax/estree.js';
-import { memberName, staticName } from '../../../support/syntax/static-name.js';
+import { calledMethod, memberName, staticName } from '../../../support/syntax/static-name.js';
 import { requiredSpecifier } from '../../ir/calls.js';
 import { pathOf } from '../../ir/names.js';
 import {
@@ -20,8 +20,11 @@ import {
   type Node,
 } from './nodes.js';
 
-/** The variable that tsc or esbuild makes up for an imported module: `retry_1` or `import_retry`. No other variable shadows it. */
-const MODULE_VARIABLE = /^import_|_\d+$/;
+/** The variable that a compiler makes up for an imported module: `retry_1`, `import_retry` or `_retry`. No other variable shadows it. */
+const MODULE_VARIABLE = /^import_|^_|_\d+$/;
+
+/** The helpers of SWC and Babel are recognised by the names of their variables, so those stay. */
+const HELPER_MODULE = /^@[\w-]+\/(?:runtime\/)?helpers\//;
 
 /** The `name` of `exports.name`. */
 const exportNameOf = (node: Node): string | undefined =>
@@ -47,6 +50,8 @@ class ModuleSyntax {
   readonly #locals = new Map<string, string>();
   /** The specifier of each variable that holds a module. */
   readonly #required = new Map<string | undefined, string>();
+  /** The same, including the variables that stay as they are. */
+  readonly #modules = new Map<string | undefined, string>();
   readonly #exports = new Map<string, Node>();
   readonly #declarations: Node[] = [];
 
@@ -85,16 +90,27 @@ class ModuleSyntax {
     );
   }
 
+  /** The specifier of the module in `Object.keys(module).forEach(…)`, if that loop copies to `exports`. Babel and Rollup write `export *` so. */
+  #copiedModule(call: Node): string | undefined {
+    const [loop] = argumentsOf(call, 'forEach');
+    const [source] = argumentsOf(calledMethod(call)?.receiver, 'keys');
+    const names = new Set<string | undefined>();
+    if (loop && source) {
+      rewrite(loop, (node) => void names.add(nameOf(node)));
+    }
+    return names.has('exports') ? this.#modules.get(nameOf(source)) : undefined;
+  }
+
   /** Records a call that exports something. False for any other node. */
   #takeExportCall(call: Node): boolean {
-    const args = argumentsOf(call, '__exportStar', '__reExport', '__export');
-    const [star] = args.flatMap((one) => requiredSpecifier(one) ?? []);
+    const args = argumentsOf(call, '__exportStar', '__reExport', '__export', '_export');
+    const [star = this.#copiedModule(call)] = args.flatMap((one) => requiredSpecifier(one) ?? []);
     if (star !== undefined) this.#exportAll(call, star);
     const [target, key, descriptor] = argumentsOf(call, 'defineProperty');
     const getters =
       nameOf(target) === 'exports'
         ? [{ name: stringOf(key), getter: propertyOf(descriptor, 'get') }]
-        : propertiesOf(nameOf(args[0]) === this.table ? args[1] : undefined).map((one) => ({
+        : propertiesOf(nameOf(args[0]) === (this.table ?? 'exports') ? args[1] : undefined).map((one) => ({
             name: staticName(one.key, false),
             getter: one.value,
           }));
@@ -108,8 +124,21 @@ class ModuleSyntax {
   /** Records the imports and exports of a top-level statement, and gives what is left of it. */
   #take(statement: Node): Node[] {
     const { name: declared, init } = declaredBy(statement);
-    const specifier = init && requiredSpecifier(init);
-    if (declared !== undefined && specifier !== undefined && MODULE_VARIABLE.test(declared)) {
+    // SWC writes `const _bus = _export_star(require('./bus'), exports)`.
+    const [starred] = argumentsOf(init, '__exportStar');
+    const specifier = init && requiredSpecifier(starred ?? init);
+    if (specifier !== undefined) {
+      this.#modules.set(declared, specifier);
+    }
+    if (starred && specifier !== undefined) {
+      this.#exportAll(statement, specifier);
+    }
+    if (
+      declared !== undefined &&
+      specifier !== undefined &&
+      MODULE_VARIABLE.test(declared) &&
+      !HELPER_MODULE.test(specifier)
+    ) {
       this.#required.set(declared, specifier);
       return [];
     }
@@ -154,11 +183,13 @@ class ModuleSyntax {
   statements(self: string): Node[] {
     const { program } = this;
     const body = program.body.flatMap((one) => this.#take(one)).map((one) => rewrite(one, this.#asVariable));
-    const specifiers = [...this.#exports].flatMap(([name, value]) => {
-      const local = rewrite(value, this.#asVariable);
-      return local.type === T.Identifier
-        ? nodeAt(value, T.ExportSpecifier, { local, exported: identifier(value, name) })
-        : [];
+    const specifiers = [...this.#exports].map(([name, value]) => {
+      let local = rewrite(value, this.#asVariable);
+      if (local.type !== T.Identifier) {
+        body.push(variable(value, `exports.${name}`, local));
+        local = identifier(value, `exports.${name}`);
+      }
+      return nodeAt(value, T.ExportSpecifier, { local, exported: identifier(value, name) });
     });
     for (const [local = '', specifier] of this.#required) this.#import(program, specifier, local);
     // Node.js gives a default import of CommonJS all of its exports.

@@ -1,7 +1,7 @@
 /* Reads, builds and replaces the nodes of a compiled file's syntax tree. */
 import { AST_NODE_TYPES as T, type TSESTree } from '../../../support/syntax/estree.js';
-import { lastNameOf } from '../../../support/syntax/static-name.js';
 import { isNode } from '../../../support/syntax/walk.js';
+import { helperOf } from './helper-names.js';
 
 export type Node = TSESTree.Node;
 
@@ -57,10 +57,6 @@ export function resultOf(node: Node | undefined): Node | undefined {
   const last = node.body.body.at(-1);
   return last?.type === T.ReturnStatement ? (last.argument ?? undefined) : undefined;
 }
-
-/** The name of the called function, without the suffix by which a bundler tells copies apart: `__awaiter` for `tslib_1.__awaiter$1()`. */
-export const helperOf = (node: Node | undefined): string | undefined =>
-  node?.type === T.CallExpression ? lastNameOf(node.callee)?.replace(/\$?\d+$/, '') : undefined;
 
 /** The arguments of a call of one of these helpers; none for any other node. */
 export const argumentsOf = (node: Node | undefined, ...helpers: string[]): readonly Node[] =>

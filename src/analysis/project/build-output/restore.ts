@@ -1,10 +1,10 @@
 /*
- * Undoes what tsc and esbuild do to a source file, for targets from ES2016 on. The rest of the analysis then sees the syntax that
+ * Undoes what a compiler does to a source file, for targets from ES2016 on. The rest of the analysis then sees the syntax that
  * the author wrote. Only the tree changes, so each position is still one in the installed file.
  */
 import { basename } from 'node:path';
 import type { TSESTree } from '../../../support/syntax/estree.js';
-import { restoreAsync, restoreForAwait } from './async-functions.js';
+import { restoreArguments, restoreAsync, restoreForAwait } from './async-functions.js';
 import { restoreBundledModules, restoreEnum } from './declarations.js';
 import { restoreDecorators } from './decorators.js';
 import { restoreHelperCall } from './helper-calls.js';
@@ -15,6 +15,7 @@ import { restoreOperator, restoreOptionalCall } from './operators.js';
 const REWRITES = [
   restoreHelperCall,
   restoreAsync,
+  restoreArguments,
   restoreForAwait,
   restoreOperator,
   restoreOptionalCall,
@@ -25,5 +26,5 @@ export function restoreSourceSyntax(program: TSESTree.Program, text: string, fil
   rewrite(program, (node) => REWRITES.reduce((current, restore) => restore(current) ?? current, node));
   restoreModuleSyntax(program, `./${basename(file)}`);
   restoreBundledModules(program);
-  if (/__(?:esD|d)ecorate/.test(text)) restoreDecorators(program);
+  if (/decorate/i.test(text)) restoreDecorators(program);
 }
