@@ -86,6 +86,10 @@ interface FindingFields {
   readonly isInConsumer: boolean;
   /** Only the module's top level reaches the handler, and no transaction follows it there. */
   readonly endsScript: boolean;
+  /** The first failure on its path, if there is one: an operation's, or an error of the application's own. */
+  readonly failure: Operation | 'application' | undefined;
+  /** Every path on which its operation fails already replaces the producer, or exits. */
+  readonly isRecovered: boolean;
   /** Its entry point replaces the producer after some errors. */
   readonly recreatesProducer: boolean;
   /** The installed package that holds the producer, so that the project may have no way to replace it. */
@@ -175,7 +179,7 @@ export interface ErrorOutcome {
   readonly isFailure: boolean;
   /** The producer was passed in by unknown code, as to a factory or a constructor. */
   readonly isInjected: boolean;
-  /** The producer is kept after a failed commit, but a listener, an error handler or the next call may replace it. */
+  /** The producer is kept, but a listener, an error handler or the next call may replace it. */
   readonly mayRecoverLater?: boolean;
   /** An abort has followed the error. */
   readonly isAborted: boolean;
