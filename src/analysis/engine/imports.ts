@@ -188,6 +188,12 @@ export function importValue(
       : values.term('import', [], { name: specifier }));
   if (target?.kind === 'file')
     lazyFiles(m).set((module = values.term('module', [values.constant(target.file)])), target.file);
-  if (name === undefined) return isEager(m, module) ? force(m, state, module) : module;
+  if (name === undefined) {
+    const whole = isEager(m, module) ? force(m, state, module) : module;
+    // The project reads each export of a package through `exportedValue`, which notices a missing one.
+    const isPackage =
+      target?.kind === 'file' && m.project.isInstalled(target.file) && !m.project.isInstalled(from);
+    return isPackage && whole.kind === 'object' && !state.get(whole)?.prototype ? module : whole;
+  }
   return field(m, state, module, name) ?? values.term('import', [], { name });
 }

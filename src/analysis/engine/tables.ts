@@ -43,8 +43,15 @@ export function isSetUp(m: Machine, state: State, { frame }: Position): boolean 
   return fn.kind === 'module' || fn.kind === 'constructor' || (!fn.isAsync && !m.project.isRelevant(fn));
 }
 
+const isBelowTopLevel = (frame: Position['frame']): boolean =>
+  frame?.parent ? isBelowTopLevel(frame.parent) : frame?.closure.fn.kind === 'module';
+
+/** Whether the code runs while an installed file is loaded, as a compiler's helper does. */
+export const isPackageSetUp = (m: Machine, { site, frame }: Position): boolean =>
+  m.project.isInstalled(site.at.file) && isBelowTopLevel(frame);
+
 export const isTableCode = (m: Machine, state: State, position: Position): boolean =>
-  isSetUp(m, state, position) || holdsError(m, state, position);
+  isSetUp(m, state, position) || holdsError(m, state, position) || isPackageSetUp(m, position);
 
 /** Resolves an imported collection or key, if the code may build a table from it or search it for an error. */
 export function resolveTable(m: Machine, state: State, value: Value, position: Position): Value {

@@ -11,8 +11,9 @@ import type { Outcome, State } from '../domain/state.js';
 import { fieldNameOf, ownersOf, shapeOf, textOf, type Closure, type Value } from '../domain/values.js';
 import type { IrFunction } from '../ir/instructions.js';
 import { hasConstantKeys } from './keys.js';
-import type { Frame, Invocation, Machine } from './machine.js';
+import type { Invocation, Machine } from './machine.js';
 import { isClassified } from './results.js';
+import { isPackageSetUp } from './tables.js';
 
 interface Export {
   readonly file: string;
@@ -47,19 +48,31 @@ function definingFile(m: Machine, state: State, object: Value | undefined): stri
   return at && m.project.isInstalled(at.file) ? at.file : undefined;
 }
 
+/** Helpers store any function under these keys, so they say nothing about a method of that name. */
+const DESCRIPTOR_KEYS: ReadonlySet<string> = new Set(['get', 'set', 'value']);
+
 const isTransactingName = ({ project }: Machine, file: string, name: string): boolean =>
   project.transactionalNamesOf(file).includes(name) ||
   project.moduleOf(file)?.functions.some((fn) => fn.name === name && project.mayTransact(fn)) === true;
 
 /** Checks a call of unknown code: it should not be a function that the package defines for transactions, as `run` in `bus.run(work)`. */
-export function checkUnknownCall(m: Machine, callee: Value, { state, site, code }: Invocation): void {
+export function checkUnknownCall(m: Machine, callee: Value, { state, site, args, code }: Invocation): void {
   if (callee.kind !== 'term' || m.project.installedFiles.size === 0) {
     return;
   }
   const exported = exportBehind(m, callee);
   const name = unknownExports(m).get(callee)?.name ?? fieldNameOf(callee) ?? '';
   const file = exported?.file ?? definingFile(m, state, callee.args[0]);
-  if (file !== undefined && isTransactingName(m, file, name)) {
+  // The same holds for a function in a namespace that gets an error, as in `errors.isFatal(error)`.
+  const isClassifier = (defining: string): boolean =>
+    !m.project.isInstalled(site.at.file) &&
+    args.some(({ taint }) => taint !== 0) &&
+    m.project.moduleOf(defining)?.functions.some((fn) => fn.name === name && fn.depth === 1) === true;
+  if (
+    file !== undefined &&
+    !DESCRIPTOR_KEYS.has(name) &&
+    (isTransactingName(m, file, name) || isClassifier(file))
+  ) {
     m.project.noteUnread(file, name);
   }
   // In `this.producer.transaction()`, the package has created the producer, but it was lost.
@@ -94,9 +107,6 @@ export function checkEntered(m: Machine, { fn }: Closure): void {
     m.project.noteUnread(fn.at.file, fn.name ?? '');
   }
 }
-
-const isBelowTopLevel = (frame: Frame | undefined): boolean =>
-  frame?.parent ? isBelowTopLevel(frame.parent) : frame?.closure.fn.kind === 'module';
 
 /** The methods that a call gets together with their class, as in `helper([Retry], Bus.prototype, 'run')`. */
 function namedMethods(
@@ -141,7 +151,7 @@ export function checkedCall(m: Machine, call: Invocation, execute: () => Outcome
   if (args.some((arg) => arg.kind === 'closure' && arg.fn.isGenerator && m.project.isRelevant(arg.fn))) {
     m.project.noteUnread(site.at.file, code.path.join('.'));
   }
-  if (!isBelowTopLevel(frame)) {
+  if (!isPackageSetUp(m, call)) {
     return execute();
   }
   const methods = namedMethods(m, call);
@@ -157,6 +167,10 @@ export function checkedCall(m: Machine, call: Invocation, execute: () => Outcome
     } else {
       doubtedMethods(m).add(method.fn);
     }
+  }
+  // The result may reach the project in a namespace, as `events.Bus`.
+  for (const { value } of args.some(({ kind }) => kind === 'closure') ? results : []) {
+    noteUnknownExport(m, value, { file: site.at.file, name: '' });
   }
   const getsClient = args.some(
     (arg) => arg.kind === 'term' && arg.op === 'resource' && !arg.site && shapeOf(arg)?.is === 'client',

@@ -6,6 +6,8 @@ import type { Report } from '../checks/check.js';
 import { valueFor, type ByDetail } from '../checks/finding-kind.js';
 import { userSite } from '../checks/queries/places.js';
 import type { Site } from '../domain/sites.js';
+import { errorHookOf } from '../engine/error-hooks.js';
+import type { Machine } from '../engine/machine.js';
 import { projectCallOf } from '../engine/package-calls.js';
 import type { Run } from './run-checks.js';
 
@@ -70,8 +72,17 @@ const REPETITIONS: ReadonlySet<Report['kind']> = new Set([
   'defunct-reuse',
 ]);
 
+/** Moves the report of an error that a package swallows to the project's callback or override, if that gets the error. */
+export function atErrorHook(m: Machine, report: Report): Report {
+  const { kind, site, fault } = report;
+  const isInPackage = kind === 'swallowed' && m.project.isInstalled(userSite(site).at.file);
+  const hook = isInPackage && fault ? errorHookOf(m, fault) : undefined;
+  return hook ? { ...report, site: hook, isAtHook: true } : report;
+}
+
 export function isMistakeOfPackage(report: Report, { project, operations }: Run): boolean {
   const { kind, detail, site, related, fault } = report;
+  if (report.isAtHook) return false;
   const isInstalled = (one: Site | undefined): boolean =>
     one !== undefined && project.isInstalled(userSite(one).at.file);
   const call = projectCallOf(project, site);
@@ -87,6 +98,15 @@ export function isMistakeOfPackage(report: Report, { project, operations }: Run)
       (kind === 'swallowed' || (REPETITIONS.has(kind) && report.offender?.chain.includes(call) === true))
     );
   if (OMISSIONS.has(detail)) return false;
+  // In `quietly(() => bus.run(work))`, the project has put its own transaction under the package's `catch`.
+  if (
+    kind === 'swallowed' &&
+    fault &&
+    !isUnderCall(fault.begin) &&
+    projectCallOf(project, fault.site) !== call
+  ) {
+    return !fault.site.chain.includes(call);
+  }
   const owner = valueFor(OWNERS, report);
   if (owner !== 'combination') return owner === 'package';
   if (kind === 'left-open')

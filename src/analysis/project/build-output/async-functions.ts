@@ -3,11 +3,13 @@ import { AST_NODE_TYPES as T, type TSESTree } from '../../../support/syntax/estr
 import {
   argumentsOf,
   declaredBy,
+  expressionOf,
   identifier,
   nameOf,
   nodeAt,
   resultOf,
   rewrite,
+  variable,
   type Node,
   type Rewrite,
 } from './nodes.js';
@@ -43,6 +45,20 @@ export const restoreArguments: Rewrite = (node) => {
   call.arguments[1] = nodeAt(call, T.ArrayExpression, { elements });
   node.params.push(nodeAt(call, T.RestElement, { argument }));
   return node;
+};
+
+/** Babel's `function _f() { _f = async function () {}; return _f.apply(…); }` need not replace itself, so `_f` becomes a local variable. */
+export const restoreSelfReplacement: Rewrite = (node) => {
+  const [first] = node.type === T.FunctionDeclaration ? node.body.body : [];
+  const replacement = expressionOf(first);
+  if (node.type !== T.FunctionDeclaration || replacement?.type !== T.AssignmentExpression) {
+    return undefined;
+  }
+  const name = nameOf(node.id);
+  if (name?.startsWith('_') && nameOf(replacement.left) === name && 'async' in replacement.right) {
+    Object.assign(node.body.body, [variable(replacement, name, replacement.right)]);
+  }
+  return undefined;
 };
 
 /** `f() { return __awaiter(this, void 0, void 0, function* () { yield x; }); }` becomes `async f() { await x; }`. */

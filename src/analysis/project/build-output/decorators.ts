@@ -19,7 +19,9 @@ const elementsOf = (list: Node | undefined): Node[] =>
 
 /** What `emitDecoratorMetadata` has recorded under a key. */
 const metadataIn = (list: readonly Node[], key: string): Node | undefined =>
-  list.map((one) => argumentsOf(one, '__metadata')).find(([name]) => stringOf(name) === key)?.[1];
+  list
+    .map((one) => argumentsOf(one, '__metadata', '__decorateMetadata'))
+    .find(([name]) => stringOf(name) === key)?.[1];
 
 /** Declares the class of an injected field or parameter. */
 function annotate(target: Node | undefined, recorded: Node | undefined): void {

@@ -7,7 +7,6 @@ const EQUIVALENTS: ReadonlyMap<string, string> = new Map([
   ['tsdecorate', '__decorate'],
   ['tsmetadata', '__metadata'],
   ['tsparam', '__param'],
-  ['decoratemetadata', '__metadata'],
   ['applydecorateddescriptor', '__applyDecoratedDescriptor'],
   ['asynctogenerator', '__asyncToGenerator'],
   ['asynciterator', '__asyncValues'],
@@ -26,7 +25,7 @@ const EQUIVALENTS: ReadonlyMap<string, string> = new Map([
 function variableOf(callee: TSESTree.Node): string | undefined {
   const isRequired = callee.type === T.MemberExpression && /^(?:_|default)$/.test(lastNameOf(callee) ?? '');
   const variable = isRequired ? callee.object : callee;
-  return variable.type === T.Identifier && variable.name.startsWith('_') ? variable.name : undefined;
+  return variable.type === T.Identifier && /^_(?!_)/.test(variable.name) ? variable.name : undefined;
 }
 
 /** The name of the called function, without the suffix by which a bundler tells copies apart: `__awaiter` for `tslib_1.__awaiter$1()`. */

@@ -4,7 +4,12 @@
  */
 import { basename } from 'node:path';
 import type { TSESTree } from '../../../support/syntax/estree.js';
-import { restoreArguments, restoreAsync, restoreForAwait } from './async-functions.js';
+import {
+  restoreArguments,
+  restoreAsync,
+  restoreForAwait,
+  restoreSelfReplacement,
+} from './async-functions.js';
 import { restoreBundledModules, restoreEnum } from './declarations.js';
 import { restoreDecorators } from './decorators.js';
 import { restoreHelperCall } from './helper-calls.js';
@@ -16,6 +21,7 @@ const REWRITES = [
   restoreHelperCall,
   restoreAsync,
   restoreArguments,
+  restoreSelfReplacement,
   restoreForAwait,
   restoreOperator,
   restoreOptionalCall,

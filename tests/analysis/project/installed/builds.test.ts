@@ -5,6 +5,7 @@ import {
   below,
   builtByEsbuild,
   builtByTsc,
+  builtByTsdown,
   compiledByTsc,
   projectWith,
   RESEND,
@@ -92,6 +93,13 @@ describe('the callers of a wrapper are checked', () => {
     { target: 'es2016', format: 'esm', splitting: true, entryPoints: ['*.ts'] },
   ])('when esbuild has built it with %j', (options) => {
     expect(reportsIn(projectWith(builtByEsbuild(options), files))).toEqual(expected);
+  });
+
+  it.each([
+    ['cjs', 'es2016'],
+    ['esm', 'es2022'],
+  ] as const)('when tsdown has built it as %s for %s', async (format, target) => {
+    expect(reportsIn(projectWith(await builtByTsdown(format, target), files))).toEqual(expected);
   });
 });
 

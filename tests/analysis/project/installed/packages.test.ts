@@ -32,6 +32,8 @@ const withManifest = (manifest: object) => ({
 });
 const withAppended = (file: string, text: string) => ({ ...BUILT, [file]: `${BUILT[file] ?? ''}\n${text}` });
 
+const without = (file: string) => Object.fromEntries(Object.entries(BUILT).filter(([name]) => name !== file));
+
 function linkedFrom(folder: string) {
   const project = projectWith(BUILT, APP, folder);
   mkdirSync(project.path('node_modules/@acme'), { recursive: true });
@@ -56,6 +58,16 @@ describe('an installed package', () => {
 
     expect(messages).toEqual(projectWith(BUILT, APP).messages('app.ts'));
     expect(messages[0]?.message).toMatch(/`send\(\)` \(@acme\/kafka\/dist\/writer\.js:\d+\)/);
+  });
+
+  it('is found in a node_modules above the root of the project', () => {
+    const manifest = JSON.stringify({ dependencies: { '@acme/kafka': '^1.0.0' } });
+    const project = projectWith(
+      BUILT,
+      below('service', { ...APP, '.git/HEAD': '', 'package.json': manifest }),
+    );
+
+    expect(project.lint('service/app.ts')).toEqual(RESEND);
   });
 
   it('is followed into another wrapper', () => {
@@ -244,6 +256,12 @@ describe('a wrapper that cannot be read', () => {
     ['index.js is in a build format that is not supported', () => builtByTsc({ module: 'umd' })],
     ['writer.js is too large (over 1 MB)', () => withAppended('dist/writer.js', ' '.repeat(1e6))],
     ['writer.js cannot be parsed', () => withAppended('dist/writer.js', 'const (')],
+    ['index.js is missing or empty', () => without('dist/index.js')],
+    [
+      'index.js is missing or empty',
+      () => ({ ...BUILT, 'dist/index.js': '', 'dist/index.d.ts': 'export declare class Writer {}' }),
+    ],
+    ['writer.js is missing or empty', () => without('dist/writer.js')],
     ['index.js cannot be parsed', () => withAppended('dist/index.js', 'const (')],
     [
       'index.js has the Kafka client bundled into it',
@@ -289,6 +307,30 @@ describe('a wrapper that cannot be read', () => {
     });
 
     expect((await checked(root)).notes[0]?.message).toContain('inner/dist/index.js is minified');
+  });
+
+  it('gets a note if its manifest is invalid', async () => {
+    const { root } = projectWith(withAppended('package.json', ','), APP);
+
+    expect((await checked(root)).notes[0]?.message).toContain('@acme/kafka/package.json cannot be parsed');
+  });
+
+  it('gets no note if it has only types', async () => {
+    const manifest = JSON.stringify({ ...MANIFEST, main: '', types: 'index.d.ts' });
+    const wrapper = { 'package.json': manifest, 'index.d.ts': "export type { Transaction } from 'kafkajs';" };
+    const { root } = projectWith(wrapper, { 'app.ts': "import type { Transaction } from '@acme/kafka';" });
+
+    expect((await checked(root)).notes).toEqual([]);
+  });
+
+  it.each([
+    ['requires a client', '', [expect.stringContaining("it is in an archive of Yarn's Plug'n'Play")]],
+    ['has an optional client', '  peerDependenciesMeta:\n    kafkajs:\n      optional: true\n', []],
+  ])("under Plug'n'Play is judged by the lockfile if it %s", async (_, meta, messages) => {
+    const lockfile = `__metadata:\n  version: 8\n\n"@acme/kafka@npm:^1.0.0":\n  peerDependencies:\n    kafkajs: ^2.2.4\n${meta}`;
+    const { root } = projectWith({}, { ...APP, '.pnp.cjs': '', 'yarn.lock': lockfile });
+
+    expect((await checked(root)).notes.map(({ message }) => message)).toEqual(messages);
   });
 
   it('gets no note if it has no transactions', async () => {

@@ -1,4 +1,5 @@
 /* The sources of a small Kafka wrapper, and its builds by the real compilers. */
+import { readFileSync } from 'node:fs';
 import { buildSync, type BuildOptions } from 'esbuild';
 import ts from 'typescript';
 import { MANIFEST, TestProject, type Files } from '../project.js';
@@ -137,6 +138,24 @@ export function builtByEsbuild(options: BuildOptions = {}): Record<string, strin
     ...METADATA,
     ...Object.fromEntries(outputFiles.map(({ path, text }) => [path.slice(root.length + 1), text])),
   };
+}
+
+export async function builtByTsdown(format: 'cjs' | 'esm', target: string): Promise<Record<string, string>> {
+  const tsconfig = JSON.stringify({ compilerOptions: { experimentalDecorators: true } });
+  const project = new TestProject({ ...SOURCES, 'tsconfig.json': tsconfig });
+  const { build } = await import('tsdown');
+  await build({
+    cwd: project.root,
+    config: false,
+    entry: ['index.ts'],
+    inputOptions: { external: ['kafkajs', '@nestjs/common', 'tracing'] },
+    outExtensions: () => ({ js: '.js' }),
+    logLevel: 'silent',
+    dts: false,
+    format,
+    target,
+  });
+  return { ...METADATA, 'dist/index.js': readFileSync(project.path('dist/index.js'), 'utf8') };
 }
 
 /** A project that depends on the wrapper alone, and not on a client. */
