@@ -88,7 +88,11 @@ export function checkUnknownCall(m: Machine, callee: Value, { state, site, args,
 
 /** Checks a comparison in a handler: in `kindOf(error) === Kind.Fenced`, the member of the enum should be known. */
 export function checkComparison(m: Machine, state: State, operands: readonly Value[]): void {
-  if (!isClassified(state) || !operands.some(({ kind }) => kind === 'constant')) {
+  if (
+    m.project.installedFiles.size === 0 ||
+    !isClassified(state) ||
+    !operands.some(({ kind }) => kind === 'constant')
+  ) {
     return;
   }
   for (const operand of operands) {
