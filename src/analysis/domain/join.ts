@@ -22,6 +22,7 @@ import {
   type Value,
   type Values,
 } from './values.js';
+import { commonBranches } from './recovery-branches.js';
 
 /** How many states with one key are kept apart by their constants: during a transaction or a failure, and otherwise. */
 export interface Precision {
@@ -86,6 +87,8 @@ class Join {
   }
 
   #canForget(value: Value, state: State): boolean {
+    // A counter that only some errors increase may be what starts a recovery.
+    if (this.#isPrecise && hasFlag(value, Flag.Counter) && haveDisjointErrors(this.a, this.b)) return false;
     // A constant of another file may be the class of an error.
     if (this.#isPrecise)
       return isUnknown(value) && (!isImportedConstant(value) || haveSameFailures(this.a, this.b));
@@ -309,6 +312,10 @@ class Join {
       state.pending = [...a.pending, ...b.pending.filter(({ promise }) => !known.has(promise))];
       this.#keep(a.pending.length, state.pending.length);
     }
+    state.recoveryBranches = this.#keep(
+      a.recoveryBranches,
+      commonBranches(a.recoveryBranches, b.recoveryBranches),
+    );
     state.last = a.last ?? b.last;
     state.marks |= b.marks;
     state.hasCaught &&= b.hasCaught;
