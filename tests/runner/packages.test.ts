@@ -113,7 +113,8 @@ describe('an installed package is not taken for a runner', () => {
   });
 
   it('if its function only has the name of the runner', () => {
-    const other = `export function createTransactionRunner(create) {
+    const other = `export class TransactionError extends Error {}
+    export function createTransactionRunner(create) {
       return { async run(work) { const tx = await create().transaction(); await work(tx); await tx.commit(); } };
     }`;
 
