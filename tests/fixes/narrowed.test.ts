@@ -120,6 +120,27 @@ describe('the only branch of a handler', () => {
     });
   });
 
+  it('goes together with the handler of a send, if it holds a resend that never runs', () => {
+    const sending = (body: string): string => `${KAFKAJS}
+async function write(record) {
+  const tx = await producer.transaction();
+  try {
+    ${body}
+    await tx.commit();
+  } catch (error) {
+    console.error(error);
+    process.exit(1);
+  }
+}
+export const save = (record) => write(record);`;
+    const resend = "catch (error) { if (error.type === 'REQUEST_TIMED_OUT') await tx.send(record); }";
+
+    expect(offerOf(sending(`try { await tx.send(record); } ${resend}`), /send-retry/)).toEqual({
+      summary: 'complete: Remove the handler so that the error propagates.',
+      output: sending('await tx.send(record);'),
+    });
+  });
+
   it('goes alone, by an editor fix, if a rethrow would skip clean-up', () => {
     const body = (handler: string): string =>
       `try { await ${ABORT}; } catch ${handler}\n  await producer.close();`;

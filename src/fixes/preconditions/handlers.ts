@@ -54,7 +54,11 @@ export function isUnguarded(call: TSESTree.Node): boolean {
  * in a loop.
  */
 export function safetyOfLeaving(context: FixContext, handler: Handler): Applicability {
-  if (passesWorkOn(context, handler)) return PASSES_WORK_ON;
+  return passesWorkOn(context, handler) ? PASSES_WORK_ON : safetyOfPropagating(context, handler);
+}
+
+/** The same for a handler that does nothing else that can run. */
+export function safetyOfPropagating(context: FixContext, handler: Handler): Applicability {
   if (explainsSwallowing(context.sourceCode, handler)) return DELIBERATE;
   return isInLoop(handler.parent) && hasOtherFailures(context, attemptOf(handler)) ? STOPS : SAFE;
 }

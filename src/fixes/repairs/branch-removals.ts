@@ -13,7 +13,7 @@ import { limited, named, type Candidate, type FixContext, type Source } from '..
 import { isKept, type Change } from '../editing/change.js';
 import { withoutHandler } from '../editing/removal.js';
 import { safetyOfDeadBranch } from '../preconditions/dead-branches.js';
-import { safetyOfLeaving } from '../preconditions/handlers.js';
+import { safetyOfPropagating } from '../preconditions/handlers.js';
 import { finished, type Repair } from './repair.js';
 
 export type RemovalIds = 'removeBranch' | 'removeCatch';
@@ -41,7 +41,7 @@ function propagation(context: FixContext, handler: Handler, removal: Change): Ca
   const keepsComment = sourceCode.getCommentsInside(handler).some((comment) => isKept(comment, removal));
   const change = canPropagate && !keepsComment && withoutHandler(sourceCode, handler);
   if (!change) return [];
-  const applicability = weakest(safetyOfLeaving(context, handler), safetyOfDeadBranch(context));
+  const applicability = weakest(safetyOfPropagating(context, handler), safetyOfDeadBranch(context));
   return named('removeCatch', finished(context, [{ change, applicability, raisesAt: parent }]));
 }
 
