@@ -1,6 +1,6 @@
 repos:
   - repo: REPOSITORY_URL
-    rev: 4b3c3da7f024017911a503cde28b4e1be49c0409
+    rev: 38c51a6a17227422d61a5b940ee142026f19f650
     hooks:
       - id: kafka-transactions
         args: [--fix]
