@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import { defineConfig, type Rolldown, type UserConfig } from 'tsdown';
 
 /**
- * The packages of which `dist/vendor` has a copy. As dependencies they would have to agree with the project's ESLint, parser and TypeScript,
- * and a package manager would add those to projects that have none.
+ * The packages of which `dist/vendor` has a copy. As dependencies they would have to agree with the project's
+ * ESLint, parser and TypeScript, and a package manager would add those to projects that have none.
  */
 const vendored = { linter: 'eslint/universal', 'typescript-parser': '@typescript-eslint/parser' };
 
@@ -40,7 +40,8 @@ const deferred = {
 };
 
 export default defineConfig([
-  // CommonJS, because a rule must load code synchronously, under Yarn's Plug'n'Play too. The files of esm/ wrap it for `import`.
+  // CommonJS, because a rule must load code synchronously, under Yarn's Plug'n'Play too. The files of esm/
+  // wrap it for `import`.
   {
     entry: { ...exported, ...deferred, cli: 'src/cli/kafka-transactions.ts' },
     platform: 'node',

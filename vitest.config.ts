@@ -38,11 +38,13 @@ export const shared = {
   experimental: { viteModuleRunner: false, nodeLoader: false },
   execArgv: [
     '--import=@oxc-node/core/register',
-    // Runs and analyses leave much short-lived garbage: with Node's own young generation they take a quarter longer.
+    // Runs and analyses leave much short-lived garbage: with Node's own young generation they take a quarter
+    // longer.
     '--max-semi-space-size=64',
     // No core is free for the collector's helper threads.
     '--single-threaded-gc',
-    // The optimising compiler has no core of its own, and little code is hot for long: with all that it does they take a quarter longer.
+    // The optimising compiler has no core of its own, and little code is hot for long: with all that it does
+    // they take a quarter longer.
     hasMaglev ? '--no-turbofan' : '--no-turbo-inlining',
   ],
 };

@@ -1,5 +1,5 @@
-// The `prepare` script. It runs after `npm ci` and `npm install` in a clone, before `npm pack`, and when the package is installed from git.
-// It is JavaScript because it may run before anything is installed.
+// The `prepare` script. It runs after `npm ci` and `npm install` in a clone, before `npm pack`, and when the
+// package is installed from git. It is JavaScript because it may run before anything is installed.
 
 import { execSync, spawn } from 'node:child_process';
 import { existsSync, readdirSync, statSync } from 'node:fs';
@@ -24,19 +24,22 @@ const isContributorInstall =
   process.env.npm_command === 'ci' && process.env.npm_config_local_prefix === process.cwd();
 
 // The build does not wait for the test packages.
-if (isContributorInstall)
+if (isContributorInstall) {
   spawn('npm run test:install', { shell: true, stdio: ['ignore', process.stderr, process.stderr] }).on(
     'exit',
     (status) => {
       if (status !== 0) process.exitCode = 1;
     },
   );
+}
 
 if (!isBuilt()) {
-  // `npm pack` in a fresh clone, or a global install from git, as by pre-commit 4. The flags undo what such a command passes down.
-  if (!existsSync('node_modules/tsdown'))
+  // `npm pack` in a fresh clone, or a global install from git, as by pre-commit 4. The flags undo what such a
+  // command passes down.
+  if (!existsSync('node_modules/tsdown')) {
     run(
       'npm ci --no-global --location=project --prefix . --ignore-scripts --include=dev --no-dry-run --no-audit --no-fund',
     );
+  }
   run('npm run build --no-global');
 }

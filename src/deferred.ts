@@ -1,4 +1,7 @@
-/* What `#load-clients`, `#load-core` and `#load-rules` are in the bundle (see package.json). Most lints need none of these parts. */
+/*
+ * What `#load-clients`, `#load-core` and `#load-rules` are in the bundle (see package.json). Most lints need
+ * none of these parts.
+ */
 import { createRequire } from 'node:module';
 
 const load: (file: string) => unknown = createRequire(import.meta.url);

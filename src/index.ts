@@ -29,10 +29,11 @@ const deferredRule = (name: RuleName): Pick<OwnRule, 'name' | 'create'> & { read
   name,
   meta: { ...RULE_METADATA[name], docs: { ...RULE_METADATA[name].docs, url: documentationUrl(name) } },
   create(context) {
-    if (!(context as Partial<typeof context>).sourceCode)
+    if (!(context as Partial<typeof context>).sourceCode) {
       throw new ConfigurationError(
         `${manifest.name} needs ESLint 8.57 or later. With an older one, run \`npx --no -- kafka-transactions check\` instead.`,
       );
+    }
     const { sourceCode } = context;
     const isSkipped =
       name === 'no-outdated-runner' ? !runnerCommentIn(sourceCode.text) : isFileSkipped(sourceCode, context);
@@ -40,7 +41,9 @@ const deferredRule = (name: RuleName): Pick<OwnRule, 'name' | 'create'> & { read
   },
 });
 
-/** Gives the rules ESLint's own type, so that the published declarations need nothing from typescript-eslint. */
+/**
+ * Gives the rules ESLint's own type, so that the published declarations need nothing from typescript-eslint.
+ */
 const deferredRules = <Name extends RuleName>(
   metadata: Record<Name, unknown>,
 ): Record<Name, Rule.RuleModule> =>
@@ -55,7 +58,10 @@ interface KafkaTransactions extends ESLint.Plugin {
   readonly meta: { readonly name: string; readonly version: string; readonly namespace: string };
   readonly rules: typeof ruleModules;
   readonly configs: Record<PresetName, Preset> & Record<`${PresetName}-legacy`, LegacyPreset>;
-  /** A hash of the files that code with transactions imports, for the setting `fingerprint`. `folder` defaults to the working directory. */
+  /**
+   * A hash of the files that code with transactions imports, for the setting `fingerprint`. `folder` defaults
+   * to the working directory.
+   */
   readonly fingerprint: (folder?: string) => string;
 }
 

@@ -22,7 +22,10 @@ export type ClientModuleName = (typeof CLIENT_MODULES)[number];
 /** What a name of a wrapper can stand for with every client. */
 export const VALUE_KINDS = ['producer', 'transaction', 'kafka', 'consumer'] as const;
 
-/** One of {@link VALUE_KINDS}, or a type by the name under which the client's module exports it (`ClientKafka`). */
+/**
+ * One of {@link VALUE_KINDS}, or a type by the name under which the client's module exports it
+ * (`ClientKafka`).
+ */
 export type ValueKind = (typeof VALUE_KINDS)[number] | (string & Record<never, never>);
 
 /** What an export of a wrapper, or a member of its class, is. */
@@ -57,7 +60,10 @@ export interface WrapperSetting {
 
 /** What a configuration may say below `settings['kafka-transactions']`. */
 export interface KafkaTransactionsSettings {
-  /** Modules that stand for a client's module: by the specifier in an import, a file's path, or a pattern with `*`. */
+  /**
+   * Modules that stand for a client's module: by the specifier in an import, a file's path, or a pattern with
+   * `*`.
+   */
   readonly modules?: Readonly<Record<string, ClientModuleName | WrapperSetting>>;
   /** The application's own errors, and the category of what they stand for. */
   readonly errors?: {
@@ -106,7 +112,8 @@ const checked = new WeakMap<object, Settings>();
  *
  * @param given - The value as the configuration has it; undefined is as good as none.
  * @returns The settings in the form that the analysis reads.
- * @throws Error when the value is not one of {@link KafkaTransactionsSettings}: the message names the key and what is allowed.
+ * @throws Error when the value is not one of {@link KafkaTransactionsSettings}: the message names the key and
+ *   what is allowed.
  */
 export function settingsOf(given: unknown): Settings {
   if (given === undefined) return NO_SETTINGS;
@@ -123,8 +130,9 @@ export function settingsOf(given: unknown): Settings {
     'testFiles',
     'fingerprint',
   ]);
-  if (fields['fingerprint'] !== undefined && typeof fields['fingerprint'] !== 'string')
+  if (fields['fingerprint'] !== undefined && typeof fields['fingerprint'] !== 'string') {
     fault(`${root}.fingerprint`, fields['fingerprint'], 'the string that fingerprint() returns');
+  }
   const errors =
     fields['errors'] === undefined ? {} : objectAt(`${root}.errors`, fields['errors'], ['classes', 'codes']);
   const settings: Settings = {
@@ -143,7 +151,10 @@ export function settingsOf(given: unknown): Settings {
   return settings;
 }
 
-/** Whether a call, by the names it is spelled with, is one of those functions: `failJob` is `this.jobs.failJob`, too. */
+/**
+ * Whether a call, by the names it is spelled with, is one of those functions: `failJob` is
+ * `this.jobs.failJob`, too.
+ */
 export function isNamed(path: readonly string[], names: readonly (readonly string[])[]): boolean {
   return names.some(
     (name) =>

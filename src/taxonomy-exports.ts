@@ -1,6 +1,9 @@
 import { profiles, type ClientId } from './clients/index.js';
 
-/** The table that the rules use, exported for other tools: KIP-1050's categories and rows, and how each client spells a row. */
+/**
+ * The table that the rules use, exported for other tools: KIP-1050's categories and rows, and how each client
+ * spells a row.
+ */
 export {
   apiOf,
   CATEGORIES as categories,

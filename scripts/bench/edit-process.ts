@@ -1,4 +1,5 @@
-// Edits the file of a repository that the plugin slows most, as an editor does, and prints the cost of an edit or the memory after many.
+// Edits the file of a repository that the plugin slows most, as an editor does, and prints the cost of an
+// edit or the memory after many.
 
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -54,8 +55,9 @@ async function lintUnsaved(linter: ESLint, filePath: string): Promise<number> {
 
 async function timesOf(file: string, count: number): Promise<Edit[]> {
   const edits: Edit[] = [];
-  while (edits.length < count)
+  while (edits.length < count) {
     edits.push({ baseline: await lintUnsaved(plain, file), withPlugin: await lintUnsaved(strict, file) });
+  }
   return edits;
 }
 
@@ -66,11 +68,13 @@ async function slowestFile(): Promise<string> {
   });
   const delays: [string, number][] = [];
   for (const file of files.filter((one) => /transaction/i.test(savedText(one))).sort())
-    // The first lint of a file also loads its imports.
+  // The first lint of a file also loads its imports.
+  {
     delays.push([
       file,
       Math.min(...(await timesOf(file, 3)).map(({ baseline, withPlugin }) => withPlugin - baseline)),
     ]);
+  }
   const [slowest] = delays.sort((a, b) => b[1] - a[1]);
   if (!slowest) throw new Error(`--project: no file of ${cwd} mentions a transaction.`);
   return slowest[0];

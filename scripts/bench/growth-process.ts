@@ -1,4 +1,5 @@
-// Lints one text and prints the CPU time spent in the plugin's rules, and the peak memory that the lint adds to the process.
+// Lints one text and prints the CPU time spent in the plugin's rules, and the peak memory that the lint adds
+// to the process.
 
 import { readFileSync } from 'node:fs';
 import { Linter } from 'eslint';

@@ -1,4 +1,5 @@
-// What installed packages cost a project without transactions: many that wrap no client, and one large wrapper.
+// What installed packages cost a project without transactions: many that wrap no client, and one large
+// wrapper.
 
 import { mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';

@@ -20,8 +20,8 @@ export interface Usage {
 }
 
 /**
- * Runs a script of this folder once per job and round, and keeps each job's least time and memory. The jobs take turns, so that a change
- * in the machine's load affects all of them.
+ * Runs a script of this folder once per job and round, and keeps each job's least time and memory. The jobs
+ * take turns, so that a change in the machine's load affects all of them.
  *
  * @param script - Reads a job as JSON from its standard input and prints a {@link Usage}.
  * @param timeout - For one process, in milliseconds.

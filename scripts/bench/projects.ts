@@ -11,7 +11,10 @@ import { tsconfigFor } from './tsconfig-for.js';
 
 type Setup = Job['setup'];
 
-/** In this repository, the ESLint configurations of the examples import the plugin's source, which no user's does. */
+/**
+ * In this repository, the ESLint configurations of the examples import the plugin's source, which no user's
+ * does.
+ */
 const SKIPPED = /^(?:\..*|eslint\.config\..*|node_modules|dist|build|coverage|.*\.min\.js|.*\.d\.[cm]?ts)$/;
 
 const sourcesIn = (folder: string): string[] =>
@@ -96,7 +99,8 @@ export const benchStartup = (rounds: number) =>
 /** ESLint's own sources are the project. They are copied because nothing in node_modules is linted. */
 export const benchNoKafka = (rounds: number) =>
   inTemporaryFolder((folder) => {
-    for (const name of ['lib', 'package.json'])
+    for (const name of ['lib', 'package.json']) {
       cpSync(join(root, 'node_modules', 'eslint', name), join(folder, name), { recursive: true });
+    }
     return compare('A project without Kafka', folder, ['empty rules', 'this plugin'], { rounds });
   });

@@ -10,8 +10,9 @@ import { table } from './table.js';
 /** The repository in a folder, or the checkouts in it if it is none. */
 export function checkoutsIn(path: string) {
   const folder = resolve(path);
-  if (!statSync(folder, { throwIfNoEntry: false })?.isDirectory())
+  if (!statSync(folder, { throwIfNoEntry: false })?.isDirectory()) {
     throw new Error(`--project: ${folder} is not a folder.`);
+  }
   if (['package.json', '.git'].some((name) => existsSync(join(folder, name)))) return [folder];
   const checkouts = readdirSync(folder, { withFileTypes: true })
     .filter((entry) => entry.isDirectory())

@@ -3,11 +3,11 @@
 //   npm run bench -- [peers] [startup] [no-kafka] [wrapper] [installed] [growth]
 //     [--against FOLDER] [--project FOLDER]... [--typed] [--edits] [--memory] [--rounds 3]
 //
-// Without arguments it runs the six parts. --project lints a repository, or each checkout in a folder that is not a repository itself;
-// it writes nothing there and runs none of its code. --typed adds a type-checked lint of each. --edits and --memory measure edits of
-// its slowest file instead of the whole lint.
-// --against compares the part `installed` with a built checkout of another version.
-// The exit code is 1 if a larger program loses findings or takes over a minute.
+// Without arguments it runs the six parts. --project lints a repository, or each checkout in a folder that is
+// not a repository itself; it writes nothing there and runs none of its code. --typed adds a type-checked
+// lint of each. --edits and --memory measure edits of its slowest file instead of the whole lint. --against
+// compares the part `installed` with a built checkout of another version. The exit code is 1 if a larger
+// program loses findings or takes over a minute.
 
 import { availableParallelism } from 'node:os';
 import { resolve } from 'node:path';
@@ -43,13 +43,16 @@ const { values, positionals } = parseArgs({
   },
 });
 const unknown = positionals.find((name) => !Object.hasOwn(PARTS, name));
-if (unknown !== undefined)
+if (unknown !== undefined) {
   throw new RangeError(`Unknown part "${unknown}". The parts are ${Object.keys(PARTS).join(', ')}.`);
+}
 const rounds = Number(values.rounds);
-if (!Number.isSafeInteger(rounds) || rounds < 1)
+if (!Number.isSafeInteger(rounds) || rounds < 1) {
   throw new RangeError(`--rounds must be a positive integer: ${values.rounds}`);
-for (const flag of ['typed', 'edits', 'memory'] as const)
+}
+for (const flag of ['typed', 'edits', 'memory'] as const) {
   if (values[flag] && !values.project) throw new RangeError(`--${flag} needs --project.`);
+}
 const checkouts = values.project?.flatMap(checkoutsIn);
 
 // A loader for TypeScript would add its own cost to every measured process.
@@ -66,10 +69,13 @@ process.stdout.write(
   `CPU time, ${rounds} rounds. ${availableParallelism()} cores, Node.js ${process.versions.node}, ESLint ${ESLint.version}.\n`,
 );
 const isAll = positionals.length === 0 && !checkouts;
-for (const [name, part] of Object.entries(PARTS))
-  if (isAll || positionals.includes(name))
+for (const [name, part] of Object.entries(PARTS)) {
+  if (isAll || positionals.includes(name)) {
     process.stdout.write(`\n${part(rounds, values.against && resolve(values.against))}`);
+  }
+}
 if (checkouts && values.edits) process.stdout.write(`\n${benchEdits(checkouts, rounds)}`);
 if (checkouts && values.memory) process.stdout.write(`\n${benchMemory(checkouts)}`);
-if (checkouts && (values.typed || !(values.edits || values.memory)))
+if (checkouts && (values.typed || !(values.edits || values.memory))) {
   process.stdout.write(`\n${benchRepositories(checkouts, rounds, values.typed)}`);
+}

@@ -2,7 +2,8 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 /**
- * Writes a tsconfig.json for some files, and returns its path. A checkout's own may omit files, or extend a package that is not installed.
+ * Writes a tsconfig.json for some files, and returns its path. A checkout's own may omit files, or extend a
+ * package that is not installed.
  *
  * @param folder - Where to write it.
  */

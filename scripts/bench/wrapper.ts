@@ -1,4 +1,5 @@
-// A project whose files send through a wrapper. The wrapper also offers a transaction, which none of them uses.
+// A project whose files send through a wrapper. The wrapper also offers a transaction, which none of them
+// uses.
 
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -15,7 +15,10 @@ function withoutTypes(source: string): string {
   return outputText.replaceAll(BLANK_LINE, '');
 }
 
-/** The compiler's own CommonJS is not meant for reading. These modules have only one-line imports and exported declarations. */
+/**
+ * The compiler's own CommonJS is not meant for reading. These modules have only one-line imports and exported
+ * declarations.
+ */
 function asCommonJs(module: string): string {
   const names = [...module.matchAll(/^export (?:class|(?:async )?function) (\w+)/gm)].map(([, name]) => name);
   const body = module

@@ -16,7 +16,8 @@ export function recipeSource(client: RunnerClient, name: RecipeName): string {
     .split(/^## /m)
     .find((text) => text.startsWith(`${heading}\n`));
   const code = /^```ts\n([^]*?)^```$/m.exec(section ?? '')?.[1];
-  if (code === undefined)
+  if (code === undefined) {
     throw new Error(`docs/recipes/${RECIPE_PAGES[client]} has no TypeScript block under "## ${heading}".`);
+  }
   return code;
 }

@@ -31,7 +31,10 @@ const PROTOCOL_CODES = rows.flatMap(({ id, protocolName: name, protocolCode: cod
   name === null || code === null ? [] : [{ name, code, row: id }],
 );
 
-/** librdkafka's own codes. One that stands for several errors takes the row that a send, or else another operation, lists first. */
+/**
+ * librdkafka's own codes. One that stands for several errors takes the row that a send, or else another
+ * operation, lists first.
+ */
 function localCodes(): Code[] {
   const variants = (['send', ...OPERATIONS] as const).flatMap((operation) =>
     profileOf('confluent').variantsOf(operation, 'promise'),

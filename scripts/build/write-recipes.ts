@@ -10,7 +10,10 @@ import { RUNNER_CLIENTS } from './runner-source.js';
 const OUTPUT = path.join(import.meta.dirname, '../../dist/recipes');
 
 mkdirSync(OUTPUT, { recursive: true });
-for (const client of RUNNER_CLIENTS)
-  for (const name of RECIPE_NAMES)
-    for (const [form, text] of Object.entries(await moduleFormsOf(recipeSource(client, name))))
+for (const client of RUNNER_CLIENTS) {
+  for (const name of RECIPE_NAMES) {
+    for (const [form, text] of Object.entries(await moduleFormsOf(recipeSource(client, name)))) {
       writeFileSync(path.join(OUTPUT, `${client}.${name}.${form}.txt`), text);
+    }
+  }
+}

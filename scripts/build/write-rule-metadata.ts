@@ -1,4 +1,5 @@
-// Part of the build: writes what ESLint reads of the rules before it lints any file, so that their code can be loaded later.
+// Part of the build: writes what ESLint reads of the rules before it lints any file, so that their code can
+// be loaded later.
 
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,5 @@
-// Runs `check` on the example applications, and shows what `--fix` would change. They have mistakes on purpose.
+// Runs `check` on the example applications, and shows what `--fix` would change. They have mistakes on
+// purpose.
 
 import { spawnSync } from 'node:child_process';
 import { root } from '../root.js';
@@ -11,8 +12,9 @@ for (const options of [
   ['--format', 'concise', ...SERVICES],
   ['--diff', ...SERVICES],
 ]) {
-  if (options.includes('examples/three-mistakes'))
+  if (options.includes('examples/three-mistakes')) {
     console.log('\n# The next example uses the API of wrappers and ports, so its client is "unidentified".');
+  }
   const args = ['check', ...options];
   console.log(`\n$ kafka-transactions ${args.join(' ')}\n`);
   const { status } = spawnSync(process.execPath, ['dist/kafka-transactions.js', ...args], {

@@ -1,4 +1,5 @@
-// Builds the pages that the pictures of the map in docs/images show: the output of `kafka-transactions map` for the order service.
+// Builds the pages that the pictures of the map in docs/images show: the output of `kafka-transactions map`
+// for the order service.
 
 import { spawnSync } from 'node:child_process';
 import { cpSync, mkdtempSync, rmSync, symlinkSync } from 'node:fs';

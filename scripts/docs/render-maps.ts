@@ -1,4 +1,5 @@
-// Takes the pictures of the map in docs/images. It uses the Chromium that CHROMIUM names, or the first in PATH.
+// Takes the pictures of the map in docs/images. It uses the Chromium that CHROMIUM names, or the first in
+// PATH.
 
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,5 @@
-// Writes docs/reference/taxonomy.md, and the README's table of categories, from the taxonomy and the client profiles.
+// Writes docs/reference/taxonomy.md, and the README's table of categories, from the taxonomy and the client
+// profiles.
 
 import { readFile, writeFile } from 'node:fs/promises';
 import { taxonomyDocument, withCategories } from './taxonomy-document.js';

@@ -1,9 +1,10 @@
-// Checks the analysis against runs of generated programs; docs/development/testing.md says what fails the check.
+// Checks the analysis against runs of generated programs; docs/development/testing.md says what fails the
+// check.
 //
 //   npm run prove -- [--programs 3000] [--client kafkajs] [--seed 20310] [--choices 24] [--workers 2]
 //
-// Without --client, --programs is the number for kafkajs, and each other client gets a fraction: its runs take several times as long.
-// --choices bounds the size of a program.
+// Without --client, --programs is the number for kafkajs, and each other client gets a fraction: its runs
+// take several times as long. --choices bounds the size of a program.
 
 import { once } from 'node:events';
 import { availableParallelism } from 'node:os';
@@ -29,16 +30,18 @@ const { values } = parseArgs({
 
 function integerOf(name: 'programs' | 'seed' | 'choices' | 'workers', least = 1) {
   const number = Number(values[name]);
-  if (!Number.isSafeInteger(number) || number < least)
+  if (!Number.isSafeInteger(number) || number < least) {
     throw new RangeError(`--${name} must be an integer of at least ${least}: ${values[name]}`);
+  }
   return number;
 }
 
 const dialects = DIALECTS.filter(({ client }) => client === (values.client ?? client));
-if (dialects.length === 0)
+if (dialects.length === 0) {
   throw new RangeError(
     `--client must be one of ${DIALECTS.map(({ client }) => client).join(', ')}: ${values.client ?? ''}`,
   );
+}
 const [programs, seed, choices] = [integerOf('programs'), integerOf('seed'), integerOf('choices', 4)];
 
 // Runs leave much short-lived garbage.

@@ -1,7 +1,7 @@
 // Type-checks every project of the repository, and continues after errors.
 //
-// The compiler is TypeScript 7, which takes a seventh of the time. typescript-eslint and the build need the API of TypeScript 6, so both
-// are installed, and `tsc` could be either: this one is called by its path.
+// The compiler is TypeScript 7, which takes a seventh of the time. typescript-eslint and the build need the
+// API of TypeScript 6, so both are installed, and `tsc` could be either: this one is called by its path.
 
 import { spawnSync } from 'node:child_process';
 import { createRequire } from 'node:module';

@@ -1,8 +1,9 @@
-// Installs the clients that `npm ci` cannot provide into .cache/broker-clients: node-rdkafka and Confluent's client with their native
-// addons, and the newest major version of @platformatic/kafka. Needs a C++ compiler, make and Python. With `--newest`, it installs the newest
-// release of each into .cache/broker-clients-newest.
+// Installs the clients that `npm ci` cannot provide into .cache/broker-clients: node-rdkafka and Confluent's
+// client with their native addons, and the newest major version of @platformatic/kafka. Needs a C++ compiler,
+// make and Python. With `--newest`, it installs the newest release of each into .cache/broker-clients-newest.
 //
-// Each addon gets the librdkafka that it bundles, compiled without optimisation: that takes a fraction of the time of its own install script.
+// Each addon gets the librdkafka that it bundles, compiled without optimisation: that takes a fraction of the
+// time of its own install script.
 
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';

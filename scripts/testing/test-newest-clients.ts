@@ -1,5 +1,5 @@
-// Runs the tests of tests/clients, which compare each profile with its package, against the newest release of each client. The tests are
-// copied beside those releases, into .cache/newest-clients. Nothing is compiled.
+// Runs the tests of tests/clients, which compare each profile with its package, against the newest release of
+// each client. The tests are copied beside those releases, into .cache/newest-clients. Nothing is compiled.
 
 import { spawnSync } from 'node:child_process';
 import { cpSync, mkdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';

@@ -62,8 +62,9 @@ function errorTestsOf({ tests }: Run, nodes: Nodes): Map<TSESTree.Node, ErrorTes
   for (const [at, { faults, canBeTrue, seesOtherErrors, property, expected }] of tests) {
     const node = nodes.get(at);
     const sources = distinct([...faults.values()].flatMap(({ call }) => (call ? sourceOf(nodes, call) : [])));
-    if (node && sources.length > 0)
+    if (node && sources.length > 0) {
       byNode.set(node, { sources, canBeTrue, seesOtherErrors, property, expected });
+    }
   }
   return byNode;
 }

@@ -1,4 +1,7 @@
-/* The parts of the analysis that parse and execute code. The build makes this a file of its own; see load-core.ts. */
+/*
+ * The parts of the analysis that parse and execute code. The build makes this a file of its own; see
+ * load-core.ts.
+ */
 export { reportedUnder } from './results/precedence.js';
 
 export { mayUse, reachOf } from './selection/reach.js';

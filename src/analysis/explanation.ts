@@ -48,7 +48,10 @@ export interface Stop {
   readonly callee: string | undefined;
 }
 
-/** How the client was decided. `declared-or-setting`: the `modules` setting describes this client, and may have given the type. */
+/**
+ * How the client was decided. `declared-or-setting`: the `modules` setting describes this client, and may
+ * have given the type.
+ */
 export type ClientEvidence =
   | { readonly kind: 'created'; readonly at: FileLine }
   | { readonly kind: 'setting'; readonly key: string }

@@ -97,7 +97,8 @@ export const skipReasonOf = (sourceCode: Source, context: FileContext): SkipReas
   lintOf(sourceCode, context).skipped;
 
 /**
- * The analysis of a linted file, computed once; undefined for a file that has nothing to do with transactions.
+ * The analysis of a linted file, computed once; undefined for a file that has nothing to do with
+ * transactions.
  *
  * @throws Error when the settings are wrong, or ask for types that the parser does not give.
  */
@@ -108,8 +109,9 @@ export function analysisOf(sourceCode: Source, context: FileContext = STANDALONE
 }
 
 /**
- * Notes that the rule for these kinds is switched on. ESLint creates all rules of a file before it runs any, so a rule that is created after
- * the reports belongs to another lint of the same `SourceCode`, which starts afresh.
+ * Notes that the rule for these kinds is switched on. ESLint creates all rules of a file before it runs any,
+ * so a rule that is created after the reports belongs to another lint of the same `SourceCode`, which starts
+ * afresh.
  */
 export function switchOn(kinds: readonly FindingKind[], sourceCode: Source, context: FileContext): void {
   if (lints.get(sourceCode)?.findings) lints.delete(sourceCode);
@@ -117,7 +119,10 @@ export function switchOn(kinds: readonly FindingKind[], sourceCode: Source, cont
   for (const kind of kinds) lint.kinds.add(kind);
 }
 
-/** What the rules that are switched on report: one finding for each mistake. A rule that is off silences no other. */
+/**
+ * What the rules that are switched on report: one finding for each mistake. A rule that is off silences no
+ * other.
+ */
 export function reportedFindings(sourceCode: Source, context: FileContext): readonly Finding[] {
   const lint = lintOf(sourceCode, context);
   const { allFindings = [], inherited = [] } = analysisOf(sourceCode, context) ?? {};
@@ -161,7 +166,10 @@ export function analyse(
   );
 }
 
-/** How the transactions of a file were recognised, and where the analysis stopped following them. This takes another run. */
+/**
+ * How the transactions of a file were recognised, and where the analysis stopped following them. This takes
+ * another run.
+ */
 export function explanationOf(sourceCode: Source, context: FileContext): Explanation {
   const { explainSource, checkedTypesOf } = loadCore();
   const analysis = analysisOf(sourceCode, context);
@@ -178,7 +186,9 @@ interface DependentTests {
   readonly isDependent: (text: string, context: FileContext) => boolean;
 }
 
-/** Tests of whether the findings of a saved file may depend on some other files, given by their real paths. */
+/**
+ * Tests of whether the findings of a saved file may depend on some other files, given by their real paths.
+ */
 export function dependentTests(changed: ReadonlySet<string>, cwd: string): DependentTests {
   const testIn = onceByKey((root: string) => dependenceOn(changed, root));
   return {

@@ -1,6 +1,6 @@
 /*
- * What the analysis of one file gives to the rules, the fixes, the handling map and the oracle. Everything here is read-only, and every
- * node belongs to the linted file.
+ * What the analysis of one file gives to the rules, the fixes, the handling map and the oracle. Everything
+ * here is read-only, and every node belongs to the linted file.
  */
 import type { UnreadableFile } from './project/installed-wrappers.js';
 import type { TSESTree } from '@typescript-eslint/utils';
@@ -77,7 +77,9 @@ interface FindingFields {
   readonly handler: TSESTree.Node | undefined;
   /** Set when the cause is in another file. Such a finding has no fix. */
   readonly remote?: RemoteLocation | undefined;
-  /** Where the operation and the related place are, if `call` and `related` only lead to them in another file. */
+  /**
+   * Where the operation and the related place are, if `call` and `related` only lead to them in another file.
+   */
   readonly remoteCall?: RemoteLocation | undefined;
   readonly remoteRelated?: RemoteLocation | undefined;
   /** The transaction runner has begun the transaction, and aborts it and replaces the producer by itself. */
@@ -94,14 +96,21 @@ interface FindingFields {
   readonly recreatesProducer: boolean;
   /** The installed package that holds the producer, so that the project may have no way to replace it. */
   readonly producerOwner: string | undefined;
-  /** The client is known only from a type or from its methods, so the producer may be a wrapper that throws other errors. */
+  /**
+   * The client is known only from a type or from its methods, so the producer may be a wrapper that throws
+   * other errors.
+   */
   readonly mayBeWrapped: boolean;
-  /** The test that keeps the mistake from happening because it is never true, or the handler's call of the classifier that has it. */
+  /**
+   * The test that keeps the mistake from happening because it is never true, or the handler's call of the
+   * classifier that has it.
+   */
   readonly deadTest: TSESTree.Node | undefined;
   /** For a test that is never true: the other tests of its handler that errors do pass. */
   readonly liveTests: readonly Pick<ErrorTest, 'property' | 'expected'>[];
   /**
-   * The path in the order of execution, with the wrong action last. Empty for a finding that is not about an error's path.
+   * The path in the order of execution, with the wrong action last. Empty for a finding that is not about an
+   * error's path.
    *
    * @param error - The one of its errors whose path is wanted.
    */
@@ -109,7 +118,10 @@ interface FindingFields {
   readonly decisions: () => readonly Decision[];
 }
 
-/** A call of a client's operation, as the origin of errors. `variantTable(client, operation, style)` lists them. */
+/**
+ * A call of a client's operation, as the origin of errors. `variantTable(client, operation, style)` lists
+ * them.
+ */
 export interface ErrorSource {
   readonly id: string;
   /** The call, or the call in the linted file that leads to it. */
@@ -147,7 +159,9 @@ export interface ReachedLimit {
   readonly kind: 'states' | 'depth' | 'steps' | 'rows' | 'nesting' | 'files' | 'size';
   /** The limit, if it is a fixed number. */
   readonly maximum?: number | undefined;
-  /** Where it was reached, or the call or import that leads there. The `Program` if there is no better place. */
+  /**
+   * Where it was reached, or the call or import that leads there. The `Program` if there is no better place.
+   */
   readonly node: TSESTree.Node;
   /** Set when it was reached in another file. For `files` and `size`, the file that was not read. */
   readonly remote: RemoteLocation | undefined;
@@ -183,7 +197,10 @@ export interface ErrorOutcome {
   readonly mayRecoverLater?: boolean;
   /** An abort has followed the error. */
   readonly isAborted: boolean;
-  /** It is not only logged: it is thrown, returned, answered or passed to unknown code, or its consumer is rewound. */
+  /**
+   * It is not only logged: it is thrown, returned, answered or passed to unknown code, or its consumer is
+   * rewound.
+   */
   readonly isSurfaced: boolean;
 }
 
@@ -200,7 +217,9 @@ export interface EntryPoint {
   readonly outcomes: readonly ErrorOutcome[];
   /** It gets the records of a consumer. */
   readonly isConsumer: boolean;
-  /** The code whose own errors it throws after a commit has succeeded, each with the calls that lead there. */
+  /**
+   * The code whose own errors it throws after a commit has succeeded, each with the calls that lead there.
+   */
   readonly lateFailures: readonly (readonly TSESTree.Node[])[];
 }
 
@@ -261,7 +280,10 @@ export interface Analysis {
   readonly findings: readonly Finding[];
   /** The same, together with the findings that a more specific one supersedes. */
   readonly allFindings: readonly Finding[];
-  /** The mistakes on its paths that an imported file reports. They are not reported again, but supersede other findings. */
+  /**
+   * The mistakes on its paths that an imported file reports. They are not reported again, but supersede other
+   * findings.
+   */
   readonly inherited: readonly Finding[];
   /** False if a limit was reached, so that findings may be missing. */
   readonly complete: boolean;

@@ -114,7 +114,9 @@ export interface RecordedTransaction<Finding> {
   readonly client: ClientId;
   /** Undefined for a transaction that an entry point receives. */
   readonly begin: Position | undefined;
-  /** The begin, the call in the analysed file that leads to it, or the function that receives the transaction. */
+  /**
+   * The begin, the call in the analysed file that leads to it, or the function that receives the transaction.
+   */
   readonly node: TSESTree.Node | undefined;
   readonly calls: readonly RecordedCall<Finding>[];
   /** The application's own errors while the transaction is open. */

@@ -1,4 +1,7 @@
-/* Chooses the client of a runner or a recipe, and the package that it imports, by `--client` and the project's package.json. */
+/*
+ * Chooses the client of a runner or a recipe, and the package that it imports, by `--client` and the
+ * project's package.json.
+ */
 import path from 'node:path';
 import { forksOf } from '../clients/forks.js';
 import { foldersUpTo, isFile } from '../analysis/project/file-system.js';
@@ -30,8 +33,9 @@ export interface ClientChoice {
 
 function clientPackagesIn(folder: string): readonly string[] {
   const problem = manifestProblemIn(folder);
-  if (problem !== undefined)
+  if (problem !== undefined) {
     throw new UsageError(`Cannot read ${path.join(folder, 'package.json')}: ${problem}`);
+  }
   return CLIENTS.flatMap((client) => PACKAGES[client]).filter((name) => dependenciesIn(folder).has(name));
 }
 
@@ -73,7 +77,9 @@ export function chooseClient(asked: string | undefined, cwd: string): ClientChoi
   return { client, original, installed: usable.find((name) => packages.includes(name)) ?? original };
 }
 
-/** The flag that suits a project with no sign of TypeScript. Undefined in any other, and outside a package. */
+/**
+ * The flag that suits a project with no sign of TypeScript. Undefined in any other, and outside a package.
+ */
 export function javaScriptFlagAt(cwd: string): '--js' | '--cjs' | undefined {
   const start = path.resolve(cwd);
   const folders = [...foldersUpTo(start, repositoryOf(start))];

@@ -22,11 +22,17 @@ export interface ConfigurationOptions {
   readonly cwd: string;
   /** `--config`: an ESLint configuration file. */
   readonly config?: string | undefined;
-  /** `--settings`: a JSON file, or a JSON object as text. It replaces the settings of the ESLint configuration. */
+  /**
+   * `--settings`: a JSON file, or a JSON object as text. It replaces the settings of the ESLint
+   * configuration.
+   */
   readonly settings?: string | undefined;
   /** Whether the project's ESLint configuration applies if `config` names none. */
   readonly 'config-lookup': boolean;
-  /** `--preset eslint`: the ESLint configuration must load, and a file in which it turns on none of the rules is ignored. */
+  /**
+   * `--preset eslint`: the ESLint configuration must load, and a file in which it turns on none of the rules
+   * is ignored.
+   */
   readonly needsRules?: boolean;
   /** The plugin's other prefixes in an ESLint configuration that is not loaded. */
   readonly aliases?: readonly string[] | undefined;
@@ -91,21 +97,28 @@ function readSettings(option: string, cwd: string): unknown {
   }
 }
 
-/** Whether a configuration fails only because the project's packages are not installed. ESLint needs jiti for one in TypeScript. */
+/**
+ * Whether a configuration fails only because the project's packages are not installed. ESLint needs jiti for
+ * one in TypeScript.
+ */
 const lacksPackage = (error: unknown): boolean =>
   /Cannot find (?:package|module) '[^./]|'jiti' library is required/.test(reasonOf(error));
 
 /** Says why the configuration files in a folder are not used. */
 const unusedConfigWarnings = (cwd: string): string[] =>
   readdirSync(cwd).flatMap((name) => {
-    if (/^eslint\.config\.[cm]?[jt]s$/.test(name))
+    if (/^eslint\.config\.[cm]?[jt]s$/.test(name)) {
       return `${name} is not applied, because ESLint 8.57 or later is not installed.`;
+    }
     return /^\.eslintrc(?:\.(?:c?js|json|ya?ml))?$/.test(name)
       ? `Only flat configuration is read, so the settings and ignore patterns of ${name} are not applied. Pass them with --config or --settings.`
       : [];
   });
 
-/** The project's own ESLint, set up for the configuration that applies; undefined if none does. Its parsers may need that version. */
+/**
+ * The project's own ESLint, set up for the configuration that applies; undefined if none does. Its parsers
+ * may need that version.
+ */
 async function projectESLint({
   cwd,
   config,
@@ -114,13 +127,15 @@ async function projectESLint({
 }: ConfigurationOptions): Promise<{ eslint: ESLint; Linter: typeof Linter } | undefined> {
   if (config === undefined && !findsConfig) return undefined;
   const installed = installedESLint(join(cwd, 'package.json')) ?? installedESLint();
-  if (!installed && config !== undefined)
+  if (!installed && config !== undefined) {
     throw new UsageError('--config needs ESLint 8.57 or later in the project. --settings does not.');
+  }
   if (!installed) return undefined;
   // Before version 10, ESLint also has a class for .eslintrc.
   const loadESLint: (options: { useFlatConfig: true }) => Promise<typeof ESLint> = installed.loadESLint;
   const FlatESLint = await loadESLint({ useFlatConfig: true });
-  // The defaults match files that ESLint itself would pass over. Since version 10, it finds a configuration beside each file.
+  // The defaults match files that ESLint itself would pass over. Since version 10, it finds a configuration
+  // beside each file.
   const eslint = new FlatESLint({
     cwd,
     overrideConfigFile: config,
@@ -141,7 +156,8 @@ function fileConfigOf(
   settingsOf(settings);
   const registered = Object.keys(plugins).filter((name) => plugins[name]?.meta?.name === manifest.name);
   const prefixes = registered.length > 0 ? registered : [NAMESPACE, ...aliases];
-  // In a calculated configuration, each entry is an array that starts with a number. If a rule is on under two prefixes, an error wins.
+  // In a calculated configuration, each entry is an array that starts with a number. If a rule is on under
+  // two prefixes, an error wins.
   const enabled = Object.entries(rules as Record<string, [number]>)
     .filter(([id, [level]]) => isOwnId({ prefixes }, id) && level > 0)
     .sort(([, [a]], [, [b]]) => a - b);
@@ -170,15 +186,17 @@ export async function loadConfiguration(options: ConfigurationOptions): Promise<
   async function configOf(file: string): Promise<FileConfig | undefined> {
     try {
       const source = await eslint?.findConfigFile(file);
-      if (needsRules && source === undefined)
+      if (needsRules && source === undefined) {
         throw new Error(`${NO_FLAT_CONFIG} None applies to ${relativePath(file, cwd)}.`);
+      }
       const found = eslint ? ((await eslint.calculateConfigForFile(file)) as unknown) : defaultsOf(file);
       if (source !== undefined) sources.add(relativePath(source, cwd));
       const own = found ? fileConfigOf(found, settings, options.aliases) : undefined;
       return needsRules && Object.keys(own?.severities ?? {}).length === 0 ? undefined : own;
     } catch (error) {
-      if (config !== undefined || needsRules || !lacksPackage(error))
+      if (config !== undefined || needsRules || !lacksPackage(error)) {
         throw new UsageError(reasonOf(error), { cause: error });
+      }
       const [reason = ''] = reasonOf(error).split('\n');
       warnings.add(`The project's ESLint configuration is not applied, because it does not load: ${reason}`);
       eslint = undefined;

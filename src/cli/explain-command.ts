@@ -30,8 +30,9 @@ function parseLocation(argument: string, cwd: string): { path: string; line: num
 export async function explainCommand(args: readonly string[], io: Io): Promise<number> {
   const { values, positionals } = parsed(args, OPTIONS, EXPLAIN_HELP);
   const [argument] = positionals;
-  if (argument === undefined || positionals.length > 1)
+  if (argument === undefined || positionals.length > 1) {
     throw new UsageError('Name one file, as FILE or FILE:LINE.');
+  }
   const { path, line } = parseLocation(argument, io.cwd);
   const configuration = await loadConfiguration({ ...values, cwd: io.cwd });
   const file = await readSourceFile(path, configuration);

@@ -99,8 +99,9 @@ export function explainedFile(
   if ('failure' in parsed) return parsed;
   const { lines } = parsed.sourceCode;
   const last = Math.max(1, lines.length - (lines.at(-1) === '' ? 1 : 0));
-  if (line !== undefined && (line < 1 || line > last))
+  if (line !== undefined && (line < 1 || line > last)) {
     throw new UsageError(`${file.name} has no line ${line}: its lines are 1 to ${last}.`);
+  }
   try {
     return explain(file, parsed, line, withIr);
   } catch (error) {

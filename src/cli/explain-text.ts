@@ -113,8 +113,9 @@ function transactionLines(
 
 function absenceText({ name, line, skipped, elsewhere }: ExplainedFile): string {
   if (skipped) return `${name} is not analysed, because ${SKIP_REASONS[skipped]}.`;
-  if (line === undefined || elsewhere.length === 0)
+  if (line === undefined || elsewhere.length === 0) {
     return `${name} is analysed, but no transaction was found.`;
+  }
   const lines = [...new Set(elsewhere)].map(String);
   return `No transaction concerns ${name}:${line}. See line${lines.length > 1 ? 's' : ''} ${LIST.format(lines)}.`;
 }

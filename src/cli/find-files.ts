@@ -38,7 +38,10 @@ function distinct(paths: readonly string[]): string[] {
   return [...chosen.values()];
 }
 
-/** The longest start of a glob that exists as it is written, such as `app/[id]`, and a test for the paths below it. */
+/**
+ * The longest start of a glob that exists as it is written, such as `app/[id]`, and a test for the paths
+ * below it.
+ */
 function globOf(pattern: string, cwd: string): { folder: string; glob: Minimatch } {
   const { root } = parse(pattern);
   const parts = withForwardSlashes(pattern.slice(root.length)).split('/');
@@ -51,10 +54,11 @@ function globOf(pattern: string, cwd: string): { folder: string; glob: Minimatch
 }
 
 /**
- * Finds the JavaScript and TypeScript files of some files, folders and globs. Folders are searched as git does: .gitignore applies, and
- * links to folders are not followed.
+ * Finds the JavaScript and TypeScript files of some files, folders and globs. Folders are searched as git
+ * does: .gitignore applies, and links to folders are not followed.
  *
- * @param excluded - Further patterns to leave out, in the syntax of .gitignore and relative to `cwd`. They also apply to named files.
+ * @param excluded - Further patterns to leave out, in the syntax of .gitignore and relative to `cwd`. They
+ *   also apply to named files.
  * @throws UsageError if an argument matches no source file.
  */
 export function findFiles(
@@ -76,8 +80,12 @@ export function findFiles(
         const isFolder = entry.isDirectory();
         const isSource = SOURCE_FILE.test(entry.name);
         if (NOT_SOURCE.test(entry.name) || !(isFolder || isSource || isComponent(entry.name))) return [];
-        if (!isWanted(path, isFolder) || [ignored, exclusions].some((all) => isIgnored(path, isFolder, all)))
+        if (
+          !isWanted(path, isFolder) ||
+          [ignored, exclusions].some((all) => isIgnored(path, isFolder, all))
+        ) {
           return [];
+        }
         if (isFolder) return filesIn(path, isWanted, ignored);
         if (!isSource) components.add(path);
         return isSource && (entry.isFile() || statOf(path)?.isFile()) ? path : [];
@@ -92,8 +100,9 @@ export function findFiles(
     const path = argumentPathOf(argument, cwd);
     const stats = statOf(path);
     if (stats?.isFile()) {
-      if (!SOURCE_FILE.test(path))
+      if (!SOURCE_FILE.test(path)) {
         throw new UsageError(`'${argument}' is not a JavaScript or TypeScript file.`);
+      }
       named.add(path);
       return isIgnored(path, false, exclusions) ? [] : [path];
     }
@@ -101,10 +110,11 @@ export function findFiles(
     const isWanted: IsWanted = (one, isFolder) => glob?.match(relativePath(one, folder), isFolder) ?? true;
     const errorsBefore = errors.length;
     const files = statOf(folder)?.isDirectory() ? filesIn(folder, isWanted) : [];
-    if (!mayBeEmpty && files.length === 0 && errors.length === errorsBefore)
+    if (!mayBeEmpty && files.length === 0 && errors.length === errorsBefore) {
       throw new UsageError(
         `No files matching '${argument}' were found.${stats ? ' Ignored files do not count.' : ''}`,
       );
+    }
     return files.sort();
   }
 

@@ -1,4 +1,6 @@
-/* Decides which paths a search leaves out. Git is asked where it can be, since only it knows what is tracked. */
+/*
+ * Decides which paths a search leaves out. Git is asked where it can be, since only it knows what is tracked.
+ */
 import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { listsAbove, listsFor, type Ignored } from '../analysis/project/ignore-lists.js';
@@ -13,8 +15,9 @@ function ignoredByGit(folder: string): Set<string> | undefined {
 
 /** What is ignored in a folder. `outer` is what is ignored in its parent, if the search comes from there. */
 export function ignoredIn(folder: string, cwd: string, outer?: Ignored): Ignored {
-  if (outer && !existsSync(join(folder, '.git')))
+  if (outer && !existsSync(join(folder, '.git'))) {
     return outer instanceof Set ? outer : listsFor(folder, outer);
+  }
   const listed = repositoryOf(folder) === undefined ? undefined : ignoredByGit(folder);
   return listed ?? listsFor(folder, listsAbove(folder, repositoryOf(folder) ?? cwd));
 }

@@ -1,6 +1,7 @@
 /*
- * How the user can start this program again, for the commands that its output suggests. A bare `npx kafka-transactions` will not do: where
- * the package is not installed, npx would fetch whichever package has that name in the registry.
+ * How the user can start this program again, for the commands that its output suggests. A bare
+ * `npx kafka-transactions` will not do: where the package is not installed, npx would fetch whichever package
+ * has that name in the registry.
  */
 import { createRequire } from 'node:module';
 import { basename, dirname, join } from 'node:path';
@@ -18,14 +19,18 @@ export const packageFolder = (): string =>
 export const quoted = (argument: string): string =>
   /^[\w@./:=,+-][\w@./:=,+#-]*$/.test(argument) ? argument : `'${argument.replaceAll("'", "'\\''")}'`;
 
-/** The git URL from which npx has installed the package, without credentials. npx keeps it in `_npx/HASH/package.json`. */
+/**
+ * The git URL from which npx has installed the package, without credentials. npx keeps it in
+ * `_npx/HASH/package.json`.
+ */
 function npxSourceOf(folder: string): string | undefined {
   const installation = join(folder, '../..');
   if (basename(dirname(installation)) !== '_npx') return undefined;
   const dependencies = manifestIn(installation)?.['dependencies'] as Record<string, unknown> | undefined;
   const source = dependencies?.[manifest.name];
-  if (typeof source !== 'string' || !/^(?:git\+\w+|git|github|gitlab|bitbucket):/.test(source))
+  if (typeof source !== 'string' || !/^(?:git\+\w+|git|github|gitlab|bitbucket):/.test(source)) {
     return undefined;
+  }
   return source.replace(/^(git\+https?:\/\/)[^/]*@/, '$1');
 }
 

@@ -10,8 +10,9 @@ for (const stream of [process.stdout, process.stderr]) {
     if (error.code === 'EPIPE' || hasLostOutput) return;
     hasLostOutput = true;
     process.exitCode = 2;
-    if (stream === process.stdout)
+    if (stream === process.stdout) {
       process.stderr.write(`kafka-transactions: Cannot write to standard output: ${reasonOf(error)}\n`);
+    }
   });
 }
 

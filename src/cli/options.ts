@@ -6,7 +6,10 @@ type Options = NonNullable<ParseArgsConfig['options']>;
 /** Ends a command that was given `--help`. The message is its help. */
 export class HelpRequest extends Error {}
 
-/** Parses a command's arguments. Throws a {@link UsageError} that names an invalid one, or a {@link HelpRequest} with `help`. */
+/**
+ * Parses a command's arguments. Throws a {@link UsageError} that names an invalid one, or a
+ * {@link HelpRequest} with `help`.
+ */
 export function parsed<const O extends Options>(args: readonly string[], own: O, help?: string) {
   const options = { ...own, help: { type: 'boolean', short: 'h' } } as const;
   try {

@@ -2,7 +2,10 @@ import { existsSync, statSync, type Stats } from 'node:fs';
 import { join, relative, resolve } from 'node:path';
 import { foldersUpTo, isInside, realPathOf } from '../analysis/project/file-system.js';
 
-/** The path of an argument. One that reaches the working directory through a link, as `$PWD` can, is spelled from that directory. */
+/**
+ * The path of an argument. One that reaches the working directory through a link, as `$PWD` can, is spelled
+ * from that directory.
+ */
 export function argumentPathOf(argument: string, cwd: string): string {
   const path = resolve(cwd, argument);
   if (isInside(cwd, path)) return path;

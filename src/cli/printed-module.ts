@@ -1,4 +1,7 @@
-/* What `runner` and `recipe` share: both print a module that the build has written, for one client and in one of three forms. */
+/*
+ * What `runner` and `recipe` share: both print a module that the build has written, for one client and in one
+ * of three forms.
+ */
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { mayHaveRelease } from '../analysis/project/releases.js';
@@ -51,14 +54,18 @@ export const moduleText = (name: string, { form, original, installed }: ModuleCh
 
 function noteTypeScript({ form }: ModuleChoice, io: Io): void {
   const flag = form === 'ts' && javaScriptFlagAt(io.cwd);
-  if (flag)
+  if (flag) {
     writeMessages(
       [`note: Printed TypeScript, but this project has no tsconfig.json. For JavaScript, add ${flag}.`],
       io,
     );
+  }
 }
 
-/** The oldest release of @platformatic/kafka whose consumer is known to skip the records of aborted transactions. */
+/**
+ * The oldest release of @platformatic/kafka whose consumer is known to skip the records of aborted
+ * transactions.
+ */
 const SAFE_PLATFORMATIC = '2.15.0';
 
 function warnOfOldClient({ client, original }: ModuleChoice, io: Io): void {

@@ -49,13 +49,15 @@ function pageText(choice: ModuleChoice): string {
 export function recipeCommand(args: readonly string[], io: Io): number {
   const { values, positionals } = parsed(args, MODULE_OPTIONS, RECIPE_HELP);
   const [given, other] = positionals;
-  if (other !== undefined)
+  if (other !== undefined) {
     throw new UsageError(`Unexpected argument '${other}'. Name one recipe, and the client with --client.`);
+  }
   const name = RECIPE_NAMES.find((one) => one === given);
-  if (given !== undefined && !name)
+  if (given !== undefined && !name) {
     throw new UsageError(
       `There is no recipe '${given}'. The recipes are ${RECIPE_NAMES.join(', ')}. Name the client with --client.`,
     );
+  }
   const choice = chooseModule(values, io.cwd);
   io.stdout.write(name ? recipeText(name, choice) : pageText(choice));
   writeCaveats(choice, io);

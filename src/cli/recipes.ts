@@ -1,4 +1,7 @@
-/* The recipes. Their only source is docs/recipes, from which the build makes what the `recipe` command prints. */
+/*
+ * The recipes. Their only source is docs/recipes, from which the build makes what the `recipe` command
+ * prints.
+ */
 
 /** The heading of each recipe, in the order of a page. */
 export const RECIPE_HEADINGS = {

@@ -8,10 +8,14 @@ import { UsageError } from './usage-error.js';
 /** `kafka-transactions rule`: returns the exit code. */
 export function ruleCommand(args: readonly string[], { stdout }: Io): number {
   const { positionals } = parsed(args, {}, RULE_HELP);
-  if (positionals.length > 1) throw new UsageError('Name one rule.');
-  else if (positionals[0] !== undefined) stdout.write(pageOf(ruleNamed(positionals[0])));
-  else
-    for (const [name, { meta }] of Object.entries(plugin.rules))
+  if (positionals.length > 1) {
+    throw new UsageError('Name one rule.');
+  } else if (positionals[0] !== undefined) {
+    stdout.write(pageOf(ruleNamed(positionals[0])));
+  } else {
+    for (const [name, { meta }] of Object.entries(plugin.rules)) {
       stdout.write(`${name}\n  ${meta?.docs?.description ?? ''}\n`);
+    }
+  }
   return 0;
 }

@@ -1,4 +1,7 @@
-/* A project may register the plugin under any prefix, as in `plugins: { kafka: plugin }`. Its comments and its baseline then use that prefix. */
+/*
+ * A project may register the plugin under any prefix, as in `plugins: { kafka: plugin }`. Its comments and
+ * its baseline then use that prefix.
+ */
 import { NAMESPACE } from '../presets.js';
 
 export interface RuleIds {
@@ -16,7 +19,8 @@ export const isOwnId = ({ prefixes }: Pick<RuleIds, 'prefixes'>, id: string | nu
   prefixes.some((prefix) => id === `${prefix}/${nameInId(id)}`);
 
 /**
- * The id under which a rule runs: the one that ESLint uses, or else one that is already in use, or else the default.
+ * The id under which a rule runs: the one that ESLint uses, or else one that is already in use, or else the
+ * default.
  *
  * @param isUsed - Whether a comment or a baseline entry has the id.
  */

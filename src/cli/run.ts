@@ -23,20 +23,26 @@ const COMMANDS: Readonly<Record<string, (args: readonly string[], io: Io) => num
   taxonomy: taxonomyCommand,
 };
 
-/** Runs the command line. Returns the exit code: 0 if nothing is wrong, 1 if a rule reports an error, 2 for invalid usage or an unreadable file. */
+/**
+ * Runs the command line. Returns the exit code: 0 if nothing is wrong, 1 if a rule reports an error, 2 for
+ * invalid usage or an unreadable file.
+ */
 export async function run(args: readonly string[], io: Io): Promise<number> {
   const [first, ...rest] = args;
   try {
     const command = first !== undefined && Object.hasOwn(COMMANDS, first) ? COMMANDS[first] : undefined;
     if (command) return await asOneRun(() => command(rest, io));
-    if (first !== undefined && !first.startsWith('-'))
+    if (first !== undefined && !first.startsWith('-')) {
       throw new UsageError(
         `Unknown command '${first}'. The commands are ${new Intl.ListFormat('en-GB').format(Object.keys(COMMANDS))}.`,
       );
+    }
     const { values } = parsed(args, { version: { type: 'boolean', short: 'v' } });
-    if (values.version) io.stdout.write(`${manifest.version}\n`);
-    else if (values.help) io.stdout.write(HELP);
-    else {
+    if (values.version) {
+      io.stdout.write(`${manifest.version}\n`);
+    } else if (values.help) {
+      io.stdout.write(HELP);
+    } else {
       io.stderr.write(HELP);
       return 2;
     }

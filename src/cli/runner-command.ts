@@ -1,4 +1,7 @@
-/* `kafka-transactions runner`: prints a module of runners/, in one of the forms that the build has written to dist/runners. */
+/*
+ * `kafka-transactions runner`: prints a module of runners/, in one of the forms that the build has written to
+ * dist/runners.
+ */
 import manifest from '../../package.json' with { type: 'json' };
 import { parsed } from './options.js';
 import {
@@ -21,10 +24,11 @@ ${MODULE_OPTIONS_HELP}`;
 
 export function runnerCommand(args: readonly string[], io: Io): number {
   const { values, positionals } = parsed(args, MODULE_OPTIONS, RUNNER_HELP);
-  if (positionals[0] !== undefined)
+  if (positionals[0] !== undefined) {
     throw new UsageError(
       `Unexpected argument '${positionals[0]}'. Name the client with --client, and redirect the output to a file.`,
     );
+  }
   const choice = chooseModule(values, io.cwd);
   io.stdout.write(moduleText(`runners/${choice.client}`, choice).replace('0.0.0-source', manifest.version));
   writeCaveats(choice, io);

@@ -25,8 +25,8 @@ function mayConcernKafka(path: string): boolean {
 }
 
 /**
- * Yields each file, or a message for one that cannot be read. A file that the ESLint configuration ignores, and a generated one that has
- * nothing to do with Kafka, is yielded only if it is named.
+ * Yields each file, or a message for one that cannot be read. A file that the ESLint configuration ignores,
+ * and a generated one that has nothing to do with Kafka, is yielded only if it is named.
  *
  * @throws UsageError if a path matches nothing, or the configuration is wrong.
  */
@@ -41,17 +41,22 @@ export async function* selectedFiles(
   let ignored = 0;
   for (const [index, path] of files.entries()) {
     const file = await readSourceFile(path, configuration);
-    if ('failure' in file) yield file.message;
-    else if ('text' in file) {
+    if ('failure' in file) {
+      yield file.message;
+    } else if ('text' in file) {
       progress.show('Reading', index, files.length, file.name);
       yield file;
-    } else if (named.has(path)) yield file;
-    else if (file.kind === 'ignored') {
+    } else if (named.has(path)) {
+      yield file;
+    } else if (file.kind === 'ignored') {
       ignored++;
       onIgnored?.(path);
-    } else if (mayConcernKafka(path)) yield file;
+    } else if (mayConcernKafka(path)) {
+      yield file;
+    }
   }
   const what = configuration.needsRules ? "turns on none of the plugin's rules for the" : 'ignores all';
-  if (ignored > 0 && ignored === files.length)
+  if (ignored > 0 && ignored === files.length) {
     throw new UsageError(`The ESLint configuration ${what} files matching '${paths.join("', '")}'.`);
+  }
 }

@@ -1,6 +1,6 @@
 /*
- * Reads one file for a command. `readSourceFile` gives its text and configuration, and `parseSourceFile` what the analysis takes:
- * `analysisOf(sourceCode, context)`. Each gives a `Failure` instead if it cannot.
+ * Reads one file for a command. `readSourceFile` gives its text and configuration, and `parseSourceFile` what
+ * the analysis takes: `analysisOf(sourceCode, context)`. Each gives a `Failure` instead if it cannot.
  */
 import { isUtf8 } from 'node:buffer';
 import { readFileSync, statSync } from 'node:fs';
@@ -154,7 +154,8 @@ function lintWith(
       [`${CAPTURE}/${CAPTURE}`]: 'error',
     },
   };
-  // Comments can name the rules of other plugins, and turn on those of ESLint. Neither their messages nor their fixes are wanted.
+  // Comments can name the rules of other plugins, and turn on those of ESLint. Neither their messages nor
+  // their fixes are wanted.
   const isOwn = ({ ruleId }: Pick<Linter.LintMessage, 'ruleId'>): boolean => isOwnId(ruleIds, ruleId);
   const isFixed = (message: Linter.LintMessage): boolean =>
     isOwn(message) && fixes?.(nameInId(message.ruleId)) === true;
@@ -192,7 +193,8 @@ export function lintSourceFile(file: SourceFile, ruleSet: RuleSet): LintedFile |
   try {
     const first = lintWith(languageOptions, file, ruleSet);
     if (!('failure' in first) || !/\.[cm]?jsx?$/.test(file.path)) return first;
-    // TypeScript's parser also takes JavaScript that is not a standard module: sloppy scripts, decorators and type annotations.
+    // TypeScript's parser also takes JavaScript that is not a standard module: sloppy scripts, decorators and
+    // type annotations.
     const second = lintWith({ parser: typescriptParser }, file, ruleSet);
     if (!('failure' in second)) return second;
     // The parser that gets further is the one that knows the file's dialect.

@@ -5,9 +5,11 @@ import type { SourceFile } from './source-file.js';
 import { idOfRule } from './rule-ids.js';
 
 /**
- * Finds the reports that comments in the file turn off (`eslint-disable` in all its forms, `eslint rule: off`).
+ * Finds the reports that comments in the file turn off (`eslint-disable` in all its forms,
+ * `eslint rule: off`).
  *
- * ESLint decides: stand-in rules repeat the reports under the real rule ids, and those that do not come back are suppressed.
+ * ESLint decides: stand-in rules repeat the reports under the real rule ids, and those that do not come back
+ * are suppressed.
  */
 export function suppressedReports(
   reports: readonly MapReport[],

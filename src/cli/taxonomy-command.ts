@@ -142,7 +142,9 @@ function formText({ layers, inner }: Appearance, client: ClientId): string {
 const anyOf = (names: readonly string[]): string =>
   new Intl.ListFormat('en-GB', { type: 'disjunction' }).format(names);
 
-/** The operations after which an error leaves a client's producer unusable, although its category does not. */
+/**
+ * The operations after which an error leaves a client's producer unusable, although its category does not.
+ */
 function operationsThatBreak(row: Row, client: ClientId): Operation[] {
   const { reusableAfterFailedSend, stuckAfterFailedEnd } = profileOf(client).behaviour;
   const raising = appearancesOf(row.id, client).flatMap(({ operations }) => operations);
@@ -153,7 +155,10 @@ function operationsThatBreak(row: Row, client: ClientId): Operation[] {
   return breaking.filter((one) => raising.includes(one) && leavesProducerUsable(categoryOf(row.id, one)));
 }
 
-/** Whether the producer can be used after these operations. The clients that fall short of KIP-1050 come first. */
+/**
+ * Whether the producer can be used after these operations. The clients that fall short of KIP-1050 come
+ * first.
+ */
 function producerText(row: Row, operations: readonly Operation[], otherwise: string): string {
   const exceptions = profiles.flatMap(({ id, label }) => {
     const breaking = operationsThatBreak(row, id).filter((one) => operations.includes(one));
@@ -202,8 +207,9 @@ function rowText(row: Row, width: number, paint: Paint): string {
   if (before.length > 0) item('before', before.join('; '));
   if (row.comment !== null) item('note', row.comment);
   for (const issue of knownIssues) {
-    if (!issue.seenBy.some(({ effect }) => row.protocolName !== null && effect.includes(row.protocolName)))
+    if (!issue.seenBy.some(({ effect }) => row.protocolName !== null && effect.includes(row.protocolName))) {
       continue;
+    }
     item(issue.id, `${issue.summary} (${issue.affects})`);
   }
   item('source', row.source);

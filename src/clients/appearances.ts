@@ -3,7 +3,9 @@ import { OPERATIONS } from '../taxonomy/index.js';
 import { variantsInAnyStyle } from './index.js';
 import type { ClientId, ErrorLayer } from './profile.js';
 
-/** One form in which an error reaches a program: the error itself, its causes, and the errors inside of it. */
+/**
+ * One form in which an error reaches a program: the error itself, its causes, and the errors inside of it.
+ */
 export interface Appearance {
   /** The error first, then what its `.cause` chain holds. */
   readonly layers: readonly ErrorLayer[];
@@ -22,7 +24,8 @@ export interface Appearances {
  *
  * @param row - The row.
  * @param client - The client.
- * @returns The forms, for the operations that have them in common together; nothing where the error never occurs.
+ * @returns The forms, for the operations that have them in common together; nothing where the error never
+ *   occurs.
  */
 export function appearancesOf(row: RowId, client: ClientId): readonly Appearances[] {
   const groups = new Map<string, { operations: Operation[]; forms: readonly Appearance[] }>();

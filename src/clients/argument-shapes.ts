@@ -7,7 +7,10 @@ export function objectOf(...fields: readonly string[]): Extract<ArgumentShape, {
   return { is: 'object', fields: Object.fromEntries(fields.map((name) => [name, ANY])) };
 }
 
-/** kafkajs: types/index.d.ts, Offsets; the Confluent KafkaJS API: types/kafkajs.d.ts. Each topic has its partitions' offsets. */
+/**
+ * kafkajs: types/index.d.ts, Offsets; the Confluent KafkaJS API: types/kafkajs.d.ts. Each topic has its
+ * partitions' offsets.
+ */
 export const TOPIC_OFFSETS: ArgumentShape = {
   is: 'list',
   item: {

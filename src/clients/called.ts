@@ -42,11 +42,12 @@ let table: ReturnType<typeof namesOf> | undefined;
 const allNames = (): NonNullable<typeof table> => (table ??= rows.flatMap(namesOf));
 
 /**
- * The rows that a text refers to: the name of a Java exception, a name or code of Kafka's protocol, or a client's own spelling
- * (a class, a type, a code or its constant's name). Case does not matter.
+ * The rows that a text refers to: the name of a Java exception, a name or code of Kafka's protocol, or a
+ * client's own spelling (a class, a type, a code or its constant's name). Case does not matter.
  *
  * @param text - The text; surrounding white space does not matter.
- * @returns The rows, in the table's order, each with where it is called so; nothing where no one calls an error that.
+ * @returns The rows, in the table's order, each with where it is called so; nothing where no one calls an
+ *   error that.
  */
 export function rowsCalled(text: string): readonly Called[] {
   const asked = text.trim().toLowerCase();
@@ -57,7 +58,9 @@ export function rowsCalled(text: string): readonly Called[] {
   return [...new Set(allNames().flatMap(([name, called]) => (isAsked(name) ? called : [])))];
 }
 
-/** Every name that {@link rowsCalled} knows. A number is close to other numbers by chance, and is left out. */
+/**
+ * Every name that {@link rowsCalled} knows. A number is close to other numbers by chance, and is left out.
+ */
 export const knownNames = (): readonly string[] => [
   ...new Set(allNames().flatMap(([name]) => (typeof name === 'string' && !/^-?\d+$/.test(name) ? name : []))),
 ];

@@ -102,7 +102,10 @@ function local(code: number): ErrorVariant {
 const STATE = local(LIBRDKAFKA_CODES.ERR__STATE);
 const ARGUMENT = local(LIBRDKAFKA_CODES.ERR__INVALID_ARG);
 
-/** lib/kafkajs/_producer.js of 1.11.1, send: a serializer has thrown the cause, before any record of the call is produced. */
+/**
+ * lib/kafkajs/_producer.js of 1.11.1, send: a serializer has thrown the cause, before any record of the call
+ * is produced.
+ */
 const SERIALIZATION: readonly ErrorVariant[] = [
   kafkaJSError(LIBRDKAFKA_CODES.ERR__KEY_SERIALIZATION, 'KeySerializationError'),
   kafkaJSError(LIBRDKAFKA_CODES.ERR__VALUE_SERIALIZATION, 'ValueSerializationError'),
@@ -118,7 +121,8 @@ const onlyIn = (releases: string, variants: readonly ErrorVariant[]): readonly E
 const VARIANTS: Readonly<Record<Operation, () => readonly ErrorVariant[]>> = {
   // lib/kafkajs/_kafka.js: settings in the wrong place, without a code
   create: () => [UNKNOWN_VARIANT, local(LIBRDKAFKA_CODES.ERR_UNKNOWN)],
-  // lib/kafkajs/_producer.js, connect: the connection's error is converted, that of initTransactions only since 1.11 (#connectWithRetries).
+  // lib/kafkajs/_producer.js, connect: the connection's error is converted, that of initTransactions only
+  // since 1.11 (#connectWithRetries).
   init: () => [
     ...onlyIn(BEFORE_1_11, librdkafkaVariants('init', 'callback')),
     ...onlyIn(SINCE_1_11, fromCallback('init')),

@@ -24,7 +24,10 @@ export const TYPE_ERROR: ErrorLayer = { classes: ['TypeError', 'Error'], fields:
 /** Whether an error has neither a class nor a field of a client's. */
 export const isShapeless = (layer: ErrorLayer): boolean => layer === ANY_ERROR || layer === TYPE_ERROR;
 
-/** Codes of Node.js connection errors (`net`, `dns`, `tls`), which kafkajs passes on as `code`, and Platformatic in a cause. */
+/**
+ * Codes of Node.js connection errors (`net`, `dns`, `tls`), which kafkajs passes on as `code`, and
+ * Platformatic in a cause.
+ */
 export const CONNECTION_CODES = [
   'ECONNREFUSED',
   'ECONNRESET',

@@ -55,14 +55,19 @@ const packageOf = (specifier: string): string =>
 
 const NOTHING_KNOWN: ApiType = { kind: 'other', members: {} };
 
-/** The client and the name in its own profile that a type name stands for: `kafkajs:producer` is another profile's. */
+/**
+ * The client and the name in its own profile that a type name stands for: `kafkajs:producer` is another
+ * profile's.
+ */
 export function resolveTypeName(client: ClientId, name: TypeName): { client: ClientId; name: TypeName } {
   const colon = name.indexOf(':');
   const owner = colon < 0 ? undefined : BY_ID.get(name.slice(0, colon));
   return owner === undefined ? { client, name } : { client: owner.id, name: name.slice(colon + 1) };
 }
 
-/** The type of that name, seen from a client's profile; one without members where the profile says nothing. */
+/**
+ * The type of that name, seen from a client's profile; one without members where the profile says nothing.
+ */
 export function typeOf(client: ClientId, name: TypeName): ApiType {
   const resolved = resolveTypeName(client, name);
   return profileOf(resolved.client).types[resolved.name] ?? NOTHING_KNOWN;
@@ -92,20 +97,26 @@ const OF_DATABASES: ReadonlyMap<string, Operation> = new Map([
 ]);
 
 /**
- * The operation intended by a method that this producer or transaction lacks: a method of another client or of a database library, or
- * one of its own with a wrong plural (`abortTransactions`). Undefined for methods that exist and for all other names.
+ * The operation intended by a method that this producer or transaction lacks: a method of another client or
+ * of a database library, or one of its own with a wrong plural (`abortTransactions`). Undefined for methods
+ * that exist and for all other names.
  */
 export function foreignOperationOf(client: ClientId, type: TypeName, method: string): Operation | undefined {
   const own = typeOf(client, type);
   if (!isTransactional(own.kind) || own.members[method]?.is === 'method') return undefined;
-  for (const { kind, name, member } of ALL_MEMBERS)
-    if (name === method && isTransactional(kind) && member.is === 'method' && member.operation)
+  for (const { kind, name, member } of ALL_MEMBERS) {
+    if (name === method && isTransactional(kind) && member.is === 'method' && member.operation) {
       return member.operation;
+    }
+  }
   const [, meant] = Object.entries(own.members).find(([name]) => slipsOf(name).includes(method)) ?? [];
   return meant?.is === 'method' ? meant.operation : OF_DATABASES.get(method);
 }
 
-/** Misspellings of a camel-case name that add or drop a plural: `abortTransactions`, `sendOffsetToTransaction`. */
+/**
+ * Misspellings of a camel-case name that add or drop a plural: `abortTransactions`,
+ * `sendOffsetToTransaction`.
+ */
 export function slipsOf(name: string): readonly string[] {
   if (!/[A-Z]/.test(name)) return [];
   return [name.replace(/s(?=[A-Z]|$)/, ''), `${name}s`].filter(
@@ -160,8 +171,8 @@ const layersByClient = onceByKey((client: ClientId) =>
 const layersOfRow = (row: RowId, client: ClientId): readonly ErrorLayer[] => layersByClient(client)(row);
 
 /**
- * How a row shows up in a client. Source: the profile's variants, so that a spelling that is not among them never occurs
- * there.
+ * How a row shows up in a client. Source: the profile's variants, so that a spelling that is not among them
+ * never occurs there.
  */
 export const spellingsOf = (row: RowId, client: ClientId): Spellings => spellingsByClient(client)(row);
 

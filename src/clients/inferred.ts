@@ -1,4 +1,7 @@
-/* Profiles for producers whose origin cannot be resolved. No module exports them: the methods that are called on a value select one. */
+/*
+ * Profiles for producers whose origin cannot be resolved. No module exports them: the methods that are called
+ * on a value select one.
+ */
 import { onceByKey } from '../support/memoize.js';
 import { rowsRaisedBy, supersOf, type Operation, type RowId } from '../taxonomy/index.js';
 import { confluent } from './confluent.js';
@@ -22,8 +25,8 @@ const javaError = (id: RowId): ErrorLayer => ({
 });
 
 /*
- * TransactionManager.maybeFailWithError: once a request has failed, these operations throw a KafkaException with that error as its
- * cause. Only the fencing errors and IllegalStateException keep their class.
+ * TransactionManager.maybeFailWithError: once a request has failed, these operations throw a KafkaException
+ * with that error as its cause. Only the fencing errors and IllegalStateException keep their class.
  */
 const WRAPPING: readonly Operation[] = ['send', 'sendOffsets', 'commit'];
 const NEVER_WRAPPED: readonly string[] = [
@@ -42,7 +45,10 @@ const javaVariantsOf = onceByKey((operation: Operation): readonly ErrorVariant[]
   UNKNOWN_VARIANT,
 ]);
 
-/** The Java client's API and behaviour, as wrappers and ports spell them. Source: KafkaProducer's documentation and KIP-1050. */
+/**
+ * The Java client's API and behaviour, as wrappers and ports spell them. Source: KafkaProducer's
+ * documentation and KIP-1050.
+ */
 const kip1050: ClientProfile = {
   ...UNPACKAGED,
   id: 'kip-1050',

@@ -118,13 +118,19 @@ const OWN_ERRORS: Partial<Record<RowId, readonly ErrorLayer[]>> = {
   RuntimeException: [TYPE_ERROR],
 };
 
-/** kafkajs sends request versions that predate these errors, so the broker answers with an older code in their place. */
+/**
+ * kafkajs sends request versions that predate these errors, so the broker answers with an older code in their
+ * place.
+ */
 const DOWNGRADED_TO: Partial<Record<RowId, RowId>> = {
   ProducerFencedException: 'InvalidProducerEpochException',
   TransactionAbortableException: 'InvalidTxnStateException',
 };
 
-/** Answers to a member id, a generation or a topic id, none of which kafkajs's versions of Produce and TxnOffsetCommit carry. */
+/**
+ * Answers to a member id, a generation or a topic id, none of which kafkajs's versions of Produce and
+ * TxnOffsetCommit carry.
+ */
 const NEVER_ANSWERED: readonly RowId[] = [
   'FencedInstanceIdException',
   'UnknownMemberIdException',
@@ -153,7 +159,10 @@ function isNamed(layer: ErrorLayer, ...names: readonly KafkaJSClass[]): boolean 
   return (names as readonly unknown[]).includes(layer.fields['name']);
 }
 
-/** Errors that hit the metadata refresh outside sendMessages' own handler: src/cluster/index.js, addMultipleTargetTopics. */
+/**
+ * Errors that hit the metadata refresh outside sendMessages' own handler: src/cluster/index.js,
+ * addMultipleTargetTopics.
+ */
 const SPENT_BY_METADATA: readonly RowId[] = [
   'LeaderNotAvailableException',
   'NetworkException',
@@ -171,11 +180,14 @@ function fromSend(row: Row, error: ErrorLayer): readonly ErrorVariant[] {
   return [variant(row.id, error), variant(row.id, NON_RETRIABLE, error)];
 }
 
-/** src/cluster/index.js, findGroupCoordinator: it retries only these errors; the others propagate unwrapped. */
+/**
+ * src/cluster/index.js, findGroupCoordinator: it retries only these errors; the others propagate unwrapped.
+ */
 function fromCoordinator(row: Row, error: ErrorLayer): readonly ErrorVariant[] {
   if (isNamed(error, 'KafkaJSBrokerNotFound')) return [variant(row.id, SPENT, error)];
-  if (isNamed(error, 'KafkaJSConnectionError'))
+  if (isNamed(error, 'KafkaJSConnectionError')) {
     return [variant(row.id, error), variant(row.id, SPENT, error)];
+  }
   return [variant(row.id, error)];
 }
 
@@ -187,7 +199,10 @@ const RETRIED_BY_INIT = [
   'CONCURRENT_TRANSACTIONS',
 ];
 
-/** The first begin also refreshes metadata, which retries LEADER_NOT_AVAILABLE alone: src/cluster/brokerPool.js. */
+/**
+ * The first begin also refreshes metadata, which retries LEADER_NOT_AVAILABLE alone:
+ * src/cluster/brokerPool.js.
+ */
 function fromBegin(row: Row, error: ErrorLayer): readonly ErrorVariant[] {
   const { type } = error.fields;
   return typeof type === 'string' && (RETRIED_BY_INIT.includes(type) || type === 'LEADER_NOT_AVAILABLE')
@@ -196,8 +211,8 @@ function fromBegin(row: Row, error: ErrorLayer): readonly ErrorVariant[] {
 }
 
 /**
- * src/producer/eosManager/index.js, COMMIT_RETRIABLE_PROTOCOL_ERRORS: of its types only this one exists in the client's own
- * table, which has the older names of the others.
+ * src/producer/eosManager/index.js, COMMIT_RETRIABLE_PROTOCOL_ERRORS: of its types only this one exists in
+ * the client's own table, which has the older names of the others.
  */
 function fromSendOffsets(row: Row, error: ErrorLayer): readonly ErrorVariant[] {
   return error.fields['type'] === 'UNKNOWN_TOPIC_OR_PARTITION'
@@ -221,12 +236,14 @@ function isPossible(operation: Operation, row: Row, error: ErrorLayer): boolean 
   if (NEVER_ANSWERED.includes(row.id)) return false;
   // Locks guard brokers and topics of a send: src/producer/sendMessages.js, src/cluster/index.js.
   if (isNamed(error, 'KafkaJSLockTimeout')) return operation === 'send';
-  if (isNamed(error, 'KafkaJSMetadataNotLoaded', 'KafkaJSTopicMetadataNotLoaded'))
+  if (isNamed(error, 'KafkaJSMetadataNotLoaded', 'KafkaJSTopicMetadataNotLoaded')) {
     return operation === 'send';
+  }
   if (isNamed(error, 'KafkaJSError')) return operation === 'send';
   // Coordinators are looked for in begin, send (AddPartitionsToTxn), sendOffsets, commit and abort.
-  if (isNamed(error, 'KafkaJSGroupCoordinatorNotFound'))
+  if (isNamed(error, 'KafkaJSGroupCoordinatorNotFound')) {
     return operation !== 'create' && operation !== 'close';
+  }
   if (row.id === 'RuntimeException') return operation !== 'close';
   // It arrives as INVALID_TXN_STATE, which is abortable only from a send.
   if (row.id === 'TransactionAbortableException') return operation === 'send';
@@ -404,7 +421,8 @@ export const kafkajs: ClientProfile = {
   errorClasses: CHAINS,
   behaviour: {
     operationsOn: 'handle',
-    // src/producer/eosManager/transactionStateMachine.js: a failed EndTxn leaves COMMITTING or ABORTING for ever.
+    // src/producer/eosManager/transactionStateMachine.js: a failed EndTxn leaves COMMITTING or ABORTING for
+    // ever.
     resumesCommit: false,
     resumesAbort: false,
     refusesAbortWhenFatal: false,
@@ -413,8 +431,8 @@ export const kafkajs: ClientProfile = {
     ongoingAfterFailedBegin: false,
     ongoingAfterFailedCommit: false,
     secondAbortCuresRefusedAbort: false,
-    // src/producer/sendMessages.js takes the sequence numbers back after any failure, also those of partitions that were written, and an
-    // abort keeps the epoch.
+    // src/producer/sendMessages.js takes the sequence numbers back after any failure, also those of
+    // partitions that were written, and an abort keeps the epoch.
     reusableAfterFailedSend: 'never',
     // src/producer/index.js, transaction(): the first one sends InitProducerId.
     initialisedBy: 'begin',
@@ -423,7 +441,8 @@ export const kafkajs: ClientProfile = {
     renewedByReconnect: false,
     // src/producer/eosManager/index.js, commit(): waits for no send.
     commitFlushes: false,
-    // src/producer/sendMessages.js: a failed request gives back its sequence numbers, and the next send takes them.
+    // src/producer/sendMessages.js: a failed request gives back its sequence numbers, and the next send takes
+    // them.
     parallelSends: 'unsafe',
     // types/index.d.ts, MessageSetEntry
     offsets: 'string',
@@ -431,7 +450,8 @@ export const kafkajs: ClientProfile = {
   },
   transactional: {
     idKeys: [['transactionalId']],
-    // kafkajs documentation, "Transactions" and "Producing messages" (idempotent); nothing is checked at run time.
+    // kafkajs documentation, "Transactions" and "Producing messages" (idempotent); nothing is checked at run
+    // time.
     required: [
       { path: ['idempotent'], value: true, whenAbsent: 'fault' },
       { path: ['maxInFlightRequests'], value: 1, whenAbsent: 'fault' },

@@ -56,7 +56,10 @@ export function handlingOf(row: RowId, request: Request): Handling {
   return HANDLINGS[row]?.[request] ?? DEFAULTS[request];
 }
 
-/** An abort on these makes the client renew its producer id by itself: rd_kafka_txn_handle_EndTxn, require_bump. */
+/**
+ * An abort on these makes the client renew its producer id by itself: rd_kafka_txn_handle_EndTxn,
+ * require_bump.
+ */
 export const HEALED_BY_ABORT: readonly RowId[] = ['InvalidPidMappingException', 'UnknownProducerIdException'];
 
 /** Both fencing errors read as ERR__FENCED to the application: rd_kafka_txn_normalize_err. */

@@ -2,7 +2,8 @@ import { promise, sync } from './members.js';
 import type { ApiType, ModuleShape, TypeExports } from './profile.js';
 
 /*
- * NestJS wraps kafkajs: its modules are modules of the kafkajs profile, and the types below name that profile's.
+ * NestJS wraps kafkajs: its modules are modules of the kafkajs profile, and the types below name that
+ * profile's.
  * Sources: paths in @nestjs/microservices 12.1.1.
  */
 

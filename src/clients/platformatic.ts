@@ -40,7 +40,9 @@ type PlatformaticClass = keyof typeof SUPERS;
 
 const CHAINS = chainsOf({ ...SUPERS, AggregateError: 'Error' });
 
-/** `static code` of a class, such as `PLT_KFK_UNSUPPORTED_API`; GenericError has none. Source: dist/errors.js. */
+/**
+ * `static code` of a class, such as `PLT_KFK_UNSUPPORTED_API`; GenericError has none. Source: dist/errors.js.
+ */
 const staticCodeOf = (name: Exclude<PlatformaticClass, 'GenericError'>): string => {
   const owner = name === 'SchemaValidationError' ? 'UserError' : name;
   const words = owner.replace(/Errors?$/, '').split(/(?=[A-Z])/);
@@ -113,14 +115,18 @@ const FENCED_INSTANCE = genericError('ProtocolError', {
 
 const alone = (error: ErrorLayer): Original => ({ layers: [error] });
 
-/** dist/network/connection.js, #onConnectionError: a refused login arrives as a lost connection with a cause. */
+/**
+ * dist/network/connection.js, #onConnectionError: a refused login arrives as a lost connection with a cause.
+ */
 const REFUSED_LOGIN: Original = {
   layers: [NETWORK, genericError('AuthenticationError', { canRetry: false })],
 };
 
 const socketError = (code: string): ErrorLayer => ({ classes: ['Error'], fields: { name: 'Error', code } });
 
-/** dist/network/connection.js, #onConnectionError: a failed connection has the socket's error as its cause. */
+/**
+ * dist/network/connection.js, #onConnectionError: a failed connection has the socket's error as its cause.
+ */
 const FAILED_CONNECTIONS: readonly Original[] = [
   ...CONNECTION_CODES.map((code): Original => ({ layers: [NETWORK, socketError(code)] })),
   // A broker without TLS resets the handshake.
@@ -195,15 +201,19 @@ function gathered({ layers, inner = [] }: Original): Original {
  * (dist/clients/producer/producer.js, #performSend), whose errors may have been retried before.
  */
 function arrivals(operation: Operation, row: RowId | 'unknown', original: Original): readonly ErrorVariant[] {
-  if (row === 'RuntimeException' && original.layers[0] === TYPE_ERROR)
+  if (row === 'RuntimeException' && original.layers[0] === TYPE_ERROR) {
     return [{ row, layers: original.layers }];
+  }
   const retried = gathered(original);
   return [original, retried, ...(operation === 'send' ? [gathered(retried)] : [])].map((arrived) =>
     variant(row, arrived),
   );
 }
 
-/** A code that the table lacks: dist/errors.js, ProtocolError destructures the missing entry and throws a TypeError. */
+/**
+ * A code that the table lacks: dist/errors.js, ProtocolError destructures the missing entry and throws a
+ * TypeError.
+ */
 const UNKNOWN_CODE: Original = alone(TYPE_ERROR);
 
 /** State errors of the client itself: dist/clients/producer, dist/clients/base/base.js (kCheckNotClosed). */
@@ -384,8 +394,8 @@ export const platformatic: ClientProfile = {
   errorClasses: CHAINS,
   behaviour: {
     operationsOn: 'handle',
-    // dist/clients/producer/producer.js, kTransactionEnd: a failed end leaves the transaction as it was, so that the same call
-    // sends the same EndTxn again.
+    // dist/clients/producer/producer.js, kTransactionEnd: a failed end leaves the transaction as it was, so
+    // that the same call sends the same EndTxn again.
     resumesCommit: true,
     resumesAbort: true,
     refusesAbortWhenFatal: false,
@@ -396,7 +406,8 @@ export const platformatic: ClientProfile = {
     ongoingAfterFailedBegin: true,
     ongoingAfterFailedCommit: true,
     secondAbortCuresRefusedAbort: true,
-    // dist/clients/producer/producer.js, #performSend: 1.35.0 advances the sequence only on success, 2.15.0 before every send.
+    // dist/clients/producer/producer.js, #performSend: 1.35.0 advances the sequence only on success, 2.15.0
+    // before every send.
     reusableAfterFailedSend: 'never',
     initialisedBy: 'begin',
     needsConnect: undefined,
@@ -404,7 +415,8 @@ export const platformatic: ClientProfile = {
     renewedByReconnect: false,
     // dist/clients/producer/transaction.js, commit(): waits for no send.
     commitFlushes: false,
-    // dist/clients/producer/producer.js, #performSend(): older releases advance the sequence number only on a response.
+    // dist/clients/producer/producer.js, #performSend(): older releases advance the sequence number only on a
+    // response.
     parallelSends: { package: '@platformatic/kafka', safeSince: '2.4.0' },
     // dist/protocol/records.d.ts, Message
     offsets: 'bigint',
@@ -414,7 +426,8 @@ export const platformatic: ClientProfile = {
     idKeys: [['transactionalId']],
     // dist/clients/producer/producer.js, beginTransaction refuses others.
     required: [{ path: ['idempotent'], value: true, whenAbsent: 'fault' }],
-    // dist/clients/producer/producer.js, #initIdempotentProducer: both default to 0, which claims to be an existing producer.
+    // dist/clients/producer/producer.js, #initIdempotentProducer: both default to 0, which claims to be an
+    // existing producer.
     toReuseId: { producerId: '-1n', producerEpoch: '-1' },
     // dist/clients/producer/producer.js, constructor: randomUUID
     randomByDefault: true,

@@ -1,4 +1,7 @@
-/* What advice and fixes must allow for. A producer of unknown origin may belong to any client that has its API. */
+/*
+ * What advice and fixes must allow for. A producer of unknown origin may belong to any client that has its
+ * API.
+ */
 import { profileOf, type ClientId } from './index.js';
 
 const possibleClients = (client: ClientId): readonly ClientId[] =>

@@ -1,6 +1,12 @@
-/* The tier of a fix, and the reasons for it. Each check of a fix returns one of these values, and the lowest tier decides. */
+/*
+ * The tier of a fix, and the reasons for it. Each check of a fix returns one of these values, and the lowest
+ * tier decides.
+ */
 
-/** From the safest down. The command line calls `complete` an unsafe fix (`--unsafe-fixes`), and `partial` an editor fix. */
+/**
+ * From the safest down. The command line calls `complete` an unsafe fix (`--unsafe-fixes`), and `partial` an
+ * editor fix.
+ */
 const TIERS = ['autofix', 'complete', 'partial', 'none'] as const;
 
 /** What a suggestion leaves to the user, or why there is no change. Reasons are compared by identity. */
@@ -190,8 +196,8 @@ export const hasReason = ({ reasons }: Applicability, ...others: readonly Applic
 export const safeIf = (condition: boolean): Applicability => (condition ? SAFE : NEEDS_REVIEW);
 
 /**
- * The lowest of some tiers. The result has the reasons of all the values, or, if the fix is refused, the first reason to refuse
- * it.
+ * The lowest of some tiers. The result has the reasons of all the values, or, if the fix is refused, the
+ * first reason to refuse it.
  */
 export function weakest(...all: readonly Applicability[]): Applicability {
   const tier = TIERS.findLast((one) => all.some((other) => other.tier === one)) ?? 'autofix';

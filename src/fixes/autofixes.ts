@@ -34,7 +34,8 @@ export function meetsConditions(context: FixContext, autofix: Autofix): boolean 
 }
 
 /**
- * The condition that only the analysis of the changed text can show: a failed send now closes or aborts, and then rejects.
+ * The condition that only the analysis of the changed text can show: a failed send now closes or aborts, and
+ * then rejects.
  *
  * @param outcomes - What becomes of the errors of the finding after the change.
  */
@@ -44,7 +45,10 @@ export const endsAsAutofix = ({ kind, deadTest }: Finding, outcomes: readonly Er
   (outcomes.length > 0 &&
     outcomes.every(({ isFailure, fate, isAborted }) => isFailure && (isAborted || RECOVERED.includes(fate))));
 
-/** No error that reaches the test can take its branch, with any client that reaches this code. See also `safetyOfDeadBranch`. */
+/**
+ * No error that reaches the test can take its branch, with any client that reaches this code. See also
+ * `safetyOfDeadBranch`.
+ */
 function isDeadBranch(context: FixContext): boolean {
   const { finding } = context;
   const { handler, node, deadTest = node } = finding;
@@ -78,8 +82,8 @@ function beginsTransaction(context: FixContext): boolean {
 }
 
 /**
- * Only the failure of an abort leads to the second one, and the client refuses that. The fix puts the first abort's error in the
- * place of that refusal, so the function must not depend on which it gets.
+ * Only the failure of an abort leads to the second one, and the client refuses that. The fix puts the first
+ * abort's error in the place of that refusal, so the function must not depend on which it gets.
  */
 const isRefusedAbort = (context: FixContext, attempt: TSESTree.Node): boolean =>
   !profileOf(clientOf(context)).behaviour.resumesAbort &&
@@ -87,7 +91,10 @@ const isRefusedAbort = (context: FixContext, attempt: TSESTree.Node): boolean =>
   doesOnly(context, attempt, 'abort', 'assign') &&
   isErrorDiscarded(context, context.finding.offender ?? context.finding.call);
 
-/** One send is all that is retried, and only after its timeout. An abort is then enough to keep the producer usable. */
+/**
+ * One send is all that is retried, and only after its timeout. An abort is then enough to keep the producer
+ * usable.
+ */
 function isTimeoutResend(context: FixContext, attempt: TSESTree.Node): boolean {
   const { analysis, finding, sourceCode } = context;
   const retried = [...statementsBefore(attempt, finding.node.range[0]), attempt];
@@ -114,7 +121,10 @@ function isTimeoutResend(context: FixContext, attempt: TSESTree.Node): boolean {
 
 type Branch = TSESTree.IfStatement | TSESTree.SwitchCase;
 
-/** Whether only the calls of a transaction can fail in a `try`, and an abort follows each of their abortable errors. */
+/**
+ * Whether only the calls of a transaction can fail in a `try`, and an abort follows each of their abortable
+ * errors.
+ */
 function abortsAbortableErrors(context: FixContext, attempt: TSESTree.Node): boolean {
   const abortable = outcomesIn(context.analysis, attempt).filter(({ rows }) =>
     rows.has('TransactionAbortableException'),
@@ -150,8 +160,9 @@ const canRethrow = (context: FixContext, handler: TSESTree.CatchClause): boolean
 /** Whether the last branch of a handler without a default can become that default. */
 function suitsDefault(context: FixContext, branch: Branch): boolean {
   const { node: handler, client } = context.finding;
-  if (client !== 'kip-1050' || handler.type !== T.CatchClause || handler.param?.type !== T.Identifier)
+  if (client !== 'kip-1050' || handler.type !== T.CatchClause || handler.param?.type !== T.Identifier) {
     return false;
+  }
   const { branches, lacksDefault } = listedErrorsOf(handler);
   return (
     lacksDefault &&

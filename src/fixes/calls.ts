@@ -24,7 +24,10 @@ export interface Code {
 const NONE: ReadonlySet<Operation> = new Set();
 const ABORT: ReadonlySet<Operation> = new Set(['abort']);
 
-/** The operations of a call that goes straight to the client. An abort that no path reaches is recognised by its receiver. */
+/**
+ * The operations of a call that goes straight to the client. An abort that no path reaches is recognised by
+ * its receiver.
+ */
 export function directOperationsAt(
   { analysis, sourceCode }: FixContext,
   call: TSESTree.Node,
@@ -41,9 +44,11 @@ export function directOperationsAt(
 
 const operationsByCall = oncePer((analysis: Analysis) => {
   const byCall = new Map<TSESTree.Node, Set<Operation>>();
-  for (const { node, operation } of analysis.sources)
-    if (!analysis.calleesAt(node).some(({ kind }) => kind === 'function'))
+  for (const { node, operation } of analysis.sources) {
+    if (!analysis.calleesAt(node).some(({ kind }) => kind === 'function')) {
       byCall.set(node, (byCall.get(node) ?? new Set<Operation>()).add(operation));
+    }
+  }
   return byCall;
 });
 
@@ -71,8 +76,8 @@ export function localCallee(
 ): FunctionNode | undefined {
   const [callee, ...others] = analysis.calleesAt(call);
   const node = callee?.kind === 'function' && others.length === 0 ? callee.node : undefined;
-  // In `function publish(onError = () => {})`, the analysis resolves `onError` to the empty default. A caller may pass any
-  // function.
+  // In `function publish(onError = () => {})`, the analysis resolves `onError` to the empty default. A caller
+  // may pass any function.
   if (node && isFunction(node) && isEmptyBlock(node.body)) return undefined;
   return node && isFunction(node) ? node : declaredFunction(sourceCode, call.callee);
 }

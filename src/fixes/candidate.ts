@@ -10,7 +10,10 @@ import type { Target } from './target.js';
 export type { Source };
 export type Context = Readonly<TSESLint.RuleContext<string, readonly unknown[]>>;
 
-/** Which of the autofixes in autofixes.ts a candidate claims to be, with the nodes needed to check its conditions. */
+/**
+ * Which of the autofixes in autofixes.ts a candidate claims to be, with the nodes needed to check its
+ * conditions.
+ */
 export type Autofix =
   | { readonly is: 'remove-branch'; readonly deadCode: readonly TSESTree.Node[] }
   /** Removes a resend or a second abort, so that the first attempt fails as the last one did. */
@@ -26,20 +29,29 @@ export interface Candidate<MessageIds extends string> {
   readonly applicability?: Applicability;
   /** The findings that it removes together, if there are several. */
   readonly resolves?: readonly Finding[];
-  /** The statement that will throw, or the promise that will reject, where the unchanged program continues after an error. */
+  /**
+   * The statement that will throw, or the promise that will reject, where the unchanged program continues
+   * after an error.
+   */
   readonly raisesAt?: TSESTree.Node | undefined;
   /** It fixes one of the three main mistakes, so its verification gets a larger budget. */
   readonly isRepair?: boolean;
-  /** It makes a name refer to another variable on purpose, so verification skips the check that bindings stay the same. */
+  /**
+   * It makes a name refer to another variable on purpose, so verification skips the check that bindings stay
+   * the same.
+   */
   readonly rebinds?: boolean;
-  /** It corrects a name that throws a TypeError, so the mistakes in the code after it are reported for the first time. */
+  /**
+   * It corrects a name that throws a TypeError, so the mistakes in the code after it are reported for the
+   * first time.
+   */
   readonly removesCrash?: boolean;
   /** The message if it becomes a suggestion. */
   readonly messageId: MessageIds;
   readonly data?: Readonly<Record<string, string>>;
   /**
-   * The messages to use instead when the change uncovers another mistake, by its kind. Each says what remains to be done. A change that
-   * leads to a kind without a message is not suggested.
+   * The messages to use instead when the change uncovers another mistake, by its kind. Each says what remains
+   * to be done. A change that leads to a kind without a message is not suggested.
    */
   readonly followUps?: Readonly<Partial<Record<FindingKind, MessageIds>>>;
 }

@@ -1,8 +1,8 @@
 /*
  * The promise of `--fix`. This gate judges every autofix as a finished change, whichever generator made it.
  *
- * An autofix only deletes. It may add `default` in the place of a `case`, and `throw` of the caught error in the place of a repeated
- * call. Outside a branch that cannot run, it deletes only what this file lists.
+ * An autofix only deletes. It may add `default` in the place of a `case`, and `throw` of the caught error in
+ * the place of a repeated call. Outside a branch that cannot run, it deletes only what this file lists.
  */
 import { contains } from '../support/syntax/enclosing.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../support/syntax/estree.js';
@@ -21,7 +21,10 @@ import { loadedModuleOf, isPureModule } from './preconditions/modules.js';
 /** All the new text of an autofix, without white space. */
 const ALLOWED_TEXT = /^;*(?:default|throw[\w$]+)?;*$/;
 
-/** Syntax that may lose its own keywords and brackets while some of its parts stay, as a `try` does around a send. */
+/**
+ * Syntax that may lose its own keywords and brackets while some of its parts stay, as a `try` does around a
+ * send.
+ */
 const CONTROL_FLOW = [
   T.BlockStatement,
   T.IfStatement,
@@ -78,8 +81,9 @@ export function isSafeDeletion(
     if (node.type === T.ImportExpression) return false;
     // Types, enums and class members are not on the list.
     if (hasType(node, TYPE_DECLARATIONS) || hasType(node, CLASS_MEMBERS)) return false;
-    if (deadCode.some((branch) => contains(node, branch)))
+    if (deadCode.some((branch) => contains(node, branch))) {
       return childrenOf(node, sourceCode.visitorKeys).every(mayDelete);
+    }
     const changed = nodesIn(sourceCode, node).filter(
       (one) => (isWritten(one) || isMutated(one)) && one !== assigneeOf(repeatedCall),
     );
@@ -99,8 +103,8 @@ export function isSafeDeletion(
     const isCatchCall = [node, node.parent ?? node].some((one) => calledMethod(one)?.name === 'catch');
     // `import { a } from 'm'` may become `import 'm'`, which still loads the module.
     const isImport = [node, node.parent ?? node].some((one) => loadedModuleOf(sourceCode, one) !== undefined);
-    // Other nodes may lose only punctuation. In particular no function is inlined, which would change what `await`, `return` and
-    // `this` mean.
+    // Other nodes may lose only punctuation. In particular no function is inlined, which would change what
+    // `await`, `return` and `this` mean.
     return (
       hasType(node, CONTROL_FLOW) ||
       isCatchCall ||

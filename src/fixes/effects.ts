@@ -1,6 +1,7 @@
 /*
- * What a piece of code may do. Every fix asks this before it deletes code, skips it, or runs it for other errors.
- * Only the syntax and the calls that are listed here are known to have no effect. Anything else is `unknown`.
+ * What a piece of code may do. Every fix asks this before it deletes code, skips it, or runs it for other
+ * errors. Only the syntax and the calls that are listed here are known to have no effect. Anything else is
+ * `unknown`.
  */
 import { contains, enclosingFunction } from '../support/syntax/enclosing.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../support/syntax/estree.js';
@@ -38,7 +39,10 @@ export type Effect =
   | 'write'
   | 'unknown';
 
-/** Effects that change neither the program's state nor its result. Such code may be skipped, or run for more errors. */
+/**
+ * Effects that change neither the program's state nor its result. Such code may be skipped, or run for more
+ * errors.
+ */
 export const PASSIVE: readonly Effect[] = ['log', 'record', 'compute', 'sleep'];
 
 /** Syntax that has no effect of its own. */
@@ -107,7 +111,8 @@ interface Frame extends Code {
 }
 
 /**
- * The effects of some code, including those of the project's functions that it calls. For a function, the effects of calling it.
+ * The effects of some code, including those of the project's functions that it calls. For a function, the
+ * effects of calling it.
  *
  * @param source - The file of the code, if it is not the linted one.
  */
@@ -153,9 +158,11 @@ export function effectsOf(
   function enterCallbacks(call: TSESTree.CallExpression | TSESTree.NewExpression, frame: Frame): void {
     for (const argument of call.arguments) {
       const callback = functionAt(argument, frame);
-      if (callback) enter(callback);
-      else if (argument === rejectionHandlerOf(call))
+      if (callback) {
+        enter(callback);
+      } else if (argument === rejectionHandlerOf(call)) {
         effects.add(isLogFunction(frame.source, argument) ? 'log' : 'unknown');
+      }
     }
   }
 
@@ -206,29 +213,41 @@ export function effectsOf(
     const global = globalPathOf(frame.source, call.callee) ?? '';
     const { name = '', receiver } = calledMethod(call) ?? {};
     if (PURE_GLOBALS.test(global) || isPromiseCall(frame.source, call)) return [];
-    if (global === 'Object.assign' && /^(?:Object|New)Expression$/.test(call.arguments[0]?.type ?? ''))
+    if (global === 'Object.assign' && /^(?:Object|New)Expression$/.test(call.arguments[0]?.type ?? '')) {
       return [];
+    }
     if (isProcessExit(call)) return ['exit'];
     if (isLogFunction(frame.source, call.callee)) return ['log'];
     const callees = context.analysis.calleesAt(call);
-    if (callees.length > 0 && callees.every(({ kind }) => kind === 'logger') && !CLEAN_UP_METHODS.test(name))
+    if (
+      callees.length > 0 &&
+      callees.every(({ kind }) => kind === 'logger') &&
+      !CLEAN_UP_METHODS.test(name)
+    ) {
       return ['record'];
+    }
     if (!receiver) return ['unknown'];
-    if (isMutated(receiver) && resolved(frame.source, receiver).type === T.ArrayExpression)
+    if (isMutated(receiver) && resolved(frame.source, receiver).type === T.ArrayExpression) {
       return effectsOfWrite(receiver, frame);
+    }
     if (!PURE_METHODS.test(name) || isAwaited(call) || discardOf(wrapped(call))) return ['unknown'];
     return isBuiltInValue(receiver, frame) ? [] : ['compute'];
   }
 
-  /** Whether a value is a literal, a collection, or part of a caught error. The methods of those are the built-in ones. */
+  /**
+   * Whether a value is a literal, a collection, or part of a caught error. The methods of those are the
+   * built-in ones.
+   */
   function isBuiltInValue(expression: TSESTree.Node, frame: Frame): boolean {
     const argument = argumentFor(expression, frame);
     if (argument) return isBuiltInValue(...argument);
     const { source: file, node } = definitionOf(context, { source: frame.source, node: expression });
-    if ('callee' in node)
+    if ('callee' in node) {
       return /^(?:String|Set|Map|Object\.freeze)$/.test(globalPathOf(file, node.callee) ?? '');
-    if (node.type === T.LogicalExpression)
+    }
+    if (node.type === T.LogicalExpression) {
       return [node.left, node.right].every((one) => isBuiltInValue(one, frame));
+    }
     if (node.type === T.MemberExpression) return isCaughtError(node.object, frame);
     return hasType(node, [T.Literal, T.TemplateLiteral, T.ArrayExpression]) || isCaughtError(node, frame);
   }
@@ -281,18 +300,23 @@ function isLogFunction(source: Source, expression: TSESTree.Node): boolean {
   );
 }
 
-/** The expressions that give the delay of a sleep: `new Promise((resolve) => setTimeout(resolve, delay))`, or a call into a timer package. */
+/**
+ * The expressions that give the delay of a sleep: `new Promise((resolve) => setTimeout(resolve, delay))`, or
+ * a call into a timer package.
+ */
 function delayOf(source: Source, node: TSESTree.Node): readonly TSESTree.Node[] | undefined {
-  if (node.type === T.CallExpression)
+  if (node.type === T.CallExpression) {
     return TIMER_PACKAGES.test(importedFrom(source, node.callee) ?? '') && !isPromiseCall(source, node)
       ? node.arguments
       : undefined;
+  }
   if (node.type !== T.NewExpression || globalPathOf(source, node.callee) !== 'Promise') return undefined;
   const [executor] = node.arguments;
   if (!executor || !isFunction(executor)) return undefined;
   const [timer, [resolve]] = [onlyExpression(executor), executor.params];
-  if (timer?.type !== T.CallExpression || globalPathOf(source, timer.callee) !== 'setTimeout')
+  if (timer?.type !== T.CallExpression || globalPathOf(source, timer.callee) !== 'setTimeout') {
     return undefined;
+  }
   const [callback, ...rest] = timer.arguments;
   return resolve && callback?.type === T.Identifier && callback.name === lastNameOf(resolve)
     ? rest

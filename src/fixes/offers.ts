@@ -1,7 +1,8 @@
 /*
- * Turns the candidates for one rule's findings into autofixes and suggestions. The best safe candidates of all findings are verified
- * together, so that `--fix` repairs any number of mistakes in one pass for the cost of one analysis. A batch that fails is bisected. The
- * first suggestions are tried together too. What remains is verified one at a time while the file's budget lasts.
+ * Turns the candidates for one rule's findings into autofixes and suggestions. The best safe candidates of
+ * all findings are verified together, so that `--fix` repairs any number of mistakes in one pass for the cost
+ * of one analysis. A batch that fails is bisected. The first suggestions are tried together too. What remains
+ * is verified one at a time while the file's budget lasts.
  */
 import type { TSESLint, TSESTree } from '@typescript-eslint/utils';
 import type { Analysis, Finding } from '../analysis/result.js';
@@ -62,12 +63,15 @@ export interface Offer<MessageIds extends string> {
 type Option<MessageIds extends string> = Candidate<MessageIds> &
   Proposal & { readonly of: FixContext; readonly applicability: Applicability; readonly cleanUp: Change };
 
-/** The analyses that one rule may spend on batches in one file: enough to isolate a failing change among a hundred. */
+/**
+ * The analyses that one rule may spend on batches in one file: enough to isolate a failing change among a
+ * hundred.
+ */
 const MAX_BATCHES = 16;
 
 /**
- * How many steps all rules together may spend on verifying suggestions in one file, besides parsing it `FREE_PARSES` times.
- * Later findings get suggestions once the earlier ones are fixed.
+ * How many steps all rules together may spend on verifying suggestions in one file, besides parsing it
+ * `FREE_PARSES` times. Later findings get suggestions once the earlier ones are fixed.
  */
 const MAX_SUGGESTION_STEPS = 30_000;
 const MAX_REPAIR_STEPS = 100_000;
@@ -95,7 +99,10 @@ const isSafe = ({ applicability }: Pick<Verdict, 'applicability'>): boolean =>
 const keyOf = ({ change, resolves }: Proposal): string =>
   JSON.stringify([change, resolves.map(({ kind, node }) => [kind, node.range])]);
 
-/** If building a fix throws, the report is still made, without a fix. In the project's tests the exception is rethrown. */
+/**
+ * If building a fix throws, the report is still made, without a fix. In the project's tests the exception is
+ * rethrown.
+ */
 function orElse<Result>(build: () => Result, onFailure: (reason: Applicability) => Result): Result {
   try {
     return build();
@@ -135,7 +142,10 @@ function verdictOn(
   return verdict;
 }
 
-/** Adds to a candidate what the analysis of the changed text would not show: its effect on comments, declarations and callers. */
+/**
+ * Adds to a candidate what the analysis of the changed text would not show: its effect on comments,
+ * declarations and callers.
+ */
 function optionOf<Ids extends string>(candidate: Candidate<Ids>, of: FixContext): Option<Ids> {
   const { change, raisesAt, autofix, applicability: own = SAFE } = candidate;
   const option = { resolves: [of.finding], ...candidate, of };
@@ -167,8 +177,9 @@ function optionOf<Ids extends string>(candidate: Candidate<Ids>, of: FixContext)
 }
 
 /**
- * Chooses what to offer for each finding. The first safe candidate that passes verification is the autofix. Without one, the first
- * candidate that removes the finding is suggested, provided that it adds no finding or says what remains to be done.
+ * Chooses what to offer for each finding. The first safe candidate that passes verification is the autofix.
+ * Without one, the first candidate that removes the finding is suggested, provided that it adds no finding or
+ * says what remains to be done.
  *
  * @param generate - Gives the candidates for a finding, best first.
  */
@@ -201,9 +212,11 @@ export function offersFor<Ids extends string>(
     const batch = pending.shift() ?? [];
     const verdict = verdictOn(batch, analysis, context);
     const half = Math.ceil(batch.length / 2);
-    if (verdict && isSafe(verdict))
+    if (verdict && isSafe(verdict)) {
       for (const [finding, offer] of autofixes(batch, analysis, context)) offers.set(finding, offer);
-    else if (verdict && batch.length > 1) pending.unshift(batch.slice(0, half), batch.slice(half));
+    } else if (verdict && batch.length > 1) {
+      pending.unshift(batch.slice(0, half), batch.slice(half));
+    }
   }
 
   const isUntried = (option: Option<Ids>): boolean =>
@@ -212,8 +225,9 @@ export function offersFor<Ids extends string>(
     offers.has(finding) ? [] : (all.find(({ applicability }) => applicability.tier !== 'none') ?? []),
   );
   for (const batch of disjointBatches(firsts.filter(isUntried))) verdictOn(batch, analysis, context);
-  for (const [finding, all] of options)
+  for (const [finding, all] of options) {
     if (!offers.has(finding)) offers.set(finding, offerAmong(finding, all, context));
+  }
   return offers;
 }
 
@@ -254,8 +268,8 @@ function offerAmong<Ids extends string>(
 }
 
 /**
- * Adds "the producer must still be recreated" to a fix that leaves it broken. Removing a retry or a test gets no such note,
- * because it does not claim to recover.
+ * Adds "the producer must still be recreated" to a fix that leaves it broken. Removing a retry or a test gets
+ * no such note, because it does not claim to recover.
  */
 function recoveryLeftBy(
   { of, resolves }: Option<string>,
@@ -288,9 +302,9 @@ function disjointBatches<Item extends { readonly change: Change }>(items: readon
 /**
  * Creates the ESLint fixes for changes that were verified together.
  *
- * Changes that were verified separately must not be applied to one function in the same pass. ESLint skips a fix that overlaps
- * another, so each fix is widened to cover its function. The first batch with several changes in one function is not widened, so
- * that those apply in one pass.
+ * Changes that were verified separately must not be applied to one function in the same pass. ESLint skips a
+ * fix that overlaps another, so each fix is widened to cover its function. The first batch with several
+ * changes in one function is not widened, so that those apply in one pass.
  */
 function autofixes<Ids extends string>(
   batch: readonly Option<Ids>[],
@@ -312,7 +326,10 @@ function autofixes<Ids extends string>(
   });
 }
 
-/** The innermost function around a range that is not an inline callback; else the outermost callback, or the program. */
+/**
+ * The innermost function around a range that is not an inline callback; else the outermost callback, or the
+ * program.
+ */
 function unitOf(source: Source, [start, end]: TSESTree.Range): TSESTree.Node {
   const node = source.getNodeByRangeIndex(start) ?? source.ast;
   const around = [...source.getAncestors(node), node]

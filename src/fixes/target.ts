@@ -17,7 +17,9 @@ export interface Target {
   readonly isTyped: boolean;
   /** The tsconfig makes an unused variable or private member an error. */
   readonly noUnusedLocals: boolean;
-  /** The client of a producer of unknown origin that has the API of kafkajs, if package.json names only one. */
+  /**
+   * The client of a producer of unknown origin that has the API of kafkajs, if package.json names only one.
+   */
   readonly client: ClientId | undefined;
 }
 
@@ -31,8 +33,8 @@ export function compileTargetOf({ cwd, filename, languageOptions: { ecmaVersion 
   const config = tsconfigOf(file, root);
   const newest = Math.min(linted, config ? newestCompiledYear(file) : Infinity);
   const declared = declaredClientPackage(file, root) ?? '';
-  // An unknown target, as in a base tsconfig that is not installed, counts as ES2015: code that uses promises needs at least
-  // that.
+  // An unknown target, as in a base tsconfig that is not installed, counts as ES2015: code that uses promises
+  // needs at least that.
   const { target = 'es2015', lib } = config ?? { target: 'esnext', lib: [] };
   return {
     syntax: Math.min(newest, yearOf(target)),
@@ -51,8 +53,8 @@ export function isImportedFile({ cwd, filename }: Context): boolean {
 }
 
 /**
- * The newest edition that `esnext` can mean for the project's TypeScript. Before 3.7 it lacks `?.`, the newest syntax that a fix
- * writes.
+ * The newest edition that `esnext` can mean for the project's TypeScript. Before 3.7 it lacks `?.`, the
+ * newest syntax that a fix writes.
  */
 const newestCompiledYear = (file: string): number =>
   declaredRange(file, 'typescript') === undefined || hasRelease(file, 'typescript', '3.7.0')

@@ -73,8 +73,8 @@ export type Rule = TSESLint.RuleModule<string, readonly [], RuleDocs> & {
 };
 
 /**
- * Makes a rule. A file with no sign of a client is skipped; any other is analysed once, and the result is shared by
- * all rules.
+ * Makes a rule. A file with no sign of a client is skipped; any other is analysed once, and the result is
+ * shared by all rules.
  */
 export function createRule<
   MessageIds extends string,
@@ -156,7 +156,10 @@ export function createRule<
   };
 }
 
-/** Where a node's head is: a loop, a handler or a function without its body, so that an editor does not underline it all. */
+/**
+ * Where a node's head is: a loop, a handler or a function without its body, so that an editor does not
+ * underline it all.
+ */
 export function headOf(
   node: TSESTree.Node,
   sourceCode: Readonly<TSESLint.SourceCode>,

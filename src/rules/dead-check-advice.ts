@@ -57,8 +57,9 @@ const checkFlag = (finding: Finding, flag: string): string =>
 
 /** Advice for a check whose branch makes it wrong, or not enough, to correct the check. */
 export function branchAdvice({ detail }: Finding): string | undefined {
-  if (detail === 'repeats')
+  if (detail === 'repeats') {
     return 'Remove the check instead of correcting it: the retry that it guards would be wrong.';
+  }
   return detail === 'recovers'
     ? 'Correcting the check is not enough: run its recovery for unknown errors too.'
     : undefined;
@@ -94,7 +95,10 @@ export function tableAdvice({ client }: Finding, access: string): string {
   return similar === undefined ? REMOVE : `Use \`${similar}\`.`;
 }
 
-/** Advice for a comparison of a property, or of the class if `property` is `instanceof`, with something that never matches. */
+/**
+ * Advice for a comparison of a property, or of the class if `property` is `instanceof`, with something that
+ * never matches.
+ */
 export function valueAdvice(finding: Finding, property: string, value: string | number): string {
   const isClass = property === 'instanceof';
   const matches = (layer: ErrorLayer | undefined): boolean =>
@@ -102,28 +106,33 @@ export function valueAdvice(finding: Finding, property: string, value: string | 
     (isClass ? layer.classes.includes(String(value)) : layer.fields[property] === value);
   const variants = commonVariants(finding);
   const { path, shadowed } = finding.quoted ?? {};
-  if (shadowed)
+  if (shadowed) {
     return 'An earlier check has already taken these errors: move this one before it, or remove it.';
+  }
   if (variants.some(({ layers }) => matches(layers[0]))) {
-    // Without a path the spelling is right, but only another form of the call raises that error, such as one with a callback.
+    // Without a path the spelling is right, but only another form of the call raises that error, such as one
+    // with a callback.
     if (!path) return REMOVE;
     return isChecked(finding, property, value)
       ? covered('the error itself for it')
       : `This error is not wrapped: check ${isClass ? '' : `\`${property}\` of `}the error itself.`;
   }
   if (isChecked(finding, property, value)) return covered('the nested error for it');
-  if (variants.some(({ layers }) => matches(layers[1])))
+  if (variants.some(({ layers }) => matches(layers[1]))) {
     return isClass ? "Check the error's `cause`." : `Check \`cause.${property}\`.`;
+  }
   if (variants.some(({ inner }) => inner?.some(matches))) return 'Search the nested errors with `findBy()`.';
   const near = typeof value === 'string' && !isClass ? nearSpelling(variants, property, value) : undefined;
   const row = rowNamed(value);
   const own = row && errorSpellingOf(row, finding.client, finding.operation);
   const meant =
     near ?? (own?.field === property && own.on !== 'cause' && own.on !== 'inner' ? own.name : undefined);
-  if (meant !== undefined && isAlternative(finding.node, meant))
+  if (meant !== undefined && isAlternative(finding.node, meant)) {
     return `Remove it: the same check already covers '${meant}'.`;
-  if (near !== undefined)
+  }
+  if (near !== undefined) {
     return isChecked(finding, property, near) ? covered(`for '${near}'`) : `Check for '${near}'.`;
+  }
   return (row && rowAdvice(finding, row, property)) ?? REMOVE;
 }
 

@@ -1,4 +1,7 @@
-/* ESLint gets each message as one text. The command line shows its parts separately, so the rules record them here as they report. */
+/*
+ * ESLint gets each message as one text. The command line shows its parts separately, so the rules record them
+ * here as they report.
+ */
 import type { TSESTree } from '@typescript-eslint/utils';
 import type { Finding } from '../analysis/result.js';
 
@@ -46,6 +49,9 @@ export function recordDiagnostic(sourceCode: object, diagnostic: Diagnostic): vo
   recorded.set(sourceCode, known.set(keyOf(diagnostic), diagnostic));
 }
 
-/** What a rule has recorded for one of ESLint's messages. Undefined for a message of ESLint itself, as about an invalid comment. */
+/**
+ * What a rule has recorded for one of ESLint's messages. Undefined for a message of ESLint itself, as about
+ * an invalid comment.
+ */
 export const diagnosticOf = (sourceCode: object, identity: Identity): Diagnostic | undefined =>
   recorded.get(sourceCode)?.get(keyOf(identity));

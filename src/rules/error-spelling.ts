@@ -20,7 +20,10 @@ export interface ErrorSpelling {
   readonly on: 'error' | 'cause' | 'inner';
 }
 
-/** librdkafka reports these rows with a code of its own rather than the broker's. Its other local codes stand for many rows. */
+/**
+ * librdkafka reports these rows with a code of its own rather than the broker's. Its other local codes stand
+ * for many rows.
+ */
 const LOCAL_CODES: Readonly<Partial<Record<RowId, string>>> = {
   TimeoutException: 'ERR__TIMED_OUT',
   ProducerFencedException: 'ERR__FENCED',
@@ -33,13 +36,17 @@ const CODE_TABLES: Readonly<Partial<Record<ClientId, string>>> = {
   rdkafka: 'CODES.ERRORS',
 };
 
-/** The expression for a constant such as `ERR__FENCED`. A code is a number, so the name alone invites a wrong comparison. */
+/**
+ * The expression for a constant such as `ERR__FENCED`. A code is a number, so the name alone invites a wrong
+ * comparison.
+ */
 export const constantAccess = (client: ClientId, name: string): string =>
   [CODE_TABLES[client] ?? [], name].flat().join('.');
 
 /**
- * For each client that can repeat a commit or an abort, a test of `error` that is true only where that is allowed. The flags of
- * Confluent's KafkaJS API are always false, and Platformatic nests its errors and gives timeouts the code of network errors.
+ * For each client that can repeat a commit or an abort, a test of `error` that is true only where that is
+ * allowed. The flags of Confluent's KafkaJS API are always false, and Platformatic nests its errors and gives
+ * timeouts the code of network errors.
  */
 export const RESUMABLE_TESTS: Readonly<Partial<Record<ClientId, string>>> = {
   confluent: `error.code === ${constantAccess('confluent', 'ERR__TIMED_OUT')}`,
@@ -58,10 +65,11 @@ function spellingsOn(
   // A profile without modules stands for several clients, which spell their errors differently.
   if (Object.keys(profileOf(client).modules).length === 0) return [];
   const constant = constantsOf(client).find(([, value]) => value === fields['code'])?.[0];
-  if (constant !== undefined)
+  if (constant !== undefined) {
     return constant === LOCAL_CODES[row] || constant === 'ERR__MSG_TIMED_OUT' || Number(fields['code']) > 0
       ? [{ field: 'code', name: constant, on }]
       : [];
+  }
   return (['type', 'apiId'] as const).flatMap((field) => {
     const name = fields[field];
     return typeof name === 'string' ? [{ field, name, on }] : [];
@@ -104,6 +112,7 @@ export function errorNameAmong(
 ): string | undefined {
   const usual = errorSpellingOf(row, client, operation);
   const names = spellingsOf(variants, row, client).flatMap(({ name, on }) => (on === usual?.on ? name : []));
-  // Each kind of time-out is an error of its own. Another code for fencing would read like the one that is handled.
+  // Each kind of time-out is an error of its own. Another code for fencing would read like the one that is
+  // handled.
   return names.find((name) => name === usual?.name) ?? (row === 'TimeoutException' ? names[0] : undefined);
 }

@@ -25,16 +25,20 @@ function adviceFor(finding: Finding): string {
   const { client, isRecovered } = finding;
   const { recover } = wordsOf(finding);
   const abortEarlier = 'Abort only for errors before the commit.';
-  if (isRecovered)
+  if (isRecovered) {
     return `${abortEarlier} Keep the recovery or exit for a failed commit, and do not resend the records.`;
-  if (breaksOnFailedEnd(client))
+  }
+  if (breaksOnFailedEnd(client)) {
     return `${abortEarlier} If the commit fails, ${recover}, and do not resend the records.`;
+  }
   const repeat = `Repeat the commit a few times ${ifResumable(finding)}`;
   // Only these clients can tell an abortable error of a commit from the others.
-  if (client === 'rdkafka')
+  if (client === 'rdkafka') {
     return `${repeat}, abort only if \`error.isTxnRequiresAbort\`, and otherwise ${recover}.`;
-  if (client === 'kip-1050')
+  }
+  if (client === 'kip-1050') {
     return `${repeat}, abort only after an abortable error, and otherwise ${recover}.`;
+  }
   return `${abortEarlier} ${repeat}, and otherwise ${recover}.`;
 }
 

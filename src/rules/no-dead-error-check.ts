@@ -10,10 +10,12 @@ function messageOf(
   const field = path ? `${path}.${property}` : property;
   if (finding.detail === 'runner') return { messageId: 'runnerError' };
   const advice = branchAdvice(finding);
-  if (property === 'throws')
+  if (property === 'throws') {
     return { messageId: 'throws', data: { advice: advice ?? tableAdvice(finding, spelling) } };
-  if (spelling === 'true' || spelling === property)
+  }
+  if (spelling === 'true' || spelling === property) {
     return { messageId: 'deadFlag', data: { field, advice: advice ?? flagAdvice(finding, property) } };
+  }
   const isNumber = /^-?\d+$/.test(spelling);
   return {
     messageId:

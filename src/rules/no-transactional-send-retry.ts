@@ -7,10 +7,12 @@ import { ifResumable, restartAdvice, ownedProducerAdvice } from './wording.js';
 
 function adviceFor(finding: Finding): string {
   const { client, operation, hasRunner, isInConsumer } = finding;
-  if (hasRunner)
+  if (hasRunner) {
     return "Let the callback throw, and repeat the whole `run()` only if the error's `outcome` is 'aborted'.";
-  if (operation === 'commit' && !breaksOnFailedEnd(client))
+  }
+  if (operation === 'commit' && !breaksOnFailedEnd(client)) {
     return `Repeat only the commit, and only ${ifResumable(finding)}.`;
+  }
   if (isInConsumer) return `Do not resend. ${restartAdvice(finding)}`;
   const owned = ownedProducerAdvice(finding);
   if (owned && (operation === 'commit' || breaksOnFailedSend(client))) return `Do not resend. ${owned}`;

@@ -1,4 +1,7 @@
-/* Tells where unknown errors go in a handler that ends with a `switch` or a chain of `if`s, and has no default. */
+/*
+ * Tells where unknown errors go in a handler that ends with a `switch` or a chain of `if`s, and has no
+ * default.
+ */
 import type { Decision, Finding } from '../analysis/result.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../support/syntax/estree.js';
 import { listedErrorsOf } from '../support/syntax/listed-errors.js';
@@ -9,8 +12,9 @@ function valueOf(condition: TSESTree.Node, decisions: readonly Decision[]): bool
   if (decision) return decision.side;
   if (condition.type === T.SwitchCase) return condition.test ? valueOf(condition.test, decisions) : undefined;
   // Errors reach the right operand only if the left one has not decided.
-  if (condition.type === T.LogicalExpression)
+  if (condition.type === T.LogicalExpression) {
     return valueOf(condition.right, decisions) ?? valueOf(condition.left, decisions);
+  }
   if (condition.type !== T.UnaryExpression || condition.operator !== '!') return undefined;
   const operand = valueOf(condition.argument, decisions);
   return operand === undefined ? undefined : !operand;

@@ -17,8 +17,9 @@ const MESSAGE_IDS = {
 
 function adviceAfterAbort(finding: Finding): string {
   if (finding.isInConsumer) return restartAdvice(finding);
-  if (finding.failure === 'commit')
+  if (finding.failure === 'commit') {
     return 'Rethrow the error after the abort. Do not resend the records: the commit may have succeeded.';
+  }
   const producer = breaksOnFailedSend(finding.client) ? ' with a new producer' : '';
   return `Rethrow the error after the abort, or begin a new transaction${producer} and send all of the aborted records again.`;
 }

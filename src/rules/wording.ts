@@ -15,7 +15,10 @@ const FAMILIAR: readonly RowId[] = [
   'TransactionAbortableException',
 ];
 
-/** The error that a message gives as its example. It has no name if the client has none for any error of the finding. */
+/**
+ * The error that a message gives as its example. It has no name if the client has none for any error of the
+ * finding.
+ */
 interface Example {
   readonly category: Category;
   readonly error: NamedError | undefined;
@@ -43,7 +46,10 @@ export function exampleOf(
   return example && { category: categoryIn(example), error: named(example) };
 }
 
-/** Names a category, and one of its errors if the client has a name for it: "a producer-retriable error such as ERR__TIMED_OUT". */
+/**
+ * Names a category, and one of its errors if the client has a name for it: "a producer-retriable error such
+ * as ERR__TIMED_OUT".
+ */
 export function errorPhrase(errors: Errors, about?: readonly Category[]): string {
   const example = exampleOf(errors, about);
   if (!example) return 'an error';
@@ -52,7 +58,10 @@ export function errorPhrase(errors: Errors, about?: readonly Category[]): string
   return error ? `${phrase} such as ${error.name}` : phrase;
 }
 
-/** The name by which the code calls an operation, which may be an alias such as a promisified method. Otherwise the client's own. */
+/**
+ * The name by which the code calls an operation, which may be an alias such as a promisified method.
+ * Otherwise the client's own.
+ */
 function methodOf({ client, operation, call, remoteCall, method }: Finding): string {
   const called = call.type === T.CallExpression && !remoteCall ? lastNameOf(call.callee) : undefined;
   const isNamed =
@@ -63,7 +72,10 @@ function methodOf({ client, operation, call, remoteCall, method }: Finding): str
 const placeOf = (node: TSESTree.Node, remote: RemoteLocation | undefined): string =>
   remote ? `${remote.file}:${remote.line}` : `line ${node.loc.start.line}`;
 
-/** What to do about a broken producer. A consumer must go back to the committed offsets, or it repeats a commit that is in doubt. */
+/**
+ * What to do about a broken producer. A consumer must go back to the committed offsets, or it repeats a
+ * commit that is in doubt.
+ */
 function recoveryFor({ isInConsumer, recreatesProducer, producerOwner }: Finding): string {
   if (producerOwner !== undefined) return 'exit with a failure';
   if (!isInConsumer) return 'recreate the producer';
@@ -82,7 +94,10 @@ export const restartAdvice = ({ recreatesProducer }: Finding): string =>
     ? 'Recreate the producer and the consumer, and continue from the committed offsets.'
     : 'Exit with a failure, so that a restart continues from the committed offsets.';
 
-/** The advice for a broken producer that only an installed package can replace; undefined for any other producer. */
+/**
+ * The advice for a broken producer that only an installed package can replace; undefined for any other
+ * producer.
+ */
 export const ownedProducerAdvice = ({ producerOwner }: Finding): string | undefined =>
   producerOwner && `Exit with a failure, unless '${producerOwner}' offers a way to replace its producer.`;
 

@@ -1,4 +1,7 @@
-/** Binary search: the index of the first item that passes a test which all later items pass too. The length if none does. */
+/**
+ * Binary search: the index of the first item that passes a test which all later items pass too. The length if
+ * none does.
+ */
 export function firstIndexWhere<Item>(items: readonly Item[], test: (item: Item) => boolean): number {
   let [low, high] = [0, items.length];
   while (low < high) {

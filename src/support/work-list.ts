@@ -1,4 +1,7 @@
-/** The given items and all that `next` leads to from them, in breadth-first order. `next` is called once for each item. */
+/**
+ * The given items and all that `next` leads to from them, in breadth-first order. `next` is called once for
+ * each item.
+ */
 export function reachableFrom<T>(start: Iterable<T>, next: (item: T) => Iterable<T>): Set<T> {
   const reached = new Set(start);
   // A set's iterator also visits what is added meanwhile.
@@ -6,7 +9,10 @@ export function reachableFrom<T>(start: Iterable<T>, next: (item: T) => Iterable
   return reached;
 }
 
-/** A test of whether `next` leads from an item to a goal, in any number of steps. Its searches share their results. */
+/**
+ * A test of whether `next` leads from an item to a goal, in any number of steps. Its searches share their
+ * results.
+ */
 export function reachability<T>(
   next: (item: T) => Iterable<T>,
   isGoal: (item: T) => boolean,

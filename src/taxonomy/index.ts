@@ -11,7 +11,10 @@ export { REPEATED_ABORT, RESEND, SKIPPED_RECOVERY, type Mistake } from './mistak
 export { apiOf, OPERATIONS, type Api, type Operation } from './operations.js';
 export type { Row, RowId } from './rows.js';
 
-/** Every row, KIP-1050's first and in its order. Source: KIP-1050 and, for the rest, Kafka's protocol error table. */
+/**
+ * Every row, KIP-1050's first and in its order. Source: KIP-1050 and, for the rest, Kafka's protocol error
+ * table.
+ */
 export const rows: readonly Row[] = ROWS;
 
 /** The broker defects that change the errors that a client sees. */
@@ -56,7 +59,8 @@ export function isCanonicalName(name: string): name is RowId | BaseException {
 
 /**
  * The category of a row when that operation raises it.
- * Source: KIP-1050's columns; where one is empty, the other applies; unknown errors are application-recoverable.
+ * Source: KIP-1050's columns; where one is empty, the other applies; unknown errors are
+ * application-recoverable.
  */
 export function categoryOf(row: RowId | 'unknown', operation: Operation): Category {
   if (row === 'unknown') return 'application-recoverable';
@@ -66,14 +70,18 @@ export function categoryOf(row: RowId | 'unknown', operation: Operation): Catego
   return after[api] ?? after[other] ?? 'application-recoverable';
 }
 
-/** The rows that an operation can raise, in the table's order. An abort raises no producer-abortable one (KIP-1050). */
+/**
+ * The rows that an operation can raise, in the table's order. An abort raises no producer-abortable one
+ * (KIP-1050).
+ */
 export function rowsRaisedBy(operation: Operation): readonly Row[] {
   return ROWS.filter((row) => row.raisedBy.includes(operation));
 }
 
 /**
  * The Java classes above a row, nearest first (`InvalidMetadataException`, `RefreshRetriableException`,
- * `RetriableException`, `ApiException`, `KafkaException`, `RuntimeException`). Source: KIP-1050, "Public Interfaces".
+ * `RetriableException`, `ApiException`, `KafkaException`, `RuntimeException`). Source: KIP-1050, "Public
+ * Interfaces".
  */
 export function supersOf(id: RowId): readonly (RowId | BaseException)[] {
   const supers: (RowId | BaseException)[] = [];
@@ -95,7 +103,10 @@ export function categoryDoc(category: Category): CategoryDoc {
   return CATEGORY_DOCS[category];
 }
 
-/** Whether the producer may be reused after an error of that category, and after the abort that it may require. */
+/**
+ * Whether the producer may be reused after an error of that category, and after the abort that it may
+ * require.
+ */
 export function leavesProducerUsable(category: Category): boolean {
   return category !== 'application-recoverable';
 }

@@ -1,6 +1,7 @@
 /*
- * The three main mistakes, as cells of KIP-1050's table: the operations and the categories of errors that make up each.
- * A check takes its errors from its entry, the rule names the categories in its messages, and the rule's page lists the errors.
+ * The three main mistakes, as cells of KIP-1050's table: the operations and the categories of errors that
+ * make up each. A check takes its errors from its entry, the rule names the categories in its messages, and
+ * the rule's page lists the errors.
  */
 import { RETRIABLE_CATEGORIES, type Category } from './categories.js';
 import type { Operation } from './operations.js';
@@ -17,7 +18,10 @@ export const RESEND = {
   categories: RETRIABLE_CATEGORIES,
 } as const satisfies Mistake;
 
-/** A failed abort is handled as if another abort could repair it. Only a retriable error allows that, and only with some clients. */
+/**
+ * A failed abort is handled as if another abort could repair it. Only a retriable error allows that, and only
+ * with some clients.
+ */
 export const REPEATED_ABORT = {
   operations: ['abort'],
   categories: ['producer-abortable', 'application-recoverable', 'invalid-configuration'],
@@ -25,7 +29,10 @@ export const REPEATED_ABORT = {
   neverRaised: 'producer-abortable',
 } as const satisfies Mistake & { readonly neverRaised: Category };
 
-/** The program continues with a producer that an error has made unusable. Unknown errors belong to this category. */
+/**
+ * The program continues with a producer that an error has made unusable. Unknown errors belong to this
+ * category.
+ */
 export const SKIPPED_RECOVERY = {
   operations: ['init', 'begin', 'send', 'sendOffsets', 'commit', 'abort'],
   categories: ['application-recoverable'],

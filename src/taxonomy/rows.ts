@@ -11,7 +11,10 @@ export interface RowShape {
   readonly protocolCode: number | null;
   /** The Java superclass; null at the top of the modelled hierarchy. */
   readonly extends: string | null;
-  /** How clients treated it before KIP-1050, in short; null where the API does not raise it or the KIP says nothing. */
+  /**
+   * How clients treated it before KIP-1050, in short; null where the API does not raise it or the KIP says
+   * nothing.
+   */
   readonly before: Readonly<Record<Api, string | null>>;
   /** Its category since KIP-1050; null where the API does not raise it. */
   readonly after: Readonly<Record<Api, Category | null>>;
@@ -46,7 +49,10 @@ const OFFSETS_ABORTABLE = was(null, 'abortable (TxnOffsetCommit only)');
 const ABORTABLE_FATAL = was('abortable', 'fatal');
 const NOTHING = was(null, null);
 
-/* The operations that send each request. Begin is listed with init, because kafkajs and Platformatic initialise in begin. */
+/*
+ * The operations that send each request. Begin is listed with init, because kafkajs and Platformatic
+ * initialise in begin.
+ */
 const ANY = ['init', 'begin', 'send', 'sendOffsets', 'commit', 'abort'] as const;
 /** Whatever the connection or the client itself may raise. */
 const WIRE = [...ANY, 'close'] as const;
@@ -113,7 +119,9 @@ const KIP_ROWS = [
   { id: 'GroupAuthorizationException', protocolName: 'GROUP_AUTHORIZATION_FAILED', protocolCode: 30, extends: 'AuthorizationException', before: ABORTABLE, after: CONFIG, raisedBy: OFFSETS, inKip: true, comment: null, source: KIP },
 ] as const satisfies readonly RowShape[];
 
-/** Errors that the KIP does not list and that a transactional producer may meet, by category, then by code. */
+/**
+ * Errors that the KIP does not list and that a transactional producer may meet, by category, then by code.
+ */
 // prettier-ignore
 const OTHER_ROWS = [
   { id: 'UnknownLeaderEpochException', protocolName: 'UNKNOWN_LEADER_EPOCH', protocolCode: 75, extends: 'RetriableException', before: NOTHING, after: RETRY, raisedBy: SEND, inKip: false, comment: null, source: BY_CLASS },

@@ -1,6 +1,7 @@
 /*
- * A value that the engine calls certain equals the value in Node. Each generated program runs in Node, and then gets a mistake for each
- * of its values that is reached only with the value seen there. The mistake goes unreported if the engine is certain of another value.
+ * A value that the engine calls certain equals the value in Node. Each generated program runs in Node, and
+ * then gets a mistake for each of its values that is reached only with the value seen there. The mistake goes
+ * unreported if the engine is certain of another value.
  */
 import { runInThisContext } from 'node:vm';
 import fc from 'fast-check';

@@ -1,4 +1,7 @@
-/* Lints the examples in the header of each check. They use kafkajs unless they say otherwise, and the names that are defined here. */
+/*
+ * Lints the examples in the header of each check. They use kafkajs unless they say otherwise, and the names
+ * that are defined here.
+ */
 import { readdirSync, readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { runnerSource } from '../../scripts/build/runner-source.js';

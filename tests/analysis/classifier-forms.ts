@@ -1,4 +1,7 @@
-/* Ways to write `classify(e)`. Each gives 'abort' for MILD (code 30), 'renew' for FENCED (code 47), and DEFAULT for an unknown error. */
+/*
+ * Ways to write `classify(e)`. Each gives 'abort' for MILD (code 30), 'renew' for FENCED (code 47), and
+ * DEFAULT for an unknown error.
+ */
 
 const RECORD = "const T = { MILD: 'abort', FENCED: 'renew' };";
 const MAP = "const T = new Map([[30, 'abort'], [47, 'renew']]);";

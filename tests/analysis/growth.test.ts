@@ -55,7 +55,10 @@ const SHAPES: [string, fc.Arbitrary<string>, (pieces: string[]) => string][] = [
   ],
 ];
 
-/** Analyses a transaction. Its work is the fuel that it uses, and the states and faults that reach its branches and awaits. */
+/**
+ * Analyses a transaction. Its work is the fuel that it uses, and the states and faults that reach its
+ * branches and awaits.
+ */
 function workOn(body: string): { steps: number; faults: number } {
   const text = `import * as policy from 'policy';
 ${KAFKAJS}
@@ -114,7 +117,9 @@ function expectGrowth(
   expect(long.faults / short.faults).toBeLessThan(maximum);
 }
 
-/** Independent branches that pass the error to unknown code take quadratic work, and have a test of their own. */
+/**
+ * Independent branches that pass the error to unknown code take quadratic work, and have a test of their own.
+ */
 const isQuadratic = (pattern: readonly string[]): boolean =>
   pattern.some((piece) => piece.includes('notify'));
 

@@ -1,4 +1,7 @@
-/* A producer that a handler creates on first use keeps its origin, although registering the handler makes its location unknown. */
+/*
+ * A producer that a handler creates on first use keeps its origin, although registering the handler makes its
+ * location unknown.
+ */
 import { describe, expect, it } from 'vitest';
 import { lint } from '../harness/lint.js';
 

@@ -17,7 +17,10 @@ const ENVIRONMENT: Environment = { settings: NO_SETTINGS, cwd: '.', root: undefi
 const textOf = ({ kind, detail, node, call, related, rows }: Finding): string =>
   [kind, detail, node.range, call.range, related?.range, [...rows].sort()].join(' ');
 
-/** Expects the same findings without summaries, with the usual ones, and with one for every closed call. Returns them. */
+/**
+ * Expects the same findings without summaries, with the usual ones, and with one for every closed call.
+ * Returns them.
+ */
 function expectSameFindings(name: string, text: string, needsSummary = true): string[] {
   const nodes = new Map<Location, TSESTree.Node>();
   const module = lowerModule({ file: name, text, ast: sourceOf(text, name).ast, nodes });
@@ -45,7 +48,9 @@ describe('the findings are the same if the summary of a call holds', () => {
   const WORK = Array.from({ length: 40 }, (_, n) => `console.info(input.field${n}.length);`).join('\n');
   const ABORT = 'await tx.abort().catch(() => {});';
 
-  /** Two paths with different callbacks reach the call. The second gets the summary, so each order is tried. */
+  /**
+   * Two paths with different callbacks reach the call. The second gets the summary, so each order is tried.
+   */
   const programsOf = (source: string, callbacks: readonly string[]): string[] =>
     [callbacks, callbacks.toReversed()].map(
       (pair) => `${KAFKA_MODULE}\n${source.replace('EITHER', `options.isFirst ? ${pair.join(' : ')}`)}`,
@@ -92,8 +97,9 @@ describe('the findings are the same if the summary of a call holds', () => {
       'swallowed',
     ],
   ])('%s', (_, source, callbacks, kind) => {
-    for (const text of programsOf(source, callbacks))
+    for (const text of programsOf(source, callbacks)) {
       expect(expectSameFindings('program.js', text).map((finding) => finding.split(' ')[0])).toContain(kind);
+    }
   });
 
   it('a store that drops the producer on only one of the paths', () => {
@@ -105,8 +111,9 @@ describe('the findings are the same if the summary of a call holds', () => {
         try { await (await current.transaction()).commit(); } catch (error) { onError(); drop(input); }
       }`;
 
-    for (const text of programsOf(source, ['make', '() => {}']))
+    for (const text of programsOf(source, ['make', '() => {}'])) {
       expect(expectSameFindings('program.js', text, false).join()).not.toContain('swallowed');
+    }
   });
 });
 

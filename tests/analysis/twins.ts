@@ -4,7 +4,10 @@ import { lint } from '../harness/lint.js';
 /** Marks a line on which a report must start. */
 export const HERE = '/* reported */';
 
-/** A name, a program with a mistake, and a nearly equal program without it. `fails` names the one that the analysis gets wrong. */
+/**
+ * A name, a program with a mistake, and a nearly equal program without it. `fails` names the one that the
+ * analysis gets wrong.
+ */
 export type Twins = readonly [
   name: string,
   incorrect: string,
@@ -21,7 +24,10 @@ export const twins = (
   fails?: Twins[3],
 ): Twins => [name, program(incorrect), program(correct), fails];
 
-/** Tests that `rule` reports the marked lines of each incorrect program, and that nothing else is reported but by the `ignored` rules. */
+/**
+ * Tests that `rule` reports the marked lines of each incorrect program, and that nothing else is reported but
+ * by the `ignored` rules.
+ */
 export function itTellsApart(rule: string, table: readonly Twins[], ignored: readonly string[] = []): void {
   const reportsOn = (code: string): string[] =>
     lint(code, 'program.ts')

@@ -5,7 +5,8 @@ import { ALL_FAULTS } from './harness/faults.js';
 import { observe } from './harness/recovery.js';
 import { Scenario } from './harness/scenario.js';
 
-// A stall of the machine adds a time-out to the injected fault and so changes the row; a wrong row fails every attempt.
+// A stall of the machine adds a time-out to the injected fault and so changes the row; a wrong row fails
+// every attempt.
 describe.concurrent.each(CLIENTS)('$name', { retry: 2 }, (client) => {
   it.each(ALL_FAULTS)('behaves as documented: $name', async (fault) => {
     const observation = await Scenario.run({ ...fault.options }, (scenario) =>

@@ -1,4 +1,5 @@
-// The table of fault-table.md: each row is produced from an observation and compared with the document, or written into it.
+// The table of fault-table.md: each row is produced from an observation and compared with the document, or
+// written into it.
 
 import { writeFileSync } from 'node:fs';
 import path from 'node:path';
@@ -45,8 +46,9 @@ function failureCell(client: TestClient, fault: Fault, failure: Failure | undefi
 
 function recoveryCell({ failure, steps, delivered }: Observation): string {
   if (!steps.some((step) => step.endsWith('next transaction'))) return 'new producer';
-  if (!delivered.includes('same-producer'))
+  if (!delivered.includes('same-producer')) {
     return '**new producer: after an abort, the old one loses its next record**';
+  }
   if (!failure) return 'the client retries';
   if (steps.includes('second next transaction')) return 'abort; the next transaction must be aborted too';
   return steps.length > 1 ? (steps[0] ?? '') : `${failure.operation} again`;
@@ -75,8 +77,9 @@ export function expectDocumented(client: TestClient, fault: Fault, observation: 
   const { failure, delivered } = observation;
   expect(delivered).toEqual([...new Set(delivered)]);
   expect(delivered).toContain('new-producer');
-  if (failure)
+  if (failure) {
     expect(rowsInProfile(client, failure), `the profile lists ${String(failure.error)}`).not.toEqual([]);
+  }
 
   expectBehaviour(client, observation);
 

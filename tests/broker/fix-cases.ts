@@ -90,7 +90,10 @@ export async function publish(value) {
   }
 }`;
 
-/** A module that gets its producer from a caller, who does what the suggestion asks: replace it after an error. */
+/**
+ * A module that gets its producer from a caller, who does what the suggestion asks: replace it after an
+ * error.
+ */
 const borrowing = (write: string): Pick<FixCase, 'code' | 'withCaller'> => ({
   code: `/** @param {import('kafkajs').Producer} producer */\nexport async function write(producer, value) {\n${write}\n}`,
   withCaller: (code) =>
@@ -256,8 +259,8 @@ export const FIX_CASES: readonly FixCase[] = [
 ];
 
 /**
- * A service for each change of control flow, on a client built on librdkafka. Each exits after an error. The removal of a second abort does
- * not apply, since librdkafka can resume an abort.
+ * A service for each change of control flow, on a client built on librdkafka. Each exits after an error. The
+ * removal of a second abort does not apply, since librdkafka can resume an abort.
  */
 function listedChanges(profile: 'confluent' | 'rdkafka'): FixCase[] {
   const isConfluent = profile === 'confluent';

@@ -1,5 +1,6 @@
-// The policy of docs/fixes.md on a real broker: each change that the plugin offers for a case, before and after, under each fault.
-// `npm run test:broker` runs the autofixes for its clients (under half of the faults, unless PROVE=all), and `test:broker:extra` everything else.
+// The policy of docs/fixes.md on a real broker: each change that the plugin offers for a case, before and
+// after, under each fault. `npm run test:broker` runs the autofixes for its clients (under half of the
+// faults, unless PROVE=all), and `test:broker:extra` everything else.
 
 import { describe, expect, it } from 'vitest';
 import { rules } from '../../src/rules/index.js';
@@ -124,8 +125,10 @@ describe.concurrent('on a real broker', { retry: 2 }, () => {
     ]);
 
     // An autofix adds no kind of damage. A suggestion recovers wherever the original did.
-    if (kind === 'autofix' || was.length === 0)
+    if (kind === 'autofix' || was.length === 0) {
       expect(is.filter((damage) => !was.includes(damage))).toEqual([]);
-    else expect(is.includes('stuck') && !was.includes('stuck')).toBe(false);
+    } else {
+      expect(is.includes('stuck') && !was.includes('stuck')).toBe(false);
+    }
   });
 });

@@ -1,4 +1,5 @@
-// Starts the NestJS example of docs/runner.md with Nest's own injector. correct-programs.broker.ts runs its service under each fault.
+// Starts the NestJS example of docs/runner.md with Nest's own injector. correct-programs.broker.ts runs its
+// service under each fault.
 
 import type { Type } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';

@@ -1,4 +1,5 @@
-// Pipelines whose offsets do not match their work. The reported form loses or doubles records, and the corrected form does not.
+// Pipelines whose offsets do not match their work. The reported form loses or doubles records, and the
+// corrected form does not.
 
 import { describe, expect, it } from 'vitest';
 import { rejectionOf } from '../clients/observed-error.js';
@@ -20,8 +21,8 @@ interface Parts {
 }
 
 /**
- * A pipeline from `orders` to `payments`, for kafkajs or Confluent's KafkaJS API. It exits after an error of the client, which a loaded
- * machine can cause: the consumer would go on for ever with an unusable producer.
+ * A pipeline from `orders` to `payments`, for kafkajs or Confluent's KafkaJS API. It exits after an error of
+ * the client, which a loaded machine can cause: the consumer would go on for ever with an unusable producer.
  */
 function pipeline({ profile }: TestClient, parts: Parts): Program {
   const { work, afterCommit = '', autoCommit = false, autoResolve = true } = parts;

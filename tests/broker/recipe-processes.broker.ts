@@ -1,4 +1,5 @@
-// The printed recipes as processes of their own, with the clients' default settings: their imports must load, and they must end by themselves.
+// The printed recipes as processes of their own, with the clients' default settings: their imports must load,
+// and they must end by themselves.
 
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';

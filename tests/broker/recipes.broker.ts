@@ -1,4 +1,5 @@
-// The recipes with bad input and a shutdown, and what the retrying publisher retries. correct-programs.broker.ts runs them under each fault.
+// The recipes with bad input and a shutdown, and what the retrying publisher retries.
+// correct-programs.broker.ts runs them under each fault.
 
 import { describe, expect, it } from 'vitest';
 import type { TestClient } from './clients/client.js';

@@ -1,4 +1,5 @@
-// The recipes and the runner's consumers must write the records that they are given, with all their fields, and no others.
+// The recipes and the runner's consumers must write the records that they are given, with all their fields,
+// and no others.
 
 import { describe, expect, it } from 'vitest';
 import { CLIENTS } from './clients/index.js';

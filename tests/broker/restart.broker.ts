@@ -66,7 +66,8 @@ describe.concurrent('the broker crashes before the commit and restarts', () => {
         },
       };
       try {
-        // A stall of the machine can fail the transaction before the restart, which leaves time for another attempt.
+        // A stall of the machine can fail the transaction before the restart, which leaves time for another
+        // attempt.
         await check(fault).catch((error: unknown) => {
           if (hasReachedCommit) throw error;
           return check(fault);

@@ -1,6 +1,8 @@
-// What the incorrect examples on the rules' pages and in ./rule-examples do on a broker. Most correct ones are in correct-programs.broker.ts.
+// What the incorrect examples on the rules' pages and in ./rule-examples do on a broker. Most correct ones
+// are in correct-programs.broker.ts.
 //
-// To add a rule: take its examples with `ruleExamples`, and run them with `runUnderFault` (publishers) or `supervise` (pipelines).
+// To add a rule: take its examples with `ruleExamples`, and run them with `runUnderFault` (publishers) or
+// `supervise` (pipelines).
 
 import { describe, expect, it } from 'vitest';
 import type { TestClient } from './clients/client.js';

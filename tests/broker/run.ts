@@ -1,4 +1,5 @@
-// Starts a broker, runs the tests of this folder against it, and stops it. Arguments go to Vitest, except for these:
+// Starts a broker, runs the tests of this folder against it, and stops it. Arguments go to Vitest, except for
+// these:
 //
 //   --extra-clients   test the clients of scripts/testing/install-broker-clients.ts
 //                     in place of kafkajs and Platformatic 1

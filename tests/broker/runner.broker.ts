@@ -1,4 +1,5 @@
-// What correct-programs.broker.ts does not show of the runners: unusual work, and two instances of a pipeline.
+// What correct-programs.broker.ts does not show of the runners: unusual work, and two instances of a
+// pipeline.
 
 import { describe, expect, it } from 'vitest';
 import { DIALECTS } from '../runner/programs.js';
@@ -10,7 +11,10 @@ import { loadProgram, type Program } from './harness/program.js';
 import { expectRebalanceSurvived } from './harness/rebalance.js';
 import { MAX_RECORD_BYTES, Scenario } from './harness/scenario.js';
 
-/** Runs each piece of work in turn on one runner, in which `send(value)` sends a record, and `stray(value)` one to a missing partition. */
+/**
+ * Runs each piece of work in turn on one runner, in which `send(value)` sends a record, and `stray(value)`
+ * one to a missing partition.
+ */
 function outcomesOf(client: TestClient, ...works: readonly string[]) {
   const { head, send } = DIALECTS[client.profile as RunnerClient];
   const stray = send.replace(`key: 'key'`, 'partition: 9').replace('null', '9');

@@ -1,4 +1,5 @@
-// The first examples of the rules about rewinds, auto-commit, overlap and order: the incorrect one does the damage, the correct one does not.
+// The first examples of the rules about rewinds, auto-commit, overlap and order: the incorrect one does the
+// damage, the correct one does not.
 
 import { describe, expect, it } from 'vitest';
 import type { TestClient } from './clients/client.js';
@@ -20,7 +21,10 @@ function example(rule: string, section: Section, client: TestClient): Program {
   return found;
 }
 
-/** What a supervised pipeline delivers of two inputs, when a fault makes it abort the transaction of the first. */
+/**
+ * What a supervised pipeline delivers of two inputs, when a fault makes it abort the transaction of the
+ * first.
+ */
 function deliveredAfterAbort(client: TestClient, program: Program, fault: Fault): Promise<string[]> {
   return Scenario.run({ output: 'payments' }, async (scenario) => {
     const write = (value: string) => scenario.cluster.write(scenario.name('orders'), [value]);

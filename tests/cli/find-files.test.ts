@@ -49,10 +49,11 @@ describe('findFiles', () => {
       git(folder, 'config', 'core.ignoreCase', 'false');
       if (!hasGit) setVariable('PATH', folder);
 
-      for (const cwd of [folder, path.join(folder, 'app')])
+      for (const cwd of [folder, path.join(folder, 'app')]) {
         expect(found(['.'], cwd)).toEqual(
           git(cwd, 'ls-files', '--others', '--exclude-standard', '*.js').trim().split('\n'),
         );
+      }
     },
   );
 
@@ -73,8 +74,9 @@ describe('findFiles', () => {
 
   it('applies info/exclude in a linked worktree', () => {
     const folder = project({ 'a.js': '', '.git/info/exclude': 'scratch.js\n' });
-    for (const command of ['init', 'add .', 'commit -m start', 'worktree add second'])
+    for (const command of ['init', 'add .', 'commit -m start', 'worktree add second']) {
       git(folder, ...command.split(' '));
+    }
     writeFileSync(path.join(folder, 'second/scratch.js'), '');
 
     expect(found(['.'], path.join(folder, 'second'))).toEqual(['a.js']);

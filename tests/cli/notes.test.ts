@@ -9,8 +9,9 @@ describe('generated files', () => {
   it('are named, and the others are still checked', async () => {
     const cwd = project({ 'a.js': FLOATING, 'large.js': FLOATING + 'f();\n'.repeat(400_000) });
     const resolve = { alias: { kafkajs: createRequire(import.meta.url).resolve('kafkajs') } };
-    for (const output of [{ file: 'bundle.js' }, { file: 'small.js', minify: true }])
+    for (const output of [{ file: 'bundle.js' }, { file: 'small.js', minify: true }]) {
       await Rolldown.build({ cwd, input: 'a.js', platform: 'node', resolve, output });
+    }
     const result = await checked(cwd);
 
     expect(placesIn(result)).toEqual([`a.js:6 ${RULE}`]);

@@ -127,10 +127,11 @@ describe('recipe', () => {
 
     expect(page).toContain('## Pitfalls');
     expect(page).not.toContain('](');
-    for (const name of RECIPE_NAMES)
+    for (const name of RECIPE_NAMES) {
       expect(page).toContain(
         `\n\`\`\`js\n${await printed(name, '--client', 'platformatic', '--cjs')}\`\`\`\n`,
       );
+    }
   });
 
   it.each([
@@ -215,7 +216,8 @@ describe('the help of check', () => {
     expect(await pointersIn({ 'a.ts': code })).toContainEqual([rule, 'publisher --client kafkajs']);
   });
 
-  // A known miss: the analysis takes the disconnect for the recovery, although the next call gets that producer.
+  // A known miss: the analysis takes the disconnect for the recovery, although the next call gets that
+  // producer.
   it.fails('names the publisher if the producer is disconnected and kept', async () => {
     expect(await pointersIn({ 'a.ts': DISCONNECTING })).not.toEqual([]);
   });

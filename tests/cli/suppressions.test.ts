@@ -7,7 +7,9 @@ import { project } from './project.js';
 
 const RULE = 'require-application-recoverable-path';
 
-/** A handler that swallows errors, with a comment at the top of the file or on the line before the handler. */
+/**
+ * A handler that swallows errors, with a comment at the top of the file or on the line before the handler.
+ */
 const program = ({ top = '', before = '' }): string => `${top}
 import { Kafka } from 'kafkajs';
 const producer = new Kafka({ brokers: ['b'] }).producer({ transactionalId: 't', idempotent: true, maxInFlightRequests: 1 });

@@ -173,12 +173,13 @@ describe('the look-up', () => {
       for (const profile of profiles) {
         const told = appearancesOf(id, profile.id).flatMap((a) => a.operations);
         expect(new Set(told).size).toBe(told.length);
-        for (const operation of ['send', 'commit'] as const)
+        for (const operation of ['send', 'commit'] as const) {
           expect(told.includes(operation)).toBe(
             (['promise', 'callback', 'sync'] as const).some((style) =>
               profile.variantsOf(operation, style).some((v) => v.row === id),
             ),
           );
+        }
       }
     }
   });

@@ -143,7 +143,8 @@ async function producerWith(broker: Broker): Promise<Producer> {
     retry: RETRY,
     offsets: new Map(),
   });
-  // The transaction's own retries take their settings from here; the client leaves it empty: its defaults, which are slow.
+  // The transaction's own retries take their settings from here; the client leaves it empty: its defaults,
+  // which are slow.
   Object.assign(cluster, { retry: RETRY });
   Object.assign(cluster.brokerPool, {
     brokers: { 0: broker },
@@ -230,7 +231,10 @@ const REQUESTS: [Operation, string][] = [
   ['abort', 'endTxn'],
 ];
 
-/** Codes that no broker sends in answer to kafkajs's request versions; tests/broker shows what comes in their place. */
+/**
+ * Codes that no broker sends in answer to kafkajs's request versions; tests/broker shows what comes in their
+ * place.
+ */
 const TOO_NEW = [22, 25, 82, 90, 100, 110, 113, 120];
 
 const reachesKafkajs = (row: Row): row is Row & { protocolCode: number } =>

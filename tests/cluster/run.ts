@@ -1,4 +1,5 @@
-// Runs the runners on three brokers while leaders move and brokers fail, and lets Apache's Java consumer say what was committed.
+// Runs the runners on three brokers while leaders move and brokers fail, and lets Apache's Java consumer say
+// what was committed.
 //
 //   --runners FOLDER   test the files FOLDER/CLIENT/transaction-runner.ts, such as edited runners
 

@@ -39,7 +39,10 @@ export function startService(options: ServiceOptions) {
       clearTimeout(timer);
     },
 
-    /** Compares the outcomes with the number of committed copies of each value. Every count in `faults` must be 0. */
+    /**
+     * Compares the outcomes with the number of committed copies of each value. Every count in `faults` must
+     * be 0.
+     */
     judge(copies: ReadonlyMap<string, number>) {
       const isCommitted = (value: string): boolean => copies.has(value);
       const valuesOf = (some: Call[]): string[] => some.flatMap(({ values }) => values);

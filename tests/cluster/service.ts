@@ -1,5 +1,5 @@
-// A process that publishes through a runner, with overlapping calls, until its standard input ends. It prints one line for each call,
-// closes the runner, and must then exit by itself.
+// A process that publishes through a runner, with overlapping calls, until its standard input ends. It prints
+// one line for each call, closes the runner, and must then exit by itself.
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';

@@ -12,7 +12,10 @@ type Done = (error?: unknown) => void;
 type Operation =
   'beginTransaction' | 'produce' | 'sendOffsetsToTransaction' | 'commitTransaction' | 'abortTransaction';
 
-/** A producer of node-rdkafka as far as the example uses it: what it was told in order, and the errors it answers with. */
+/**
+ * A producer of node-rdkafka as far as the example uses it: what it was told in order, and the errors it
+ * answers with.
+ */
 class FakeProducer {
   readonly calls: string[] = [];
   readonly offsets: unknown[] = [];
@@ -93,7 +96,8 @@ describe.each(['before', 'after', 'correct'])('the enrichment of clicks, %s --un
     ]);
   });
 
-  // The offsets are computed in a helper, so adding one is an editor fix, which --unsafe-fixes does not apply.
+  // The offsets are computed in a helper, so adding one is an editor fix, which --unsafe-fixes does not
+  // apply.
   it('commits the next offset only in the correct version', async () => {
     const producer = new FakeProducer();
     await (await enrichment(version, producer)).enrichBatch(clicks);

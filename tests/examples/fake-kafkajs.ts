@@ -9,8 +9,8 @@ interface Record_ {
 }
 
 /**
- * A producer that behaves as kafkajs's does where the examples rely on it: a handle has ended as soon as its commit or abort was
- * tried, whatever came of it.
+ * A producer that behaves as kafkajs's does where the examples rely on it: a handle has ended as soon as its
+ * commit or abort was tried, whatever came of it.
  */
 export class FakeProducer {
   readonly calls: Calls = [];

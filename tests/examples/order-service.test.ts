@@ -15,7 +15,10 @@ const source = path.join(root, 'examples/order-service/src');
 /** The example as it stands, and after `check --fix --unsafe-fixes`, both compiled. */
 let folder = '';
 
-/** Compiles the files of a folder of the example. They import the clients, which are found from below node_modules. */
+/**
+ * Compiles the files of a folder of the example. They import the clients, which are found from below
+ * node_modules.
+ */
 async function compile(from: string, to: string, outputs: ReadonlyMap<string, string>): Promise<void> {
   await mkdir(to, { recursive: true });
   for (const file of await readdir(from)) {

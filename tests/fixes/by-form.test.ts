@@ -1,4 +1,7 @@
-/* The autofixes of the three main rules, in each spelling of the error test and with each client to which they apply. */
+/*
+ * The autofixes of the three main rules, in each spelling of the error test and with each client to which
+ * they apply.
+ */
 import * as parser from '@typescript-eslint/parser';
 import { Linter } from 'eslint';
 import { describe, expect, it } from 'vitest';

@@ -1,4 +1,7 @@
-/* The conditions of each autofix, and the promises of suggestions. Each table starts with programs that meet them. */
+/*
+ * The conditions of each autofix, and the promises of suggestions. Each table starts with programs that meet
+ * them.
+ */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';

@@ -1,4 +1,7 @@
-/* The four autofixes. Each table starts from a program that `--fix` changes, and each twin fails one condition. */
+/*
+ * The four autofixes. Each table starts from a program that `--fix` changes, and each twin fails one
+ * condition.
+ */
 import { describe, expect, it } from 'vitest';
 import { messagesOf } from '../harness/lint.js';
 import { confluent, kafkajs, rdkafka } from '../rules/clients.js';

@@ -1,4 +1,7 @@
-/* Applies the fixes of all rules to the examples and to the code blocks of the docs until nothing is left to fix. */
+/*
+ * Applies the fixes of all rules to the examples and to the code blocks of the docs until nothing is left to
+ * fix.
+ */
 import { readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import * as parser from '@typescript-eslint/parser';

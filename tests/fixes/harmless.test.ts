@@ -6,10 +6,15 @@ import { project } from '../cli/project.js';
 import { messagesOf } from '../harness/lint.js';
 import { logged, CONSUMER, KAFKAJS, supervised } from './preludes.js';
 
-/** Every rethrow in a consumer asks to check that no record always fails, so that check tells no twins apart. */
+/**
+ * Every rethrow in a consumer asks to check that no record always fails, so that check tells no twins apart.
+ */
 const ASKS_FOR_CHECK = /[Cc]heck that (?!no record always fails)/;
 
-/** The texts that the reports of a rule offer to write. A partial suggestion, which asks for a check, is left out. */
+/**
+ * The texts that the reports of a rule offer to write. A partial suggestion, which asks for a check, is left
+ * out.
+ */
 function offersOf(rule: string, code: string): string[] {
   const reports = messagesOf(code, 'program.ts').filter(({ ruleId }) => ruleId?.endsWith(`/${rule}`));
   expect(reports).not.toEqual([]);

@@ -1,4 +1,7 @@
-/* Fixes that would lose something that the program needs: a wait for the queue, an abort, an error or a log line. */
+/*
+ * Fixes that would lose something that the program needs: a wait for the queue, an abort, an error or a log
+ * line.
+ */
 import { describe, expect, it } from 'vitest';
 import { lint } from '../harness/lint.js';
 import { offersOf } from './offered.js';

@@ -101,7 +101,12 @@ new RuleTester().run('fixes of no-abort-after-commit', noAbortAfterCommit, {
       errors: [
         {
           messageId: 'ended',
-          suggestions: [{ messageId: 'moveCommit', desc: 'Move the commit after the `try`. A broken producer must still be recreated.' }],
+          suggestions: [
+            {
+              messageId: 'moveCommit',
+              desc: 'Move the commit after the `try`. A broken producer must still be recreated.',
+            },
+          ],
         },
       ],
     },
@@ -133,7 +138,12 @@ new RuleTester().run('fixes of no-abort-after-commit', noAbortAfterCommit, {
       errors: [
         {
           messageId: 'ended',
-          suggestions: [{ messageId: 'checkActive', desc: 'Abort only if `transaction.isActive()`. A broken producer must still be recreated.' }],
+          suggestions: [
+            {
+              messageId: 'checkActive',
+              desc: 'Abort only if `transaction.isActive()`. A broken producer must still be recreated.',
+            },
+          ],
         },
       ],
     },
@@ -156,7 +166,12 @@ new RuleTester().run('fixes of no-abort-after-commit', noAbortAfterCommit, {
       errors: [
         {
           messageId: 'ended',
-          suggestions: [{ messageId: 'moveCommit', desc: 'Move the commit after the `try`. A broken producer must still be recreated.' }],
+          suggestions: [
+            {
+              messageId: 'moveCommit',
+              desc: 'Move the commit after the `try`. A broken producer must still be recreated.',
+            },
+          ],
         },
       ],
     },
@@ -179,7 +194,12 @@ new RuleTester().run('fixes of no-abort-after-commit', noAbortAfterCommit, {
       errors: [
         {
           messageId: 'ended',
-          suggestions: [{ messageId: 'moveCommit', desc: 'Move the commit after the `try`. A broken producer must still be recreated.' }],
+          suggestions: [
+            {
+              messageId: 'moveCommit',
+              desc: 'Move the commit after the `try`. A broken producer must still be recreated.',
+            },
+          ],
         },
       ],
     },
@@ -196,7 +216,12 @@ new RuleTester().run('fixes of no-abort-after-commit', noAbortAfterCommit, {
       errors: [
         {
           messageId: 'ended',
-          suggestions: [{ messageId: 'moveCommit', desc: 'Move the commit after the `try`. A broken producer must still be recreated.' }],
+          suggestions: [
+            {
+              messageId: 'moveCommit',
+              desc: 'Move the commit after the `try`. A broken producer must still be recreated.',
+            },
+          ],
         },
       ],
     },
@@ -218,12 +243,18 @@ new RuleTester().run('fixes of no-abort-after-commit', noAbortAfterCommit, {
       errors: [
         {
           messageId: 'ended',
-          suggestions: [{ messageId: 'moveCommit', desc: 'Move the commit after the `try`. A broken producer must still be recreated.' }],
+          suggestions: [
+            {
+              messageId: 'moveCommit',
+              desc: 'Move the commit after the `try`. A broken producer must still be recreated.',
+            },
+          ],
         },
       ],
     },
     {
-      // Only an abort frees this producer after an unknown error, and a change that kept that abort would keep the finding.
+      // Only an abort frees this producer after an unknown error, and a change that kept that abort would
+      // keep the finding.
       name: 'offers nothing where a client may need the abort after a failed commit',
       code: platformatic(`
 export async function publish(messages) {
@@ -261,7 +292,12 @@ export async function publish(messages) {
       errors: [
         {
           messageId: 'ended',
-          suggestions: [{ messageId: 'checkActive', desc: 'Abort only if `transaction.isActive()`. A broken producer must still be recreated.' }],
+          suggestions: [
+            {
+              messageId: 'checkActive',
+              desc: 'Abort only if `transaction.isActive()`. A broken producer must still be recreated.',
+            },
+          ],
         },
       ],
     },
@@ -311,7 +347,12 @@ export async function publish(messages) {
       errors: [
         {
           messageId: 'ended',
-          suggestions: [{ messageId: 'checkActive', desc: 'Abort only if `transaction.isActive()`. A broken producer must still be recreated.' }],
+          suggestions: [
+            {
+              messageId: 'checkActive',
+              desc: 'Abort only if `transaction.isActive()`. A broken producer must still be recreated.',
+            },
+          ],
         },
       ],
     },
@@ -337,7 +378,12 @@ export async function publish(messages) {
       errors: [
         {
           messageId: 'ended',
-          suggestions: [{ messageId: 'checkActive', desc: 'Abort only if `transaction.isActive()`. A broken producer must still be recreated.' }],
+          suggestions: [
+            {
+              messageId: 'checkActive',
+              desc: 'Abort only if `transaction.isActive()`. A broken producer must still be recreated.',
+            },
+          ],
         },
       ],
     },
@@ -361,7 +407,12 @@ export async function publish(messages) {
       errors: [
         {
           messageId: 'ended',
-          suggestions: [{ messageId: 'checkActive', desc: 'Abort only if `transaction.isActive()`. A broken producer must still be recreated.' }],
+          suggestions: [
+            {
+              messageId: 'checkActive',
+              desc: 'Abort only if `transaction.isActive()`. A broken producer must still be recreated.',
+            },
+          ],
         },
       ],
     },
@@ -489,7 +540,12 @@ export async function publish(messages) {
       errors: [
         {
           messageId: 'ended',
-          suggestions: [{ messageId: 'checkActive', desc: 'Abort only if `transaction.isActive()`. A broken producer must still be recreated.' }],
+          suggestions: [
+            {
+              messageId: 'checkActive',
+              desc: 'Abort only if `transaction.isActive()`. A broken producer must still be recreated.',
+            },
+          ],
         },
       ],
     },
@@ -517,7 +573,12 @@ export async function publish(messages) {
       errors: [
         {
           messageId: 'ended',
-          suggestions: [{ messageId: 'checkActive', desc: 'Abort only if `transaction.isActive()`. A broken producer must still be recreated.' }],
+          suggestions: [
+            {
+              messageId: 'checkActive',
+              desc: 'Abort only if `transaction.isActive()`. A broken producer must still be recreated.',
+            },
+          ],
         },
       ],
     },
@@ -543,7 +604,12 @@ export async function publish(messages) {
       errors: [
         {
           messageId: 'ended',
-          suggestions: [{ messageId: 'checkActive', desc: 'Abort only if `transaction.isActive()`. A broken producer must still be recreated.' }],
+          suggestions: [
+            {
+              messageId: 'checkActive',
+              desc: 'Abort only if `transaction.isActive()`. A broken producer must still be recreated.',
+            },
+          ],
         },
       ],
     },
@@ -725,7 +791,12 @@ export async function finish() {
       errors: [
         {
           messageId: 'ended',
-          suggestions: [{ messageId: 'checkActive', desc: 'Abort only if `transaction.isActive()`. A broken producer must still be recreated.' }],
+          suggestions: [
+            {
+              messageId: 'checkActive',
+              desc: 'Abort only if `transaction.isActive()`. A broken producer must still be recreated.',
+            },
+          ],
         },
       ],
     },
@@ -749,7 +820,12 @@ export async function finish() {
       errors: [
         {
           messageId: 'ended',
-          suggestions: [{ messageId: 'checkActive', desc: 'Abort only if `transaction.isActive()`. A broken producer must still be recreated.' }],
+          suggestions: [
+            {
+              messageId: 'checkActive',
+              desc: 'Abort only if `transaction.isActive()`. A broken producer must still be recreated.',
+            },
+          ],
         },
       ],
     },

@@ -5,7 +5,10 @@ import type { Context } from '../../src/fixes/candidate.js';
 import plugin from '../../src/index.js';
 import { rules, type RuleName } from '../../src/rules/index.js';
 
-/** What the first report of some rules offers, with each tier and description, or with the reason for a refusal. */
+/**
+ * What the first report of some rules offers, with each tier and description, or with the reason for a
+ * refusal.
+ */
 export function offersOf(
   code: string,
   filename: string,

@@ -71,7 +71,10 @@ export const supervised = (code: string): string =>
     '$1\nexport const start = (...args) => $2(...args).catch(() => process.exit(1));\n',
   );
 
-/** Gives it one caller that only logs. A guarded abort after a commit is then reported, which it is not before an exit. */
+/**
+ * Gives it one caller that only logs. A guarded abort after a commit is then reported, which it is not before
+ * an exit.
+ */
 export const logged = (code: string): string =>
   supervised(code).replace('() => process.exit(1));\n', 'console.error);\n');
 

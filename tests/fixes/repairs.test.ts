@@ -1,6 +1,6 @@
 /*
- * The repairs of the three main rules. Each case in repairs/ is a whole diff under two lines: its name, and what the first report offers.
- * `vitest -u` rewrites the expected parts.
+ * The repairs of the three main rules. Each case in repairs/ is a whole diff under two lines: its name, and
+ * what the first report offers. `vitest -u` rewrites the expected parts.
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';

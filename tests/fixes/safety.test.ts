@@ -17,8 +17,9 @@ const inTransaction = (work: string, parameter?: string): string =>
   supervised(inExportedTransaction(work, parameter));
 
 /**
- * Tests that a rule reports all variations of a program, and that `--fix` changes the safe ones and no others. The suggested ones get one
- * suggestion. The unsafe ones get at most a suggestion. The unsupported ones get none, although one would be safe.
+ * Tests that a rule reports all variations of a program, and that `--fix` changes the safe ones and no
+ * others. The suggested ones get one suggestion. The unsafe ones get at most a suggestion. The unsupported
+ * ones get none, although one would be safe.
  */
 function itFixesOnly(
   rule: string,
@@ -26,8 +27,8 @@ function itFixesOnly(
   variations: Partial<Record<'safe' | 'suggested' | 'unsafe' | 'unsupported', readonly string[][]>>,
   filename = 'program.ts',
 ): void {
-  for (const [kind, all] of Object.entries(variations))
-    for (const parts of all)
+  for (const [kind, all] of Object.entries(variations)) {
+    for (const parts of all) {
       it(`is ${kind}: ${parts.join(' ').replaceAll(/\s+/g, ' ')}`, () => {
         const reports = messagesOf(program(...parts), filename).filter(({ ruleId }) =>
           ruleId?.endsWith(`/${rule}`),
@@ -38,6 +39,8 @@ function itFixesOnly(
         if (kind === 'suggested') expect(reports[0]?.suggestions).toHaveLength(1);
         if (kind === 'unsupported') expect(reports[0]?.suggestions).toBeUndefined();
       });
+    }
+  }
 }
 
 /** Tests that the abort gets a suggestion which leaves the commit in its `try`. */

@@ -239,7 +239,9 @@ describe('one pass of --fix', () => {
   const publishers = (count: number): string[] =>
     Array.from({ length: count }, (_, index) => publisher.replace('publish', `publish${index}`));
 
-  /** The reports that remain after every fix of one lint is applied, and how often that lint parsed the file. */
+  /**
+   * The reports that remain after every fix of one lint is applied, and how often that lint parsed the file.
+   */
   function pass(text: string, enabled = rules): { remaining: Linter.LintMessage[]; parses: number } {
     let parses = 0;
     const counting = telling((given) => (parses += Number(isWholeFile(given))));

@@ -1,5 +1,5 @@
-// Runs the recipes and the runner's example programs on the fakes with every error of the profiles, including those that a broker cannot be made to return.
-// tests/broker runs the same programs on a real broker.
+// Runs the recipes and the runner's example programs on the fakes with every error of the profiles, including
+// those that a broker cannot be made to return. tests/broker runs the same programs on a real broker.
 
 import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
@@ -17,8 +17,9 @@ import { blocksUnder } from '../manual/rule-documents.js';
 import { RUNNER_SPECIFIER, runnerExports, type RunnerClient } from '../runner/runners.js';
 
 /**
- * Invariants about one call of a function. A pipeline works on after `run` has returned, and may send again after a commit in doubt once
- * the committed offset shows that the commit failed. tests/broker checks that this duplicates nothing.
+ * Invariants about one call of a function. A pipeline works on after `run` has returned, and may send again
+ * after a commit in doubt once the committed offset shows that the commit failed. tests/broker checks that
+ * this duplicates nothing.
  */
 const OF_CALLS: readonly Invariant[] = ['not-awaited', 'left-open', 'sent-after-commit'];
 
@@ -35,7 +36,10 @@ export async function main() {
 
 const RUNNER_PAGE = readFileSync(path.join(import.meta.dirname, '../../docs/runner.md'), 'utf8');
 
-/** For each client: its name in the headings of the runner's page, and the code that calls its publisher there. */
+/**
+ * For each client: its name in the headings of the runner's page, and the code that calls its publisher
+ * there.
+ */
 const CLIENTS: readonly [RunnerClient, string, string][] = [
   ['kafkajs', 'kafkajs', CALL_PUBLISH],
   ['confluent', 'Confluent', CALL_PUBLISH],
@@ -73,10 +77,12 @@ const decorator = () => () => undefined;
 const driverFor = (client: RunnerClient): Driver => ({
   moduleOf: (specifier, { clock }) => {
     if (specifier === RUNNER_SPECIFIER) return runnerExports(client);
-    if (specifier === 'node:timers/promises')
+    if (specifier === 'node:timers/promises') {
       return { setTimeout: (delay: number) => new Promise<void>((resolve) => clock.after(delay, resolve)) };
-    if (specifier === '@nestjs/common')
+    }
+    if (specifier === '@nestjs/common') {
       return { Inject: decorator, Injectable: decorator, Module: decorator };
+    }
     return specifier.startsWith('node:') ? (require(specifier) as unknown) : undefined;
   },
   drive: (exports, running) => {

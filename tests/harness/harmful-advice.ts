@@ -5,7 +5,10 @@ import { lastSource, type Report } from './lint.js';
 const COMMIT = /^(?:commit\b|go on to the commit|repeat (?:only )?the commit)/i;
 const RESEND = /^(?:resend|retry|repeat the (?:whole )?transaction|(?:begin|send) .* again)/i;
 
-/** Whether a clause of the help gives an instruction. One that is limited to failures before the commit does not count. */
+/**
+ * Whether a clause of the help gives an instruction. One that is limited to failures before the commit does
+ * not count.
+ */
 const instructs = (help: string, instruction: RegExp): boolean =>
   help
     .split(/[.,;:] (?:(?:or|and|then) )*/)

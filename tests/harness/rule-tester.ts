@@ -1,6 +1,7 @@
 /*
- * The RuleTester of typescript-eslint, run by Vitest. It cannot assert a message's id and its text together, so this one lets an error
- * have `message` and a suggestion `desc` beside `messageId`. A case may also give its program and its only change together, as a `diff`.
+ * The RuleTester of typescript-eslint, run by Vitest. It cannot assert a message's id and its text together,
+ * so this one lets an error have `message` and a suggestion `desc` beside `messageId`. A case may also give
+ * its program and its only change together, as a `diff`.
  */
 import {
   RuleTester as BaseRuleTester,
@@ -31,7 +32,10 @@ type Report = Omit<TestCaseError<string>, 'suggestions'> & {
 type InvalidCase = Omit<InvalidTestCase<string, readonly []>, 'errors' | 'skip'> & {
   readonly errors: readonly Report[];
 };
-/** In `diff`, each line starts with `-`, `+` or a space. It shows the suggestion if the case has one, and else the autofix. */
+/**
+ * In `diff`, each line starts with `-`, `+` or a space. It shows the suggestion if the case has one, and else
+ * the autofix.
+ */
 type DiffCase = Omit<InvalidCase, 'code' | 'output'> & { readonly diff: string };
 type Tests = Omit<RunTests<string, readonly []>, 'invalid'> & {
   readonly invalid: readonly (InvalidCase | DiffCase)[];
@@ -59,7 +63,10 @@ function patternOf(template: string): RegExp {
   return new RegExp(`^${parts.join('')}$`);
 }
 
-/** Turns each expected text into the `data` with which its template gives that text. The base tester compares the result with the report. */
+/**
+ * Turns each expected text into the `data` with which its template gives that text. The base tester compares
+ * the result with the report.
+ */
 function withData(rule: Rule, test: InvalidCase): InvalidTestCase<string, readonly []> {
   const expected: [string, RegExp][] = [];
   const dataOf = (messageId: string, text: string | undefined): { data?: Record<string, string> } => {

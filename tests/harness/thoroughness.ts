@@ -1,10 +1,16 @@
 import { cp, readdir } from 'node:fs/promises';
 import path from 'node:path';
 
-/** Whether all is tried, however long it takes: `PROVE=all`. Otherwise a sample is, where all would take minutes. */
+/**
+ * Whether all is tried, however long it takes: `PROVE=all`. Otherwise a sample is, where all would take
+ * minutes.
+ */
 export const IS_EXHAUSTIVE = process.env['PROVE'] === 'all';
 
-/** Copies one in so many programs of a folder of `tests/programs`, or all of them with `PROVE=all`. Returns their number. */
+/**
+ * Copies one in so many programs of a folder of `tests/programs`, or all of them with `PROVE=all`. Returns
+ * their number.
+ */
 export async function copyPrograms(folder: string, oneIn: number, target: string): Promise<number> {
   const source = path.join(import.meta.dirname, '../programs', folder);
   const names = (await readdir(source, { recursive: true }))

@@ -8,7 +8,10 @@ import plugin from '../../src/index.js';
 /** The programs that are linted with type information. */
 export const typedFixtures = resolve(import.meta.dirname, '../fixtures', 'typed');
 
-/** A report of this plugin: the file from the root of the fixtures, the rule without its namespace, and the line. */
+/**
+ * A report of this plugin: the file from the root of the fixtures, the rule without its namespace, and the
+ * line.
+ */
 export interface TypedReport {
   readonly file: string;
   readonly line: number;

@@ -12,7 +12,10 @@ import { IS_EXHAUSTIVE } from '../harness/thoroughness.js';
 const covers = ({ rule, lines: [first, last] }: Label, report: Report): boolean =>
   rule === report.rule && first <= report.line && report.line <= last;
 
-/** The labels without a report, the known misses with one, the reports without a label, and the positions with several reports. */
+/**
+ * The labels without a report, the known misses with one, the reports without a label, and the positions with
+ * several reports.
+ */
 const mismatches = (labels: readonly Label[], reports: readonly Report[]): Record<string, string[]> => ({
   missed: labels
     .filter((label) => label.optional !== true && label.knownMiss === undefined)

@@ -265,6 +265,7 @@ it.each([
 ])('listens only where a file has a sign of a client: %#', (code, listeners) => {
   const context = { sourceCode: sourceOf(code), settings: {}, filename: 'program.ts', cwd: '.' };
 
-  for (const rule of Object.values(rules))
+  for (const rule of Object.values(rules)) {
     expect(Object.keys(rule.create(context as never))).toHaveLength(listeners);
+  }
 });

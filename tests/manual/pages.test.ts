@@ -81,8 +81,9 @@ function read(file: string): Document {
   visit(fromMarkdown(textOf(file)), (node) => {
     const line = node.position?.start.line ?? 0;
     if (node.type === 'heading') anchors.add(slugger.slug(toString(node)));
-    if (node.type === 'link' || node.type === 'image' || node.type === 'definition')
+    if (node.type === 'link' || node.type === 'image' || node.type === 'definition') {
       links.push({ url: node.url, line });
+    }
     if (node.type === 'html') quoted = /^<!-- file: (\S+) -->$/.exec(node.value)?.[1];
     if (node.type === 'inlineCode') inline.push(node.value);
     if (node.type === 'code') {
@@ -246,7 +247,10 @@ it('docs/fixes.md shows each autofix, an unsafe fix and an editor fix', async ()
   }
 
   expect(offered).toEqual(
-    ['autofix', 'autofix', 'autofix', 'autofix', 'complete', 'partial'].map((tier, index) => [tier, changes[index]?.after]),
+    ['autofix', 'autofix', 'autofix', 'autofix', 'complete', 'partial'].map((tier, index) => [
+      tier,
+      changes[index]?.after,
+    ]),
   );
 });
 
@@ -362,8 +366,9 @@ describe('the manual', () => {
     const rows = [...textOf('docs/getting-started.md').matchAll(/^\| ([a-z-]+) +\| `(\w+Exception)`/gm)];
 
     expect(rows).toHaveLength(5);
-    for (const [, category, name = ''] of rows)
+    for (const [, category, name = ''] of rows) {
       expect(rowsCalled(name).map(({ row }) => categoryOf(row, 'send'))).toEqual([category]);
+    }
   });
 
   it('has a current editor picture (run npm run docs:pictures if not)', async () => {
@@ -380,8 +385,9 @@ describe('the manual', () => {
   });
 
   it('lists the clients', () => {
-    for (const name of CLIENT_MODULES)
+    for (const name of CLIENT_MODULES) {
       expect(textOf('docs/reference/clients.md')).toContain(name.split('/lib/')[0]);
+    }
   });
 
   it('summarises the recoveries that the broker tests observe', () => {

@@ -30,10 +30,15 @@ export function blocksUnder(text: string, heading: string): Block[] {
     if (fence && open) {
       if (section === heading || subsection === heading) blocks.push({ ...open, code: open.code.join('\n') });
       open = undefined;
-    } else if (fence) open = { language: fence[1] ?? '', line: index + 1, code: [] };
-    else if (open) open.code.push(line);
-    else if (line.startsWith('## ')) [section, subsection] = [line.slice(3), ''];
-    else if (line.startsWith('### ')) subsection = line.slice(4);
+    } else if (fence) {
+      open = { language: fence[1] ?? '', line: index + 1, code: [] };
+    } else if (open) {
+      open.code.push(line);
+    } else if (line.startsWith('## ')) {
+      [section, subsection] = [line.slice(3), ''];
+    } else if (line.startsWith('### ')) {
+      subsection = line.slice(4);
+    }
   }
   return blocks;
 }

@@ -10,9 +10,11 @@ const verify = Reflect.get(Linter.prototype, 'verify');
 
 Linter.prototype.verify = function (this: Linter, ...args: unknown[]) {
   const reports = Reflect.apply(verify, this, args) as Linter.LintMessage[];
-  for (const report of reports)
-    for (const { messageId } of [report, ...(report.suggestions ?? [])])
+  for (const report of reports) {
+    for (const { messageId } of [report, ...(report.suggestions ?? [])]) {
       produced.add(`${RULE_NAME.exec(report.ruleId ?? '')?.[0] ?? ''} ${messageId ?? ''}`);
+    }
+  }
   return reports;
 };
 

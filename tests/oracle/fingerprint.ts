@@ -27,7 +27,10 @@ const listOf = (value: unknown): readonly unknown[] => (Array.isArray(value) ? (
 const fieldOf = (value: unknown, name: string): unknown =>
   value !== null && typeof value === 'object' ? (value as Record<string, unknown>)[name] : undefined;
 
-/** A fingerprint for each record of a `send({ topic, messages })` or `sendBatch({ topicMessages })` of the kafkajs kind. */
+/**
+ * A fingerprint for each record of a `send({ topic, messages })` or `sendBatch({ topicMessages })` of the
+ * kafkajs kind.
+ */
 export function fingerprintsOf(request: unknown): readonly string[] {
   const batches = fieldOf(request, 'topicMessages');
   if (batches !== undefined) return listOf(batches).flatMap(fingerprintsOf);

@@ -138,12 +138,13 @@ describe.each(CLIENTS_IN_USE)('a program of $client ($module)', (use) => {
   });
 
   // No commit of kafkajs raises an abortable error.
-  if (behaviour.abortsAfterFailedCommit)
+  if (behaviour.abortsAfterFailedCommit) {
     it('that aborts what could not be committed is right', async () => {
       const main = `${SENT}
   try { await one.commit(); } catch (error) { await attempt(one.abort); throw error; }`;
       expect(await brokenBy(use, main, toBeAborted(use, 'commit'))).toEqual([]);
     });
+  }
 
   it('that commits again after a time-out breaks nothing: the client resumes it, or refuses', async () => {
     const main = `${SENT}
@@ -184,7 +185,7 @@ describe.each(CLIENTS_IN_USE)('a program of $client ($module)', (use) => {
     });
   }
 
-  if (use.client === 'platformatic')
+  if (use.client === 'platformatic') {
     it('that retries a begin must cancel the failed one first', async () => {
       const retry = (between: string): string => `
   const one = await ready();
@@ -197,6 +198,7 @@ describe.each(CLIENTS_IN_USE)('a program of $client ($module)', (use) => {
         await brokenBy(use, retry('await one.producer.transaction.cancel();'), timedOut(use, 'begin')),
       ).toEqual([]);
     });
+  }
 
   it('that loses the error that ends its producer breaks that', async () => {
     const main = `${SENT}
@@ -216,7 +218,7 @@ describe.each(CLIENTS_IN_USE)('a program of $client ($module)', (use) => {
     expect(await brokenBy(use, main, timedOut(use, 'commit'))).toContain('sent-after-commit');
   });
 
-  if (behaviour.resumesCommit && use.isQueueing)
+  if (behaviour.resumesCommit && use.isQueueing) {
     it('that sends the same in another transaction once the resumed commit has asked for an abort breaks nothing', async () => {
       const main = `${SENT}
   try { await one.commit(); } catch {
@@ -229,4 +231,5 @@ describe.each(CLIENTS_IN_USE)('a program of $client ($module)', (use) => {
       const resumed = { ...toBeAborted(use, 'commit'), occurrence: 2 };
       expect(await brokenBy(use, main, timedOut(use, 'commit'), resumed)).toEqual([]);
     });
+  }
 });

@@ -14,7 +14,10 @@ export interface Reporters {
 }
 
 export const INVARIANTS = {
-  /** Records are not sent again in a transaction after a retriable error of their send, or of a later sendOffsets. */
+  /**
+   * Records are not sent again in a transaction after a retriable error of their send, or of a later
+   * sendOffsets.
+   */
   'sent-again': { kinds: ['resend'], causes: ['floating'] },
   /** A transaction is not committed without the records that failed in it. */
   'committed-without': {
@@ -32,7 +35,10 @@ export const INVARIANTS = {
     kinds: ['futile-retry', 'defunct-reuse', 'swallowed'],
     causes: ['resend', 'commit-after-failed-send', 'abort-loop', 'replay', 'floating'],
   },
-  /** No transaction begins on a producer whose sequence numbers may differ from the broker's since a send failed. */
+  /**
+   * No transaction begins on a producer whose sequence numbers may differ from the broker's since a send
+   * failed.
+   */
   'stale-sequence': {
     kinds: ['defunct-reuse'],
     causes: ['resend', 'commit-after-failed-send', 'futile-retry', 'floating'],
@@ -136,15 +142,19 @@ const leavesUnusable = (event: OperationEvent): boolean =>
   failedWith(event, 'application-recoverable') ||
   (isEnd(event) && event.fault !== undefined && behaviourOf(event).stuckAfterFailedEnd);
 
-/** Whether a send failed so that the client and the broker may disagree on the next sequence number, even after an abort. */
+/**
+ * Whether a send failed so that the client and the broker may disagree on the next sequence number, even
+ * after an abort.
+ */
 function leavesStaleSequence(send: OperationEvent): boolean {
   const { reusableAfterFailedSend } = behaviourOf(send);
   if (
     send.operation !== 'send' ||
     send.fault?.variant.row === 'local' ||
     reusableAfterFailedSend === 'always'
-  )
+  ) {
     return false;
+  }
   return failedWith(send, ...ANY_CATEGORY);
 }
 
@@ -210,37 +220,42 @@ function* checkSend({ trace, event, before, own }: Step): Generator<Violation> {
     if (
       sent.some((one) => sharesRecords(event, one)) &&
       !own.some((end) => isEnd(end) && end.beganAt > failed.beganAt)
-    )
+    ) {
       yield violation('sent-again', event, failed);
+    }
   }
   for (const commit of before) {
     if (commit.operation !== 'commit' || commit.transaction === event.transaction) continue;
     const ofCommit = before.filter(({ transaction }) => transaction === commit.transaction);
     if (
       !ofCommit.some((one) => one.operation === 'send' && one.outcome === 'ok' && sharesRecords(one, event))
-    )
+    ) {
       continue;
+    }
     if (isInDoubt(commit) && !isResumed(commit, before)) yield violation('sent-after-commit', event, commit);
-    if (commit.outcome === 'ok')
+    if (commit.outcome === 'ok') {
       yield violation(
         'sent-after-commit',
         event,
         undefined,
         !trace.ownErrors.some(({ at }) => at > commit.beganAt),
       );
+    }
   }
 }
 
 function* checkCommit({ event, own }: Step): Generator<Violation> {
-  if (event.operation !== 'commit' || isRefused(event) || (isAnsweredByClient(event) && own.some(isEnd)))
+  if (event.operation !== 'commit' || isRefused(event) || (isAnsweredByClient(event) && own.some(isEnd))) {
     return;
+  }
   for (const failed of own) {
     if (!isSend(failed) || !isAfter(event, failed) || !failedWith(failed, ...ANY_CATEGORY)) continue;
     const sent = own.filter(
       (one) => one.operation === failed.operation && one.outcome === 'ok' && isAfter(one, failed),
     );
-    if (!failed.records.every((record) => sent.some(({ records }) => records.includes(record))))
+    if (!failed.records.every((record) => sent.some(({ records }) => records.includes(record)))) {
       yield violation('committed-without', event, failed);
+    }
   }
 }
 
@@ -250,15 +265,18 @@ function* checkAbort({ event, own }: Step): Generator<Violation> {
   for (const end of own) {
     if (!isEnd(end) || !isAfter(event, end)) continue;
     if (end.operation === 'abort') {
-      if (end.outcome === 'failed' && !(resumesAbort && failedWith(end, ...RETRIABLE)))
+      if (end.outcome === 'failed' && !(resumesAbort && failedWith(end, ...RETRIABLE))) {
         yield violation('aborted-again', event, end, isRefused(end));
-    } else if (end.outcome === 'ok') yield violation('aborted-after-commit', event);
-    else if (
+      }
+    } else if (end.outcome === 'ok') {
+      yield violation('aborted-after-commit', event);
+    } else if (
       !isRefused(end) &&
       !isResumed(end, own) &&
       !(abortsAfterFailedCommit && failedWith(end, 'producer-abortable'))
-    )
+    ) {
       yield violation('aborted-after-commit', event, end);
+    }
   }
 }
 
@@ -273,9 +291,11 @@ function* checkProducer({ trace, event, before, own }: Step): Generator<Violatio
       isRefused(event) &&
       failed.operation === 'begin' &&
       behaviourOf(event).ongoingAfterFailedBegin;
-    if (leavesUnusable(failed) || isStillOngoing)
+    if (leavesUnusable(failed) || isStillOngoing) {
       yield violation('unusable-producer', event, failed, hasNoEffect || isCleanUp(trace, failed));
-    else if (isBegin && leavesStaleSequence(failed)) yield violation('stale-sequence', event, failed);
+    } else if (isBegin && leavesStaleSequence(failed)) {
+      yield violation('stale-sequence', event, failed);
+    }
   }
 }
 
@@ -298,8 +318,9 @@ function* checkAwaited({ trace, event, own }: Step): Generator<Violation> {
   const unawaited = (call: OperationEvent): Violation =>
     violation('not-awaited', call, undefined, isAbandoned(trace, call));
   const { commitFlushes } = behaviourOf(event);
-  if (isEnd(event) && !commitFlushes)
+  if (isEnd(event) && !commitFlushes) {
     yield* own.filter((send) => isSend(send) && !isAfter(event, send)).map(unawaited);
+  }
   if (event.transaction === undefined) return;
   const isCutOff =
     trace.exit !== undefined && event.endedAt === undefined && !(isSend(event) && commitFlushes);
@@ -322,13 +343,14 @@ function* checkEnded({ trace, event }: Step): Generator<Violation> {
       (one.operation === 'close' ||
         (one.transaction === event.transaction && (isEnd(one) || leavesUnusable(one)))),
   );
-  if (!isOver && (next || (hasEnded(trace) && !trace.isCut && !trace.exit)))
+  if (!isOver && (next || (hasEnded(trace) && !trace.isCut && !trace.exit))) {
     yield violation(
       'left-open',
       event,
       undefined,
       later.some(({ operation }) => operation === 'close'),
     );
+  }
 }
 
 const CALL_CHECKS = [checkSend, checkCommit, checkAbort, checkProducer, checkAwaited, checkEnded];
@@ -355,7 +377,9 @@ function* checkSideEffects({ events, sideEffects }: Trace): Generator<Violation>
 /** How many calls at the end of an endless run count as its last iteration. */
 const LAST_ITERATION = 12;
 
-/** A transaction that was aborted may be retried for ever; a failed start and a wrong configuration may not. */
+/**
+ * A transaction that was aborted may be retried for ever; a failed start and a wrong configuration may not.
+ */
 function* checkTermination({ events, endless }: Trace): Generator<Violation> {
   const last = events
     .slice(-LAST_ITERATION)
@@ -369,14 +393,16 @@ function* checkTermination({ events, endless }: Trace): Generator<Violation> {
     !failed ||
     attempts.length < 2 ||
     events.some(({ operation, producer }) => operation === 'close' && producer === last.producer)
-  )
+  ) {
     return;
+  }
   if (
     failed.operation === 'begin' ||
     failed.operation === 'init' ||
     failedWith(failed, 'invalid-configuration')
-  )
+  ) {
     yield violation('endless', events.at(-1), failed);
+  }
 }
 
 function* checkErrors(trace: Trace): Generator<Violation> {
@@ -387,7 +413,8 @@ function* checkErrors(trace: Trace): Generator<Violation> {
       values.some((value) => contains(value, failed.error));
     if (isIn(unhandled) && !isIn(surfaced)) yield violation('not-awaited', failed);
   }
-  // Any error tells the caller that something is wrong, except the client's refusal of an abort, which hides the cause.
+  // Any error tells the caller that something is wrong, except the client's refusal of an abort, which hides
+  // the cause.
   const thrown = entries.find(({ outcome }) => outcome === 'threw');
   const refusal = events.find(
     (event) => event.operation === 'abort' && isRefused(event) && event.error === thrown?.value,
@@ -403,8 +430,9 @@ function* checkErrors(trace: Trace): Generator<Violation> {
     if (
       !isReplaced &&
       !failures.some(({ producer, error }) => producer === failed.producer && isPropagated(trace, error))
-    )
+    ) {
       yield violation('error-lost', refusal, failed, isCleanUp(trace, failed));
+    }
   }
 }
 
@@ -432,7 +460,8 @@ export function violationsOf(trace: Trace): Violation[] {
 }
 
 /**
- * The one invariant that takes two runs: the error of an abort arrives where the original error did when the abort succeeded.
+ * The one invariant that takes two runs: the error of an abort arrives where the original error did when the
+ * abort succeeded.
  *
  * @param succeeded - The run in which the abort succeeds.
  * @param failed - The same run, in which it fails.

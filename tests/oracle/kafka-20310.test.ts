@@ -33,8 +33,8 @@ function answerOf(row: ErrorVariant['row']): ErrorVariant {
 }
 
 /**
- * Failover at the last epoch, with the next id lost: every later InitProducerId of the transactional id fails with an error that
- * clients do not know, whichever producer asks.
+ * Failover at the last epoch, with the next id lost: every later InitProducerId of the transactional id fails
+ * with an error that clients do not know, whichever producer asks.
  */
 const nextIdLost: Fault = {
   operation: 'begin',
@@ -43,7 +43,10 @@ const nextIdLost: Fault = {
   variant: answerOf('unknown'),
 };
 
-/** InitProducerId retried after a failover, with the previous id lost: answered PRODUCER_FENCED although nobody fenced it. */
+/**
+ * InitProducerId retried after a failover, with the previous id lost: answered PRODUCER_FENCED although
+ * nobody fenced it.
+ */
 const previousIdLost: Fault = {
   operation: 'begin',
   occurrence: 1,

@@ -34,7 +34,10 @@ export interface RunOptions {
 const LATER_TIMERS = 40;
 /** How many timers a run fires at most. */
 const MOST_TIMERS = 2_000;
-/** How long a run with real clients may take, in milliseconds; a slow machine that does other things, too, needs a lot less. */
+/**
+ * How long a run with real clients may take, in milliseconds; a slow machine that does other things, too,
+ * needs a lot less.
+ */
 const REAL_TIME = 120_000;
 
 /** How deep below the call of a client the program's own line is looked for. */
@@ -99,8 +102,9 @@ function processOf(recorder: Recorder): unknown {
     set(_, name, value) {
       own[String(name)] = value;
       // Whoever has started the process hears that something is wrong.
-      if (name === 'exitCode' && Boolean(value))
+      if (name === 'exitCode' && Boolean(value)) {
         for (const { error } of recorder.events) if (error !== undefined) recorder.surfaced.push(error);
+      }
       return true;
     },
   });
@@ -200,8 +204,9 @@ export async function run(
         return loaded.done;
       });
       await macrotask();
-      if (loaded && recorder.entries[0]?.outcome !== 'threw')
+      if (loaded && recorder.entries[0]?.outcome !== 'threw') {
         await driver.drive(loaded.exports as Readonly<Record<string, unknown>>, running);
+      }
       await settle();
     } finally {
       await session.close?.();
@@ -270,7 +275,8 @@ async function settleVirtually(recorder: Recorder, clock: VirtualClock): Promise
       clock.advance();
     } catch (error) {
       if (error instanceof Stopped) continue;
-      // Nothing catches what a timer's or a client's callback throws: so the error is visible, and the process ends.
+      // Nothing catches what a timer's or a client's callback throws: so the error is visible, and the
+      // process ends.
       recorder.surfaced.push(error);
       recorder.exited('uncaught');
     }

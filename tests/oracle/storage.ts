@@ -2,7 +2,10 @@ import { AsyncLocalStorage } from 'node:async_hooks';
 
 const used = new Set<AsyncLocalStorage<unknown>>();
 
-/** An AsyncLocalStorage that ends with the run: each one that is left in use has its price at every promise of the process. */
+/**
+ * An AsyncLocalStorage that ends with the run: each one that is left in use has its price at every promise of
+ * the process.
+ */
 export class RunStorage<Store> extends AsyncLocalStorage<Store> {
   override run<Result, Args extends unknown[]>(
     store: Store,

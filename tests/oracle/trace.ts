@@ -24,16 +24,25 @@ export interface OperationEvent {
   readonly operation: Operation;
   /** The producer's number: each producer made in the run has its own. */
   readonly producer: number;
-  /** The transaction's number; undefined for what is done outside of one. That of a begin is known once it has succeeded. */
+  /**
+   * The transaction's number; undefined for what is done outside of one. That of a begin is known once it has
+   * succeeded.
+   */
   transaction: number | undefined;
   /** Fingerprints of the records or offsets that are sent: equal records have equal ones. */
   readonly records: readonly string[];
-  /** The line of the program's text that made the call; undefined where nothing of the program is on the stack. */
+  /**
+   * The line of the program's text that made the call; undefined where nothing of the program is on the
+   * stack.
+   */
   readonly line: number | undefined;
   outcome: Outcome;
   /** What it failed with. */
   error: unknown;
-  /** Which call of its operation it is among those that can be made to fail, counted from 1; undefined for one that cannot. */
+  /**
+   * Which call of its operation it is among those that can be made to fail, counted from 1; undefined for one
+   * that cannot.
+   */
   occurrence: number | undefined;
   /** The fault that made it fail; undefined for an error of the client's own. */
   fault: Fault | undefined;
@@ -43,8 +52,8 @@ export interface OperationEvent {
 }
 
 /**
- * Something that only the client or the consumer notices: a producer's own send beside an open transaction, offsets
- * committed through the consumer, a cancelled transaction, a call that the client does not have or
+ * Something that only the client or the consumer notices: a producer's own send beside an open transaction,
+ * offsets committed through the consumer, a cancelled transaction, a call that the client does not have or
  * misinterprets. Also a call of the application's own services, such as a clean-up or a response.
  */
 export interface SideEffect {
@@ -151,7 +160,8 @@ export class Recorder implements Trace {
 
   /** Records that a call is made. */
   begin({ client, operation, producer, transaction, records }: OperationStart): OperationEvent {
-    // Field by field: V8 gives each object that extends a spread a shape of its own, which makes every read of it slow.
+    // Field by field: V8 gives each object that extends a spread a shape of its own, which makes every read
+    // of it slow.
     const event: OperationEvent = {
       client,
       operation,

@@ -189,7 +189,7 @@ describe('the stages for continuous integration', () => {
 });
 
 // It installs a project of its own, which takes a minute.
-if (IS_EXHAUSTIVE)
+if (IS_EXHAUSTIVE) {
   it(
     'Turborepo lints a package only when it, or one that it depends on, has changed',
     async () => {
@@ -215,6 +215,7 @@ if (IS_EXHAUSTIVE)
     },
     SLOW,
   );
+}
 
 /** How many tasks Turborepo took from its cache. */
 const cachedBy = async (folder: string): Promise<string | undefined> =>
@@ -245,8 +246,9 @@ function annotations(output: string): Annotation[] {
   for (const text of output.split('\n')) {
     const [, line, , severity, message, code] =
       /^\s+(\d+):(\d+)\s+(error|warning|info)\s+(.*)\s\s+(.*)$/.exec(text) ?? [];
-    if (line === undefined) file = /^\s*([^\s].*)$/.exec(text)?.[1] ?? file;
-    else
+    if (line === undefined) {
+      file = /^\s*([^\s].*)$/.exec(text)?.[1] ?? file;
+    } else {
       found.push({
         file,
         line,
@@ -254,6 +256,7 @@ function annotations(output: string): Annotation[] {
         message: (message ?? '').trimEnd(),
         code: code ?? '',
       });
+    }
   }
   return found;
 }

@@ -40,7 +40,10 @@ const CALLER = `import { atomically } from './helper.js';
 export const place = (record) => atomically((tx) => tx.send(record).catch(() => tx.send(record)));
 `;
 
-/** Gives a function that commits an edit of a correct helper, whose caller has a mistake and is untracked so far. */
+/**
+ * Gives a function that commits an edit of a correct helper, whose caller has a mistake and is untracked so
+ * far.
+ */
 async function helperWithCaller(
   folder: string,
   env?: Record<string, string>,
@@ -209,8 +212,9 @@ describe.each(IS_EXHAUSTIVE ? ['pre-commit', 'pre-commit<4'] : ['pre-commit'])(
       await succeeds('git add -A && git commit -m first', folder, env);
     }, SLOW);
     afterAll(async () => {
-      for (const place of [folder, repository, `${folder}-home`])
+      for (const place of [folder, repository, `${folder}-home`]) {
         await rm(place, { recursive: true, force: true });
+      }
     }, SLOW);
 
     it(

@@ -1,4 +1,5 @@
-// Runs the install commands of the README and the manual as they are written, with each supported major version of npm.
+// Runs the install commands of the README and the manual as they are written, with each supported major
+// version of npm.
 
 import { once } from 'node:events';
 import { existsSync, readFileSync } from 'node:fs';
@@ -43,8 +44,9 @@ afterAll(() => rm(scratch, { recursive: true, force: true }));
 async function installNpm(major: number): Promise<string> {
   const [npm, node] = [path.join(scratch, `npm-${major}`), path.join(scratch, `node-for-${major}`)];
   await succeeds(`${INSTALL} --prefix ${npm} npm@${major}`, scratch);
-  if (major === 12 && !supportsNpm12)
+  if (major === 12 && !supportsNpm12) {
     await succeeds(`micromamba create -qy -p ${node} -c conda-forge 'nodejs>=24.15,<25'`, scratch);
+  }
   return [path.join(npm, BIN), path.join(node, 'bin'), process.env['PATH']].join(path.delimiter);
 }
 
@@ -56,7 +58,10 @@ async function newProject(): Promise<string> {
   return folder;
 }
 
-/** A registry on loopback that offers a package named `kafka-transactions`, and records the requests for its tarball. */
+/**
+ * A registry on loopback that offers a package named `kafka-transactions`, and records the requests for its
+ * tarball.
+ */
 async function registryWithNamesake(): Promise<{ url: string; downloads: string[] }> {
   const downloads: string[] = [];
   const server = createServer((request, response) => {
@@ -73,7 +78,10 @@ async function registryWithNamesake(): Promise<{ url: string; downloads: string[
   return { url, downloads };
 }
 
-/** A repository with the real `prepare` script and nothing to build. Its `test:install` creates the file `marker`. */
+/**
+ * A repository with the real `prepare` script and nothing to build. Its `test:install` creates the file
+ * `marker`.
+ */
 async function repositoryWithPrepareScript(): Promise<{ folder: string; marker: string }> {
   const folder = await mkdtemp(path.join(scratch, 'prepare-'));
   const marker = `${folder}.marker`;
@@ -94,7 +102,7 @@ async function repositoryWithPrepareScript(): Promise<{ folder: string; marker: 
   return { folder, marker };
 }
 
-for (const major of IS_EXHAUSTIVE ? [10, 11, 12] : [12])
+for (const major of IS_EXHAUSTIVE ? [10, 11, 12] : [12]) {
   describe.runIf(major < 12 || canRunNpm12)(`npm ${major}`, () => {
     let env: Record<string, string>;
 
@@ -108,8 +116,9 @@ for (const major of IS_EXHAUSTIVE ? [10, 11, 12] : [12])
 
       expect(await run(README, folder, env)).toMatchObject(REPORTED);
       // A teammate's install builds the package again.
-      if (IS_EXHAUSTIVE)
+      if (IS_EXHAUSTIVE) {
         expect(await run(`npm ci --allow-git=root && ${CHECK}`, folder, env)).toMatchObject(REPORTED);
+      }
     });
 
     it.runIf(IS_EXHAUSTIVE)('installs a tarball, after which `npm ci` needs no option', async () => {
@@ -145,3 +154,4 @@ for (const major of IS_EXHAUSTIVE ? [10, 11, 12] : [12])
       expect(existsSync(marker)).toBe(true);
     });
   });
+}

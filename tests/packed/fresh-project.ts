@@ -86,7 +86,9 @@ export function packed(): Promise<Packed> {
   })());
 }
 
-/** A folder outside of the repository with an example in it, and the packed plugin added to its dependencies. */
+/**
+ * A folder outside of the repository with an example in it, and the packed plugin added to its dependencies.
+ */
 export interface Project {
   readonly folder: string;
   readonly remove: () => Promise<void>;
@@ -131,7 +133,10 @@ function commonInstallation(): Promise<string> {
   })());
 }
 
-/** As `copied`, and installed. What all examples need is unpacked once: npm adds what else one needs, and removes what it does not. */
+/**
+ * As `copied`, and installed. What all examples need is unpacked once: npm adds what else one needs, and
+ * removes what it does not.
+ */
 export async function installed(example: string): Promise<Project> {
   const project = await copied(example);
   await succeeds(`cp -RP ${await commonInstallation()}/. . && ${INSTALL}`, project.folder);

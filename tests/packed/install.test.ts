@@ -29,23 +29,28 @@ afterAll(() => rm(scratch, { recursive: true, force: true }));
 /** A project with a mistake in JavaScript and one in TypeScript, in the package `packages/orders`. */
 async function newProject(files: Readonly<Record<string, string>> = {}): Promise<string> {
   const folder = await mkdtemp(path.join(scratch, 'project-'));
-  for (const example of ['esm', 'typescript'])
+  for (const example of ['esm', 'typescript']) {
     await cp(path.join(setups, example, 'src'), path.join(folder, 'packages/orders/src'), {
       recursive: true,
     });
+  }
   await cp(path.join(setups, 'esm/eslint.config.js'), path.join(folder, 'eslint.config.js'));
   for (const [name, text] of Object.entries({
     'package.json': '{ "private": true, "type": "module" }',
     'packages/orders/package.json': '{ "name": "orders", "type": "module" }',
     ...files,
-  }))
+  })) {
     await writeFile(path.join(folder, name), text);
+  }
   return folder;
 }
 
 const reporting = (text: string): object => ({ status: 1, stdout: expect.stringContaining(text) as string });
 
-/** Installs the plugin, and expects ESLint and the commands to find the mistakes and to fix them. `exec` runs an installed command. */
+/**
+ * Installs the plugin, and expects ESLint and the commands to find the mistakes and to fix them. `exec` runs
+ * an installed command.
+ */
 async function expectWorkingInstall(
   install: string,
   exec: string,
@@ -54,15 +59,17 @@ async function expectWorkingInstall(
   const folder = await newProject(files);
   await succeeds(install, folder);
 
-  for (const tool of ['eslint', 'kafka-transactions map'])
+  for (const tool of ['eslint', 'kafka-transactions map']) {
     expect(await run(`${exec}${tool} packages`, folder)).toMatchObject(reporting('no-abort-after-commit'));
+  }
   const checked = await run(`${exec}kafka-transactions check packages`, folder);
   expect(checked).toMatchObject(reporting('Checked 2 transactions in 2 of 2 source files'));
   // Yarn is not on the PATH here.
   const command = recipeCommandIn(checked.stdout).replace(/^yarn /, exec);
   expect(await succeeds(command, folder)).toContain("from 'kafkajs'");
-  for (const file of ['publish.js', 'publish.ts'])
+  for (const file of ['publish.js', 'publish.ts']) {
     await plantSecondAbort(path.join(folder, 'packages/orders/src', file));
+  }
   await succeeds(`${exec}eslint --fix packages`, folder);
 }
 

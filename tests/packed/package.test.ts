@@ -46,7 +46,10 @@ const REQUIRED = `import kafkaTransactions = require('eslint-plugin-kafka-transa
 export = [kafkaTransactions.configs.recommended, kafkaTransactions.rules['no-abort-after-commit'].meta];
 `;
 
-/** What the package declares is used here; that it is right in itself, with all that it imports, is for the oldest compiler to say. */
+/**
+ * What the package declares is used here; that it is right in itself, with all that it imports, is for the
+ * oldest compiler to say.
+ */
 const TSCONFIG = {
   compilerOptions: {
     target: 'es2022',

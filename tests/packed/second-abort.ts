@@ -1,4 +1,7 @@
-/* The mistake in the examples of examples/setups has only a suggestion. Tests of `--fix` replace it with one that has an autofix. */
+/*
+ * The mistake in the examples of examples/setups has only a suggestion. Tests of `--fix` replace it with one
+ * that has an autofix.
+ */
 import { readFile, writeFile } from 'node:fs/promises';
 
 const ABORTS_TWICE = `  try {

@@ -128,8 +128,9 @@ describe('the packed plugin, installed as the example says', () => {
           .sort(),
       ).toEqual(expected);
 
-      for (const file of ['publish.js', 'republish.ts'])
+      for (const file of ['publish.js', 'republish.ts']) {
         await plantSecondAbort(path.join(folder, 'src', file));
+      }
       await succeeds('npm run --silent lint -- --fix', folder);
       const fixed = await readFile(path.join(folder, 'src/publish.js'), 'utf8');
 

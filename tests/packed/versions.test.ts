@@ -22,7 +22,10 @@ const LEGACY_CONFIG = {
 const ESLINTRC =
   'ESLINT_USE_FLAT_CONFIG=false npx eslint --no-eslintrc --config legacy.json --ext .js,.cjs,.mjs,.ts';
 
-/** A project with the given versions, both kinds of configuration, and a sample of the programs with mistakes in `mistakes`. */
+/**
+ * A project with the given versions, both kinds of configuration, and a sample of the programs with mistakes
+ * in `mistakes`.
+ */
 async function projectWith(versions: string): Promise<Project> {
   const project = await copied('setups/eslintrc');
   const { folder } = project;
@@ -111,7 +114,7 @@ describe('ESLint 8.57.0 with typescript-eslint 8.0.0', () => {
 });
 
 // tests/plugin/linters.test.ts compares the newest ESLint 9.
-if (IS_EXHAUSTIVE)
+if (IS_EXHAUSTIVE) {
   it('gives the same reports and fixes, and runs map, with ESLint 9.0.0', async () => {
     const project = await projectWith('eslint@9.0.0 @typescript-eslint/parser@8.0.0');
     onTestFinished(project.remove);
@@ -119,6 +122,7 @@ if (IS_EXHAUSTIVE)
     expect(await reportsOf('npx eslint mistakes', project)).toEqual(expected);
     await expectWorkingMap(project);
   });
+}
 
 it.each([
   ['5.62.0', '4.9.5'],

@@ -87,7 +87,8 @@ describe.each(all)('the rule %s', (name, rule) => {
 });
 
 it('requires each message to be produced by a passing test', ({ task }) => {
-  // Other workers are still running, so message-coverage/reporter.ts makes the real comparison at the end of the run.
+  // Other workers are still running, so message-coverage/reporter.ts makes the real comparison at the end of
+  // the run.
   const messages = all.flatMap(([name, rule]) => ownMessages(rule).map(([id]) => `${name} ${id}`));
   task.meta.requiredMessages = messages;
   const meta = { requiredMessages: messages, producedMessages: messages.slice(1) };

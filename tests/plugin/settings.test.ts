@@ -32,7 +32,10 @@ function lint(code: string, settings: unknown, filename = 'src/orders.ts'): stri
   });
 }
 
-/** A file that gets a transaction from a module, swallows what a send raises and commits. Its calls alone do not show a client. */
+/**
+ * A file that gets a transaction from a module, swallows what a send raises and commits. Its calls alone do
+ * not show a client.
+ */
 const swallowing = (imports: string, begin: string): string => `${imports}
 export async function record(value: string) {
   const tx = ${begin};

@@ -14,7 +14,10 @@ import { split, SPLITS } from './splitting.js';
 
 const folder = path.join(import.meta.dirname, '../programs');
 
-/** About one in `every` labelled programs. It is chosen by name, so that a new program does not change the sample. */
+/**
+ * About one in `every` labelled programs. It is chosen by name, so that a new program does not change the
+ * sample.
+ */
 export const programsOneIn = (every: number): string[] =>
   readdirSync(folder, { recursive: true, encoding: 'utf8' })
     .map((file) => file.replaceAll('\\', '/'))
@@ -70,7 +73,10 @@ export const MOVES: Record<string, Change> = Object.fromEntries(
 
 export const RENAMES: Record<string, Change> = { rename: rewriting(rename) };
 
-/** For each change that alters the findings, the kinds of which there are more and fewer afterwards: `+replay -resend`. */
+/**
+ * For each change that alters the findings, the kinds of which there are more and fewer afterwards:
+ * `+replay -resend`.
+ */
 export function differencesIn(
   file: string,
   changes: Record<string, Change>,

@@ -50,8 +50,9 @@ function outlined(file: Rewriter, node: Node): string | undefined {
   if (
     file.hasOwn(node, ...JUMPS) ||
     file.has(node, T.ThisExpression, T.Super, T.PrivateIdentifier, T.MetaProperty)
-  )
+  ) {
     return;
+  }
   if (hoists(file, node)) return;
   const borrowed = file.borrowedBy(node);
   const isShared = borrowed.some(({ resolved, from }) =>
@@ -122,8 +123,9 @@ export const REFACTORINGS = {
     if (node.type !== T.IfStatement || node.test.type !== T.BinaryExpression) return;
     const { left, right, operator } = node.test;
     if (operator !== '===' || file.hasOwn(node, T.BreakStatement)) return;
-    if (right.type !== T.MemberExpression && !(right.type === T.Literal && typeof right.value === 'string'))
+    if (right.type !== T.MemberExpression && !(right.type === T.Literal && typeof right.value === 'string')) {
       return;
+    }
     const otherwise = node.alternate ? `default: ${file.print(node.alternate)}` : '';
     return `switch (${file.print(left)}) {\ncase ${file.print(right)}: ${file.print(node.consequent)}\nbreak;\n${otherwise}\n}`;
   },
@@ -206,8 +208,9 @@ export const REFACTORINGS = {
   'method-to-field': (node, file) => {
     if (node.type !== T.MethodDefinition || node.kind !== 'method' || node.computed) return;
     const { value, decorators, accessibility = '', key, parent } = node;
-    if (!isFunction(value) || value.generator || decorators.length > 0 || file.has(value, T.Decorator))
+    if (!isFunction(value) || value.generator || decorators.length > 0 || file.has(value, T.Decorator)) {
       return;
+    }
     if (parent.parent.superClass || file.has(file.source.ast, T.Super)) return;
     return `${accessibility} ${node.static ? 'static' : ''} ${file.print(key)} = ${arrowOf(file, value)};`;
   },

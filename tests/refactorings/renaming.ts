@@ -14,7 +14,10 @@ const mayNameLogger = (name: string): boolean =>
     isLogger(path, undefined, NO_SETTINGS),
   );
 
-/** The identifiers of variables, and of the members that are used only through `this` in classes without a base. */
+/**
+ * The identifiers of variables, and of the members that are used only through `this` in classes without a
+ * base.
+ */
 const renamedIn = oncePer((source: TSESLint.SourceCode): ReadonlySet<Node> => {
   // The variables of enums and namespaces are also read as members.
   const variables = (source.scopeManager?.scopes ?? [])
@@ -40,7 +43,9 @@ const renamedIn = oncePer((source: TSESLint.SourceCode): ReadonlySet<Node> => {
     if (isDeclaration || isPropertyOfParameter || (isOnThis && !parent.computed)) {
       members.push(node);
       identifiers.delete(node);
-    } else if (!identifiers.has(node) || parent.type === T.Property) foreign.add(name);
+    } else if (!identifiers.has(node) || parent.type === T.Property) {
+      foreign.add(name);
+    }
   });
   const kept = new Set(
     members.map(({ name }) => name).filter((name) => hasBase || foreign.has(name) || !declared.has(name)),
@@ -48,9 +53,11 @@ const renamedIn = oncePer((source: TSESLint.SourceCode): ReadonlySet<Node> => {
   // TypeScript's `this` parameter is none.
   kept.add('this');
   // JSDoc refers to parameters and types by name.
-  for (const { value } of source.getAllComments())
-    for (const word of value.startsWith('*') && value.includes('@') ? (value.match(/[\w$]+/g) ?? []) : [])
+  for (const { value } of source.getAllComments()) {
+    for (const word of value.startsWith('*') && value.includes('@') ? (value.match(/[\w$]+/g) ?? []) : []) {
       kept.add(word);
+    }
+  }
   return new Set(
     [...identifiers, ...members].filter(
       (node) => node.type === T.Identifier && !kept.has(node.name) && !mayNameLogger(node.name),
@@ -67,12 +74,15 @@ export const rename: Refactoring = (node, file) => {
   const renamed = renamedIn(file.source);
   const nameOf = (one: Node): string =>
     one.type === T.Identifier && renamed.has(one) ? newName(one.name) : file.source.getText(one);
-  if (node.type === T.Property && node.shorthand)
+  if (node.type === T.Property && node.shorthand) {
     return `${file.source.getText(node.key)}: ${file.print(node.value)}`;
-  if (node.type === T.ImportSpecifier)
+  }
+  if (node.type === T.ImportSpecifier) {
     return `${node.importKind === 'type' ? 'type ' : ''}${file.source.getText(node.imported)} as ${nameOf(node.local)}`;
-  if (node.type === T.ExportSpecifier)
+  }
+  if (node.type === T.ExportSpecifier) {
     return `${nameOf(node.local)} as ${file.source.getText(node.exported)}`;
+  }
   if (node.type !== T.Identifier || !renamed.has(node)) return undefined;
   // The node includes its annotation, and the decorators of a parameter.
   return file

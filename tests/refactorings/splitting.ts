@@ -38,7 +38,10 @@ function topLevelOf(node: TSESTree.Node): Statement {
   return node.parent?.parent ? topLevelOf(node.parent) : (node as Statement);
 }
 
-/** Moves declarations that a program does not export into a second module. Every statement keeps its line. Undefined if nothing can move. */
+/**
+ * Moves declarations that a program does not export into a second module. Every statement keeps its line.
+ * Undefined if nothing can move.
+ */
 export function split(
   source: TSESLint.SourceCode,
   isMoved: Selection,
@@ -65,12 +68,13 @@ export function split(
   const moved = new Set(ast.body.filter(isMoved));
   for (let size = -1; size !== moved.size;) {
     size = moved.size;
-    for (const { statement, uses } of variables)
+    for (const { statement, uses } of variables) {
       for (const { from, isWrite } of uses) {
         if (moved.has(from) && !moved.has(statement)) moved.delete(from);
         // An import cannot be assigned.
         if (isWrite && !moved.has(from)) moved.delete(statement);
       }
+    }
   }
   const shared = variables.filter(
     ({ statement, uses }) => moved.has(statement) && uses.some(({ from }) => !moved.has(from)),

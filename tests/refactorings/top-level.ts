@@ -16,8 +16,8 @@ function inlined(fn: TSESTree.FunctionDeclaration, { source }: Rewriter): string
 }
 
 /**
- * Moves the body of a function to the end of the top level, where it awaits. The function is the last exported one that does not
- * return, and that the program itself never uses. Undefined if there is none.
+ * Moves the body of a function to the end of the top level, where it awaits. The function is the last
+ * exported one that does not return, and that the program itself never uses. Undefined if there is none.
  */
 export function movedToTopLevel(source: TSESLint.SourceCode): string | undefined {
   const file = new Rewriter(source, false, () => undefined);

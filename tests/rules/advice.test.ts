@@ -1,4 +1,7 @@
-/* The advice of a message must lead to a correct program: it depends on the cause, and on whether a consumer delivers the records again. */
+/*
+ * The advice of a message must lead to a correct program: it depends on the cause, and on whether a consumer
+ * delivers the records again.
+ */
 import { describe, expect, it } from 'vitest';
 import { messagesOf } from '../harness/lint.js';
 

@@ -115,7 +115,8 @@ describe('reports the limit of', () => {
   });
 
   it('nesting', () => {
-    // Parsers and ESLint's traversal overflow at depths that vary with the stack, so the tree is deepened after them.
+    // Parsers and ESLint's traversal overflow at depths that vary with the stack, so the tree is deepened
+    // after them.
     const deepen: Rule.RuleModule = {
       create: () => ({
         Program({ body }) {

@@ -15,7 +15,8 @@ const SEND = "await tx.send({ topic: 'payments', messages: [message] });";
 const SEND_OFFSETS = `await tx.sendOffsets({ consumerGroupId: 'payments', ${NEXT} });`;
 const ABORT = 'await tx.abort().catch(console.error);';
 
-// In each program the handler starts on line 7, and `reaction` runs for a time-out or an abortable error, after the abort.
+// In each program the handler starts on line 7, and `reaction` runs for a time-out or an abortable error,
+// after the abort.
 
 const charge = (reaction: string, work = `${SEND} ${SEND_OFFSETS}`): string =>
   `async function charge({ topic, partition, message }) {

@@ -32,8 +32,8 @@ const STYLES: Readonly<Record<string, (body: string) => string>> = {
   synchronous: (body) => body.replaceAll('await ', ''),
 };
 
-// The consume-transform-produce loop of Apache Kafka's ExactlyOnceMessageProcessor demo, with the three mistakes added. A swallowed
-// error also leaves the transaction open.
+// The consume-transform-produce loop of Apache Kafka's ExactlyOnceMessageProcessor demo, with the three
+// mistakes added. A swallowed error also leaves the transaction open.
 const PROCESSOR = `
   await producer.initTransactions();
   while (consumer.hasRemaining()) {

@@ -1,4 +1,5 @@
-// Runs the runners on the fake clients, with every error of the profiles. tests/broker runs them on a real broker.
+// Runs the runners on the fake clients, with every error of the profiles. tests/broker runs them on a real
+// broker.
 
 import { createRequire } from 'node:module';
 import { describe, expect, it } from 'vitest';
@@ -232,8 +233,9 @@ describe.each(RUNNER_CLIENTS)('the runner for %s', async (client) => {
       expect(failed, variant.row).toBeDefined();
       expect(results[1], variant.row).toEqual(DONE);
       expect(trace.unhandled, variant.row).toEqual([]);
-      if (isCommitted) expect(results[0], variant.row).toEqual(DONE);
-      else {
+      if (isCommitted) {
+        expect(results[0], variant.row).toEqual(DONE);
+      } else {
         const { abortError, cause } = reasonOf(results[0]) as Record<string, { code?: number } | undefined>;
         const mayBeCommitted = isLibrdkafka && abortError?.code === 48 && cause?.code === 48;
         const isAborted =
@@ -256,7 +258,8 @@ describe.each(RUNNER_CLIENTS)('the runner for %s', async (client) => {
       .filter(({ row }) => row !== 'local')
       .flatMap((variant) => {
         const { category } = new TransactionError(operation, errorOf(client, variant), 'aborted');
-        // Rows that look the same cannot be told apart, and a client may flag an error with another category than its row's.
+        // Rows that look the same cannot be told apart, and a client may flag an error with another category
+        // than its row's.
         const allowed: string[] = variants
           .filter((other) => looksOf(other) === looksOf(variant))
           .flatMap((other) => [
@@ -264,8 +267,9 @@ describe.each(RUNNER_CLIENTS)('the runner for %s', async (client) => {
             categoryOf(other.row === 'local' ? 'unknown' : other.row, operation),
           ]);
         // Neither a missing coordinator nor denied access can be assumed.
-        if (looksOf(variant).includes('GroupCoordinatorNotFound'))
+        if (looksOf(variant).includes('GroupCoordinatorNotFound')) {
           return category === 'application-recoverable' ? [] : [variant.row];
+        }
         return allowed.includes(category) ? [] : [`${variant.row}: ${category}`];
       });
 

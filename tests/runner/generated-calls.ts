@@ -1,4 +1,5 @@
-// Generates overlapping calls of a runner, makes them on a virtual clock, and compares their outcomes with what is committed.
+// Generates overlapping calls of a runner, makes them on a virtual clock, and compares their outcomes with
+// what is committed.
 
 import fc from 'fast-check';
 import { expect, vi } from 'vitest';
@@ -50,8 +51,8 @@ interface Subject<Methods, Send> {
 }
 
 /**
- * Committed means every record once, aborted means none, and in doubt means all or none. Every call settles, and so does `close`.
- * Returns the outcomes. The timers must be fake.
+ * Committed means every record once, aborted means none, and in doubt means all or none. Every call settles,
+ * and so does `close`. Returns the outcomes. The timers must be fake.
  */
 export async function expectTrueOutcomes<Methods, Send>(
   { runner, send, committed }: Subject<Methods, Send>,
@@ -78,8 +79,9 @@ export async function expectTrueOutcomes<Methods, Send>(
       if (end === 'throws') throw new Error('own');
     }
     const controller = new AbortController();
-    if (cancelledAfter !== undefined)
+    if (cancelledAfter !== undefined) {
       void sleep(startsAt + cancelledAfter).then(controller.abort.bind(controller));
+    }
     sleep(startsAt)
       .then(() => runner.run(work, controller))
       .then(

@@ -1,5 +1,6 @@
 // Seeded property tests of the kafkajs runner on the real producer, and of the core that all runners share.
-// SEED and RUNS choose other cases. RUNNER names a printed kafkajs runner to test in place of the current one.
+// SEED and RUNS choose other cases. RUNNER names a printed kafkajs runner to test in place of the current
+// one.
 
 import path from 'node:path';
 import { pathToFileURL } from 'node:url';

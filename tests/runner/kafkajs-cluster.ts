@@ -82,7 +82,10 @@ export class KafkajsCluster {
     this.#added.clear();
   }
 
-  /** Returns an error code, or 0. Like Kafka, it acknowledges a copy of one of the last five batches without storing it. */
+  /**
+   * Returns an error code, or 0. Like Kafka, it acknowledges a copy of one of the last five batches without
+   * storing it.
+   */
   #append(node: number, topic: string, { partition, firstSequence: start, messages }: Batch): number {
     const [name, end] = [`${topic} ${partition}`, start + messages.length];
     const earlier = this.#sequences.get(name) ?? [];
@@ -103,8 +106,9 @@ export class KafkajsCluster {
 
   async #exchange<T>(request: Request, node: number, body: object, handle: () => T): Promise<T> {
     await this.#pass(this.receive, request, node);
-    if ('producerEpoch' in body && body.producerEpoch !== this.#epoch)
+    if ('producerEpoch' in body && body.producerEpoch !== this.#epoch) {
       throw createErrorFromCode(INVALID_PRODUCER_EPOCH);
+    }
     const response = handle();
     await this.#pass(this.respond, request, node);
     return response;
@@ -121,14 +125,16 @@ export class KafkajsCluster {
       // The hooks get the leader for whose partitions the request is made.
       addPartitionsToTxn: (body: { topics: { topic: string; partitions: number[] }[] }) =>
         this.#exchange('addPartitions', this.leaders[body.topics[0]?.partitions[0] ?? 0] ?? 0, body, () => {
-          for (const { topic, partitions } of body.topics)
+          for (const { topic, partitions } of body.topics) {
             for (const partition of partitions) this.#added.add(`${topic} ${partition}`);
+          }
         }),
       addOffsetsToTxn: () => undefined,
       txnOffsetCommit: (body: { topics: TopicOffsets[] }) =>
         this.#exchange('offsets', nodeId, body, () => {
-          for (const { topic, partitions } of body.topics)
+          for (const { topic, partitions } of body.topics) {
             this.#open.push(...partitions.map(({ partition, offset }) => `${topic} ${partition} ${offset}`));
+          }
         }),
       endTxn: (body: { transactionResult: boolean }) =>
         this.#exchange('end', nodeId, body, () => {

@@ -153,7 +153,8 @@ it('does not let a request that is left from an earlier attempt write after the 
   const cluster = new KafkajsCluster();
   const [answered, connected] = [signal(), signal()];
   let [attempts, requests] = [0, 0];
-  // The second attempt queues a copy for the slow broker 0. The third has that broker's answer, and does not wait for the copy.
+  // The second attempt queues a copy for the slow broker 0. The third has that broker's answer, and does not
+  // wait for the copy.
   cluster.prepare = (_, node) => (node === 0 && ++requests === 2 ? connected.done : undefined);
   cluster.respond = (request, node) => {
     if (node === 0) return request === 'produce' ? answered.done : undefined;

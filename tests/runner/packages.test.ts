@@ -118,7 +118,8 @@ describe('an installed package is not taken for a runner', () => {
       return { async run(work) { const tx = await create().transaction(); await work(tx); await tx.commit(); } };
     }`;
 
-    // It is read as any other wrapper. Unlike the runner, it neither connects the producer nor queues the sends.
+    // It is read as any other wrapper. Unlike the runner, it neither connects the producer nor queues the
+    // sends.
     const rules = ['valid-operation-order', 'no-parallel-sends', 'valid-operation-order'];
 
     expect(reportsWith(below(INSTALLED, { ...built('kafkajs'), 'dist/runner.js': other }))).toEqual([

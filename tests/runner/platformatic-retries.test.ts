@@ -1,4 +1,5 @@
-// The Platformatic runner against the client's own retries. The producer is the real one, without connections.
+// The Platformatic runner against the client's own retries. The producer is the real one, without
+// connections.
 
 import * as kafka from '@platformatic/kafka';
 import { expect, it, vi } from 'vitest';

@@ -16,8 +16,9 @@ const CHANGES = {
     if (part instanceof Map) part.clear();
   },
   'overwrites the strings': (part) => {
-    for (const [name, value] of Object.entries(part))
+    for (const [name, value] of Object.entries(part)) {
       if (typeof value === 'string') Reflect.set(part, name, '7');
+    }
   },
   'overwrites the bytes': (part) => {
     if (Buffer.isBuffer(part)) part.fill('7');

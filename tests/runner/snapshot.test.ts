@@ -9,7 +9,10 @@ type Method = (...args: unknown[]) => unknown;
 
 const textOf = (value: unknown): string => inspect(value, { depth: null, sorted: true });
 
-/** A runner on a producer with the methods of every client, which read their arguments as soon as they are called. */
+/**
+ * A runner on a producer with the methods of every client, which read their arguments as soon as they are
+ * called.
+ */
 function runnerOf(client: RunnerClient, received: string[]): Runner<Record<string, Method>> {
   const succeed: Method = (...args) => {
     const callback = args.at(-1);

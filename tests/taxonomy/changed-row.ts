@@ -1,5 +1,5 @@
-// Gives a row another category, and prints the rules that then report on each program of its arguments. It needs a process of its own,
-// because the tables of errors are built once.
+// Gives a row another category, and prints the rules that then report on each program of its arguments. It
+// needs a process of its own, because the tables of errors are built once.
 import { rowOf, type RowId } from '../../src/taxonomy/index.js';
 import { lint } from '../harness/lint.js';
 

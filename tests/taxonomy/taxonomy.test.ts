@@ -133,8 +133,9 @@ describe('a look-up of a category', () => {
   });
 
   it('takes an unknown error for application-recoverable', () => {
-    for (const operation of OPERATIONS)
+    for (const operation of OPERATIONS) {
       expect(categoryOf('unknown', operation)).toBe('application-recoverable');
+    }
   });
 });
 

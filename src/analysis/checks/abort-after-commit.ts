@@ -1,8 +1,8 @@
 /*
  * Rule: no-abort-after-commit
  *
- * Reports an abort after a commit that has succeeded or is in doubt. It is not reported if every path then exits, or rethrows
- * the error and closes or replaces the producer.
+ * Reports an abort after a commit that has succeeded or is in doubt. It is not reported if every path then
+ * exits, or rethrows the error and closes or replaces the producer.
  *
  * Reported:
  *   try { await tx.send(record); await tx.commit(); } catch (error) { await tx.abort(); throw error; }
@@ -40,12 +40,14 @@ export const abortAfterCommit: Check = ({ m, report }) => {
       if (
         session.phase === 'committed' &&
         state.errors.every((error) => certainFaults(error).length > 0 && error.table?.operation !== 'begin')
-      )
+      ) {
         report({ ...parts, detail: 'done', earlier });
+      }
       for (const error of session.phase === 'committing' ? state.errors : []) {
         if (error.table?.operation !== 'commit' || relationOf(error, event) !== 'continuation') continue;
-        for (const fault of certainFaults(error, inDoubtVariants(error.table)))
+        for (const fault of certainFaults(error, inDoubtVariants(error.table))) {
           report({ ...parts, detail: 'doubt', call: fault.site, fault });
+        }
       }
     },
     exit(exit) {

@@ -1,8 +1,8 @@
 /*
  * Rule: no-abortable-handling-around-abort
  *
- * Reports an abort that is retried after an error from which it cannot resume. A second abort elsewhere that only cleans up is
- * allowed.
+ * Reports an abort that is retried after an error from which it cannot resume. A second abort elsewhere that
+ * only cleans up is allowed.
  *
  * Reported:
  *   await tx.abort().catch(() => tx.abort());
@@ -27,18 +27,20 @@ export const abortLoop: Check = (context) => {
       for (const error of event.state.errors) {
         if (!error.table || relationOf(error, event) !== 'retry') continue;
         const final = finalAbortVariants(error.table);
-        // If no error of this abort can be resumed, a second abort is wrong whichever errors an undecided test lets through.
+        // If no error of this abort can be resumed, a second abort is wrong whichever errors an undecided
+        // test lets through.
         const ignoredDoubts = final === error.table.raised ? Reason.ErrorTest : 0;
-        for (const fault of certainOrAssumedFaults(error, final, ignoredDoubts))
+        for (const fault of certainOrAssumedFaults(error, final, ignoredDoubts)) {
           suspects.push({ error, fault, abort: event.site });
+        }
       }
     },
     exit(exit) {
       cleanUps.note(context.m, exit, exit.state.errors);
     },
     finish() {
-      for (const { error, fault, abort } of suspects)
-        if (fault.site === abort || !cleanUps.has(abort))
+      for (const { error, fault, abort } of suspects) {
+        if (fault.site === abort || !cleanUps.has(abort)) {
           reportFault(context, fault, {
             kind: 'abort-loop',
             detail: 'repeated',
@@ -46,6 +48,8 @@ export const abortLoop: Check = (context) => {
             offender: abort,
             related: abort,
           });
+        }
+      }
     },
   };
 };

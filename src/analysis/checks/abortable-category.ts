@@ -1,8 +1,9 @@
 /*
  * Rule: no-abortable-handling-around-abort
  *
- * Reports a second abort behind a comparison of the first one's category with `producer-abortable`. The look-ups of `./taxonomy` are
- * evaluated, so this compares two constants, and is no test of the error that error-checks.ts would see.
+ * Reports a second abort behind a comparison of the first one's category with `producer-abortable`. The
+ * look-ups of `./taxonomy` are evaluated, so this compares two constants, and is no test of the error that
+ * error-checks.ts would see.
  *
  * Reported:
  *   const categoryOf = (error) => (error.retriable ? 'producer-retriable' : 'application-recoverable');
@@ -23,7 +24,10 @@ import { hasSecondAbort } from './queries/unreached-abort.js';
 const ABORTABLE = REPEATED_ABORT.neverRaised;
 
 export const abortableCategory: Check = (context) => {
-  /** The comparisons in the handler of an abort, each with that abort's error. Undefined if the comparison can be true. */
+  /**
+   * The comparisons in the handler of an abort, each with that abort's error. Undefined if the comparison can
+   * be true.
+   */
   const comparisons = new Map<Site, Fault | undefined>();
   return {
     decided({ errors }, operands, site) {

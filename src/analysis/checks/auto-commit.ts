@@ -1,8 +1,8 @@
 /*
  * Rule: no-consumer-auto-commit
  *
- * Reports a consumer that has auto-commit on although its offsets are sent in a transaction. Reports nothing unless all of its
- * settings are known.
+ * Reports a consumer that has auto-commit on although its offsets are sent in a transaction. Reports nothing
+ * unless all of its settings are known.
  *
  * Reported:
  *   await consumer.run({ eachMessage: transactWithOffsets });
@@ -19,7 +19,10 @@ import type { Check } from './check.js';
 
 interface Consumer {
   readonly client: ClientId;
-  /** The auto-commit value in the settings that the consumer was created with. `site` is where they are written. */
+  /**
+   * The auto-commit value in the settings that the consumer was created with. `site` is where they are
+   * written.
+   */
   readonly setting: ReturnType<typeof autoCommitIn>;
   readonly site: Site;
   /** Whether the settings turn it on with librdkafka's key, `enable.auto.commit`. */
@@ -34,8 +37,8 @@ export const autoCommit: Check = ({ m, report }) => {
   /** The call that sends the offsets of each consumer or group. */
   const sent = new Map<Value, Site>();
   /**
-   * The consumers that may have nothing to auto-commit: automatic offset storing may be off, and this file never calls the
-   * method that stores one.
+   * The consumers that may have nothing to auto-commit: automatic offset storing may be off, and this file
+   * never calls the method that stores one.
    */
   const withoutOffsets = new Set<Value>();
   const note = (consumer: Value, setting: Consumer['setting'], site: Site): void => {
@@ -46,16 +49,17 @@ export const autoCommit: Check = ({ m, report }) => {
   return {
     createdConsumer({ client, state, site, created, settings, at }) {
       const { method, keys = [], store } = AUTO_COMMIT[client] ?? {};
-      // The first entry is the consumer's own settings. The rest are shared by all clients of a `Kafka` object, and are ignored
-      // if unknown.
+      // The first entry is the consumer's own settings. The rest are shared by all clients of a `Kafka`
+      // object, and are ignored if unknown.
       const known = settings.filter((part, index) => index === 0 || part.kind !== 'term');
       const setting = autoCommitIn(m, state, known, keys);
       if (
         store &&
         !m.project.linted.main.names.has(store.method) &&
         !['on', 'absent'].includes(autoCommitIn(m, state, known, [[store.key]]))
-      )
+      ) {
         withoutOffsets.add(created);
+      }
       const group = firstSetting(m, state, settings, ['groupId']);
       const place = site.beside(at);
       consumers.set(created, {
@@ -86,15 +90,16 @@ export const autoCommit: Check = ({ m, report }) => {
         state,
         args.filter(({ kind }) => kind !== 'closure'),
         'data',
-      ))
+      )) {
         if (consumers.has(value)) sent.set(value, site);
+      }
     },
     finish() {
       for (const [value, { client, group, isNative, site: settings }] of consumers) {
         const call = sent.get(value) ?? (group && sent.get(group));
         const site = enabled.get(value);
         // Settings in another file are reported where the offsets are sent.
-        if (call && site && !withoutOffsets.has(value))
+        if (call && site && !withoutOffsets.has(value)) {
           report({
             kind: 'auto-commit',
             detail: site.at !== settings.at ? 'options' : isNative ? 'native' : 'settings',
@@ -104,6 +109,7 @@ export const autoCommit: Check = ({ m, report }) => {
             call,
             related: call,
           });
+        }
       }
     },
   };

@@ -20,8 +20,8 @@ import { PossibleResends } from './queries/possible-resends.js';
 
 export const commitAfterFailedSend: Check = (context) => {
   /**
-   * Whether an undecided test may let through only errors after which a commit is correct: a full local queue, or an error that
-   * the application threw itself.
+   * Whether an undecided test may let through only errors after which a commit is correct: a full local
+   * queue, or an error that the application threw itself.
    */
   const mayBeRight = ({ doubt, call, handler }: Fault): boolean =>
     doubt !== undefined &&
@@ -43,21 +43,28 @@ export const commitAfterFailedSend: Check = (context) => {
           (table?.operation !== 'send' && table?.operation !== 'sendOffsets') ||
           has(error, Status.Queued) ||
           relationOf(error, event) !== 'continuation'
-        )
+        ) {
           continue;
+        }
         const sent = table.raised & ~table.beforeSend;
-        if (!error.abort)
-          for (const fault of certainFaults(error, sent, Reason.ErrorTest))
+        if (!error.abort) {
+          for (const fault of certainFaults(error, sent, Reason.ErrorTest)) {
             suspects.push({ fault, commit: site });
-        // The handler has aborted, so the commit commits nothing. It fails with a new error, which hides the original one.
-        else if (!has(error, Status.Surfaced))
-          for (const fault of certainFaults(error, table.raised & maskOf(table, 'application-recoverable')))
-            if (fault.reactions.length === 0)
+          }
+        }
+        // The handler has aborted, so the commit commits nothing. It fails with a new error, which hides the
+        // original one.
+        else if (!has(error, Status.Surfaced)) {
+          for (const fault of certainFaults(error, table.raised & maskOf(table, 'application-recoverable'))) {
+            if (fault.reactions.length === 0) {
               reportFault(context, fault, {
                 kind: 'swallowed',
                 detail: 'untested',
                 site: fault.handler ?? site,
               });
+            }
+          }
+        }
       }
     },
     finish() {

@@ -1,9 +1,10 @@
 /*
  * Rule: no-concurrent-transactions
  *
- * Reports a transaction that begins on a producer shared by overlapping invocations: requests, timer ticks, partitions consumed
- * in parallel, two consumers, or calls whose promises are not awaited in turn. Producers with the same transactional id count as
- * one. Reports nothing if the path has passed anything that may serialise the invocations.
+ * Reports a transaction that begins on a producer shared by overlapping invocations: requests, timer ticks,
+ * partitions consumed in parallel, two consumers, or calls whose promises are not awaited in turn. Producers
+ * with the same transactional id count as one. Reports nothing if the path has passed anything that may
+ * serialise the invocations.
  *
  * Reported:
  *   await Promise.all(records.map((record) => transact(record)));
@@ -40,8 +41,9 @@ function isPerInvocation(value: Value, root: Site): boolean {
 /** Whether the path has started another transaction on the producer, and has not awaited it. */
 function hasUnawaitedTransaction({ producer, state: { pending } }: OperationEvent): boolean {
   const made = producer.kind === 'term' ? producer.site : undefined;
-  if (rootsOf(producer).length > 0 || (made && pending.some(({ site }) => isWithin(made, site))))
+  if (rootsOf(producer).length > 0 || (made && pending.some(({ site }) => isWithin(made, site)))) {
     return false;
+  }
   return pending.some(
     ({ call, site, promise }) =>
       promise.kind === 'promise' &&
@@ -77,11 +79,15 @@ class Consumers {
     if (!options || !state.isRoutine) return;
     if (state.marks & CONSUMING && !(state.marks & STOPPED)) this.#later.add(receiver);
     state.marks |= CONSUMING;
-    for (const handler of state.get(options)?.fields.values() ?? [])
+    for (const handler of state.get(options)?.fields.values() ?? []) {
       this.#ofHandler.set(handler, union(this.#ofHandler.get(handler) ?? [], [receiver]));
+    }
   }
 
-  /** Records that a handler uses a producer, and returns whether the handler of another running consumer uses it too. */
+  /**
+   * Records that a handler uses a producer, and returns whether the handler of another running consumer uses
+   * it too.
+   */
   share(handler: Value | undefined, producer: Value): boolean {
     const own = this.#ofHandler.get(handler);
     if (!own) return false;
@@ -103,10 +109,11 @@ export const concurrent: Check = ({ m, report }) => {
     const { producer, state, site, runner } = event;
     const { overlap } = traitsOf(m.entry);
     if (!runner && hasUnawaitedTransaction(event)) return 'calls';
-    if (!isPerInvocation(runner ?? producer, rootOf(site)))
+    if (!isPerInvocation(runner ?? producer, rootOf(site))) {
       return runner
         ? undefined
         : (overlap ?? (consumers.share(m.entry?.callee, producer) ? 'consumers' : undefined));
+    }
     if (overlap === undefined || ids.get(producer) === undefined) return undefined;
     return reachable(m.values, state, sharedAddresses(state), 'all').has(runner ?? producer)
       ? undefined

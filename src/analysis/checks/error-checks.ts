@@ -1,7 +1,8 @@
 /*
  * Rules: no-dead-error-check and no-abortable-handling-around-abort
  *
- * Reports two mistakes in tests on errors: a test that is never true, and a test for abortable errors on the error of an abort.
+ * Reports two mistakes in tests on errors: a test that is never true, and a test for abortable errors on the
+ * error of an abort.
  *
  * Reported:
  *   await tx.send(record).catch((error) => {
@@ -49,19 +50,25 @@ export interface TestRecord extends Question {
   readonly entries: Set<Entry | undefined>;
   /** Set if the test reads the error that the transaction runner throws (`error`), or its `cause`. */
   readonly ofRunner: 'error' | 'cause' | undefined;
-  /** The fields that lead from the client's error to the object that is tested: `['cause']` for `error.cause.type`. */
+  /**
+   * The fields that lead from the client's error to the object that is tested: `['cause']` for
+   * `error.cause.type`.
+   */
   readonly path: readonly string[];
   canBeTrue: boolean;
   /** Some errors of the operation would pass it, whether or not they reach it. */
   matchesSomeError: boolean;
   seesOtherErrors: boolean;
-  /** It tests for abortable errors, after an abort in a loop and after another operation. See abortable-run.ts. */
+  /**
+   * It tests for abortable errors, after an abort in a loop and after another operation. See
+   * abortable-run.ts.
+   */
   mayRepeatAbort: boolean;
 }
 
 /**
- * Whether a test is false for every error that reaches it. If `seesAll` is false, errors that the analysis did not follow may
- * reach it too, so it must be false for every error of the client.
+ * Whether a test is false for every error that reaches it. If `seesAll` is false, errors that the analysis
+ * did not follow may reach it too, so it must be false for every error of the client.
  */
 function isDead(record: TestRecord, seesAll: boolean): boolean {
   const { property, expected, canBeTrue, seesOtherErrors, faults } = record;
@@ -100,17 +107,20 @@ type AbortableTests = Map<Site, { readonly question: Question; readonly faults: 
 /** What the handlers do with the errors of aborts, apart from testing for abortable ones. */
 interface AbortTests {
   /**
-   * The calls of functions that tested an abort's error before the abort was retried. They are keyed by location, so all levels
-   * of a recursion count as one call.
+   * The calls of functions that tested an abort's error before the abort was retried. They are keyed by
+   * location, so all levels of a recursion count as one call.
    */
   readonly beforeResume: Set<Location | undefined>;
-  /** The calls from a handler to a classifier, that is, to code that also tests for Kafka errors other than abortable ones. */
+  /**
+   * The calls from a handler to a classifier, that is, to code that also tests for Kafka errors other than
+   * abortable ones.
+   */
   readonly classifiers: Set<Site>;
 }
 
 /**
- * Reports each test for abortable errors that only the errors of an abort reach. If the test is in a classifier that also serves
- * other operations, it is reported only if it leads to a second abort.
+ * Reports each test for abortable errors that only the errors of an abort reach. If the test is in a
+ * classifier that also serves other operations, it is reported only if it leads to a second abort.
  */
 function reportAbortableTests(
   { m, report }: CheckContext,
@@ -124,14 +134,15 @@ function reportAbortableTests(
       ({ call }) => call?.table.operation !== 'abort',
     );
     if (!fault?.call || faults.size > 1) continue;
-    // A shared classifier is fine if there is no second abort, or if errors that really occur reach the second abort, which then
-    // resumes the first.
+    // A shared classifier is fine if there is no second abort, or if errors that really occur reach the
+    // second abort, which then resumes the first.
     if (
       isShared &&
       classifiers.has(callFrom(fault.handler, site)) &&
       (beforeResume.has(userSite(site).caller?.at) || !hasSecondAbort(m, fault, site))
-    )
+    ) {
       continue;
+    }
     const { client } = fault.call.table;
     report({
       kind: 'abortable-test',
@@ -148,7 +159,10 @@ function reportAbortableTests(
   }
 }
 
-/** Reports each test that is never true. `withEscapes` are the entry points that pass a transaction to unknown code. */
+/**
+ * Reports each test that is never true. `withEscapes` are the entry points that pass a transaction to unknown
+ * code.
+ */
 function reportDeadTests(
   { m, tests, report }: CheckContext,
   records: ReadonlyMap<Location, TestRecord>,
@@ -156,7 +170,8 @@ function reportDeadTests(
 ): void {
   for (const record of records.values()) {
     const [fault] = record.faults.values();
-    // Errors of other operations may reach the test unseen if it is in another file, or if unknown code gets the transaction.
+    // Errors of other operations may reach the test unseen if it is in another file, or if unknown code gets
+    // the transaction.
     const seesAll =
       record.ofRunner === 'error' ||
       (record.ofRunner !== 'cause' &&
@@ -172,8 +187,9 @@ function reportDeadTests(
       isOwnField(m, record) ||
       tests.declaredCategory(record.expected) ||
       !isDead(record, seesAll)
-    )
+    ) {
       continue;
+    }
     const { client, operation } = fault.call.table;
     report({
       kind: 'dead-test',
@@ -213,9 +229,9 @@ function newRecord(question: Question, test: Term, site: Site): TestRecord {
 }
 
 /**
- * Whether a test can be true for some variant that reaches it. Harmless redundant tests are judged against all variants of the
- * operation instead: a test of a flag such as `error.retriable`, and one that repeats an earlier test through another field,
- * such as `type` after `code`.
+ * Whether a test can be true for some variant that reaches it. Harmless redundant tests are judged against
+ * all variants of the operation instead: a test of a flag such as `error.retriable`, and one that repeats an
+ * earlier test through another field, such as `type` after `code`.
  */
 function canHold(tests: ErrorTests, { facts }: State, test: Term, error: ErrorRecord): boolean {
   const { yes, no } = tests.answers(test, error);
@@ -229,8 +245,8 @@ function canHold(tests: ErrorTests, { facts }: State, test: Term, error: ErrorRe
 }
 
 /**
- * Returns an observer that records every test of an operation's error in `records`, by location, and reports the wrong ones at
- * the end.
+ * Returns an observer that records every test of an operation's error in `records`, by location, and reports
+ * the wrong ones at the end.
  */
 export function errorChecks(context: CheckContext, records: Map<Location, TestRecord>): Observer {
   const { m, tests } = context;
@@ -242,9 +258,11 @@ export function errorChecks(context: CheckContext, records: Map<Location, TestRe
     operation({ session, operation, state, invocation }) {
       if (operation === 'abort' && invocation.isInLoop) abortsInLoops.add(invocation.site);
       if (session.isEscaped) withEscapes.add(m.entry);
-      for (const { table, faults } of operation === 'abort' ? state.errors : [])
-        for (const { choices } of table?.operation === 'abort' ? faults : [])
+      for (const { table, faults } of operation === 'abort' ? state.errors : []) {
+        for (const { choices } of table?.operation === 'abort' ? faults : []) {
           for (const { site } of choices) ofAborts.beforeResume.add(userSite(site).caller?.at);
+        }
+      }
     },
     tested(state, test, at, isBranch) {
       const question = questionOf(test);
@@ -274,8 +292,9 @@ export function errorChecks(context: CheckContext, records: Map<Location, TestRe
           isAboutKafka(question) &&
           !asksForFailedSend(question, error.table) &&
           (question.property !== 'instanceof' || isCanonicalName(String(question.expected)))
-        )
+        ) {
           ofAborts.classifiers.add(callFrom(first.handler, site));
+        }
         return;
       }
       const entry = abortable.get(site) ?? { question, faults: new Map<string, Fault>() };

@@ -1,6 +1,9 @@
 /* The kinds of mistakes that the checks report. Each kind belongs to one rule. */
 
-/** For each kind, its details: the cases that a message, a trace or a fix tells apart. A kind with one case has `undefined`. */
+/**
+ * For each kind, its details: the cases that a message, a trace or a fix tells apart. A kind with one case
+ * has `undefined`.
+ */
 interface Details {
   resend: 'loop' | 'handler' | 'offsets' | 'commit' | 'flush' | 'race' | 'never-true';
   'abortable-test': 'own' | 'shared';

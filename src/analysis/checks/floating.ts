@@ -36,8 +36,8 @@ const isWholeTransaction = (pending: Pending): boolean =>
     pending.call.table.operation === 'init');
 
 /**
- * Whether a callback of the promise decrements a counter, as in `send(record).then(() => pending--)`. The program may then wait
- * for the counter instead of the promise.
+ * Whether a callback of the promise decrements a counter, as in `send(record).then(() => pending--)`. The
+ * program may then wait for the counter instead of the promise.
  */
 function isCountedDown({ project }: Machine, { site }: Pending): boolean {
   const { at } = userSite(site);
@@ -55,18 +55,23 @@ function isDropped(m: Machine, { state, kind, entry }: Exit, pending: Pending): 
   // An unhandled rejection of a program's main function ends the process.
   const isMain = entry.kind === 'module' && site.chain.length === 1;
   // A whole transaction that is run by another module's function may be fire-and-forget on purpose.
-  if (isWholeTransaction(pending) && (isMain || userSite(call.site).at.file !== userSite(site).at.file))
+  if (isWholeTransaction(pending) && (isMain || userSite(call.site).at.file !== userSite(site).at.file)) {
     return false;
+  }
   // A path that throws because of another error need not wait for its sends.
-  if (kind === 'throw' && call.table.operation !== 'abort' && state.errors.some(({ bit }) => !(bit & held)))
+  if (kind === 'throw' && call.table.operation !== 'abort' && state.errors.some(({ bit }) => !(bit & held))) {
     return false;
+  }
   return state.errors.some(
     (error) =>
       error.bit & held && error.table && !has(error, Status.Surfaced) && certainFaults(error).length > 0,
   );
 }
 
-/** Whether a commit is pending while its function runs a `finally` block or a disposer, as after `return transaction.commit()`. */
+/**
+ * Whether a commit is pending while its function runs a `finally` block or a disposer, as after
+ * `return transaction.commit()`.
+ */
 function isCommitBeforeFinally({ project }: Machine, { call, site }: Pending, close: Site): boolean {
   const step = divergence(site, close);
   return (
@@ -95,50 +100,63 @@ export const floating: Check = ({ m, report }) => {
   };
 
   /**
-   * The producers with a setting that delays their sends. Their commit does not wait for pending sends, although that client's
-   * commit normally does.
+   * The producers with a setting that delays their sends. Their commit does not wait for pending sends,
+   * although that client's commit normally does.
    */
   const delaying = new Set<Value>();
   const overtaken = new Map<Site, { readonly pending: Pending; readonly close: Site }>();
   return {
     created({ client, state, settings, created }) {
       const { delaysSends = [] } = profileOf(client).behaviour;
-      if (delaysSends.some((key) => typeof firstSetting(m, state, settings, [key]) === 'object'))
+      if (delaysSends.some((key) => typeof firstSetting(m, state, settings, [key]) === 'object')) {
         delaying.add(created);
+      }
     },
     calledUnknown(callee, { state, receiver }) {
-      // A missing `await`: the promise is used as the transaction, as in `producer.transaction().send(record)`.
+      // A missing `await`: the promise is used as the transaction, as in
+      // `producer.transaction().send(record)`.
       const pending = state.pending.find(({ promise }) => promise === receiver);
-      if (pending?.call.table.operation === 'begin' && CLIENT_METHODS.includes(fieldNameOf(callee) ?? ''))
+      if (pending?.call.table.operation === 'begin' && CLIENT_METHODS.includes(fieldNameOf(callee) ?? '')) {
         note(pending, 'never-awaited', pending.call.site);
+      }
     },
     operation({ state, site, operation, producer, client, session: { overdue } }) {
-      if (operation === 'close' && state.errors.length === 0)
-        for (const pending of state.pending)
-          if (pending.call.producer === producer && isCommitBeforeFinally(m, pending, site))
+      if (operation === 'close' && state.errors.length === 0) {
+        for (const pending of state.pending) {
+          if (pending.call.producer === producer && isCommitBeforeFinally(m, pending, site)) {
             overtaken.set(pending.site, { pending, close: site });
+          }
+        }
+      }
       if (operation === 'commit' && overdue) note({ site: overdue.site, call: overdue }, 'race', site);
       if (operation !== 'commit' || state.errors.length > 0) return;
       if (profileOf(client).behaviour.commitFlushes && !delaying.has(producer)) return;
-      for (const pending of state.pending)
+      for (const pending of state.pending) {
         if (
           pending.call.producer === producer &&
           pending.promise.kind === 'promise' &&
           !isWholeTransaction(pending) &&
           !isCountedDown(m, pending)
-        )
+        ) {
           note(pending, 'before-end', site);
+        }
+      }
     },
     exit(exit) {
       const { state, kind, entry, value } = exit;
       const leaving = exit.isRejection && traitsOf(entry).isDetached ? errorsIn(m, state, [value]) : 0;
-      for (const error of state.errors)
-        if (leaving & error.bit && !has(error, Status.Surfaced | Status.Recovered))
-          for (const { call } of certainFaults(error))
+      for (const error of state.errors) {
+        if (leaving & error.bit && !has(error, Status.Surfaced | Status.Recovered)) {
+          for (const { call } of certainFaults(error)) {
             if (call) note({ site: exit.site, call }, 'unhandled', call.site);
-      for (const pending of kind === 'exit' ? [] : state.pending)
-        if (isDropped(m, exit, pending) && !outliving(m, exit).has(pending.promise))
+          }
+        }
+      }
+      for (const pending of kind === 'exit' ? [] : state.pending) {
+        if (isDropped(m, exit, pending) && !outliving(m, exit).has(pending.promise)) {
           note(pending, isDirect(pending) ? 'never-awaited' : 'dropped', pending.call.site);
+        }
+      }
     },
     // These are reported last, so that a commit that is also never awaited gets that message instead.
     finish() {

@@ -1,7 +1,8 @@
 /*
  * Rule: valid-transaction-call
  *
- * Reports a call of a method that the client does not have, or with arguments or a calling style that it does not support.
+ * Reports a call of a method that the client does not have, or with arguments or a calling style that it does
+ * not support.
  *
  * Reported:
  *   await tx.commitTransaction();
@@ -28,7 +29,10 @@ import type { Operation } from '../../taxonomy/index.js';
 import { about, type Check, type Report } from './check.js';
 import type { DetailOf } from './finding-kind.js';
 
-/** Whether an argument certainly does not have the shape that a method expects. An unknown value is assumed to be correct. */
+/**
+ * Whether an argument certainly does not have the shape that a method expects. An unknown value is assumed to
+ * be correct.
+ */
 function isMismatch(state: State, value: Value, shape: ArgumentShape): boolean {
   if (value.kind === 'term') {
     const kind = kindOf(value);
@@ -42,14 +46,19 @@ function isMismatch(state: State, value: Value, shape: ArgumentShape): boolean {
   if (shape.is === 'any' || isNullish(value)) return false;
   const object = value.kind === 'object' ? state.get(value) : undefined;
   if (!object) return value.kind !== 'object' && value.kind !== 'promise';
-  if (object.kind === 'list')
+  if (object.kind === 'list') {
     return (
       shape.is !== 'list' || object.items.some((item) => shape.item && isMismatch(state, item, shape.item))
     );
-  if (shape.is !== 'object')
+  }
+  if (shape.is !== 'object') {
     return shape.is === 'list' || (shape.is === 'consumer' && !object.isOpen && !object.prototype);
-  if (shape.refused?.some((name) => !isNullish(object.fields.get(name) ?? value) && object.fields.has(name)))
+  }
+  if (
+    shape.refused?.some((name) => !isNullish(object.fields.get(name) ?? value) && object.fields.has(name))
+  ) {
     return true;
+  }
   return Object.entries(shape.fields).some(([name, wanted]) => {
     const field = object.fields.get(name);
     return field
@@ -58,7 +67,10 @@ function isMismatch(state: State, value: Value, shape: ArgumentShape): boolean {
   });
 }
 
-/** A shape as a program would write it: `{ consumer, topics: [{ topic, partitions: [{ partition, offset }] }] }`. */
+/**
+ * A shape as a program would write it: `{ consumer, topics: [{ topic, partitions: [{ partition, offset }] }]
+ * }`.
+ */
 function spell(shape: ArgumentShape | undefined): string {
   if (shape?.is === 'list') return `[${spell(shape.item)}]`;
   if (shape?.is !== 'object') return '';
@@ -116,10 +128,12 @@ function detailOf(event: ClientCall, usesGetter: boolean): DetailOf<'invalid-cal
   const { method, client, invocation } = event;
   const { operation, style } = method;
   const { args, rest, code } = invocation;
-  if (style === 'promise' && args.some(isFunction))
+  if (style === 'promise' && args.some(isFunction)) {
     return operation === 'begin' ? 'useless-callback' : 'ignored-callback';
-  if (style === 'callback' && operation !== 'send' && operation !== 'close' && !rest && !callbackOf(event))
+  }
+  if (style === 'callback' && operation !== 'send' && operation !== 'close' && !rest && !callbackOf(event)) {
     return 'no-promise';
+  }
   const givesHandle =
     operation === 'begin' && profileOf(client).behaviour.operationsOn === 'handle' && !callbackOf(event);
   return givesHandle && code?.isDiscarded && code.isAwaited && !usesGetter ? 'discarded-handle' : undefined;
@@ -132,8 +146,8 @@ const transactionGettersOf = oncePer(({ members }: ApiType): string[] =>
 );
 
 /**
- * Reports a `consumerGroupId` that is given, but is null or undefined on every path. If that is so only on some paths, those may
- * be infeasible.
+ * Reports a `consumerGroupId` that is given, but is null or undefined on every path. If that is so only on
+ * some paths, those may be infeasible.
  */
 export const undefinedGroup: Check = ({ report }) => {
   const withGroup = new Set<Location>();
@@ -165,11 +179,13 @@ export const invalidCall: Check = ({ m, report }) => ({
     const usesGetter = transactionGettersOf(typeOf(client, type)).some((name) => names.has(name));
     const detail = detailOf(event, usesGetter);
     const wrong = detail === undefined ? wrongArgument(event) : undefined;
-    // Skip this inside a library model, such as that of `promisify`, which calls the method on the user's behalf.
-    if (detail !== undefined && !(detail === 'no-promise' && isModelCode(site.at)))
+    // Skip this inside a library model, such as that of `promisify`, which calls the method on the user's
+    // behalf.
+    if (detail !== undefined && !(detail === 'no-promise' && isModelCode(site.at))) {
       report({ kind: 'invalid-call', detail, site, client, operation, call: site });
-    else if (wrong)
+    } else if (wrong) {
       report({ kind: 'invalid-call', detail: 'arguments', client, operation, call: site, ...wrong });
+    }
   },
   calledForeign({ client, type, name, invocation: { state, site, code } }, operation) {
     const isGuarded =

@@ -1,8 +1,9 @@
 /*
  * Rule: valid-operation-order
  *
- * Reports an operation that the client rejects in the producer's current state. Either every error-free path must reach it in
- * such a state, or one path must use a transaction after its end with no undecided branch in between.
+ * Reports an operation that the client rejects in the producer's current state. Either every error-free path
+ * must reach it in such a state, or one path must use a transaction after its end with no undecided branch in
+ * between.
  *
  * Reported:
  *   await tx.commit();
@@ -31,7 +32,9 @@ function setupRefusal({ operation, session: { setup }, client }: OperationEvent)
   return setup && operation === 'begin' && initialisedBy === 'init' ? 'not-initialised' : undefined;
 }
 
-/** Why an operation fails, if an earlier connect, init or begin that takes a callback has not completed yet. */
+/**
+ * Why an operation fails, if an earlier connect, init or begin that takes a callback has not completed yet.
+ */
 function unfinishedRefusal({
   operation,
   state: { unfinished },
@@ -44,13 +47,14 @@ function unfinishedRefusal({
 }
 
 /**
- * Why an operation fails, if no transaction is open. Aborts are left out: one after a commit has its own rule, and a second
- * abort is harmless clean-up.
+ * Why an operation fails, if no transaction is open. Aborts are left out: one after a commit has its own
+ * rule, and a second abort is harmless clean-up.
  */
 function phaseRefusal({ operation, session, client }: OperationEvent): Refusal | undefined {
   if (operation !== 'send' && operation !== 'sendOffsets' && operation !== 'commit') return undefined;
-  if (hasEnded(session))
+  if (hasEnded(session)) {
     return profileOf(client).behaviour.operationsOn === 'handle' ? 'ended' : 'no-transaction';
+  }
   return session.phase === 'unknown' && session.setup === 'initialised' ? 'no-transaction' : undefined;
 }
 
@@ -60,12 +64,14 @@ function refusalOf(event: OperationEvent): Refusal | undefined {
 }
 
 /**
- * A mark on a path that may be infeasible: it has passed an undecided test since its transaction ended, or it ended the
- * transaction depending on a counter, a flag or a loop.
+ * A mark on a path that may be infeasible: it has passed an undecided test since its transaction ended, or it
+ * ended the transaction depending on a counter, a flag or a loop.
  */
 const UNCERTAIN = newMark();
 
-/** Whether the transaction may have ended only after its last send, as with `if (--pending === 0) commit()`. */
+/**
+ * Whether the transaction may have ended only after its last send, as with `if (--pending === 0) commit()`.
+ */
 export const isEndUncertain = ({ marks }: State): boolean => (marks & UNCERTAIN) !== 0;
 
 const dependsOnProgress = ({ facts }: State): boolean =>
@@ -96,14 +102,16 @@ export const invalidOrder: Check = ({ report }) => {
     },
     operation(event) {
       const { state, site, operation, session } = event;
-      if (isCommitAfterAbort(event))
+      if (isCommitAfterAbort(event)) {
         report(reportOf(event, session.handle === event.producer ? 'no-transaction' : 'ended'));
+      }
       if (state.errors.length > 0) return;
       const detail = refusalOf(event);
       if (detail && hasEnded(session) && !isEndUncertain(state)) report(reportOf(event, detail));
       if (!verdicts.has(site) || verdicts.get(site)) verdicts.set(site, detail && reportOf(event, detail));
-      if (operation === 'commit' || operation === 'abort')
+      if (operation === 'commit' || operation === 'abort') {
         state.marks = dependsOnProgress(state) ? state.marks | UNCERTAIN : state.marks & ~UNCERTAIN;
+      }
     },
     nextCall(event) {
       const isUnconditional = event.state.facts.every(({ term }) => !hasFlag(term, Flag.Shared));

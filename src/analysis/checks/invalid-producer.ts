@@ -1,8 +1,8 @@
 /*
  * Rule: valid-transactional-producer
  *
- * Reports a producer that begins transactions but was created without a stable transactional id, or without the settings that
- * transactions need.
+ * Reports a producer that begins transactions but was created without a stable transactional id, or without
+ * the settings that transactions need.
  *
  * Reported:
  *   await kafka.producer({ ...settings, transactionalId: `orders-${Math.random()}` }).transaction();
@@ -71,8 +71,9 @@ function verdictOf(m: Machine, creation: Creation): Verdict {
     const quoted = { setting: key.join('.'), advice: `Name it \`${idKeys[0]?.join('.') ?? ''}\`.` };
     return { hasId: true, problems: [{ detail: 'misplaced-id', at: stray.written ?? at, quoted }] };
   }
-  if (isAbsent)
+  if (isAbsent) {
     return { hasId: false, problems: [{ detail: randomByDefault ? 'random-by-default' : 'no-id', at }] };
+  }
   const problems = ids.flatMap((id): Problem[] =>
     typeof id === 'object' && differsPerProcess(m, state, id.value)
       ? [{ detail: 'random-id', at: id.written ?? at }]
@@ -89,15 +90,17 @@ function verdictOf(m: Machine, creation: Creation): Verdict {
   );
   for (const { path: key, value } of required) {
     const given = read(key);
-    if (typeof given === 'object' && given.value.kind === 'constant' && given.value.value !== value)
+    if (typeof given === 'object' && given.value.kind === 'constant' && given.value.value !== value) {
       problems.push({
         detail: 'setting',
         at: given.written ?? at,
         quoted: { setting: key.join('.'), value: String(value) },
       });
+    }
   }
   const last = missing.at(-1);
-  // The message shows `setting: value`. To list several, all but the last value go into `setting`, such as `a: 1, b`.
+  // The message shows `setting: value`. To list several, all but the last value go into `setting`, such as
+  // `a: 1, b`.
   const setting = missing
     .map((one) => (one === last ? one.path.join('.') : `${one.path.join('.')}: ${String(one.value)}`))
     .join(', ');
@@ -106,7 +109,10 @@ function verdictOf(m: Machine, creation: Creation): Verdict {
   return { hasId: ids.some((id) => typeof id === 'object'), problems };
 }
 
-/** Whether a setting that transactions need cannot be read, as in `new Producer({ ...options })` with unknown options. */
+/**
+ * Whether a setting that transactions need cannot be read, as in `new Producer({ ...options })` with unknown
+ * options.
+ */
 export function hasUnknownSettings(m: Machine, { client, state, settings, path }: Creation): boolean {
   const { idKeys, required, toReuseId = {} } = profileOf(client).transactional;
   const keys = [
@@ -122,8 +128,8 @@ export const invalidProducer: Check = ({ m, report }) => {
   const made = new Map<Value, { readonly creation: Creation; readonly verdicts: Verdict[] }>();
   const begins = new Map<Value, Site>();
   /**
-   * The producers whose init or begin call may be given the options for reusing an id, so that their settings need not have
-   * them.
+   * The producers whose init or begin call may be given the options for reusing an id, so that their settings
+   * need not have them.
    */
   const initialisedWithOptions = new Set<Value>();
   return {
@@ -141,16 +147,17 @@ export const invalidProducer: Check = ({ m, report }) => {
         Object.keys(profileOf(client).transactional.toReuseId ?? {}).some(
           (key) => settingIn(m, state, options, [key]) !== 'absent',
         )
-      )
+      ) {
         initialisedWithOptions.add(producer);
+      }
       const isStart =
         method.operation === 'begin' ||
         (method.operation === 'init' && profileOf(client).behaviour.initialisedBy === 'init');
       if (isStart && !begins.has(producer)) begins.set(producer, site);
     },
     finish() {
-      // One class may wrap a transactional producer in one instance and a non-transactional one in another, so its begin proves
-      // nothing about either.
+      // One class may wrap a transactional producer in one instance and a non-transactional one in another,
+      // so its begin proves nothing about either.
       const isSharedBegin = (producer: Value, { at }: Site): boolean =>
         [...begins].some(
           ([other, site]) =>
@@ -166,8 +173,8 @@ export const invalidProducer: Check = ({ m, report }) => {
         },
       ] of made) {
         const begin = begins.get(producer);
-        // A producer that has a transactional id and is exported or returned is meant for transactions, even if they begin in
-        // another file.
+        // A producer that has a transactional id and is exported or returned is meant for transactions, even
+        // if they begin in another file.
         const isOffered = site.at.file === m.project.linted.file && isExportedOrReturned(m, producer);
         const withId = verdicts.filter(({ hasId }) => hasId);
         const relevant =

@@ -1,9 +1,10 @@
 /*
  * Rule: require-rewind-after-abort
  *
- * Reports a consumer that aborts a transaction with offsets and goes on to the next record, so that the next commit skips the
- * aborted input. If `resolveOffset` was already called for that input, it is skipped even when the handler throws. Reports
- * nothing if the handler seeks or stops the consumer, sends a dead letter that is not aborted, or calls unknown code.
+ * Reports a consumer that aborts a transaction with offsets and goes on to the next record, so that the next
+ * commit skips the aborted input. If `resolveOffset` was already called for that input, it is skipped even
+ * when the handler throws. Reports nothing if the handler seeks or stops the consumer, sends a dead letter
+ * that is not aborted, or calls unknown code.
  *
  * Reported, in eachMessage:
  *   await tx.sendOffsets(nextOffsets);
@@ -51,10 +52,13 @@ const READ_ONLY: ReadonlySet<string> = new Set([
   'resume',
 ]);
 
-/** The faults of an error that was followed by an abort, and by nothing that may rewind or stop the consumer. */
+/**
+ * The faults of an error that was followed by an abort, and by nothing that may rewind or stop the consumer.
+ */
 function abortedFaults(state: State, error: ErrorRecord): Fault[] {
   const { abort } = error;
-  // Replacing the producer does not rewind the consumer. But a program that has only closed its producers is shutting down.
+  // Replacing the producer does not rewind the consumer. But a program that has only closed its producers is
+  // shutting down.
   const isShutDown =
     (state.marks & STOPPED) !== 0 ||
     (has(error, Status.Recovered) && !isInRunner(abort) && state.sessions.every(({ isClosed }) => isClosed));
@@ -68,17 +72,20 @@ export const missingRewind: Check = ({ m, report }) => {
   const offsets = new Map<Site | undefined, OperationEvent>();
   const suspects: { readonly fault: Fault; readonly abort: Site }[] = [];
   /**
-   * The first call of `resolveOffset` in each transaction, keyed by its begin. A call outside any transaction is keyed by its
-   * entry point.
+   * The first call of `resolveOffset` in each transaction, keyed by its begin. A call outside any transaction
+   * is keyed by its entry point.
    */
   const resolves = new Map<Site, ClientCall>();
-  /** The faults with which a batch handler returns or throws after it has called `resolveOffset` and then aborted. */
+  /**
+   * The faults with which a batch handler returns or throws after it has called `resolveOffset` and then
+   * aborted.
+   */
   const passed: Fault[] = [];
   /** For each entry point, its begin, if it has only one and that is not in a loop. */
   const onlyBegins = new Map<Site, Site | undefined>();
   /**
-   * The `resolveOffset` call for the input of a failed transaction. A call before the begin counts only if one transaction
-   * covers the whole batch.
+   * The `resolveOffset` call for the input of a failed transaction. A call before the begin counts only if
+   * one transaction covers the whole batch.
    */
   const resolveBefore = ({ begin }: Fault): ClientCall | undefined =>
     begin &&
@@ -89,20 +96,22 @@ export const missingRewind: Check = ({ m, report }) => {
   /** The handlers that send a record of their own, presumably a dead letter. */
   const sending = new Set<Site | undefined>();
   /**
-   * For each failed operation, the variants after which some path rewinds. One path is enough, since the others may have had
-   * nothing to rewind.
+   * For each failed operation, the variants after which some path rewinds. One path is enough, since the
+   * others may have had nothing to rewind.
    */
   const rewound = new Map<Site, bigint>();
   const rewind = (state: State, at: Site, isSeek = false): void => {
     mark(state, caughtErrors(state), REWOUND);
     state.marks &= ~DISCARDED;
-    for (const { site, mask, handler } of state.errors.flatMap(({ faults }) => faults))
+    for (const { site, mask, handler } of state.errors.flatMap(({ faults }) => faults)) {
       if (isSeek || (handler && isWithin(at, handler))) rewound.set(site, (rewound.get(site) ?? 0n) | mask);
+    }
   };
   const judge = (state: State, error: ErrorRecord): void => {
     const { abort } = error;
-    if (abort && has(error, Status.Caught) && !has(error, Status.Surfaced | STORED))
+    if (abort && has(error, Status.Caught) && !has(error, Status.Surfaced | STORED)) {
       for (const fault of abortedFaults(state, error)) suspects.push({ fault, abort });
+    }
   };
   const isUnhandled = (fault: Fault): boolean =>
     (fault.mask & ~(rewound.get(fault.site) ?? 0n)) !== 0n &&
@@ -111,23 +120,30 @@ export const missingRewind: Check = ({ m, report }) => {
   const resolve = (call: ClientCall): void => {
     const { state, site } = call.invocation;
     // After an error, `resolveOffset` skips the record on purpose, which is as good as a rewind.
-    if (state.errors.length > 0) rewind(state, site);
-    else if (isBatchHandler(m.entry) && !state.sessions.some(hasEnded)) {
+    if (state.errors.length > 0) {
+      rewind(state, site);
+    } else if (isBatchHandler(m.entry) && !state.sessions.some(hasEnded)) {
       state.marks |= RESOLVED;
       const scope = state.sessions.find(isActive)?.begin ?? rootOf(site);
       if (!resolves.has(scope)) resolves.set(scope, call);
     }
   };
   /**
-   * For each begin, the fault whose handler has sent a dead letter in that same transaction. It is kept here because the send
-   * removes an error of the application's own from the state.
+   * For each begin, the fault whose handler has sent a dead letter in that same transaction. It is kept here
+   * because the send removes an error of the application's own from the state.
    */
   const deadLetters = new Map<Site | undefined, Fault>();
   let discarded: (typeof suspects)[number] | undefined;
   const trackDeadLetter = ({ operation, state, site, session }: OperationEvent): void => {
     const fault = deadLetters.get(session.begin);
-    if (operation !== 'abort' || state.errors.length > 0 || !fault?.handler || !isWithin(site, fault.handler))
+    if (
+      operation !== 'abort' ||
+      state.errors.length > 0 ||
+      !fault?.handler ||
+      !isWithin(site, fault.handler)
+    ) {
       return;
+    }
     state.marks |= DISCARDED;
     discarded = { fault, abort: site };
   };
@@ -147,33 +163,40 @@ export const missingRewind: Check = ({ m, report }) => {
       rewind(state, site);
     },
     escaped(state, values, site) {
-      if (state.errors.length > 0 && [...values].some((value) => shapeOf(value)?.is === 'client'))
+      if (state.errors.length > 0 && [...values].some((value) => shapeOf(value)?.is === 'client')) {
         rewind(state, site);
+      }
     },
     called(call) {
       const { method, name, receiver } = call;
       const { state, site } = call.invocation;
       if (method.role === 'resolve-offset') resolve(call);
-      // Any call on the consumer that does more than read may be the rewind, such as a seek, a new assignment or a new stream.
-      if (kindOf(receiver) === 'consumer' && method.record === undefined && !READ_ONLY.has(name))
+      // Any call on the consumer that does more than read may be the rewind, such as a seek, a new assignment
+      // or a new stream.
+      if (kindOf(receiver) === 'consumer' && method.record === undefined && !READ_ONLY.has(name)) {
         rewind(state, site, name === 'seek');
+      }
       if (method.operation !== 'send' && method.role !== 'outside-send') return;
       const open = method.membership === 'join' ? state.sessionOf(call.producer)?.begin : undefined;
-      for (const { loop, abort, faults } of state.errors)
-        for (const fault of loop ? [] : faults)
+      for (const { loop, abort, faults } of state.errors) {
+        for (const fault of loop ? [] : faults) {
           if (open && open === fault.begin && !abort) deadLetters.set(open, fault);
           else sending.add(fault.handler);
+        }
+      }
     },
     abandoned(state, error) {
       if (hasAdvanced(error)) judge(state, error);
     },
     exit({ state, kind, entry }) {
-      if ((kind === 'return' || kind === 'throw') && state.marks & RESOLVED)
+      if ((kind === 'return' || kind === 'throw') && state.marks & RESOLVED) {
         for (const error of state.errors) passed.push(...abortedFaults(state, error));
+      }
       if (kind !== 'return' || !traitsOf(entry).consumes) return;
       for (const error of state.errors) if (!error.loop) judge(state, error);
-      if (discarded && state.errors.length === 0 && (state.marks & (DISCARDED | STOPPED)) === DISCARDED)
+      if (discarded && state.errors.length === 0 && (state.marks & (DISCARDED | STOPPED)) === DISCARDED) {
         suspects.push(discarded);
+      }
     },
     finish() {
       for (const call of new Set(passed.filter(isUnhandled).flatMap((fault) => resolveBefore(fault) ?? []))) {

@@ -1,8 +1,8 @@
 /*
  * Rule: valid-operation-order
  *
- * Reports an HTTP route that uses a module-level producer which nothing connects. invalid-order.ts covers a use on the same path
- * that created the producer.
+ * Reports an HTTP route that uses a module-level producer which nothing connects. invalid-order.ts covers a
+ * use on the same path that created the producer.
  *
  * Reported, as a module:
  *   const producer = kafka.producer(settings);
@@ -18,7 +18,10 @@ import { about, type Check, type Report } from './check.js';
 import { isExportedOrReturned } from './queries/exits.js';
 
 export const neverConnected: Check = ({ m, report }) => {
-  /** The producers that the top level makes and unknown code never gets, each with its first use that needs a connection. */
+  /**
+   * The producers that the top level makes and unknown code never gets, each with its first use that needs a
+   * connection.
+   */
   const producers = new Map<Value, Report | undefined>();
   return {
     created({ created, site, path }) {
@@ -34,17 +37,19 @@ export const neverConnected: Check = ({ m, report }) => {
     operation(event) {
       const { producer, operation, client, session } = event;
       const site = session.begin ?? event.site;
-      // Only routes count, because they show that this is a whole program. An exported function may rely on code that is not
-      // seen to connect.
+      // Only routes count, because they show that this is a whole program. An exported function may rely on
+      // code that is not seen to connect.
       const isFirstUse = m.entry?.kind === 'request' && producers.has(producer) && !producers.get(producer);
-      if (isFirstUse && !session.setup && operation === profileOf(client).behaviour.needsConnect)
+      if (isFirstUse && !session.setup && operation === profileOf(client).behaviour.needsConnect) {
         producers.set(producer, { ...about(event), kind: 'invalid-order', detail: 'not-connected', site });
+      }
     },
     finish() {
       const { project } = m;
       if (project.files.some((file) => project.moduleOf(file)?.main.names.has('connect'))) return;
-      for (const [producer, found] of producers)
+      for (const [producer, found] of producers) {
         if (found && !isExportedOrReturned(m, producer)) report(found);
+      }
     },
   };
 };

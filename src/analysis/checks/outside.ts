@@ -1,7 +1,8 @@
 /*
  * Rule: no-operation-outside-transaction
  *
- * Reports two calls that bypass an open transaction: a send that is not part of it, and an offset commit through the consumer.
+ * Reports two calls that bypass an open transaction: a send that is not part of it, and an offset commit
+ * through the consumer.
  *
  * Reported:
  *   await producer.send(record);
@@ -33,8 +34,9 @@ export const outside: Check = ({ report }) => {
       }
     },
     finish() {
-      for (const [site, one] of found)
+      for (const [site, one] of found) {
         report(one.detail === 'consumer' ? one : { ...one, site: transactions.callTo(site, one.related) });
+      }
     },
   };
 };

@@ -1,7 +1,8 @@
 /*
  * Rule: no-parallel-sends
  *
- * A send starts while another of its transaction is pending, with a client that then mixes up their sequence numbers.
+ * A send starts while another of its transaction is pending, with a client that then mixes up their sequence
+ * numbers.
  *
  * Missed: sends through `p-limit` or `p-queue`, whose models do not read the concurrency.
  *
@@ -29,8 +30,8 @@ function hasUnsafeParallelSends(client: ClientId, file: string): boolean {
 }
 
 /**
- * Whether a pending promise is a send in the same transaction as `event`. A promise that also covers the begin belongs to
- * another transaction.
+ * Whether a pending promise is a send in the same transaction as `event`. A promise that also covers the
+ * begin belongs to another transaction.
  */
 const isSendInSameTransaction = ({ promise, site, call }: Pending, event: OperationEvent): boolean =>
   promise.kind === 'promise' &&
@@ -43,7 +44,10 @@ const isSendInSameTransaction = ({ promise, site, call }: Pending, event: Operat
 const isInvariant = (value: Value): boolean =>
   value.kind === 'term' ? value.roots.length === 0 : value.kind !== 'object';
 
-/** Whether an awaited value may be a queue, that is, a promise that settles when the sends of other calls are done. */
+/**
+ * Whether an awaited value may be a queue, that is, a promise that settles when the sends of other calls are
+ * done.
+ */
 function mayBeQueue(state: State, value: Value, call: Site | undefined): boolean {
   if (value.kind === 'term') return value.op !== 'resource' && !isCallResult(value);
   if (value.kind === 'object') return state.get(value)?.kind === 'deferred';

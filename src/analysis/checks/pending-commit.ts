@@ -1,8 +1,9 @@
 /*
  * Rule: valid-operation-order
  *
- * A commit that has timed out stays pending until it is called again or the producer is replaced. Reports the begin or the send
- * that the client then refuses. If that is in the next call, the rule is no-defunct-producer-reuse.
+ * A commit that has timed out stays pending until it is called again or the producer is replaced. Reports the
+ * begin or the send that the client then refuses. If that is in the next call, the rule is
+ * no-defunct-producer-reuse.
  *
  * Reported, with Confluent's client:
  *   for (const record of records) {

@@ -1,8 +1,8 @@
 /*
  * Rule: require-next-offset
  *
- * Reports `sendOffsets` with the offset of a consumed record. Kafka expects the offset of the next record to read, which is one
- * more.
+ * Reports `sendOffsets` with the offset of a consumed record. Kafka expects the offset of the next record to
+ * read, which is one more.
  *
  * Reported, in eachMessage:
  *   await tx.sendOffsets(offsetsAt(message.offset));
@@ -31,8 +31,8 @@ const isField = (value: Value | undefined, name: string): boolean =>
   (value.op === 'typed' ? isField(value.args[0], name) : fieldNameOf(value) === name);
 
 /**
- * Recognises consumed records and their offsets: by their types, by the field names of the clients' payloads (`message`,
- * `messages`), or because the code reads their `key` or `value`.
+ * Recognises consumed records and their offsets: by their types, by the field names of the clients' payloads
+ * (`message`, `messages`), or because the code reads their `key` or `value`.
  */
 class Consumed {
   /** Without `values`, a read of `key` or `value` does not identify a record. */
@@ -44,8 +44,9 @@ class Consumed {
     if (
       isField(value, 'messages') ||
       ((value.op === 'part' || value.op === 'typed') && this.isList(value.args[0]))
-    )
+    ) {
       return true;
+    }
     return (
       this.values !== undefined && this.#hasContent(this.values.term('element', [value], { isRoot: true }))
     );
@@ -58,8 +59,9 @@ class Consumed {
 
   isRecord(value: Value | undefined): boolean {
     const shape = shapeOf(value);
-    if (shape?.is === 'record' || (shape?.is === 'client' && typeOf(shape.client, shape.type).isRecord))
+    if (shape?.is === 'record' || (shape?.is === 'client' && typeOf(shape.client, shape.type).isRecord)) {
       return true;
+    }
     if (value?.kind !== 'term') return false;
     if (this.#hasContent(value) || (value.op === 'typed' && this.isRecord(value.args[0]))) return true;
     return value.op === 'element' || value.op === 'index' || /^\d/.test(fieldNameOf(value) ?? '')
@@ -68,28 +70,31 @@ class Consumed {
   }
 
   /**
-   * Whether a value is the unchanged offset of a consumed record. With `asText`, an offset that was converted to a number does
-   * not count.
+   * Whether a value is the unchanged offset of a consumed record. With `asText`, an offset that was converted
+   * to a number does not count.
    */
   isOffset(value: Value | undefined, asText = false): boolean {
     if (value?.kind !== 'term') return false;
     const { op, args } = value;
-    if (op === 'template' ? args.length === 1 : isConversion(value) || nameIn(value, 'data') === '')
+    if (op === 'template' ? args.length === 1 : isConversion(value) || nameIn(value, 'data') === '') {
       return !(asText && TO_NUMBER.has(value.name)) && args.some((arg) => this.isOffset(arg, asText));
+    }
     // `offset + ''` only converts the offset to a string.
     if (op === '+') return args.some(isEmptyText) && args.some((arg) => this.isOffset(arg, asText));
-    if (op === 'call')
+    if (op === 'call') {
       return (
         isField(args[0], 'lastOffset') ||
         (args[0]?.kind === 'term' && args[0].op === 'call' && this.isOffset(args[0], asText))
       );
+    }
     return fieldNameOf(value) === 'offset' && this.isRecord(args[0]);
   }
 
   isAppended(value: Value | undefined): boolean {
     if (value?.kind !== 'term') return false;
-    if (value.op === '+')
+    if (value.op === '+') {
       return new Consumed().isOffset(value.args[0], true) && value.args[1]?.kind === 'constant';
+    }
     return (isConversion(value) || value.op === 'template') && value.args.some((arg) => this.isAppended(arg));
   }
 }
@@ -114,8 +119,9 @@ export const rawOffset: Check = ({ m, report }) => ({
       method.record === 'taken' ||
       method.takes?.[0]?.is === 'consumer' ||
       !args[0]
-    )
+    ) {
       return;
+    }
     const consumed = new Consumed(m.values);
     const isText = profileOf(client).behaviour.offsets === 'string';
     const detailOf = (value: Value, isField: boolean): DetailOf<'raw-offset'> | undefined => {

@@ -1,9 +1,10 @@
 /*
  * Rule: no-replay-after-commit
  *
- * Reports a consumer callback that throws after a commit has timed out, if the redelivered records then get a new producer. The
- * consumer redelivers from its in-memory position, so the records are written twice if the commit did succeed. Reports nothing
- * if the program may read the committed offsets again, or may tell the consumer not to retry.
+ * Reports a consumer callback that throws after a commit has timed out, if the redelivered records then get a
+ * new producer. The consumer redelivers from its in-memory position, so the records are written twice if the
+ * commit did succeed. Reports nothing if the program may read the committed offsets again, or may tell the
+ * consumer not to retry.
  *
  * Reported, in eachMessage:
  *   try { await transactWithOffsets({ message }); }
@@ -27,12 +28,15 @@ import { settingIn } from '../kafka/settings-reader.js';
 import { certainFaults, reportFault, type Check } from './check.js';
 import { recoveryOf } from './queries/exits.js';
 
-/** The methods and the class with which code reads the committed offsets, moves the consumer, or marks an error as final. */
+/**
+ * The methods and the class with which code reads the committed offsets, moves the consumer, or marks an
+ * error as final.
+ */
 const PRECAUTIONS: readonly string[] = ['fetchOffsets', 'committed', 'seek', 'KafkaJSNonRetriableError'];
 
 /**
- * Whether the next delivery gets a new producer: this one was replaced, belongs to a runner, or was created and closed by this
- * call of the entry point.
+ * Whether the next delivery gets a new producer: this one was replaced, belongs to a runner, or was created
+ * and closed by this call of the entry point.
  */
 function isFollowedByNewProducer(state: State, error: ErrorRecord, entry: Site): boolean {
   const { producer, faults } = error;
@@ -63,9 +67,11 @@ export const redelivery: Check = (context) => {
     },
     exit({ state, kind, entry, site }) {
       if (kind !== 'throw' || !isRedelivering(entry) || state.marks & STOPPED) return;
-      for (const error of state.errors)
-        if (error.table?.operation === 'commit' && isFollowedByNewProducer(state, error, site))
+      for (const error of state.errors) {
+        if (error.table?.operation === 'commit' && isFollowedByNewProducer(state, error, site)) {
           suspects.push(...certainFaults(error, retriableVariants(error.table)));
+        }
+      }
     },
     finish() {
       if (suspects.length === 0 || isCautious) return;
@@ -75,18 +81,20 @@ export const redelivery: Check = (context) => {
       ];
       const calls = instructionsOf(functions, 'call');
       if (calls.some(({ path }) => PRECAUTIONS.includes(path.at(-1) ?? ''))) return;
-      for (const fault of suspects)
+      for (const fault of suspects) {
         if (
           withOffsets.has(fault.begin) &&
           fault.payloads.length > 0 &&
           reactionsTo(m, fault).every(({ kind }) => kind !== 'call')
-        )
+        ) {
           reportFault(context, fault, {
             kind: 'replay',
             detail: 'redelivered',
             site: fault.handler ?? fault.site,
             related: fault.site,
           });
+        }
+      }
     },
   };
 };

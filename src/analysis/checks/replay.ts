@@ -39,8 +39,9 @@ export const replay: Check = (context) => ({
           site: repetitionOf(context.m, error, fault, site),
           offender: site,
         } as const;
-        if (table) reportFault(context, fault, { ...parts, detail: 'doubt', related: fault.site });
-        else
+        if (table) {
+          reportFault(context, fault, { ...parts, detail: 'doubt', related: fault.site });
+        } else {
           context.report({
             ...parts,
             detail: 'done',
@@ -50,6 +51,7 @@ export const replay: Check = (context) => ({
             related: fault.commit,
             earlier: fault,
           });
+        }
       }
     }
   },

@@ -1,8 +1,9 @@
 /*
  * Rule: no-transactional-send-retry
  *
- * Reports records that are sent again in the same transaction, after a retriable error of a send, flush, sendOffsets or commit, or
- * after a timer has won a race against a send. Resending only the failed part of a batch is not detected.
+ * Reports records that are sent again in the same transaction, after a retriable error of a send, flush,
+ * sendOffsets or commit, or after a timer has won a race against a send. Resending only the failed part of a
+ * batch is not detected.
  *
  * Reported:
  *   await tx.send(record).catch(() => tx.send(record));
@@ -24,8 +25,8 @@ import { about, certainOrAssumedFaults, reportFault, type Check } from './check.
 import { divergence, outsideHelper, repetitionOf } from './queries/places.js';
 
 /**
- * An error status: the retry after a failed flush, sendOffsets or commit has tested a counter, flag or collection, and so may skip the
- * records that were already sent.
+ * An error status: the retry after a failed flush, sendOffsets or commit has tested a counter, flag or
+ * collection, and so may skip the records that were already sent.
  */
 const MAY_RESUME = newStatus();
 
@@ -35,8 +36,8 @@ const resentVariants = (table: VariantTable): bigint =>
 /** The faults of a failed send whose records are sent again. */
 function failedSends(event: OperationEvent, error: ErrorRecord, table: VariantTable): Fault[] {
   if (relationOf(error, event) !== 'retry') return [];
-  // A resend is wrong whichever errors an undecided test lets through, unless one of them may be a full local queue, where
-  // nothing was sent.
+  // A resend is wrong whichever errors an undecided test lets through, unless one of them may be a full local
+  // queue, where nothing was sent.
   const mayBeFullQueue = (variantsOf(error) & table.beforeSend) !== 0n;
   const ignoredDoubts = Reason.SharedFlag | Reason.Progress | (mayBeFullQueue ? 0 : Reason.ErrorTest);
   return certainOrAssumedFaults(error, resentVariants(table), ignoredDoubts).filter((fault) =>
@@ -44,17 +45,24 @@ function failedSends(event: OperationEvent, error: ErrorRecord, table: VariantTa
   );
 }
 
-/** Whether a send goes on with the transaction of a failed call. One that also follows a successful flush is no retry. */
+/**
+ * Whether a send goes on with the transaction of a failed call. One that also follows a successful flush is
+ * no retry.
+ */
 function continuesAfter(error: ErrorRecord, event: OperationEvent): boolean {
   if (!has(error, Status.Queued)) return relationOf(error, event) === 'continuation';
   return relationOf(error, event) === 'retry' && (!event.isRoutine || isNextRound(error, event.site));
 }
 
-/** The faults of a failed flush, sendOffsets or commit after which records that the transaction already has are sent again. */
+/**
+ * The faults of a failed flush, sendOffsets or commit after which records that the transaction already has
+ * are sent again.
+ */
 function failedLaterCalls(event: OperationEvent, error: ErrorRecord, table: VariantTable): Fault[] {
   const { payload } = event;
   if (!payload || !continuesAfter(error, event)) return [];
-  // The records may be new: an index may continue where it stopped, or the next input may produce a record that looks the same.
+  // The records may be new: an index may continue where it stopped, or the next input may produce a record
+  // that looks the same.
   const mayBeNew = hasFlag(payload, Flag.Counter) || (hasAdvanced(error) && payload.roots.length === 0);
   if (mayBeNew || has(error, MAY_RESUME)) return [];
   return certainOrAssumedFaults(error, resentVariants(table), Reason.ErrorTest).filter((fault) =>
@@ -87,7 +95,7 @@ export const resend: Check = (context) => {
       const { overdue, payloads } = event.session;
       const repeatsFixedRecord = payload?.roots.length === 0 && payloads.includes(payload);
       if (state.isRoutine && repeatsFixedRecord) repeating.add(site);
-      if (overdue && repeatsOverdueSend(event))
+      if (overdue && repeatsOverdueSend(event)) {
         context.report({
           ...about({ ...overdue.table, site: overdue.site }),
           kind: 'resend',
@@ -96,12 +104,13 @@ export const resend: Check = (context) => {
           offender: site,
           related: overdue.site,
         });
+      }
       for (const error of state.errors) {
         const { table } = error;
         if (!table || error.abort) continue;
         const later = laterCallOf(error);
         const faults = later ? failedLaterCalls(event, error, table) : failedSends(event, error, table);
-        for (const fault of faults)
+        for (const fault of faults) {
           reportFault(context, fault, {
             kind: 'resend',
             detail: later ?? (fault.site.at === site.at ? 'loop' : 'handler'),
@@ -110,6 +119,7 @@ export const resend: Check = (context) => {
             related: later ? site : fault.site,
             unless: () => later === 'flush' && repeating.has(site),
           });
+        }
       }
     },
   };

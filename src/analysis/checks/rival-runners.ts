@@ -1,8 +1,9 @@
 /*
  * Rule: no-concurrent-transactions
  *
- * Two runners exist together, and their producers have the same constant transactional id on the same brokers, so each fences the other.
- * Silent if the first is closed before the second runs, or if one expression makes both for different entry points.
+ * Two runners exist together, and their producers have the same constant transactional id on the same
+ * brokers, so each fences the other. Silent if the first is closed before the second runs, or if one
+ * expression makes both for different entry points.
  *
  * Reported, with the runner:
  *   const orders = runnerWithId('shop-0');
@@ -28,7 +29,10 @@ const isRunner = (value: Value | undefined): value is Runner =>
   value.shape?.is === 'runner' &&
   value.site !== undefined;
 
-/** A key made of the cluster and the transactional id, equal for producers that fence each other; undefined if either is unknown. */
+/**
+ * A key made of the cluster and the transactional id, equal for producers that fence each other; undefined if
+ * either is unknown.
+ */
 function identityOf(m: Machine, creation: Creation): string | undefined {
   const id = textOf(idsOf(m, creation).find((setting) => typeof setting === 'object')?.value);
   const { state, settings, clientSettings = settings[0] } = creation;
@@ -36,19 +40,28 @@ function identityOf(m: Machine, creation: Creation): string | undefined {
   return id === undefined || !cluster ? undefined : `${cluster.id} ${id}`;
 }
 
-/** Where to report: the outermost call that creates this runner but not its rival. One factory function may create both. */
+/**
+ * Where to report: the outermost call that creates this runner but not its rival. One factory function may
+ * create both.
+ */
 const placeOf = ({ site }: Runner, rival: Runner): Site =>
   site.chain.find(({ at }, index) => at !== rival.site.chain[index]?.at) ?? site;
 
 export const rivalRunners: Check = ({ m, report }) => {
-  /** The results of `identityOf`, keyed by producer, by runner, and by factory function if that was run as an entry point. */
+  /**
+   * The results of `identityOf`, keyed by producer, by runner, and by factory function if that was run as an
+   * entry point.
+   */
   const identities = new Map<Value | undefined, string | undefined>();
   /**
-   * The runner of each producer. Each call of `run` has its own abstract producer; the entry is undefined if different runners
-   * reach that call.
+   * The runner of each producer. Each call of `run` has its own abstract producer; the entry is undefined if
+   * different runners reach that call.
    */
   const runnerOf = new Map<Value, Runner | undefined>();
-  /** Each call of `run` that follows a run of another runner on the same path, with the producer of that earlier run. */
+  /**
+   * Each call of `run` that follows a run of another runner on the same path, with the producer of that
+   * earlier run.
+   */
   const sequences: { readonly earlier: Value; readonly runner: Runner }[] = [];
   const firstRuns = new Map<Runner, Site>();
   /** The entry points that close each runner. */

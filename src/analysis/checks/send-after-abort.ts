@@ -32,8 +32,9 @@ const GUARDED = newMark();
 const IN_CALLBACK = newMark();
 
 /**
- * Whether an operation waits for an abort. The engine runs callbacks and async functions at once, so in `records.map(sendOrAbort)`
- * it reaches the first abort before the second send, although the program does not.
+ * Whether an operation waits for an abort. The engine runs callbacks and async functions at once, so in
+ * `records.map(sendOrAbort)` it reaches the first abort before the second send, although the program does
+ * not.
  */
 const waitsFor = (abort: Site, { state, site }: OperationEvent): boolean =>
   site.chain.includes(abort) || (!(state.marks & IN_CALLBACK) && state.pending.length === 0);
@@ -45,7 +46,10 @@ const mayDetectAbort = (test: Value): boolean =>
   (hasFlag(test, Flag.Local | Flag.Shared) || test.roots.at(-1)?.op === 'call');
 
 export const sendAfterAbort: Check = ({ m, report }) => {
-  /** The aborts after which some path begins again. An undecided test, such as `count % 100 === 0`, may always choose that path. */
+  /**
+   * The aborts after which some path begins again. An undecided test, such as `count % 100 === 0`, may always
+   * choose that path.
+   */
   const restarted = new Set<Site>();
   const judge = (event: OperationEvent): void => {
     const { operation, state, session } = event;
@@ -53,8 +57,8 @@ export const sendAfterAbort: Check = ({ m, report }) => {
     if (phase !== 'aborted' || !end || isEscaped || isClosed) return;
     if (operation === 'begin') restarted.add(end);
     if ((operation !== 'send' && operation !== 'sendOffsets') || state.marks & (GUARDED | STOPPED)) return;
-    for (const error of state.errors)
-      for (const fault of error.abort === end && waitsFor(end, event) ? certainFaults(error) : [])
+    for (const error of state.errors) {
+      for (const fault of error.abort === end && waitsFor(end, event) ? certainFaults(error) : []) {
         report({
           ...about(event),
           kind: 'invalid-order',
@@ -63,18 +67,22 @@ export const sendAfterAbort: Check = ({ m, report }) => {
           fault,
           unless: () => restarted.has(end) || mayEndProcess(m, fault),
         });
+      }
+    }
   };
   return {
     branched(state, test, { loopExit }) {
-      if (!loopExit && mayDetectAbort(test) && state.sessions.some(({ phase }) => phase === 'aborted'))
+      if (!loopExit && mayDetectAbort(test) && state.sessions.some(({ phase }) => phase === 'aborted')) {
         state.marks |= GUARDED;
+      }
     },
     operation(event) {
       judge(event);
       const { operation, state } = event;
       if (operation === 'begin') state.marks &= ~GUARDED;
-      if (operation === 'abort' && state.errors.some(({ table }) => table?.style === 'callback'))
+      if (operation === 'abort' && state.errors.some(({ table }) => table?.style === 'callback')) {
         state.marks |= IN_CALLBACK;
+      }
     },
     awaited(state) {
       state.marks &= ~IN_CALLBACK;

@@ -1,8 +1,9 @@
 /*
  * Rule: require-matching-offsets
  *
- * A transaction sends the output of a batch with `uncommittedOffsets()`, before `resolveOffset` has been called for that batch. kafkajs
- * gives only resolved offsets, so the committed offsets stay one batch behind the output.
+ * A transaction sends the output of a batch with `uncommittedOffsets()`, before `resolveOffset` has been
+ * called for that batch. kafkajs gives only resolved offsets, so the committed offsets stay one batch behind
+ * the output.
  *
  * Reported, in eachBatch:
  *   for (const { value } of batch.messages) await tx.send({ topic: 'out', messages: [{ value }] });
@@ -28,8 +29,8 @@ const READ_RESOLVED = newMark();
 export const staleOffsets: Check = ({ m, report }) => {
   const stale = new Map<Site, OperationEvent>();
   /**
-   * The sendOffsets calls that some path reaches with resolved offsets. One path is enough, since the others may have had an
-   * empty batch.
+   * The sendOffsets calls that some path reaches with resolved offsets. One path is enough, since the others
+   * may have had an empty batch.
    */
   const current = new Set<Site>();
   /** The entry points that call `resolveOffset` on some path, even if too late. */
@@ -47,7 +48,8 @@ export const staleOffsets: Check = ({ m, report }) => {
       state.marks |= RESOLVED;
       resolving.add(rootOf(site));
     },
-    // In a loop with one transaction for each record, the offsets that an earlier iteration has read are one record behind.
+    // In a loop with one transaction for each record, the offsets that an earlier iteration has read are one
+    // record behind.
     iterated(state, _source, loop, isDone) {
       const hasCommitted = state.sessions.some(
         ({ phase, end }) => phase === 'committed' && end && isWithin(end, loop),
@@ -67,13 +69,15 @@ export const staleOffsets: Check = ({ m, report }) => {
       else if (state.isRoutine && session.payloads.length > 0) stale.set(site, event);
     },
     finish() {
-      for (const [site, event] of stale)
-        if (!current.has(site) && !mayResolveUnseen(site))
+      for (const [site, event] of stale) {
+        if (!current.has(site) && !mayResolveUnseen(site)) {
           report({
             ...about(event),
             kind: 'missing-offsets',
             detail: [...recordLoops].some((loop) => isWithin(site, loop)) ? 'behind' : 'unresolved',
           });
+        }
+      }
     },
   };
 };

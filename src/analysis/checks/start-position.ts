@@ -2,7 +2,8 @@
  * Rule: require-rewind-after-abort
  *
  * A Platformatic consumer stops after a failed transaction, but its next stream does not start at the
- * committed offsets. The client reads `mode` only in `consume()`, and the default is 'latest' (dist/clients/consumer/messages-stream.js).
+ * committed offsets. The client reads `mode` only in `consume()`, and the default is 'latest'
+ * (dist/clients/consumer/messages-stream.js).
  *
  * Reported, with Platformatic:
  *   const stream = await consumer.consume({ topics, autocommit: false });
@@ -24,7 +25,10 @@ type WrongMode = DetailOf<'start-position'>;
 const constantNameOf = (mode: Value): string | undefined =>
   /^[A-Z]+$/.exec(fieldNameOf(mode) ?? '')?.[0].toLowerCase();
 
-/** Undefined if the stream may start at the committed offsets. With 'manual', the program may have read them itself. */
+/**
+ * Undefined if the stream may start at the committed offsets. With 'manual', the program may have read them
+ * itself.
+ */
 function wrongModeOf(mode: Setting): WrongMode | undefined {
   if (mode === 'unknown') return undefined;
   const name = mode === 'absent' ? 'latest' : (textOf(mode.value) ?? constantNameOf(mode.value));
@@ -51,14 +55,16 @@ export const startPosition: Check = ({ m, report }) => {
       // What an exported function throws is left to its callers, which need not restart it.
       const endsProcess = kind === 'exit' || (entry.kind === 'module' && kind !== 'side');
       if (streams.size === 0 || !endsProcess) return;
-      for (const { begin } of state.errors.flatMap(({ faults, loop }) => (loop ? [] : faults)))
+      for (const { begin } of state.errors.flatMap(({ faults, loop }) => (loop ? [] : faults))) {
         stopping.add(begin);
+      }
     },
     finish() {
       for (const [consumer, stream] of streams) {
         const event = added.get(consumer);
-        if (stream && event && stopping.has(event.session.begin))
+        if (stream && event && stopping.has(event.session.begin)) {
           report({ ...about(event), kind: 'start-position', detail: stream.mode, site: stream.site });
+        }
       }
     },
   };

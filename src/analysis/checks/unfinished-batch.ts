@@ -1,11 +1,11 @@
 /*
  * Rule: require-matching-offsets
  *
- * A loop over a batch is left early, and the transaction then commits the offset of the batch's last record. Or it commits the
- * partition's high watermark, which can lie beyond the batch.
+ * A loop over a batch is left early, and the transaction then commits the offset of the batch's last record.
+ * Or it commits the partition's high watermark, which can lie beyond the batch.
  *
- * Silent if a test that cannot be decided follows the loop, since it may tell that the loop was left early, or if there is a second loop.
- * Missed: a loop with an index.
+ * Silent if a test that cannot be decided follows the loop, since it may tell that the loop was left early,
+ * or if there is a second loop. Missed: a loop with an index.
  *
  * Reported, in eachBatch:
  *   for (const message of batch.messages) {
@@ -33,21 +33,24 @@ const UNFINISHED = newMark();
 interface Loop {
   readonly site: Site;
   /**
-   * Whether the loop sends records, and whether it adds to a collection. A loop that does neither only searches, and may be left
-   * early.
+   * Whether the loop sends records, and whether it adds to a collection. A loop that does neither only
+   * searches, and may be left early.
    */
   sends: boolean;
   collects: boolean;
   /** Its entry point has another loop over the batch, which may do the rest. */
   hasOther: boolean;
-  /** The sendOffsets call with the batch's last offset, and the commit, that follow an early exit from the loop. */
+  /**
+   * The sendOffsets call with the batch's last offset, and the commit, that follow an early exit from the
+   * loop.
+   */
   offsets?: OperationEvent;
   commit?: Site;
 }
 
 /**
- * Whether a transaction that has sent records commits the high watermark. One that sends nothing skips to the end on purpose,
- * and an offset that also derives from the batch may be a choice between the two.
+ * Whether a transaction that has sent records commits the high watermark. One that sends nothing skips to the
+ * end on purpose, and an offset that also derives from the batch may be a choice between the two.
  */
 const isSendingHighWatermark = ({ m, operation, session, invocation }: OperationEvent): boolean =>
   operation === 'sendOffsets' &&
@@ -69,11 +72,12 @@ export const unfinishedBatch: Check = ({ m, report }) => {
     }
     // If the loop sends records, a send after it may forward the rest of the batch.
     if (operation === 'send' && loop.sends) state.marks &= ~UNFINISHED;
-    // Skip paths with a failed operation, which other rules cover. If the loop only collects, skip paths with any error: it may
-    // be why the batch is abandoned.
+    // Skip paths with a failed operation, which other rules cover. If the loop only collects, skip paths with
+    // any error: it may be why the batch is abandoned.
     const isOrdinary = loop.sends ? state.errors.every(({ table }) => !table) : state.isRoutine;
-    if (operation === 'commit' && isOrdinary && loop.offsets?.session.begin === event.session.begin)
+    if (operation === 'commit' && isOrdinary && loop.offsets?.session.begin === event.session.begin) {
       loop.commit = site;
+    }
   }
 
   return {
@@ -97,8 +101,9 @@ export const unfinishedBatch: Check = ({ m, report }) => {
     },
     operation(event) {
       const { operation, state, site } = event;
-      if (isSendingHighWatermark(event))
+      if (isSendingHighWatermark(event)) {
         report({ ...about(event), kind: 'unfinished-batch', detail: 'watermark' });
+      }
       const loop = unfinishedLoop(state, site);
       if (!loop) return;
       if (operation === 'abort') state.marks &= ~UNFINISHED;
@@ -106,8 +111,8 @@ export const unfinishedBatch: Check = ({ m, report }) => {
       else if (operation === 'send') loop.sends = true;
     },
     finish() {
-      for (const { site, sends, collects, hasOther, offsets, commit } of loops.values())
-        if (offsets && commit && (sends || collects) && !hasOther)
+      for (const { site, sends, collects, hasOther, offsets, commit } of loops.values()) {
+        if (offsets && commit && (sends || collects) && !hasOther) {
           report({
             ...about(offsets),
             kind: 'unfinished-batch',
@@ -115,6 +120,8 @@ export const unfinishedBatch: Check = ({ m, report }) => {
             site,
             related: offsets.site,
           });
+        }
+      }
     },
   };
 };

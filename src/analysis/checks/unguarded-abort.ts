@@ -30,8 +30,9 @@ export const unguardedAbort: Check = ({ m, report }) => {
   }[] = [];
   return {
     operation({ operation, state, site }) {
-      if (operation === 'abort' && !handlers.get(site))
+      if (operation === 'abort' && !handlers.get(site)) {
         handlers.set(site, state.errors[0]?.faults[0]?.handler);
+      }
     },
     exit({ state, value, kind }) {
       const leaving = errorsIn(m, state, [value], 'all');
@@ -43,18 +44,21 @@ export const unguardedAbort: Check = ({ m, report }) => {
         // An error from before the transaction has not led to its abort.
         if (!abort || !original || error === failure || has(error, Status.Restarted)) continue;
         const own = sinkOf(error);
-        if (!failure && own && (kind !== 'return' || own === 'caller' || has(error, Status.Surfaced)))
+        if (!failure && own && (kind !== 'return' || own === 'caller' || has(error, Status.Surfaced))) {
           destinations.set(abort, (destinations.get(abort) ?? new Set<Sink>()).add(own));
+        }
         const sink = failure && sinkOf(failure);
         if (!sink || sink === own || (own && has(error, Status.Surfaced))) continue;
-        for (const fault of certainFaults(failure))
+        for (const fault of certainFaults(failure)) {
           if (fault.site === abort) suspects.push({ abort, sink, fault, original });
+        }
       }
     },
     finish() {
       for (const { abort, sink, fault, original } of suspects) {
         if (!destinations.get(abort)?.has(sink)) continue;
-        // If the abort's own callback passes on the wrong error, report the abort call, since that callback has to change.
+        // If the abort's own callback passes on the wrong error, report the abort call, since that callback
+        // has to change.
         const site =
           sink !== 'caller' && isWithin(sink, abort) ? abort : callFrom(handlers.get(abort), abort);
         const earlier = { ...original, handler: handlers.get(abort), choices: [] };

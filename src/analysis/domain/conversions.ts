@@ -8,7 +8,9 @@ const ofText =
   (value) =>
     typeof value === 'string' ? convert(value) : undefined;
 
-/** Functions of one argument and methods without any. Each gives undefined if it does not apply to the value. */
+/**
+ * Functions of one argument and methods without any. Each gives undefined if it does not apply to the value.
+ */
 export const CONVERSIONS: ReadonlyMap<string, Conversion> = new Map<string, Conversion>([
   ['String', String],
   ['Number', Number],

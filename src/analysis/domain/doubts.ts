@@ -1,6 +1,6 @@
 /*
- * What the analysis could not decide on a path. A check stays silent on a path with a doubt, unless the code is wrong however the doubt is
- * resolved. The doubt of a branch is dropped where its two sides meet again.
+ * What the analysis could not decide on a path. A check stays silent on a path with a doubt, unless the code
+ * is wrong however the doubt is resolved. The doubt of a branch is dropped where its two sides meet again.
  */
 import type { Site } from './sites.js';
 
@@ -17,7 +17,10 @@ export const Reason = {
   UnknownHandler: 16,
   /** The path waits for a promise that the error may have left unsettled. */
   Unsettled: 32,
-  /** The error is assumed to pass a test that is never true. Only a run that follows what the author meant has such paths. */
+  /**
+   * The error is assumed to pass a test that is never true. Only a run that follows what the author meant has
+   * such paths.
+   */
   NeverTrue: 64,
 } as const;
 
@@ -35,7 +38,10 @@ export interface Doubt {
   readonly reasons: number;
 }
 
-/** Deeper branches are not told apart, so that n branches do not make 2^n doubts. `a(e) && b(e) && c(e)` has this depth. */
+/**
+ * Deeper branches are not told apart, so that n branches do not make 2^n doubts. `a(e) && b(e) && c(e)` has
+ * this depth.
+ */
 const MAX_NESTING = 3;
 
 const interned = new WeakMap<Site, Doubt[]>();

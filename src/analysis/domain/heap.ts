@@ -4,12 +4,15 @@ import type { LazyShape, Shape, Value } from './values.js';
 
 export interface HeapObject {
   /**
-   * A `cell` holds a captured variable, and a `deferred` the settlement of `new Promise`, in `items[0]`. A `patch` holds the fields that this
-   * path has read or assigned on a shared or unknown object.
+   * A `cell` holds a captured variable, and a `deferred` the settlement of `new Promise`, in `items[0]`. A
+   * `patch` holds the fields that this path has read or assigned on a shared or unknown object.
    */
   readonly kind: 'record' | 'list' | 'map' | 'cell' | 'deferred' | 'patch';
   readonly fields: ReadonlyMap<string, Value>;
-  /** The keys of a map, and the computed keys of a record, by the names of their fields. They tell `47` from `'47'`. */
+  /**
+   * The keys of a map, and the computed keys of a record, by the names of their fields. They tell `47` from
+   * `'47'`.
+   */
   readonly keys: ReadonlyMap<string, Value> | undefined;
   /** The elements of a list in order if it is exact; otherwise the values that its elements may have. */
   readonly items: readonly Value[];
@@ -20,7 +23,10 @@ export interface HeapObject {
   readonly isNonEmpty: boolean;
   /** Elements have been taken out of it one by one. */
   readonly isQueue: boolean;
-  /** It is a collection that was written during a transaction, or added to after one, and so may record the transaction's progress. */
+  /**
+   * It is a collection that was written during a transaction, or added to after one, and so may record the
+   * transaction's progress.
+   */
   readonly isProgress: boolean;
   readonly prototype: Value | undefined;
   /** The declared type of a collection. */

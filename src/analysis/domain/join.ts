@@ -1,6 +1,7 @@
 /*
- * Joins the states that meet at a program point (property simulation). States with different typestates or error statuses are never joined.
- * Others are joined precisely where they differ only in unknown values. If too many remain, differing constants are given up too.
+ * Joins the states that meet at a program point (property simulation). States with different typestates or
+ * error statuses are never joined. Others are joined precisely where they differ only in unknown values. If
+ * too many remain, differing constants are given up too.
  */
 import { joinDoubts } from './doubts.js';
 import { joinErrors, joinPayloads, variantsOf } from './errors.js';
@@ -24,16 +25,25 @@ import {
 } from './values.js';
 import { commonBranches } from './recovery-branches.js';
 
-/** How many states with one key are kept apart by their constants: during a transaction or a failure, and otherwise. */
+/**
+ * How many states with one key are kept apart by their constants: during a transaction or a failure, and
+ * otherwise.
+ */
 export interface Precision {
   readonly busy: number;
   readonly idle: number;
 }
 
-/** How many states with one key are kept apart by the exceptions that no transaction has seen, and by the exits of a `finally` block. */
+/**
+ * How many states with one key are kept apart by the exceptions that no transaction has seen, and by the
+ * exits of a `finally` block.
+ */
 const CROWDED_STATES = 4;
 
-/** How many states with one key are kept apart by the classes of their errors, whatever the precision. A table may have a row for each error. */
+/**
+ * How many states with one key are kept apart by the classes of their errors, whatever the precision. A table
+ * may have a row for each error.
+ */
 const MAX_ERROR_CLASSES = 96;
 
 /** What a join may give up. Each includes those before it. */
@@ -46,13 +56,18 @@ export const isJoined = (value: Value): boolean => value.kind === 'term' && valu
 const isSameStep = (a: Term, b: Term): boolean =>
   a.op === 'counter' && b.op === a.op && a.site === b.site && a.args[0] === b.args[0] && a.flags === b.flags;
 
-/** Whether nothing is known of a value that a join would lose. A constant of a library is as good as unknown. */
+/**
+ * Whether nothing is known of a value that a join would lose. A constant of a library is as good as unknown.
+ */
 const isUnknown = (value: Value): boolean =>
   value.kind === 'term' &&
   !isTracked(value) &&
   (value.shape === undefined || /\.[A-Z]\w*$/.test(libraryNameOf(value) ?? ''));
 
-/** Whether the same calls have failed in the same ways on two paths, so that no value can record a difference between them. */
+/**
+ * Whether the same calls have failed in the same ways on two paths, so that no value can record a difference
+ * between them.
+ */
 const haveSameFailures = (a: State, b: State): boolean =>
   a.hasCaught === b.hasCaught &&
   a.errors.every(({ faults }, index) => {
@@ -63,7 +78,10 @@ const haveSameFailures = (a: State, b: State): boolean =>
     );
   });
 
-/** Whether tests have sorted an error's variants between two paths. The constants in which these differ may name its class. */
+/**
+ * Whether tests have sorted an error's variants between two paths. The constants in which these differ may
+ * name its class.
+ */
 const haveDisjointErrors = (a: State, b: State): boolean =>
   a.errors.some((error, at) => (variantsOf(error) & variantsOf(b.errors[at] ?? error)) === 0n);
 
@@ -90,13 +108,17 @@ class Join {
     // A counter that only some errors increase may be what starts a recovery.
     if (this.#isPrecise && hasFlag(value, Flag.Counter) && haveDisjointErrors(this.a, this.b)) return false;
     // A constant of another file may be the class of an error.
-    if (this.#isPrecise)
+    if (this.#isPrecise) {
       return isUnknown(value) && (!isImportedConstant(value) || haveSameFailures(this.a, this.b));
+    }
     const parts = value.kind === 'object' ? [...reachable(this.values, state, [value], 'data')] : [value];
     return !parts.some((part) => (this.loss === Loss.Control ? isTrackedIn(state, part) : isTracked(part)));
   }
 
-  /** Whether an unknown value can stand for the text, number or empty object that the other path has, as after `name ?? 'orders'`. */
+  /**
+   * Whether an unknown value can stand for the text, number or empty object that the other path has, as after
+   * `name ?? 'orders'`.
+   */
   #covers(unknown: Value, other: Value, state: State): boolean {
     if (!isUnknown(unknown) || hasFlag(unknown, Flag.Counter | Flag.Shared)) return false;
     // A number beside a sum is no default, as in `isOnce ? 1 : retries + 1`.
@@ -105,8 +127,9 @@ class Join {
       unknown.op === '+' &&
       other.kind === 'constant' &&
       typeof other.value === 'number'
-    )
+    ) {
       return false;
+    }
     const object = other.kind === 'object' ? state.heap.get(other) : undefined;
     const isLiteral =
       other.kind === 'constant'
@@ -118,7 +141,10 @@ class Join {
     return isLiteral && haveSameFailures(this.a, this.b);
   }
 
-  /** Paths that leave a `finally` block by different exits are joined if they have no open transaction or error, or if all of them return. */
+  /**
+   * Paths that leave a `finally` block by different exits are joined if they have no open transaction or
+   * error, or if all of them return.
+   */
   #completions(a: Completion, b: Completion): Value | undefined {
     const isReturn = a.isReturn && b.isReturn;
     if (this.loss !== Loss.Control || (this.a.isBusy && !isReturn)) return undefined;
@@ -133,8 +159,9 @@ class Join {
       return source && this.values.cursor(a.index, source);
     }
     // The values that one step gives a counter keep their common minimum.
-    if (a.kind === 'term' && b.kind === 'term' && isSameStep(a, b))
+    if (a.kind === 'term' && b.kind === 'term' && isSameStep(a, b)) {
       return this.#keep(a, b.args.length < a.args.length ? b : a);
+    }
     return this.#forget(a, b, slot);
   }
 
@@ -167,7 +194,7 @@ class Join {
     const absent =
       a.kind === 'patch' || a.kind === 'map' ? this.values.term('unread') : this.values.undefined;
     let fields: Map<string, Value> | undefined;
-    for (const names of [a.fields, b.fields])
+    for (const names of [a.fields, b.fields]) {
       for (const name of names.keys()) {
         this.size++;
         const left = a.fields.get(name);
@@ -181,6 +208,7 @@ class Join {
         if (!value) return undefined;
         if (value !== left) (fields ??= new Map(a.fields)).set(name, value);
       }
+    }
     return fields ? { ...a, fields } : a;
   }
 
@@ -197,8 +225,9 @@ class Join {
       a.isExact === b.isExact &&
       a.isNonEmpty === b.isNonEmpty &&
       a.items.every((item, at) => item === b.items[at])
-    )
+    ) {
       return joined;
+    }
     if (a.kind === 'list' || a.kind === 'map') return this.#elements(joined, b);
     const item = a.items[0] && b.items[0] && this.#value(a.items[0], b.items[0], address.id);
     return item && { ...joined, items: [item] };
@@ -213,16 +242,18 @@ class Join {
       b.isNonEmpty &&
       this.#isPrecise &&
       haveDisjointErrors(this.a, this.b)
-    )
+    ) {
       return undefined;
+    }
     const items = union(a.items, b.items);
     const isProgress = a.isProgress || b.isProgress;
     if (
       this.#isPrecise &&
       a.isNonEmpty !== b.isNonEmpty &&
       (items.some(isTracked) || this.a.sessions.some(isActive) || !haveSameFailures(this.a, this.b))
-    )
+    ) {
       return undefined;
+    }
     const isNonEmpty = a.isNonEmpty && b.isNonEmpty;
     this.isChanged ||= a.isExact || items !== a.items || isNonEmpty !== a.isNonEmpty;
     return { ...a, items, isExact: false, isNonEmpty, isProgress };
@@ -240,7 +271,7 @@ class Join {
     const { heap: first } = this.a;
     const { heap: second } = this.b;
     const changes: [Value, HeapObject][] = [];
-    for (const heap of first === second ? [] : [second, first])
+    for (const heap of first === second ? [] : [second, first]) {
       for (const address of heap.keys()) {
         this.size++;
         const own = first.get(address);
@@ -252,6 +283,7 @@ class Join {
         if (!joined) return undefined;
         if (joined !== own) changes.push([address, joined]);
       }
+    }
     return changes;
   }
 
@@ -269,8 +301,9 @@ class Join {
 
   states(live: readonly number[]): State | undefined {
     const { a, b } = this;
-    if (live.some((register) => this.#conflict(a.registers[register], b.registers[register])))
+    if (live.some((register) => this.#conflict(a.registers[register], b.registers[register]))) {
       return undefined;
+    }
     const registers: Value[] = [];
     for (const register of live) {
       const value = this.#value(
@@ -285,10 +318,11 @@ class Join {
     if (!changes) return undefined;
     const state = a.fork();
     state.registers = registers;
-    if (changes.length > 0)
+    if (changes.length > 0) {
       state.replaceHeap(
         changes.reduce((heap, [address, object]) => heap.set(address, object), new Map(a.heap)),
       );
+    }
     state.facts =
       a.facts === b.facts
         ? a.facts
@@ -320,8 +354,9 @@ class Join {
     state.marks |= b.marks;
     state.hasCaught &&= b.hasCaught;
     state.skipsKnownFailures = this.#keep(a.skipsKnownFailures, a.skipsKnownFailures && b.skipsKnownFailures);
-    if (a.unfinished?.step !== b.unfinished?.step || a.unfinished?.producer !== b.unfinished?.producer)
+    if (a.unfinished?.step !== b.unfinished?.step || a.unfinished?.producer !== b.unfinished?.producer) {
       state.unfinished = undefined;
+    }
     state.isEnteringLoop = this.#keep(a.isEnteringLoop, a.isEnteringLoop && b.isEnteringLoop);
     return state;
   }
@@ -366,11 +401,13 @@ export class StateSet {
 
   #joinInto(group: State[], state: State, loss: Loss): boolean {
     for (const [index, known] of group.entries()) {
-      if (loss !== Loss.Unknowns && group.length < MAX_ERROR_CLASSES && haveDisjointErrors(known, state))
+      if (loss !== Loss.Unknowns && group.length < MAX_ERROR_CLASSES && haveDisjointErrors(known, state)) {
         continue;
+      }
       const join = new Join(this.values, this.site, loss, known, state);
       const joined = join.states(this.live);
-      // A table may give each error its own row. Telling those states apart is charged only for the heap that it compares.
+      // A table may give each error its own row. Telling those states apart is charged only for the heap that
+      // it compares.
       const isOtherClass = !joined && haveDisjointErrors(known, state);
       this.work += (isOtherClass ? 0 : 1) + Math.floor(join.size / ENTRIES_PER_STEP);
       if (!joined) continue;

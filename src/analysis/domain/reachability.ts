@@ -28,8 +28,8 @@ function addContents(object: HeapObject | undefined, found: Set<Value>): void {
 }
 
 /**
- * How far a walk goes. `local` stays in the path's own heap. `data` also enters shared objects, but no closures. `all` enters closures too,
- * except for the shared variables that they capture.
+ * How far a walk goes. `local` stays in the path's own heap. `data` also enters shared objects, but no
+ * closures. `all` enters closures too, except for the shared variables that they capture.
  */
 export type Extent = 'local' | 'data' | 'all';
 
@@ -44,11 +44,13 @@ function addReachable(
   const { heap, shared } = state;
   // The loop of `reachableFrom`, written out because it is the engine's hottest and must not allocate.
   for (const value of found) {
-    if (value.kind === 'promise') found.add(value.value);
-    else if (value.kind === 'bound')
+    if (value.kind === 'promise') {
+      found.add(value.value);
+    } else if (value.kind === 'bound') {
       for (const part of [value.target, value.receiver, ...value.args]) found.add(part);
-    else if (value.kind === 'cursor') found.add(value.source);
-    else if (value.kind !== 'constant') {
+    } else if (value.kind === 'cursor') {
+      found.add(value.source);
+    } else if (value.kind !== 'constant') {
       const object = heap.get(value);
       if (object && object !== unchanged?.get(value)) addContents(object, found);
       if (extent !== 'local') addContents(shared.get(value), found);
@@ -56,10 +58,12 @@ function addReachable(
         value.kind === 'term' &&
         (value.shape?.is === 'member' || value.shape?.is === 'runner') &&
         value.args[0]
-      )
+      ) {
         found.add(value.args[0]);
-      if (value.kind === 'closure' && extent !== 'data')
+      }
+      if (value.kind === 'closure' && extent !== 'data') {
         for (const address of capturedCells(values, value)) if (heap.has(address)) found.add(address);
+      }
     }
   }
 }
@@ -104,7 +108,10 @@ export const sharedContents = (state: State): string[] =>
     return [...fields, ...items.entries()].map(([name, { id }]) => `${address.id}.${name}=${id}`);
   });
 
-/** Removes the objects that neither `roots` nor the callers, whose heap was `inherited`, can reach. The variables of `scope` stay. */
+/**
+ * Removes the objects that neither `roots` nor the callers, whose heap was `inherited`, can reach. The
+ * variables of `scope` stay.
+ */
 export function collectGarbage(
   values: Values,
   state: State,
@@ -135,7 +142,10 @@ export function collectGarbage(
 
 const DIGEST_DEPTH = 6;
 
-/** A value with the contents of its objects and closures spelled out, so that equal data gives the same value wherever it was allocated. */
+/**
+ * A value with the contents of its objects and closures spelled out, so that equal data gives the same value
+ * wherever it was allocated.
+ */
 export function digest(values: Values, state: State, value: Value, depth = DIGEST_DEPTH): Value {
   if (value.kind === 'promise') return digest(values, state, value.value, depth);
   if (value.kind === 'closure' && value.fn.depth > 1 && depth > 0) {
@@ -147,7 +157,8 @@ export function digest(values: Values, state: State, value: Value, depth = DIGES
   if (!object || object.prototype) return value;
   // The elements of an open collection are those of no other.
   const parts: Value[] = object.isOpen && object.kind !== 'record' ? [value] : [];
-  for (const part of [...object.fields.values(), ...object.items])
+  for (const part of [...object.fields.values(), ...object.items]) {
     parts.push(digest(values, state, part, depth - 1));
+  }
   return values.term('data', parts, { name: [...object.fields.keys()].join(), flags: Flag.Local });
 }

@@ -1,13 +1,15 @@
 /*
- * The places since a failure at which a path could have gone another way, on which the producer may be recovered. They keep no
- * states apart, and one is dropped where its sides meet again. `checks/queries/next-uses.ts` compares the paths through them.
+ * The places since a failure at which a path could have gone another way, on which the producer may be
+ * recovered. They keep no states apart, and one is dropped where its sides meet again.
+ * `checks/queries/next-uses.ts` compares the paths through them.
  */
 import type { Site } from './sites.js';
 
 export interface RecoveryBranch {
   /**
    * - `test`: an undecided test of something that the failure wrote, as in `if (built !== wanted)`.
-   * - `limit`: the side of such a test on which a count has reached a fixed limit, as in `if (failures >= 5)`.
+   * - `limit`: the side of such a test on which a count has reached a fixed limit, as in
+   *   `if (failures >= 5)`.
    * - `handler`: a framework's error handler or a listener. Any path through it that recovers is enough.
    */
   readonly kind: 'test' | 'limit' | 'handler';

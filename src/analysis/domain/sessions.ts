@@ -1,4 +1,7 @@
-/* The typestate of a producer and of its current transaction. A producer without a session is in an unknown state. */
+/*
+ * The typestate of a producer and of its current transaction. A producer without a session is in an unknown
+ * state.
+ */
 import type { ClientId } from '../../clients/index.js';
 import type { Doubt } from './doubts.js';
 import type { OperationCall } from './errors.js';
@@ -26,7 +29,10 @@ export interface Session {
   /** A branch on the progress of the work could not be decided, so that this path may not be a real one. */
   readonly doubt: Doubt | undefined;
   readonly isClosed: boolean;
-  /** The set-up stage of a producer that was created on this path, before its first transaction; undefined if unknown. */
+  /**
+   * The set-up stage of a producer that was created on this path, before its first transaction; undefined if
+   * unknown.
+   */
   readonly setup: 'new' | 'connected' | 'initialised' | undefined;
 }
 
@@ -50,8 +56,9 @@ export const isActive = ({ phase, isClosed }: Session): boolean =>
 export const hasEnded = ({ phase }: Session): boolean => phase === 'committed' || phase === 'aborted';
 
 export function sessionKey(session: Session): string {
-  if (session.isClosed)
+  if (session.isClosed) {
     return `${session.producer.id} closed${session.phase === 'committed' ? ' committed' : ''};`;
+  }
   const overdue = session.overdue ? `${session.overdue.site.id}/${session.overdue.payload?.id ?? ''}` : '';
   const sites = isActive(session) ? `${session.begin?.id ?? ''} ${session.end?.id ?? ''} ${overdue}` : '';
   return `${session.producer.id} ${session.phase} ${session.setup ?? ''} ${sites} ${Number(session.isEscaped)};`;

@@ -1,6 +1,9 @@
 import type { Location } from '../ir/instructions.js';
 
-/** A place in the code together with the chain of calls that led to it. Sites are interned: equal sites are the same object. */
+/**
+ * A place in the code together with the chain of calls that led to it. Sites are interned: equal sites are
+ * the same object.
+ */
 export class Site {
   static #count = 0;
   readonly id = Site.#count++;
@@ -39,8 +42,9 @@ export const contains = (outer: Location, inner: Location): boolean =>
 
 /** Whether a site is in the range of `outer`, or in a function called from there. */
 export function isWithin(site: Site, outer: Site): boolean {
-  for (let at: Site | undefined = site; at; at = at.caller)
+  for (let at: Site | undefined = site; at; at = at.caller) {
     if (at.caller === outer.caller) return contains(outer.at, at.at);
+  }
   return false;
 }
 
@@ -57,7 +61,10 @@ export function isRecursion(origin: Site, site: Site): boolean {
   );
 }
 
-/** An activation as a closure that was made in a loop sees it: some variables have cells of their own, and the others are the activation's. */
+/**
+ * An activation as a closure that was made in a loop sees it: some variables have cells of their own, and the
+ * others are the activation's.
+ */
 export class Iteration extends Site {
   constructor(
     private readonly activation: Site,

@@ -55,14 +55,20 @@ export class State {
   isEnteringLoop = false;
   /** The path has caught an exception, even if it is one that is not tracked. */
   hasCaught = false;
-  /** Another path has gone on from a failure in the same state, and stands for this one where a call fails again. */
+  /**
+   * Another path has gone on from a failure in the same state, and stands for this one where a call fails
+   * again.
+   */
   skipsKnownFailures = false;
   /** The size of the heap after the last garbage collection. */
   liveSize = 0;
   #heap = new Map<Value, HeapObject>();
   #ownsHeap = true;
 
-  /** @param shared - The objects that outlive an entry point: what module top levels and constructors have made. */
+  /**
+   * @param shared - The objects that outlive an entry point: what module top levels and constructors have
+   *   made.
+   */
   constructor(readonly shared: Heap) {}
 
   fork(): State {
@@ -123,8 +129,9 @@ export class State {
   updateErrors(change: (error: ErrorRecord) => ErrorRecord | undefined): void {
     if (this.errors.length === 0) return;
     const changed = this.errors.map(change);
-    if (changed.some((error, index) => error !== this.errors[index]))
+    if (changed.some((error, index) => error !== this.errors[index])) {
       this.errors = changed.filter((error) => error !== undefined);
+    }
     if (this.errors.length === 0) this.recoveryBranches = NO_BRANCHES;
   }
 

@@ -21,7 +21,9 @@ type NamedOperator =
 
 type Test = '!' | '===' | '<' | 'nullish' | 'instanceof' | 'any' | 'predicate';
 
-/** `verbatim` is the value of an error's field, without the aliases that a comparison of that field accepts. */
+/**
+ * `verbatim` is the value of an error's field, without the aliases that a comparison of that field accepts.
+ */
 type Computation =
   'verbatim' | '+' | 'template' | 'typeof' | 'counter' | 'typed' | 'holding' | 'either' | 'deep';
 
@@ -32,7 +34,10 @@ type CallResult = 'call' | 'new' | 'result' | 'logged' | 'await' | 'resolved';
 type CollectionPart =
   'element' | 'index' | 'entry' | 'key' | 'part' | 'taken' | 'size' | 'position' | 'advanced' | 'filled';
 
-/** `missing`, `absent` and `throws` stand for a constant that a client lacks, a table that it lacks, and an entry of such a table. */
+/**
+ * `missing`, `absent` and `throws` stand for a constant that a client lacks, a table that it lacks, and an
+ * entry of such a table.
+ */
 type ClientValue =
   'resource' | 'owned' | 'consumed' | 'content' | 'payload' | 'missing' | 'absent' | 'throws';
 

@@ -1,4 +1,7 @@
-/* The errors that an operation can raise with a client. A set of them is a bit mask over the operation's table. */
+/*
+ * The errors that an operation can raise with a client. A set of them is a bit mask over the operation's
+ * table.
+ */
 import { profileOf, type CallStyle, type ClientId, type ErrorVariant } from '../../clients/index.js';
 import { categoryOfError } from '../../clients/overrides.js';
 import { rowOf, type Category, type Operation, type RowId } from '../../taxonomy/index.js';
@@ -18,8 +21,8 @@ export interface VariantTable {
 }
 
 /**
- * Of variants that no program can tell apart, those of KIP-1050's own rows: what the KIP does not list is handled as the listed
- * error that looks the same.
+ * Of variants that no program can tell apart, those of KIP-1050's own rows: what the KIP does not list is
+ * handled as the listed error that looks the same.
  */
 function distinguishable(variants: readonly ErrorVariant[]): readonly ErrorVariant[] {
   const listed = new Set<string>();

@@ -1,6 +1,6 @@
 /*
- * Executes a branch, and records what it means for the errors being handled: it may limit a retry, or make a finding uncertain
- * (a doubt).
+ * Executes a branch, and records what it means for the errors being handled: it may limit a retry, or make a
+ * finding uncertain (a doubt).
  */
 import { Reason, withDoubt } from '../domain/doubts.js';
 import { has, hasAged, Status, type ErrorRecord } from '../domain/errors.js';
@@ -18,8 +18,8 @@ const isNumeric = (test: Value): boolean =>
   hasFlag(test, Flag.Counter | Flag.Numeric) || (test.kind === 'constant' && typeof test.value === 'number');
 
 /**
- * Whether a numeric test may limit the number of attempts. In a loop, outside the error's handler, it must read a counter or the
- * clock. A test such as `batch.length > 100` is about the data.
+ * Whether a numeric test may limit the number of attempts. In a loop, outside the error's handler, it must
+ * read a counter or the clock. A test such as `batch.length > 100` is about the data.
  */
 const mayCountAttempts = ({ errors }: State, test: Value, { site, isInLoop }: Position): boolean =>
   !isInLoop ||
@@ -28,8 +28,8 @@ const mayCountAttempts = ({ errors }: State, test: Value, { site, isInLoop }: Po
   errors.some(({ faults }) => faults.some(({ handler }) => handler && isWithin(site, handler)));
 
 /**
- * Whether a `<` test has a bound that was a constant until paths were joined, as in `i < (flag ? 1 : n)`. On this path the loop
- * may run only once.
+ * Whether a `<` test has a bound that was a constant until paths were joined, as in `i < (flag ? 1 : n)`. On
+ * this path the loop may run only once.
  */
 function hasJoinedBound(test: Value | undefined): boolean {
   if (test?.kind !== 'term') return false;
@@ -46,24 +46,28 @@ function atLoopTest(code: Branch, test: Value, [yes, no]: readonly [State, State
   if (!staying) return [yes, no];
   if (hasJoinedBound(test)) {
     doubt(staying, caughtErrors(staying), site, Reason.Progress);
-    for (const session of staying.sessions)
-      if (session.phase === 'committed')
+    for (const session of staying.sessions) {
+      if (session.phase === 'committed') {
         staying.putSession({ ...session, doubt: withDoubt(session.doubt, site, Reason.Progress) });
+      }
+    }
   }
-  // A loop is assumed to run at least once. If the handler has compared the counter, as in `if (attempt === max) throw error`,
-  // it is assumed to deal with the last attempt, so the loop does not end by its own test.
+  // A loop is assumed to run at least once. If the handler has compared the counter, as in
+  // `if (attempt === max) throw error`, it is assumed to deal with the last attempt, so the loop does not end
+  // by its own test.
   const isLastAttemptHandled =
     hasFlag(test, Flag.Counter) && staying.errors.some((error) => has(error, Status.Counted));
-  if (!staying.isEnteringLoop && hasIsolatedFailure(staying, site))
+  if (!staying.isEnteringLoop && hasIsolatedFailure(staying, site)) {
     return staying === yes ? [undefined, no] : [yes, undefined];
+  }
   if (!staying.isEnteringLoop && !isLastAttemptHandled) return [yes, no];
   return staying === yes ? [yes, undefined] : [undefined, no];
 }
 
 /** Whether a test reads a counter that has changed since the error: it counts attempts, not progress. */
 function countsAttempts(error: ErrorRecord, test: Value, site: Site): boolean {
-  // If a send has failed and the transaction is still open, a later test such as `if (failures > 0)` chooses between commit and
-  // abort. It does not count attempts.
+  // If a send has failed and the transaction is still open, a later test such as `if (failures > 0)` chooses
+  // between commit and abort. It does not count attempts.
   const mayDecideTheEnd =
     error.table?.operation === 'send' &&
     !error.abort &&
@@ -72,11 +76,13 @@ function countsAttempts(error: ErrorRecord, test: Value, site: Site): boolean {
 }
 
 /**
- * A test of the program's own state, such as `if (sent < total)`, may detect the failure. Only one side may then be feasible, so
- * the caught errors get a doubt on both.
+ * A test of the program's own state, such as `if (sent < total)`, may detect the failure. Only one side may
+ * then be feasible, so the caught errors get a doubt on both.
  */
 function doubtErrors(state: State, test: Value, side: boolean, { site, isInLoop }: Position): void {
-  if (hasFlag(test, Flag.Countdown)) doubt(state, caughtErrors(state), site, Reason.Progress, side);
+  if (hasFlag(test, Flag.Countdown)) {
+    doubt(state, caughtErrors(state), site, Reason.Progress, side);
+  }
   // A test inside a loop adds no doubt, because each side is assumed to be taken in some iteration.
   else if (!isInLoop && hasFlag(test, PROGRESS | Flag.Shared)) {
     const errors = caughtErrors(state) & ~errorsWhere(state, (error) => countsAttempts(error, test, site));
@@ -85,15 +91,17 @@ function doubtErrors(state: State, test: Value, side: boolean, { site, isInLoop 
 }
 
 /**
- * A counter may select the last callback, as in `if (--remaining === 0) commit()`. It is then uncertain whether the transaction
- * stays open.
+ * A counter may select the last callback, as in `if (--remaining === 0) commit()`. It is then uncertain
+ * whether the transaction stays open.
  */
 function doubtTransactions(state: State, test: Value, side: boolean, site: Site): void {
   const countsWork = hasFlag(test, Flag.Counter) && caughtErrors(state) === 0;
   if (!countsWork && !hasFlag(test, Flag.Countdown)) return;
-  for (const session of state.sessions)
-    if (session.phase === 'open')
+  for (const session of state.sessions) {
+    if (session.phase === 'open') {
       state.putSession({ ...session, doubt: withDoubt(session.doubt, site, Reason.Progress, side) });
+    }
+  }
 }
 
 export function branch(m: Machine, state: State, code: Branch, test: Value, position: Position): Split {

@@ -1,18 +1,18 @@
 /*
- * Limits the cost of analysing one file. It is counted in steps: executed instructions, and the states, heaps and faults that
- * joins compare.
+ * Limits the cost of analysing one file. It is counted in steps: executed instructions, and the states, heaps
+ * and faults that joins compare.
  */
 import type { IrFunction, IrModule } from '../ir/instructions.js';
 
 /**
- * The steps of a file: a base, and a share for each instruction, up to a maximum. Imported instructions have a larger share,
- * because only the functions that are executed count.
+ * The steps of a file: a base, and a share for each instruction, up to a maximum. Imported instructions have
+ * a larger share, because only the functions that are executed count.
  */
 const STEPS = { base: 300_000, perInstruction: 200, perImportedInstruction: 600, maximum: 1_000_000 };
 
 /**
- * In a file that begins no transaction itself, an entry point must reach one within this many steps to get the rest of its share
- * of the budget.
+ * In a file that begins no transaction itself, an entry point must reach one within this many steps to get
+ * the rest of its share of the budget.
  */
 export const STEPS_TO_TRANSACTION = 12_000;
 
@@ -41,7 +41,10 @@ export class Budget {
     return this.#total - this.spent;
   }
 
-  /** The steps that the next entry point may take: half of what is left, so that a costly one does not starve the others. */
+  /**
+   * The steps that the next entry point may take: half of what is left, so that a costly one does not starve
+   * the others.
+   */
   get grant(): number {
     return Math.max(MIN_GRANT, Math.floor(this.left / 2));
   }

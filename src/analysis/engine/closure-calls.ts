@@ -30,15 +30,21 @@ import {
 import { checkEntered } from './unread-packages.js';
 
 /**
- * A function that is unrelated to transactions is executed only if it has at most `size` instructions and is nested at most
- * `depth` such calls deep. While an error is handled, only `depthInHandler` applies.
+ * A function that is unrelated to transactions is executed only if it has at most `size` instructions and is
+ * nested at most `depth` such calls deep. While an error is handled, only `depthInHandler` applies.
  */
 const UNRELATED_LIMITS = { size: 120, depth: 2, depthInHandler: 4 };
 
-/** A longer function is executed too if it does little but write out a table, with at most this many instructions for each row. */
+/**
+ * A longer function is executed too if it does little but write out a table, with at most this many
+ * instructions for each row.
+ */
 const INSTRUCTIONS_PER_ROW = 5;
 
-/** Whether a function of the project is a logger. One from another file is a logger whether or not its module has been loaded. */
+/**
+ * Whether a function of the project is a logger. One from another file is a logger whether or not its module
+ * has been loaded.
+ */
 function isProjectLogger(m: Machine, { fn }: Closure, call: Invocation, path: readonly string[]): boolean {
   if (m.models.isDeclaredLogger(path)) return true;
   const { at } = call.site;
@@ -48,7 +54,10 @@ function isProjectLogger(m: Machine, { fn }: Closure, call: Invocation, path: re
   );
 }
 
-/** Whether a function that has nothing to do with transactions is executed. In a handler it may classify or report the error. */
+/**
+ * Whether a function that has nothing to do with transactions is executed. In a handler it may classify or
+ * report the error.
+ */
 function isWorthEntering(m: Machine, { fn }: Closure, call: Invocation, unrelatedDepth: number): boolean {
   const { state } = call;
   if (mayReact(m, call)) return unrelatedDepth <= UNRELATED_LIMITS.depthInHandler;
@@ -67,15 +76,16 @@ function markAsHandler(m: Machine, { fn }: Closure, { state, site, args }: Invoc
 }
 
 /**
- * The number of consecutive calls on the stack that are unrelated to transactions, including this one. Zero if this one is
- * relevant.
+ * The number of consecutive calls on the stack that are unrelated to transactions, including this one. Zero
+ * if this one is relevant.
  */
 function unrelatedDepthOf(m: Machine, closure: Closure, call: Invocation): number {
   const { fn } = closure;
   const { frame } = call;
   const isNeeded = fn.kind === 'constructor' || m.project.isRelevant(fn) || m.wiring?.has(fn) === true;
-  if (!frame || isNeeded || receivesTrackedValue(m, call) || wrapsPackageFunction(m, call.state, closure))
+  if (!frame || isNeeded || receivesTrackedValue(m, call) || wrapsPackageFunction(m, call.state, closure)) {
     return 0;
+  }
   // The callback of `TABLE.map()` is the body of a loop, and no deeper than its caller.
   return call.round && isModelCode(call.site.at)
     ? Math.max(1, frame.unrelatedDepth)
@@ -83,8 +93,8 @@ function unrelatedDepthOf(m: Machine, closure: Closure, call: Invocation): numbe
 }
 
 /**
- * Stops following a recursion. If it may reach an operation, the path ends, because the state after the call is unknown.
- * Otherwise it is an unknown call.
+ * Stops following a recursion. If it may reach an operation, the path ends, because the state after the call
+ * is unknown. Otherwise it is an unknown call.
  */
 function cutRecursion(m: Machine, closure: Closure, call: Invocation): Outcome[] {
   const reached = reachable(m.values, call.state, [closure, ...call.args], 'all');
@@ -94,8 +104,8 @@ function cutRecursion(m: Machine, closure: Closure, call: Invocation): Outcome[]
 }
 
 /**
- * Decides whether to skip a call of the project's own code. Returns the outcomes of the skipped call, or undefined if it must be
- * executed.
+ * Decides whether to skip a call of the project's own code. Returns the outcomes of the skipped call, or
+ * undefined if it must be executed.
  */
 function outcomesIfSkipped(
   m: Machine,
@@ -117,8 +127,9 @@ function outcomesIfSkipped(
     m.expose(state, m.values.bound(closure, call.receiver, call.args), { kind: 'exported' });
     return callUnknown(m, closure, call, false);
   }
-  if (unrelatedDepth > 0 && !isWorthEntering(m, closure, call, unrelatedDepth))
+  if (unrelatedDepth > 0 && !isWorthEntering(m, closure, call, unrelatedDepth)) {
     return callUnknown(m, closure, call, mayReact(m, call));
+  }
   if (isDetachedAgain(m, closure, call)) return callUnknown(m, closure, call, false);
   return isRecursive(m, closure, call) ? cutRecursion(m, closure, call) : undefined;
 }
@@ -141,26 +152,33 @@ function enter(m: Machine, closure: Closure, call: Invocation, unrelatedDepth: n
   const run = (): Outcome[] => summarised(m, closure, call, () => execute(m, closure, call, unrelatedDepth));
   if (fn.isAsync) return runAsync(m, state, site, run);
   const outcomes = run();
-  for (const { state: after, value } of outcomes)
-    if (after.pending.some(({ promise }) => promise === value))
+  for (const { state: after, value } of outcomes) {
+    if (after.pending.some(({ promise }) => promise === value)) {
       after.pending = after.pending.map((one) => (one.promise === value ? { ...one, site } : one));
+    }
+  }
   return outcomes;
 }
 
-/** Adds the decorator to the call chain of a decorated method, so that a mistake in the wrapper can be reported at the decorator. */
+/**
+ * Adds the decorator to the call chain of a decorated method, so that a mistake in the wrapper can be
+ * reported at the decorator.
+ */
 function throughDecorator(m: Machine, closure: Closure, call: Invocation): Invocation {
   const decorator = m.decorated.get(closure);
   return decorator ? { ...call, site: call.site.child(decorator, decorator.at) } : call;
 }
 
 /**
- * In a loop over a known list, as in `[new Base(), new Sub()].map((worker) => worker.start())`, an inherited method gets an activation for each
- * class. Otherwise the handlers that it registers would all have the first `this`.
+ * In a loop over a known list, as in `[new Base(), new Sub()].map((worker) => worker.start())`, an inherited
+ * method gets an activation for each class. Otherwise the handlers that it registers would all have the first
+ * `this`.
  */
 function perClass(closure: Closure, call: Invocation): Invocation {
   const { state, site, receiver } = call;
-  if (!(state.marks & UNROLLING) || state.isBusy || !call.isInLoop || closure.fn.kind !== 'function')
+  if (!(state.marks & UNROLLING) || state.isBusy || !call.isInLoop || closure.fn.kind !== 'function') {
     return call;
+  }
   const prototype = state.get(receiver)?.prototype;
   const methods = prototype && state.get(prototype)?.fields;
   return methods && ![...methods.values()].includes(closure) && !isModelCode(closure.fn.at)

@@ -13,7 +13,10 @@ import { isAfterFailure, type Machine, type Position } from './machine.js';
 import { itemShape } from './shapes.js';
 import { isSetUp } from './tables.js';
 
-/** A list keeps at most this many items that the analysis does not track. Further ones are represented by one unknown element. */
+/**
+ * A list keeps at most this many items that the analysis does not track. Further ones are represented by one
+ * unknown element.
+ */
 const MAX_UNTRACKED_ITEMS = 24;
 
 /** The longest list that a loop goes through one by one, unless it is a table. */
@@ -56,7 +59,10 @@ export function entriesOf(m: Machine, state: State, { site }: Ref, object: HeapO
   });
 }
 
-/** Allocates the list that iterating over a map gives. Undefined for any other value, and for a map without known entries. */
+/**
+ * Allocates the list that iterating over a map gives. Undefined for any other value, and for a map without
+ * known entries.
+ */
 export function pairsOf(m: Machine, state: State, source: Value): Value | undefined {
   const object = state.get(source);
   return object?.kind === 'map' && object.fields.size > 0 && source.kind === 'object'
@@ -85,10 +91,12 @@ export function elementsOf(m: Machine, state: State, source: Value): Elements {
 }
 
 export function append(list: HeapObject, value: Value): HeapObject {
-  if (list.items.includes(value) && !(list.isExact && value.kind === 'constant' && list.items.length < 4))
+  if (list.items.includes(value) && !(list.isExact && value.kind === 'constant' && list.items.length < 4)) {
     return { ...list, isExact: false, isNonEmpty: true };
-  if (list.items.length >= MAX_UNTRACKED_ITEMS && value.kind !== 'promise' && value.taint === 0)
+  }
+  if (list.items.length >= MAX_UNTRACKED_ITEMS && value.kind !== 'promise' && value.taint === 0) {
     return { ...list, isExact: false, isOpen: true, isNonEmpty: true };
+  }
   return { ...list, items: [...list.items, value], isNonEmpty: true };
 }
 
@@ -105,8 +113,9 @@ export function appendRow(
   const isOversized =
     list.items.length >= MAX_UNTRACKED_ITEMS && hasFlag(digest(m.values, state, row), Flag.Oversized);
   if (!isOversized && (!isBuilding || !list.isExact || row.kind === 'promise')) return append(list, row);
-  if (!isOversized && list.items.length < MAX_ROWS)
+  if (!isOversized && list.items.length < MAX_ROWS) {
     return { ...list, items: [...list.items, row], isNonEmpty: true };
+  }
   const rest = elementOf(m, oversized(m, m.values.ref(position.site)));
   return { ...list, items: [...list.items.filter(isTracked), rest], isExact: false, isOpen: false };
 }
@@ -127,8 +136,9 @@ export function listOf(m: Machine, state: State, parts: readonly ListItem[]): He
     if (isSpread) {
       const elements = elementsOf(m, state, value);
       const source = state.get(value);
-      for (const [index, place] of source?.written ?? [])
+      for (const [index, place] of source?.written ?? []) {
         written.set(String(items.length + Number(index)), place);
+      }
       items.push(...elements.items);
       isExact &&= elements.isExact;
       isNonEmpty ||= source?.isNonEmpty === true;
@@ -152,12 +162,13 @@ export function sizeOf(m: Machine, state: State, address: Value, list: HeapObjec
   if (count > 0 && isAfterFailure(m, state)) m.events.decided(state, [address]);
   if (list.isExact || (count === 0 && !list.isOpen)) return m.values.constant(count);
   const site = address.kind === 'object' ? address.site : undefined;
-  // The size of an input list says nothing about how far the transaction has got, unlike that of a list such as `sent`, which
-  // the code fills as it goes.
+  // The size of an input list says nothing about how far the transaction has got, unlike that of a list such
+  // as `sent`, which the code fills as it goes.
   const isInput = !list.isProgress && !state.shared.has(address);
   // A counter's first argument is its minimum.
-  if (list.isNonEmpty)
+  if (list.isNonEmpty) {
     return m.values.term('counter', [m.values.constant(1)], { site, flags: isInput ? 0 : Flag.Local });
+  }
   const contents = digest(m.values, state, address);
   return isInput ? m.values.summary('size', rootsOf(contents), { site }) : m.values.term('size', [contents]);
 }
@@ -194,13 +205,16 @@ export function advance(m: Machine, state: State, iterator: Value, site: Site, i
   markBounded(state);
 
   const size = list ? sizeOf(m, state, source, list) : m.values.field(source, 'length');
-  if (index === 0 && size.kind === 'term')
+  if (index === 0 && size.kind === 'term') {
     state.facts = [...state.facts.slice(-MAX_FACTS), { term: size, holds: true, site }];
-  if (isExact && items.length > 1)
+  }
+  if (isExact && items.length > 1) {
     state.marks = index < items.length ? state.marks | UNROLLING : state.marks & ~UNROLLING;
+  }
   if (index < items.length) return at(state, index);
-  if (isExact || items.length === 0 || hasIsolatedFailure(state, site, isModelCode(site.at)))
+  if (isExact || items.length === 0 || hasIsolatedFailure(state, site, isModelCode(site.at))) {
     return [{ state }];
+  }
   const again = state.fork();
   const aging = roots.map((root) => m.values.term('advanced', [root], { site }));
   for (const [index, root] of roots.entries()) age(again, root, aging[index]);

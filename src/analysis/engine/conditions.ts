@@ -9,10 +9,16 @@ import { isMissing, isTruthy } from './operators.js';
 /** The states in which a condition is true and false. */
 export type Split = readonly [State | undefined, State | undefined];
 
-/** Whether a value is that of a shared location which is `null` or `undefined` until it is set. If it is falsy, it has not been set. */
+/**
+ * Whether a value is that of a shared location which is `null` or `undefined` until it is set. If it is
+ * falsy, it has not been set.
+ */
 const startsNullish = ({ op, args }: Term): boolean => op === 'shared' && args.length > 1;
 
-/** Whether an unknown value was taken for a producer, and a call on it has failed. It is then an object, so `if (producer)` holds. */
+/**
+ * Whether an unknown value was taken for a producer, and a call on it has failed. It is then an object, so
+ * `if (producer)` holds.
+ */
 const isFailedProducer = ({ errors }: State, value: Value | undefined): boolean =>
   errors.some(
     ({ producer }) => producer.kind === 'term' && producer.op === 'typed' && producer.args[0] === value,
@@ -36,8 +42,9 @@ function knownTruthOf(state: State, term: Term): boolean | undefined {
       known.args[0] === subject &&
       expected?.kind === 'constant' &&
       (isAbsent || (known.op === '===' && known.args[1]?.kind === 'constant'))
-    )
+    ) {
       return false;
+    }
   }
   return undefined;
 }
@@ -45,10 +52,11 @@ function knownTruthOf(state: State, term: Term): boolean | undefined {
 const isDecided = (condition: Value): boolean => isMissing(condition) || isTruthy(condition);
 
 export function assume(m: Machine, state: State, condition: Value, site: Site): Split {
-  if (condition.kind !== 'term' || isDecided(condition))
+  if (condition.kind !== 'term' || isDecided(condition)) {
     return (condition.kind === 'constant' && !condition.value) || isMissing(condition)
       ? [undefined, state]
       : [state, undefined];
+  }
   const [operand] = condition.args;
   if (condition.op === '!' && operand) {
     const [yes, no] = assume(m, state, operand, site);

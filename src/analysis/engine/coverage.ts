@@ -48,8 +48,8 @@ export class Coverage {
   }
 
   /**
-   * Records an executed function. A muted call is attributed to the top level, because every entry point can use the values that
-   * it computes.
+   * Records an executed function. A muted call is attributed to the top level, because every entry point can
+   * use the values that it computes.
    */
   called(fn: IrFunction, isMuted: boolean): void {
     this.#reachOf(isMuted ? this.main : this.#current).calls.add(fn);
@@ -82,11 +82,12 @@ export class Coverage {
 
   #reachOf(fn: IrFunction): Reach {
     let reach = this.entries.get(fn);
-    if (!reach)
+    if (!reach) {
       this.entries.set(
         fn,
         (reach = { calls: new Set(), registers: new Set(), lateFailures: new Set(), steps: 0 }),
       );
+    }
     return reach;
   }
 }

@@ -1,4 +1,7 @@
-/* Finds where a classifier supplies its default, such as the right side of `TABLE[error.code] ?? 'abortable'`. Only the trace uses it. */
+/*
+ * Finds where a classifier supplies its default, such as the right side of
+ * `TABLE[error.code] ?? 'abortable'`. Only the trace uses it.
+ */
 import type { Fault } from '../domain/errors.js';
 import { isWithin, type Site } from '../domain/sites.js';
 import type { State } from '../domain/state.js';
@@ -8,10 +11,14 @@ import { isModelCode } from '../project/project.js';
 import { errorsWhere, updateFaults } from './error-flow.js';
 import type { Frame, Machine } from './machine.js';
 
-/** Records `site` for the errors that have failed their last test, if `isOwnTest` accepts that test and it has no default yet. */
+/**
+ * Records `site` for the errors that have failed their last test, if `isOwnTest` accepts that test and it has
+ * no default yet.
+ */
 function noteDefault(state: State, value: Value, site: Site, isOwnTest: (test: Site) => boolean): void {
-  if (isNullish(value) || (value.kind === 'term' && !isImportedConstant(value)) || isModelCode(site.at))
+  if (isNullish(value) || (value.kind === 'term' && !isImportedConstant(value)) || isModelCode(site.at)) {
     return;
+  }
   const isUnmatched = ({ choices }: Fault): boolean => {
     const last = choices.findLast(({ side }) => side !== undefined);
     return last?.side === false && !last.fallback && isOwnTest(last.site);
@@ -24,7 +31,10 @@ function noteDefault(state: State, value: Value, site: Site, isOwnTest: (test: S
   });
 }
 
-/** Whether a test was made by a function that only computes, or by the one that has given it to a library, as to `otherwise`. */
+/**
+ * Whether a test was made by a function that only computes, or by the one that has given it to a library, as
+ * to `otherwise`.
+ */
 function isInClassifier(m: Machine, frame: Frame, test: Site): boolean {
   const { fn } = frame.closure;
   if (fn.isAsync || fn.kind === 'module' || m.project.isRelevant(fn)) return false;
@@ -36,8 +46,9 @@ function isInClassifier(m: Machine, frame: Frame, test: Site): boolean {
 
 export function noteReturnedDefault(m: Machine, state: State, frame: Frame, value: Value, site: Site): void {
   // `return false` is the result of a predicate, whose caller supplies the default.
-  if (state.errors.length > 0 && !(value.kind === 'constant' && typeof value.value === 'boolean'))
+  if (state.errors.length > 0 && !(value.kind === 'constant' && typeof value.value === 'boolean')) {
     noteDefault(state, value, site, (test) => isInClassifier(m, frame, test));
+  }
 }
 
 /** For the right side of `??` or `||`, a default in a pattern, or one side of `?:`. */

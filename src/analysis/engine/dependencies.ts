@@ -1,6 +1,6 @@
 /*
- * Follows dependency injection. A function that receives a publisher is executed whatever its file imports, and so is every
- * function of that file that mentions one of the publisher's methods.
+ * Follows dependency injection. A function that receives a publisher is executed whatever its file imports,
+ * and so is every function of that file that mentions one of the publisher's methods.
  */
 import { capturedCells } from '../domain/reachability.js';
 import type { State } from '../domain/state.js';
@@ -15,15 +15,15 @@ const MAX_PARTS = 200;
 const CLIENT_SHAPES: ReadonlySet<string | undefined> = new Set(['client', 'member', 'runner']);
 
 /**
- * Whether a value may be called under its own name, as in `publish()`. An object or a client is used through the names of its
- * methods instead.
+ * Whether a value may be called under its own name, as in `publish()`. An object or a client is used through
+ * the names of its methods instead.
  */
 const mayBeCalledDirectly = (value: Value): boolean =>
   value.kind !== 'object' && shapeOf(value)?.is !== 'client';
 
 /**
- * The values that a value holds, each with its field name if it has one. A closure holds the variables that it captures from
- * enclosing functions, but not those of its module.
+ * The values that a value holds, each with its field name if it has one. A closure holds the variables that
+ * it captures from enclosing functions, but not those of its module.
  */
 function partsOf(m: Machine, state: State, value: Value): (readonly [string | undefined, Value])[] {
   const unnamed = (parts: readonly Value[]): (readonly [undefined, Value])[] =>
@@ -41,13 +41,19 @@ function partsOf(m: Machine, state: State, value: Value): (readonly [string | un
   ];
 }
 
-/** If a value is a whole module, as in `import * as publisher`, the names of its exports that reach a transaction. */
+/**
+ * If a value is a whole module, as in `import * as publisher`, the names of its exports that reach a
+ * transaction.
+ */
 function exportsOf(m: Machine, value: Value): readonly string[] {
   const file = value.kind === 'term' && value.op === 'module' ? textOf(value.args[0]) : undefined;
   return file === undefined ? [] : m.project.transactionalNamesOf(file);
 }
 
-/** The names of the methods through which a value reaches a client or a transaction; undefined if it reaches neither. */
+/**
+ * The names of the methods through which a value reaches a client or a transaction; undefined if it reaches
+ * neither.
+ */
 export function transactingMembersOf(m: Machine, state: State, root: Value): string[] | undefined {
   if (root.kind === 'constant') return undefined;
   const holders = new Map<Value, { readonly name: string | undefined; readonly holder: Value }[]>();
@@ -63,20 +69,23 @@ export function transactingMembersOf(m: Machine, state: State, root: Value): str
     if (isTransacting) found.push(value);
     if (isTransacting || value.kind === 'term' || holders.size >= MAX_PARTS) return [];
     const parts = partsOf(m, state, value).filter(([, part]) => part.kind !== 'constant');
-    for (const [name, part] of parts)
+    for (const [name, part] of parts) {
       holders.set(part, [...(holders.get(part) ?? []), { name, holder: value }]);
+    }
     return parts.map(([, part]) => part);
   });
   if (found.length === 0) return undefined;
-  for (const value of reachableFrom(found, (part) => holders.get(part)?.map(({ holder }) => holder) ?? []))
-    for (const { name } of holders.get(value) ?? [])
+  for (const value of reachableFrom(found, (part) => holders.get(part)?.map(({ holder }) => holder) ?? [])) {
+    for (const { name } of holders.get(value) ?? []) {
       if (name !== undefined && name !== 'constructor' && mayBeCalledDirectly(value)) names.add(name);
+    }
+  }
   return [...names];
 }
 
 /**
- * Whether an argument is an anonymous function from the caller's own file, as in `retry(() => publish(record))`. It is not an
- * injected dependency: it is analysed as part of the caller.
+ * Whether an argument is an anonymous function from the caller's own file, as in
+ * `retry(() => publish(record))`. It is not an injected dependency: it is analysed as part of the caller.
  */
 const isInlineCallback = (value: Value, { site, isNew }: Invocation): boolean =>
   value.kind === 'closure' && value.fn.at.file === site.at.file && value.fn.name === undefined && !isNew;
@@ -86,8 +95,9 @@ export const passesDependency = (m: Machine, call: Invocation): boolean =>
   call.args.some((arg) => !isInlineCallback(arg, call) && transactingMembersOf(m, call.state, arg));
 
 /**
- * If a call passes a producer or a publisher to another file, tells the project, so that the functions which use it become
- * relevant. Returns true if the wiring files are running, since the callee must then be executed.
+ * If a call passes a producer or a publisher to another file, tells the project, so that the functions which
+ * use it become relevant. Returns true if the wiring files are running, since the callee must then be
+ * executed.
  */
 export function notePassedDependencies(m: Machine, callee: Closure, call: Invocation): boolean {
   const { fn } = callee;

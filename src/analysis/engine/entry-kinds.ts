@@ -4,8 +4,8 @@ interface Traits {
   /** Its caller discards the result. */
   readonly isDetached?: true;
   /**
-   * Whether it is known to be called again: only after a call that returned, or also after one that threw, because a framework
-   * catches the error.
+   * Whether it is known to be called again: only after a call that returned, or also after one that threw,
+   * because a framework catches the error.
    */
   readonly repeats?: 'after-return' | 'always';
   /** What makes its calls overlap. */

@@ -3,8 +3,8 @@
  *
  *   setInterval(() => this.publish().catch((error) => this.onError(error)), 1000);
  *
- * That file alone cannot tell what `onError` does. The file that supplies it, as in `new Clock(console.error)`, can, so the timer's
- * function is an entry point there too.
+ * That file alone cannot tell what `onError` does. The file that supplies it, as in
+ * `new Clock(console.error)`, can, so the timer's function is an entry point there too.
  */
 import { oncePer } from '../../support/memoize.js';
 import { capturedCells, reachable } from '../domain/reachability.js';
@@ -55,8 +55,8 @@ function valuesNamed(m: Machine, state: State, handler: Value, names: ReadonlySe
 }
 
 /**
- * Where the linted file supplies the error callback of a handler that imported code registers at `registration`: the callback
- * itself, or else the call that leads there. Undefined if it supplies none.
+ * Where the linted file supplies the error callback of a handler that imported code registers at
+ * `registration`: the callback itself, or else the call that leads there. Undefined if it supplies none.
  */
 export function placeOfErrorCallback(
   m: Machine,

@@ -36,8 +36,9 @@ export function mark(state: State, taint: number, status: number): void {
 }
 
 /**
- * An error that was only copied to a variable, as in `catch (error) { failure = error; }`, is no longer kept once that variable is
- * dead. `live` are the live variables of the activation. The callers cannot hold an error that was raised inside it.
+ * An error that was only copied to a variable, as in `catch (error) { failure = error; }`, is no longer kept
+ * once that variable is dead. `live` are the live variables of the activation. The callers cannot hold an
+ * error that was raised inside it.
  */
 export function forgetDeadAssignments(
   m: Machine,
@@ -72,8 +73,8 @@ export function updateFaults(state: State, taint: number, change: (fault: Fault)
 }
 
 /**
- * Records on the caught errors that the path has passed a test that may stop a retry. An error whose retry has already begun is
- * left unchanged.
+ * Records on the caught errors that the path has passed a test that may stop a retry. An error whose retry
+ * has already begun is left unchanged.
  */
 export function markBounded(state: State, status: number = Status.Bounded): void {
   state.updateErrors((error) =>
@@ -81,7 +82,10 @@ export function markBounded(state: State, status: number = Status.Bounded): void
   );
 }
 
-/** Notes that the handling of these errors depends on something that the analysis cannot decide. `side` is given for a branch. */
+/**
+ * Notes that the handling of these errors depends on something that the analysis cannot decide. `side` is
+ * given for a branch.
+ */
 export function doubt(state: State, taint: number, site: Site, reason: Reason, side?: boolean): void {
   updateFaults(state, taint, (fault) => ({ doubt: withDoubt(fault.doubt, site, reason, side) }));
 }
@@ -91,13 +95,17 @@ const withSink = (error: ErrorRecord, sink: Site): ErrorRecord =>
 
 /** Marks these errors as surfaced: unknown code, or the caller of an entry point, has received them. */
 export function surface(state: State, taint: number, sink: Site): void {
-  if (taint !== 0)
+  if (taint !== 0) {
     state.updateErrors((error) =>
       error.bit & taint ? withSink(withStatus(error, Status.Surfaced), sink) : error,
     );
+  }
 }
 
-/** Records an error that does not come from Kafka. It is tracked only if it interrupts a transaction or follows a commit. */
+/**
+ * Records an error that does not come from Kafka. It is tracked only if it interrupts a transaction or
+ * follows a commit.
+ */
 function trackOwnError(state: State, site: Site, carrier: Value | undefined): void {
   const session = state.sessions.find(isActive) ?? state.sessions.find(({ phase }) => phase === 'committed');
   if (!session) return;
@@ -123,8 +131,8 @@ export function throwOwnError(m: Machine, state: State, site: Site): Outcome {
 }
 
 /**
- * Handles a `throw` or a rejection. If the value holds no tracked error, as in `catch { throw new Error('failed'); }`, it
- * carries the caught errors from now on.
+ * Handles a `throw` or a rejection. If the value holds no tracked error, as in
+ * `catch { throw new Error('failed'); }`, it carries the caught errors from now on.
  */
 export function onThrow(m: Machine, state: State, value: Value, site: Site): void {
   let taint = errorsIn(m, state, [value]);
@@ -153,23 +161,29 @@ export function onCatch(m: Machine, state: State, value: Value, handler: Site, i
 }
 
 /**
- * Records that a root, such as a loop's element, takes a new value, and forgets what the state knew about the old one. A loop
- * passes a separate `mark`, so that `undoAging` can remove it when the loop ends.
+ * Records that a root, such as a loop's element, takes a new value, and forgets what the state knew about the
+ * old one. A loop passes a separate `mark`, so that `undoAging` can remove it when the loop ends.
  */
 export function age(state: State, root: Term, mark: Term = root): void {
   const isDerived = (value: Value): boolean =>
     value.kind === 'term' && value.roots.some((own) => changesWith(own, root));
-  if (state.facts.some(({ term }) => isDerived(term)))
+  if (state.facts.some(({ term }) => isDerived(term))) {
     state.facts = state.facts.filter(({ term }) => !isDerived(term));
-  if (state.sessions.some(({ producer }) => isDerived(producer)))
+  }
+  if (state.sessions.some(({ producer }) => isDerived(producer))) {
     state.sessions = state.sessions.filter(({ producer }) => !isDerived(producer));
+  }
   // The records that an earlier iteration committed are not those that this iteration sends.
-  for (const session of state.sessions)
-    if (session.phase === 'committed' && session.payloads.some(isDerived))
+  for (const session of state.sessions) {
+    if (session.phase === 'committed' && session.payloads.some(isDerived)) {
       state.putSession({ ...session, payloads: session.payloads.filter((sent) => !isDerived(sent)) });
-  for (const { overdue, ...session } of state.sessions.filter((one) => one.overdue))
-    if (overdue?.payload && isDerived(overdue.payload))
+    }
+  }
+  for (const { overdue, ...session } of state.sessions.filter((one) => one.overdue)) {
+    if (overdue?.payload && isDerived(overdue.payload)) {
       state.putSession({ ...session, overdue: { ...overdue, payload: undefined } });
+    }
+  }
   state.updateErrors((error) =>
     error.aged.includes(mark) ? error : { ...error, aged: [...error.aged, mark] },
   );
@@ -185,8 +199,8 @@ export function undoAging(state: State, roots: readonly Term[]): void {
 }
 
 /**
- * Whether an error arose in an earlier iteration of the loop at `site`, either in a transaction that began in that iteration or
- * while a producer was initialised.
+ * Whether an error arose in an earlier iteration of the loop at `site`, either in a transaction that began in
+ * that iteration or while a producer was initialised.
  */
 function isFromIteration({ loop, table, faults }: ErrorRecord, site: Site): boolean {
   if (!loop || loop.caller !== site.caller || !isWithin(site, loop)) return false;
@@ -194,9 +208,9 @@ function isFromIteration({ loop, table, faults }: ErrorRecord, site: Site): bool
 }
 
 /**
- * Whether an iteration has failed in a way that cannot affect later ones, so the loop need not be followed further. That holds
- * if the error has not been caught (its promise is not awaited yet), or if the callback of an array method has already replaced
- * the producer.
+ * Whether an iteration has failed in a way that cannot affect later ones, so the loop need not be followed
+ * further. That holds if the error has not been caught (its promise is not awaited yet), or if the callback
+ * of an array method has already replaced the producer.
  */
 export const hasIsolatedFailure = ({ errors }: State, site: Site, isOverCallbacks = false): boolean =>
   errors.some(
@@ -207,9 +221,11 @@ export const hasIsolatedFailure = ({ errors }: State, site: Site, isOverCallback
 
 export function onBackEdge(state: State, loop: Site): void {
   state.isEnteringLoop = false;
-  if (state.facts.some(({ site }) => isWithin(site, loop)))
+  if (state.facts.some(({ site }) => isWithin(site, loop))) {
     state.facts = state.facts.filter(({ site }) => !isWithin(site, loop));
-  // A path that starts a second iteration after its error has only skipped the first, as `if (isCoolingDown()) continue` does.
+  }
+  // A path that starts a second iteration after its error has only skipped the first, as
+  // `if (isCoolingDown()) continue` does.
   if (state.recoveryBranches.length > 0 && state.errors.some((error) => error.loop === loop)) {
     state.recoveryBranches = state.recoveryBranches.filter(({ kind }) => kind === 'handler');
   }

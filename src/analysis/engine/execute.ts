@@ -1,6 +1,7 @@
 /*
- * Executes one function over its control-flow graph. Blocks are taken in source order, so that all states of an acyclic region reach a block
- * before it runs and are joined there. Loop headers keep their states, and a loop runs until they no longer grow.
+ * Executes one function over its control-flow graph. Blocks are taken in source order, so that all states of
+ * an acyclic region reach a block before it runs and are joined there. Loop headers keep their states, and a
+ * loop runs until they no longer grow.
  */
 import { ENTRIES_PER_STEP } from '../domain/heap.js';
 import { assertValidState } from '../domain/invariants.js';
@@ -79,9 +80,11 @@ class Execution {
       const merged = block.isLoopHeader ? this.#joinAtHeader(block, states) : this.#join(block, states);
       for (const joined of merged) this.#runFrom(block, 0, joined);
     }
-    if (this.m.fuel <= 0)
-      for (const waiting of this.#waiting.flatMap((states) => states ?? []))
+    if (this.m.fuel <= 0) {
+      for (const waiting of this.#waiting.flatMap((states) => states ?? [])) {
         noteLimit(this.m, 'steps', this.frame.site, waiting, this.frame.closure.fn);
+      }
+    }
     return [...this.#finish(this.#returns, false), ...this.#finish(this.#throws, true)];
   }
 
@@ -95,7 +98,8 @@ class Execution {
 
   #newSet(site: Site, live: readonly number[], [first]: readonly State[]): StateSet {
     const { m, frame } = this;
-    // An imported transaction has already been checked in its own file, so fewer states need to be kept apart here.
+    // An imported transaction has already been checked in its own file, so fewer states need to be kept apart
+    // here.
     const isChecked = first !== undefined && isUnderContract(m, first, frame);
     return new StateSet(m.values, site, live, {
       busy: isChecked ? PRECISE_STATES.few : PRECISE_STATES.many,
@@ -115,16 +119,18 @@ class Execution {
   /** @param key - For a loop's header, the key under which its states are kept. */
   #join(block: Block, states: State[], key = ''): State[] {
     const [first] = states;
-    if (first && states.length === 1 && !block.isLoopHeader && first.heap.size < 2 * first.liveSize + 48)
+    if (first && states.length === 1 && !block.isLoopHeader && first.heap.size < 2 * first.liveSize + 48) {
       return states;
+    }
     const { fn } = this.frame.closure;
     const live = liveRegisters(block, fn);
     const site = this.frame.site.child(block, fn.at);
     const set = this.#headers.get(key) ?? this.#newSet(site, live, states);
     if (block.isLoopHeader) this.#headers.set(key, set);
     for (const state of states) {
-      if (block.isLoopHeader || state.heap !== first?.heap || state === first)
+      if (block.isLoopHeader || state.heap !== first?.heap || state === first) {
         this.#collect(state, live, true);
+      }
       if (set.work > this.m.fuel) noteLimit(this.m, 'steps', site, state, fn);
       else if (set.size < MAX_STATES) set.add(state);
       else noteLimit(this.m, 'states', site, state, fn);
@@ -138,8 +144,9 @@ class Execution {
   #finish(states: State[], isThrow: boolean): Outcome[] {
     let joined = states;
     for (const state of states) applyContract(this.m, state, this.frame);
-    if (this.frame.closure.fn.kind !== 'module')
+    if (this.frame.closure.fn.kind !== 'module') {
       for (const state of states) this.#collect(state, RESULT, false);
+    }
     if (states.length > 1 && this.m.fuel > 0) {
       const set = this.#newSet(this.frame.site, RESULT, states);
       for (const state of states) set.add(state);
@@ -191,26 +198,28 @@ class Execution {
       m.fuel -= code.op === 'call' ? 1 + state.pending.length : 1;
       const before = code.op === 'call' && isTopLevel && state.errors.length === 0 ? state.fork() : undefined;
       const result = tables?.count(block, state, code, at) ?? transfer(m, state, code, frame, at);
-      // A top-level call such as `await runForever()` may never return normally. Continue from the state before it, so that
-      // later declarations are still analysed.
+      // A top-level call such as `await runForever()` may never return normally. Continue from the state
+      // before it, so that later declarations are still analysed.
       if (
         before &&
         Array.isArray(result) &&
         !result.some((outcome) => !outcome.isThrow && outcome.state.errors.length === 0)
-      )
+      ) {
         result.push({
           state: before,
           value: m.values.term('unknown', [], { site: at().site }),
           isThrow: false,
         });
+      }
       if (!result) continue;
       if (!Array.isArray(result)) {
         if ('to' in code) state.registers[code.to] = result;
         continue;
       }
       for (const outcome of result) {
-        if (outcome.isThrow) this.#raise(block, outcome.state, outcome.value);
-        else {
+        if (outcome.isThrow) {
+          this.#raise(block, outcome.state, outcome.value);
+        } else {
           if (code.op === 'call' && block.handler) this.#noteBypass(block, code, outcome, at().site);
           if ('to' in code) outcome.state.registers[code.to] = outcome.value;
           this.#runFrom(block, index + 1, outcome.state);
@@ -221,7 +230,10 @@ class Execution {
     this.#terminate(block, block.terminator, state);
   }
 
-  /** Tells the checks if a call's rejection bypasses the `catch` around it, as in `try { return publish(); } catch { … }`. */
+  /**
+   * Tells the checks if a call's rejection bypasses the `catch` around it, as in
+   * `try { return publish(); } catch { … }`.
+   */
   #noteBypass(block: Block, call: Call, { state, value }: Outcome, site: Site): void {
     const { m, frame } = this;
     const caught = block.handler?.instructions[0];
@@ -272,8 +284,9 @@ class Execution {
         this.#goTo(code.target, state);
         break;
       case 'repeat':
-        if (this.frame.closure.fn.kind === 'module' && state.errors.length === 0)
+        if (this.frame.closure.fn.kind === 'module' && state.errors.length === 0) {
           m.moduleStates.set(this.frame.site, state.fork());
+        }
         onBackEdge(state, this.#position(block, code).site);
         this.#goTo(code.target, state);
         break;
@@ -289,8 +302,9 @@ class Execution {
       case 'resume': {
         const token = valueOf(m, state, code.token);
         const exits = token.kind === 'completion' ? token.exits : 0n;
-        for (const [index, target] of code.targets.entries())
+        for (const [index, target] of code.targets.entries()) {
           if ((exits >> BigInt(index)) & 1n) this.#goTo(target, state.fork());
+        }
         break;
       }
       case 'return':
@@ -328,12 +342,13 @@ export function execute(m: Machine, closure: Closure, call: Invocation, unrelate
   const saved = state.registers;
   const registers: Value[] = [];
   registers[RECEIVER] = call.receiver;
-  for (const [index, register] of fn.parameters.entries())
+  for (const [index, register] of fn.parameters.entries()) {
     registers[register] =
       args[index] ??
       (rest
         ? m.values.term('parameter', [rest], { name: fn.parameterNames[index] ?? String(index) })
         : m.values.undefined);
+  }
   if (fn.restIndex !== undefined) {
     const items = [
       ...args.slice(fn.restIndex).map((value) => ({ value, isSpread: false })),

@@ -1,6 +1,6 @@
 /*
- * Finds the error handlers and the middleware that other files of the package register. Those files run once, without failures or
- * findings, and only after some route has failed.
+ * Finds the error handlers and the middleware that other files of the package register. Those files run once,
+ * without failures or findings, and only after some route has failed.
  */
 import { oncePer } from '../../support/memoize.js';
 import { State } from '../domain/state.js';
@@ -41,7 +41,10 @@ function nestHandlersIn(m: Machine, { file, functions }: IrModule): NestHandler[
   });
 }
 
-/** Runs the other files, which adds their layers and hooks. Returns NestJS's handlers, which no call registers. */
+/**
+ * Runs the other files, which adds their layers and hooks. Returns NestJS's handlers, which no call
+ * registers.
+ */
 export const searchOtherFiles = oncePer((m: Machine): NestHandler[] => {
   const { fuel, project, wiring } = m;
   const files = project.errorHandlerFiles();
@@ -52,7 +55,8 @@ export const searchOtherFiles = oncePer((m: Machine): NestHandler[] => {
     }
     return files.flatMap((file) => project.load(file) ?? []).flatMap((module) => nestHandlersIn(m, module));
   });
-  // The search has its own limit for each file, and does not count against the route that happens to start it.
+  // The search has its own limit for each file, and does not count against the route that happens to start
+  // it.
   m.fuel = fuel;
   m.wiring = wiring;
   return handlers;

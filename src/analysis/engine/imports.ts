@@ -1,6 +1,7 @@
 /*
- * Modules. An import from the project is a lazy reference. It is resolved at once if its module reaches a client, and otherwise only when
- * something tracked depends on it. Resolving runs the module's top level, without findings.
+ * Modules. An import from the project is a lazy reference. It is resolved at once if its module reaches a
+ * client, and otherwise only when something tracked depends on it. Resolving runs the module's top level,
+ * without findings.
  */
 import { oncePer } from '../../support/memoize.js';
 import { Site } from '../domain/sites.js';
@@ -20,8 +21,8 @@ const scopes = oncePer<Machine, [], Map<IrModule, Site>>(() => new Map());
 const lazyFiles = oncePer<Machine, [], Map<Value, string>>(() => new Map());
 
 /**
- * Runs a module's top level and copies the resulting objects to the shared heap. If no path completes without an error, as in a
- * service that loops for ever, a failing path is used.
+ * Runs a module's top level and copies the resulting objects to the shared heap. If no path completes without
+ * an error, as in a service that loops for ever, a failing path is used.
  */
 export function runModule(m: Machine, module: IrModule): { site: Site; outcomes: Outcome[] } {
   const site = new Site(module.main.at);
@@ -119,7 +120,10 @@ export function exportedValue(
   return value;
 }
 
-/** Whether an export without a value is a namespace, or a variable such as `export let producer` that a function assigns later. */
+/**
+ * Whether an export without a value is a namespace, or a variable such as `export let producer` that a
+ * function assigns later.
+ */
 function isUnassigned(found: Export | undefined): boolean {
   const variable = typeof found?.binding === 'string' ? found.module.variables.get(found.binding) : undefined;
   return found !== undefined && (!variable || variable.writers.length > 0);
@@ -186,8 +190,9 @@ export function importValue(
     (target?.kind === 'package'
       ? values.library(`${target.name}:`)
       : values.term('import', [], { name: specifier }));
-  if (target?.kind === 'file')
+  if (target?.kind === 'file') {
     lazyFiles(m).set((module = values.term('module', [values.constant(target.file)])), target.file);
+  }
   if (name === undefined) {
     const whole = isEager(m, module) ? force(m, state, module) : module;
     // The project reads each export of a package through `exportedValue`, which notices a missing one.

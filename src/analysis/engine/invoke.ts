@@ -11,8 +11,8 @@ export interface Result extends Outcome {
 }
 
 /**
- * Whether a value is an argument of an entry point, or is derived from one. If `entry` is given, it must be the entry point that
- * reaches that site.
+ * Whether a value is an argument of an entry point, or is derived from one. If `entry` is given, it must be
+ * the entry point that reaches that site.
  */
 export const isArgument = (value: Value | undefined, entry?: Site): boolean =>
   value?.kind === 'term' &&
@@ -24,7 +24,10 @@ export const isArgument = (value: Value | undefined, entry?: Site): boolean =>
 /** The fields through which a request leads to its whole application, as in `request.server.close()`. */
 const APPLICATION_FIELDS: ReadonlySet<string | undefined> = new Set(['app', 'server']);
 
-/** Whether a function is an argument of the entry point or one of its methods, as `next` and `response.send` are. */
+/**
+ * Whether a function is an argument of the entry point or one of its methods, as `next` and `response.send`
+ * are.
+ */
 export const isOnRequest = (callee: Value | undefined, entry?: Site): boolean =>
   isArgument(callee, entry) && !ownersOf(callee).some((owner) => APPLICATION_FIELDS.has(fieldNameOf(owner)));
 

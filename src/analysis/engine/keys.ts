@@ -9,7 +9,10 @@ import type { Machine, Position } from './machine.js';
 import { isTableCode, resolveTable } from './tables.js';
 import { forkOver } from './variables.js';
 
-/** The name under which a key is stored. An unknown key has a name of its own, so that the same key finds the same value. */
+/**
+ * The name under which a key is stored. An unknown key has a name of its own, so that the same key finds the
+ * same value.
+ */
 export function nameOf(key: Value): string {
   if (key.kind === 'constant') return String(key.value);
   if (key.flags & Flag.Oversized) return `[${key.id} oversized]`;
@@ -35,15 +38,20 @@ export const fieldFor = (key: Value, value: Value): string =>
 export const hasConstantKeys = (object: HeapObject): boolean =>
   !object.isOpen && ![...object.fields.keys()].some(isComputed);
 
-/** The list of the keys of a table. Those of other objects stay unknown, so that loops over them are not unrolled. */
+/**
+ * The list of the keys of a table. Those of other objects stay unknown, so that loops over them are not
+ * unrolled.
+ */
 export function keysOf(m: Machine, state: State, source: Value, position: Position): Value | undefined {
   const address = resolveTable(m, state, source, position);
   const table = address.kind === 'object' ? (state.heap.get(address) ?? state.get(address)) : undefined;
-  if ((table?.kind !== 'record' && table?.kind !== 'map') || table.prototype || !hasConstantKeys(table))
+  if ((table?.kind !== 'record' && table?.kind !== 'map') || table.prototype || !hasConstantKeys(table)) {
     return undefined;
+  }
   // `delete` is modelled as storing `undefined`.
-  if ([...table.fields.values()].includes(m.values.undefined) || !isTableCode(m, state, position))
+  if ([...table.fields.values()].includes(m.values.undefined) || !isTableCode(m, state, position)) {
     return undefined;
+  }
   const items = [...table.fields.keys()].map((name) => table.keys?.get(name) ?? m.values.constant(name));
   return allocate(m, state, position.site, heapObject('list', { items }));
 }
@@ -52,8 +60,8 @@ export function keysOf(m: Machine, state: State, source: Value, position: Positi
 const MAX_DISPATCH = 8;
 
 /**
- * Reads `object[key]` with an unknown key. For a small table of objects or functions, the path forks for each entry. Otherwise
- * the result is a symbolic value.
+ * Reads `object[key]` with an unknown key. For a small table of objects or functions, the path forks for each
+ * entry. Otherwise the result is a symbolic value.
  */
 export function loadComputed(
   m: Machine,
@@ -65,18 +73,20 @@ export function loadComputed(
   const choices = object.kind === 'list' ? object.items : [...object.fields.values()];
   const isData =
     choices.every(({ kind }) => kind === 'constant') || choices.length > MAX_DISPATCH || key.taint !== 0;
-  if (isData || object.isOpen)
+  if (isData || object.isOpen) {
     return m.values.term('index', [address, key], {
       flags: object.items.length > MAX_ROWS ? Flag.Oversized : 0,
       shape: object.shape?.is === 'list' ? object.shape.item() : undefined,
     });
+  }
   // With a counter as the key, as in `records[i]`, each iteration reads a different element.
   const indexed = choices.map((choice) =>
     choice.kind === 'term' && choice.taint === 0 && !choice.shape
       ? m.values.term('index', [choice, key])
       : choice,
   );
-  if (key.flags & Flag.Counter)
+  if (key.flags & Flag.Counter) {
     for (const element of elementsOf(m, state, address).roots) age(state, element);
+  }
   return forkOver(state, indexed, () => undefined);
 }

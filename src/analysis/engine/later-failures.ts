@@ -1,7 +1,7 @@
 /*
- * Limits the number of paths in a loop that continues after a failure, where every call can fail again in the next iteration.
- * Among the paths that drop their errors at the same site, with the same typestate and shared state, only the first explores
- * failures that were already explored.
+ * Limits the number of paths in a loop that continues after a failure, where every call can fail again in the
+ * next iteration. Among the paths that drop their errors at the same site, with the same typestate and shared
+ * state, only the first explores failures that were already explored.
  */
 import { oncePer } from '../../support/memoize.js';
 import type { ErrorRecord } from '../domain/errors.js';
@@ -14,8 +14,8 @@ const continuations = oncePer<Machine, [], Set<string>>(() => new Set());
 const failedCalls = oncePer<Machine, [], Set<Site>>(() => new Set());
 
 /**
- * Called when a path moves on at `site` and stops tracking the `abandoned` errors. If an equivalent path has done so before,
- * this one skips known failures.
+ * Called when a path moves on at `site` and stops tracking the `abandoned` errors. If an equivalent path has
+ * done so before, this one skips known failures.
  */
 export function joinContinuation(
   m: Machine,
@@ -30,7 +30,10 @@ export function joinContinuation(
   continuations(m).add(key);
 }
 
-/** Whether this path should explore the failure of the call at `site`. If so, the failure is recorded as known. */
+/**
+ * Whether this path should explore the failure of the call at `site`. If so, the failure is recorded as
+ * known.
+ */
 export function followsFailure(m: Machine, state: State, site: Site): boolean {
   if (state.errors.length > 0) return true;
   if (state.skipsKnownFailures && failedCalls(m).has(site)) return false;

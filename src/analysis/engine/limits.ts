@@ -30,7 +30,10 @@ export function noteOversizedTable(m: Machine, { errors }: State, site: Site): v
   if (errors.some(({ table }) => table)) m.limits.push({ kind: 'rows', site, mayHideMistake: true });
 }
 
-/** The uses of `null` or `undefined` as an object or a function inside installed packages. See package-calls.ts. */
+/**
+ * The uses of `null` or `undefined` as an object or a function inside installed packages. See
+ * package-calls.ts.
+ */
 export const typeErrorsOf = oncePer<Machine, [], { count: number; areIgnored: boolean }>(() => ({
   count: 0,
   areIgnored: false,

@@ -7,7 +7,9 @@ import { caughtErrors, surface } from './error-flow.js';
 import type { Invocation, Machine } from './machine.js';
 import { LOGGER, uninterpreted, wrapsOperation } from './unknown-calls.js';
 
-/** The callee as it is written, such as `['logger', 'error']`. Undefined for a call inside a library model. */
+/**
+ * The callee as it is written, such as `['logger', 'error']`. Undefined for a call inside a library model.
+ */
 export const writtenPath = ({ code, site }: Invocation): readonly string[] | undefined =>
   isModelCode(site.at) ? undefined : code?.path;
 
@@ -26,7 +28,10 @@ export function callLogger(m: Machine, callee: Value, call: Invocation): Outcome
   ];
 }
 
-/** Whether a call only prepares the arguments of a logger, as a function that colours or formats a message does. */
+/**
+ * Whether a call only prepares the arguments of a logger, as a function that colours or formats a message
+ * does.
+ */
 export function isFormatting(m: Machine, call: Invocation): boolean {
   const { code, frame } = call;
   return (

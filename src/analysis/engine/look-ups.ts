@@ -1,4 +1,6 @@
-/* Looks up a key that is made from an error, as in `TABLE[error.code]`. Each row becomes a test of the error. */
+/*
+ * Looks up a key that is made from an error, as in `TABLE[error.code]`. Each row becomes a test of the error.
+ */
 import { joinChoices } from '../domain/errors.js';
 import { contentsOf } from '../domain/heap.js';
 import type { Site } from '../domain/sites.js';
@@ -22,7 +24,10 @@ export interface Row {
 
 const CONVERSIONS: ReadonlySet<string> = new Set(['template', '+', 'method', 'built-in']);
 
-/** Whether a value is a field of an error, or is computed from such fields and constants, as `send:${error.type}` is. */
+/**
+ * Whether a value is a field of an error, or is computed from such fields and constants, as
+ * `send:${error.type}` is.
+ */
 export function isErrorKey(key: Value): boolean {
   if (key.kind !== 'term' || key.taint === 0) return false;
   const { op, args } = key;
@@ -35,13 +40,17 @@ export function isErrorKey(key: Value): boolean {
 export function isNamed(m: Machine, key: Value, name: string): Value {
   const { values } = m;
   const subject = key.kind === 'term' && nameIn(key, 'built-in') === 'String' ? key.args[1] : key;
-  // The fields of errors are words or numbers. Comparing them directly also recognises the codes that the settings declare.
+  // The fields of errors are words or numbers. Comparing them directly also recognises the codes that the
+  // settings declare.
   return isErrorPath(subject) && subject.op === 'field' && !/^(?:true|false|undefined|null)$/.test(name)
     ? equals(m, subject, values.constant(/^-?\d+$/.test(name) ? Number(name) : name))
     : equals(m, values.term('template', [key]), values.constant(name));
 }
 
-/** The properties of a record or a list, including those of imported records that are spread into it. Undefined unless all are known. */
+/**
+ * The properties of a record or a list, including those of imported records that are spread into it.
+ * Undefined unless all are known.
+ */
 function propertiesOf(
   m: Machine,
   state: State,
@@ -49,8 +58,9 @@ function propertiesOf(
   outer: readonly Value[] = [],
 ): Map<string, Value> | undefined {
   const table = outer.includes(address) ? undefined : state.get(address);
-  if (table?.kind === 'list' && table.isExact)
+  if (table?.kind === 'list' && table.isExact) {
     return new Map(table.items.map((item, index) => [String(index), item]));
+  }
   if (table?.kind !== 'record') return undefined;
   const properties = new Map<string, Value>();
   let hasSpread = false;
@@ -60,8 +70,11 @@ function propertiesOf(
       if (!spread) return undefined;
       for (const entry of spread) properties.set(...entry);
       hasSpread = true;
-    } else if (isComputed(name)) return undefined;
-    else properties.set(name, value);
+    } else if (isComputed(name)) {
+      return undefined;
+    } else {
+      properties.set(name, value);
+    }
   }
   return table.isOpen && !hasSpread ? undefined : properties;
 }
@@ -80,15 +93,19 @@ function rowsOf(m: Machine, state: State, address: Value, key: Value): Row[] | u
   return table.isOpen || rows.length < table.fields.size ? undefined : rows;
 }
 
-/** The rows of a record, a list or a map. Undefined unless the key is made from an error and all the table's keys are known. */
+/**
+ * The rows of a record, a list or a map. Undefined unless the key is made from an error and all the table's
+ * keys are known.
+ */
 export function rowsFor(m: Machine, state: State, address: Value, key: Value, site: Site): Row[] | undefined {
   const table = isErrorKey(key) ? state.get(address) : undefined;
   if (!table) return undefined;
   if (
     [...table.fields.keys()].some(isOversizedKey) ||
     contentsOf(table).some((one) => hasFlag(one, Flag.Oversized))
-  )
+  ) {
     noteOversizedTable(m, state, site);
+  }
   return rowsOf(m, state, address, key);
 }
 
@@ -108,7 +125,10 @@ export function noteChoice(state: State, taint: number, site: Site, side?: boole
   }));
 }
 
-/** Forks the path once for each distinct value of the rows, and once more, with `absent`, for the errors that select no row. */
+/**
+ * Forks the path once for each distinct value of the rows, and once more, with `absent`, for the errors that
+ * select no row.
+ */
 export function lookUpByError(
   m: Machine,
   state: State,
@@ -151,7 +171,8 @@ export function readByError(
   site: Site,
 ): Outcome[] | undefined {
   const rows = rowsFor(m, state, table, key, site);
-  for (const { test } of rows ?? [])
+  for (const { test } of rows ?? []) {
     if (test.kind === 'term' && isErrorPath(test.args[0])) m.events.tested(state, test, site, false);
+  }
   return rows && lookUpByError(m, state, rows, site);
 }

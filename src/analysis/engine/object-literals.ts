@@ -24,8 +24,9 @@ export function objectOf(state: State, properties: readonly PropertyValue[]): He
       continue;
     }
     const source = state.get(value);
-    for (const part of [source, state.heap.get(value)])
+    for (const part of [source, state.heap.get(value)]) {
       for (const [name, field] of part?.fields ?? []) fields.set(name, field);
+    }
     for (const [name, place] of source?.written ?? []) written.set(name, place);
     if (value.kind === 'term') fields.set(`[...${fields.size}]`, value);
     isOpen ||= value.kind === 'term' || source?.isOpen === true;
@@ -40,8 +41,8 @@ export const spreadsOf = (object: HeapObject): Value[] =>
 const isModule = (value: Value | undefined): boolean => value?.kind === 'term' && value.op === 'module';
 
 /**
- * Chooses the spread value from which to read a field that the literal does not list. In a barrel such as `{ ...require('./a'),
- * ...require('./b') }`, it is the last module that exports the name.
+ * Chooses the spread value from which to read a field that the literal does not list. In a barrel such as
+ * `{ ...require('./a'), ...require('./b') }`, it is the last module that exports the name.
  */
 export function spreadWith(m: Machine, state: State, object: HeapObject, name: string): Value | undefined {
   const spreads = spreadsOf(object);

@@ -1,6 +1,6 @@
 /*
- * Collects the names and codes that the program itself gives to errors, as a wrapper does with `this.type = 'PRODUCER_FENCED'`. A test for
- * one of them can be true although the client never sets it.
+ * Collects the names and codes that the program itself gives to errors, as a wrapper does with
+ * `this.type = 'PRODUCER_FENCED'`. A test for one of them can be true although the client never sets it.
  */
 import { oncePer } from '../../support/memoize.js';
 import type { State } from '../domain/state.js';

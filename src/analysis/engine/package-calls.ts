@@ -16,16 +16,20 @@ export const projectCallOf = (project: ProjectModules, site: Site | undefined): 
 export const entersPackage = ({ project }: Machine, { fn }: Closure, { site }: Invocation): boolean =>
   project.isInstalled(fn.at.file) && !project.isInstalled(site.at.file);
 
-/** Whether a package has made a function around one that may perform an operation, as in `exports.run = traced(run)`. */
+/**
+ * Whether a package has made a function around one that may perform an operation, as in
+ * `exports.run = traced(run)`.
+ */
 export const wrapsPackageFunction = (m: Machine, state: State, closure: Closure): boolean =>
   closure.fn.depth > 1 &&
   m.project.isInstalled(closure.fn.at.file) &&
   capturedCells(m.values, closure).some((cell) => state.get(cell)?.items.some((item) => isRelevant(m, item)));
 
 /**
- * Executes a package's function. If it cannot succeed because of a TypeError, as in `this.serializer.encode(record)` with no serializer,
- * the package has a bug or the analysis has missed its set-up. The project's code must still be checked, so the function runs again with
- * the missing object as unknown code. If that does not help, the whole function is unknown code.
+ * Executes a package's function. If it cannot succeed because of a TypeError, as in
+ * `this.serializer.encode(record)` with no serializer, the package has a bug or the analysis has missed its
+ * set-up. The project's code must still be checked, so the function runs again with the missing object as
+ * unknown code. If that does not help, the whole function is unknown code.
  */
 export function callPackage(
   m: Machine,
@@ -46,7 +50,9 @@ export function callPackage(
   return again.length > 0 ? again : callUnknown(m, unknown, { ...call, state }, true);
 }
 
-/** The name of the package that makes a call on a producer, unless the project has passed that producer to it. */
+/**
+ * The name of the package that makes a call on a producer, unless the project has passed that producer to it.
+ */
 export function packageHolding(
   { project }: Machine,
   producer: Value,
@@ -54,7 +60,8 @@ export function packageHolding(
 ): string | undefined {
   if (!project.isInstalled(site.at.file)) return undefined;
   const call = projectCallOf(project, site);
-  for (let at = frame; at; at = at.parent)
+  for (let at = frame; at; at = at.parent) {
     if (at.site === call && at.args.includes(producer)) return undefined;
+  }
   return packageNameOf(site.at.file);
 }

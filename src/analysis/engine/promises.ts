@@ -1,4 +1,7 @@
-/* Promises. An asynchronous call runs at once and gives a settled promise; `await` unwraps it. Interleavings are not modelled. */
+/*
+ * Promises. An asynchronous call runs at once and gives a settled promise; `await` unwraps it. Interleavings
+ * are not modelled.
+ */
 import { Reason } from '../domain/doubts.js';
 import type { OperationCall } from '../domain/errors.js';
 import type { Site } from '../domain/sites.js';
@@ -19,8 +22,8 @@ export function observe(state: State, promise: Value): OperationCall | undefined
 }
 
 /**
- * Wraps an outcome in a promise, or adopts the promise that it returns. One that depends on an operation is listed as pending
- * until it is awaited.
+ * Wraps an outcome in a promise, or adopts the promise that it returns. One that depends on an operation is
+ * listed as pending until it is awaited.
  */
 export function toPromise(
   m: Machine,
@@ -40,8 +43,9 @@ export function toPromise(
   );
   const operation = observe(state, value) ?? call;
   if (operation) m.operationOf.set(promise, operation);
-  if (operation && !state.pending.some((one) => one.promise === promise))
+  if (operation && !state.pending.some((one) => one.promise === promise)) {
     state.pending = [...state.pending, { promise, site, call: operation }];
+  }
   return promise;
 }
 
@@ -57,8 +61,8 @@ export function runAsync(m: Machine, state: State, site: Site, run: () => Outcom
 }
 
 /**
- * Whether to fork a path on which unknown code throws. That is done only in a `try`, in a transaction or in a loop after a
- * commit, and only if the path has no error yet.
+ * Whether to fork a path on which unknown code throws. That is done only in a `try`, in a transaction or in a
+ * loop after a commit, and only if the path has no error yet.
  */
 export function mayThrow(m: Machine, state: State, { isInTry, isInLoop, frame, site }: Position): boolean {
   return (
@@ -95,8 +99,8 @@ function awaitUnknown(
 }
 
 /**
- * Once the user's code has awaited an operation's promise, other promises for that operation, such as `promise.then(log)`, are
- * no longer pending unless they are rejected.
+ * Once the user's code has awaited an operation's promise, other promises for that operation, such as
+ * `promise.then(log)`, are no longer pending unless they are rejected.
  */
 export function settleChains(m: Machine, state: State, promise: Value): void {
   const call = m.operationOf.get(promise);
@@ -116,8 +120,9 @@ export function awaitValue(m: Machine, state: State, value: Value, position: Pos
   state.last = observe(state, value) ?? state.last;
   state.unfinished = undefined;
   if (position.frame && !isModelCode(position.site.at)) settleChains(m, state, value);
-  if (value.kind === 'promise')
+  if (value.kind === 'promise') {
     return value.isRejected ? [throwing(state, value.value)] : awaitValue(m, state, value.value, position);
+  }
   const object = value.kind === 'object' ? state.get(value) : undefined;
   if (object?.kind === 'deferred') {
     if (object.items[0]) return awaitValue(m, state, object.items[0], position);
@@ -125,7 +130,8 @@ export function awaitValue(m: Machine, state: State, value: Value, position: Pos
     if (object.isOpen) doubt(state, caughtErrors(state), position.site, Reason.Unsettled);
     const outcomes = awaitUnknown(m, state, value, position, !object.isExact);
     const failures = outcomes.filter(({ isThrow }) => isThrow);
-    // If this path explores no further failure, keep the fulfilled outcome, so that the path does not end here.
+    // If this path explores no further failure, keep the fulfilled outcome, so that the path does not end
+    // here.
     return object.fields.has(ONLY_REJECTS) && failures.length > 0 ? failures : outcomes;
   }
   // A thenable in a library model keeps its underlying promise in this field.

@@ -1,6 +1,7 @@
 /*
- * Records effects that other code can observe: an unknown call, an assignment to shared state, a returned value. An effect that
- * occurs only on paths with an error is a reaction: it may recover from the failure or report it.
+ * Records effects that other code can observe: an unknown call, an assignment to shared state, a returned
+ * value. An effect that occurs only on paths with an error is a reaction: it may recover from the failure or
+ * report it.
  */
 import { oncePer } from '../../support/memoize.js';
 import { joinReactions, MAX_REACTIONS, type Fault, type Reaction } from '../domain/errors.js';
@@ -24,8 +25,8 @@ function literalsOf(value: Value, depth: number): string {
 }
 
 /**
- * Records an effect. Two effects are the same if they have the same callee (or the same site, without a callee) and the same
- * constants in `parts`.
+ * Records an effect. Two effects are the same if they have the same callee (or the same site, without a
+ * callee) and the same constants in `parts`.
  */
 export function noteEffect(
   m: Machine,
@@ -48,6 +49,8 @@ export function noteEffect(
   m.events.step(state, caughtErrors(state), STEPS[kind], site);
 }
 
-/** The effects on the path of a fault that no path without an error has. Final once all entry points have run. */
+/**
+ * The effects on the path of a fault that no path without an error has. Final once all entry points have run.
+ */
 export const reactionsTo = ({ routine }: Machine, { reactions }: Fault): readonly Reaction[] =>
   reactions.length >= MAX_REACTIONS ? reactions : reactions.filter(({ key }) => !routine.has(key));

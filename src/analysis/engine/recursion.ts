@@ -1,4 +1,7 @@
-/* Distinguishes recursion from nested uses of one wrapper with different callbacks, as in `retry(() => retry(send))`. */
+/*
+ * Distinguishes recursion from nested uses of one wrapper with different callbacks, as in
+ * `retry(() => retry(send))`.
+ */
 import { capturedCells } from '../domain/reachability.js';
 import type { Heap } from '../domain/state.js';
 import { fieldNameOf, shapeOf, type Closure, type Value } from '../domain/values.js';
@@ -7,10 +10,14 @@ import type { Frame, Invocation, Machine } from './machine.js';
 /** How many levels of captured callbacks are compared. */
 const DEPTH = 2;
 
-/** A key that is equal for values that run the same code. It identifies a function and the functions that it has captured. */
+/**
+ * A key that is equal for values that run the same code. It identifies a function and the functions that it
+ * has captured.
+ */
 function functionKeyOf(m: Machine, heap: Heap, value: Value, depth: number): string {
-  if (value.kind === 'bound')
+  if (value.kind === 'bound') {
     return [value.target, ...value.args].map((part) => functionKeyOf(m, heap, part, depth)).join('');
+  }
   if (value.kind !== 'closure') return shapeOf(value)?.is === 'member' ? `${fieldNameOf(value) ?? ''} ` : '';
   const { fn } = value;
   const variables = [...fn.captures];
@@ -23,8 +30,8 @@ function functionKeyOf(m: Machine, heap: Heap, value: Value, depth: number): str
 }
 
 /**
- * Whether a function is already on the stack twice with the same callbacks. One recursive call is enough to show what is
- * repeated: arithmetic is not folded, so the inner call takes every branch.
+ * Whether a function is already on the stack twice with the same callbacks. One recursive call is enough to
+ * show what is repeated: arithmetic is not folded, so the inner call takes every branch.
  */
 export function isRecursive(m: Machine, closure: Closure, { frame, state, args }: Invocation): boolean {
   const running: Frame[] = [];

@@ -25,8 +25,8 @@ const isOnRoute = (callee: Value): boolean =>
   );
 
 /**
- * Recognises a route by its path, as in `app.post('/orders', handler)`, when the origin of `app` is unknown. An HTTP client's
- * call has a path too, so a callback that tests its first parameter (an error) is excluded.
+ * Recognises a route by its path, as in `app.post('/orders', handler)`, when the origin of `app` is unknown.
+ * An HTTP client's call has a path too, so a callback that tests its first parameter (an error) is excluded.
  */
 function kindByShape(
   m: Machine,
@@ -46,8 +46,8 @@ export interface Registered {
 }
 
 /**
- * The handler that a call registers: the `handler` of its options, or else its last function. The other arguments after the path
- * are middleware.
+ * The handler that a call registers: the `handler` of its options, or else its last function. The other
+ * arguments after the path are middleware.
  */
 export function registeredBy(m: Machine, callee: Value, call: Invocation): Registered | undefined {
   const { state, site, args } = call;

@@ -9,7 +9,9 @@ import { caughtErrors, errorsIn, errorsWhere, mark, setHandler, updateFaults } f
 import type { Frame, Machine } from './machine.js';
 import { noteEffect } from './reactions.js';
 
-/** Flags a number as an error class, so that comparing it is not mistaken for a test of an attempt counter. */
+/**
+ * Flags a number as an error class, so that comparing it is not mistaken for a test of an attempt counter.
+ */
 export const asErrorClass = (m: Machine, value: Value): Value =>
   value.kind === 'constant' && typeof value.value === 'number'
     ? m.values.constant(value.value, Flag.ErrorClass)
@@ -20,12 +22,13 @@ export const isClassified = ({ errors }: State): boolean =>
   errors.some(({ faults }) => faults.some(({ choices }) => choices.length > 0));
 
 /**
- * Detects a classifier: a function that tests its caller's error and returns a constant, as in `return error.retriable ? RETRY :
- * FAIL`. Records that choice on the error, and returns the result.
+ * Detects a classifier: a function that tests its caller's error and returns a constant, as in
+ * `return error.retriable ? RETRY : FAIL`. Records that choice on the error, and returns the result.
  */
 export function noteClassification(m: Machine, state: State, result: Value, site: Site): Value {
-  if (state.errors.length === 0 || result.kind !== 'constant' || isNullish(result) || isModelCode(site.at))
+  if (state.errors.length === 0 || result.kind !== 'constant' || isNullish(result) || isModelCode(site.at)) {
     return result;
+  }
   const isClassifiedHere = ({ choices, handler }: Fault): boolean =>
     choices.at(-1)?.site.chain.some(({ caller }) => caller === site.caller) === true &&
     handler?.caller !== site.caller;
@@ -43,32 +46,36 @@ const isFinally = ({ closure }: Frame, { at }: Site): boolean =>
   instructionsOf([closure.fn], 'catch').some((one) => one.isFinally && one.at === at);
 
 /**
- * Records what a `return` does with the caught errors. Returning a status such as `false` from a handler reports the failure to
- * the caller. Returning the error itself makes the caller its handler.
+ * Records what a `return` does with the caught errors. Returning a status such as `false` from a handler
+ * reports the failure to the caller. Returning the error itself makes the caller its handler.
  */
 export function noteResult(m: Machine, state: State, frame: Frame, result: Value, site: Site): void {
   const value = result.kind === 'promise' ? result.value : result;
   if (value === m.values.undefined || (result.kind === 'promise' && result.isRejected)) return;
   const held = errorsIn(m, state, [value]) & caughtErrors(state);
   if (held !== 0 && frame.parent) {
-    // The error is returned in an object, as in `return { ok: false, error }`. The caller now decides what to do, so the earlier
-    // abort is no longer linked to the error.
-    if (value.kind === 'object' && !isModelCode(site.at) && !state.get(value)?.prototype)
+    // The error is returned in an object, as in `return { ok: false, error }`. The caller now decides what to
+    // do, so the earlier abort is no longer linked to the error.
+    if (value.kind === 'object' && !isModelCode(site.at) && !state.get(value)?.prototype) {
       state.updateErrors((error) => (error.bit & held ? { ...error, abort: undefined } : error));
+    }
     setHandler(state, held & handledBy(state, (handler) => handler.chain.includes(frame.site)), frame.site);
   }
   if (isModelCode(site.at) || (value.kind !== 'constant' && value.kind !== 'object')) return;
-  // A `return` in a `finally` block discards the error, so it does not report the failure. Nor does a `return` that paths
-  // without an error also reach.
+  // A `return` in a `finally` block discards the error, so it does not report the failure. Nor does a
+  // `return` that paths without an error also reach.
   if (handledBy(state, (handler) => isWithin(site, handler) && isFinally(frame, handler)) !== 0) return;
   const key = `return ${site.id}`;
-  if (state.isRoutine) m.routine.add(key);
-  else if (!m.routine.has(key))
+  if (state.isRoutine) {
+    m.routine.add(key);
+  } else if (!m.routine.has(key)) {
     mark(
       state,
       ~held & handledBy(state, (handler) => handler.caller === frame.site && isWithin(site, handler)),
       Status.Returned,
     );
-  if (!frame.parent && frame.closure.fn.kind !== 'module')
+  }
+  if (!frame.parent && frame.closure.fn.kind !== 'module') {
     noteEffect(m, state, 'result', frame.site, [value]);
+  }
 }

@@ -12,8 +12,8 @@ import { closureIn } from './variables.js';
 import { Wiring } from './wiring.js';
 
 /**
- * Limits nested probes. A function that is run to learn a field's value may create an object whose own field needs another
- * probe.
+ * Limits nested probes. A function that is run to learn a field's value may create an object whose own field
+ * needs another probe.
  */
 const MAX_NESTED_PROBES = 4;
 
@@ -31,7 +31,10 @@ export interface Setup extends Pick<
 
 interface Outcome extends Pick<Machine, 'limits'>, Pick<Wiring, 'handovers'> {}
 
-/** Executes a module and all its entry points. The host receives the events; the result has the limits that were reached. */
+/**
+ * Executes a module and all its entry points. The host receives the events; the result has the limits that
+ * were reached.
+ */
 export function runEngine({ budget, createHost, wiringFiles, isSearch, ...parts }: Setup): Outcome {
   const module = parts.project.linted;
   let probes = 0;

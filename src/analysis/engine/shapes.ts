@@ -1,4 +1,7 @@
-/* Resolves declared types to shapes. Only the types of clients, of libraries and of the project's classes matter to the analysis. */
+/*
+ * Resolves declared types to shapes. Only the types of clients, of libraries and of the project's classes
+ * matter to the analysis.
+ */
 import { oncePer } from '../../support/memoize.js';
 import { State } from '../domain/state.js';
 import type { LazyShape, Shape } from '../domain/values.js';
@@ -65,7 +68,10 @@ export function memberShape(m: Machine, shape: Shape | undefined, name: string):
   }
 }
 
-/** The name of a library's member. A package's default export has the package's own name, and long chains are cut off. */
+/**
+ * The name of a library's member. A package's default export has the package's own name, and long chains are
+ * cut off.
+ */
 export function memberName(owner: string, name: string): string {
   if (owner.endsWith(':')) return name === 'default' ? owner : owner + name;
   if (owner === 'globalThis' || owner === 'global') return name;
@@ -75,8 +81,9 @@ export function memberName(owner: string, name: string): string {
 /** The shape of what a function with that shape returns. */
 export function resultShape(m: Machine, shape: Shape | undefined): Shape | undefined {
   if (shape?.is === 'function') return shape.returns();
-  if (shape?.is === 'library')
+  if (shape?.is === 'library') {
     return shape.name.length > 80 ? shape : { is: 'library', name: `${shape.name}()` };
+  }
   return shape?.is === 'member' ? m.host.itemShape(shape) : undefined;
 }
 
@@ -87,8 +94,9 @@ export const itemShape = (m: Machine, shape: Shape | undefined): Shape | undefin
   shape?.is === 'list' ? shape.item() : shape?.is === 'client' ? m.host.itemShape(shape) : undefined;
 
 /**
- * The shape of a union or an intersection. A client's type wins, and `Producer | Transaction` counts as the transaction; other
- * mixes of client types are unknown. Without a client's type, object types are merged, or else the first part is used.
+ * The shape of a union or an intersection. A client's type wins, and `Producer | Transaction` counts as the
+ * transaction; other mixes of client types are unknown. Without a client's type, object types are merged, or
+ * else the first part is used.
  */
 function combine(parts: readonly Shape[]): Shape | undefined {
   const clients = parts.filter((part) => part.is === 'client');
@@ -113,10 +121,11 @@ function importedType(
   const known = m.host.importType(specifier, path, module.file);
   if (known) return known;
   const target = m.project.resolve(specifier, module.file);
-  if (target.kind === 'package')
+  if (target.kind === 'package') {
     return m.host.importModule(specifier, module.file)
       ? undefined
       : { is: 'library', name: `${path.reduce(memberName, `${target.name}:`)}()` };
+  }
   const [first, ...others] = path;
   if (target.kind !== 'file' || first === undefined) return undefined;
   const found =
@@ -126,7 +135,8 @@ function importedType(
   if (others.length > 0 || !m.project.isInstalled(target.file)) {
     return shape;
   }
-  // The class behind an installed type is whatever importing that name gives. A compiler may have renamed or wrapped it.
+  // The class behind an installed type is whatever importing that name gives. A compiler may have renamed or
+  // wrapped it.
   const isClass = found
     ? shape?.is === 'instance' && isInstalledDeclaration(shape.file)
     : m.project.definesClass(target.file, first);
@@ -159,8 +169,9 @@ function genericType(
   args: readonly TypeExpression[],
 ): Shape | undefined {
   const first = lazyType(m, module, args[0]);
-  if (LISTS.has(name))
+  if (LISTS.has(name)) {
     return { is: 'list', item: name === 'AsyncGenerator' ? first : lazyType(m, module, args.at(-1)) };
+  }
   if (TRANSPARENT.has(name)) return first();
   if (name === 'Promise' || name === 'PromiseLike') return { is: 'promise', item: first };
   if (name === 'Awaited') return awaitedShape(first());

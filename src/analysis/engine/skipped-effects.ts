@@ -1,6 +1,7 @@
 /*
- * A function that is not executed, such as a generator or a callback of unknown code, may still change what it can reach. What the path
- * knows of those variables, fields and collections is forgotten. Clients, errors and functions stay, since they are tracked separately.
+ * A function that is not executed, such as a generator or a callback of unknown code, may still change what
+ * it can reach. What the path knows of those variables, fields and collections is forgotten. Clients, errors
+ * and functions stay, since they are tracked separately.
  */
 import { oncePer } from '../../support/memoize.js';
 import { contentsOf, isEmptyCollection, opened, withField, type HeapObject } from '../domain/heap.js';
@@ -44,17 +45,20 @@ export function hasWrites(m: Machine, closure: Closure): boolean {
 }
 
 /**
- * The functions that a closure may call: those that it has captured or is given, and the methods and setters that it mentions on
- * such objects.
+ * The functions that a closure may call: those that it has captured or is given, and the methods and setters
+ * that it mentions on such objects.
  */
 function calleesOf(m: Machine, state: State, closure: Closure, given: readonly Value[]): Closure[] {
   const captured = capturedCells(m.values, closure).flatMap((address) => state.get(address)?.items ?? []);
   const setters = writesIn(m, closure).fields.map(setterField);
   const found = [...captured, ...given];
-  for (const owner of [...captured, ...given])
-    for (let at = state.get(owner); at; at = at.prototype && state.get(at.prototype))
-      for (const [name, value] of at.fields)
+  for (const owner of [...captured, ...given]) {
+    for (let at = state.get(owner); at; at = at.prototype && state.get(at.prototype)) {
+      for (const [name, value] of at.fields) {
         if (closure.fn.names.has(name) || setters.includes(name)) found.push(value);
+      }
+    }
+  }
   return found.filter((value) => value.kind === 'closure');
 }
 
@@ -79,16 +83,18 @@ export function forgetFields(
 }
 
 /**
- * Records that an object may have gained these fields. A literal is only marked as open, because adding a field would make it
- * count as a different record.
+ * Records that an object may have gained these fields. A literal is only marked as open, because adding a
+ * field would make it count as a different record.
  */
 function allowFields(m: Machine, state: State, address: Value, names: Iterable<string>): void {
   for (const name of names) {
     const object = address.kind === 'object' ? state.heap.get(address) : undefined;
     if (object?.kind !== 'record' || object.isOpen || object.fields.has(name)) continue;
-    if (!object.prototype) state.set(address, { ...object, isOpen: true });
-    else if (!state.get(object.prototype)?.fields.has(name))
+    if (!object.prototype) {
+      state.set(address, { ...object, isOpen: true });
+    } else if (!state.get(object.prototype)?.fields.has(name)) {
       state.set(address, withField(object, name, forgotten(m, m.values.undefined, address, name)));
+    }
   }
 }
 
@@ -101,14 +107,21 @@ export function callbacksIn(state: State, value: Value, depth = 3): Value[] {
   );
 }
 
-/** Makes the contents of a collection unknown. If it was empty, they are not those that it had when an earlier error was raised. */
+/**
+ * Makes the contents of a collection unknown. If it was empty, they are not those that it had when an earlier
+ * error was raised.
+ */
 function fill(m: Machine, state: State, address: Value, collection: HeapObject): void {
-  if (state.errors.length > 0 && !collection.isOpen && isEmptyCollection(collection))
+  if (state.errors.length > 0 && !collection.isOpen && isEmptyCollection(collection)) {
     age(state, m.values.term('filled', [address]));
+  }
   state.set(address, opened(collection));
 }
 
-/** Forgets what a function may change if it is called without being executed. `given` are its receiver and its arguments, if they are known. */
+/**
+ * Forgets what a function may change if it is called without being executed. `given` are its receiver and its
+ * arguments, if they are known.
+ */
 export function forgetWrites(m: Machine, state: State, callee: Value, given: readonly Value[] = []): void {
   if (callee.kind === 'bound') forgetWrites(m, state, callee.target, [callee.receiver, ...callee.args]);
   if (callee.kind !== 'closure') return;
@@ -123,11 +136,12 @@ export function forgetWrites(m: Machine, state: State, callee: Value, given: rea
     for (const [index, address] of capturedCells(m.values, closure).entries()) {
       const cell = state.heap.get(address);
       const value = cell?.items[0];
-      if (cell && writes.variables[index] && isData(m, state, value))
+      if (cell && writes.variables[index] && isData(m, state, value)) {
         state.set(address, { ...cell, items: [forgotten(m, value, address)] });
-      else if (value?.kind === 'object') {
+      } else if (value?.kind === 'object') {
         roots.push(value);
-        // A captured empty collection may be filled in ways that `writesOf` does not detect, so its contents become unknown.
+        // A captured empty collection may be filled in ways that `writesOf` does not detect, so its contents
+        // become unknown.
         const object = state.heap.get(value);
         if (object && !object.isOpen && isEmptyCollection(object)) fill(m, state, value, object);
       }
@@ -137,9 +151,14 @@ export function forgetWrites(m: Machine, state: State, callee: Value, given: rea
   for (const root of roots) allowFields(m, state, root, fields);
   for (const address of reachable(m.values, state, roots, 'local')) {
     const object = state.heap.get(address);
-    if (object?.kind === 'record' || object?.kind === 'patch')
+    if (object?.kind === 'record' || object?.kind === 'patch') {
       forgetFields(m, state, address, (name) => fields.has(name));
-    else if (resizes && (object?.kind === 'list' || object?.kind === 'map') && !object.items.some(isTracked))
+    } else if (
+      resizes &&
+      (object?.kind === 'list' || object?.kind === 'map') &&
+      !object.items.some(isTracked)
+    ) {
       fill(m, state, address, object);
+    }
   }
 }

@@ -1,4 +1,7 @@
-/* Computes the value of an unresolved import or of a skipped call on demand, when a check or a model needs it. */
+/*
+ * Computes the value of an unresolved import or of a skipped call on demand, when a check or a model needs
+ * it.
+ */
 import { Site } from '../domain/sites.js';
 import type { Outcome, State } from '../domain/state.js';
 import { Flag, libraryNameOf, nameIn, type Term, type Value } from '../domain/values.js';
@@ -9,8 +12,8 @@ import type { Machine } from './machine.js';
 const MAX_DEPTH = 4;
 
 /**
- * Executes the call that a term represents, and returns its normal outcomes. There are none for a nested function, because the
- * term holds only a digest of it.
+ * Executes the call that a term represents, and returns its normal outcomes. There are none for a nested
+ * function, because the term holds only a digest of it.
  */
 function resultsOfCall(m: Machine, state: State, call: Term): Outcome[] {
   const [first, ...args] = call.args;
@@ -25,13 +28,16 @@ function resultsOfCall(m: Machine, state: State, call: Term): Outcome[] {
   return outcomes.filter(({ isThrow }) => !isThrow);
 }
 
-/** What a call of the project's code returns on each path, if the call was not executed. None for any other value. */
+/**
+ * What a call of the project's code returns on each path, if the call was not executed. None for any other
+ * value.
+ */
 export const skippedResults = (m: Machine, state: State, value: Value): Outcome[] =>
   value.kind === 'term' && nameIn(value, 'call') !== undefined ? resultsOfCall(m, state, value) : [];
 
 /**
- * Whether a value differs each time the process starts, because it is derived from the time, a random value or the process id.
- * Imported constants and helpers are followed.
+ * Whether a value differs each time the process starts, because it is derived from the time, a random value
+ * or the process id. Imported constants and helpers are followed.
  */
 export function differsPerProcess(m: Machine, state: State, given: Value, depth = MAX_DEPTH): boolean {
   const value = m.force(state, given);

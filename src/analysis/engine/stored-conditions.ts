@@ -1,6 +1,7 @@
 /*
- * Evaluates a test of an error when it is stored in shared state, as in `this.isBroken = error.type === 'INVALID_PRODUCER_EPOCH'`. The next
- * call no longer has the error, so it could not evaluate the test itself.
+ * Evaluates a test of an error when it is stored in shared state, as in
+ * `this.isBroken = error.type === 'INVALID_PRODUCER_EPOCH'`. The next call no longer has the error, so it
+ * could not evaluate the test itself.
  */
 import type { Site } from '../domain/sites.js';
 import { returning, type Outcome, type State } from '../domain/state.js';

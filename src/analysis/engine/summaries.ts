@@ -1,8 +1,9 @@
 /*
- * Summaries of closed calls. Many paths reach one call in states that differ only in what the callee cannot affect. The exits of a costly
- * call are therefore recorded, and applied to the later paths that bring the same inputs. A call is closed if it uses no client, or if
- * it starts without an open transaction or an error, and ends the transactions that it begins. A call that receives an error
- * is recorded only if it does no more than test it, as a search through a table does.
+ * Summaries of closed calls. Many paths reach one call in states that differ only in what the callee cannot
+ * affect. The exits of a costly call are therefore recorded, and applied to the later paths that bring the
+ * same inputs. A call is closed if it uses no client, or if it starts without an open transaction or an
+ * error, and ends the transactions that it begins. A call that receives an error is recorded only if it does
+ * no more than test it, as a search through a table does.
  */
 import {
   has,
@@ -53,7 +54,10 @@ export class Summaries {
   applied = 0;
 }
 
-/** The parts of an error that can affect a call which does not receive it, or that decide how the call changes it. */
+/**
+ * The parts of an error that can affect a call which does not receive it, or that decide how the call changes
+ * it.
+ */
 const errorInputsOf = ({ status, faults, producer }: ErrorRecord): string =>
   `${producer.id} ${status & (INCIDENTAL | Status.Caught | Status.Restarted | Status.Replaced)} ${[...new Set(faults.flatMap(({ reactions }) => reactions.map(({ key }) => key)))].sort().join()}`;
 
@@ -62,8 +66,8 @@ const isDerivedFrom = (inputs: ReadonlySet<Value>, value: Value): boolean =>
   (value.kind === 'term' && value.args.some((arg) => arg.kind !== 'constant' && isDerivedFrom(inputs, arg)));
 
 /**
- * The key of a summary. It is equal for calls at one site with the same arguments, the same reachable tracked values and
- * constants, the same facts about them, and the same variants of the errors among them.
+ * The key of a summary. It is equal for calls at one site with the same arguments, the same reachable tracked
+ * values and constants, the same facts about them, and the same variants of the errors among them.
  */
 function inputsOf(m: Machine, closure: Closure, { receiver, args }: Invocation, state: State): Inputs {
   const given = [closure, receiver, ...args];
@@ -72,8 +76,8 @@ function inputsOf(m: Machine, closure: Closure, { receiver, args }: Invocation, 
   const parts = state.facts.flatMap(({ term, holds }) =>
     isDerivedFrom(found, term) ? `${term.id}=${holds}` : [],
   );
-  // `forEach` is used for speed: V8 is slow to optimise nested loops over iterators, and does so again for each new kind of
-  // value.
+  // `forEach` is used for speed: V8 is slow to optimise nested loops over iterators, and does so again for
+  // each new kind of value.
   found.forEach((value) => {
     const isPending = state.pending.some(({ promise }) => promise === value);
     if (isPending || (value.kind !== 'promise' && isTrackedIn(state, value))) parts.push(String(value.id));
@@ -89,9 +93,11 @@ function inputsOf(m: Machine, closure: Closure, { receiver, args }: Invocation, 
     state.errors.length === 0 || reachesSession
       ? `${state.key} ${state.marks} ${state.hasCaught} ${state.skipsKnownFailures}`
       : '';
-  for (const { bit, status, faults } of state.errors)
-    for (const { site, handler, mask } of bit & taint ? faults : [])
+  for (const { bit, status, faults } of state.errors) {
+    for (const { site, handler, mask } of bit & taint ? faults : []) {
       parts.push(`${state.errors.length} ${status} ${site.id} ${handler?.id ?? ''} ${mask}`);
+    }
+  }
   const key = [
     given.map(({ id }) => id),
     typestate,
@@ -123,10 +129,11 @@ const hasSameSessions = ({ sessions }: State, other: State): boolean =>
   sessions.every((session, index) => session === other.sessions[index]);
 
 function isClosed(before: State, exits: readonly Outcome[], usesClient: boolean): boolean {
-  if (usesClient)
+  if (usesClient) {
     return (
       !before.isBusy && exits.every(({ state }) => state.errors.length > 0 || !state.sessions.some(isActive))
     );
+  }
   return exits.every(
     ({ state }) =>
       hasSameSessions(before, state) &&
@@ -175,7 +182,10 @@ const onlyTests = (before: State, { state }: Outcome): boolean =>
     ),
   );
 
-/** Keeps the variants of an error that took one exit of the recorded call at `site`, and adds the choices that they made in it. */
+/**
+ * Keeps the variants of an error that took one exit of the recorded call at `site`, and adds the choices that
+ * they made in it.
+ */
 function afterTests(error: ErrorRecord, after: State, site: Site): ErrorRecord {
   const tested = after.errors.find(({ bit }) => bit === error.bit) ?? error;
   const mask = variantsOf(tested);
@@ -194,9 +204,11 @@ function applyExit(
 ): Outcome {
   const after = exit.state;
   const state = current.fork();
-  for (const [address, object] of after.heap)
-    if (object !== before.heap.get(address))
+  for (const [address, object] of after.heap) {
+    if (object !== before.heap.get(address)) {
       state.set(address, applyChanges(state.heap.get(address), before.heap.get(address), object));
+    }
+  }
   // Drop the facts about the results of an earlier call at this site. They do not hold for this call.
   state.facts = [
     ...state.facts.filter(({ term }) => !term.roots.some((root) => root.site && isWithin(root.site, site))),
@@ -228,8 +240,8 @@ function applyExit(
 }
 
 /**
- * The exits of a call. Uses a matching summary if there is one. Otherwise calls `run`, and records a summary if the call was
- * costly and closed.
+ * The exits of a call. Uses a matching summary if there is one. Otherwise calls `run`, and records a summary
+ * if the call was costly and closed.
  */
 export function summarised(m: Machine, closure: Closure, call: Invocation, run: () => Outcome[]): Outcome[] {
   const { state, site } = call;

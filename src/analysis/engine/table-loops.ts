@@ -1,6 +1,6 @@
 /*
- * Runs a loop over a constant table row by row. Each iteration, called a round, keeps its own states and has its own sites, so that
- * `CODES.map((code) => ({ code }))` gives a separate object for each code.
+ * Runs a loop over a constant table row by row. Each iteration, called a round, keeps its own states and has
+ * its own sites, so that `CODES.map((code) => ({ code }))` gives a separate object for each code.
  */
 import { isTracked } from '../domain/reachability.js';
 import type { Site } from '../domain/sites.js';
@@ -21,7 +21,10 @@ const ALLOWANCE = { steps: 20_000, share: 1 / 3 };
 
 const STEPS_PER_ROW = 30;
 
-/** Wiring files, and entry points that have reached no transaction yet, have too few steps to build a long table as well. */
+/**
+ * Wiring files, and entry points that have reached no transaction yet, have too few steps to build a long
+ * table as well.
+ */
 function addFuel(m: Machine, steps: number): void {
   if (m.wiring) m.wiring.extend(steps);
   else if (m.reserve > steps) [m.fuel, m.reserve] = [m.fuel + steps, m.reserve - steps];
@@ -48,8 +51,9 @@ export class TableLoops {
   #onlyComputes({ instructions }: Loop): boolean {
     const { m, frame } = this;
     const { fn } = frame.closure;
-    if (instructions.some(({ op }) => op === 'await') || frame.args.some((arg) => isRelevant(m, arg)))
+    if (instructions.some(({ op }) => op === 'await') || frame.args.some((arg) => isRelevant(m, arg))) {
       return false;
+    }
     return (
       isModelCode(fn.at) ||
       !instructions.some((code) =>
@@ -120,13 +124,19 @@ export class TableLoops {
     return round;
   }
 
-  /** The round of the innermost loop around a block, or around the call of its function, if that loop is over a table. */
+  /**
+   * The round of the innermost loop around a block, or around the call of its function, if that loop is over
+   * a table.
+   */
   roundAt(block: Block, state: State): Round | undefined {
     const loops = this.loops.get(block);
     return loops ? this.#roundIn(loops, state) : this.frame.round;
   }
 
-  /** Equal for the states that may be joined at a loop's header: those in the same round of each loop over a table. */
+  /**
+   * Equal for the states that may be joined at a loop's header: those in the same round of each loop over a
+   * table.
+   */
   keyAt(header: Block, state: State): string {
     let key = String(header.index);
     for (const loop of this.loops.get(header) ?? []) {
@@ -136,7 +146,10 @@ export class TableLoops {
     return key;
   }
 
-  /** The site of an instruction in a round. The calls of a search share theirs, so that each test of the error has one site. */
+  /**
+   * The site of an instruction in a round. The calls of a search share theirs, so that each test of the error
+   * has one site.
+   */
   siteIn(round: Round, block: Block, { op, at }: Instruction, site: Site): Site {
     const allocates = op === 'object' || op === 'list' || (op === 'call' && !round.isSearch);
     return allocates && this.loops.has(block)
@@ -145,8 +158,8 @@ export class TableLoops {
   }
 
   /**
-   * The iterator with which the loop at `header` continues, and whether it is over a table. Beyond the limits, an unknown
-   * collection stands for the remaining rows.
+   * The iterator with which the loop at `header` continues, and whether it is over a table. Beyond the
+   * limits, an unknown collection stands for the remaining rows.
    */
   iterate(header: Block, state: State, cursor: Cursor, position: Position): readonly [Cursor, boolean] {
     const { values } = this.m;
@@ -166,10 +179,11 @@ export class TableLoops {
     const loop = this.loops.get(block)?.at(-1);
     if (!loop?.indexing || (code !== loop.indexing.length && code !== loop.indexing.step)) return undefined;
     const [plan, index] = this.#progress(loop, state);
-    if (code.op === 'step')
+    if (code.op === 'step') {
       return plan && index !== undefined && index < MAX_ROWS && !this.#isCut(plan, index)
         ? this.m.values.constant(index + 1)
         : undefined;
+    }
     const list = typeof code.object === 'number' ? state.registers[code.object] : undefined;
     if (list && index === 0) this.#enter(loop, state, resolveTable(this.m, state, list, at()), at());
     return undefined;

@@ -36,7 +36,10 @@ export function holdsError(m: Machine, state: State, { frame, site }: Position):
   );
 }
 
-/** Whether the code sets up data outside a transaction: at the top level, in a constructor, or in a function that only computes. */
+/**
+ * Whether the code sets up data outside a transaction: at the top level, in a constructor, or in a function
+ * that only computes.
+ */
 export function isSetUp(m: Machine, state: State, { frame }: Position): boolean {
   const fn = frame?.closure.fn;
   if (!fn || state.isBusy) return false;
@@ -53,7 +56,9 @@ export const isPackageSetUp = (m: Machine, { site, frame }: Position): boolean =
 export const isTableCode = (m: Machine, state: State, position: Position): boolean =>
   isSetUp(m, state, position) || holdsError(m, state, position) || isPackageSetUp(m, position);
 
-/** Resolves an imported collection or key, if the code may build a table from it or search it for an error. */
+/**
+ * Resolves an imported collection or key, if the code may build a table from it or search it for an error.
+ */
 export function resolveTable(m: Machine, state: State, value: Value, position: Position): Value {
   if (value.kind !== 'term') return value;
   const library = libraryNameOf(value);
@@ -61,7 +66,10 @@ export function resolveTable(m: Machine, state: State, value: Value, position: P
   return m.isLazy(value) && isTableCode(m, state, position) ? m.force(state, value) : value;
 }
 
-/** Whether an object looks like a table of errors: a list of rows, or a record or a map with keys such as `47` and `NOT_COORDINATOR`. */
+/**
+ * Whether an object looks like a table of errors: a list of rows, or a record or a map with keys such as `47`
+ * and `NOT_COORDINATOR`.
+ */
 const looksLikeTable = (state: State, object: HeapObject): boolean =>
   contentsOf(object).length > 1 &&
   (object.kind === 'list'
@@ -78,7 +86,10 @@ export function passesTable(m: Machine, call: Invocation): boolean {
   });
 }
 
-/** How many literals and calls of a function have a constant part, as `{ code: 47 }` and `table.set(47, kind)` do. */
+/**
+ * How many literals and calls of a function have a constant part, as `{ code: 47 }` and `table.set(47, kind)`
+ * do.
+ */
 export const writtenRowsOf = oncePer((fn: IrFunction): number => {
   const rows: (readonly { readonly value: Operand }[])[] = [
     ...instructionsOf([fn], 'list').map(({ items }) => items),
@@ -93,13 +104,15 @@ const tablesByRow = oncePer<Machine, [], Map<Value, readonly Value[]>>(() => new
 /** Records that these values are the rows of one table. */
 export function noteRows(m: Machine, rows: readonly Value[]): void {
   const tables = tablesByRow(m);
-  for (const row of rows)
+  for (const row of rows) {
     if (row.kind === 'object' && (tables.get(row)?.length ?? 0) < rows.length) tables.set(row, rows);
+  }
 }
 
 /**
- * Whether a field is a column in which the rows of a table differ. It is then taken to be constant, even if the program assigns a
- * field of that name somewhere, as in `error.category = row.category`. State such as `{ failures: 0 }` starts equal in all rows.
+ * Whether a field is a column in which the rows of a table differ. It is then taken to be constant, even if
+ * the program assigns a field of that name somewhere, as in `error.category = row.category`. State such as
+ * `{ failures: 0 }` starts equal in all rows.
  */
 export function isConstantColumn(m: Machine, row: Value, name: string): boolean {
   const fieldOf = (address: Value): Value | undefined => m.shared.get(address)?.fields.get(name);

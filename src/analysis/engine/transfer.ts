@@ -42,10 +42,11 @@ function write(
 ): Outcome[] | undefined {
   const { variable, isAssignment } = code;
   const value = valueOf(m, state, code.from);
-  if (isErrorCondition(value) && variable.depth < frame.closure.fn.depth)
+  if (isErrorCondition(value) && variable.depth < frame.closure.fn.depth) {
     return assignCondition(m, state, value, at().site, (path, truth): undefined => {
       writeVariable(m, path, frame, variable, truth, at().site);
     });
+  }
   if (isAssignment && state.errors.length > 0 && !isModelCode(code.at)) {
     mark(state, errorsIn(m, state, [value]), Status.Assigned);
     m.events.wrote(state, value);
@@ -101,8 +102,8 @@ function invocationOf(m: Machine, state: State, code: Call, position: Position):
 }
 
 /**
- * Executes `super()`. If the base class is from outside the project, copies the fields of its result to `this`: an error keeps
- * its message and cause, and a subclass of a client gets the client's methods.
+ * Executes `super()`. If the base class is from outside the project, copies the fields of its result to
+ * `this`: an error keeps its message and cause, and a subclass of a client gets the client's methods.
  */
 function callBase(m: Machine, base: Value, call: Invocation): Outcome[] {
   const constructor = m.force(call.state, base);
@@ -115,8 +116,9 @@ function callBase(m: Machine, base: Value, call: Invocation): Outcome[] {
       shapeOf(value)?.is === 'client' || shapeOf(value)?.is === 'object'
         ? [['[...base]', value] as const]
         : [];
-    if (self)
+    if (self) {
       state.set(call.receiver, { ...self, fields: new Map([...self.fields, ...inherited, ...client]) });
+    }
     return outcome;
   });
 }
@@ -133,10 +135,11 @@ function primitive(
   const object = state.get(first);
   if (operator === 'yield') escape(m, state, args, site);
   if (operator === 'rest') return object ? allocate(m, state, site, object) : first;
-  if (operator === 'tail' && object?.kind === 'list')
+  if (operator === 'tail' && object?.kind === 'list') {
     return object.isExact
       ? allocate(m, state, site, heapObject('list', { items: object.items.slice(Number(nameOf(second))) }))
       : first;
+  }
   const known =
     operator === 'in'
       ? hasProperty(m, state, first, second, position)
@@ -185,8 +188,9 @@ function newList(m: Machine, state: State, code: InstructionOf<'list'>, position
     return { ...item, value: item.isSpread ? resolveTable(m, state, value, position) : value };
   });
   const parts = items.map(({ value }) => value);
-  if (items.some(({ isSpread }) => isSpread) && !isModelCode(code.at))
+  if (items.some(({ isSpread }) => isSpread) && !isModelCode(code.at)) {
     mark(state, errorsIn(m, state, parts), Status.Collected);
+  }
   return allocate(m, state, position.site, listOf(m, state, items));
 }
 
@@ -199,14 +203,18 @@ function loadProperty(
 ): Value | Outcome[] {
   const object = valueOf(m, state, code.object);
   const key = valueOf(m, state, code.key);
-  if (typeof code.key !== 'number' && code.key.constant !== 'length')
+  if (typeof code.key !== 'number' && code.key.constant !== 'length') {
     return load(m, state, object, key, position);
+  }
   const resolve = (value: Value): Value =>
     key.taint !== 0 || isClassified(state) ? m.force(state, value) : resolveTable(m, state, value, position);
   return load(m, state, resolve(object), resolve(key), position);
 }
 
-/** Executes an instruction. Gives its result, or its outcomes if the path may fork; undefined if it has no result. */
+/**
+ * Executes an instruction. Gives its result, or its outcomes if the path may fork; undefined if it has no
+ * result.
+ */
 export function transfer(
   m: Machine,
   state: State,
@@ -245,8 +253,9 @@ export function transfer(
       return newList(m, state, code, at());
     case 'closure': {
       const closure = newClosure(m, state, frame, code.fn, at);
-      if (code.prototype !== undefined)
+      if (code.prototype !== undefined) {
         state.set(closure, heapObject('record', { prototype: get(code.prototype) }));
+      }
       return closure;
     }
     case 'prim':

@@ -26,7 +26,10 @@ const unknownExports = oncePer<Machine, [], Map<Value, Export>>(() => new Map())
 /** The methods that a helper may have replaced, in a way that the engine did not see. */
 const doubtedMethods = oncePer<Machine, [], Set<IrFunction>>(() => new Set());
 
-/** Records an export of an installed file that is unknown. That matters only if it is used like a transaction or an enum. */
+/**
+ * Records an export of an installed file that is unknown. That matters only if it is used like a transaction
+ * or an enum.
+ */
 export function noteUnknownExport(m: Machine, value: Value, exported: Export): void {
   const isUnknown = value.kind === 'term' && !(value.shape && 'client' in value.shape);
   if (isUnknown && m.project.isInstalled(exported.file)) {
@@ -55,7 +58,10 @@ const isTransactingName = ({ project }: Machine, file: string, name: string): bo
   project.transactionalNamesOf(file).includes(name) ||
   project.moduleOf(file)?.functions.some((fn) => fn.name === name && project.mayTransact(fn)) === true;
 
-/** Checks a call of unknown code: it should not be a function that the package defines for transactions, as `run` in `bus.run(work)`. */
+/**
+ * Checks a call of unknown code: it should not be a function that the package defines for transactions, as
+ * `run` in `bus.run(work)`.
+ */
 export function checkUnknownCall(m: Machine, callee: Value, { state, site, args, code }: Invocation): void {
   if (callee.kind !== 'term' || m.project.installedFiles.size === 0) {
     return;
@@ -86,7 +92,10 @@ export function checkUnknownCall(m: Machine, callee: Value, { state, site, args,
   }
 }
 
-/** Checks a comparison in a handler: in `kindOf(error) === Kind.Fenced`, the member of the enum should be known. */
+/**
+ * Checks a comparison in a handler: in `kindOf(error) === Kind.Fenced`, the member of the enum should be
+ * known.
+ */
 export function checkComparison(m: Machine, state: State, operands: readonly Value[]): void {
   if (
     m.project.installedFiles.size === 0 ||
@@ -145,7 +154,10 @@ function hasUnknownMembers(state: State, value: Value): boolean {
     : !!object && !hasConstantKeys(object);
 }
 
-/** Executes a call that an installed file makes, and checks the result if the callee may be a compiler's helper. */
+/**
+ * Executes a call that an installed file makes, and checks the result if the callee may be a compiler's
+ * helper.
+ */
 export function checkedCall(m: Machine, call: Invocation, execute: () => Outcome[]): Outcome[] {
   const { args, code, frame, site } = call;
   if (!code || !m.project.isInstalled(site.at.file)) {

@@ -90,8 +90,9 @@ export function lowerAssignment(
     (sum.operator === '+' || sum.operator === '-') &&
     sum.right.type === T.Literal &&
     typeof sum.right.value === 'number';
-  if (node.operator === '=' && isSum && left.type === T.Identifier && pathOf(sum.left).join() === left.name)
+  if (node.operator === '=' && isSum && left.type === T.Identifier && pathOf(sum.left).join() === left.name) {
     return lowerStep(b, node, left, sum.operator, () => b.expression(sum.right)).value;
+  }
   if (node.operator === '=') {
     const value = right();
     b.isAssigning = true;

@@ -46,7 +46,9 @@ export interface ModuleTables {
   readonly privateFields: Set<string>;
 }
 
-/** What all functions of a module share. The `lower` members break the recursion between the lowering modules. */
+/**
+ * What all functions of a module share. The `lower` members break the recursion between the lowering modules.
+ */
 export interface ModuleContext extends ModuleTables {
   /** The names that the expression being lowered is assigned to. */
   readonly targets: string[];
@@ -235,8 +237,9 @@ export class Builder {
     const text = typeof name === 'object' ? name.constant : name;
     if (typeof text !== 'string') return;
     for (const target of this.module.targets) addAlias(this.module, text, target);
-    for (let fn: IrFunction | undefined = this.fn; fn && !fn.names.has(text); fn = fn.parent)
+    for (let fn: IrFunction | undefined = this.fn; fn && !fn.names.has(text); fn = fn.parent) {
       fn.names.add(text);
+    }
   }
 
   inScope(lower: () => void): void {

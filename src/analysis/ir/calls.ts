@@ -28,8 +28,9 @@ export function lowerItems(
 
 /** The specifier of `require('…')`. */
 export function requiredSpecifier(node: TSESTree.Node): string | undefined {
-  if (node.type !== T.CallExpression || node.callee.type !== T.Identifier || node.callee.name !== 'require')
+  if (node.type !== T.CallExpression || node.callee.type !== T.Identifier || node.callee.name !== 'require') {
     return undefined;
+  }
   const [argument] = node.arguments;
   return argument && staticName(argument, true);
 }
@@ -42,8 +43,9 @@ function skipIfNullish(b: Builder, value: Operand, node: TSESTree.Node, { skip }
 }
 
 function lowerObject(b: Builder, node: TSESTree.MemberExpression, chain: Chain): Operand {
-  if (node.object.type === T.Super)
+  if (node.object.type === T.Super) {
     return b.load(b.read(BASE_CLASS, node), { constant: 'prototype' }, node.object);
+  }
   const object = b.typed(
     lowerLink(b, node.object, { skip: chain.skip }),
     b.module.checkedTypeOf(node),
@@ -79,8 +81,9 @@ function lowerCall(b: Builder, node: CallNode, chain: Chain): Operand {
   let isMethod = false;
   const path = pathOf(target);
   const isBound = /^(?:bind|call|apply)$/.test(path.at(-1) ?? '');
-  if (isBound || (!isTagged && node.arguments.length === 0))
+  if (isBound || (!isTagged && node.arguments.length === 0)) {
     b.mention(`${path.at(isBound ? -2 : -1) ?? ''}()`);
+  }
   // The receiver of `restart().catch(…)` is called for its effect.
   const depth = /^(?:then|catch|finally)$/.test(path.at(-1) ?? '') || path[0] === 'Promise' ? 0 : 1;
   b.operandDepth += depth;
@@ -93,7 +96,9 @@ function lowerCall(b: Builder, node: CallNode, chain: Chain): Operand {
     b.mention(callee);
     isMethod = target.object.type !== T.Super;
     if (!isMethod) [callee, receiver] = [b.load(receiver, callee, target), b.read('this', node)];
-  } else callee = lowerLink(b, written, { skip: chain.skip });
+  } else {
+    callee = lowerLink(b, written, { skip: chain.skip });
+  }
   const args = lowerArguments(b, node);
   b.operandDepth -= depth;
   const isAwaited = chain.isAwaited ?? false;

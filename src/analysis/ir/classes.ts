@@ -45,7 +45,10 @@ function optionsOf(b: Builder, member: Member): FunctionOptions {
 const typeOfField = (b: Builder, field: TSESTree.Node): TypeExpression | undefined =>
   annotationOf(field) ?? b.module.tagsOf(field).find(({ tag }) => tag === 'type')?.type;
 
-/** Stores a field's initial value. A field without one may be filled by a decorator, as `@Client()` of NestJS does. */
+/**
+ * Stores a field's initial value. A field without one may be filled by a decorator, as `@Client()` of NestJS
+ * does.
+ */
 function initialiseField(b: Builder, target: Operand, field: TSESTree.PropertyDefinition): void {
   const { name, isPrivate } = optionsOf(b, field);
   if (isPrivate && name !== undefined) b.module.privateFields.add(name);
@@ -73,14 +76,17 @@ function lowerConstructor(
     const self = inner.read('this', node);
     for (const parameter of written?.value.params ?? []) {
       const [field] = parameter.type === T.TSParameterProperty ? boundNames(parameter) : [];
-      if (field !== undefined)
+      if (field !== undefined) {
         inner.store(self, { constant: field }, inner.read(field, parameter), parameter);
+      }
     }
-    for (const field of node.body.body)
-      if (isField(field) && !field.static)
+    for (const field of node.body.body) {
+      if (isField(field) && !field.static) {
         inner.statement(() => {
           initialiseField(inner, self, field);
         });
+      }
+    }
   };
   if (written?.value.type === T.FunctionExpression) {
     const tags = b.module.tagsOf(written);
@@ -90,10 +96,13 @@ function lowerConstructor(
       { name, kind: 'constructor', initialise, decorators, tags },
       base,
     );
-    for (const [index, parameter] of written.value.params.entries())
-      for (const one of decoratorsOf(parameter))
-        if (one.type === T.CallExpression && one.arguments[0] && importOf(b, one).name === 'inject')
+    for (const [index, parameter] of written.value.params.entries()) {
+      for (const one of decoratorsOf(parameter)) {
+        if (one.type === T.CallExpression && one.arguments[0] && importOf(b, one).name === 'inject') {
           b.store(made, { constant: injectedField(index) }, b.expression(one.arguments[0]), one);
+        }
+      }
+    }
     return made;
   }
   const at = b.at(node);
@@ -120,11 +129,14 @@ function fieldTypes(b: Builder, node: ClassNode): Map<string, TypeExpression> {
   return types;
 }
 
-/** Emits a call that lets each decorator replace a method, from the nearest to the farthest. See models/decorators.ts. */
+/**
+ * Emits a call that lets each decorator replace a method, from the nearest to the farthest. See
+ * models/decorators.ts.
+ */
 function lowerDecorators(b: Builder, member: TSESTree.MethodDefinition, target: Operand): void {
   const { name, kind } = optionsOf(b, member);
   if (name === undefined || kind !== undefined) return;
-  for (const expression of decoratorsOf(member).toReversed())
+  for (const expression of decoratorsOf(member).toReversed()) {
     b.statement(() => {
       const at = b.at(expression);
       const isFactory = expression.type === T.CallExpression;
@@ -136,6 +148,7 @@ function lowerDecorators(b: Builder, member: TSESTree.MethodDefinition, target: 
       ];
       b.call(b.prim('decorator', [], expression), at, { args });
     });
+  }
 }
 
 export function lowerClass(b: Builder, node: ClassNode, options: FunctionOptions = {}): Operand {
@@ -155,8 +168,9 @@ export function lowerClass(b: Builder, node: ClassNode, options: FunctionOptions
         member.type !== T.MethodDefinition ||
         member.value.type !== T.FunctionExpression ||
         member.kind === 'constructor'
-      )
+      ) {
         continue;
+      }
       const key = lowerKey(b, member.key, member.computed);
       const value = lowerFunction(b, member.value, optionsOf(b, member));
       if (member.static) b.store(constructor, key, value, member);
@@ -165,17 +179,21 @@ export function lowerClass(b: Builder, node: ClassNode, options: FunctionOptions
     const inherited = base === undefined ? {} : { prototype: b.load(base, { constant: 'prototype' }, node) };
     const prototype = b.value({ op: 'object', properties, types: fieldTypes(b, node), ...inherited, at });
     b.store(constructor, { constant: 'prototype' }, prototype, node);
-    for (const member of node.body.body)
-      if (member.type === T.MethodDefinition)
+    for (const member of node.body.body) {
+      if (member.type === T.MethodDefinition) {
         lowerDecorators(b, member, member.static ? constructor : prototype);
+      }
+    }
     b.declare('this');
     b.write('this', constructor, node);
     for (const member of node.body.body) {
-      if (isField(member) && member.static) initialiseField(b, constructor, member);
-      else if (member.type === T.StaticBlock)
+      if (isField(member) && member.static) {
+        initialiseField(b, constructor, member);
+      } else if (member.type === T.StaticBlock) {
         b.inScope(() => {
           b.module.lowerStatements(b, member.body);
         });
+      }
     }
   });
   return constructor;

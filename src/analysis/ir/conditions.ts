@@ -31,7 +31,10 @@ export function lowerCondition(b: Builder, expression: TSESTree.Node, targets: T
   }
 }
 
-/** The value of `left && right`, `left || right` or `left ?? right`. The operator `default` tests for `undefined` alone. */
+/**
+ * The value of `left && right`, `left || right` or `left ?? right`. The operator `default` tests for
+ * `undefined` alone.
+ */
 export function lowerShortCircuit(
   b: Builder,
   operator: string,

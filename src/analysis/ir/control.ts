@@ -1,4 +1,7 @@
-/* Lowers the transfers of control that run `finally` blocks on their way: return, break, continue, and `try` itself. */
+/*
+ * Lowers the transfers of control that run `finally` blocks on their way: return, break, continue, and `try`
+ * itself.
+ */
 import type { TSESTree } from '@typescript-eslint/utils';
 import { UNDEFINED, type Builder, type Enclosure } from './builder.js';
 import type { Location, Operand } from './instructions.js';
@@ -18,7 +21,10 @@ function runFinally(
   b.end({ op: 'jump', target: enclosure.body });
 }
 
-/** Leaves all enclosures above `depth`, which is 0 only for a return, then calls `finish` to emit the transfer itself. */
+/**
+ * Leaves all enclosures above `depth`, which is 0 only for a return, then calls `finish` to emit the transfer
+ * itself.
+ */
 function leave(
   b: Builder,
   depth: number,
@@ -27,7 +33,7 @@ function leave(
   finish: (value: Operand) => void,
 ): void {
   const enclosure = b.enclosures.slice(depth).findLast((one): one is Finally => one.kind === 'finally');
-  if (enclosure)
+  if (enclosure) {
     runFinally(
       b,
       enclosure,
@@ -38,7 +44,9 @@ function leave(
       },
       depth === 0,
     );
-  else finish(value);
+  } else {
+    finish(value);
+  }
 }
 
 export function lowerReturn(b: Builder, result: Operand, at: Location): void {
@@ -84,7 +92,9 @@ export function lowerTryCatch(
   b.enter(done);
 }
 
-/** Lowers `body` and one shared copy of `finalize`; a completion register says where control goes afterwards. */
+/**
+ * Lowers `body` and one shared copy of `finalize`; a completion register says where control goes afterwards.
+ */
 export function lowerTryFinally(
   b: Builder,
   at: Location,

@@ -61,25 +61,32 @@ function hoist(b: Builder, statement: TSESTree.Node): void {
   const { module } = b;
   const node = declarationOf(statement);
   for (const name of lexicalNames(node)) b.declare(name);
-  if (statement.type === T.ExportNamedDeclaration) recordExport(b, statement);
-  else if (statement.type === T.ExportDefaultDeclaration) {
+  if (statement.type === T.ExportNamedDeclaration) {
+    recordExport(b, statement);
+  } else if (statement.type === T.ExportDefaultDeclaration) {
     const [name = node.type === T.Identifier && !module.imports.has(node.name) ? node.name : DEFAULT_EXPORT] =
       lexicalNames(node);
     b.declare(DEFAULT_EXPORT);
     module.exports.set('default', name);
-  } else if (node.type === T.ImportDeclaration) recordImport(b, node);
-  else if (node.type === T.ExportAllDeclaration) {
-    if (node.exported)
+  } else if (node.type === T.ImportDeclaration) {
+    recordImport(b, node);
+  } else if (node.type === T.ExportAllDeclaration) {
+    if (node.exported) {
       module.exports.set(nameOf(node.exported), { specifier: node.source.value, name: undefined });
-    else module.reexports.push(node.source.value);
+    } else {
+      module.reexports.push(node.source.value);
+    }
   } else if (
     node.type === T.TSImportEqualsDeclaration &&
     node.moduleReference.type === T.TSExternalModuleReference
-  )
+  ) {
     module.imports.set(node.id.name, { specifier: nameOf(node.moduleReference.expression), name: undefined });
-  if (node.type === T.TSTypeAliasDeclaration)
+  }
+  if (node.type === T.TSTypeAliasDeclaration) {
     module.types.set(node.id.name, typeExpressionOf(node.typeAnnotation));
-  else if (node.type === T.TSInterfaceDeclaration) module.types.set(node.id.name, interfaceType(node));
+  } else if (node.type === T.TSInterfaceDeclaration) {
+    module.types.set(node.id.name, interfaceType(node));
+  }
 }
 
 /** Declares the names of a block and defines its functions. */
@@ -103,9 +110,11 @@ function recordRequire({ module }: Builder, { id, init }: TSESTree.VariableDecla
   const specifier = init ? requiredSpecifier(init) : undefined;
   if (specifier === undefined) return;
   if (id.type === T.Identifier) module.imports.set(id.name, { specifier, name: undefined });
-  for (const part of id.type === T.ObjectPattern ? id.properties : [])
-    if (part.type === T.Property && part.value.type === T.Identifier)
+  for (const part of id.type === T.ObjectPattern ? id.properties : []) {
+    if (part.type === T.Property && part.value.type === T.Identifier) {
       module.imports.set(part.value.name, { specifier, name: nameOf(part.key) });
+    }
+  }
 }
 
 export function lowerVariables(

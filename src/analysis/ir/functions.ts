@@ -50,8 +50,9 @@ export function declareTypeParameters(
   b: Builder,
   declaration: TSESTree.TSTypeParameterDeclaration | undefined,
 ): void {
-  for (const { name, constraint } of declaration?.params ?? [])
+  for (const { name, constraint } of declaration?.params ?? []) {
     if (constraint) b.module.types.set(name.name, typeExpressionOf(constraint));
+  }
 }
 
 /** The JSDoc type of the parameter at a position, with the fields that `@param {T} options.name` gives it. */
@@ -75,8 +76,9 @@ function documentedType(
 function lowerParameters(b: Builder, node: FunctionNode, tags: readonly TypeTag[]): void {
   const parameters = parametersOf(node);
   for (const name of parameters.flatMap(boundNames)) b.declare(name);
-  for (const parameter of parameters)
+  for (const parameter of parameters) {
     if (parameter.type !== T.RestElement) b.fn.parameters.push(b.register());
+  }
   for (const [position, declared] of parameters.entries()) {
     const pattern = declared.type === T.TSParameterProperty ? declared.parameter : declared;
     const type =
@@ -98,8 +100,8 @@ function lowerParameters(b: Builder, node: FunctionNode, tags: readonly TypeTag[
 }
 
 /**
- * Declares the `var`s of a function's body. Each starts as undefined, like `let name;`. One that a statement of the body itself initialises
- * is left to that statement, so that it is assigned once, like a `const`.
+ * Declares the `var`s of a function's body. Each starts as undefined, like `let name;`. One that a statement
+ * of the body itself initialises is left to that statement, so that it is assigned once, like a `const`.
  */
 export function hoistVariables(b: Builder, body: readonly TSESTree.Node[], owner: TSESTree.Node): void {
   const names = body.flatMap(hoistedNames);

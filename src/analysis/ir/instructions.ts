@@ -1,6 +1,6 @@
 /*
- * The intermediate representation: one control-flow graph for each function, over registers. It is plain data without pointers into the
- * syntax tree, so that the tree of a dependency can be dropped.
+ * The intermediate representation: one control-flow graph for each function, over registers. It is plain data
+ * without pointers into the syntax tree, so that the tree of a dependency can be dropped.
  */
 import type { TypeExpression } from './type-expression.js';
 
@@ -18,7 +18,10 @@ export type Primitive = string | number | bigint | boolean | null | undefined;
 export type Register = number;
 export type Operand = Register | { readonly constant: Primitive };
 
-/** A declared name. It lives in a register of its function, or in a heap cell if an inner function captures it. */
+/**
+ * A declared name. It lives in a register of its function, or in a heap cell if an inner function captures
+ * it.
+ */
 export interface Variable {
   readonly name: string;
   readonly register: Register;
@@ -193,7 +196,10 @@ export interface IrFunction {
   instructionCount: number;
   /** The variables of outer functions that it or its inner functions use. */
   readonly captures: Set<Variable>;
-  /** The variable, property and exception names that it or its inner functions use, and `name()` for one that is bound or called without arguments. */
+  /**
+   * The variable, property and exception names that it or its inner functions use, and `name()` for one that
+   * is bound or called without arguments.
+   */
   readonly names: Set<string>;
 }
 
@@ -235,7 +241,10 @@ export interface IrModule {
   readonly reexports: readonly string[];
   /** Aliases, interfaces and the bounds of type parameters by name, whatever their scope. */
   readonly types: ReadonlyMap<string, TypeExpression>;
-  /** For each name, the variables and properties whose value may be a function that is made from it: `commit = promisify(p.commitTransaction)`. */
+  /**
+   * For each name, the variables and properties whose value may be a function that is made from it:
+   * `commit = promisify(p.commitTransaction)`.
+   */
   readonly aliases: ReadonlyMap<string, ReadonlySet<string>>;
   /** The assignments to properties outside of constructors and the top level, by property name. */
   readonly propertyWriters: ReadonlyMap<string, readonly Writer[]>;

@@ -8,12 +8,14 @@ function problemInEdges(block: Block, { blocks }: IrFunction): string | undefine
   for (const successor of successorsOf(block)) {
     if (blocks[successor.index] !== successor) return 'has a successor outside its function';
     if (terminator.op !== 'repeat' && successor.index <= index) return 'leads backwards without `repeat`';
-    if (terminator.op === 'repeat' && (!successor.isLoopHeader || successor.index > index))
+    if (terminator.op === 'repeat' && (!successor.isLoopHeader || successor.index > index)) {
       return 'repeats a block that is not an earlier loop header';
+    }
   }
   if (!handler) return undefined;
-  if (blocks[handler.index] !== handler || handler.index <= index)
+  if (blocks[handler.index] !== handler || handler.index <= index) {
     return 'has a handler that is not a later block of its function';
+  }
   return handler.instructions[0]?.op === 'catch'
     ? undefined
     : 'has a handler that does not start with `catch`';
@@ -21,24 +23,32 @@ function problemInEdges(block: Block, { blocks }: IrFunction): string | undefine
 
 function problemInCode({ instructions, terminator }: Block, fn: IrFunction): string | undefined {
   for (const code of [...instructions, terminator]) {
-    for (const register of [...operandsOf(code), assignedRegisterOf(code)])
-      if (typeof register === 'number' && (register < 0 || register >= fn.registerCount))
+    for (const register of [...operandsOf(code), assignedRegisterOf(code)]) {
+      if (typeof register === 'number' && (register < 0 || register >= fn.registerCount)) {
         return 'uses a register that is out of range';
-    if ((code.op === 'call' || code.op === 'await') && code !== instructions.at(-1))
+      }
+    }
+    if ((code.op === 'call' || code.op === 'await') && code !== instructions.at(-1)) {
       return 'continues after a call or `await`';
+    }
     if (code.op !== 'read' && code.op !== 'write') continue;
     const { variable } = code;
-    if (variable.depth !== fn.depth && !(variable.isCaptured && fn.captures.has(variable)))
+    if (variable.depth !== fn.depth && !(variable.isCaptured && fn.captures.has(variable))) {
       return 'uses an outer variable that is not captured';
+    }
   }
   return undefined;
 }
 
-/** Whether some path reads a temporary before it is assigned. A variable may be read first: it is `undefined` then. */
+/**
+ * Whether some path reads a temporary before it is assigned. A variable may be read first: it is `undefined`
+ * then.
+ */
 function readsUnassignedTemporary(fn: IrFunction, entry: Block): boolean {
   const allowed = new Set([RECEIVER, REST, EXCEPTION, ...fn.parameters]);
-  for (const { instructions } of fn.blocks)
+  for (const { instructions } of fn.blocks) {
     for (const code of instructions) if (code.op === 'read') allowed.add(code.variable.register);
+  }
   return liveRegisters(entry, fn).some((register) => !allowed.has(register));
 }
 
@@ -49,8 +59,9 @@ function assertValidFunction(fn: IrFunction): void {
     if (problem) failInvariant(`block ${index} ${problem}`, fn.at);
   }
   const [entry] = fn.blocks;
-  if (entry && readsUnassignedTemporary(fn, entry))
+  if (entry && readsUnassignedTemporary(fn, entry)) {
     failInvariant('a temporary is read before it is assigned', fn.at);
+  }
 }
 
 export function assertValidModule({ functions }: IrModule): void {

@@ -1,10 +1,14 @@
 /*
- * Reads the types in JSDoc comments. A type that is only partly understood still gives that part, such as the producer in an object of
- * options. A complete parser such as jsdoc-type-pratt-parser rejects the whole type instead, also for some valid TypeScript.
+ * Reads the types in JSDoc comments. A type that is only partly understood still gives that part, such as the
+ * producer in an object of options. A complete parser such as jsdoc-type-pratt-parser rejects the whole type
+ * instead, also for some valid TypeScript.
  */
 import { collectionOf, OTHER_TYPE, type TypeExpression } from './type-expression.js';
 
-/** Reads the text of a JSDoc type such as `import('kafkajs').Transaction | null`. What it cannot read is `other`. */
+/**
+ * Reads the text of a JSDoc type such as `import('kafkajs').Transaction | null`. What it cannot read is
+ * `other`.
+ */
 function parseTypeText(text: string): TypeExpression {
   const tokens = text.match(/[A-Za-z_$][\w$]*|'[^']*'|"[^"]*"|=>|[^\s]/g) ?? [];
   let at = 0;
@@ -87,7 +91,10 @@ function parseTypeText(text: string): TypeExpression {
   return union();
 }
 
-/** The tags of a JSDoc comment that give types: `@param {T} name`, `@type {T}`, `@returns {T}`, `@typedef {T} Name`. */
+/**
+ * The tags of a JSDoc comment that give types: `@param {T} name`, `@type {T}`, `@returns {T}`,
+ * `@typedef {T} Name`.
+ */
 export interface TypeTag {
   readonly tag: 'param' | 'type' | 'returns' | 'typedef';
   readonly name: string | undefined;

@@ -79,8 +79,9 @@ const liveSets = oncePer(({ blocks }: IrFunction): readonly bigint[] => {
     let used = 0n;
     let defined = 0n;
     for (const code of [...block.instructions, block.terminator]) {
-      for (const operand of operandsOf(code))
+      for (const operand of operandsOf(code)) {
         if (typeof operand === 'number') used |= (1n << BigInt(operand)) & ~defined;
+      }
       const target = assignedRegisterOf(code);
       if (target !== undefined) defined |= 1n << BigInt(target);
     }
@@ -109,7 +110,8 @@ const liveSets = oncePer(({ blocks }: IrFunction): readonly bigint[] => {
 export const liveRegisters = oncePer((block: Block, fn: IrFunction): readonly Register[] => {
   const bits = (liveSets(fn)[block.index] ?? 0n).toString(2);
   const registers: Register[] = [];
-  for (let at = bits.indexOf('1'); at >= 0; at = bits.indexOf('1', at + 1))
+  for (let at = bits.indexOf('1'); at >= 0; at = bits.indexOf('1', at + 1)) {
     registers.push(bits.length - 1 - at);
+  }
   return registers;
 });

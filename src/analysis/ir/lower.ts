@@ -26,8 +26,9 @@ const NO_TAGS: readonly TypeTag[] = [];
 /** The type tags of the JSDoc comments, by the offset of the code that follows each. */
 function tagsByOffset(text: string): Map<number, readonly TypeTag[]> {
   const tags = new Map<number, readonly TypeTag[]>();
-  for (const { 0: comment, index } of text.matchAll(/\/\*\*[^]*?\*\/\s*/g))
+  for (const { 0: comment, index } of text.matchAll(/\/\*\*[^]*?\*\/\s*/g)) {
     tags.set(index + comment.length, typeTagsOf(comment));
+  }
   return tags;
 }
 
@@ -62,14 +63,16 @@ export function lowerModule({ file, text, ast, checkedTypeOf, nodes }: Source): 
     lowerExpression,
     lowerStatements,
   };
-  for (const { tag, name, type } of [...tags.values()].flat())
+  for (const { tag, name, type } of [...tags.values()].flat()) {
     if (tag === 'typedef' && name !== undefined) context.types.set(name, type);
+  }
   const at = context.locate(ast);
   const b = beginFunction(context, undefined, { name: undefined, kind: 'module', at });
   const exports = b.record([], at);
   const module = b.record([['exports', exports]], at);
-  for (const [name, value] of Object.entries({ exports, module }))
+  for (const [name, value] of Object.entries({ exports, module })) {
     b.emit({ op: 'write', variable: b.declare(name), from: value, at });
+  }
   const statements = scriptStatements(ast);
   hoistVariables(b, statements, ast);
   lowerStatements(b, statements);

@@ -1,6 +1,6 @@
 /*
- * Prints the IR for people. `%n` is a register, `@n` a function of the module and `bn` a block of the function. Names and strings from the
- * source are quoted, so that each instruction takes one line.
+ * Prints the IR for people. `%n` is a register, `@n` a function of the module and `bn` a block of the
+ * function. Names and strings from the source are quoted, so that each instruction takes one line.
  */
 import { reachableFrom } from '../../support/work-list.js';
 import type { Block, Instruction, IrFunction, IrModule, Operand, Terminator } from './instructions.js';
@@ -54,7 +54,10 @@ function printBlock(block: Block, fn: IrFunction, module: IrModule): string[] {
   ];
 }
 
-/** A function of a module, without its inner functions. Each instruction follows the number of its source line. */
+/**
+ * A function of a module, without its inner functions. Each instruction follows the number of its source
+ * line.
+ */
 export function printFunction(fn: IrFunction, module: IrModule): string {
   const { name, kind, isAsync, isGenerator, parameters, blocks, at } = fn;
   const head = `${isAsync ? 'async ' : ''}${kind}${isGenerator ? '*' : ''}${name === undefined ? '' : ` ${JSON.stringify(name)}`}`;

@@ -41,9 +41,9 @@ function lowerSwitch(b: Builder, node: TSESTree.SwitchStatement, labels: readonl
     if (!test) continue;
     const no = b.newBlock();
     b.statement(() => {
-      if (typeof value === 'object' && value.constant === true)
+      if (typeof value === 'object' && value.constant === true) {
         lowerCondition(b, test, { yes, no, next: no });
-      else {
+      } else {
         const matches = b.prim('case', [value, b.expression(test)], test);
         b.end({ op: 'branch', test: matches, yes, no, at: b.at(test) }, no);
       }
@@ -51,8 +51,9 @@ function lowerSwitch(b: Builder, node: TSESTree.SwitchStatement, labels: readonl
   }
   const fallback = cases.find(({ clause }) => !clause.test)?.block;
   // A switch without a default may well cover every value that its discriminant can have.
-  if (fallback) b.end({ op: 'jump', target: fallback });
-  else {
+  if (fallback) {
+    b.end({ op: 'jump', target: fallback });
+  } else {
     const [yes, no] = [done, b.newBlock()];
     b.end(
       { op: 'branch', test: b.prim('unmatched', [value], node), yes, no, at: b.at(node.discriminant) },
@@ -96,11 +97,13 @@ function lowerTry(b: Builder, { block, handler, finalizer }: TSESTree.TryStateme
       },
     );
   };
-  if (finalizer)
+  if (finalizer) {
     lowerTryFinally(b, b.at(finalizer), lowerBody, () => {
       lowerClause(finalizer);
     });
-  else lowerBody();
+  } else {
+    lowerBody();
+  }
 }
 
 function lowerStatement(b: Builder, statement: TSESTree.Node, labels: readonly string[] = []): void {
@@ -177,8 +180,9 @@ function lowerStatement(b: Builder, statement: TSESTree.Node, labels: readonly s
       break;
     default:
       // What remains is the expression of `export default`, or has no effect.
-      if (statement.type === T.ExportDefaultDeclaration)
+      if (statement.type === T.ExportDefaultDeclaration) {
         b.write(DEFAULT_EXPORT, b.expression(node, { tags: b.module.tagsOf(statement) }), node);
+      }
   }
 }
 

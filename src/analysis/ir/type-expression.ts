@@ -35,7 +35,10 @@ interface Instantiation {
   readonly typeParameters?: TSESTree.TSTypeParameterInstantiation | undefined;
 }
 
-/** Version 5 of typescript-eslint's parser calls them `typeParameters`. Later ones print a warning when that is read. */
+/**
+ * Version 5 of typescript-eslint's parser calls them `typeParameters`. Later ones print a warning when that
+ * is read.
+ */
 export const typeArgumentsOf = (node: Instantiation): TypeExpression[] | undefined =>
   ('typeArguments' in node ? node.typeArguments : node.typeParameters)?.params.map(typeExpressionOf);
 
@@ -51,7 +54,8 @@ function literalTypeOf(node: TSESTree.TSTypeLiteral): TypeExpression {
 }
 
 function importTypeOf(node: TSESTree.TSImportType): TypeExpression {
-  // Older parsers have the specifier in `argument` or `parameter`. Newer ones print a warning when that is read.
+  // Older parsers have the specifier in `argument` or `parameter`. Newer ones print a warning when that is
+  // read.
   const given = node as ImportType;
   const source = given.source ?? (given.argument ?? given.parameter)?.literal;
   const path = node.qualifier ? pathOf(node.qualifier) : [];

@@ -22,8 +22,9 @@ const COPIES: ReadonlySet<Code['op']> = new Set(['move', 'read', 'write', 'hasTy
 const COMPUTATIONS: ReadonlySet<Code['op']> = new Set([...COPIES, 'prim', 'load', 'object', 'list', 'call']);
 
 /**
- * The instructions at which a result ends up, through those for which `passesOn` holds. One whose own result is never read is such an end.
- * The code is read in source order, because statements reuse their temporary registers.
+ * The instructions at which a result ends up, through those for which `passesOn` holds. One whose own result
+ * is never read is such an end. The code is read in source order, because statements reuse their temporary
+ * registers.
  */
 function endsOf(
   origin: Extract<Instruction, { to: Register }>,
@@ -51,7 +52,10 @@ function endsOf(
 const isChaining = (code: Code): boolean =>
   code.op === 'call' && ['then', 'catch', 'finally'].includes(code.path.at(-1) ?? '');
 
-/** Whether a call's result is treated as its caller's own outcome: it is returned, continued by a promise chain, or awaited and dropped. */
+/**
+ * Whether a call's result is treated as its caller's own outcome: it is returned, continued by a promise
+ * chain, or awaited and dropped.
+ */
 export const isPassedOn = oncePer((call: Call, fn: IrFunction): boolean =>
   endsOf(call, fn, ({ op }) => op === 'await' || COPIES.has(op)).every(
     (code) => code.op === 'return' || code.op === 'await' || isChaining(code),
@@ -93,7 +97,10 @@ function accessedName(code: Code): Primitive {
     : undefined;
 }
 
-/** Whether what is assigned at a place may decide a branch: some function tests or returns a variable or property of that name. */
+/**
+ * Whether what is assigned at a place may decide a branch: some function tests or returns a variable or
+ * property of that name.
+ */
 export const mayBeTested = oncePer((at: Location, functions: readonly IrFunction[]): boolean => {
   const assignment = functions
     .flatMap(allInstructionsOf)

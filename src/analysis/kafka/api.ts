@@ -115,11 +115,13 @@ function isAbsentBelow({ op, name: field, args: [owner] }: Term, name: string): 
 /** A member of a client's value; undefined if the profile does not have it. */
 export function memberValue(values: Values, state: State, object: Term, name: string): Value | undefined {
   const { shape } = object;
-  if (object.op === 'absent')
+  if (object.op === 'absent') {
     return values.term('throws', [values.constant(`${textOf(object.args[0]) ?? ''}.${name}`)]);
+  }
   if (shape?.is === 'member') return memberOfMember(values, object, shape, name);
-  if (shape?.is !== 'client')
+  if (shape?.is !== 'client') {
     return isAbsentBelow(object, name) ? values.term('absent', [values.constant(name)]) : undefined;
+  }
   const type = typeOf(shape.client, shape.type);
   const member = own(type.members, name);
   if (!member) {
@@ -131,10 +133,11 @@ export function memberValue(values: Values, state: State, object: Term, name: st
       : undefined;
     return base && values.bound(values.library('promisified'), object, [base]);
   }
-  if (member.is !== 'value')
+  if (member.is !== 'value') {
     return values.field(object, name, {
       shape: { is: 'member', client: shape.client, type: shape.type, name },
     });
+  }
   return propertyValue(values, state, object, name, member, shape.client);
 }
 
@@ -158,8 +161,9 @@ function propertyValue(
     state.errors.some(
       (error) => error.table?.operation === 'begin' && !has(error, Status.Cancelled | Status.Restarted),
     )
-  )
+  ) {
     return values.term('resource', [object], { shape: part });
+  }
   if (!isKnown) return partOf(values, object, part);
   return hasEnded(session) ? values.undefined : session.handle;
 }

@@ -23,7 +23,10 @@ const BROKER_KEYS = [
   ['bootstrapBrokers'],
 ];
 
-/** The brokers of a producer or a consumer, or else the unknown settings that have them. Equal values name the same cluster. */
+/**
+ * The brokers of a producer or a consumer, or else the unknown settings that have them. Equal values name the
+ * same cluster.
+ */
 export function clusterOf(
   m: Machine,
   { state, settings, clientSettings, path }: Creation,
@@ -58,9 +61,11 @@ export class Creations {
   #create(creation: Creation, producer: Value): void {
     const { state, client, path } = creation;
     const ids = idsOf(this.m, creation);
-    if (ids.some((id) => typeof id === 'object')) this.#hasId.set(producer, true);
-    else if (ids.every((id) => id === 'absent') && !this.#hasId.has(producer))
+    if (ids.some((id) => typeof id === 'object')) {
+      this.#hasId.set(producer, true);
+    } else if (ids.every((id) => id === 'absent') && !this.#hasId.has(producer)) {
       this.#hasId.set(producer, false);
+    }
     // Nothing more is to be learned from the producers that it replaces.
     state.sessions = state.sessions.filter(({ isClosed }) => !isClosed);
     state.putSession({
@@ -88,8 +93,9 @@ export class Creations {
       path: path ?? [],
     };
     if (kindOf(created) === 'consumer') this.observer.createdConsumer(creation);
-    if (operation ?? path)
+    if (operation ?? path) {
       this.#create(creation, path ? partOf(values, created, clientShape(client, 'producer')) : created);
+    }
     return [returning(state, created)];
   }
 

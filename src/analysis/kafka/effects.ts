@@ -73,7 +73,10 @@ export function sequenceBreakingVariants(table: VariantTable): bigint {
 export const unusableVariants = (table: VariantTable): bigint =>
   defunctVariants(table) | sequenceBreakingVariants(table);
 
-/** The errors of an open transaction that leave the producer unusable for the next one. A failed abort is the lesser error. */
+/**
+ * The errors of an open transaction that leave the producer unusable for the next one. A failed abort is the
+ * lesser error.
+ */
 export const lastingVariants = (table: VariantTable): bigint =>
   ['send', 'sendOffsets', 'commit'].includes(table.operation) ? unusableVariants(table) : 0n;
 

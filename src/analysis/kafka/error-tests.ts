@@ -54,7 +54,10 @@ export class ErrorTests {
     return { yes: answer === true ? 1n : 0n, no: answer === false ? 1n : 0n };
   }
 
-  /** The states in which a condition is true and false. Variants for which it is undecided take both sides, with a doubt. */
+  /**
+   * The states in which a condition is true and false. Variants for which it is undecided take both sides,
+   * with a doubt.
+   */
   split(state: State, condition: Term, site: Site, reference: VariantTable | undefined): Split {
     const side = (path: State, holds: boolean): State | undefined => {
       path.updateErrors((error) => {

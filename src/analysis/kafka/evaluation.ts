@@ -26,7 +26,10 @@ const TEXT = { isText: true } as const;
 /** The message of librdkafka's back-pressure: librdkafka/src/rdkafka.c, rd_kafka_err_descs. */
 const QUEUE_FULL = 'Local: Queue full';
 
-/** The value of a term for one variant: a primitive, an error of the `cause` chain, a text that describes it, or undecided. */
+/**
+ * The value of a term for one variant: a primitive, an error of the `cause` chain, a text that describes it,
+ * or undecided.
+ */
 type Concrete =
   | { readonly value: Primitive }
   | { readonly layer: ErrorLayer; readonly depth: number }
@@ -65,7 +68,10 @@ export const isOwnClassTest = ({ op, args: [, constructor] }: Term): boolean =>
   !isRunnerErrorClass(constructor) &&
   classNameOf(constructor) !== 'Error';
 
-/** An error of the application's own is none of a client's: it passes no test that a client's error of no known kind fails. */
+/**
+ * An error of the application's own is none of a client's: it passes no test that a client's error of no
+ * known kind fails.
+ */
 export const OWN_VARIANT: ErrorVariant = { row: 'unknown', layers: [{ classes: ['Error'], fields: {} }] };
 
 /** What each search gives for a text that does not have the part. */
@@ -88,7 +94,10 @@ export class Evaluation {
     private readonly settings: Settings,
   ) {}
 
-  /** The answer to a test for a specific text, name or code whose subject is not known. The unknown error of a client fails every such test. */
+  /**
+   * The answer to a test for a specific text, name or code whose subject is not known. The unknown error of a
+   * client fails every such test.
+   */
   #undecided(failure: Primitive = false): Concrete {
     return this.variant.row === 'unknown' && this.variant !== OWN_VARIANT ? known(failure) : undefined;
   }
@@ -101,8 +110,9 @@ export class Evaluation {
 
   #field(object: Concrete, name: string): Concrete {
     if (!object || 'value' in object || 'isText' in object) return undefined;
-    if ('constructorOf' in object)
+    if ('constructorOf' in object) {
       return name === 'name' ? known(object.constructorOf.classes[0]) : undefined;
+    }
     const { layer, depth } = object;
     if (name === 'constructor') return { constructorOf: layer };
     if (name === 'cause') {
@@ -122,8 +132,9 @@ export class Evaluation {
     const [left, right] = [this.of(subject), this.of(other)];
     const field = subject && fieldNameOf(subject);
     const javaName = primitiveOf(right);
-    if (!left && NAMING_FIELDS.has(field) && isRowId(String(javaName)) && isErrorPath(subject))
+    if (!left && NAMING_FIELDS.has(field) && isRowId(String(javaName)) && isErrorPath(subject)) {
       return known(javaNamesOf(this.variant)[0] === javaName);
+    }
     if (!left || !right || left === TEXT) {
       const isSpecific = isErrorPath(subject) || left === TEXT;
       return isSpecific && ['string', 'number'].includes(typeof primitiveOf(right))
@@ -131,8 +142,9 @@ export class Evaluation {
         : undefined;
     }
     if ('constructorOf' in left) return known(left.constructorOf.classes[0] === classNameOf(other));
-    if (!('value' in left && 'value' in right))
+    if (!('value' in left && 'value' in right)) {
       return 'value' in left || 'value' in right ? known(false) : undefined;
+    }
     const { value } = right;
     if (left.value === value) return known(true);
     if (!NAMING_FIELDS.has(field)) return known(false);
@@ -168,8 +180,9 @@ export class Evaluation {
 
   /** The position of a regular expression's first match in a text, or -1. */
   #search(regExp: Value | undefined, text: string): number | undefined {
-    if (regExp?.kind !== 'term' || nameIn(regExp, 'operator') !== 'regexp' || regExp.taint !== 0)
+    if (regExp?.kind !== 'term' || nameIn(regExp, 'operator') !== 'regexp' || regExp.taint !== 0) {
       return undefined;
+    }
     const parts = regExp.args.map((arg) => primitiveOf(this.of(arg)));
     if (!parts.every((part) => typeof part === 'string') || text.includes('\n')) return undefined;
     const [source = '', flags = ''] = parts;
@@ -226,7 +239,10 @@ export class Evaluation {
     return known(!field || !('value' in field) || field.value !== undefined);
   }
 
-  /** Whether the error has no known shape, and so may pass a guard that tells the client's errors by `code`, or by another field that all of them have. */
+  /**
+   * Whether the error has no known shape, and so may pass a guard that tells the client's errors by `code`,
+   * or by another field that all of them have.
+   */
   #mayHave(field: string | undefined): boolean {
     const [layer] = this.variant.layers;
     if (field === undefined || !isShapeless(layer)) return false;
@@ -240,10 +256,11 @@ export class Evaluation {
     if (!operand) return undefined;
     if (op === '!') return known(!isTruthy(operand));
     if (op === 'nullish') return known('value' in operand && (operand.value ?? null) === null);
-    if (op === 'typeof')
+    if (op === 'typeof') {
       return this.#mayHave(nameIn(first, 'field'))
         ? undefined
         : known('value' in operand ? typeof operand.value : operand === TEXT ? 'string' : 'object');
+    }
     const member = memberOf(shapeOf(second));
     return member?.is === 'error-predicate'
       ? known('layer' in operand && member.classes.some((name) => operand.layer.classes.includes(name)))

@@ -1,4 +1,7 @@
-/* What the checks subscribe to. They may set their own marks and statuses on a state, and change nothing else. */
+/*
+ * What the checks subscribe to. They may set their own marks and statuses on a state, and change nothing
+ * else.
+ */
 import type { ClientId, MethodMember } from '../../clients/index.js';
 import type { ErrorRecord, OperationCall } from '../domain/errors.js';
 import type { Session } from '../domain/sessions.js';
@@ -67,7 +70,10 @@ export interface Observer extends Partial<EngineEvents> {
   operation?(event: OperationEvent): void;
   /** The path has gone on to other work, and the error is no longer tracked. */
   abandoned?(state: State, error: ErrorRecord, all: readonly ErrorRecord[]): void;
-  /** The next call of an entry point performs an operation, up to its first begin. `errors` are those that the call before has left behind. */
+  /**
+   * The next call of an entry point performs an operation, up to its first begin. `errors` are those that the
+   * call before has left behind.
+   */
   nextCall?(event: OperationEvent, errors: readonly ErrorRecord[]): void;
   /** An operation has failed, and the state has its error. */
   raised?(state: State, error: ErrorRecord): void;

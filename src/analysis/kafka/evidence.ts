@@ -6,7 +6,10 @@ import type { Dependencies } from '../project/declared-client.js';
 
 export const BOUNDARIES = ['beginTransaction', 'commitTransaction', 'abortTransaction'];
 export const ONLY_KAFKA = ['initTransactions', 'sendOffsetsToTransaction'];
-/** A producer that has `beginTransaction` calls its commit `commitTransaction`. A SQL connection calls it `commit`. */
+/**
+ * A producer that has `beginTransaction` calls its commit `commitTransaction`. A SQL connection calls it
+ * `commit`.
+ */
 export const ONLY_DATABASES = [...DATABASE_METHODS, 'commit'];
 
 /** What one run has seen of the calls on a receiver. */
@@ -46,7 +49,8 @@ export function clientOfProducer(usage: Usage): ClientId | undefined {
 }
 
 /**
- * Whether a receiver is a transaction of kafkajs's API, although its records do not show it, as in `tx.send(record)`.
+ * Whether a receiver is a transaction of kafkajs's API, although its records do not show it, as in
+ * `tx.send(record)`.
  *
  * @param owner - The value whose `transaction()` has returned the receiver, if that call was seen.
  */

@@ -1,6 +1,7 @@
 /*
- * node-rdkafka's `flush` fails if its timeout ends while records are still queued. That counts as an error of the sends so far,
- * but the transaction stays usable: a commit waits for those records, so producing them again commits them twice.
+ * node-rdkafka's `flush` fails if its timeout ends while records are still queued. That counts as an error of
+ * the sends so far, but the transaction stays usable: a commit waits for those records, so producing them
+ * again commits them twice.
  */
 import { oncePer } from '../../support/memoize.js';
 import type { ClientId, ErrorVariant } from '../../clients/index.js';
@@ -15,7 +16,10 @@ const flushTable = oncePer((errors: readonly ErrorVariant[], client: ClientId) =
   tableOf(client, 'send', 'callback', errors),
 );
 
-/** The path on which a flush fails. There is none for another method, if no record can be queued, or if the path already has an error. */
+/**
+ * The path on which a flush fails. There is none for another method, if no record can be queued, or if the
+ * path already has an error.
+ */
 export function failedFlush(
   m: Machine,
   { client, name, method: { flushErrors }, producer, invocation: { state, site } }: ClientCall,

@@ -91,12 +91,14 @@ export class KafkaHost implements Host {
   member(state: State, object: Term, name: string): Value | undefined {
     const { values } = this.m;
     const { shape } = object;
-    if (shape?.is === 'object' && shape.rest && !shape.fields.has(name))
+    if (shape?.is === 'object' && shape.rest && !shape.fields.has(name)) {
       return name === 'default'
         ? object
         : this.member(state, values.term('resource', [], { shape: shape.rest }), name);
-    if (shape?.is === 'client' && name === profileOf(shape.client).errorSearch)
+    }
+    if (shape?.is === 'client' && name === profileOf(shape.client).errorSearch) {
       return values.library('findErrorBy');
+    }
     const member = memberValue(values, state, object, name);
     if (member || shape?.is !== 'client') return member;
     // Whatever else a client has is a library's, except for the data that it delivers.
@@ -226,12 +228,13 @@ export class KafkaHost implements Host {
       shape?.is === 'object' && callee.op === 'resource' ? shape.fields.get('default')?.() : undefined;
     if (byDefault) return this.m.call(values.field(callee, 'default', { shape: byDefault }), invocation);
     const member = memberOf(shape);
-    if (!member || shape?.is !== 'member' || receiver?.kind !== 'term')
+    if (!member || shape?.is !== 'member' || receiver?.kind !== 'term') {
       return this.#callForeign(callee, invocation) ?? this.#callInferred(callee, invocation);
+    }
     const { client, type, name } = shape;
     this.resolved(invocation.site, callee, 'library');
     if (member.is === 'class') return this.#creations.construct(client, member, invocation);
-    if (member.is === 'method')
+    if (member.is === 'method') {
       return this.#calls.call({
         client,
         type,
@@ -241,6 +244,7 @@ export class KafkaHost implements Host {
         invocation,
         producer: producerOf(values, receiver),
       });
+    }
     if (member.is !== 'error-predicate') return callUnknown(this.m, callee, invocation, false);
     const [subject = values.undefined] = invocation.args;
     return [

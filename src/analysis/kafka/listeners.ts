@@ -29,7 +29,10 @@ export function listenerOf(event: ClientCall, name: string): Value | undefined {
     : undefined;
 }
 
-/** Calls a function at once on the client's behalf, which then gives `result`. A path on which it throws or rejects ends the process. */
+/**
+ * Calls a function at once on the client's behalf, which then gives `result`. A path on which it throws or
+ * rejects ends the process.
+ */
 export function callBack(
   m: Machine,
   callback: Value,
@@ -48,11 +51,12 @@ export function callBack(
 function takeReadyListener(state: State, producer: Value): Value | undefined {
   const patch = state.heap.get(producer);
   const listener = patch?.fields.get(ON_READY);
-  if (patch && listener)
+  if (patch && listener) {
     state.set(producer, {
       ...patch,
       fields: new Map([...patch.fields].filter(([name]) => name !== ON_READY)),
     });
+  }
   return listener;
 }
 
@@ -73,7 +77,10 @@ export function exposeWaitingListeners(m: Machine, state: State): void {
   }
 }
 
-/** Keeps the listener for `ready` of a producer that this path has made and not seen connected. Undefined for any other call. */
+/**
+ * Keeps the listener for `ready` of a producer that this path has made and not seen connected. Undefined for
+ * any other call.
+ */
 export function awaitReady(m: Machine, event: ClientCall): Outcome[] | undefined {
   const {
     producer,
@@ -87,13 +94,17 @@ export function awaitReady(m: Machine, event: ClientCall): Outcome[] | undefined
     !listener ||
     patch.fields.has(ON_READY) ||
     (state.sessionOf(producer)?.setup !== 'new' && !isConnecting)
-  )
+  ) {
     return undefined;
+  }
   state.set(producer, withField(patch, ON_READY, listener));
   return isConnecting ? emitReady(m, event) : [returning(state, receiver)];
 }
 
-/** Calls the listener of delivery reports with a failed send, on a side path. The client fails the commit too, so the listener need not surface the error. */
+/**
+ * Calls the listener of delivery reports with a failed send, on a side path. The client fails the commit too,
+ * so the listener need not surface the error.
+ */
 export function reportFailedDelivery(
   m: Machine,
   { client, producer, invocation }: ClientCall,
@@ -115,7 +126,10 @@ export function reportFailedDelivery(
   callDetached(m, listener, { ...invocation, state }, [error, report]);
 }
 
-/** The functions that a method gets become entry points, with the records or payloads that the client calls them with. */
+/**
+ * The functions that a method gets become entry points, with the records or payloads that the client calls
+ * them with.
+ */
 export function registerHandlers(m: Machine, event: ClientCall): void {
   const { client, type, method, invocation } = event;
   const { state, args, site } = invocation;
@@ -130,9 +144,11 @@ export function registerHandlers(m: Machine, event: ClientCall): void {
         shapes: payload === undefined ? [] : [clientShape(client, payload)],
       });
     }
-  } else if (first?.kind === 'constant' && second && first.value === typeOf(client, type).recordEvent)
+  } else if (first?.kind === 'constant' && second && first.value === typeOf(client, type).recordEvent) {
     m.expose(state, second, { kind: 'listener', site, shapes: [RECORD] });
-  else if (method.record === 'counted' && args.length === 1 && isFunction(first))
+  } else if (method.record === 'counted' && args.length === 1 && isFunction(first)) {
     m.expose(state, first, { kind: 'listener', site, shapes: [undefined, RECORD] });
-  else if (isListening(event) && second) register(m, second, invocation, 'detached');
+  } else if (isListening(event) && second) {
+    register(m, second, invocation, 'detached');
+  }
 }

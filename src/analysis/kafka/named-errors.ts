@@ -1,4 +1,7 @@
-/* Finds the errors of Kafka that the code around a call names. They are evidence of what the call's receiver is. */
+/*
+ * Finds the errors of Kafka that the code around a call names. They are evidence of what the call's receiver
+ * is.
+ */
 import { namesKafkaError } from '../../clients/looks-like-kafka.js';
 import { isCanonicalName } from '../../taxonomy/index.js';
 import { contains } from '../domain/sites.js';
@@ -6,7 +9,10 @@ import type { Call, Instruction, IrFunction, IrModule, Location } from '../ir/in
 import { operandsOf } from '../ir/liveness.js';
 import { instructionsOf } from '../ir/uses.js';
 
-/** Whether one of the names passes a test, or stands for a function or constant of the file that uses such a name. */
+/**
+ * Whether one of the names passes a test, or stands for a function or constant of the file that uses such a
+ * name.
+ */
 function leadsTo(module: IrModule, names: ReadonlySet<string>, test: (name: string) => boolean): boolean {
   const helpers = module.functions.filter(({ name }) => name !== undefined && names.has(name));
   const used = new Set([names, ...helpers.map((helper) => helper.names)].flatMap((set) => [...set]));
@@ -71,8 +77,9 @@ export function handlesKafkaError(
 ): boolean {
   const handler = handlerOf(call, fn);
   if (!handler) return false;
-  if (!mayShareHandler && handler.others.some((other) => receiverOf(other) !== receiverOf(call)))
+  if (!mayShareHandler && handler.others.some((other) => receiverOf(other) !== receiverOf(call))) {
     return false;
+  }
   const code = fn.blocks.flatMap(({ instructions }) => instructions);
   const names = code.filter(({ at }) => contains(handler.at, at)).flatMap(namesIn);
   return leadsTo(module, new Set(names), namesKafkaError);

@@ -1,4 +1,7 @@
-/* The identity of what is sent. Two sends carry the same records if their identities are equal and no root of it has changed in between. */
+/*
+ * The identity of what is sent. Two sends carry the same records if their identities are equal and no root of
+ * it has changed in between.
+ */
 import { oncePer } from '../../support/memoize.js';
 import { profileOf } from '../../clients/index.js';
 import { has, hasAged, newStatus, Status, type ErrorRecord, type Fault } from '../domain/errors.js';
@@ -27,8 +30,9 @@ function contentOf(values: Values, state: State, value: Value, depth: number): V
   const object = value.kind === 'object' && depth > 0 ? state.get(value) : undefined;
   if (!object || (object.isOpen && object.kind !== 'record')) return digest(values, state, value);
   // A buffer that is sent while it seems empty has been filled by other code.
-  if (object.kind === 'list' && object.items.length === 0)
+  if (object.kind === 'list' && object.items.length === 0) {
     return values.term('volatile', [], { flags: Flag.Volatile });
+  }
   const fields = [...object.fields].filter(([name]) => !IGNORED_FIELDS.has(name));
   const parts = [...fields.map(([, field]) => field), ...object.items].map((part) =>
     contentOf(values, state, part, depth - 1),
@@ -52,7 +56,10 @@ const readingsIn = oncePer((value: Value): readonly Term[] => {
   return value.op === 'volatile' ? [value] : value.args.map(readingsIn).reduce(union, []);
 });
 
-/** A value without the places at which it has read the clock: a record with another timestamp is the same record. */
+/**
+ * A value without the places at which it has read the clock: a record with another timestamp is the same
+ * record.
+ */
 const timeless = oncePer((value: Value, values: Values): Value => {
   if (value.kind !== 'term' || readingsIn(value).length === 0 || value.roots.includes(value)) return value;
   return values.reapplied(
@@ -72,20 +79,26 @@ export function payloadOf(values: Values, { client, invocation: { state, args, r
   );
 }
 
-/** A value in which the result of each awaited call stands for the call itself, unless that has no inputs and so fetches its data. */
+/**
+ * A value in which the result of each awaited call stands for the call itself, unless that has no inputs and
+ * so fetches its data.
+ */
 export function inputsOf(m: Machine, value: Value, known = new Map<Value, Value>()): Value {
   if (value.kind !== 'term' || !value.roots.some(({ op }) => op === 'await')) return value;
   let inputs = known.get(value);
   if (inputs) return inputs;
   known.set(value, value);
   const promise = m.awaited.get(value);
-  if (promise?.kind === 'term' && !promise.roots.includes(promise)) inputs = inputsOf(m, promise, known);
-  else if (value.roots.includes(value)) inputs = value;
-  else
+  if (promise?.kind === 'term' && !promise.roots.includes(promise)) {
+    inputs = inputsOf(m, promise, known);
+  } else if (value.roots.includes(value)) {
+    inputs = value;
+  } else {
     inputs = m.values.reapplied(
       value,
       value.args.map((arg) => inputsOf(m, arg, known)),
     );
+  }
   known.set(value, inputs);
   return inputs;
 }
@@ -105,16 +118,23 @@ const objectsIn = oncePer((value: Value): readonly Value[] => {
   return value.kind === 'term' ? value.args.map(objectsIn).reduce(union, []) : [];
 });
 
-/** Whether the records come from a list that a callback has filled anew since the error. A counted attempt repeats the same work. */
+/**
+ * Whether the records come from a list that a callback has filled anew since the error. A counted attempt
+ * repeats the same work.
+ */
 const isRefilled = (payload: Term, error: ErrorRecord): boolean =>
   !has(error, Status.Counted) &&
   error.aged.some(({ op, args: [list] }) => op === 'filled' && list && objectsIn(payload).includes(list));
 
-/** What a retry library awaits again is taken to be the same, and so is what a handler has put back into its queue. */
+/**
+ * What a retry library awaits again is taken to be the same, and so is what a handler has put back into its
+ * queue.
+ */
 function isAged(payload: Term, error: ErrorRecord): boolean {
   // A record that holds nothing but the time is another one once the clock is read again.
-  if (!hasData(payload) && readingsIn(payload).some((reading) => !reading.site || hasAged(error, reading)))
+  if (!hasData(payload) && readingsIn(payload).some((reading) => !reading.site || hasAged(error, reading))) {
     return true;
+  }
   if (isRefilled(payload, error)) return true;
   const isLibraryRetry = error.loop && isModelCode(error.loop.at) && has(error, Status.Counted);
   return (
@@ -130,7 +150,10 @@ export const isRefetched = (payload: Term | undefined, error: ErrorRecord): bool
   isAged(payload, error) &&
   payload.roots.every((root) => root.op === 'await' || !hasAged(error, root));
 
-/** Whether a send carries records that an error has left in doubt: those of a failed send, which come first, or any of a failed flush or commit. */
+/**
+ * Whether a send carries records that an error has left in doubt: those of a failed send, which come first,
+ * or any of a failed flush or commit.
+ */
 export const isSamePayload = (payload: Term | undefined, error: ErrorRecord, fault: Fault): boolean =>
   payload !== undefined &&
   (error.table?.operation === 'send' && !has(error, Status.Queued)
@@ -138,7 +161,10 @@ export const isSamePayload = (payload: Term | undefined, error: ErrorRecord, fau
     : fault.payloads.includes(payload)) &&
   !isAged(payload, error);
 
-/** Whether a send carries the records of one that has lost a race against a timer. Records that hold only the time are new each time. */
+/**
+ * Whether a send carries the records of one that has lost a race against a timer. Records that hold only the
+ * time are new each time.
+ */
 export const repeatsOverdueSend = ({ payload, session }: OperationEvent): boolean =>
   payload !== undefined &&
   payload === session.overdue?.payload &&
@@ -169,7 +195,10 @@ function isPartOf(value: Value | undefined, leaves: readonly Value[]): boolean {
   return value?.kind === 'term' && PARTS.has(value.op) && isPartOf(value.args[0], leaves);
 }
 
-/** Whether another attempt, or a send in the handler, has computed its records again from the same inputs, as with an awaited encoder. */
+/**
+ * Whether another attempt, or a send in the handler, has computed its records again from the same inputs, as
+ * with an awaited encoder.
+ */
 function isRecomputed({ m, payload, site }: Send, error: ErrorRecord, fault: Fault): boolean {
   const [failed] = fault.payloads;
   const isAttempt =
@@ -183,7 +212,10 @@ function isRecomputed({ m, payload, site }: Send, error: ErrorRecord, fault: Fau
   );
 }
 
-/** A value in which all elements of a collection are alike: `records[i]` equals the `record` of `records.map((record) => ...)`. */
+/**
+ * A value in which all elements of a collection are alike: `records[i]` equals the `record` of
+ * `records.map((record) => ...)`.
+ */
 function withoutPositions(values: Values, value: Value): Value {
   if (value.kind !== 'term' || value.args.length === 0) return value;
   const args = value.args.map((arg) => withoutPositions(values, arg));
@@ -191,7 +223,10 @@ function withoutPositions(values: Values, value: Value): Value {
   return isElement ? values.term('element', args.slice(0, 1)) : values.reapplied(value, args);
 }
 
-/** Whether a send that only follows a failure takes an element of the collection that an earlier loop has sent, as after `Promise.allSettled`. */
+/**
+ * Whether a send that only follows a failure takes an element of the collection that an earlier loop has
+ * sent, as after `Promise.allSettled`.
+ */
 function isElementResent(
   { m, payload, site, isRoutine }: Send,
   { loop }: ErrorRecord,
@@ -212,8 +247,9 @@ export function isResent(send: Send, error: ErrorRecord, fault: Fault): boolean 
     isSamePayload(payload, error, fault) ||
     isRecomputed(send, error, fault) ||
     isElementResent(send, error, fault)
-  )
+  ) {
     return true;
+  }
   const [failed] = fault.payloads;
   if (
     !payload ||
@@ -221,8 +257,9 @@ export function isResent(send: Send, error: ErrorRecord, fault: Fault): boolean 
     !fault.handler ||
     !isWithin(site, fault.handler) ||
     isWithin(fault.site, fault.handler)
-  )
+  ) {
     return false;
+  }
   const leaves = leavesOf(failed);
   return leavesOf(payload).every((leaf) => isPartOf(leaf, leaves));
 }

@@ -1,4 +1,7 @@
-/* Runs the user's regular expressions in time that is linear in the text, so that no pattern can stall the analysis. */
+/*
+ * Runs the user's regular expressions in time that is linear in the text, so that no pattern can stall the
+ * analysis.
+ */
 import { onceByKey, oncePer } from '../../support/memoize.js';
 import type { Term } from '../domain/values.js';
 import { loadLibrary } from '../project/load-library.js';
@@ -6,13 +9,18 @@ import { loadLibrary } from '../project/load-library.js';
 /** The position of the first match in a text, or -1. */
 type Search = (text: string) => number;
 
-/** Words and anchors with at most one group of alternatives. JavaScript's own engine cannot backtrack far in them. */
+/**
+ * Words and anchors with at most one group of alternatives. JavaScript's own engine cannot backtrack far in
+ * them.
+ */
 const PLAIN = /^[\w^$|: -]*(?:\((?:\?:)?[\w^$|: -]*\)[\w^$|: -]*)?$/;
 
 /** What RE2 accepts with another meaning than JavaScript: some escapes, POSIX classes and `(?i)`. */
 const AMBIGUOUS = /\\[aACEpPQz]|\[:|\(\?[a-zA-Z-]/;
 
-/** The most characters that a pattern may have once its counted repetitions, such as `{3}`, are written out. */
+/**
+ * The most characters that a pattern may have once its counted repetitions, such as `{3}`, are written out.
+ */
 const MAX_SIZE = 20_000;
 
 const sizeBoundOf = (source: string): number =>
@@ -36,8 +44,8 @@ function compile(source: string, flags: string): Search {
 }
 
 /**
- * Compiles the pattern of a term, for texts of one line. There is no `search` if it is invalid or too large, or needs backtracking, as
- * lookarounds and backreferences do.
+ * Compiles the pattern of a term, for texts of one line. There is no `search` if it is invalid or too large,
+ * or needs backtracking, as lookarounds and backreferences do.
  */
 export const searchFor = oncePer((_: Term, source: string, flags: string): { readonly search?: Search } => {
   if (AMBIGUOUS.test(source) || flags.includes('v') || sizeBoundOf(source) > MAX_SIZE) return {};

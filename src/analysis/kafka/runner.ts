@@ -1,6 +1,7 @@
 /*
- * The contract of the module that `kafka-transactions runner` prints. Its callers see `run` as a begin, their work and a commit. After any
- * failure of Kafka it aborts, replaces the producer and rejects with a `TransactionError`. Its own code is analysed only in its own file.
+ * The contract of the module that `kafka-transactions runner` prints. Its callers see `run` as a begin, their
+ * work and a commit. After any failure of Kafka it aborts, replaces the producer and rejects with a
+ * `TransactionError`. Its own code is analysed only in its own file.
  */
 import { methodsOf, type ClientId } from '../../clients/index.js';
 import { has, Status, type ErrorRecord } from '../domain/errors.js';

@@ -14,7 +14,10 @@ export interface Given {
 /** `unknown` if the analysis cannot see whether the setting is given. */
 export type Setting = Given | 'absent' | 'unknown';
 
-/** Whether an object may have a field that its literal lacks: from its class, under a computed key, or from other code. */
+/**
+ * Whether an object may have a field that its literal lacks: from its class, under a computed key, or from
+ * other code.
+ */
 function mayHaveField(
   m: Machine,
   { shared }: State,

@@ -1,6 +1,7 @@
 /*
- * The transition table: what an operation does to the typestate, and how it can fail. A failing operation gives one state whose error can
- * be any of the operation's variants. A path follows one failure at a time, and in addition the failure of the abort that cleans up after it.
+ * The transition table: what an operation does to the typestate, and how it can fail. A failing operation
+ * gives one state whose error can be any of the operation's variants. A path follows one failure at a time,
+ * and in addition the failure of the abort that cleans up after it.
  */
 import { profileOf } from '../../clients/index.js';
 import {
@@ -22,7 +23,10 @@ import type { Operation } from '../../taxonomy/index.js';
 import type { OperationEvent } from './events.js';
 import { isRefetched, isResent, isSameWork } from './records.js';
 
-/** The phase after an operation has succeeded, and after it has failed. An operation that is not listed keeps the phase. */
+/**
+ * The phase after an operation has succeeded, and after it has failed. An operation that is not listed keeps
+ * the phase.
+ */
 const PHASES: Partial<Record<Operation, { readonly success: Phase; readonly failure?: Phase }>> = {
   begin: { success: 'open' },
   commit: { success: 'committed', failure: 'committing' },
@@ -46,11 +50,16 @@ export const isOnProducer = (error: ErrorRecord, producer: Value): boolean =>
   error.producer === producer &&
   !(producer.kind === 'term' && producer.roots.some((root) => hasAged(error, root)));
 
-/** Whether an operation initialises a closed producer again, with a client for which that makes it a new one. */
+/**
+ * Whether an operation initialises a closed producer again, with a client for which that makes it a new one.
+ */
 export const isRenewal = ({ operation, session, client }: OperationEvent): boolean =>
   operation === 'init' && session.isClosed && profileOf(client).behaviour.renewedByReconnect;
 
-/** Whether a failed begin is made again by a loop or by recursion, with nothing to suggest that it is for other work. */
+/**
+ * Whether a failed begin is made again by a loop or by recursion, with nothing to suggest that it is for
+ * other work.
+ */
 const isBeginRepeated = (error: ErrorRecord, site: Site, sends: ReadonlySet<Site>): boolean =>
   (error.loop !== undefined &&
     ![...sends].some((send) => error.loop && isWithin(send, error.loop)) &&
@@ -70,8 +79,9 @@ export const isNextRound = ({ loop, faults }: ErrorRecord, site: Site): boolean 
 function isSecondAttempt(error: ErrorRecord, event: OperationEvent): boolean {
   const { operation, site, sends } = event;
   if (operation === 'begin') return isBeginRepeated(error, site, sends);
-  if (operation === 'send')
+  if (operation === 'send') {
     return !has(error, Status.Restarted) && error.faults.some((fault) => isResent(event, error, fault));
+  }
   return operation === 'init';
 }
 
@@ -100,16 +110,21 @@ export function relationOf(error: ErrorRecord, event: OperationEvent): Relation 
 }
 
 /**
- * Forgets a producer that was replaced without being closed, once the path has left its errors behind. Otherwise a loop would run
- * again for each phase in which the old producer was dropped.
+ * Forgets a producer that was replaced without being closed, once the path has left its errors behind.
+ * Otherwise a loop would run again for each phase in which the old producer was dropped.
  */
 function forgetReplaced(state: State, before: readonly ErrorRecord[], current: Value): void {
-  for (const error of state.errors.length === 0 ? before : [])
-    if (error.producer !== current && has(error, Status.Replaced))
+  for (const error of state.errors.length === 0 ? before : []) {
+    if (error.producer !== current && has(error, Status.Replaced)) {
       state.sessions = state.sessions.filter(({ producer }) => producer !== error.producer);
+    }
+  }
 }
 
-/** Gives up the errors that an operation supersedes, and notes it in the others. Gives those that the path has left behind for other work. */
+/**
+ * Gives up the errors that an operation supersedes, and notes it in the others. Gives those that the path has
+ * left behind for other work.
+ */
 export function advanceErrors(event: OperationEvent): ErrorRecord[] {
   const { state, operation, site, producer, isRoutine } = event;
   const { errors } = state;
@@ -122,8 +137,9 @@ export function advanceErrors(event: OperationEvent): ErrorRecord[] {
       abandoned.push(error);
       return undefined;
     }
-    if (operation === 'close')
+    if (operation === 'close') {
       return error.producer === producer ? withStatus(error, Status.Recovered) : error;
+    }
     if (!has(error, Status.Caught)) return error;
     if (operation === 'begin') return withStatus(error, Status.Restarted);
     if (relation !== 'continuation') return error;
@@ -152,10 +168,11 @@ function nextSession(
   handle: Value,
 ): Session {
   if (operation === 'close') return { ...session, isClosed: true };
-  if (operation === 'init')
+  if (operation === 'init') {
     return { ...session, setup: session.setup && result === 'success' ? 'initialised' : undefined };
+  }
   const phase = PHASES[operation]?.[result];
-  if (operation === 'begin')
+  if (operation === 'begin') {
     return phase
       ? {
           ...session,
@@ -171,6 +188,7 @@ function nextSession(
           isClosed: false,
         }
       : session;
+  }
   if (phase) return { ...session, phase, end: site, overdue: undefined, isEscaped: false, doubt: undefined };
   return operation === 'send' && payload
     ? { ...session, payloads: joinPayloads(session.payloads, [payload]) }
@@ -196,7 +214,10 @@ function forgetClosed(state: State, current: Value): void {
   if (!state.sessions.every(isNeeded)) state.sessions = state.sessions.filter(isNeeded);
 }
 
-/** Runs an operation. `result` is what it gives if it succeeds, and `bit` identifies its error. Without one it does not fail. */
+/**
+ * Runs an operation. `result` is what it gives if it succeeds, and `bit` identifies its error. Without one it
+ * does not fail.
+ */
 export function transition(
   values: Values,
   event: OperationEvent,
@@ -209,8 +230,9 @@ export function transition(
     (hasEnded(session) || session.phase === 'aborting') &&
     !session.isEscaped &&
     (operation === 'send' || operation === 'sendOffsets' || operation === 'commit')
-  )
+  ) {
     return endPath(event.m, event, 'refused');
+  }
   forgetClosed(state, producer);
   const failure = bit !== undefined && canFail(event) ? [fail(values, event, state.fork(), bit)] : [];
   const handle = profileOf(client).behaviour.operationsOn === 'handle' ? result : producer;

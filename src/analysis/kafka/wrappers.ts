@@ -64,8 +64,9 @@ function membersShape(
 function exportShape(wrapper: WrapperModule, setting: ExportSetting): Shape | undefined {
   if ('type' in setting) return undefined;
   if ('is' in setting) return kindShape(wrapper, setting.is);
-  if ('passes' in setting)
+  if ('passes' in setting) {
     return { is: 'function', role: 'passes', returns: () => kindShape(wrapper, setting.passes) };
+  }
   if ('class' in setting) {
     const instance = membersShape(wrapper, Object.entries(setting.class.members));
     return { is: 'function', returns: () => instance };

@@ -1,4 +1,7 @@
-/* `AsyncLocalStorage`. An asynchronous callback runs at once, so its store is a field that is set for the time of the call. */
+/*
+ * `AsyncLocalStorage`. An asynchronous callback runs at once, so its store is a field that is set for the
+ * time of the call.
+ */
 import { oncePer } from '../../support/memoize.js';
 import type { Outcome, State } from '../domain/state.js';
 import type { Value } from '../domain/values.js';
@@ -20,10 +23,12 @@ const storagesOf = oncePer<Machine, [], Set<Value>>(() => new Set());
 function restoring(state: State, storages: readonly Value[], run: () => Outcome[]): Outcome[] {
   const before = storages.map((storage) => [storage, state.heap.get(storage)] as const);
   const outcomes = run();
-  for (const { state: after } of outcomes)
-    for (const [storage, outer] of before)
+  for (const { state: after } of outcomes) {
+    for (const [storage, outer] of before) {
       if (outer) after.set(storage, outer);
       else after.remove([storage]);
+    }
+  }
   return outcomes;
 }
 
@@ -59,8 +64,9 @@ const SWITCHES_CONTEXT = /^async_hooks:(?:AsyncLocalStorage\.snapshot\(\)|AsyncR
 
 export function findStorageMethod(name: string): Native | undefined {
   const method = /^async_hooks:AsyncLocalStorage\(\)\.(\w+)$/.exec(name)?.[1];
-  if (method !== undefined)
+  if (method !== undefined) {
     return METHODS.get(method) ?? ((m, call) => callWithout(m, name, call, [call.receiver]));
+  }
   if (!SWITCHES_CONTEXT.test(name)) return undefined;
   return (m, call) => {
     const storages = [...storagesOf(m)];

@@ -91,7 +91,8 @@ const errorConstructor = (name: string): Native =>
     const fields = new Map(
       Object.entries(parts).flatMap(([key, value]) => (value ? [[key, value] as const] : [])),
     );
-    // The wrappers that one function makes for the same error share an address, so that their paths can be joined.
+    // The wrappers that one function makes for the same error share an address, so that their paths can be
+    // joined.
     const wrapper =
       parts.cause?.kind === 'term' && parts.cause.op === 'error'
         ? frame?.site.child(m.values.term('new', [parts.cause], { name }), site.at)
@@ -147,8 +148,9 @@ const readsConstant = (fn: IrFunction): boolean =>
   [...fn.captures].every(({ writeCount }) => writeCount <= 1) && instructionsOf([fn], 'call').length === 0;
 
 /**
- * Compilers write exports and namespaces in this way. In the project, a getter that only reads a constant is read once, at its
- * definition. In an installed package, the constant may not be initialised yet, so the getter is kept.
+ * Compilers write exports and namespaces in this way. In the project, a getter that only reads a constant is
+ * read once, at its definition. In an installed package, the constant may not be initialised yet, so the
+ * getter is kept.
  */
 const defineProperty: Native = (m, call) => {
   const {
@@ -160,8 +162,9 @@ const defineProperty: Native = (m, call) => {
   const fields = descriptor && state.get(descriptor)?.fields;
   const isInHelper =
     m.project.isInstalled(site.at.file) && key?.kind === 'constant' && target && state.heap.has(target);
-  if (!target || !key || !fields || (frame?.closure.fn.kind !== 'module' && !isInHelper))
+  if (!target || !key || !fields || (frame?.closure.fn.kind !== 'module' && !isInHelper)) {
     return changing('Object.defineProperty')(m, call);
+  }
   const getter = fields.get('get');
   if (isInHelper && getter?.kind === 'closure' && !state.get(target)?.fields.has(nameOf(key))) {
     store(m, state, target, m.values.constant(getterField(nameOf(key))), getter, call);

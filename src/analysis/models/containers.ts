@@ -1,6 +1,7 @@
 /*
- * The APIs of awilix (lib/container.js, lib/resolvers.js), tsyringe (dependency-container.js) and inversify (container/container.js, syntax/).
- * A call that registers something is still a call of unknown code, whose result stands for the registration in the calls chained to it.
+ * The APIs of awilix (lib/container.js, lib/resolvers.js), tsyringe (dependency-container.js) and inversify
+ * (container/container.js, syntax/). A call that registers something is still a call of unknown code, whose
+ * result stands for the registration in the calls chained to it.
  */
 import { oncePer } from '../../support/memoize.js';
 import { Status } from '../domain/errors.js';
@@ -125,10 +126,11 @@ const registerResolvers: Method = (m, { state, receiver, args: [first = receiver
     });
   }
   // Middleware puts a scope on the request, where it has no type.
-  for (const name of ['resolve', 'cradle'])
+  for (const name of ['resolve', 'cradle']) {
     attached.set(name, (owner) =>
       /(?:scope|container)$/i.test(owner.name) ? values.library(`awilix:${name}`) : undefined,
     );
+  }
   return receiver;
 };
 
@@ -164,8 +166,9 @@ const METHODS: Readonly<Record<string, Method | 'resolves' | undefined>> = {
   // Its callback gets `bind`, or since version 7 an object that has it. The library's name serves as both.
   'inversify ContainerModule': (m, call) => {
     const args = [m.values.library('inversify:bind')];
-    if (call.args[0])
+    if (call.args[0]) {
       m.call(call.args[0], { ...call, state: call.state.fork(), frame: undefined, isNew: false, args });
+    }
     return undefined;
   },
   'inversify decorate': (m, { state, args: [, target] }) => {

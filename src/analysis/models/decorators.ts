@@ -1,4 +1,7 @@
-/* Applies the project's own method decorators: TypeScript's legacy ones, which get a descriptor, and standard ones, which get the method. */
+/*
+ * Applies the project's own method decorators: TypeScript's legacy ones, which get a descriptor, and standard
+ * ones, which get the method.
+ */
 import { heapObject, withField } from '../domain/heap.js';
 import { capturedCells } from '../domain/reachability.js';
 import type { Site } from '../domain/sites.js';
@@ -15,7 +18,10 @@ function resultOf(m: Machine, state: State, site: Site, callee: Closure, args: V
   return muted(m, () => m.call(callee, call)).find(({ isThrow }) => !isThrow);
 }
 
-/** What a decorator puts in the place of a method. Only a legacy decorator that has a third parameter can replace it. */
+/**
+ * What a decorator puts in the place of a method. Only a legacy decorator that has a third parameter can
+ * replace it.
+ */
 function replacementOf(
   m: Machine,
   decorator: Closure,
@@ -24,18 +30,22 @@ function replacementOf(
 ): Outcome | undefined {
   const record = (fields: Record<string, Value>): Value =>
     allocate(m, state, site, heapObject('record', { fields: new Map(Object.entries(fields)), isOpen: true }));
-  if (decorator.fn.parameters.length < 3)
+  if (decorator.fn.parameters.length < 3) {
     return resultOf(m, state, site, decorator, [
       method,
       record({ kind: m.values.constant('method'), name: key }),
     ]);
+  }
   const descriptor = record({ value: method });
   const result = resultOf(m, state, site, decorator, [target, key, descriptor]);
   const value = result?.state.get(isNullish(result.value) ? descriptor : result.value)?.fields.get('value');
   return result && value && returning(result.state, value);
 }
 
-/** The names under which a wrapper has captured the method. The functions that use them lead to what the method does. */
+/**
+ * The names under which a wrapper has captured the method. The functions that use them lead to what the
+ * method does.
+ */
 function namesOf(m: Machine, state: State, wrapper: Closure, method: Value): string[] {
   const cells = capturedCells(m.values, wrapper);
   return [...wrapper.fn.captures].flatMap(({ name }, index) =>
@@ -43,7 +53,10 @@ function namesOf(m: Machine, state: State, wrapper: Closure, method: Value): str
   );
 }
 
-/** Takes the object with the method, its key, whether the decorator is called as a factory, the decorator, and the factory's arguments. */
+/**
+ * Takes the object with the method, its key, whether the decorator is called as a factory, the decorator, and
+ * the factory's arguments.
+ */
 export const decorateMethod: Native = (m, { state, site, args }) => {
   const unchanged = [returning(state, m.values.undefined)];
   const [target, key, isFactory, written, ...factoryArgs] = args;

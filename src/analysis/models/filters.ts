@@ -1,4 +1,7 @@
-/* `ROWS.filter((row) => row.code === error.code)`. As a loop, it would take each error that has found its row through all later rows. */
+/*
+ * `ROWS.filter((row) => row.code === error.code)`. As a loop, it would take each error that has found its row
+ * through all later rows.
+ */
 import { variantsOf } from '../domain/errors.js';
 import { heapObject } from '../domain/heap.js';
 import { returning, type Outcome, type State } from '../domain/state.js';
@@ -13,7 +16,10 @@ import { hasWrites } from '../engine/skipped-effects.js';
 import { isTable, noteRows } from '../engine/tables.js';
 import { isRelevant } from '../engine/unknown-calls.js';
 
-/** The variants of an error for which a predicate accepts a row. Undefined if it may throw, or the error does not decide it. */
+/**
+ * The variants of an error for which a predicate accepts a row. Undefined if it may throw, or the error does
+ * not decide it.
+ */
 function variantsAccepting(
   m: Machine,
   call: Invocation,
@@ -38,7 +44,10 @@ function variantsAccepting(
   return accepted & rejected ? undefined : accepted;
 }
 
-/** One outcome for each set of rows that some variants select. Undefined unless a table is filtered by one error alone. */
+/**
+ * One outcome for each set of rows that some variants select. Undefined unless a table is filtered by one
+ * error alone.
+ */
 function filterByError(m: Machine, call: Invocation): Outcome[] | undefined {
   const {
     state,
@@ -50,8 +59,9 @@ function filterByError(m: Machine, call: Invocation): Outcome[] | undefined {
   if (!table || predicate?.kind !== 'closure' || table.items.length > MAX_ROWS) return undefined;
   const bit = errorsIn(m, state, [predicate], 'local');
   const error = state.errors.find((one) => one.bit === bit);
-  if (!error || !isTable(state, table) || isRelevant(m, predicate) || hasWrites(m, predicate))
+  if (!error || !isTable(state, table) || isRelevant(m, predicate) || hasWrites(m, predicate)) {
     return undefined;
+  }
   noteRows(m, table.items);
   let groups: { mask: bigint; items: Value[] }[] = [{ mask: variantsOf(error), items: [] }];
   for (const [index, row] of table.items.entries()) {

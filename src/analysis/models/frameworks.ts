@@ -26,7 +26,10 @@ const REGISTRATIONS: readonly (readonly [RegExp, EntryKind])[] = [
   [/^async[:/](?:queue|priorityQueue|cargo|cargoQueue):?$/, 'worker'],
 ];
 
-/** Express catches a handler's rejection since version 5. express-async-errors patches version 4 to do so, from whichever file loads it. */
+/**
+ * Express catches a handler's rejection since version 5. express-async-errors patches version 4 to do so,
+ * from whichever file loads it.
+ */
 const doesExpressCatch = (file: string): boolean =>
   (majorReleaseOf(file, 'express') ?? 5) >= 5 || declaredRange(file, 'express-async-errors') !== undefined;
 

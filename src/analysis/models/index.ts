@@ -1,4 +1,7 @@
-/* The knowledge about built-ins and libraries, keyed by module and export. A model is a native, or JavaScript that is analysed like the user's. */
+/*
+ * The knowledge about built-ins and libraries, keyed by module and export. A model is a native, or JavaScript
+ * that is analysed like the user's.
+ */
 import { decorate } from '../engine/attached.js';
 import type { Model, Models } from '../engine/machine.js';
 import { DECORATE_METHOD } from '../engine/operators.js';

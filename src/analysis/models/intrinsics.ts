@@ -34,12 +34,14 @@ export const INTRINSICS: ReadonlyMap<string, Native> = new Map<string, Native>([
   ],
   // Whether an optional argument is there. An unknown value is.
   ['isGiven', computing((m, _, value) => m.values.constant(!isNullish(value)))],
-  // A middleware's `next`. It sets the cell that is its receiver, unless a lock or a queue calls it, as in `mutex.runExclusive(next)`.
+  // A middleware's `next`. It sets the cell that is its receiver, unless a lock or a queue calls it, as in
+  // `mutex.runExclusive(next)`.
   [
     'middlewareNext',
     computing((m, { state, site, receiver }) => {
-      if (!site.chain.some(({ at }) => m.models.isLibraryModel(at)))
+      if (!site.chain.some(({ at }) => m.models.isLibraryModel(at))) {
         state.set(receiver, cell(m.values.constant(true)));
+      }
       return m.values.undefined;
     }),
   ],
@@ -61,7 +63,8 @@ export const INTRINSICS: ReadonlyMap<string, Native> = new Map<string, Native>([
       return m.values.constant(declared !== undefined && declared < Number(major.value));
     }),
   ],
-  // Waits for the calls of a model's function. One that has failed stays pending, since nothing has received its error.
+  // Waits for the calls of a model's function. One that has failed stays pending, since nothing has received
+  // its error.
   [
     'waitForCallsOf',
     computing((m, { state }, fn) => {
@@ -91,7 +94,8 @@ export const INTRINSICS: ReadonlyMap<string, Native> = new Map<string, Native>([
       const { state, site, round } = call;
       const [object, pair] = [state.get(list), state.heap.get(value)];
       const key = pair?.kind === 'list' && pair.items.length === 2 ? pair.items[0] : undefined;
-      // Unless a table is being built, the next `[key, value]` pair is allocated at the same site, so this one is moved.
+      // Unless a table is being built, the next `[key, value]` pair is allocated at the same site, so this
+      // one is moved.
       const name =
         key?.kind === 'constant' ? key : nameIn(key, 'position') === undefined ? undefined : pair?.items[1];
       const item =
@@ -108,12 +112,14 @@ export const INTRINSICS: ReadonlyMap<string, Native> = new Map<string, Native>([
     computing((_, { state }, list, source) => {
       const object = state.get(list);
       const original = state.get(source);
-      if (object && original?.isExact !== true)
+      if (object && original?.isExact !== true) {
         state.set(list, { ...object, isExact: false, isNonEmpty: original?.isNonEmpty ?? false });
+      }
       return list;
     }),
   ],
-  // Whether a callback over untyped data runs outside of any transaction, starts none and computes no offsets.
+  // Whether a callback over untyped data runs outside of any transaction, starts none and computes no
+  // offsets.
   [
     'isIdle',
     computing((m, { state }, items, callback) =>
@@ -129,7 +135,8 @@ export const INTRINSICS: ReadonlyMap<string, Native> = new Map<string, Native>([
       ),
     ),
   ],
-  // Whether a callback only converts the one element that stands for all of a collection, so that one call shows all that it does.
+  // Whether a callback only converts the one element that stands for all of a collection, so that one call
+  // shows all that it does.
   [
     'isConversion',
     computing((m, { state }, items, callback) => {

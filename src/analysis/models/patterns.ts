@@ -14,7 +14,10 @@ import { computing } from './intrinsics.js';
 
 const MEMBER = /^ts-pattern:(?:P|Pattern)\.(?:(.+)\.)?(\w+)$/;
 
-/** The hidden fields of the object that a call such as `P.string.endsWith('X')` gives: `endsWith`, and `P.string`. Its items are the arguments. */
+/**
+ * The hidden fields of the object that a call such as `P.string.endsWith('X')` gives: `endsWith`, and
+ * `P.string`. Its items are the arguments.
+ */
 const OPERATOR = '[operator]';
 const BASE = '[base]';
 
@@ -91,7 +94,9 @@ class Matcher {
     return (state) => this.#holds(evaluate(this.m, state, operator, [subject, other], this.call.site))(state);
   }
 
-  /** A pattern without a model may match or not. In a handler, that makes the findings behind it uncertain. */
+  /**
+   * A pattern without a model may match or not. In a handler, that makes the findings behind it uncertain.
+   */
   #undecided(pattern: Value): Test {
     const { m, value } = this;
     return (state) =>
@@ -152,7 +157,10 @@ class Matcher {
     }
   }
 
-  /** A pattern that a function of `P` has made. One that is chained to another, as in `P.number.gt(0)`, refines it. */
+  /**
+   * A pattern that a function of `P` has made. One that is chained to another, as in `P.number.gt(0)`,
+   * refines it.
+   */
   #made(name: string, { fields, items }: HeapObject): Test | undefined {
     const base = fields.get(BASE);
     if (!base) return this.#operator(name, items);
@@ -202,8 +210,9 @@ class Matcher {
   }
 
   #testFor(state: State, pattern: Value): Test | undefined {
-    if (pattern.kind === 'constant' || isMissing(pattern))
+    if (pattern.kind === 'constant' || isMissing(pattern)) {
       return this.#compares('===', pattern, this.m.force(state, this.value));
+    }
     const wildcard = MEMBER.exec(libraryNameOf(pattern) ?? '')?.[2];
     if (wildcard !== undefined) return this.#wildcard(state, wildcard);
     const object = this.depth < MAX_NESTING ? state.get(pattern) : undefined;

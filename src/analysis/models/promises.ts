@@ -112,7 +112,10 @@ export const PROMISE_MODELS: Readonly<Record<string, string>> = {
   'timers/promises:setImmediate': 'immediate',
 };
 
-/** Whether an executor takes `reject` and never uses `resolve`, as in `(_, reject) => setTimeout(reject, 2000)`. */
+/**
+ * Whether an executor takes `reject` and never uses `resolve`, as in
+ * `(_, reject) => setTimeout(reject, 2000)`.
+ */
 function onlyRejects({ project }: Machine, executor: Value | undefined): boolean {
   if (executor?.kind !== 'closure' || executor.fn.parameterNames.length !== 2) return false;
   const { at, parameterNames } = executor.fn;
@@ -123,7 +126,10 @@ function onlyRejects({ project }: Machine, executor: Value | undefined): boolean
   );
 }
 
-/** `new Promise(executor)` gives a settled promise if the executor settles it, and otherwise a deferred object. */
+/**
+ * `new Promise(executor)` gives a settled promise if the executor settles it, and otherwise a deferred
+ * object.
+ */
 const construct: Native = (m, call) => {
   const { values } = m;
   const { state, site } = call;
@@ -140,11 +146,12 @@ const construct: Native = (m, call) => {
     const settlement = object.items[0];
     const operation = observe(after, deferred) ?? after.last;
     after.last = before;
-    if (settlement || isThrow)
+    if (settlement || isThrow) {
       return returning(
         after,
         toPromise(m, settlement ? returning(after, settlement) : outcome, site, operation),
       );
+    }
     const [executor] = call.args;
     const canReject =
       operation !== undefined || executor?.kind !== 'closure' || executor.fn.parameters.length !== 1;
@@ -162,8 +169,9 @@ const settle =
   (m, { state, site, receiver, args: [value = m.values.undefined] }) => {
     const object = state.get(receiver);
     // One that another entry point has made is awaited there.
-    if (!object || state.shared.has(receiver)) escape(m, state, [value], site);
-    else if (object.items.length === 0) {
+    if (!object || state.shared.has(receiver)) {
+      escape(m, state, [value], site);
+    } else if (object.items.length === 0) {
       if (isRejected) onThrow(m, state, value, site);
       state.set(receiver, {
         ...object,
@@ -175,7 +183,9 @@ const settle =
       state.last = undefined;
     }
     // Interleavings are not modelled, so the rejection may really have come first.
-    else if (isRejected) doubt(state, errorsIn(m, state, [value]), site, Reason.Progress);
+    else if (isRejected) {
+      doubt(state, errorsIn(m, state, [value]), site, Reason.Progress);
+    }
     return [returning(state, m.values.undefined)];
   };
 

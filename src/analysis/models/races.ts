@@ -1,6 +1,6 @@
 /*
- * `Promise.race` of an operation and a timer. A timer does not cancel the operation, so the path on which it wins keeps the operation in
- * its session until the code awaits it or ends the transaction.
+ * `Promise.race` of an operation and a timer. A timer does not cancel the operation, so the path on which it
+ * wins keeps the operation in its session until the code awaits it or ends the transaction.
  */
 import { withField } from '../domain/heap.js';
 import { reachable } from '../domain/reachability.js';
@@ -15,13 +15,17 @@ import { computing } from './intrinsics.js';
 /** The field of a deferred promise that holds the callback of its timer. */
 const TIMER = '$timer';
 
-/** Remembers the timer that settles a promise, as in `new Promise((resolve) => setTimeout(resolve, 2000, 'timeout'))`. */
+/**
+ * Remembers the timer that settles a promise, as in `new Promise((resolve) => setTimeout(resolve, 2000,
+ * 'timeout'))`.
+ */
 export function noteTimer(m: Machine, state: State, callback: Value, args: readonly Value[]): void {
   if (!isFunction(callback)) return;
   for (const address of reachable(m.values, state, [callback], 'all')) {
     const object = state.heap.get(address);
-    if (object?.kind === 'deferred' && object.items.length === 0 && !object.fields.has(TIMER))
+    if (object?.kind === 'deferred' && object.items.length === 0 && !object.fields.has(TIMER)) {
       state.set(address, withField(object, TIMER, m.values.bound(callback, m.values.undefined, args)));
+    }
   }
 }
 
@@ -46,8 +50,9 @@ function giveUp(m: Machine, state: State, promise: Value): void {
   if (
     session?.phase === 'open' &&
     (call?.table.operation === 'send' || call?.table.operation === 'sendOffsets')
-  )
+  ) {
     state.putSession({ ...session, overdue: call });
+  }
 }
 
 function runTimer(m: Machine, call: Invocation, promise: Value): State[] {
@@ -61,18 +66,21 @@ function runTimer(m: Machine, call: Invocation, promise: Value): State[] {
 /** Awaits the winner of a race. */
 const finishRace: Native = computing((m, call, promises, winner): Outcome[] => {
   const losers = elementsOf(m, call.state, promises).items.filter((promise) => promise !== winner);
-  // A timer such as `sleep(ms).then(() => { throw error; })` has run ahead of time. Having lost, it has thrown nothing yet.
+  // A timer such as `sleep(ms).then(() => { throw error; })` has run ahead of time. Having lost, it has
+  // thrown nothing yet.
   const own = errorsWhere(call.state, ({ table }) => !table);
   const rejected = losers.filter((loser) => innermost(call.state, loser).kind === 'promise');
   const ignored = own & errorsIn(m, call.state, rejected) & ~errorsIn(m, call.state, [winner]);
   call.state.updateErrors((error) => (error.bit & ignored ? undefined : error));
-  if (m.operationOf.has(winner) || !losers.some((loser) => m.operationOf.has(loser)))
+  if (m.operationOf.has(winner) || !losers.some((loser) => m.operationOf.has(loser))) {
     return awaitValue(m, call.state, winner, call);
+  }
   return runTimer(m, call, winner).flatMap((state) => {
     const isKnown = isFulfilled(state, winner);
     const outcomes = awaitValue(m, state, winner, call);
-    for (const outcome of outcomes)
+    for (const outcome of outcomes) {
       for (const loser of outcome.isThrow || isKnown ? losers : []) giveUp(m, outcome.state, loser);
+    }
     return outcomes;
   });
 });

@@ -12,8 +12,9 @@ const streamed = new WeakSet<Value>();
 /** Notes the promises that a listener can settle, if the call is `request.on('end', listener)`. */
 export function noteBodyListener(m: Machine, { state, receiver, args: [event, listener] }: Invocation): void {
   if (textOf(event) !== 'end' || !isFunction(listener) || !isArgument(receiver)) return;
-  for (const value of reachable(m.values, state, [listener], 'local'))
+  for (const value of reachable(m.values, state, [listener], 'local')) {
     if (state.get(value)?.kind === 'deferred') streamed.add(value);
+  }
 }
 
 /** Whether a value is such a promise, `c.req.json()`, or a chunk in `for await (const chunk of request)`. */

@@ -1,6 +1,7 @@
 /*
- * What the dependency injection containers have in common: services are registered under tokens, and made on first use. All containers
- * of a run share one registry, so a token that is registered in two ways is unknown.
+ * What the dependency injection containers have in common: services are registered under tokens, and made on
+ * first use. All containers of a run share one registry, so a token that is registered in two ways is
+ * unknown.
  */
 import { oncePer } from '../../support/memoize.js';
 import { heapObject } from '../domain/heap.js';
@@ -29,7 +30,10 @@ export interface Service {
   isFinal?: boolean;
   /** The later registrations of the same token and target. */
   repeats?: Service[];
-  /** How it gets its dependencies: in one object, by the names of its parameters, or by their decorators and types. */
+  /**
+   * How it gets its dependencies: in one object, by the names of its parameters, or by their decorators and
+   * types.
+   */
   injection: 'proxy' | 'classic' | 'declared' | undefined;
   /** What a factory gets, to resolve its dependencies with. */
   container?: Value;
@@ -55,10 +59,13 @@ export function register(m: Machine, state: State, token: Value, service: Servic
   const key = keyOf(m.force(state, token));
   const known = servicesOf(m).get(key);
   if (service.target && !state.isBusy) publish(m, state, [service.target]);
-  if (state.isBusy || (known && known.target !== service.target))
+  if (state.isBusy || (known && known.target !== service.target)) {
     servicesOf(m).set(key, { ...service, target: undefined });
-  else if (known) (known.repeats ??= []).push(service);
-  else servicesOf(m).set(key, service);
+  } else if (known) {
+    (known.repeats ??= []).push(service);
+  } else {
+    servicesOf(m).set(key, service);
+  }
   m.attached.set(key, (owner, path, site) =>
     libraryNameOf(owner)?.endsWith('cradle') ? resolve(m, path, token, site) : undefined,
   );
@@ -82,7 +89,8 @@ function argumentsFor(
   const { values } = m;
   const { names, parameterNames } = target.fn;
   if (injection === 'proxy') {
-    // What it names is resolved now, so that the call is seen to pass it on. The rest is resolved when it is read.
+    // What it names is resolved now, so that the call is seen to pass it on. The rest is resolved when it is
+    // read.
     const fields = new Map<string, Value>([['[...base]', values.library('awilix:cradle')]]);
     for (const name of names) {
       const dependency = resolve(m, state, values.constant(name), site);
@@ -144,7 +152,10 @@ function serviceOfClass(m: Machine, target: Closure): Service {
   return service;
 }
 
-/** Whether a class or a factory may declare a lifetime itself: with a decorator, or under a symbol such as awilix's `RESOLVER`. */
+/**
+ * Whether a class or a factory may declare a lifetime itself: with a decorator, or under a symbol such as
+ * awilix's `RESOLVER`.
+ */
 function mayDeclareLifetime(m: Machine, state: State, target: Closure): boolean {
   const withBases = reachableFrom<Value>([target], (one) =>
     [state.get(one)?.prototype ?? []].flat().map((base) => m.force(state, base)),
@@ -175,10 +186,11 @@ export function resolve(m: Machine, state: State, written: Value, from: Site): V
   const target = m.force(state, service.target);
   if (kind === 'value') return target;
   // An alias with a lifetime of its own keeps what it has resolved.
-  if (kind === 'alias')
+  if (kind === 'alias') {
     return service.lifetime !== 'transient' || servicesOf(m).get(keyOf(target))?.kind === 'alias'
       ? undefined
       : resolve(m, state, target, from);
+  }
   if (target.kind !== 'closure') return undefined;
   const lifetime = lifetimeOf(m, state, service, target);
   if (!lifetime && (m.previous ?? state.errors.length > 0)) return undefined;

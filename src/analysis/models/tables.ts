@@ -1,4 +1,7 @@
-/* The built-ins that are evaluated only where they build or search a constant table. Elsewhere their results stay symbolic. */
+/*
+ * The built-ins that are evaluated only where they build or search a constant table. Elsewhere their results
+ * stay symbolic.
+ */
 import { CONVERSIONS } from '../domain/conversions.js';
 import { heapObject } from '../domain/heap.js';
 import { isNullish, textOf, type Value } from '../domain/values.js';
@@ -23,18 +26,21 @@ export function foldedMethod(m: Machine, call: Invocation): Value | undefined {
   const { state, site, receiver, args, method: name = '' } = call;
   if (args.length === 0) return converted(m, call, name, receiver);
   const [text, part] = [receiver, args[0]].map(textOf);
-  if (receiver.kind === 'term' || part === undefined || args.length > 1 || !isTableCode(m, state, call))
+  if (receiver.kind === 'term' || part === undefined || args.length > 1 || !isTableCode(m, state, call)) {
     return undefined;
+  }
   const list = state.get(receiver);
   if (
     name === 'join' &&
     list?.isExact &&
     list.items.every((item) => item.kind === 'constant' && !isNullish(item))
-  )
+  ) {
     return m.values.constant(list.items.map(nameOf).join(part));
+  }
   if (text === undefined) return undefined;
-  if (name === 'includes' || name === 'startsWith' || name === 'endsWith')
+  if (name === 'includes' || name === 'startsWith' || name === 'endsWith') {
     return m.values.constant(text[name](part));
+  }
   const items = name === 'split' ? text.split(part).map((word) => m.values.constant(word)) : undefined;
   return items && allocate(m, state, site, heapObject('list', { items }));
 }

@@ -106,7 +106,8 @@ function callByError(
       .map((one) => [m.values.constant(one), answerFor(one)] as const)
       .filter(([, value]) => value !== absent && value !== thrown);
   tables(m).set(id, table);
-  // Compared directly, a field such as `error.code` also equals the error's Java name. Only `name` can really hold that.
+  // Compared directly, a field such as `error.code` also equals the error's Java name. Only `name` can really
+  // hold that.
   const subject = fieldNameOf(key) === 'name' ? key : m.values.term('verbatim', [key]);
   const rows = table.map(([one, value]) => ({ test: equals(m, subject, one), value }));
   return lookUpByError(m, call.state, rows, call.site, absent).flatMap((outcome) =>

@@ -1,4 +1,7 @@
-/* Recognises JavaScript that a compiler has made from a source in the project. A change to it would be lost in the next build. */
+/*
+ * Recognises JavaScript that a compiler has made from a source in the project. A change to it would be lost
+ * in the next build.
+ */
 import { dirname, resolve } from 'node:path';
 import { fieldsOf, stringsOf, type Fields } from './config-file.js';
 import { isFile, readSource, realPathOf } from './file-system.js';
@@ -8,7 +11,10 @@ import { findByPath, findUnbuilt, isDeclaration } from './source-paths.js';
 
 const MAP_COMMENT = /^\/\/[#@] sourceMappingURL=(\S+)\s*$/m;
 
-/** What `tsc` writes and people do not: the comment, its helpers for modules and `async`, and `catch` on a line of its own. */
+/**
+ * What `tsc` writes and people do not: the comment, its helpers for modules and `async`, and `catch` on a
+ * line of its own.
+ */
 const COMPILER_MARKS = [
   MAP_COMMENT,
   /^Object\.defineProperty\(exports, "__esModule"/m,
@@ -57,7 +63,8 @@ function typedSourceOf(file: string, cwd: string): string | undefined {
 }
 
 /**
- * Whether a file is evidently compiled from another. A TypeScript file of the same name is not enough: examples often come in both languages.
+ * Whether a file is evidently compiled from another. A TypeScript file of the same name is not enough:
+ * examples often come in both languages.
  *
  * @param file - A real path.
  */

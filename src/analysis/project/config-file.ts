@@ -1,4 +1,7 @@
-/* Reads configuration files. A file that is missing or broken is no configuration, and any field may have any type. */
+/*
+ * Reads configuration files. A file that is missing or broken is no configuration, and any field may have any
+ * type.
+ */
 import { readSource } from './file-system.js';
 import { loadLibrary } from './load-library.js';
 
@@ -24,7 +27,8 @@ export function readConfig(file: string, format: 'json' | 'jsonc' | 'yaml'): Fie
   const text = readSource(file);
   if (text === undefined) return undefined;
   if (format === 'json') return fieldsOf(parsedBy(JSON.parse, text));
-  if (format === 'jsonc')
+  if (format === 'jsonc') {
     return fieldsOf(parsedBy(JSON.parse, text) ?? loadLibrary('jsonc-parser').parse(text));
+  }
   return fieldsOf(parsedBy(loadLibrary('js-yaml').load, text));
 }

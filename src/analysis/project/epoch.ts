@@ -1,12 +1,16 @@
 /*
- * Keeps what is known of the file system up to date. Everything that is read from it is recorded as an observation, and everything that is
- * derived from observations is kept for one epoch. Before a lint the observations are repeated; the epoch ends if one of them has changed.
- * In a large project that check has a short lifetime, or the cost of linting all files would be quadratic in their number.
+ * Keeps what is known of the file system up to date. Everything that is read from it is recorded as an
+ * observation, and everything that is derived from observations is kept for one epoch. Before a lint the
+ * observations are repeated; the epoch ends if one of them has changed. In a large project that check has a
+ * short lifetime, or the cost of linting all files would be quadratic in their number.
  */
 
 import { cachedIn, onceByKey } from '../../support/memoize.js';
 
-/** More observations than this end the epoch, so that a long-lived process does not collect every project that it has seen. */
+/**
+ * More observations than this end the epoch, so that a long-lived process does not collect every project that
+ * it has seen.
+ */
 const MAX_OBSERVATIONS = 100_000;
 
 /** Up to this many observations are repeated before every lint. */
@@ -18,8 +22,9 @@ const LIFETIME_MS = 2000;
 /**
  * The command lines of ESLint and oxlint, and ESLint's workers, lint each file once and exit.
  *
- * `--fix` needs no exception. Each of its passes is analysed from the text that the linter passes in, which enters these caches only if it
- * equals the text on disk (see `sharedRun`). ESLint writes the fixed files after the last lint, so its imports do not change meanwhile.
+ * `--fix` needs no exception. Each of its passes is analysed from the text that the linter passes in, which
+ * enters these caches only if it equals the text on disk (see `sharedRun`). ESLint writes the fixed files
+ * after the last lint, so its imports do not change meanwhile.
  */
 const SEEMS_SINGLE_RUN =
   /[\\/](?:(?:\.bin|bin)[\\/](?:eslint|oxlint)(?:\.js)?|lib[\\/]eslint[\\/]worker\.js)$/.test(
@@ -44,7 +49,10 @@ export function refresh(): void {
 
 let runs = 0;
 
-/** Runs a command that lints many files. Its lints share one check, so it must call {@link refresh} after it has written a file. */
+/**
+ * Runs a command that lints many files. Its lints share one check, so it must call {@link refresh} after it
+ * has written a file.
+ */
 export async function asOneRun<T>(command: () => T | Promise<T>): Promise<T> {
   refresh();
   runs++;
@@ -77,7 +85,10 @@ export function perProject<V>(compute: (key: string, root: string) => V): (key: 
   return (key, root) => inProject(root)(key);
 }
 
-/** Makes an observation of a function that reads the file system. Two results with the same stamp are the same. */
+/**
+ * Makes an observation of a function that reads the file system. Two results with the same stamp are the
+ * same.
+ */
 export const observed = <V>(
   read: (key: string) => V,
   stampOf: (value: V) => string | undefined,

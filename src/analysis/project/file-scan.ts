@@ -1,4 +1,7 @@
-/* What is known of each file without parsing it. A scan outlives its epoch, so that saving one file does not make an editor read all others again. */
+/*
+ * What is known of each file without parsing it. A scan outlives its epoch, so that saving one file does not
+ * make an editor read all others again.
+ */
 import type { ClientId } from '../../clients/index.js';
 import { installedPackageOf } from './installed-paths.js';
 import { spellingOf, type Spelling } from './spelling.js';

@@ -1,11 +1,17 @@
-/* The file system as the rest of this folder sees it. Each read is an observation (see epoch.ts), and none throws. */
+/*
+ * The file system as the rest of this folder sees it. Each read is an observation (see epoch.ts), and none
+ * throws.
+ */
 import { lstatSync, readdirSync, readFileSync, realpathSync, type Stats } from 'node:fs';
 import { basename, dirname, isAbsolute, join, relative, sep } from 'node:path';
 import { observed, perEpoch } from './epoch.js';
 
 /** A dependency that is larger than this is not parsed. */
 export const MAX_FILE_BYTES = 1_000_000;
-/** The coarsest step of a file system's clock (FAT). Within it, a second write may leave a file's times as they are. */
+/**
+ * The coarsest step of a file system's clock (FAT). Within it, a second write may leave a file's times as
+ * they are.
+ */
 const CLOCK_STEP_MS = 2000;
 
 interface FileEntry {

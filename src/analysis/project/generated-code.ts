@@ -1,4 +1,7 @@
-/* Recognises the output of build tools. A mistake cannot be corrected there, and analysing an inlined client takes minutes. */
+/*
+ * Recognises the output of build tools. A mistake cannot be corrected there, and analysing an inlined client
+ * takes minutes.
+ */
 
 export const MAX_SOURCE_BYTES = 2_000_000;
 
@@ -13,7 +16,8 @@ const BUNDLER_MARKS = Object.entries({
   FromCjs: /^[ \t]*function getDefaultExportFromCjs ?\(/m,
   Require: /^var parcelRequire = /m,
   '[function(require': /^\},\{\}\],\d+:\[function\(require,module,exports\)/m,
-  // The call with which webpack and Browserify run a module, whatever a minifier and a formatter have done to it
+  // The call with which webpack and Browserify run a module, whatever a minifier and a formatter have done to
+  // it
   '.exports,':
     /\b[\w$]+\[[\w$]+\](?:\[0\])?(?:\.call\(\s*([\w$]+)\.exports,\s*(?:\1,\s*\1\.exports,|function\b)|\(\s*([\w$]+),\s*\2\.exports,\s*[\w$]\s*\))/,
 });

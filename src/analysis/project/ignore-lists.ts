@@ -34,7 +34,10 @@ export function isIgnored(path: string, isFolder: boolean, lists: Ignored): bool
   return false;
 }
 
-/** A list for use inside a folder that a later list has brought back. Without this, it would still ignore all that is in there. */
+/**
+ * A list for use inside a folder that a later list has brought back. Without this, it would still ignore all
+ * that is in there.
+ */
 function listInside(folder: string, list: IgnoreList): IgnoreList {
   const name = `${relativePath(folder, list.folder)}/`;
   return list.patterns.ignores(name)

@@ -19,7 +19,10 @@ export interface ScannedImports {
   readonly renamed: readonly string[];
 }
 
-/** What may stand directly before a specifier, or before a comment that precedes one. Nothing after the last match needs the lexer. */
+/**
+ * What may stand directly before a specifier, or before a comment that precedes one. Nothing after the last
+ * match needs the lexer.
+ */
 const BEFORE_SPECIFIER = /\b(?:from|import|require)\s*(?:\(\s*)?['"`/]/g;
 
 /** Whether a string that follows these tokens is a specifier. */
@@ -31,7 +34,10 @@ function isSpecifierAfter(before: readonly Token[]): boolean {
     : owner !== '.' && (keyword === 'import' || (keyword === 'from' && !isCall));
 }
 
-/** The `import` or `export` keyword of the statement that ends in `from`, and the tokens between the two without a leading `type`. */
+/**
+ * The `import` or `export` keyword of the statement that ends in `from`, and the tokens between the two
+ * without a leading `type`.
+ */
 function clauseOf(before: readonly Token[]): { keyword: string | undefined; clause: string[] } {
   const open = before.at(-2)?.text === '}' ? before.findLastIndex(({ text }) => text === '{') : before.length;
   const start = before.findLastIndex(({ text }, at) => at < open && (text === 'import' || text === 'export'));
@@ -51,7 +57,10 @@ function bindingsIn(clause: readonly string[]): { name: string; alias: string }[
   });
 }
 
-/** Whether the `require(` at the end of these tokens is a compiled `export *`: `__exportStar(require(` or `__reExport(a, require(`. */
+/**
+ * Whether the `require(` at the end of these tokens is a compiled `export *`: `__exportStar(require(` or
+ * `__reExport(a, require(`.
+ */
 const isCompiledStar = (before: readonly Token[]): boolean =>
   before.slice(-6).some(({ text }) => /^__(?:exportStar|reExport|export)$/.test(text));
 
@@ -69,14 +78,19 @@ export function importsIn(source: string, isInstalled = false): ScannedImports {
       const { keyword, clause = [] } = before.at(-1)?.text === 'from' ? clauseOf(before) : {};
       const bindings = bindingsIn(clause);
       imports.push({ specifier, names: bindings?.map(({ name }) => name) });
-      if ((keyword === 'export' && clause.join() === '*') || (isInstalled && isCompiledStar(before)))
+      if ((keyword === 'export' && clause.join() === '*') || (isInstalled && isCompiledStar(before))) {
         stars.push(specifier);
-      for (const { name, alias } of keyword === 'export' ? (bindings ?? []) : [])
+      }
+      for (const { name, alias } of keyword === 'export' ? (bindings ?? []) : []) {
         if (name === alias) forwarded.set(name, specifier);
         else renamed.push(alias);
+      }
       before = [];
-    } else if (token.start > (end ?? 0) && token.text !== '(') break;
-    else before.push(token);
+    } else if (token.start > (end ?? 0) && token.text !== '(') {
+      break;
+    } else {
+      before.push(token);
+    }
   }
   return { imports, stars, forwarded, renamed };
 }

@@ -6,13 +6,19 @@ export const installedPackageOf = (file: string): string | undefined =>
     ? /^.*[\\/]node_modules[\\/](?:@[^\\/]+[\\/])?[^\\/]+(?=[\\/])/.exec(file)?.[0]
     : undefined;
 
-/** Whether a file is in an installed package, seen from a file of the project. The project may itself lie in a `node_modules`. */
+/**
+ * Whether a file is in an installed package, seen from a file of the project. The project may itself lie in a
+ * `node_modules`.
+ */
 export function isInstalledFor(own: string, file: string): boolean {
   const folder = installedPackageOf(file);
   return folder !== undefined && folder !== installedPackageOf(own);
 }
 
-/** An installed path as it would be imported, such as `@acme/kafka/dist/index.js`. It is the same with every package manager. */
+/**
+ * An installed path as it would be imported, such as `@acme/kafka/dist/index.js`. It is the same with every
+ * package manager.
+ */
 export const importPathOf = (path: string): string =>
   path.replace(/^.*[\\/]node_modules[\\/]/, '').replaceAll('\\', '/');
 

@@ -44,7 +44,10 @@ export const filesIn = (folder: string): string[] =>
     return /\.[cm]?[jt]sx?$/.test(entry) ? join(folder, entry) : [];
   });
 
-/** `return this.producer;` or `(options) => kafka.producer(options)`, but not `return this.producer.send(record)`. */
+/**
+ * `return this.producer;` or `(options) => kafka.producer(options)`, but not
+ * `return this.producer.send(record)`.
+ */
 const RETURNED_PRODUCER =
   /(?:\breturn\b|=>(?! ?\{)) ?(?:[^;\n]{0,200}\.producer\(|[\w$.#]*producer\s*[;}]|new [\w$.]*producer\()/i;
 const EXPORTED_PRODUCER = /\b(?:export (?:const|let|var) |exports\.)[\w$]*producer ?=/i;
@@ -63,8 +66,9 @@ function offersKafka(file: string): boolean {
 }
 
 /**
- * Whether a package is read. If it does not require a client, its code decides: a framework may use Kafka only
- * as an internal transport, NestJS's transport may serve another broker, and the runner needs only a client's types.
+ * Whether a package is read. If it does not require a client, its code decides: a framework may use Kafka
+ * only as an internal transport, NestJS's transport may serve another broker, and the runner needs only a
+ * client's types.
  */
 export function isWrapper(folder: string, entry: string): boolean {
   if (requiresClient(folder)) return true;
@@ -126,7 +130,10 @@ const declaresValues = (declarations: string | undefined): boolean =>
   declarations !== undefined &&
   /\bdeclare (?:abstract |async )?(?:class|function)\b/.test(readSource(declarations) ?? '');
 
-/** A script that is empty or absent, although a file re-exports it or its declaration file has classes or functions. */
+/**
+ * A script that is empty or absent, although a file re-exports it or its declaration file has classes or
+ * functions.
+ */
 function findMissingScript(file: string): string | undefined {
   if (isDeclaration(file)) {
     return undefined;
@@ -151,7 +158,10 @@ function findMissingScript(file: string): string | undefined {
   });
 }
 
-/** The file that keeps a wrapper from being read. A file that has nothing to do with transactions is only unknown code. */
+/**
+ * The file that keeps a wrapper from being read. A file that has nothing to do with transactions is only
+ * unknown code.
+ */
 export const unreadableBehind = perEpoch((entry): UnreadableFile | undefined => {
   if (installedPackageOf(entry) === undefined) return { file: entry, obstacle: 'linked' };
   const files = filesBehind(entry);

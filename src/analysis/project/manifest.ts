@@ -54,7 +54,10 @@ export function splitSpecifier(specifier: string): { name: string; subpath: stri
   return name === undefined ? undefined : { name, subpath: specifier.slice(name.length + 1) };
 }
 
-/** What a package's `exports` give for a subpath, or its `imports` for a `#name`. Nothing if Node.js would refuse. */
+/**
+ * What a package's `exports` give for a subpath, or its `imports` for a `#name`. Nothing if Node.js would
+ * refuse.
+ */
 export function mappedTargets(
   folder: string,
   field: 'exports' | 'imports',

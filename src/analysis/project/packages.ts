@@ -1,4 +1,7 @@
-/* Finds the package behind a name as a package manager would link it, whether or not the dependencies are installed. */
+/*
+ * Finds the package behind a name as a package manager would link it, whether or not the dependencies are
+ * installed.
+ */
 import { dirname, join, relative, resolve, sep } from 'node:path';
 import { isClientPackage } from '../../clients/packages.js';
 import { reachableFrom } from '../../support/work-list.js';
@@ -99,6 +102,9 @@ const hasClientFrom = perProject((own, root): boolean => {
   return [...linked].some(declaresClient) || installed.some(wrapsClient);
 });
 
-/** Whether a file's package, a package that is linked to it, or its workspace depends on a client or an installed wrapper. Without a valid manifest it may. */
+/**
+ * Whether a file's package, a package that is linked to it, or its workspace depends on a client or an
+ * installed wrapper. Without a valid manifest it may.
+ */
 export const hasClientDependency = (file: string, root: string): boolean =>
   hasClientFrom(packageFolderOf(dirname(file), root), root);

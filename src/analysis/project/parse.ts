@@ -33,8 +33,8 @@ export function parseJavaScript(text: string): TSESTree.Program {
 }
 
 /**
- * The typescript-estree that a loaded typescript-eslint parser is built on. It gives the same tree without tokens and scopes, in about
- * half the time. Any other parser is returned as it is.
+ * The typescript-estree that a loaded typescript-eslint parser is built on. It gives the same tree without
+ * tokens and scopes, in about half the time. Any other parser is returned as it is.
  */
 const withoutScopes = oncePer((parser: Parser): Parser => {
   const owner = Object.values(createRequire(import.meta.url).cache).find(
@@ -65,7 +65,9 @@ function parseWith(parser: Parser | undefined, text: string, file: string): TSES
     TSESTree.Program | undefined;
 }
 
-/** Tries the fastest parser that may fit first, then the linter's own, then the package's TypeScript parser. */
+/**
+ * Tries the fastest parser that may fit first, then the linter's own, then the package's TypeScript parser.
+ */
 function parseSource(text: string, file: string, parser: Parser | undefined): TSESTree.Program | undefined {
   const attempts = [
     () => (/\.[cm]?js$/.test(file) ? parseJavaScript(text) : undefined),
@@ -109,7 +111,10 @@ function lowerFile(file: string, parser: Parser | undefined): IrModule | undefin
 let parserCount = 0;
 const idOf = oncePer<Parser, [], number>(() => ++parserCount);
 
-/** The IR of a file as it is on disk now; undefined if it cannot be read or parsed. `lowered` is that IR, if the caller has it already. */
+/**
+ * The IR of a file as it is on disk now; undefined if it cannot be read or parsed. `lowered` is that IR, if
+ * the caller has it already.
+ */
 export function loadModule(
   file: string,
   parser: Parser | undefined,

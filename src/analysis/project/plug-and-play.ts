@@ -7,7 +7,10 @@ import { foldersUpTo, isFile, readSource } from './file-system.js';
 import { splitSpecifier } from './manifest.js';
 import { NEST_TRANSPORT } from './wrapper-manifests.js';
 
-/** A dependency in an entry of yarn.lock, and the `optional: true` that may follow it in `peerDependenciesMeta`. */
+/**
+ * A dependency in an entry of yarn.lock, and the `optional: true` that may follow it in
+ * `peerDependenciesMeta`.
+ */
 const DEPENDENCY = /^ {4}"?([^\s":]+)"?:?(\r?\n {6}optional: true)?/gm;
 
 function requiresClient(entry: string): boolean {

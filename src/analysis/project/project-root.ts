@@ -13,7 +13,10 @@ const markedRootOf = perEpoch((folder): string | undefined => {
   return above !== undefined && membersOf(above).has(folder) ? above : folder;
 });
 
-/** The root of the workspace or the repository; without one, the working directory or the nearest package, whichever is higher. */
+/**
+ * The root of the workspace or the repository; without one, the working directory or the nearest package,
+ * whichever is higher.
+ */
 export function projectRootOf(file: string, cwd: string): string {
   const marked = markedRootOf(dirname(file));
   if (marked !== undefined) return marked;

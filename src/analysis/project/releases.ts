@@ -19,7 +19,10 @@ function releasesOf(file: string, name: string): string | undefined {
   return readRange(folder === undefined ? declaredRange(file, name) : manifestIn(folder)?.['version']);
 }
 
-/** The major version of a dependency: by its declared range if that allows only one, and otherwise, as for `catalog:`, the installed one. */
+/**
+ * The major version of a dependency: by its declared range if that allows only one, and otherwise, as for
+ * `catalog:`, the installed one.
+ */
 export function majorReleaseOf(file: string, name: string): number | undefined {
   const range = declaredRange(file, name);
   const declared = majorVersionOf(range);
@@ -32,15 +35,18 @@ const intersects = (a: string, b: string): boolean =>
   loadLibrary('semver').intersects(a, b, { includePrerelease: true });
 
 /**
- * Whether a package is at `release` or later: by its installed version, or else by the newest that its declared range allows.
- * False if the project has neither, or a range that cannot be read.
+ * Whether a package is at `release` or later: by its installed version, or else by the newest that its
+ * declared range allows. False if the project has neither, or a range that cannot be read.
  */
 export function hasRelease(file: string, name: string, release: string): boolean {
   const releases = releasesOf(file, name);
   return releases !== undefined && intersects(releases, `>=${release}`);
 }
 
-/** Whether a file may run with a release of a package in `range`. A library's users choose any release of its peer dependency. */
+/**
+ * Whether a file may run with a release of a package in `range`. A library's users choose any release of its
+ * peer dependency.
+ */
 export function mayHaveRelease(file: string, name: string, range: string): boolean {
   const manifest = [...foldersUpTo(dirname(file))].map(manifestIn).find(Boolean);
   const peer = fieldsOf(manifest?.['peerDependencies'])?.[name];

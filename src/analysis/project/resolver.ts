@@ -1,6 +1,7 @@
 /*
- * Resolves import specifiers to the project's source files, in the order of TypeScript and Node.js. Unlike them, it needs no installed
- * dependencies and no build, prefers code to declarations, and enters an installed package only if it wraps a client.
+ * Resolves import specifiers to the project's source files, in the order of TypeScript and Node.js. Unlike
+ * them, it needs no installed dependencies and no build, prefers code to declarations, and enters an
+ * installed package only if it wraps a client.
  */
 import { isBuiltin } from 'node:module';
 import { dirname, join, relative, resolve, sep } from 'node:path';
@@ -36,7 +37,10 @@ import { hasInvalidManifest, mayWrapClient, requiresClient } from './wrapper-man
 
 export type Target =
   | { readonly kind: 'file'; readonly file: string }
-  /** `name` is the specifier, with the package's real name in the place of an alias. `unread` is set for a wrapper that cannot be read. */
+  /**
+   * `name` is the specifier, with the package's real name in the place of an alias. `unread` is set for a
+   * wrapper that cannot be read.
+   */
   | { readonly kind: 'package'; readonly name: string; readonly unread?: UnreadableFile }
   /** A module of the project that is not followed. An asset is no script, such as JSON or a style sheet. */
   | { readonly kind: 'unresolved'; readonly reason: 'not-found' | 'outside-root' | 'asset' };
@@ -64,8 +68,9 @@ export function resolveByName(specifier: string): Target {
 
 function resolvedAs(file: string | undefined, specifier: string, root: string): Target {
   if (file === undefined) return NOT_FOUND;
-  if (isOwnPath(file, root))
+  if (isOwnPath(file, root)) {
     return SOURCE_FILE.test(file) ? { kind: 'file', file } : { kind: 'unresolved', reason: 'asset' };
+  }
   const isInstalled = file.includes(`${sep}node_modules${sep}`) && splitSpecifier(specifier);
   return isInstalled ? resolveByName(specifier) : { kind: 'unresolved', reason: 'outside-root' };
 }
@@ -84,8 +89,9 @@ function resolveRelative(specifier: string, from: string, root: string): Target 
   if (file === undefined) {
     const rootDirs = tsconfigOf(from, root)?.rootDirs ?? [];
     const [own] = rootDirs.filter((folder) => isInside(folder, path)).sort((a, b) => b.length - a.length);
-    if (own !== undefined)
+    if (own !== undefined) {
       file = findFirst(rootDirs, (other) => findPath(join(other, relative(own, path)) + suffix, root));
+    }
   }
   if (file !== undefined && isInstalledDeclaration(from)) file = declarationsBeside(file) ?? file;
   return resolvedAs(file, specifier, root);
@@ -100,7 +106,10 @@ const conditionsIn = (map: unknown): string[] =>
       ])
     : [];
 
-/** The targets of a request, best first: TypeScript's, those of Node.js, and then those of any further condition that a tool may set. */
+/**
+ * The targets of a request, best first: TypeScript's, those of Node.js, and then those of any further
+ * condition that a tool may set.
+ */
 function targetsOf(
   folder: string,
   field: 'exports' | 'imports',
@@ -147,7 +156,10 @@ function builtPathsOf(folder: string, subpath: string, { mode }: Scope): string[
   return paths.map((path) => join(folder, path));
 }
 
-/** The entry of an installed wrapper: its build, or else its sources if it ships them and only they can be read. */
+/**
+ * The entry of an installed wrapper: its build, or else its sources if it ships them and only they can be
+ * read.
+ */
 function findWrapperEntry(folder: string, subpath: string, scope: Scope): string | undefined {
   const asEntry = (file: string | undefined): string | undefined =>
     file !== undefined &&
@@ -163,14 +175,20 @@ function findWrapperEntry(folder: string, subpath: string, scope: Scope): string
   return source !== undefined && !unreadableBehind(source) ? source : (built ?? source);
 }
 
-/** The script that the manifest of a wrapper names for a request, if it does not exist. A package of types names none. */
+/**
+ * The script that the manifest of a wrapper names for a request, if it does not exist. A package of types
+ * names none.
+ */
 function findMissingEntry(folder: string, subpath: string, scope: Scope): string | undefined {
   const [path] = builtPathsOf(folder, subpath, scope);
   const isNamed = manifestIn(folder)?.['exports'] !== undefined || subpath === '';
   return isNamed && path !== undefined && /\.[cm]?js$/.test(path) && !isFile(path) ? path : undefined;
 }
 
-/** Resolves a request to a package that is not the project's own. `name` is what the target is called if it is not entered. */
+/**
+ * Resolves a request to a package that is not the project's own. `name` is what the target is called if it is
+ * not entered.
+ */
 function resolveInstalled(request: { name: string; subpath: string }, name: string, scope: Scope): Target {
   const unreadable = (file: string, obstacle: Obstacle): Target => ({
     kind: 'package',
@@ -201,8 +219,9 @@ function resolvePackage(specifier: string, scope: Scope): Target {
   if (!parts || isBuiltin(specifier) || isClientPackage(specifier)) return resolveByName(specifier);
   const found = findPackage(parts.name, scope.folder, scope.root);
   if (found.kind === 'missing') return NOT_FOUND;
-  if (found.kind === 'own')
+  if (found.kind === 'own') {
     return resolvedAs(findExported(found.folder, parts.subpath, scope), specifier, scope.root);
+  }
   const name = found.name + specifier.slice(parts.name.length);
   return isClientPackage(name) ? { kind: 'package', name } : resolveInstalled(parts, name, scope);
 }
@@ -219,7 +238,9 @@ function resolveImported(specifier: string, scope: Scope): Target {
     : resolvedAs(file, specifier, root);
 }
 
-/** Whether a specifier that names no file is meant as an alias, though it has the form of a package's name. */
+/**
+ * Whether a specifier that names no file is meant as an alias, though it has the form of a package's name.
+ */
 function isBrokenAlias(specifier: string, { tsconfig, folder, root }: Scope): boolean {
   const name = splitSpecifier(specifier)?.name ?? '';
   const isAlias = tsconfig?.aliases.some((pattern) =>
@@ -272,7 +293,10 @@ const resolverOf = perProject((from, root): ((specifier: string) => Target) => {
   });
 });
 
-/** What a specifier in a file stands for. `from` and `root` are real paths. An installed package is the root of its own files. */
+/**
+ * What a specifier in a file stands for. `from` and `root` are real paths. An installed package is the root
+ * of its own files.
+ */
 export function resolveSpecifier(specifier: string, from: string, root: string): Target {
   const installed = isOwnPath(from, root) ? undefined : installedPackageOf(from);
   return resolverOf(from, installed ?? root)(specifier);

@@ -2,12 +2,18 @@
 import { reachableFrom } from '../../support/work-list.js';
 import { tokensOf } from './tokens.js';
 
-/** Comments that start a line. Telling others from strings and regular expressions takes the lexer, which is too slow for every file. */
+/**
+ * Comments that start a line. Telling others from strings and regular expressions takes the lexer, which is
+ * too slow for every file.
+ */
 const COMMENT = /^[ \t]*(?:\/\/.*|\/\*(?=[*\s])[^]*?\*\/)/gm;
 
 const JSDOC = /^[ \t]*\/\*\*.*(?:\r?\n[ \t]*\*.*)*$/;
 
-/** The first sign of a template in a comment. The backtick that ends a template is not followed by a word, a quote or a brace. */
+/**
+ * The first sign of a template in a comment. The backtick that ends a template is not followed by a word, a
+ * quote or a brace.
+ */
 const TEMPLATE_SIGN = /\\`|\$\{|`(?<opens>[\w$@#{'"`])?/;
 
 const EXPORT =
@@ -37,7 +43,10 @@ function commentOffsetsIn(text: string): Set<number> {
   return offsets;
 }
 
-/** A text without most of its comments. Those that give a type stay. The lexer runs only if dropping one could drop code. */
+/**
+ * A text without most of its comments. Those that give a type stay. The lexer runs only if dropping one could
+ * drop code.
+ */
 export function withoutComments(text: string): string {
   let offsets: Set<number> | undefined;
   return text.replace(COMMENT, (comment: string, start: number) => {
@@ -48,7 +57,10 @@ export function withoutComments(text: string): string {
   });
 }
 
-/** The same without the lexer, for an installed file, which may be a large bundle. A comment that may hide code stays, unless it is JSDoc. */
+/**
+ * The same without the lexer, for an installed file, which may be a large bundle. A comment that may hide
+ * code stays, unless it is JSDoc.
+ */
 export const withoutEvidentComments = (text: string): string =>
   text.replace(COMMENT, (comment: string, start: number) =>
     hasTypeTag(comment) || (!JSDOC.test(comment) && mayLeaveLiteral(comment, text, start)) ? comment : '',
@@ -61,7 +73,10 @@ export const declaredExportsIn = (code: string): string => copyOf(code.match(EXP
 export const compiledExportsIn = (code: string): string =>
   copyOf(code.match(COMPILED_EXPORT)?.join(' ') ?? '');
 
-/** The interfaces, types and abstract classes that a text exports, where it declares them or later as in `export type { Bus }`. */
+/**
+ * The interfaces, types and abstract classes that a text exports, where it declares them or later as in
+ * `export type { Bus }`.
+ */
 export function exportedTypesIn(code: string): string[] {
   let exports: string | undefined;
   return [...code.matchAll(TYPE_DECLARATION)].flatMap(({ 1: name = '', index }) =>
@@ -71,7 +86,9 @@ export function exportedTypesIn(code: string): string[] {
   );
 }
 
-/** The names under which a text attaches values to a Fastify instance or request, or to Express's `locals`. */
+/**
+ * The names under which a text attaches values to a Fastify instance or request, or to Express's `locals`.
+ */
 export const decorationsIn = (code: string): string[] =>
   Array.from(code.matchAll(DECORATION), ([, name, local = '']) => copyOf(name ?? local));
 
@@ -84,8 +101,9 @@ export const mayHaveErrorHandler = (code: string): boolean => ERROR_HANDLER.test
 
 /** The offsets at which a text has a name as a word. */
 export function* occurrencesOf(text: string, name: string): Generator<number> {
-  for (let at = text.indexOf(name); at >= 0 && name !== ''; at = text.indexOf(name, at + name.length))
+  for (let at = text.indexOf(name); at >= 0 && name !== ''; at = text.indexOf(name, at + name.length)) {
     if (!/[\w$]/.test(text.charAt(at - 1) + text.charAt(at + name.length))) yield at;
+  }
 }
 
 export const mentions = (text: string, name: string): boolean =>
@@ -95,7 +113,10 @@ export const mentions = (text: string, name: string): boolean =>
 const DATA_USE = /^(?:\s*\??\.(?!\s*(?:bind|call|apply)\b)\s*[\w$]| [-+*/] )/;
 const DECLARATION = /\bconst ([\w$]+) = [\w$.?[\]]*$/;
 
-/** Whether a text may call what has a name, or pass it on. It does not if it only takes it apart, as in `const at = node.start; at.line`. */
+/**
+ * Whether a text may call what has a name, or pass it on. It does not if it only takes it apart, as in
+ * `const at = node.start; at.line`.
+ */
 export function mayCall(code: string, name: string): boolean {
   let isCalled = false;
   reachableFrom(code.includes(name) ? [name] : [], function* (next) {

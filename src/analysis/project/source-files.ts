@@ -55,7 +55,8 @@ const exportersIn = perProject((file, root) =>
       return next;
     });
     if (found.length > 0 || !isBarrel(file)) return found;
-    // The scan misses some declarations, such as the second in `export const a = f(), b = g()`. The parser decides on those.
+    // The scan misses some declarations, such as the second in `export const a = f(), b = g()`. The parser
+    // decides on those.
     return [...visited].filter((at) => at === file || mentions(readSource(at) ?? '', name));
   }),
 );
@@ -69,7 +70,10 @@ const isEsModule = (file: string): boolean => isBarrel(file) || declaredExportsO
 export const filesExporting = (file: string, name: string, root: string): readonly string[] =>
   name === 'default' ? [] : exportersIn(file, root)(name);
 
-/** The declaration files that may export a name which the code of an installed package does not, because it is only a type. */
+/**
+ * The declaration files that may export a name which the code of an installed package does not, because it is
+ * only a type.
+ */
 export function filesDeclaringType(file: string, name: string, root: string): readonly string[] {
   const declarations = declarationsOf(file);
   const isValue = (one: string): boolean => mentions(declaredExportsOf(one), name);
@@ -78,7 +82,10 @@ export function filesDeclaringType(file: string, name: string, root: string): re
     : filesExporting(declarations, name, root);
 }
 
-/** The files that provide what some imports take. One name from a barrel does not bring in all that the barrel exports. */
+/**
+ * The files that provide what some imports take. One name from a barrel does not bring in all that the barrel
+ * exports.
+ */
 export function providersOf(imports: Iterable<ScannedImport>, file: string, root: string): string[] {
   const providers = new Set<string>();
   for (const { specifier, names } of imports) {
@@ -86,10 +93,12 @@ export function providersOf(imports: Iterable<ScannedImport>, file: string, root
     if (target.kind !== 'file') continue;
     for (const found of names && isBarrel(target.file)
       ? names.map((name) => filesExporting(target.file, name, root))
-      : [[]])
+      : [[]]) {
       for (const provider of found.length > 0 ? found : [target.file]) providers.add(provider);
-    for (const name of names ?? [])
+    }
+    for (const name of names ?? []) {
       for (const provider of filesDeclaringType(target.file, name, root)) providers.add(provider);
+    }
   }
   return [...providers];
 }

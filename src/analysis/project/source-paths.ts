@@ -46,13 +46,19 @@ function findFile(path: string): string | undefined {
 const findIndex = (folder: string): string | undefined =>
   isFolder(folder) ? findFile(join(folder, 'index')) : undefined;
 
-/** The real path of the file that a path names, or of the folder's index. A path that ends in a separator names a folder. */
+/**
+ * The real path of the file that a path names, or of the folder's index. A path that ends in a separator
+ * names a folder.
+ */
 export const findByPath = perEpoch((path): string | undefined => {
   const file = (path.endsWith(sep) ? undefined : findFile(path)) ?? findIndex(path);
   return file && realPathOf(file);
 });
 
-/** The source from which the build of the package in a folder makes a path: by its tsconfigs, or else by convention. */
+/**
+ * The source from which the build of the package in a folder makes a path: by its tsconfigs, or else by
+ * convention.
+ */
 export function findUnbuilt(path: string, folder: string, root: string): string | undefined {
   const stem = path.replace(COMPILED_EXTENSION, '');
   const configured = tsconfigsIn(folder, root).flatMap(({ outDirs, sourceDirs }) =>
@@ -68,7 +74,10 @@ export function findUnbuilt(path: string, folder: string, root: string): string 
   return findFirst([...configured, ...conventional], findByPath);
 }
 
-/** The file behind a path that a package's manifest names. The sources are preferred to what was built from them. */
+/**
+ * The file behind a path that a package's manifest names. The sources are preferred to what was built from
+ * them.
+ */
 export function findInPackage(path: string, folder: string, root: string): string | undefined {
   const file = findByPath(path);
   const isSource = file !== undefined && !COMPILED_EXTENSION.test(file);

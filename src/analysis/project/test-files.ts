@@ -1,4 +1,7 @@
-/* Recognises test files by the default patterns of Jest, Vitest, Mocha, Jasmine, node:test, Cypress and NestJS. */
+/*
+ * Recognises test files by the default patterns of Jest, Vitest, Mocha, Jasmine, node:test, Cypress and
+ * NestJS.
+ */
 import { basename, dirname, relative, sep } from 'node:path';
 import { isInside } from './file-system.js';
 import { projectRootOf } from './project-root.js';
@@ -13,8 +16,9 @@ export const isTestFolder = (name: string): boolean => TEST_FOLDER.test(name);
 const hasTestFolder = (path: string): boolean => path.split(sep).some(isTestFolder);
 
 /**
- * Whether a file is a test, or lies in a folder of tests. Only folders below the project's root and the working directory count, so that a
- * project can itself be kept in a folder named `test`. Both arguments are real paths.
+ * Whether a file is a test, or lies in a folder of tests. Only folders below the project's root and the
+ * working directory count, so that a project can itself be kept in a folder named `test`. Both arguments are
+ * real paths.
  */
 export function isTestFile(file: string, cwd: string): boolean {
   if (hasTestName(file)) return true;

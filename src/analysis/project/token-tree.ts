@@ -1,4 +1,7 @@
-/* Nests the tokens of a text by their brackets, and splits them into statements. This is much faster than parsing. */
+/*
+ * Nests the tokens of a text by their brackets, and splits them into statements. This is much faster than
+ * parsing.
+ */
 import { tokensOf } from './tokens.js';
 
 /** A token. An opening bracket has what it encloses, without the closing one. */
@@ -48,7 +51,10 @@ export function splitAt(trees: readonly TokenTree[], separator: string): TokenTr
   return parts;
 }
 
-/** The statements of a block, or the members of a class. One ends at a semicolon, or where a line starts with a word and no operator precedes it. */
+/**
+ * The statements of a block, or the members of a class. One ends at a semicolon, or where a line starts with
+ * a word and no operator precedes it.
+ */
 export function statementsIn(trees: readonly TokenTree[]): TokenTree[][] {
   const statements: TokenTree[][] = [[]];
   for (const tree of trees) {

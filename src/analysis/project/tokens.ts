@@ -16,13 +16,17 @@ const KINDS: Readonly<Record<string, Token['kind'] | undefined>> = {
   SingleLineComment: 'comment',
 };
 
-/** The tokens of a text, without white space. They end early at a literal of several megabytes, which is too much for the lexer. */
+/**
+ * The tokens of a text, without white space. They end early at a literal of several megabytes, which is too
+ * much for the lexer.
+ */
 export function* tokensOf(source: string): Generator<Token> {
   let start = 0;
   try {
     for (const { type, value: text } of jsTokens(source)) {
-      if (type !== 'WhiteSpace' && type !== 'LineTerminatorSequence')
+      if (type !== 'WhiteSpace' && type !== 'LineTerminatorSequence') {
         yield { kind: KINDS[type] ?? 'other', text, start };
+      }
       start += text.length;
     }
   } catch (error) {

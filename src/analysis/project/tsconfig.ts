@@ -1,6 +1,7 @@
 /*
- * Finds the tsconfig that a file is compiled with. get-tsconfig matches `include` and `paths`. `extends` is followed here, because a base may
- * be missing, or lie in a member of the workspace that is not linked yet; the library then rejects the whole file.
+ * Finds the tsconfig that a file is compiled with. get-tsconfig matches `include` and `paths`. `extends` is
+ * followed here, because a base may be missing, or lie in a member of the workspace that is not linked yet;
+ * the library then rejects the whole file.
  */
 import { dirname, join, resolve, sep } from 'node:path';
 import { reachableFrom } from '../../support/work-list.js';
@@ -165,10 +166,13 @@ export const tsconfigsIn = perProject((folder, root): readonly Tsconfig[] =>
     .map((name) => tsconfigAt(join(folder, name), root)),
 );
 
-/** The configuration that includes a file: the given one, or one that it refers to, directly or indirectly. */
+/**
+ * The configuration that includes a file: the given one, or one that it refers to, directly or indirectly.
+ */
 function findIncluding(file: string, config: Tsconfig, root: string): Tsconfig | undefined {
   const isIncluded = config.includes(file);
-  // A configuration that includes everything may leave its files to the parts that it refers to, but not to other packages.
+  // A configuration that includes everything may leave its files to the parts that it refers to, but not to
+  // other packages.
   const partsOf = ({ references }: Tsconfig): Tsconfig[] =>
     references
       .filter((path) => path !== config.file && (!isIncluded || isInside(dirname(config.file), path)))
@@ -178,8 +182,9 @@ function findIncluding(file: string, config: Tsconfig, root: string): Tsconfig |
 }
 
 /**
- * The configuration of a file, searched as TypeScript's language server does. If none includes the file, a configuration with another name
- * at the package's root may, such as `tsconfig.build.json`; otherwise the nearest applies.
+ * The configuration of a file, searched as TypeScript's language server does. If none includes the file, a
+ * configuration with another name at the package's root may, such as `tsconfig.build.json`; otherwise the
+ * nearest applies.
  */
 export const tsconfigOf = perProject((file, root): Tsconfig | undefined => {
   const names = /\.[cm]?jsx?$/.test(file)

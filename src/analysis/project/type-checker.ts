@@ -102,13 +102,19 @@ function namedType(type: ts.Type): ClientType | undefined {
   return undefined;
 }
 
-/** `Transaction & { id: string }` has no name, but the type literal inside it still belongs to the client's alias. */
+/**
+ * `Transaction & { id: string }` has no name, but the type literal inside it still belongs to the client's
+ * alias.
+ */
 function aliasAround(literal: ts.Declaration): string {
   const { name }: Partial<ts.NamedDeclaration> = literal.parent.parent;
   return name && 'text' in name ? name.text : '';
 }
 
-/** The kinds of types that a client may declare without exporting them, as Platformatic does with `Transaction`. */
+/**
+ * The kinds of types that a client may declare without exporting them, as Platformatic does with
+ * `Transaction`.
+ */
 const UNEXPORTED: ReadonlySet<string> = new Set(['producer', 'transaction', 'consumer', 'kafka']);
 
 function typeIn({ client: owner, shape }: ClientModule, name: string): ClientType | undefined {

@@ -8,7 +8,10 @@ import { dependenciesIn, manifestIn, manifestProblemIn } from './manifest.js';
 /** Many packages depend on this for transports other than Kafka. */
 export const NEST_TRANSPORT = '@nestjs/microservices';
 
-/** The text of a manifest that mentions Kafka, as every client's name does. This rules out most packages without parsing. */
+/**
+ * The text of a manifest that mentions Kafka, as every client's name does. This rules out most packages
+ * without parsing.
+ */
 const textWithKafka = observed((folder): string => {
   try {
     const text = readFileSync(`${folder}/package.json`, 'utf8');
@@ -38,7 +41,10 @@ export const wrapsClient = (folder: string): boolean =>
       (field) => clientsIn(folder, field).length > 0,
     ));
 
-/** Whether a package cannot work without a client. A framework with many transports lists its client as optional. */
+/**
+ * Whether a package cannot work without a client. A framework with many transports lists its client as
+ * optional.
+ */
 export function requiresClient(folder: string): boolean {
   const peers = fieldsOf(manifestIn(folder)?.['peerDependenciesMeta']);
   const optional = clientsIn(folder, 'optionalDependencies');
@@ -47,7 +53,10 @@ export function requiresClient(folder: string): boolean {
   );
 }
 
-/** Whether the manifest of an installed package allows that it is a wrapper. `isWrapper` in installed-wrappers.ts decides. */
+/**
+ * Whether the manifest of an installed package allows that it is a wrapper. `isWrapper` in
+ * installed-wrappers.ts decides.
+ */
 export const mayWrapClient = (folder: string): boolean =>
   wrapsClient(folder) ||
   (!/[\\/]@nestjs[\\/][^\\/]+$/.test(folder) && [...dependenciesIn(folder).keys()].some(isClientPackage));

@@ -36,7 +36,10 @@ function keyOf(member: readonly TokenTree[]): string[] {
   return key?.isWord ? [key.text] : [];
 }
 
-/** Before ES2022, a field that holds a function is `this.run = () => {}` or `define(this, 'run', () => {})` in the constructor. */
+/**
+ * Before ES2022, a field that holds a function is `this.run = () => {}` or `define(this, 'run', () => {})` in
+ * the constructor.
+ */
 function fieldIn(code: readonly TokenTree[]): Definition {
   const [receiver, , key, ...value] = code[1]?.children ?? code;
   const holdsFunction =
@@ -109,7 +112,10 @@ function outlineOf(text: string): { names: readonly string[]; uses: ReadonlySet<
   return definitions?.map(({ names, code }) => ({ names, uses: addUses(code, new Set()) }));
 }
 
-/** Code that uses none of these names begins no transaction through `files`. Undefined if that cannot be told from names. */
+/**
+ * Code that uses none of these names begins no transaction through `files`. Undefined if that cannot be told
+ * from names.
+ */
 export function transactingNamesIn(files: readonly string[]): string[] | undefined {
   if (files.some((file) => !file.endsWith('js'))) {
     return undefined;

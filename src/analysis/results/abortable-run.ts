@@ -4,8 +4,9 @@
  *   let last = await tryCommit();
  *   while (last?.isTxnRequiresAbort) last = await tryAbort();
  *
- * No error of an abort passes that test, so the first run never reaches the second abort. A module with such a test runs again,
- * and lets the abort's errors pass. A guard such as `&& !hasAborted` is then evaluated like any other code.
+ * No error of an abort passes that test, so the first run never reaches the second abort. A module with such
+ * a test runs again, and lets the abort's errors pass. A guard such as `&& !hasAborted` is then evaluated
+ * like any other code.
  */
 import type { Report } from '../checks/check.js';
 import { assumedBranchOf, isSamePlace } from '../checks/queries/never-true.js';

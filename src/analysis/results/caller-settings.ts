@@ -1,5 +1,6 @@
 /*
- * Places a mistake in a producer's settings in the file that creates the producer, if only the callers of that file reveal it:
+ * Places a mistake in a producer's settings in the file that creates the producer, if only the callers of
+ * that file reveal it:
  *
  *   // journal.js: `options` is unknown here, and may have the missing `producerId`.
  *   const producer = new Producer({ ...options, idempotent: true });
@@ -16,7 +17,10 @@ import { isInProject, type ProjectScope } from '../selection/scope.js';
 import { contractOf, type SettingMistake } from './contracts.js';
 import type { Environment, Run } from './run-checks.js';
 
-/** How many of a file's nearest importers are asked. A mistake that only a further one reveals is reported at its call. */
+/**
+ * How many of a file's nearest importers are asked. A mistake that only a further one reveals is reported at
+ * its call.
+ */
 const MAX_IMPORTERS = 10;
 
 function mistakesSeenByImporters(file: string, scope: ProjectScope): SettingMistake[] {
@@ -46,14 +50,18 @@ export function callerSettingReports(
   });
 }
 
-/** Whether the imported file that creates the producer makes this report, through {@link callerSettingReports}. */
+/**
+ * Whether the imported file that creates the producer makes this report, through
+ * {@link callerSettingReports}.
+ */
 export function isReportedAtCreation(
   { kind, detail, site: { at } }: Report,
   project: Project,
   environment: Environment,
 ): boolean {
-  if (kind !== 'invalid-producer' || at.file === project.linted.file || !isInProject(environment))
+  if (kind !== 'invalid-producer' || at.file === project.linted.file || !isInProject(environment)) {
     return false;
+  }
   const module = project.isInstalled(at.file) ? undefined : project.moduleOf(at.file);
   const contract = module && contractOf(module, environment);
   // A file without a transaction may not be analysed at all.

@@ -1,4 +1,7 @@
-/* Follows the errors that leave a module into the files that call it, to see whether those replace the producer or exit. */
+/*
+ * Follows the errors that leave a module into the files that call it, to see whether those replace the
+ * producer or exit.
+ */
 import type { IrModule } from '../ir/instructions.js';
 import { importersOf } from '../project/package-index.js';
 import { loadModule } from '../project/parse.js';
@@ -11,7 +14,10 @@ import { runChecks } from './run-checks.js';
 
 const MAX_CALLERS = 6;
 
-/** The entry points of the outermost importers that reach an operation of a module. Empty if there are too many importers. */
+/**
+ * The entry points of the outermost importers that reach an operation of a module. Empty if there are too
+ * many importers.
+ */
 export function callersOf(
   changed: IrModule,
   nodes: Nodes,

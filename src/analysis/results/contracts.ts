@@ -1,4 +1,7 @@
-/* What the analysis of a dependency alone tells its importers. Each result is computed once, until a file changes. */
+/*
+ * What the analysis of a dependency alone tells its importers. Each result is computed once, until a file
+ * changes.
+ */
 import { onceByKey } from '../../support/memoize.js';
 import type { Check, Report } from '../checks/check.js';
 import type { FindingKind, KindAndDetail } from '../checks/finding-kind.js';
@@ -45,13 +48,19 @@ interface Results {
 
 const resultsIn = perScope(() => onceByKey<string, Results>(() => ({})));
 
-/** How often a contract was asked for during its own run. A run that meets such a cycle depends on where the cycle was entered. */
+/**
+ * How often a contract was asked for during its own run. A run that meets such a cycle depends on where the
+ * cycle was entered.
+ */
 let cycles = 0;
 
 const keyOf = (kind: FindingKind, site: Site): string =>
   `${kind} ${userSite(site).at.start} ${userSite(site).at.file}`;
 
-/** A mistake is known by the place of its report. A wrong abort is the same mistake through whichever handler a path comes to it. */
+/**
+ * A mistake is known by the place of its report. A wrong abort is the same mistake through whichever handler
+ * a path comes to it.
+ */
 function keysOf({ kind, site, offender, related }: Report): string[] {
   const isAbort = kind === 'abort-after-commit' && offender && related;
   return [keyOf(kind, site), ...(isAbort ? [keyOf(kind, offender) + keyOf(kind, related)] : [])];
@@ -96,8 +105,9 @@ export function contractOf(module: IrModule, { settings, cwd, root, parser }: Sc
 }
 
 /**
- * A candidate is confirmed by its own analysis, and counts if it cannot be analysed. A helper may get its producer from another package,
- * which that analysis does not see, so one that reads like Kafka and not like a database needs no confirmation.
+ * A candidate is confirmed by its own analysis, and counts if it cannot be analysed. A helper may get its
+ * producer from another package, which that analysis does not see, so one that reads like Kafka and not like
+ * a database needs no confirmation.
  */
 function isRoot(file: string, scope: ProjectScope): boolean {
   if (!isCandidate(file, scope.root)) return false;
@@ -115,7 +125,10 @@ export const reachesRoot = perScope((scope) =>
   ),
 );
 
-/** Whether a report in another file is also made without the linted one: by its own file, or one through which the calls lead there. */
+/**
+ * Whether a report in another file is also made without the linted one: by its own file, or one through which
+ * the calls lead there.
+ */
 export function isInherited(report: Report, project: Project, environment: Environment): boolean {
   const site = userSite(report.site);
   const files = site.chain.map(({ at }) => at.file);
@@ -132,7 +145,10 @@ const haveSameLocations = ({ locations }: IrModule, { locations: others }: IrMod
   locations.length === others.length &&
   locations.every(({ start }, index) => index === 0 || start === others[index]?.start);
 
-/** The run of a linted text. If that is the text on disk, one run serves both its lint and its importers, so it may be of an equal module. */
+/**
+ * The run of a linted text. If that is the text on disk, one run serves both its lint and its importers, so
+ * it may be of an equal module.
+ */
 export function sharedRun(module: IrModule, text: string, environment: Environment): Run {
   const isShared =
     !environment.isSkipped &&
@@ -151,18 +167,26 @@ export function sharedRun(module: IrModule, text: string, environment: Environme
   return run;
 }
 
-/** A file whose client was inferred is run again for the exact one only if it has taken fewer steps than this. */
+/**
+ * A file whose client was inferred is run again for the exact one only if it has taken fewer steps than this.
+ */
 const MAX_STEPS_TO_REFINE = 10_000;
 
 const hasTransaction = ({ operations }: Run): boolean => [...operations.values()].some(isOfTransaction);
 
-/** Whether the client of some transaction is known from its origin. On another path it may be inferred, as for an earlier entry of a `Map`. */
+/**
+ * Whether the client of some transaction is known from its origin. On another path it may be inferred, as for
+ * an earlier entry of a `Map`.
+ */
 function hasIdentifiedTransaction({ operations, assumptions }: Run): boolean {
   const inferred = new Set([...assumptions.values()].map((shape) => 'client' in shape && shape.client));
   return [...operations.values()].some((call) => isOfTransaction(call) && !inferred.has(call.table.client));
 }
 
-/** A run that reaches a transaction by itself holds for all callers, which says more than a run with the arguments of one. */
+/**
+ * A run that reaches a transaction by itself holds for all callers, which says more than a run with the
+ * arguments of one.
+ */
 const needsWiring = (run: Run): boolean =>
   !hasTransaction(run) || (run.assumptions.size > 0 && run.budget.spent < MAX_STEPS_TO_REFINE);
 
@@ -183,7 +207,9 @@ export function runWithContracts(module: IrModule, environment: Environment, ext
   return runChecks(module, { ...environment, hasContract }, extraCheck);
 }
 
-/** The same, and if need be with what its importers hand to it, unless the environment has the wiring already. */
+/**
+ * The same, and if need be with what its importers hand to it, unless the environment has the wiring already.
+ */
 export function runInProject(module: IrModule, text: string, environment: Environment): Run {
   const first = runWithContracts(module, environment);
   if (environment.wiringFiles || !isInProject(environment) || !needsWiring(first)) return first;

@@ -16,7 +16,10 @@ import { isModelCode } from '../project/project.js';
 import { lineKeyOf } from './line-key.js';
 import type { Escape } from '../result.js';
 
-/** Whether a call gets a transaction, or a function that uses it. A service that holds the producer does not count. */
+/**
+ * Whether a call gets a transaction, or a function that uses it. A service that holds the producer does not
+ * count.
+ */
 const getsTransaction = (m: Machine, { state, args }: Invocation, handle: Value): boolean =>
   args.some((arg) =>
     state.get(arg)?.prototype
@@ -34,11 +37,15 @@ function functionOf(m: Machine, value: Value): IrFunction | undefined {
     : undefined;
 }
 
-/** The function that a call may run for its caller: a generator, `limiter.schedule(() => publish())`, or `new Breaker(publish).fire(record)`. */
+/**
+ * The function that a call may run for its caller: a generator, `limiter.schedule(() => publish())`, or
+ * `new Breaker(publish).fire(record)`.
+ */
 function wrappedBy(m: Machine, callee: Value, { args, code, frame }: Invocation): IrFunction | undefined {
   if (callee.kind === 'closure') return callee.fn.isGenerator ? callee.fn : undefined;
-  if (!code || !frame || code.form === 'new' || args.every(({ kind }) => kind === 'constant'))
+  if (!code || !frame || code.form === 'new' || args.every(({ kind }) => kind === 'constant')) {
     return undefined;
+  }
   const given = args.flatMap((arg) => functionOf(m, arg) ?? []);
   const held =
     given.length > 0

@@ -4,7 +4,10 @@ import type { TestRecord } from '../checks/error-checks.js';
 import { rootOf, type Site } from '../domain/sites.js';
 import type { Run } from './run-checks.js';
 
-/** Whether the entry point of a report replaces its producer after some error, if only behind a test that is never true. */
+/**
+ * Whether the entry point of a report replaces its producer after some error, if only behind a test that is
+ * never true.
+ */
 export function recreatesProducer({ fates, intended }: Run, { call }: Report): boolean {
   const entry = rootOf(call).at;
   return [...fates, ...(intended?.fates ?? [])].some(

@@ -1,4 +1,7 @@
-/* Runs a module with the recorder of stops, and groups what it has recorded by transaction. The recorder changes no state, so that the run is the one that the rules see. */
+/*
+ * Runs a module with the recorder of stops, and groups what it has recorded by transaction. The recorder
+ * changes no state, so that the run is the one that the rules see.
+ */
 import { AST_NODE_TYPES as T, type TSESLint, type TSESTree } from '../../support/syntax/estree.js';
 import { userSite } from '../checks/queries/places.js';
 import { isOfTransaction, type OperationCall } from '../domain/errors.js';
@@ -57,8 +60,9 @@ function transactionsOf(
   };
   const calleeAt = (site: Site): string | undefined => {
     const node = nodes.get(site.at);
-    if (node?.type === T.CallExpression || node?.type === T.NewExpression)
+    if (node?.type === T.CallExpression || node?.type === T.NewExpression) {
       return text.slice(...node.callee.range);
+    }
     const path = userSite(site) === site ? recording.unknownCalls.get(site) : undefined;
     return path?.length ? path.join('.') : undefined;
   };
@@ -99,8 +103,9 @@ export function explainSource(
   { file, ...environment }: Environment & { readonly file: string },
   checkedTypeOf?: Source['checkedTypeOf'],
 ): Explanation {
-  if (analysis?.limits.some(({ kind }) => kind === 'nesting'))
+  if (analysis?.limits.some(({ kind }) => kind === 'nesting')) {
     return { transactions: [], unresolvedImports: [], ir: () => '' };
+  }
   const nodes = new Map<Location, TSESTree.Node>();
   const module = lowerModule({ file, text, ast, nodes, checkedTypeOf });
   const transactions = analysis ? transactionsOf(module, text, nodes, analysis, environment) : [];

@@ -1,4 +1,7 @@
-/* The steps that lead to a finding, each at its real place. They come from the sites of the report, and need no further run. */
+/*
+ * The steps that lead to a finding, each at its real place. They come from the sites of the report, and need
+ * no further run.
+ */
 import type { Report } from '../checks/check.js';
 import { valueFor, type ByDetail } from '../checks/finding-kind.js';
 import { assumedBranchOf } from '../checks/queries/never-true.js';
@@ -20,7 +23,10 @@ const SWALLOWED = 'this handler neither passes the error on nor replaces the pro
 const REPLAYED = 'the same records are sent again in a new transaction';
 const LEFT_OPEN = 'the transaction that began here stays open';
 
-/** The last step of each trace, which is the wrong action. Undefined for a kind that is not about an error's path. */
+/**
+ * The last step of each trace, which is the wrong action. Undefined for a kind that is not about an error's
+ * path.
+ */
 const ACTIONS: ByDetail<string | undefined> = {
   resend: {
     loop: RESENT,
@@ -101,7 +107,10 @@ const SUBJECTS: Partial<Record<Operation, string>> = {
 const subjectOf = ({ method, table: { operation } }: OperationCall): string =>
   SUBJECTS[operation] ?? `the ${method === 'flush' ? method : operation}`;
 
-/** The calls that an error leaves on its way from a place to a handler. Of a long chain, the first and the last. */
+/**
+ * The calls that an error leaves on its way from a place to a handler. Of a long chain, the first and the
+ * last.
+ */
 function callsBetween(site: Site, handler: Site | undefined): Step[] {
   const calls = userSite(site)
     .chain.slice(0, -1)
@@ -115,7 +124,10 @@ function callsBetween(site: Site, handler: Site | undefined): Step[] {
     .map((call) => [call, 'the error comes out of this call']);
 }
 
-/** The last choice that an error has made, of those that matter. A test does not if its other side leads to the same place. */
+/**
+ * The last choice that an error has made, of those that matter. A test does not if its other side leads to
+ * the same place.
+ */
 function decidingChoice({ choices, call }: Fault, error: NamedError | undefined): Choice | undefined {
   const isTaken = ({ mask }: Choice): boolean =>
     !error || !call || variantsIn(call.table, mask).some(({ row }) => row === error.row);
@@ -136,7 +148,10 @@ function defaultOf({ choices, call, mask }: Fault, error: NamedError | undefined
   return variants.some(({ row }) => row === (error?.row ?? 'unknown')) ? fallback?.site : undefined;
 }
 
-/** From the failure to the last handler, and to the test that has chosen the branch. That test may be in an earlier handler. */
+/**
+ * From the failure to the last handler, and to the test that has chosen the branch. That test may be in an
+ * earlier handler.
+ */
 function failureSteps(fault: Fault, error: NamedError | undefined): Step[] {
   const { site, call, handler } = fault;
   const neverTrue = fault.choices.find(({ site: test }) => test === assumedBranchOf(fault));
@@ -159,7 +174,10 @@ function failureSteps(fault: Fault, error: NamedError | undefined): Step[] {
   ];
 }
 
-/** The steps up to the wrong action, where that is what a handler fails to do. The handler starts before its tests and its abort. */
+/**
+ * The steps up to the wrong action, where that is what a handler fails to do. The handler starts before its
+ * tests and its abort.
+ */
 function withOmission(steps: readonly Step[], { kind, site, offender }: Report, action: string): Step[] {
   const index = steps.findLastIndex(([, message]) => message === CAUGHT);
   const [before, inside] = index < 0 ? [steps, []] : [steps.slice(0, index), steps.slice(index + 1)];
@@ -189,8 +207,9 @@ function stepsOf(report: Report, error: NamedError | undefined): Step[] {
   if (action === undefined || (!fault && detail !== 'done')) return [];
   const failure = fault ? failureSteps(fault, earlier ? undefined : error) : [];
   if (detail === 'other-operation') return [...failure, [offender, action]];
-  if (detail === 'unawaited')
+  if (detail === 'unawaited') {
     return [...failure.slice(0, 1), [site, 'the promise is returned without `await`'], [related, action]];
+  }
   if (kind === 'swallowed' || kind === 'missing-rewind') return withOmission(failure, report, action);
   const isLoop = isWithin(offender, site) && !offender.chain.includes(site);
   return [

@@ -1,6 +1,7 @@
 /*
- * Turns the checks' reports into findings of the linted file. A report inside a library model is placed at the user's call. One in another
- * file belongs to a dependency if it also arises there alone; otherwise it is placed at the last call in the linted file.
+ * Turns the checks' reports into findings of the linted file. A report inside a library model is placed at
+ * the user's call. One in another file belongs to a dependency if it also arises there alone; otherwise it is
+ * placed at the last call in the linted file.
  */
 import { dirname } from 'node:path';
 import type { TSESTree } from '@typescript-eslint/utils';
@@ -56,8 +57,8 @@ const hasTimeout = ({ fault }: Report): boolean =>
 /**
  * Ranks the paths that lead to one finding. The message describes the highest.
  *
- * The advice for a transaction that stays open after a failed send is safe on the other paths too, but not the reverse. A
- * timeout explains a resend best, because it leaves open whether the records were written.
+ * The advice for a transaction that stays open after a failed send is safe on the other paths too, but not
+ * the reverse. A timeout explains a resend best, because it leaves open whether the records were written.
  */
 function rankOf(report: Report): number {
   if (report.kind === 'resend') return Number(hasTimeout(report));
@@ -73,12 +74,15 @@ function merged(reports: readonly Report[], nodes: Nodes): Report[] {
     const error = fault?.call ? errorIdOf(nodes, fault.site, fault.call.table.operation) : '';
     const key = `${kind} ${detail} ${nodeOf(nodes, site)?.range.join() ?? ''} ${error}`;
     const known = byKey.get(key);
-    if (!known) byKey.set(key, report);
-    else if (fault && known.fault && fault.call?.table === known.fault.call?.table) {
+    if (!known) {
+      byKey.set(key, report);
+    } else if (fault && known.fault && fault.call?.table === known.fault.call?.table) {
       // The choices of another calling context do not belong to this path.
       const choices = joinChoices(known.fault.choices, fault.site === known.fault.site ? fault.choices : []);
       byKey.set(key, { ...known, fault: { ...known.fault, mask: known.fault.mask | fault.mask, choices } });
-    } else if (rankOf(report) > rankOf(known)) byKey.set(key, report);
+    } else if (rankOf(report) > rankOf(known)) {
+      byKey.set(key, report);
+    }
   }
   return [...byKey.values()];
 }

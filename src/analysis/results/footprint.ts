@@ -1,4 +1,7 @@
-/* What a run has reached in all files, as plain data, so that `check` can compare the runs of different files. */
+/*
+ * What a run has reached in all files, as plain data, so that `check` can compare the runs of different
+ * files.
+ */
 import { userSite } from '../checks/queries/places.js';
 import { isOfTransaction, type OperationCall } from '../domain/errors.js';
 import { contains, rootOf, type Site } from '../domain/sites.js';
@@ -46,7 +49,10 @@ function followedCalls({ operations, resolutions, escapes, intended }: Run): Set
   ]);
 }
 
-/** A limit that is reached after a transaction was found is left out, because `require-complete-analysis` reports it. */
+/**
+ * A limit that is reached after a transaction was found is left out, because `require-complete-analysis`
+ * reports it.
+ */
 function unsearchedEntries({ limits, operations, project }: Run): Location[] {
   const entries = new Set(limits.flatMap(({ kind, site }) => (kind === 'steps' ? rootOf(site) : [])));
   for (const { site, mayHideMistake } of limits) if (mayHideMistake) entries.delete(rootOf(site));
@@ -61,7 +67,7 @@ export function footprintOf(run: Run): Footprint {
   const { fates, coverage, escapes } = run;
   const commits = [...coverage.entries].flatMap(([entry, { calls }]) => {
     const isKept = new Map<string, boolean>();
-    for (const { faults, fate, mayRecoverLater } of fates.filter((record) => record.entry === entry))
+    for (const { faults, fate, mayRecoverLater } of fates.filter((record) => record.entry === entry)) {
       for (const { site, call, mask } of faults) {
         // An abort repairs the producer after the other errors.
         if (call?.table.operation !== 'commit' || (mask & unusableVariants(call.table)) === 0n) continue;
@@ -71,6 +77,7 @@ export function footprintOf(run: Run): Footprint {
           (fate === 'kept' && !mayRecoverLater) || fate === 'closed' || isKept.get(commit) === true,
         );
       }
+    }
     const imported = [...calls].flatMap(({ at }) => (at.file === entry.at.file ? [] : lineKeyOf(at)));
     return Array.from(isKept, ([commit, kept]) => ({
       commit,

@@ -1,6 +1,7 @@
 /*
- * A test that is never true can hide one of the three main mistakes: correcting it would start a resend, for example. A module with such a test
- * therefore runs a second time, as its author meant it. That run adds the main mistakes, and says what the branch behind each test would do.
+ * A test that is never true can hide one of the three main mistakes: correcting it would start a resend, for
+ * example. A module with such a test therefore runs a second time, as its author meant it. That run adds the
+ * main mistakes, and says what the branch behind each test would do.
  */
 import type { Report } from '../checks/check.js';
 import { deadBranches, type DeadBranch } from '../checks/queries/dead-branches.js';
@@ -43,7 +44,10 @@ function hiddenMistakes(real: Run, intended: Run, branches: readonly DeadBranch[
   });
 }
 
-/** Gives the report of a dead test the action of its branch. One that repeats also gets the error, so that the main rule supersedes it. */
+/**
+ * Gives the report of a dead test the action of its branch. One that repeats also gets the error, so that the
+ * main rule supersedes it.
+ */
 function withAction(
   report: Report,
   real: Run,
@@ -54,15 +58,17 @@ function withAction(
   const own = branches.filter(({ site }) => real.branches.get(branchKey(site))?.tests.has(report.site.at));
   const repeating = own.find(({ action }) => action === 'repeats');
   if (repeating) return { ...report, detail: 'repeats', fault: repeating.fault };
-  // A handler that only closes, and leaves the other errors to an unknown caller, is right once its test is corrected.
+  // A handler that only closes, and leaves the other errors to an unknown caller, is right once its test is
+  // corrected.
   const isSkipped = ({ fault }: DeadBranch): boolean =>
     all.some(({ kind, call }) => kind === 'swallowed' && isSamePlace(call, fault.site));
   return own.some(isSkipped) ? { ...report, detail: 'recovers' } : report;
 }
 
 /**
- * Runs the module with errors let through its never-true tests. That can reach a further such test, as in the handler of an abort
- * that only an "abortable" error leads to. The module then runs once more, with errors let through that test too.
+ * Runs the module with errors let through its never-true tests. That can reach a further such test, as in the
+ * handler of an abort that only an "abortable" error leads to. The module then runs once more, with errors
+ * let through that test too.
  */
 function runAsIntended(
   neverTrue: ReadonlyMap<string, boolean>,

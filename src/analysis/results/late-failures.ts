@@ -17,8 +17,9 @@ export function lateFailures({ m }: CheckContext): Observer {
       if (value.kind === 'term') noteUnhandled(state, position);
     },
     exit({ state, kind }) {
-      for (const { site, commit } of kind === 'throw' ? state.errors.flatMap(({ faults }) => faults) : [])
+      for (const { site, commit } of kind === 'throw' ? state.errors.flatMap(({ faults }) => faults) : []) {
         if (commit) m.coverage.failedLate(site);
+      }
     },
   };
 }

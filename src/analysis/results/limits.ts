@@ -31,7 +31,8 @@ export function limitsOf(run: Run, nodes: Nodes, ast: TSESTree.Program): Reached
     const { at } = kind === 'rows' ? userSite(site) : entry;
     const key = `${at.file} ${kind === 'rows' ? kind : at.start}`;
     if (found.has(key)) continue;
-    // Where the work runs out depends on all the code before, so the entry point is reported, or else its first operation.
+    // Where the work runs out depends on all the code before, so the entry point is reported, or else its
+    // first operation.
     const first = transactional.find((call) => rootOf(call.site) === entry)?.site;
     if (!mayHideMistake && !(kind === 'steps' && first)) continue;
     const isFunction = nodes.has(entry.at) && nodes.get(entry.at) !== ast;
@@ -40,8 +41,9 @@ export function limitsOf(run: Run, nodes: Nodes, ast: TSESTree.Program): Reached
     const remote = isAtSite ? remoteLocationOf(linted, userSite(site).at) : undefined;
     const node = nodeOf(nodes, place) ?? ast;
     // What an import runs into at its top level is reported in the imported file.
-    if (hasTransaction || (node !== ast && node.type !== T.ImportDeclaration))
+    if (hasTransaction || (node !== ast && node.type !== T.ImportDeclaration)) {
       found.set(key, { kind, maximum: MAXIMA[kind], node, remote });
+    }
   }
   const importOf = ({ file }: FileLimit): TSESTree.Node | undefined =>
     [...ast.body, ...nodes.values()].find((node) => {

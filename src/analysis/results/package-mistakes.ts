@@ -1,6 +1,7 @@
 /*
- * Tells the mistakes of an installed package from those of the project that calls it. A file of the project is analysed alone for this
- * (see contracts.ts). For a package that would take long and, without its types, miss mistakes, so the call chains decide.
+ * Tells the mistakes of an installed package from those of the project that calls it. A file of the project
+ * is analysed alone for this (see contracts.ts). For a package that would take long and, without its types,
+ * miss mistakes, so the call chains decide.
  */
 import type { Report } from '../checks/check.js';
 import { valueFor, type ByDetail } from '../checks/finding-kind.js';
@@ -16,8 +17,8 @@ import type { Run } from './run-checks.js';
  *
  * - `package`: the reported code has to change, such as a handler that swallows an error.
  * - `project`: it depends on when and how the package is called, such as from overlapping requests.
- * - `combination`: the project's if another of its calls takes part, as with `writer.abort()` after `writer.commit()`, or a callback that
- *   commits the transaction of a helper.
+ * - `combination`: the project's if another of its calls takes part, as with `writer.abort()` after
+ *   `writer.commit()`, or a callback that commits the transaction of a helper.
  */
 const OWNERS: ByDetail<'package' | 'project' | 'combination'> = {
   resend: 'package',
@@ -72,7 +73,10 @@ const REPETITIONS: ReadonlySet<Report['kind']> = new Set([
   'defunct-reuse',
 ]);
 
-/** Moves the report of an error that a package swallows to the project's callback or override, if that gets the error. */
+/**
+ * Moves the report of an error that a package swallows to the project's callback or override, if that gets
+ * the error.
+ */
 export function atErrorHook(m: Machine, report: Report): Report {
   const { kind, site, fault } = report;
   const isInPackage = kind === 'swallowed' && m.project.isInstalled(userSite(site).at.file);
@@ -89,14 +93,15 @@ export function isMistakeOfPackage(report: Report, { project, operations }: Run)
   if (!call) return isInstalled(site);
   const isUnderCall = (one: Site | undefined): boolean =>
     isInstalled(one) && projectCallOf(project, one) === call;
-  // A report on a helper's loop or handler has been moved to its call. The project has chosen what `retry(() => tx.send())` repeats,
-  // but not what a helper does with a transaction that it begins itself.
-  if (!isInstalled(site))
+  // A report on a helper's loop or handler has been moved to its call. The project has chosen what
+  // `retry(() => tx.send())` repeats, but not what a helper does with a transaction that it begins itself.
+  if (!isInstalled(site)) {
     return (
       isUnderCall(fault?.begin) &&
       isUnderCall(fault?.handler) &&
       (kind === 'swallowed' || (REPETITIONS.has(kind) && report.offender?.chain.includes(call) === true))
     );
+  }
   if (OMISSIONS.has(detail)) return false;
   // In `quietly(() => bus.run(work))`, the project has put its own transaction under the package's `catch`.
   if (
@@ -109,8 +114,9 @@ export function isMistakeOfPackage(report: Report, { project, operations }: Run)
   }
   const owner = valueFor(OWNERS, report);
   if (owner !== 'combination') return owner === 'package';
-  if (kind === 'left-open')
+  if (kind === 'left-open') {
     return [...operations.values()].some((one) => one.table.operation === 'commit' && isUnderCall(one.site));
+  }
   const parts = [report.call, related].filter((one) => one !== undefined);
   if (MISPLACED_CALLS.has(kind)) return parts.every(isUnderCall);
   // A callback's send that fails is no mistake: what matters is who handles its error.

@@ -1,4 +1,7 @@
-/* Records the errors after which each operation is tried again. A fix may remove a retry only if it knows them all. */
+/*
+ * Records the errors after which each operation is tried again. A fix may remove a retry only if it knows
+ * them all.
+ */
 import type { Site } from '../domain/sites.js';
 import { variantsIn } from '../domain/variants.js';
 import type { ErrorVariant } from '../../clients/index.js';
@@ -10,8 +13,9 @@ export const recordRetriedErrors = (retried: Map<Site, Set<ErrorVariant>>): Obse
     for (const error of event.state.errors) {
       const { table, faults } = error;
       if (!table || relationOf(error, event) !== 'retry') continue;
-      for (const { site, mask } of faults)
+      for (const { site, mask } of faults) {
         retried.set(site, new Set([...(retried.get(site) ?? []), ...variantsIn(table, mask)]));
+      }
     }
   },
 });

@@ -1,4 +1,7 @@
-/* Records where the analysis stops following an error or a transaction. Escapes are noted when they happen, doubts and reactions where paths end. */
+/*
+ * Records where the analysis stops following an error or a transaction. Escapes are noted when they happen,
+ * doubts and reactions where paths end.
+ */
 import { certainFaults, type CheckContext } from '../checks/check.js';
 import { nestingOf, Reason } from '../domain/doubts.js';
 import { has, Status, type ErrorRecord, type Fault, type OperationCall } from '../domain/errors.js';
@@ -61,9 +64,11 @@ export function recordStops(
     add({ site, reason, subject: 'transaction', begin, origin: site });
   };
   const noteDoubts = ({ faults }: ErrorRecord): void => {
-    for (const fault of faults)
-      for (const { site, reason } of nestingOf(fault.doubt))
+    for (const fault of faults) {
+      for (const { site, reason } of nestingOf(fault.doubt)) {
         if (reason !== Reason.Escape) stopError(fault, site, DOUBT_REASONS[reason]);
+      }
+    }
   };
   const end = (error: ErrorRecord, isThrown: boolean): void => {
     noteDoubts(error);
@@ -72,33 +77,42 @@ export function recordStops(
       if (has(error, Status.Returned)) stopError(fault, fault.handler ?? fault.site, 'result');
     }
   };
-  /** The faults that leave their producer unusable at the end of an entry point that runs again, until the next call is seen to begin. */
+  /**
+   * The faults that leave their producer unusable at the end of an entry point that runs again, until the
+   * next call is seen to begin.
+   */
   const kept = new Map<Site, Fault>();
   const seenAgain = new Set<Site>();
   const noteKept = (error: ErrorRecord, { entry, kind }: Exit): void => {
     if (!error.table || has(error, Status.Recovered) || entry.kind === 'module' || kind === 'exit') return;
-    for (const fault of certainFaults(error, lastingVariants(error.table)))
+    for (const fault of certainFaults(error, lastingVariants(error.table))) {
       if (traitsOf(entry).repeats) kept.set(fault.site, fault);
       else if (fault.begin) stopError(fault, fault.begin, 'unknown-callers');
+    }
   };
   return {
     created: ({ created, site }) => creations.set(created, site),
     calledUnknown: (_callee, { site, code }) => unknownCalls.set(site, code?.path ?? []),
     escaped(state, values, site) {
       for (const session of state.sessions) {
-        if (isActive(session) && values.has(session.handle))
+        if (isActive(session) && values.has(session.handle)) {
           stopTransaction(session, site, unknownCalls.has(site) ? 'passed' : 'handed-over');
-        else if (values.has(session.handle) || values.has(session.producer))
-          for (const { producer, faults } of state.errors)
-            if (producer === session.producer)
+        } else if (values.has(session.handle) || values.has(session.producer)) {
+          for (const { producer, faults } of state.errors) {
+            if (producer === session.producer) {
               for (const fault of faults) stopError(fault, site, 'producer-passed');
+            }
+          }
+        }
       }
     },
     step(state, taint, kind, site) {
       if (kind !== 'passes-on') return;
-      for (const { bit, faults } of state.errors)
-        if (bit & taint)
+      for (const { bit, faults } of state.errors) {
+        if (bit & taint) {
           for (const fault of faults) stopError(fault, site, unknownCalls.has(site) ? 'passed' : 'reported');
+        }
+      }
     },
     operation(event) {
       const { call, site, state } = event;
@@ -106,8 +120,9 @@ export function recordStops(
       for (const error of state.errors) {
         const relation = relationOf(error, event);
         if (relation !== 'unrelated') noteDoubts(error);
-        if (relation === 'undecided')
+        if (relation === 'undecided') {
           for (const fault of error.faults) stopError(fault, site, 'same-records');
+        }
       }
     },
     ended(state, site, reason) {
@@ -116,14 +131,17 @@ export function recordStops(
     },
     nextCall({ producer }, errors) {
       const isKnown = producer.kind === 'term' && producer.op === 'resource';
-      for (const error of errors)
-        if (isKnown || (error.producer === producer && !isArgument(producer)))
+      for (const error of errors) {
+        if (isKnown || (error.producer === producer && !isArgument(producer))) {
           for (const { site } of error.faults) seenAgain.add(site);
+        }
+      }
     },
     abandoned(_state, error, errors) {
       end(error, false);
-      if (error.table?.operation === 'abort' && errors.length > 1)
+      if (error.table?.operation === 'abort' && errors.length > 1) {
         for (const fault of error.faults) stopError(fault, fault.site, 'clean-up');
+      }
     },
     exit(exit) {
       const { state, kind, value } = exit;
@@ -133,20 +151,27 @@ export function recordStops(
         noteKept(error, exit);
       }
       for (const session of state.sessions.filter(isActive)) {
-        for (const { site, reason } of nestingOf(session.doubt))
+        for (const { site, reason } of nestingOf(session.doubt)) {
           stopTransaction(session, site, DOUBT_REASONS[reason]);
-        if (session.begin && session.isEscaped) stopTransaction(session, session.begin, 'held');
-        else if (session.begin && kind === 'return' && state.errors.length === 0 && !session.doubt)
+        }
+        if (session.begin && session.isEscaped) {
+          stopTransaction(session, session.begin, 'held');
+        } else if (session.begin && kind === 'return' && state.errors.length === 0 && !session.doubt) {
           stopTransaction(session, session.begin, 'outlives');
+        }
       }
     },
     finish() {
-      for (const [site, fault] of kept)
+      for (const [site, fault] of kept) {
         if (!seenAgain.has(site)) stopError(fault, fault.begin ?? site, 'lost-producer');
-      for (const fault of dropped)
+      }
+      for (const fault of dropped) {
         for (const { kind, site } of reactionsTo(m, fault))
-          // The result of an entry point has no place of its own.
+        // The result of an entry point has no place of its own.
+        {
           stopError(fault, kind === 'result' ? (fault.handler ?? fault.site) : site, REACTION_REASONS[kind]);
+        }
+      }
     },
   };
 }

@@ -1,8 +1,10 @@
 /*
- * Records what each path does after an error. This is the one observer that changes the state, and it changes only `Fault.timeline`.
+ * Records what each path does after an error. This is the one observer that changes the state, and it changes
+ * only `Fault.timeline`.
  *
- * A timeline ends when its error leaves the entry point, when the work is retried, or when the path goes on to other work. Once an abort has
- * failed, only the abort's own error is recorded: the error that led to it is recorded on the path where the abort succeeds.
+ * A timeline ends when its error leaves the entry point, when the work is retried, or when the path goes on
+ * to other work. Once an abort has failed, only the abort's own error is recorded: the error that led to it
+ * is recorded on the path where the abort succeeds.
  */
 import type { Check } from '../checks/check.js';
 import { userSite } from '../checks/queries/places.js';
@@ -136,24 +138,28 @@ export class TimelineRecorder {
       );
     },
     created: ({ state, site }) => {
-      if (!m.isMuted)
+      if (!m.isMuted) {
         this.#step(state, site, (error) => (has(error, Status.Caught) ? 'replaces' : undefined));
+      }
     },
     called: ({ name, invocation: { state, site } }) => {
-      if (name === 'seek')
+      if (name === 'seek') {
         this.#step(state, site, (error) => (has(error, Status.Caught) ? 'rewinds' : undefined));
+      }
     },
     retained: (state, value, target, site) => {
       // `process.exitCode = 1`
-      if (/^process:?$/.test(libraryNameOf(target) ?? '') && !(value.kind === 'constant' && !value.value))
+      if (/^process:?$/.test(libraryNameOf(target) ?? '') && !(value.kind === 'constant' && !value.value)) {
         this.#step(state, site, (error) => (has(error, Status.Caught) ? 'exits' : undefined));
+      }
     },
     // The handler fails with a ReferenceError, and the engine ends the path.
     ended: (state, site, reason) => {
       if (reason !== 'out-of-scope') return;
       const end: Steps = [['replaced', site]];
-      for (const error of state.errors)
+      for (const error of state.errors) {
         this.#end(state, error, () => (state.sessions.some(isOpen) ? [...end, ['left-open', site]] : end));
+      }
     },
     operation: (event) => {
       this.#operation(event);
@@ -185,7 +191,10 @@ export class TimelineRecorder {
     return timeline;
   }
 
-  /** Adds a step to the errors for which `kindOf` gives one. A timeline has each kind of step once, which keeps their number small. */
+  /**
+   * Adds a step to the errors for which `kindOf` gives one. A timeline has each kind of step once, which
+   * keeps their number small.
+   */
   #step(
     state: State,
     site: Site,
@@ -223,10 +232,12 @@ export class TimelineRecorder {
         timeline = timeline.after(kind, userSite(site), reason);
         timeline.reached |= fault.mask;
       }
-      // An error that goes straight to unknown code, as in `.catch(next)`, is passed on whatever that code does.
+      // An error that goes straight to unknown code, as in `.catch(next)`, is passed on whatever that code
+      // does.
       const isPassedOn = timeline.kind === 'passes-on' && timeline.steps.length === 1;
-      if (!fault.doubt || isPassedOn) timeline.certain |= fault.mask;
-      else {
+      if (!fault.doubt || isPassedOn) {
+        timeline.certain |= fault.mask;
+      } else {
         timeline.doubtful |= fault.mask;
         timeline.doubt = fault.doubt;
       }
@@ -253,11 +264,15 @@ export class TimelineRecorder {
           : step === 'goes-on'
             ? 'sends-again'
             : step;
-      if (relation === 'retry') this.#end(state, error, (fault) => [[repeated(fault), site]]);
-      else if (relation === 'same-work') this.#end(state, error, () => [['replays', site]]);
-      else if (relation === 'undecided') this.#end(state, error, () => [['unseen', site, 'same-records']]);
-      else if (relation === 'continuation' && !error.table && operation !== 'abort')
+      if (relation === 'retry') {
+        this.#end(state, error, (fault) => [[repeated(fault), site]]);
+      } else if (relation === 'same-work') {
+        this.#end(state, error, () => [['replays', site]]);
+      } else if (relation === 'undecided') {
+        this.#end(state, error, () => [['unseen', site, 'same-records']]);
+      } else if (relation === 'continuation' && !error.table && operation !== 'abort') {
         this.#end(state, error, () => [[step, site]]);
+      }
     }
     this.#step(state, site, (error) => {
       const relation = relationOf(error, event);
@@ -280,15 +295,18 @@ export class TimelineRecorder {
       const thrown = timeline.kind === 'throws' ? timeline.site : handlerOf(fault);
       const isNotified = timeline.steps.some(([step]) => NOTIFYING.has(step));
       if (kind === 'exit') return timeline.kind === 'exits' ? [] : [['exits', site]];
-      if (kind === 'throw' && leaving & error.bit)
+      if (kind === 'throw' && leaving & error.bit) {
         return [[error.table && error.carrier ? 'replaced' : 'surfaces', thrown]];
+      }
       if (isNotified) return [];
       // A helper that only begins has retried, and leaves the work to its caller.
-      if (error.table?.operation === 'begin' && timeline.kind === 'begins')
+      if (error.table?.operation === 'begin' && timeline.kind === 'begins') {
         return [['tries-again', timeline.site]];
+      }
       if (leaving & error.bit) return [['returns', thrown]];
-      if (isAbortError(error) && state.errors.some((other) => other !== error && isHeard(other)))
+      if (isAbortError(error) && state.errors.some((other) => other !== error && isHeard(other))) {
         return [['yields', handlerOf(fault)]];
+      }
       return kind === 'throw' && has(error, Status.Caught)
         ? [['replaced', thrown]]
         : dropped(error, fault, timeline);

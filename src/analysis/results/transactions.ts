@@ -1,8 +1,9 @@
 /*
  * Groups timelines by transaction and call, and says which finding is about which of them.
  *
- * Timelines come from a second run. They keep faults apart that the first run joins, which costs precision, so the findings are those of the
- * first run, the one that the rules see. Sites of the two runs are matched by their locations.
+ * Timelines come from a second run. They keep faults apart that the first run joins, which costs precision,
+ * so the findings are those of the first run, the one that the rules see. Sites of the two runs are matched
+ * by their locations.
  */
 import type { TSESLint } from '@typescript-eslint/utils';
 import { onceByKey } from '../../support/memoize.js';
@@ -47,8 +48,9 @@ const siteKey = (site: Site): string => `${site.caller ? siteKey(site.caller) : 
 const nodesUnder = (node: TimelineNode): TimelineNode[] => [node, ...node.children.flatMap(nodesUnder)];
 
 /**
- * The timelines under the roots of one call, in all its calling contexts. The engine cuts a path that repeats another, such as the next round
- * of a recursion, so a timeline without an end is kept only for the variants that went no further in any context.
+ * The timelines under the roots of one call, in all its calling contexts. The engine cuts a path that repeats
+ * another, such as the next round of a recursion, so a timeline without an end is kept only for the variants
+ * that went no further in any context.
  */
 function timelinesUnder(roots: readonly TimelineNode[], positionOf: (site: Site) => Position): Timeline[] {
   const nodes = roots.flatMap(nodesUnder);
@@ -189,10 +191,13 @@ class Transactions {
       return;
     }
     for (const call of this.#calls.get(siteKey(site)) ?? []) {
-      if (kind === 'left-open') this.#coverLeftOpen(call, finding);
-      else if (kind === 'floating')
+      if (kind === 'left-open') {
+        this.#coverLeftOpen(call, finding);
+      } else if (kind === 'floating') {
         this.#handlingOf(call).coverage.push({ finding, kind, mask: call.table.all });
-      else this.#groupOf(call).withoutError.push({ finding, kind, mask: 0n });
+      } else {
+        this.#groupOf(call).withoutError.push({ finding, kind, mask: 0n });
+      }
     }
   }
 
@@ -243,7 +248,8 @@ export function timelinesOf(
   const imported = recorded.reports.filter(
     ({ operation, call }) => operation === 'abort' && userSite(call).at.file !== linted.file,
   );
-  for (const report of [...run.reports, ...imported])
+  for (const report of [...run.reports, ...imported]) {
     transactions.cover(report, reportedFor(report, nodes, analysis));
+  }
   return { transactions: transactions.all, limits: limitsOf(recorded, nodes, ast) };
 }

@@ -19,6 +19,9 @@ const callsOnUnseenProducers = oncePer(
     ),
 );
 
-/** Whether a wrapper may change the errors of a report's call. The KIP-1050 API is assumed to have the Java client's errors. */
+/**
+ * Whether a wrapper may change the errors of a report's call. The KIP-1050 API is assumed to have the Java
+ * client's errors.
+ */
 export const mayBeWrapped = (run: Run, { client, call }: Report): boolean =>
   client !== 'kip-1050' && callsOnUnseenProducers(run).has(userSite(call).at);

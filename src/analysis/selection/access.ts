@@ -1,6 +1,6 @@
 /*
- * Computes which of a module's exports and properties give other code access to a transaction, by following the functions that
- * begin or end one through the module.
+ * Computes which of a module's exports and properties give other code access to a transaction, by following
+ * the functions that begin or end one through the module.
  */
 import type { Call, Import, InstructionOf, IrFunction, IrModule, Operand } from '../ir/instructions.js';
 import { Flow, keyName, methodOf, STORING_METHODS, type Code } from './flow.js';
@@ -8,13 +8,16 @@ import { Flow, keyName, methodOf, STORING_METHODS, type Code } from './flow.js';
 /** How a value gives access to a transaction, as a bit set. Zero means that it gives none. */
 export const Access = {
   /**
-   * Through a named member, as with `bus` in `bus.publish()`. The member's own access is recorded under its name. A function
-   * that returns such an object counts too.
+   * Through a named member, as with `bus` in `bus.publish()`. The member's own access is recorded under its
+   * name. A function that returns such an object counts too.
    */
   Member: 1,
   /** By being called, as with `publish` in `publish()`. */
   Call: 2,
-  /** In a way that the analysis lost track of, so that any member, element or result may reach the transaction. */
+  /**
+   * In a way that the analysis lost track of, so that any member, element or result may reach the
+   * transaction.
+   */
   Unknown: 4,
 } as const;
 
@@ -39,22 +42,25 @@ export interface ModuleAccess {
   /** Whether its own code may run a transaction, or pass on a value that does. */
   readonly transacts: boolean;
   /**
-   * Where it passes a transacting function as an argument: the names of the variables that hold the function, and the imports
-   * that receive it.
+   * Where it passes a transacting function as an argument: the names of the variables that hold the function,
+   * and the imports that receive it.
    */
   readonly passed: ReadonlySet<string | Import>;
   /** The functions that may run a transaction, or that create, store or pass on a value that does. */
   readonly functions: readonly IrFunction[];
 }
 
-/** Keys that every class or module has. They are not treated as members: `X.prototype` has the same access as `X`. */
+/**
+ * Keys that every class or module has. They are not treated as members: `X.prototype` has the same access as
+ * `X`.
+ */
 const TRANSPARENT_KEYS: ReadonlySet<string> = new Set(['prototype', 'constructor', 'default', 'exports']);
 
 const unknownIf = (access: number): number => (access === 0 ? 0 : Access.Unknown);
 
 /**
- * The access of a value that contains or returns another one under no known name. `Member` is kept, and anything else becomes
- * `Unknown`.
+ * The access of a value that contains or returns another one under no known name. `Member` is kept, and
+ * anything else becomes `Unknown`.
  */
 const enclosing = (access: number): number => (access & Access.Member) | unknownIf(access & DIRECT);
 
@@ -92,8 +98,8 @@ class AccessFlow extends Flow {
   }
 
   #addToObject(object: Operand, access: number): void {
-    // A class does not get `Member`, because its instances are passed around so widely that too many files would be selected.
-    // Its methods are still found by name.
+    // A class does not get `Member`, because its instances are passed around so widely that too many files
+    // would be selected. Its methods are still found by name.
     const isClass = this.makerOf(object)?.op === 'closure';
     this.add(this.originOf(object), isClass ? access & DIRECT : access);
   }
@@ -118,15 +124,17 @@ class AccessFlow extends Flow {
     if (args & DIRECT) this.#notePassed(call);
     if (receiver) for (const { value } of call.args) this.passTo(value, receiver);
     if (STORING_METHODS.has(methodOf(call))) this.#addToObject(call.receiver, unknownIf(args));
-    // Follow arguments only into calls that look like set-up and may store them, such as `new Service(publish)` or
-    // `register(publish)`. Following `await retry(publish)` would make every user of `retry` seem to run a transaction.
+    // Follow arguments only into calls that look like set-up and may store them, such as
+    // `new Service(publish)` or `register(publish)`. Following `await retry(publish)` would make every user
+    // of `retry` seem to run a transaction.
     if (!call.isAwaited && (call.isDiscarded || call.form === 'new' || fn.depth === 0)) {
       this.passTo(call.callee, args);
-      if (call.isDiscarded && call.path[0] === 'Object' && call.args[0])
+      if (call.isDiscarded && call.path[0] === 'Object' && call.args[0]) {
         this.#addToObject(call.args[0].value, unknownIf(args));
+      }
     }
-    // An awaited call in a function, such as `await retry(publish)`, returns the callback's result. Any other call may return a
-    // wrapper around the callback.
+    // An awaited call in a function, such as `await retry(publish)`, returns the callback's result. Any other
+    // call may return a wrapper around the callback.
     const wrapped = call.isAwaited && fn.depth > 0 ? (args | receiver) & ~Access.Call : args | receiver;
     return (callee & ~Access.Call) | unknownIf(wrapped);
   }
@@ -144,16 +152,17 @@ class AccessFlow extends Flow {
   #transfer(code: Code, fn: IrFunction): number {
     switch (code.op) {
       case 'import':
-        // A module that is loaded inside a function may export an instance, where only the methods give access and the import
-        // itself shows none.
+        // A module that is loaded inside a function may export an instance, where only the methods give
+        // access and the import itself shows none.
         if (this.#isOnDemand(code, fn) && this.seeds.hasAccess(code.specifier)) this.add(fn, Access.Member);
         return this.seeds.ofImport({ specifier: code.specifier, name: code.name });
       case 'global':
         return this.#named(code.name);
       case 'write': {
         const { variable, from } = code;
-        if (fn.parameterNames.includes(variable.name))
+        if (fn.parameterNames.includes(variable.name)) {
           this.add(variable, this.seeds.names.get(variable.name) ?? 0);
+        }
         if (variable.depth < fn.depth && this.of(from)) this.add(fn, Access.Member);
         return 0;
       }
@@ -162,7 +171,8 @@ class AccessFlow extends Flow {
       case 'store': {
         const access = this.#put(code.key, this.of(code.from));
         this.#addToObject(code.object, access);
-        // A constructor returns the object that it assigns to, so it gets the full access of the stored value.
+        // A constructor returns the object that it assigns to, so it gets the full access of the stored
+        // value.
         this.add(fn, fn.kind === 'constructor' ? access : access & Access.Member);
         return 0;
       }
@@ -197,14 +207,16 @@ export function accessIn(module: IrModule, seeds: Seeds): ModuleAccess {
     return variable ? flow.at(variable) : accessOf(module.imports.get(binding));
   };
   const names = new Map<string, number>();
-  for (const [place, access] of flow.facts)
+  for (const [place, access] of flow.facts) {
     if (typeof place === 'string' && !TRANSPARENT_KEYS.has(place)) names.set(place, access);
+  }
   let whole = accessOf('module') | accessOf('exports') | flow.at('exports');
   let hasExport = false;
   for (const [name, binding] of module.exports) {
     const access = accessOf(binding);
-    if (name === 'default') whole |= access;
-    else if (access !== 0) {
+    if (name === 'default') {
+      whole |= access;
+    } else if (access !== 0) {
       names.set(name, access | flow.at(name));
       hasExport = true;
     }

@@ -22,10 +22,15 @@ const HOLDS = 1;
 const RETURNS = 2;
 
 const CHAINING: ReadonlySet<string | undefined> = new Set(['then', 'catch', 'finally', 'bind']);
-/** The methods that store an argument: those of collections and of `AsyncLocalStorage`, and `Object.assign`. */
+/**
+ * The methods that store an argument: those of collections and of `AsyncLocalStorage`, and `Object.assign`.
+ */
 const KEEPING = new Set([...STORING_METHODS, 'run', 'enterWith', 'assign']);
 
-/** Whether a transaction may outlive the call that has it: in a property or an outer variable, or in another file. */
+/**
+ * Whether a transaction may outlive the call that has it: in a property or an outer variable, or in another
+ * file.
+ */
 function mayKeepTransaction(module: IrModule, scope: ProjectScope): boolean {
   const { file, functions, imports } = module;
   const { names } = reachOf(file, scope);
@@ -38,8 +43,8 @@ function mayKeepTransaction(module: IrModule, scope: ProjectScope): boolean {
     const specifier = imports.get(path[0] ?? '')?.specifier;
     const isImported =
       specifier !== undefined && resolveSpecifier(specifier, file, scope.root).kind === 'file';
-    // An inline callback, as in `retry(() => tx.send(record))`, is assumed to be run and not stored, so it does not pass the
-    // transaction on.
+    // An inline callback, as in `retry(() => tx.send(record))`, is assumed to be run and not stored, so it
+    // does not pass the transaction on.
     const given = args.some(({ value }) => flow.of(value) & HOLDS && flow.makerOf(value)?.op !== 'closure')
       ? HOLDS
       : 0;
@@ -69,8 +74,9 @@ function mayKeepTransaction(module: IrModule, scope: ProjectScope): boolean {
         return 0;
       case 'write':
       case 'store':
-        if (code.op === 'store' || code.variable.depth < Math.max(1, fn.depth))
+        if (code.op === 'store' || code.variable.depth < Math.max(1, fn.depth)) {
           isKept ||= (flow.of(code.from) & HOLDS) !== 0;
+        }
         if (code.op === 'store') flow.add(keyName(code.key), flow.of(code.from));
         return 0;
       case 'object':
@@ -87,8 +93,8 @@ function mayKeepTransaction(module: IrModule, scope: ProjectScope): boolean {
 }
 
 /**
- * Whether a module's types expose a transaction: a client's `Transaction` type is re-exported, or occurs in a type declaration,
- * a field, a result, or a parameter of a send method.
+ * Whether a module's types expose a transaction: a client's `Transaction` type is re-exported, or occurs in a
+ * type declaration, a field, a result, or a parameter of a send method.
  */
 function declaresTransaction(module: IrModule, scope: ProjectScope): boolean {
   const { types, functions, imports, exports, reexports } = module;
@@ -115,8 +121,8 @@ function declaresTransaction(module: IrModule, scope: ProjectScope): boolean {
 }
 
 /**
- * Whether a file imports a client that has no transaction object, such as node-rdkafka. There, every send of a transactional
- * producer belongs to a transaction.
+ * Whether a file imports a client that has no transaction object, such as node-rdkafka. There, every send of
+ * a transactional producer belongs to a transaction.
  */
 const importsClientWithoutHandles = (file: string, root: string): boolean =>
   scanFile(file).imports.some(({ specifier }) => {
@@ -132,10 +138,11 @@ export const exposesTransaction = perScope((scope) => {
   const lacksHandles = reachability(next, (file) => importsClientWithoutHandles(file, root));
   return reachability(next, (file) => {
     if (!mayExpose(file, root) && !runsTransaction(scope)(file)) return false;
-    // Importing such a client is not enough, since the producer may not be transactional. The file or an importer must also seem
-    // to use transactions.
-    if (lacksHandles(file) && [file, ...importersOf(file, root)].some((one) => isCandidate(one, root)))
+    // Importing such a client is not enough, since the producer may not be transactional. The file or an
+    // importer must also seem to use transactions.
+    if (lacksHandles(file) && [file, ...importersOf(file, root)].some((one) => isCandidate(one, root))) {
       return true;
+    }
     const module = loadModule(file, parser);
     return !module || declaresTransaction(module, scope) || mayKeepTransaction(module, scope);
   });

@@ -15,9 +15,11 @@ const LINTED_FILE = /\.(?:[cm]?[jt]sx?|vue|svelte|astro)$/;
 function* sourcesIn(folder: string): Generator<string> {
   for (const entry of readdirSync(folder, { withFileTypes: true })) {
     const { name } = entry;
-    if (entry.isFile() && LINTED_FILE.test(name)) yield join(folder, name);
-    else if (entry.isDirectory() && name !== 'node_modules' && !name.startsWith('.'))
+    if (entry.isFile() && LINTED_FILE.test(name)) {
+      yield join(folder, name);
+    } else if (entry.isDirectory() && name !== 'node_modules' && !name.startsWith('.')) {
       yield* sourcesIn(join(folder, name));
+    }
   }
 }
 
@@ -27,8 +29,9 @@ function installedVersionOf(file: string): unknown {
 }
 
 /**
- * A hash of the project's files and installed wrappers that transactional code imports, directly or indirectly, or that inject its publisher. Used as
- * the setting `fingerprint`, it invalidates ESLint's cache when one of them changes.
+ * A hash of the project's files and installed wrappers that transactional code imports, directly or
+ * indirectly, or that inject its publisher. Used as the setting `fingerprint`, it invalidates ESLint's cache
+ * when one of them changes.
  *
  * @param folder - The folder with the linted files. The default is the working directory.
  * @throws Error when the folder cannot be read.
@@ -44,8 +47,8 @@ export function fingerprint(folder = '.'): string {
   const nameOf = (file: string): string => relativePath(file, start);
   // Loaded here, because a top-level import of `node:crypto` would slow down every start of the plugin.
   const hash = process.getBuiltinModule('node:crypto').createHash('sha256');
-  for (const [root, files] of byRoot)
-    for (const file of [...inputsOf(files, root)].sort())
+  for (const [root, files] of byRoot) {
+    for (const file of [...inputsOf(files, root)].sort()) {
       hash.update(
         JSON.stringify([
           nameOf(file),
@@ -54,5 +57,7 @@ export function fingerprint(folder = '.'): string {
           installedVersionOf(file),
         ]),
       );
+    }
+  }
   return hash.digest('hex');
 }

@@ -1,7 +1,8 @@
 /*
- * A field-based, flow-insensitive analysis of one module: all properties with the same name share their facts, and the order of
- * statements does not matter. Facts are bit sets that only grow. `Flow` propagates them through reads, writes and moves; the
- * caller of `solve` supplies the transfer function for everything else.
+ * A field-based, flow-insensitive analysis of one module: all properties with the same name share their
+ * facts, and the order of statements does not matter. Facts are bit sets that only grow. `Flow` propagates
+ * them through reads, writes and moves; the caller of `solve` supplies the transfer function for everything
+ * else.
  */
 import {
   REST,
@@ -18,7 +19,10 @@ import { allInstructionsOf } from '../ir/uses.js';
 
 export type Code = Instruction | Terminator;
 
-/** Something that facts are attached to: a variable, a function, all parameters of a function together, or a property name. */
+/**
+ * Something that facts are attached to: a variable, a function, all parameters of a function together, or a
+ * property name.
+ */
 type Place = Variable | IrFunction | IrFunction['parameters'] | string;
 
 /** The name of a key, unless it is computed or an index. */
@@ -38,13 +42,21 @@ function placeReadBy(code: Code | undefined): Exclude<Place, unknown[]> | undefi
 }
 
 export class Flow {
-  /** What may flow into each place, as a bit set. The user of this class defines the bits, such as "may begin a transaction". */
+  /**
+   * What may flow into each place, as a bit set. The user of this class defines the bits, such as "may begin
+   * a transaction".
+   */
   readonly facts = new Map<Place, number>();
-  /** For each register of the current function, the same bit set, and the instruction that produced its value. */
+  /**
+   * For each register of the current function, the same bit set, and the instruction that produced its value.
+   */
   #values: number[] = [];
   #makers: (Code | undefined)[] = [];
   #current: IrFunction | undefined;
-  /** The functions that have read each place, and the worklist of functions to visit again because such a place has changed. */
+  /**
+   * The functions that have read each place, and the worklist of functions to visit again because such a
+   * place has changed.
+   */
   readonly #readers = new Map<Place, IrFunction[]>();
   readonly #worklist = new Set<IrFunction>();
 
@@ -53,8 +65,9 @@ export class Flow {
   at(place: Place | undefined): number {
     if (place === undefined) return 0;
     const readers = this.#readers.get(place);
-    if (this.#current && readers?.at(-1) !== this.#current && !readers?.push(this.#current))
+    if (this.#current && readers?.at(-1) !== this.#current && !readers?.push(this.#current)) {
       this.#readers.set(place, [this.#current]);
+    }
     return this.facts.get(place) ?? 0;
   }
 
@@ -88,13 +101,17 @@ export class Flow {
     return placeReadBy(this.makerOf(operand));
   }
 
-  /** Adds facts to the parameters of each function of the module that `callee` may refer to, directly or by name. */
+  /**
+   * Adds facts to the parameters of each function of the module that `callee` may refer to, directly or by
+   * name.
+   */
   passTo(callee: Operand, facts: number): void {
     const origin = facts === 0 ? undefined : (keyName(callee) ?? this.originOf(callee));
     if (origin === undefined) return;
     const name = typeof origin === 'string' ? origin : origin.name;
-    for (const fn of this.module.functions)
+    for (const fn of this.module.functions) {
       if (fn === origin || (name !== undefined && fn.name === name)) this.add(fn.parameters, facts);
+    }
   }
 
   #copiedBy(code: Code): number {
@@ -114,8 +131,8 @@ export class Flow {
   }
 
   /**
-   * Runs to a fixpoint. `transfer` returns the facts of an instruction's result, in addition to the copied ones. Instructions
-   * are visited in source order, because statements reuse registers.
+   * Runs to a fixpoint. `transfer` returns the facts of an instruction's result, in addition to the copied
+   * ones. Instructions are visited in source order, because statements reuse registers.
    */
   solve(transfer: (code: Code, fn: IrFunction) => number): void {
     // Visit inner functions first, because the enclosing functions read their facts.

@@ -1,6 +1,6 @@
 /*
- * Resolves an interface or abstract class to its only implementation that uses Kafka. Other implementations, such as an
- * in-memory one, are ignored.
+ * Resolves an interface or abstract class to its only implementation that uses Kafka. Other implementations,
+ * such as an in-memory one, are ignored.
  */
 import { perProject } from '../project/epoch.js';
 import { scanFile } from '../project/file-scan.js';
@@ -15,7 +15,10 @@ export interface Implementation {
   readonly name: string;
 }
 
-/** A type with more implementations than this, such as an interface for command handlers, is not resolved to any of them. */
+/**
+ * A type with more implementations than this, such as an interface for command handlers, is not resolved to
+ * any of them.
+ */
 const MAX_ALTERNATIVES = 4;
 
 /** The implementation of each exported type of a file that has one, by the type's name. */
@@ -24,7 +27,10 @@ export const implementationsIn = perProject((port, root): ReadonlyMap<string, Im
   const classes = (types.length > 0 ? [port, ...importersOf(port, root)] : []).flatMap((file) =>
     scanFile(file).derivedClasses.map((one) => ({ ...one, file })),
   );
-  /** Do not follow imports through the interface's own file: every implementation imports it, so it cannot tell them apart. */
+  /**
+   * Do not follow imports through the interface's own file: every implementation imports it, so it cannot
+   * tell them apart.
+   */
   const uses = ({ file }: Implementation, test: (used: string) => boolean): boolean =>
     [...reachableFrom([file], (at) => providersFor(at, root).filter((next) => next !== port))].some(test);
   const narrowings: ((one: (typeof classes)[number]) => boolean)[] = [

@@ -7,15 +7,18 @@ import { reachability, reachableFrom } from '../../support/work-list.js';
 import { dependenciesOf, reachesCandidate, reachesExposure, reachesKafka } from './roots.js';
 import { surroundingsOf } from './surroundings.js';
 
-/** The files that the analysis may load because a file imports them, including index files that only re-export. */
+/**
+ * The files that the analysis may load because a file imports them, including index files that only
+ * re-export.
+ */
 export const filesUsedBy = (file: string, root: string): string[] => [
   ...importedFiles(file, root),
   ...dependenciesOf(file, root),
 ];
 
 /**
- * The files that may inject dependencies into a file or handle its routes' errors, and the files that it imports. Empty if the file cannot be involved in a
- * transaction.
+ * The files that may inject dependencies into a file or handle its routes' errors, and the files that it
+ * imports. Empty if the file cannot be involved in a transaction.
  */
 function directInputsOf(file: string, root: string): string[] {
   const { importers } = surroundingsOf(file, readSource(file) ?? '', root);
@@ -25,7 +28,9 @@ function directInputsOf(file: string, root: string): string[] {
   return mayTransact ? [...importers, ...errorHandlerFilesNear(file, root), ...filesUsedBy(file, root)] : [];
 }
 
-/** All files that can affect the findings of `files`. This is an over-approximation, since nothing is parsed. */
+/**
+ * All files that can affect the findings of `files`. This is an over-approximation, since nothing is parsed.
+ */
 export const inputsOf = (files: readonly string[], root: string): Set<string> =>
   reachableFrom(
     files.flatMap((file) => directInputsOf(file, root)),
@@ -33,8 +38,9 @@ export const inputsOf = (files: readonly string[], root: string): Set<string> =>
   );
 
 /**
- * Returns a test of whether a file depends on one of the `changed` files: it imports one, directly or indirectly, is injected
- * with a value from one, or may have its error handler there. `wiring` lists the files that inject into it; without that, any importer is assumed to.
+ * Returns a test of whether a file depends on one of the `changed` files: it imports one, directly or
+ * indirectly, is injected with a value from one, or may have its error handler there. `wiring` lists the
+ * files that inject into it; without that, any importer is assumed to.
  */
 export function dependenceOn(
   changed: ReadonlySet<string>,

@@ -1,6 +1,7 @@
 /*
- * The second step of the selection: the names through which a file's importers can reach a transaction. They are a least fixpoint over
- * the import graph, so they do not depend on which file asks first. Only the files whose text may use one are parsed.
+ * The second step of the selection: the names through which a file's importers can reach a transaction. They
+ * are a least fixpoint over the import graph, so they do not depend on which file asks first. Only the files
+ * whose text may use one are parsed.
  */
 import { onceByKey, oncePer } from '../../support/memoize.js';
 import type { Import, IrModule } from '../ir/instructions.js';
@@ -19,7 +20,10 @@ import { dependenciesOf, isCandidate, reachesCandidate } from './roots.js';
 import { perScope, type ProjectScope, type Subject } from './scope.js';
 import { appendTo } from '../../support/multimap.js';
 
-/** What a file offers to its importers. `names` includes those of its dependencies, since it may pass on what it imports. */
+/**
+ * What a file offers to its importers. `names` includes those of its dependencies, since it may pass on what
+ * it imports.
+ */
 type Reach = Omit<ModuleAccess, 'functions'>;
 type Names = Reach['names'];
 
@@ -34,17 +38,18 @@ const NOTHING: ModuleAccess = {
 const METHODS: Names = new Map(TRANSACTION_METHODS.map((name) => [name, Access.Call]));
 
 /**
- * Merges maps of names. If the largest already contains the others, it is returned itself, so that a chain of importers shares
- * one map.
+ * Merges maps of names. If the largest already contains the others, it is returned itself, so that a chain of
+ * importers shares one map.
  */
 function unionOf(all: readonly Names[]): Names {
   const [largest = NOTHING.names, ...others] = [...new Set(all)].sort((a, b) => b.size - a.size);
   let union: Map<string, number> | undefined;
-  for (const names of others)
+  for (const names of others) {
     for (const [name, access] of names) {
       const known = (union ?? largest).get(name) ?? 0;
       if (access & ~known) (union ??= new Map(largest)).set(name, known | access);
     }
+  }
   return union ?? largest;
 }
 
@@ -78,7 +83,10 @@ function accessWith(module: IrModule, names: Names, scope: ProjectScope): Module
   });
 }
 
-/** Adds the modules that only a type names, as in `@param {import('./orders.js').Orders}`. The IR has no import for those. */
+/**
+ * Adds the modules that only a type names, as in `@param {import('./orders.js').Orders}`. The IR has no
+ * import for those.
+ */
 const withTypeImports = (imports: readonly ScannedImport[], file: string): ScannedImport[] => [
   ...imports,
   ...scanFile(file).imports.filter(
@@ -86,7 +94,10 @@ const withTypeImports = (imports: readonly ScannedImport[], file: string): Scann
   ),
 ];
 
-/** The names by which a module can reach a transaction through its imports, and its functions that may reach one. */
+/**
+ * The names by which a module can reach a transaction through its imports, and its functions that may reach
+ * one.
+ */
 export const importedAccess = perScope((scope) =>
   oncePer((module: IrModule): Pick<ModuleAccess, 'names' | 'functions' | 'transacts'> => {
     const { file, main } = module;
@@ -106,12 +117,16 @@ const hasImportWithAccess = (imports: readonly ScannedImport[], file: string, sc
 /** The combined access of those `names` that a source text may use. */
 function accessNamedIn(code: string, names: Names): number {
   let found = 0;
-  for (const [name, access] of names)
+  for (const [name, access] of names) {
     if (access & ~found && (access & Access.Unknown ? mentions : mayCall)(code, name)) found |= access;
+  }
   return found;
 }
 
-/** Whether a file may run a transaction through one of `imports`. `providers` are the files that these resolve to. */
+/**
+ * Whether a file may run a transaction through one of `imports`. `providers` are the files that these resolve
+ * to.
+ */
 export function mayUse(
   { file, text, lower }: Subject,
   imports: readonly ScannedImport[],
@@ -126,8 +141,8 @@ export function mayUse(
 }
 
 /**
- * Whether a file has its own transaction or uses an imported transacting function, as opposed to only passing on an object that
- * has one.
+ * Whether a file has its own transaction or uses an imported transacting function, as opposed to only passing
+ * on an object that has one.
  */
 export const runsTransaction = perScope((scope) =>
   onceByKey((file: string): boolean => {
@@ -156,7 +171,8 @@ function nextReachOf(file: string, scope: ProjectScope): Reach {
     accessNamedIn(withoutComments(text), imported) !== 0 ||
     (imports.length > stars.length && hasImportWithAccess(imports, file, scope));
   const module = mayHaveAccess ? loadModule(file, scope.parser) : undefined;
-  // So may any export of an installed file that does not parse. Its importers are analysed, so that `check` can name it.
+  // So may any export of an installed file that does not parse. Its importers are analysed, so that `check`
+  // can name it.
   if (mayHaveAccess && !module && !isOwnPath(file, scope.root)) return { ...NOTHING, whole: Access.Unknown };
   const { names, whole, hasExport, transacts, passed } = module
     ? accessWith(module, isOwner ? unionOf([METHODS, imported]) : imported, scope)

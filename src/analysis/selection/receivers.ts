@@ -1,6 +1,6 @@
 /*
- * Decides whether a send, commit or abort may belong to a transaction that another file has begun, by tracing where its receiver
- * (the `tx` in `tx.send()`) comes from.
+ * Decides whether a send, commit or abort may belong to a transaction that another file has begun, by tracing
+ * where its receiver (the `tx` in `tx.send()`) comes from.
  */
 import type { Import, IrModule } from '../ir/instructions.js';
 import type { TypeExpression } from '../ir/type-expression.js';
@@ -15,8 +15,8 @@ import { importOf, partsOf } from './transaction-types.js';
 const OPERATIONS: ReadonlySet<string | undefined> = new Set([...SEND_METHODS, ...TRANSACTION_METHODS]);
 
 /**
- * Whether the module uses a method such as `send` or `commit` on a value that derives, through data flow or its declared type,
- * from an import that `isSource` accepts.
+ * Whether the module uses a method such as `send` or `commit` on a value that derives, through data flow or
+ * its declared type, from an import that `isSource` accepts.
  */
 function operatesOn(module: IrModule, isSource: (imported: Import) => boolean): boolean {
   const flow = new Flow(module);
@@ -66,7 +66,10 @@ function operatesOn(module: IrModule, isSource: (imported: Import) => boolean): 
   return operates;
 }
 
-/** Whether a file may operate on a transaction that one of its imports exposes. `providers` are the imported files to consider. */
+/**
+ * Whether a file may operate on a transaction that one of its imports exposes. `providers` are the imported
+ * files to consider.
+ */
 export function mayOperateOnImport(
   { file, lower }: Subject,
   providers: readonly string[],
@@ -81,8 +84,8 @@ export function mayOperateOnImport(
 }
 
 /**
- * Whether the type checker has found a value with a Kafka client's type in the file. The subject must have been lowered with
- * type information.
+ * Whether the type checker has found a value with a Kafka client's type in the file. The subject must have
+ * been lowered with type information.
  */
 export const hasClientType = ({ lower }: Subject): boolean =>
   instructionsOf(lower()?.functions ?? [], 'hasType').some(({ type }) => type.is === 'client');

@@ -1,6 +1,6 @@
 /*
- * Dependency injection, judged without executing anything: which transacting values a file may pass to the modules that it
- * imports (its recipients), and what those may do with them.
+ * Dependency injection, judged without executing anything: which transacting values a file may pass to the
+ * modules that it imports (its recipients), and what those may do with them.
  */
 import { onceByKey, oncePer } from '../../support/memoize.js';
 import type { IrModule } from '../ir/instructions.js';
@@ -56,7 +56,10 @@ const recipientsOf = perScope((scope) =>
   }),
 );
 
-/** The names under which a module can call the transacting functions of its recipients, including local names of imports. */
+/**
+ * The names under which a module can call the transacting functions of its recipients, including local names
+ * of imports.
+ */
 export const recipientFunctionsIn = ({ file, imports }: IrModule, scope: ProjectScope): string[] =>
   recipientsOf(scope)(file).flatMap(({ file: other, functions, isFunction }) => [
     ...functions,
@@ -68,8 +71,8 @@ export const recipientFunctionsIn = ({ file, imports }: IrModule, scope: Project
   ]);
 
 /**
- * The names of the transacting functions that a file could inject elsewhere: those that it imports, defines or passes as
- * arguments, and the methods of its recipients.
+ * The names of the transacting functions that a file could inject elsewhere: those that it imports, defines
+ * or passes as arguments, and the methods of its recipients.
  */
 export const injectableNames = perScope((scope) =>
   onceByKey((file: string): readonly string[] => [
@@ -79,7 +82,10 @@ export const injectableNames = perScope((scope) =>
   ]),
 );
 
-/** Whether a file may call a function to which it passes a publisher, or catch the errors of a service that it has given one. */
+/**
+ * Whether a file may call a function to which it passes a publisher, or catch the errors of a service that it
+ * has given one.
+ */
 export const mayUseRecipient = (file: string, code: string, scope: ProjectScope): boolean =>
   recipientsOf(scope)(file).some(
     ({ functions, isFunction }) => isFunction || functions.some((name) => mayCall(code, name)),
@@ -87,8 +93,8 @@ export const mayUseRecipient = (file: string, code: string, scope: ProjectScope)
   (code.includes('catch') && injectableNames(scope)(file).some((name) => mayCall(code, name)));
 
 /**
- * Whether the subject may get an object with a transacting member from `other`, and call that member or pass the object on.
- * Using only its other members does not count.
+ * Whether the subject may get an object with a transacting member from `other`, and call that member or pass
+ * the object on. Using only its other members does not count.
  */
 export function mayPassOn(other: string, { text, lower }: Subject, scope: ProjectScope): boolean {
   const { names } = reachOf(other, scope);
@@ -99,8 +105,8 @@ export function mayPassOn(other: string, { text, lower }: Subject, scope: Projec
 }
 
 /**
- * Whether one of a file's imports runs a transaction that is defined elsewhere, which that import either imports itself or gets
- * injected.
+ * Whether one of a file's imports runs a transaction that is defined elsewhere, which that import either
+ * imports itself or gets injected.
  */
 const hasTransactingImport = (file: string, scope: ProjectScope): boolean =>
   recipientsOf(scope)(file).length > 0 ||
@@ -118,8 +124,8 @@ const maySendRecords = oncePer(
 );
 
 /**
- * Whether `other` may pass an open transaction to the subject, a file that calls `send` or the like. It is not enough that
- * `other` imports a wrapper which could begin one.
+ * Whether `other` may pass an open transaction to the subject, a file that calls `send` or the like. It is
+ * not enough that `other` imports a wrapper which could begin one.
  */
 export function mayPassTransaction(other: string, subject: Subject, scope: ProjectScope): boolean {
   const { root } = scope;

@@ -1,6 +1,7 @@
 /*
- * Finds the functions that may lead to an operation, by the names that they use: a client's method, or the name of another such
- * function. This only decides what is worth executing; the engine decides what each name really refers to.
+ * Finds the functions that may lead to an operation, by the names that they use: a client's method, or the
+ * name of another such function. This only decides what is worth executing; the engine decides what each name
+ * really refers to.
  */
 import { mentionsProducer } from '../../clients/looks-like-kafka.js';
 import { oncePer } from '../../support/memoize.js';
@@ -51,8 +52,8 @@ export const rollsBack = (module: IrModule): boolean =>
 const callsIn = oncePer(({ functions }: IrModule) => instructionsOf(functions, 'call'));
 
 /**
- * Whether a module may call `method` on a Kafka producer and not just on a database, judging by the receiver's name. `producer`
- * is the name that the producer is known to have, if any.
+ * Whether a module may call `method` on a Kafka producer and not just on a database, judging by the
+ * receiver's name. `producer` is the name that the producer is known to have, if any.
  */
 export function mayUseOnProducer(module: IrModule, method: string, producer: string | undefined): boolean {
   if (!module.main.names.has(usedNameOf(method))) return false;
@@ -67,8 +68,8 @@ export interface Relevance {
 }
 
 /**
- * The relevant functions of a module: those that use a name in `seeds`, those in `known` with their enclosing functions, and all
- * their callers.
+ * The relevant functions of a module: those that use a name in `seeds`, those in `known` with their enclosing
+ * functions, and all their callers.
  */
 export function relevanceOf(
   module: IrModule,

@@ -20,8 +20,8 @@ export const isInProject = (scope: Scope): scope is ProjectScope => scope.root !
 const NO_PARSER = {};
 
 /**
- * Caches a value for each scope until the project's files change. `compute` receives only the fields of `Scope`, so it cannot
- * depend on anything outside the cache key.
+ * Caches a value for each scope until the project's files change. `compute` receives only the fields of
+ * `Scope`, so it cannot depend on anything outside the cache key.
  */
 export function perScope<V>(compute: (scope: ProjectScope) => V): (scope: ProjectScope) => V {
   const inProject = perProject((cwd, root) =>

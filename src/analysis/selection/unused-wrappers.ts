@@ -1,4 +1,7 @@
-/* Recognises a package that uses an installed wrapper, but none of its transactions. The wrapper then need not be parsed. */
+/*
+ * Recognises a package that uses an installed wrapper, but none of its transactions. The wrapper then need
+ * not be parsed.
+ */
 import { dirname } from 'node:path';
 import { reachableFrom } from '../../support/work-list.js';
 import { perProject } from '../project/epoch.js';
@@ -19,7 +22,10 @@ const mayExtendWrapper = (file: string, root: string): boolean =>
   providersFor(file, root).some((one) => !isOwnPath(one, root)) &&
   mentions(readSource(file) ?? '', 'extends');
 
-/** The sources of a package and all that they import, if no transaction can begin in any of them. Otherwise none. */
+/**
+ * The sources of a package and all that they import, if no transaction can begin in any of them. Otherwise
+ * none.
+ */
 const filesWithoutTransactions = perProject((folder, root): ReadonlySet<string> => {
   const files = [
     ...reachableFrom(sourcesWithWrappers(folder, root), (file) => [
@@ -38,6 +44,8 @@ const filesWithoutTransactions = perProject((folder, root): ReadonlySet<string> 
   return new Set(own.some(mayTransact) ? [] : own);
 });
 
-/** Whether a file's package imports a wrapper and has no transaction. False for a text that is not saved yet. */
+/**
+ * Whether a file's package imports a wrapper and has no transaction. False for a text that is not saved yet.
+ */
 export const hasOnlyUnusedWrappers = (file: string, text: string, root: string): boolean =>
   filesWithoutTransactions(packageFolderOf(dirname(file), root), root).has(file) && readSource(file) === text;

@@ -1,6 +1,6 @@
 /*
- * Finds the files that inject a producer or publisher into a file. Names select the candidates, and executing them decides; see
- * engine/wiring.ts.
+ * Finds the files that inject a producer or publisher into a file. Names select the candidates, and executing
+ * them decides; see engine/wiring.ts.
  */
 import { lazy, onceByKey } from '../../support/memoize.js';
 import type { IrModule } from '../ir/instructions.js';
@@ -25,8 +25,8 @@ export interface Handovers {
 }
 
 /**
- * Whether `other` uses a function that exists only in the subject's unsaved text. The analysis of `other` read the copy on disk,
- * so it cannot show what that function is passed.
+ * Whether `other` uses a function that exists only in the subject's unsaved text. The analysis of `other`
+ * read the copy on disk, so it cannot show what that function is passed.
  */
 function isUsingUnsavedFunction(
   other: string,

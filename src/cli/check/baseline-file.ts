@@ -29,8 +29,9 @@ export const allowedIn = ({ entries }: BaselineFile, file: string, ruleIds: Rule
   );
 
 function mapOf<Value>(json: unknown, read: (value: unknown) => Value): Map<string, Value> {
-  if (typeof json !== 'object' || json === null || Array.isArray(json))
+  if (typeof json !== 'object' || json === null || Array.isArray(json)) {
     throw new Error(`Expected an object, but found ${JSON.stringify(json)}.`);
+  }
   return new Map(Object.entries(json).map(([key, value]) => [key, read(value)]));
 }
 

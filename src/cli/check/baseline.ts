@@ -77,7 +77,10 @@ function talliesIn(file: string, run: CheckRun, baseline: BaselineFile, options:
   });
 }
 
-/** A run can tell nothing of a file that exists but was not checked, or that is missing outside of its paths, as in a sparse checkout. */
+/**
+ * A run can tell nothing of a file that exists but was not checked, or that is missing outside of its paths,
+ * as in a sparse checkout.
+ */
 function talliesOf(run: CheckRun, baseline: BaselineFile, options: BaselineOptions): Tally[] {
   const isDeleted = (path: string): boolean =>
     !existsSync(path) && options.folders.some((folder) => isInside(folder, path));
@@ -86,7 +89,9 @@ function talliesOf(run: CheckRun, baseline: BaselineFile, options: BaselineOptio
     .flatMap((file) => talliesIn(file, run, baseline, options));
 }
 
-/** Records or prunes entries, if the options ask for it. Returns the entries that now apply, and the errors. */
+/**
+ * Records or prunes entries, if the options ask for it. Returns the entries that now apply, and the errors.
+ */
 function updateBaseline(
   tallies: readonly Tally[],
   baseline: BaselineFile,
@@ -113,7 +118,8 @@ function updateBaseline(
 }
 
 /**
- * The result without the recorded errors. As in ESLint, a rule that exceeds its count in a file keeps all of its errors there.
+ * The result without the recorded errors. As in ESLint, a rule that exceeds its count in a file keeps all of
+ * its errors there.
  */
 export function applyBaseline(run: CheckRun, baseline: BaselineFile, options: BaselineOptions): CheckResult {
   const { result } = run;

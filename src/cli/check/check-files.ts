@@ -78,9 +78,11 @@ export async function checkFiles(
       name,
       config: { ruleIds },
     } = file;
-    if (reason === 'test-file') counts.testFiles++;
-    else if (reason === 'compiled') notes.push(skippedFile(name, reason));
-    else {
+    if (reason === 'test-file') {
+      counts.testFiles++;
+    } else if (reason === 'compiled') {
+      notes.push(skippedFile(name, reason));
+    } else {
       const severities = options.severitiesIn(file);
       checked.set(name, { ruleIds, severities, source: reason ? undefined : file });
       paths.add(realPathOf(file.path));
@@ -88,15 +90,18 @@ export async function checkFiles(
     }
   };
   const onComponent = (path: string): void => {
-    for (const script of scriptsOf(path, configuration))
+    for (const script of scriptsOf(path, configuration)) {
       if (!isTestFile(script.path, configuration.cwd)) unchecked.add(script);
+    }
   };
   const ignored: string[] = [];
   const onIgnored = (path: string): void => void ignored.push(path);
   for await (const file of selectedFiles({ ...options, onComponent, onIgnored }, configuration, progress)) {
-    if (typeof file === 'string') errors.push(file);
-    else if ('kind' in file) notes.push(file);
-    else
+    if (typeof file === 'string') {
+      errors.push(file);
+    } else if ('kind' in file) {
+      notes.push(file);
+    } else {
       try {
         const reason = reasonNotToParse(file);
         const fault = runnerFaultIn(file.text, file.name);
@@ -106,12 +111,15 @@ export async function checkFiles(
       } catch (error) {
         errors.push(crashOf(file, error).message);
       }
+    }
   }
   notes.push(...(await unmatchedFileNotes(ignored, configuration)));
   const selectedCount = relevant.length;
-  if (options.dependents)
-    for await (const file of dependentsOf(options, configuration))
+  if (options.dependents) {
+    for await (const file of dependentsOf(options, configuration)) {
       if (!reasonNotToParse(file)) relevant.push(file);
+    }
+  }
 
   const reports: Report[] = [];
   const analyses: AnalysedFile[] = [];
@@ -139,22 +147,25 @@ export async function checkFiles(
     if (
       index < selectedCount &&
       own.some((report) => report.fix ?? (options.unsafeFixes && unsafeFixOf(report)))
-    )
+    ) {
       fixable.push(file);
+    }
   }
   const footprints = analyses.map(({ footprint }) => footprint);
   notes.push(
     ...keptProducerNotes(kept, footprints, paths, options.invocation),
     ...unchecked.notes(footprints),
   );
-  for (const error of await helperErrors(footprints, configuration, options.excluded))
+  for (const error of await helperErrors(footprints, configuration, options.excluded)) {
     if (!errors.includes(error)) errors.push(error);
+  }
   const coverage = coverageOf(analyses, unchecked.lost);
   const analysed = [...checked.values()].flatMap(({ source }) => (source ? realPathOf(source.path) : []));
-  for (const [manifest, reason] of invalidManifestsAbove(analysed, realPathOf(configuration.cwd)))
+  for (const [manifest, reason] of invalidManifestsAbove(analysed, realPathOf(configuration.cwd))) {
     errors.push(
       `${relativePath(manifest, configuration.cwd)}: Cannot read the package's dependencies: ${reason}`,
     );
+  }
   const result = {
     preset: options.preset,
     reports,

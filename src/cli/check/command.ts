@@ -89,7 +89,8 @@ export async function checkCommand(args: readonly string[], io: Io): Promise<num
   });
   const progress = progressOn(io);
   const check = (): Promise<CheckRun> => checkFiles(options, configuration, progress).finally(progress.clear);
-  // A commit hook passes --dependents. It cannot commit a pruned suppressions file, so it must not free an entry.
+  // A commit hook passes --dependents. It cannot commit a pruned suppressions file, so it must not free an
+  // entry.
   const isHook = values.dependents && !values['prune-suppressions'] && recorded.length === 0;
   const run =
     values.fix || values.diff
@@ -126,15 +127,17 @@ export async function checkCommand(args: readonly string[], io: Io): Promise<num
   const hiddenWarnings = result.reports.length - reports.length;
   const root = values.diff ? patchRootOf(run.changes, io.cwd) : io.cwd;
   const patch = values.diff ? await patchOf(run.changes, root) : '';
-  if (root !== io.cwd)
+  if (root !== io.cwd) {
     writeMessages(
       [`Some files are outside this folder. Apply the patch in '${relativePath(root, io.cwd)}'.`],
       io,
     );
+  }
   printResult({ ...result, reports, hiddenWarnings }, { ...values, format, patch }, io);
   const warnings = countOf(result.reports, 'warning');
-  if (warnings > maxWarnings)
+  if (warnings > maxWarnings) {
     writeMessages([`Found ${counted(warnings, 'warning')}, and --max-warnings allows ${maxWarnings}.`], io);
+  }
 
   if (result.errors.length > 0) return 2;
   if (values['error-on-unchecked'] && uncheckedIn(result) > 0) return 1;

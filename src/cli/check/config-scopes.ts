@@ -30,7 +30,10 @@ function admits(property: TSESTree.ObjectLiteralElement, file: string): boolean 
 /** Code in these may be used for some files only, or not at all. */
 const INDIRECT: readonly T[] = [T.ConditionalExpression, T.LogicalExpression, T.IfStatement];
 
-/** Whether a node applies to a file, named from the configuration's folder. Undefined if the syntax does not show that. */
+/**
+ * Whether a node applies to a file, named from the configuration's folder. Undefined if the syntax does not
+ * show that.
+ */
 export function appliesTo(
   { ancestors }: ConfigNode,
   file: string,

@@ -45,20 +45,21 @@ function sharesOf(file: AnalysedFile, lost: ReadonlySet<string>): Share[] {
 }
 
 /**
- * Counts each begin once, however many callers reach it: for a file that knows its client, and among those for the one that holds it. A
- * file that only receives a transaction counts as one, unless it is reached from a file with a begin. A begin on one of the `lost` lines
- * does not count.
+ * Counts each begin once, however many callers reach it: for a file that knows its client, and among those
+ * for the one that holds it. A file that only receives a transaction counts as one, unless it is reached from
+ * a file with a begin. A begin on one of the `lost` lines does not count.
  */
 export function coverageOf(files: readonly AnalysedFile[], lost: ReadonlySet<string>): FileCoverage[] {
   const shares = files.flatMap((file) => sharesOf(file, lost));
   const rankOf = ({ client, calls }: Share, begin: string): number =>
     2 * Number(client !== UNKNOWN_CLIENT) + Number(calls.includes(begin));
   const owners = new Map<string, Share>();
-  for (const share of shares)
+  for (const share of shares) {
     for (const begin of share.begins) {
       const owner = owners.get(begin);
       if (!owner || rankOf(share, begin) > rankOf(owner, begin)) owners.set(begin, share);
     }
+  }
   const isReached = ({ file, calls }: Share): boolean =>
     shares.some(
       (other) =>

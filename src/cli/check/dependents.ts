@@ -8,7 +8,10 @@ import { listedByGit } from '../git-files.js';
 import type { Selection } from '../selected-files.js';
 import { contextOf, readSourceFile, type SourceFile } from '../source-file.js';
 
-/** A test for the files that are no part of the next commit. If git knows none of the changed files, this is not about a commit. */
+/**
+ * A test for the files that are no part of the next commit. If git knows none of the changed files, this is
+ * not about a commit.
+ */
 function draftTest(cwd: string, changed: ReadonlySet<string>): (path: string) => boolean {
   const folder = realPathOf(cwd);
   const tracked = new Set(listedByGit(folder, ['--cached'])?.map((name) => resolve(folder, name)));
@@ -32,8 +35,9 @@ export async function* dependentsOf(
       isDraft(path) ||
       !mayDepend(path) ||
       !(await configuration.covers(path))
-    )
+    ) {
       continue;
+    }
     const file = await readSourceFile(path, configuration);
     if ('text' in file && isDependent(file.text, contextOf(file))) yield file;
   }

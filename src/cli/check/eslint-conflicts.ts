@@ -21,8 +21,8 @@ function commandWith({ invocation, args }: CommandLine, option: string, value: s
 }
 
 /**
- * Why some changes of the default suppressions file could make ESLint fail, and what to run instead. ESLint fails on a count that is too
- * high, and so on any entry of a rule that it does not run as an error.
+ * Why some changes of the default suppressions file could make ESLint fail, and what to run instead. ESLint
+ * fails on a count that is too high, and so on any entry of a rule that it does not run as an error.
  *
  * @param hasSettings - Whether the run was given settings, which are then taken to be ESLint's.
  */

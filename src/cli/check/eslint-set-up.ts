@@ -1,6 +1,6 @@
 /*
- * What the project's ESLint does with the suppressions file and the comments that it shares with `check`. A configuration is executed only
- * on request, so this reads its syntax, and trusts only what is written there.
+ * What the project's ESLint does with the suppressions file and the comments that it shares with `check`. A
+ * configuration is executed only on request, so this reads its syntax, and trusts only what is written there.
  */
 import { dirname, join, resolve } from 'node:path';
 import manifest from '../../../package.json' with { type: 'json' };
@@ -57,9 +57,13 @@ function severitiesIn(
   return { ...(preset && severitiesOfPreset(preset)), ...Object.fromEntries(own) };
 }
 
-/** Whether all that the configuration says about the plugin is written in this file, under the plugin's own prefix. */
+/**
+ * Whether all that the configuration says about the plugin is written in this file, under the plugin's own
+ * prefix.
+ */
 function isSelfContained({ imports, extended, aliases, strings }: ConfigContents): boolean {
-  // Rules under another prefix need that prefix in the suppressions file, which only `--preset eslint` can tell for each rule.
+  // Rules under another prefix need that prefix in the suppressions file, which only `--preset eslint` can
+  // tell for each rule.
   const usesAlias = aliases.some((alias) => strings.some((text) => text.includes(`${alias}/`)));
   return !usesAlias && ![...imports, ...extended].some(isOtherConfig);
 }

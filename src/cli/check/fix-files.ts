@@ -22,7 +22,10 @@ const MAX_SUGGESTIONS = 100;
 /** A fix in one file can uncover a mistake in another. */
 const MAX_ROUNDS = 5;
 
-/** The change to a file, or why there is none. Suggestions are verified alone, so the file is linted again after each. */
+/**
+ * The change to a file, or why there is none. Suggestions are verified alone, so the file is linted again
+ * after each.
+ */
 function changeOf(
   file: SourceFile,
   { severitiesIn, unsafeFixes, invocation }: CheckOptions,
@@ -56,8 +59,9 @@ const errorCount = (reports: readonly Report[], rule: string): number =>
   reports.filter((report) => report.rule === rule && report.severity === 'error').length;
 
 /**
- * The change that fixes the new errors of a file, and frees none of its entries in the suppressions file. The entries are only counts, so
- * where a rule has old and new errors, its fixes are taken only if enough errors remain.
+ * The change that fixes the new errors of a file, and frees none of its entries in the suppressions file. The
+ * entries are only counts, so where a rule has old and new errors, its fixes are taken only if enough errors
+ * remain.
  */
 function changeBeside(
   baseline: BaselineFile,
@@ -92,7 +96,8 @@ function write(change: FileChange): FileChange | string {
 }
 
 /**
- * Fixes what `check` reports. It runs again after the writes, so the result is always about the files as they are on disk.
+ * Fixes what `check` reports. It runs again after the writes, so the result is always about the files as they
+ * are on disk.
  *
  * @param kept - The suppressions file, if its errors are to be left alone.
  */

@@ -2,7 +2,10 @@ import { createHash } from 'node:crypto';
 import { NAMESPACE } from '../../presets.js';
 import { withRecipe, type CheckResult } from './result.js';
 
-/** The reports in GitLab's code quality format. A fingerprint has no line number, so a report that moves is not a new one. */
+/**
+ * The reports in GitLab's code quality format. A fingerprint has no line number, so a report that moves is
+ * not a new one.
+ */
 export function gitlabIssues({ reports }: CheckResult, pathOf: (file: string) => string): object[] {
   const occurrences = new Map<string, number>();
   return reports.map((report) => {

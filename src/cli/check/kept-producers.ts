@@ -31,7 +31,10 @@ const SKIPPED_RECOVERIES: ReadonlySet<Finding['detail']> = new Set([
   'unawaited',
 ]);
 
-/** A producer that survives some failed commits may rightly be kept after those, by code that recovers from the others. */
+/**
+ * A producer that survives some failed commits may rightly be kept after those, by code that recovers from
+ * the others.
+ */
 function keepsBrokenProducer(
   { call, client, operation, fate, isFailure, mayRecoverLater }: ErrorOutcome,
   all: readonly ErrorOutcome[],
@@ -44,8 +47,8 @@ function keepsBrokenProducer(
 }
 
 /**
- * The producers that outlive a failed commit whose error goes to an unknown caller. No rule can report them: the caller may end the
- * process. A file that reaches its producer only through other files is left to those.
+ * The producers that outlive a failed commit whose error goes to an unknown caller. No rule can report them:
+ * the caller may end the process. A file that reaches its producer only through other files is left to those.
  */
 export function keptProducersIn(source: SourceFile, analysis: Analysis): KeptProducer[] {
   const { text } = source;
@@ -56,8 +59,9 @@ export function keptProducersIn(source: SourceFile, analysis: Analysis): KeptPro
   if (
     own.length === 0 ||
     analysis.findings.some(({ kind, detail }) => kind === 'defunct-reuse' || SKIPPED_RECOVERIES.has(detail))
-  )
+  ) {
     return [];
+  }
 
   function producerAt(commit: TSESTree.Node): string {
     const begin = own.findLast(
@@ -81,7 +85,10 @@ export function keptProducersIn(source: SourceFile, analysis: Analysis): KeptPro
   });
 }
 
-/** Whether the run has checked each importer of the file, and none of the outermost callers keeps the producer. */
+/**
+ * Whether the run has checked each importer of the file, and none of the outermost callers keeps the
+ * producer.
+ */
 function isRecoveredByCallers(
   { source, line, isInjected }: KeptProducer,
   commits: readonly CommitFate[],
@@ -112,8 +119,9 @@ export function keptProducerNotes(
   const first = new Map<string, KeptProducer>();
   for (const one of kept) {
     const key = `${one.source.name} ${one.producer}`;
-    if (one.line < (first.get(key)?.line ?? Infinity) && !isRecoveredByCallers(one, commits, checked))
+    if (one.line < (first.get(key)?.line ?? Infinity) && !isRecoveredByCallers(one, commits, checked)) {
       first.set(key, one);
+    }
   }
   return Array.from(first.values(), ({ source, line, producer, client }) => ({
     kind: KEPT_PRODUCER,

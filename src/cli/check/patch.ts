@@ -6,8 +6,9 @@ import { repositoryOf } from '../paths.js';
 import type { FileChange } from './fix-files.js';
 
 /**
- * The folder in which a patch applies. Neither `git apply` nor `patch` takes a path with `..`, so for a file outside the working directory
- * it is the root of the repository, or else the nearest folder that contains every file.
+ * The folder in which a patch applies. Neither `git apply` nor `patch` takes a path with `..`, so for a file
+ * outside the working directory it is the root of the repository, or else the nearest folder that contains
+ * every file.
  */
 export function patchRootOf(changes: readonly FileChange[], cwd: string): string {
   const containsAll = (folder: string): boolean => changes.every(({ file }) => isInside(folder, file.path));

@@ -47,8 +47,9 @@ export function printResult(all: CheckResult, { format, patch, output, color }: 
   }[format]();
   const isForReader = isPrinted && ['terminal', 'concise', 'github'].includes(format);
   // Annotations are meant as commands, and have the errors already.
-  if (isPrinted && format === 'github') io.stdout.write(text);
-  else {
+  if (isPrinted && format === 'github') {
+    io.stdout.write(text);
+  } else {
     writeResult(text, output, io);
     writeMessages([...(isForReader ? [] : noteLines(result)), ...result.errors], io);
   }

@@ -1,4 +1,7 @@
-/* Points a report or a note to the recipe that shows its remedy. A rule's message has no room for that, so `check` adds it. */
+/*
+ * Points a report or a note to the recipe that shows its remedy. A rule's message has no room for that, so
+ * `check` adds it.
+ */
 import { dirname } from 'node:path';
 import { valueFor, type ByDetail } from '../../analysis/checks/finding-kind.js';
 import type { Finding } from '../../analysis/result.js';
@@ -80,7 +83,10 @@ function recipeFor(finding: Finding): RecipeName | 'page' | undefined {
   return kind === 'swallowed' && (operation === 'init' || operation === 'begin') ? 'page' : recipe;
 }
 
-/** A producer that is known only by its methods may belong to kafkajs or to Confluent's client. The file's package.json can tell. */
+/**
+ * A producer that is known only by its methods may belong to kafkajs or to Confluent's client. The file's
+ * package.json can tell.
+ */
 function clientOf(id: Exclude<ClientId, 'kip-1050'>, { path }: SourceFile): Client | undefined {
   if (id !== 'kafkajs-like') return id;
   const clients = clientsAt(dirname(path)).filter((one) => one === 'kafkajs' || one === 'confluent');
@@ -94,7 +100,8 @@ function languageFlagOf({ path, text }: SourceFile): string[] {
 }
 
 /**
- * The command that prints a recipe for a client, in the language of a file. Undefined for an API that has no recipes.
+ * The command that prints a recipe for a client, in the language of a file. Undefined for an API that has no
+ * recipes.
  *
  * @param invocation - The start of the command line.
  */

@@ -1,6 +1,7 @@
 /*
- * Of two rules that see one mistake, only the more specific one that is on reports it. So a mistake can be recorded under one rule by
- * `strict`, and be reported under another by `recommended`, or the reverse. This lints a file again with the rules that were recorded.
+ * Of two rules that see one mistake, only the more specific one that is on reports it. So a mistake can be
+ * recorded under one rule by `strict`, and be reported under another by `recommended`, or the reverse. This
+ * lints a file again with the rules that were recorded.
  */
 import plugin from '../../index.js';
 import { lintSourceFile } from '../source-file.js';

@@ -1,4 +1,7 @@
-/* The code that `check` prints below the reports that ask for a new producer. tests/cli/recreation-example.test.ts runs it. */
+/*
+ * The code that `check` prints below the reports that ask for a new producer.
+ * tests/cli/recreation-example.test.ts runs it.
+ */
 import type { Finding } from '../../analysis/result.js';
 import type { ClientId } from '../../clients/index.js';
 import type { ProducerApi } from './result.js';
@@ -111,8 +114,8 @@ export const producerApiOf = (client: ClientId): ProducerApi =>
   client === 'confluent' || client === 'kafkajs-like' ? 'kafkajs' : client;
 
 /**
- * The API to show for a finding whose help asks for a new producer. The example is not for a consumer, whose input would be
- * delivered again after its rethrow, nor for a runner, which replaces its producer by itself.
+ * The API to show for a finding whose help asks for a new producer. The example is not for a consumer, whose
+ * input would be delivered again after its rethrow, nor for a runner, which replaces its producer by itself.
  */
 export function apiToRecreate(
   { client, isInConsumer, hasRunner }: Finding,

@@ -3,13 +3,17 @@ import { dirname, join } from 'node:path';
 import { isInside } from '../../analysis/project/file-system.js';
 import { projectRootOf } from '../../analysis/project/project-root.js';
 
-/** The file that a path leads to. A path outside of the working directory's project is judged by its own project. */
+/**
+ * The file that a path leads to. A path outside of the working directory's project is judged by its own
+ * project.
+ */
 function writablePathOf(path: string, cwd: string): string {
   const own = projectRootOf(join(cwd, 'package.json'), cwd);
   const root = isInside(own, path) ? own : projectRootOf(path, cwd);
   const target = fs.realpathSync(path);
-  if (!isInside(fs.realpathSync(root), target))
+  if (!isInside(fs.realpathSync(root), target)) {
     throw new Error('It is a link to a file outside the project.');
+  }
   // A rename would also replace a read-only file.
   fs.accessSync(target, fs.constants.W_OK);
   return target;

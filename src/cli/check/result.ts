@@ -11,7 +11,10 @@ export interface Step extends Pick<Report, 'file' | 'line' | 'column' | 'endColu
   readonly message: string;
 }
 
-/** The APIs that differ in how a producer is recreated. Confluent's package has those of kafkajs and of rdkafka. */
+/**
+ * The APIs that differ in how a producer is recreated. Confluent's package has those of kafkajs and of
+ * rdkafka.
+ */
 export type ProducerApi = 'kafkajs' | 'rdkafka' | 'platformatic' | 'kip-1050';
 
 /** Where to find a program that shows the remedy. */
@@ -36,7 +39,9 @@ export interface Report extends Partial<RecipePointer> {
   readonly rule: string;
   readonly severity: 'error' | 'warning';
   readonly message: string;
-  /** The parts of `message`: what is wrong, what to do, and the place of the cause if that is in another file. */
+  /**
+   * The parts of `message`: what is wrong, what to do, and the place of the cause if that is in another file.
+   */
   readonly problem: string;
   readonly help: string;
   readonly cause?: string;

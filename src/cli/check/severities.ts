@@ -18,15 +18,18 @@ export const severitiesOfPreset = (preset: 'strict' | 'recommended'): Severities
 
 export const isOn = (severities: Severities, rule: string): boolean => (severities[rule] ?? 'off') !== 'off';
 
-/** The severities of `--preset` and `--rule`. Without a file, they are those for one that has been deleted. */
+/**
+ * The severities of `--preset` and `--rule`. Without a file, they are those for one that has been deleted.
+ */
 export function severitiesOf(
   preset: (typeof PRESETS)[number],
   rules: readonly string[] = [],
 ): (file?: SourceFile) => Severities {
   const own = rules.map((rule) => {
     const [name = '', ...level] = rule.split(':');
-    if (level.length === 0)
+    if (level.length === 0) {
       throw new UsageError(`--rule is '${rule}', but must be NAME:${LEVELS.join('|')}.`);
+    }
     return [name.trim(), choice(`rule ${name}`, level.join(':').trim(), LEVELS)] as const;
   });
   const overrides = byName(Object.fromEntries(own));

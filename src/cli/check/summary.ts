@@ -70,7 +70,10 @@ function coverageText(result: CheckResult, hasReports: boolean): string {
   return testFiles > 0 ? `${text} Skipped ${counted(testFiles, 'test file')}.` : text;
 }
 
-/** What was found and what was covered, a sentence a line. A run that found no transaction does not say that there are no problems. */
+/**
+ * What was found and what was covered, a sentence a line. A run that found no transaction does not say that
+ * there are no problems.
+ */
 export function summaryOf(result: CheckResult): string[] {
   const { reports, coverage, fixed, errors, pruneCommands } = result;
   const unchecked = uncheckedIn(result);

@@ -59,7 +59,10 @@ const recipeLines = (
         `      ${withVisibleControls(recipeCommand)}`,
       ];
 
-/** The numbered steps of a report's trace. The reported code is marked with `^`, and comes first if it is not one of them. */
+/**
+ * The numbered steps of a report's trace. The reported code is marked with `^`, and comes first if it is not
+ * one of them.
+ */
 function sourceLines(report: Report, width: number, paint: Paint): string[] {
   const trace = report.trace.map((step, index) => ({ ...step, message: `${index + 1}. ${step.message}` }));
   const own = { ...report, message: '', ...(report.endLine > report.line && { endColumn: Infinity }) };
@@ -112,7 +115,9 @@ function reportLines(report: Report, width: number, paint: Paint): string[] {
   return [headOf(report, paint), ...body.map((line) => INDENT + line)];
 }
 
-/** The code that recreates a producer, once for all reports and notes that ask for it. Code is never wrapped. */
+/**
+ * The code that recreates a producer, once for all reports and notes that ask for it. Code is never wrapped.
+ */
 function recreationLines(apis: readonly ProducerApi[], width: number): string[] {
   if (apis.length === 0) return [];
   const code = recreationExample([...new Set(apis)]).split('\n');

@@ -90,8 +90,9 @@ export const isMissing = (target: Target): boolean =>
 
 /** The cause for a begin whose receiver comes from an import. */
 export function causeOfImport(specifier: string, target: Target, followsImports: boolean): Cause {
-  if (target.kind === 'package')
+  if (target.kind === 'package') {
     return isClientPackage(target.name) ? unknownClientApi(specifier) : unknownPackage(specifier);
+  }
   if (!followsImports) return IMPORTS_OFF;
   return isMissing(target)
     ? unresolvedImport(`${NOT_CHECKED} its producer comes from`, specifier, target)

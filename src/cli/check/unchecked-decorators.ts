@@ -1,4 +1,7 @@
-/* Names the decorators from packages on methods that send. The analysis runs such a method once, but `@Retryable()` may repeat it. */
+/*
+ * Names the decorators from packages on methods that send. The analysis runs such a method once, but
+ * `@Retryable()` may repeat it.
+ */
 import { isNonBlockingMiddleware } from '../../analysis/models/frameworks.js';
 import { resolveSpecifier } from '../../analysis/project/resolver.js';
 import type { Analysis } from '../../analysis/result.js';
@@ -22,7 +25,10 @@ const isMember = (node: TSESTree.Node): node is Member =>
 const decoratorsOf = (node: { readonly decorators?: TSESTree.Decorator[] }): TSESTree.Decorator[] =>
   node.decorators ?? [];
 
-/** Whether a decorator only declares something to a framework. A package that decorates the class too is taken for one. */
+/**
+ * Whether a decorator only declares something to a framework. A package that decorates the class too is taken
+ * for one.
+ */
 function isDeclaration(source: Source, member: Member, name: string, specifier: string): boolean {
   if (RETRYING.test(`${specifier} ${name}`)) return false;
   return (

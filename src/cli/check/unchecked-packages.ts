@@ -1,6 +1,7 @@
 /*
- * Names the begins of a package that sets a transactional id, but in which no transaction was checked or noted. Its code may give
- * no other sign of Kafka, and "Found no Kafka transactions" would then look like a clean result.
+ * Names the begins of a package that sets a transactional id, but in which no transaction was checked or
+ * noted. Its code may give no other sign of Kafka, and "Found no Kafka transactions" would then look like a
+ * clean result.
  */
 import { dirname } from 'node:path';
 import { packageFolderOf } from '../../analysis/project/manifest.js';

@@ -61,7 +61,10 @@ function causeOfEscape({ callee, specifier, wrapped }: Escape, { file, root }: P
     : unknownWork(callee, specifier);
 }
 
-/** Collects the candidates file by file. Whether the run of another file has traced a begin is known only at the end. */
+/**
+ * Collects the candidates file by file. Whether the run of another file has traced a begin is known only at
+ * the end.
+ */
 export class UncheckedTransactions {
   readonly #candidates: {
     readonly begin: string;
@@ -71,7 +74,9 @@ export class UncheckedTransactions {
   readonly #decorators: Note[] = [];
   readonly #importers: Place[] = [];
   readonly #places = new Map<string, Place>();
-  /** The lines of the calls that lead to a transaction whose work was not seen. Complete after {@link notes}. */
+  /**
+   * The lines of the calls that lead to a transaction whose work was not seen. Complete after {@link notes}.
+   */
   readonly lost = new Set<string>();
 
   /** @param linted - The file as it was analysed, if it was. */
@@ -152,9 +157,12 @@ export class UncheckedTransactions {
       for (const call of calls) this.lost.add(this.#spell(call.at));
       const caller = calls.findLast((call) => this.#places.has(call.at.file))?.at;
       if (caller && isInstalledFor(caller.file, at.file)) {
-        if (!unknown.some((one) => one.begin === line && this.#places.has(one.at.file)))
+        if (!unknown.some((one) => one.begin === line && this.#places.has(one.at.file))) {
           notes.push(...this.#note(caller, () => lostInPackage(at.file)));
-      } else if (!isNoted) notes.push(...this.#note(at, () => lostTransaction(this.#spell(entry))));
+        }
+      } else if (!isNoted) {
+        notes.push(...this.#note(at, () => lostTransaction(this.#spell(entry))));
+      }
     }
     return notes;
   }

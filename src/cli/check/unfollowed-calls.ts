@@ -1,6 +1,7 @@
 /*
- * Finds the calls that no run has followed, but that are spelled like a send in a transaction, or like a function that runs one. A name
- * alone is often a coincidence, so the receiver must be named after that function's file, or the name must have no other meaning.
+ * Finds the calls that no run has followed, but that are spelled like a send in a transaction, or like a
+ * function that runs one. A name alone is often a coincidence, so the receiver must be named after that
+ * function's file, or the name must have no other meaning.
  */
 import { dirname, join, parse } from 'node:path';
 import { dependenciesIn, manifestIn, packageFolderOf } from '../../analysis/project/manifest.js';
@@ -31,7 +32,10 @@ export const modulePathOf = (path: string): string =>
 
 const letters = (text: string): string => text.toLowerCase().replace(/[^a-z]/g, '');
 
-/** Whether a receiver such as `orders`, `get(OrderService)` or `resolve('orderService')` is named after a file. */
+/**
+ * Whether a receiver such as `orders`, `get(OrderService)` or `resolve('orderService')` is named after a
+ * file.
+ */
 function isNamedAfter(source: Source, receiver: TSESTree.Node, file: string): boolean {
   const [token] = receiver.type === T.CallExpression ? receiver.arguments : [];
   const name = letters(token ? (lastNameOf(token) ?? source.getText(token)) : spelledName(receiver));
@@ -43,14 +47,18 @@ function isNamedAfter(source: Source, receiver: TSESTree.Node, file: string): bo
   );
 }
 
-/** Whether the spelling of a call in `file` points to the function of its name in `target`. A command bus points to any handler. */
+/**
+ * Whether the spelling of a call in `file` points to the function of its name in `target`. A command bus
+ * points to any handler.
+ */
 function pointsTo(source: Source, call: TSESTree.CallExpression, file: string, target: string): boolean {
   const { receiver, name } = calledMethod(call) ?? {};
   const isRecursive = (): boolean =>
     source.getAncestors(call).some((node) => declaredName(node) === spelledName(call));
   if (file === target) return (!receiver || receiver.type === T.ThisExpression) && !isRecursive();
-  if (!receiver)
+  if (!receiver) {
     return modulePathOf(join(file, '..', importedFrom(source, call) ?? '?')) === modulePathOf(target);
+  }
   return (
     isNamedAfter(source, receiver, target) ||
     (name === 'execute' && /^(?:commandB|b)us$/.test(spelledName(receiver)))
@@ -83,11 +91,12 @@ export function unfollowedCalls(
   const targets = begins.flatMap(({ calls }) => calls.filter(({ at }) => files.has(at.file)));
   const byName = new Map(targets.map(({ caller, at }) => [caller, at]));
   // `{ announce: publish }` gives a function a second name.
-  for (const { text } of files.values())
+  for (const { text } of files.values()) {
     for (const [, caller, name = ''] of text.matchAll(/\b(\w+): *([a-z]\w*)\s*[,}]/g)) {
       const at = byName.get(name);
       if (at && !COMMON.test(name) && text.includes(`/${parse(at.file).name}`)) targets.push({ at, caller });
     }
+  }
   const names = new Set(targets.flatMap(({ caller }) => caller ?? []));
   const called = new Set(
     begins.flatMap(({ calls }) => calls.flatMap(({ caller }) => (caller === calls[0]?.caller ? [] : caller))),
@@ -119,10 +128,11 @@ export function unfollowedCalls(
       const { receiver } = calledMethod(node) ?? {};
       const others = own.filter((target) => target.file !== file && areInRelatedPackages(file, target.file));
       const named = own.find((target) => pointsTo(sourceCode, node, file, target.file));
-      if (receiver && TRANSACTIONAL_SEND.test(`${spelledName(receiver)}.${name}(`))
+      if (receiver && TRANSACTIONAL_SEND.test(`${spelledName(receiver)}.${name}(`)) {
         found.push({ at, name, target: undefined, isCertain: true });
-      else if (named ?? (others[0] && (receiver ?? importedFrom(sourceCode, node) === undefined)))
+      } else if (named ?? (others[0] && (receiver ?? importedFrom(sourceCode, node) === undefined))) {
         found.push({ at, name, target: named ?? others[0], isCertain: named !== undefined });
+      }
     });
   }
   return found.filter(

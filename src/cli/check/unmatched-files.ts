@@ -1,4 +1,7 @@
-/* `--preset eslint`: finds the transactions that go unchecked because the ESLint configuration does not apply the plugin to their files. */
+/*
+ * `--preset eslint`: finds the transactions that go unchecked because the ESLint configuration does not apply
+ * the plugin to their files.
+ */
 import { analysisOf } from '../../analysis/index.js';
 import { SETTINGS_KEY } from '../../settings.js';
 import type { Configuration } from '../configuration.js';
@@ -32,13 +35,14 @@ export async function unmatchedFileNotes(
   const notes: Note[] = [];
   for (const path of paths) {
     const file = await readSourceFile(path, withDefaults);
-    if ('text' in file && hasTransaction(withoutTypes(file)))
+    if ('text' in file && hasTransaction(withoutTypes(file))) {
       notes.push({
         kind: 'unmatched',
         file: file.name,
         message:
           "This file has a transaction that is not checked, because the ESLint configuration turns on none of the plugin's rules for it. Match it in `files`, with a parser if it is TypeScript, or list it in a global `ignores`.",
       });
+    }
   }
   return notes;
 }

@@ -21,7 +21,10 @@ import { UNCHECKED, type Note } from './result.js';
 import { unreadableWrapper } from './unchecked-causes.js';
 import { lineOfImport, type Place } from './place.js';
 
-/** Whether a file, or one that it imports, mentions transactions. For a damaged package, any of its files may, or none is left. */
+/**
+ * Whether a file, or one that it imports, mentions transactions. For a damaged package, any of its files may,
+ * or none is left.
+ */
 function mayHaveTransactions(file: string): boolean {
   const folder = installedPackageOf(file);
   const isDamaged = folder !== undefined && (file.endsWith('.json') || !versionOf(file)?.size);
@@ -32,7 +35,8 @@ function mayHaveTransactions(file: string): boolean {
 /**
  * One note for each package, by its name, at its first import.
  *
- * @param footprints - A syntax error, or code that is not understood, shows only in an analysis that needs it.
+ * @param footprints - A syntax error, or code that is not understood, shows only in an analysis that needs
+ *   it.
  */
 export function unreadableWrapperNotes(
   places: readonly Place[],
@@ -66,7 +70,7 @@ export function unreadableWrapperNotes(
   }
 
   const notes = new Map<string, Note>();
-  for (const place of places.toSorted((a, b) => (a.name < b.name ? -1 : 1)))
+  for (const place of places.toSorted((a, b) => (a.name < b.name ? -1 : 1))) {
     for (const { specifier } of scanFile(place.file).imports) {
       const name = splitSpecifier(specifier)?.name;
       if (name === undefined || notes.has(name)) continue;
@@ -75,8 +79,9 @@ export function unreadableWrapperNotes(
       if (
         !unreadable ||
         findWrapper(settingsOf(source.config.settings[SETTINGS_KEY]), specifier, file, contextOf(source).cwd)
-      )
+      ) {
         continue;
+      }
       notes.set(name, {
         kind: UNCHECKED,
         file: place.name,
@@ -84,5 +89,6 @@ export function unreadableWrapperNotes(
         ...unreadableWrapper(name, unreadable),
       });
     }
+  }
   return notes;
 }

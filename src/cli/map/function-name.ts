@@ -6,7 +6,10 @@ import { staticName } from '../../support/syntax/static-name.js';
 const keyName = (key: TSESTree.Node, computed: boolean): string | undefined =>
   staticName(key, computed) ?? (key.type === T.Identifier ? `[${key.name}]` : undefined);
 
-/** The name of the function that a node is, or is in. An anonymous callback takes the name of the function around it. */
+/**
+ * The name of the function that a node is, or is in. An anonymous callback takes the name of the function
+ * around it.
+ */
 export function functionNameAt(node: TSESTree.Node): string | undefined {
   const fn = isFunction(node) ? node : enclosingFunction(node);
   if (!fn) return undefined;

@@ -1,9 +1,10 @@
 /*
- * Decides whether a path handles an error. Only a rule's report makes a cell wrong; a cell that is neither handled nor wrong is open.
+ * Decides whether a path handles an error. Only a rule's report makes a cell wrong; a cell that is neither
+ * handled nor wrong is open.
  *
- * Propagating the error always handles it. Otherwise the work must not be lost: aborting the transaction or closing the producer
- * drops the records, so it counts only if the work is retried or the consumer is rewound. Errors of `init` and `abort` lose no records
- * of their own.
+ * Propagating the error always handles it. Otherwise the work must not be lost: aborting the transaction or
+ * closing the producer drops the records, so it counts only if the work is retried or the consumer is
+ * rewound. Errors of `init` and `abort` lose no records of their own.
  */
 import { isRetriable, type Category, type Operation } from '../../taxonomy/index.js';
 import type { MapStep } from './handling-map.js';

@@ -1,4 +1,7 @@
-/* The data of a handling map. `map --json` writes it almost as it is, so field names and enumerated values belong to the schema. */
+/*
+ * The data of a handling map. `map --json` writes it almost as it is, so field names and enumerated values
+ * belong to the schema.
+ */
 import type { ReachedLimit } from '../../analysis/result.js';
 import type { StepKind, UnseenReason } from '../../analysis/timeline-result.js';
 import type { ClientId } from '../../clients/index.js';
@@ -26,7 +29,10 @@ export interface Place {
 export type Verdict = 'right' | 'wrong' | 'suppressed' | 'open' | 'impossible';
 
 export interface MapStep {
-  /** `left-to-holder`: the transaction stays open, but no rule reports it. `tests`: a test for errors that cannot occur. */
+  /**
+   * `left-to-holder`: the transaction stays open, but no rule reports it. `tests`: a test for errors that
+   * cannot occur.
+   */
   readonly kind: StepKind | 'left-to-holder' | 'tests';
   /** Present on an `unseen` step. */
   readonly reason?: UnseenReason;
@@ -71,7 +77,10 @@ export interface OperationLine {
   readonly cells: readonly Cell[];
 }
 
-/** `own`: an error of the application's own while the transaction is open. `none`: a mistake on a path without an error. */
+/**
+ * `own`: an error of the application's own while the transaction is open. `none`: a mistake on a path without
+ * an error.
+ */
 export interface OwnLine extends Assessment {
   readonly of: 'own' | 'none';
 }
@@ -120,7 +129,10 @@ export interface UnresolvedCall {
 export interface HandlingMap {
   readonly file: string;
   readonly tables: readonly TransactionTable[];
-  /** Reports that are not about the handling of an error: an invalid call, a producer's settings, a test that is never true. */
+  /**
+   * Reports that are not about the handling of an error: an invalid call, a producer's settings, a test that
+   * is never true.
+   */
   readonly others: readonly MapReport[];
   readonly limits: readonly MapLimit[];
   readonly unresolved: readonly UnresolvedCall[];

@@ -157,7 +157,10 @@ ${others}${note}
 </section>`;
 }
 
-/** The roles are explicit because a narrow screen lays the table out as blocks, which removes the implicit ones. */
+/**
+ * The roles are explicit because a narrow screen lays the table out as blocks, which removes the implicit
+ * ones.
+ */
 function article(table: TransactionTable, scope: Scope): string {
   const { file, anchor } = scope;
   const otherFiles = otherFilesText(table);

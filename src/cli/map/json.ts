@@ -12,8 +12,8 @@ const STEPS_IN_SCHEMA: ReadonlyMap<unknown, object> = new Map<MapStep['kind'], o
 /**
  * Maps as JSON, as docs/handling-map.schema.json describes it.
  *
- * Schema 1 gains no verdicts or kinds of steps. A suppressed cell is therefore written as an open one with `suppressed: true`,
- * and a rewind as a replay with `rewinds: true`.
+ * Schema 1 gains no verdicts or kinds of steps. A suppressed cell is therefore written as an open one with
+ * `suppressed: true`, and a rewind as a replay with `rewinds: true`.
  */
 export function jsonText(maps: readonly HandlingMap[], version: string): string {
   const { files, transactions, cells, reports, suppressedReports } = totalsOf(maps);
@@ -37,7 +37,8 @@ export function jsonText(maps: readonly HandlingMap[], version: string): string 
 
 function inSchema(_key: string, value: unknown): unknown {
   if (typeof value !== 'object' || value === null) return value;
-  if ('verdict' in value && value.verdict === 'suppressed')
+  if ('verdict' in value && value.verdict === 'suppressed') {
     return { ...value, verdict: 'open', suppressed: true };
+  }
   return 'kind' in value ? { ...value, ...STEPS_IN_SCHEMA.get(value.kind) } : value;
 }

@@ -1,4 +1,7 @@
-/* Judges by spelling alone whether a call belongs to a Kafka transaction. Databases spell theirs alike, so some sign of Kafka is required. */
+/*
+ * Judges by spelling alone whether a call belongs to a Kafka transaction. Databases spell theirs alike, so
+ * some sign of Kafka is required.
+ */
 import {
   DATABASE_METHODS,
   isProducerName,
@@ -24,7 +27,10 @@ export function spelledName(expression: TSESTree.Node): string {
   return node.type === T.CallExpression ? spelledName(node.callee) : (lastNameOf(node) ?? '');
 }
 
-/** The methods that the function around a begin calls on its receiver, on its result, or on the parameter of its callback. */
+/**
+ * The methods that the function around a begin calls on its receiver, on its result, or on the parameter of
+ * its callback.
+ */
 function methodsAround(source: Source, call: TSESTree.CallExpression, receiver: TSESTree.Node): string[] {
   const parameters = call.arguments.flatMap((one) => (isFunction(one) ? one.params.slice(0, 1) : []));
   const textOf = (node: TSESTree.Node): string =>
@@ -48,7 +54,8 @@ export function looksLikeBegin(source: Source, call: TSESTree.CallExpression): b
   if (!method || !BEGINS.includes(method.name)) return false;
   const specifier = importedFrom(source, method.receiver);
   const methods = methodsAround(source, call, method.receiver);
-  // A client's `transaction()` takes no arguments. A database's takes its work as a callback, and so may a wrapper's.
+  // A client's `transaction()` takes no arguments. A database's takes its work as a callback, and so may a
+  // wrapper's.
   const hasWork = method.name === 'transaction' && call.arguments.length > 0;
   const isNamedSo =
     (specifier !== undefined && !specifier.startsWith('.') && mentionsKafka(specifier)) ||
@@ -58,8 +65,8 @@ export function looksLikeBegin(source: Source, call: TSESTree.CallExpression): b
 }
 
 /**
- * Whether a member access may be a client's begin, without any further sign of Kafka: `source.transaction()`, or
- * `promisify(client.beginTransaction)`. A transaction that is rolled back or queried is a database's.
+ * Whether a member access may be a client's begin, without any further sign of Kafka: `source.transaction()`,
+ * or `promisify(client.beginTransaction)`. A transaction that is rolled back or queried is a database's.
  */
 export function mayBeBegin(source: Source, member: TSESTree.MemberExpression): boolean {
   const { parent } = member;

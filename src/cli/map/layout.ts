@@ -1,4 +1,7 @@
-/* What the terminal, Markdown and HTML formats have in common: the columns of a table, the entries of a cell, and their text. */
+/*
+ * What the terminal, Markdown and HTML formats have in common: the columns of a table, the entries of a cell,
+ * and their text.
+ */
 import { profileOf } from '../../clients/index.js';
 import type {
   Assessment,
@@ -29,7 +32,9 @@ const MAX_NAMES = 2;
 
 const stepText = ({ words, place }: MapStep): string => `${words} ${shortPlace(place)}`;
 
-/** Writes paths with a common start only once. Steps in parentheses after an arrow happen only on some paths. */
+/**
+ * Writes paths with a common start only once. Steps in parentheses after an arrow happen only on some paths.
+ */
 function alternatives(paths: readonly Path[]): readonly string[] {
   const byFirstStep = new Map<string, Path[]>();
   for (const [first, ...rest] of paths) {

@@ -13,7 +13,10 @@ const LIMITS: Readonly<Record<ReachedLimit['kind'], string>> = {
   size: 'the bytes in an imported file',
 };
 
-/** Describes a limit that the analysis of `realFile` has reached. `nameOf` gives the name under which a file is shown. */
+/**
+ * Describes a limit that the analysis of `realFile` has reached. `nameOf` gives the name under which a file
+ * is shown.
+ */
 export function mapLimitOf(
   { kind, maximum, node, remote }: ReachedLimit,
   realFile: string,

@@ -17,8 +17,8 @@ import { totalsOf, totalsText } from './totals.js';
 import { LEGEND, legendVerdicts, MARKS, OWN_NAMES } from './words.js';
 
 /**
- * Escapes text outside of code spans. Beside CommonMark's syntax this covers that of GitHub and GitLab: tables, strikethrough, math,
- * mentions and bare URLs.
+ * Escapes text outside of code spans. Beside CommonMark's syntax this covers that of GitHub and GitLab:
+ * tables, strikethrough, math, mentions and bare URLs.
  */
 const escaped = (text: string): string =>
   withVisibleControls(text).replaceAll(
@@ -36,7 +36,10 @@ function code(text: string): string {
   return `${fence}${padding}${withVisibleControls(text)}${padding}${fence}`;
 }
 
-/** Code in a table. A pipe ends the cell even inside a code span, and renderers disagree on one that follows a backslash. */
+/**
+ * Code in a table. A pipe ends the cell even inside a code span, and renderers disagree on one that follows a
+ * backslash.
+ */
 const cellCode = (text: string): string =>
   text.includes('\\|') ? escaped(text) : code(text).replaceAll('|', '\\|');
 
@@ -52,7 +55,10 @@ function reportLine(file: string, report: MapReport): string {
   return `${number}. ${code(rule)}${reportNote(report)} ${escaped(fullPlace(file, place))}: ${escapedMessage(message)}`;
 }
 
-/** A message quotes code in backticks. The code may hold backticks itself: those that pair with none, or touch another, are text. */
+/**
+ * A message quotes code in backticks. The code may hold backticks itself: those that pair with none, or touch
+ * another, are text.
+ */
 const escapedMessage = (message: string): string =>
   message
     .split(/(?<!`)`([^`]+)`(?!`)/)

@@ -31,8 +31,9 @@ function pathOf(timeline: Timeline, variants: bigint, { failure, isLeftOpen, pla
   const doubts: Step[] = doubt && isUncertain ? [doubt] : [];
   return [...doubts, ...steps].map((step): MapStep => {
     const { reason = 'unknown-code' } = step;
-    if (step.kind === 'unseen')
+    if (step.kind === 'unseen') {
       return { kind: 'unseen', reason, words: UNSEEN_WORDS[reason], place: placeAt(step.at) };
+    }
     const kind = step.kind === 'left-open' && !isLeftOpen ? 'left-to-holder' : step.kind;
     return { kind, words: stepWords(kind, failure.operation), place: placeAt(step.at) };
   });
@@ -43,7 +44,10 @@ const pathKey = (path: Path): string => path.map(({ kind, place }) => `${kind} $
 /** Equal for equal sets of paths. */
 export const pathsKey = (paths: readonly Path[]): string => paths.map(pathKey).sort().join(' | ');
 
-/** The distinct paths of some variants of an error, the shortest first, and whether all of them are known to handle it. */
+/**
+ * The distinct paths of some variants of an error, the shortest first, and whether all of them are known to
+ * handle it.
+ */
 export function pathsOf(
   timelines: readonly Timeline[],
   variants: bigint,

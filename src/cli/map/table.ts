@@ -1,4 +1,7 @@
-/* Builds the table of one transaction. A cell is wrong if a finding covers it, and right only if every path is known to handle the error. */
+/*
+ * Builds the table of one transaction. A cell is wrong if a finding covers it, and right only if every path
+ * is known to handle the error.
+ */
 import type { Finding } from '../../analysis/result.js';
 import type {
   Coverage,
@@ -102,8 +105,9 @@ function rowsIn({ client, operation, variants }: VariantTable, category: Categor
   const rows = new Map<ErrorName, bigint>();
   for (const [index, variant] of variants.entries()) {
     const { row, beforeSend } = variant;
-    if (row !== 'local' && !beforeSend && categoryOfError(client, variant, operation) === category)
+    if (row !== 'local' && !beforeSend && categoryOfError(client, variant, operation) === category) {
       rows.set(row, (rows.get(row) ?? 0n) | (1n << BigInt(index)));
+    }
   }
   return rows;
 }
@@ -119,7 +123,8 @@ function cellOf(call: RecordedCall<Finding>, category: Category, context: Contex
     const key = `${verdict} ${pathsKey(ways)} ${reports.join()}`;
     if (!groups.get(key)?.rows.push(row)) groups.set(key, { rows: [row], ways });
   }
-  // An abort raises no abortable error (KIP-1050), so a test for one is shown in the cell that would be empty.
+  // An abort raises no abortable error (KIP-1050), so a test for one is shown in the cell that would be
+  // empty.
   const tests =
     category === 'producer-abortable'
       ? relevant(call.coverage).filter(({ kind }) => kind === 'abortable-test')
@@ -153,12 +158,14 @@ export function tableOf(transaction: RecordedTransaction<Finding>, options: Tabl
     cells: CATEGORIES.map((category) => cellOf(call, category, context)),
   }));
   const lines: OwnLine[] = [];
-  if (own.timelines.length + relevant(own.coverage).length > 0)
+  if (own.timelines.length + relevant(own.coverage).length > 0) {
     lines.push({ of: 'own', ...assess(own, 1n, { operation: 'own' }, context) });
+  }
   const mistakes = relevant(withoutError);
   const ways = reportedPaths(mistakes, (mistake) => STEPS_WITHOUT_ERROR[mistake] ?? 'goes-on');
-  if (ways.length > 0)
+  if (ways.length > 0) {
     lines.push({ of: 'none', verdict: 'wrong', ways, reports: numbersOf(mistakes, context) });
+  }
   return {
     of: kind,
     client,

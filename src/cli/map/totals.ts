@@ -16,14 +16,17 @@ export interface Totals {
 export function totalsOf(maps: readonly HandlingMap[]): Totals {
   const tables = maps.flatMap((map) => map.tables);
   const cells: Record<Verdict, number> = { right: 0, wrong: 0, suppressed: 0, open: 0, impossible: 0 };
-  for (const { operations, own } of tables)
+  for (const { operations, own } of tables) {
     for (const { verdict } of [...operations.flatMap((line) => line.cells), ...own]) cells[verdict]++;
+  }
   // Several tables can list the same report.
   const reports = new Set<string>();
   const suppressed = new Set<string>();
-  for (const map of maps)
-    for (const { place, rule, suppressed: isSuppressed } of reportsOf(map))
+  for (const map of maps) {
+    for (const { place, rule, suppressed: isSuppressed } of reportsOf(map)) {
       (isSuppressed ? suppressed : reports).add(`${map.file}:${place.line}:${place.column} ${rule}`);
+    }
+  }
   return {
     files: maps.length,
     transactions: tables.filter(({ of }) => of === 'transaction').length,

@@ -1,4 +1,7 @@
-/* Finds the calls that look like a begin but that the analysis did not recognise as one, so that an empty result is not mistaken for a clean one. */
+/*
+ * Finds the calls that look like a begin but that the analysis did not recognise as one, so that an empty
+ * result is not mistaken for a clean one.
+ */
 import type { Analysis } from '../../analysis/result.js';
 import { AST_NODE_TYPES as T, type Source, type TSESTree } from '../../support/syntax/estree.js';
 import { importedFrom } from '../../support/syntax/imported-from.js';
@@ -27,8 +30,9 @@ export function untracedBegins(
     if (
       analysis?.operationsAt(call).size ||
       callees.some(({ kind }) => kind === 'function' || kind === 'client')
-    )
+    ) {
       return;
+    }
     if (looksLikeBegin(source, call)) found.push({ call, specifier: importedFrom(source, method.receiver) });
   });
   return found;

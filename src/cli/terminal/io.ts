@@ -14,7 +14,10 @@ export interface Io {
   readonly invocation: string;
 }
 
-/** Whether to use colour. The flag decides first, then NO_COLOR and FORCE_COLOR, then whether the output is a terminal. */
+/**
+ * Whether to use colour. The flag decides first, then NO_COLOR and FORCE_COLOR, then whether the output is a
+ * terminal.
+ */
 export function wantsColor(asked: boolean | undefined, { stdout, env }: Io): boolean {
   if (asked !== undefined) return asked;
   if (env['NO_COLOR'] !== undefined && env['NO_COLOR'] !== '') return false;

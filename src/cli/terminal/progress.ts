@@ -22,8 +22,9 @@ export function progressOn({ stderr, env }: Io): Progress {
   };
   return {
     show: (step, done, total, file) => {
-      if (isTerminal && total >= MIN_FILES && done % Math.ceil(total / MAX_UPDATES) === 0)
+      if (isTerminal && total >= MIN_FILES && done % Math.ceil(total / MAX_UPDATES) === 0) {
         write(`${step} ${done + 1} of ${total} files, ${file}`);
+      }
     },
     clear: () => {
       if (isShown) write('');

@@ -18,5 +18,8 @@ export const KAFKAJS_ERRORS = Object.fromEntries(
     .map(([name, { code, retriable }]) => [code, { type: OLDER_NAMES[name] ?? name, retriable }]),
 );
 
-/** What kafkajs makes of a code that its table lacks. Source: kafkajs 2.2.4, src/protocol/error.js, unknownErrorCode. */
+/**
+ * What kafkajs makes of a code that its table lacks. Source: kafkajs 2.2.4, src/protocol/error.js,
+ * unknownErrorCode.
+ */
 export const UNKNOWN_CODE = { code: -99, type: 'KAFKAJS_UNKNOWN_ERROR_CODE', retriable: false } as const;

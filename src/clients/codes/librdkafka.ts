@@ -1,5 +1,6 @@
 /*
- * The error constants of librdkafka's JavaScript bindings: `CODES.ERRORS`, and `KafkaJS.ErrorCodes` of Confluent's package.
+ * The error constants of librdkafka's JavaScript bindings: `CODES.ERRORS`, and `KafkaJS.ErrorCodes` of
+ * Confluent's package.
  * Source: lib/error.js of node-rdkafka 3.6.1 and of @confluentinc/kafka-javascript 1.10.1, which agree.
  */
 import { EARLY_ERRORS } from './protocol.js';

@@ -1,4 +1,7 @@
-/* The errors of Kafka's protocol, by their current names. Source: @platformatic/kafka 1.35.0, dist/protocol/errors.js. */
+/*
+ * The errors of Kafka's protocol, by their current names. Source: @platformatic/kafka 1.35.0,
+ * dist/protocol/errors.js.
+ */
 
 /** librdkafka has a constant for each of these, and for only some of the later ones. */
 export const EARLY_ERRORS = {

@@ -1,4 +1,7 @@
-/* Builds the `.catch(…)` that logs a failed abort, so that the handler around it continues with the original error. */
+/*
+ * Builds the `.catch(…)` that logs a failed abort, so that the handler around it continues with the original
+ * error.
+ */
 import { enclosingCatch } from '../../support/syntax/enclosing.js';
 import type { TSESTree } from '../../support/syntax/estree.js';
 import type { FixContext } from '../candidate.js';

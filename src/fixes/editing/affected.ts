@@ -17,8 +17,9 @@ export function childrenTouchedBy(source: Source, change: Change, node: TSESTree
       firstIndexWhere(body, ({ range }) => range[1] > start),
       firstIndexWhere(body, ({ range }) => range[0] >= end),
     );
-  if (node.type === T.Program)
+  if (node.type === T.Program) {
     return [...new Set(change.flatMap(({ range }) => statementsAt(node.body, range)))];
+  }
   return childrenOf(node, source.visitorKeys).filter(({ range }) =>
     change.some((edit) => edit.range[0] < range[1] && range[0] < edit.range[1]),
   );
@@ -44,15 +45,19 @@ export const statementsDeletedBy = (source: Source, change: Change): TSESTree.No
 export interface Declaration {
   readonly name: TSESTree.Node;
   readonly uses: readonly TSESTree.Node[];
-  /** `noUnusedLocals` rejects an unused local or private member, such as a logger. Parameters and the names beside `...rest` are exempt. */
+  /**
+   * `noUnusedLocals` rejects an unused local or private member, such as a logger. Parameters and the names
+   * beside `...rest` are exempt.
+   */
   readonly kind: 'local' | 'logger' | 'exempt';
 }
 
 function variableAt(source: Source, use: TSESTree.Node): Declaration | undefined {
   const variable = variableOf(source, use);
   const [definition] = variable?.defs ?? [];
-  if (!variable || !definition || isDeclaredAsExport(variable) || definition.node.type === T.CatchClause)
+  if (!variable || !definition || isDeclaredAsExport(variable) || definition.node.type === T.CatchClause) {
     return undefined;
+  }
   const { name, node } = definition;
   const pattern = name.parent.parent;
   const hasRest = pattern?.type === T.ObjectPattern && pattern.properties.at(-1)?.type === T.RestElement;
@@ -69,8 +74,9 @@ function variableAt(source: Source, use: TSESTree.Node): Declaration | undefined
 
 /** The key of a private member of a class, or the name of a private parameter property. */
 function privateKeyOf(member: TSESTree.Node): TSESTree.Node | undefined {
-  if (member.type === T.TSParameterProperty && member.accessibility === 'private')
+  if (member.type === T.TSParameterProperty && member.accessibility === 'private') {
     return member.parameter.type === T.AssignmentPattern ? member.parameter.left : member.parameter;
+  }
   if (member.type !== T.PropertyDefinition && member.type !== T.MethodDefinition) return undefined;
   return member.accessibility === 'private' || member.key.type === T.PrivateIdentifier
     ? member.key
@@ -98,8 +104,9 @@ export function affectedBy(source: Source, change: Change): Declaration[] {
     if (node.type !== T.Identifier && node.type !== T.PrivateIdentifier) continue;
     if (isKept(node, change) || written.has(node.name)) continue;
     const found = variableAt(source, node) ?? privateMemberAt(source, node);
-    if (found && isKept(found.name, change))
+    if (found && isKept(found.name, change)) {
       affected.set(found.name, { ...found, uses: found.uses.filter((use) => isKept(use, change)) });
+    }
   }
   return [...affected.values()];
 }

@@ -23,7 +23,10 @@ function stepOf(node: TSESTree.Node): readonly [TSESTree.Node, boolean] | undefi
   return isStep ? [node.left, node.operator.startsWith('+')] : undefined;
 }
 
-/** Whether the counter that an expression reads goes up. Undefined if it reads no counter that one of the steps advances. */
+/**
+ * Whether the counter that an expression reads goes up. Undefined if it reads no counter that one of the
+ * steps advances.
+ */
 export const isRising = (
   source: Source,
   expression: TSESTree.Node,
@@ -50,8 +53,9 @@ export function limitsIn(
       if (isTested(node) && rises(node) === false) limits.set(node, false);
     } else if (node.type === T.BinaryExpression && /^(?:[<>]=?|[=!]==?)$/.test(node.operator)) {
       const [left, right] = [rises(node.left), rises(node.right)];
-      if ((left ?? right) !== undefined)
+      if ((left ?? right) !== undefined) {
         limits.set(node, ['=', (left ?? !right) ? '>' : '<'].includes(node.operator.charAt(0)));
+      }
     }
   }
   return limits;

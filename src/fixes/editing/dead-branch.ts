@@ -68,10 +68,11 @@ export function decided(
 export function isTested(node: TSESTree.Node): boolean {
   const { parent } = node;
   if (parent?.type === T.UnaryExpression) return parent.operator === '!';
-  if (parent?.type === T.LogicalExpression)
+  if (parent?.type === T.LogicalExpression) {
     return (
       parent.operator !== '??' && (isTested(parent) || (parent.left === node && parent.operator === '&&'))
     );
+  }
   return !!parent && parent.type !== T.SwitchCase && 'test' in parent && parent.test === node;
 }
 
@@ -85,8 +86,9 @@ function withoutOperand(
 ): Removal | undefined {
   const other = whole.left === constant ? whole.right : whole.left;
   if (whole.operator === '??') return undefined;
-  if ((whole.operator === '||') === truth)
+  if ((whole.operator === '||') === truth) {
     return whole.left === constant || isPure(other) ? decided(source, whole, truth, isPure) : undefined;
+  }
   if (whole.right === constant && !isTested(whole)) return undefined;
   // `(a || dead) && b` becomes `a && b`: the parentheses are removed too.
   const bindsTighter = hasType(other, [
@@ -100,7 +102,10 @@ function withoutOperand(
     : { change: [replaced(whole.range, withParentheses(source, other))] };
 }
 
-/** Replaces an `if` with the branch that it always takes. If that branch leaves, the statements after the `if` go too. */
+/**
+ * Replaces an `if` with the branch that it always takes. If that branch leaves, the statements after the `if`
+ * go too.
+ */
 function withoutBranch(source: Source, node: TSESTree.IfStatement, truth: boolean): Removal {
   const [kept, other] = truth ? [node.consequent, node.alternate] : [node.alternate, node.consequent];
   const edit = kept ? hoisted(source, node, kept) : deleted(source, node);

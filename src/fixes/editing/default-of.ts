@@ -13,18 +13,21 @@ import {
 } from './statements.js';
 
 /**
- * The default branch of an `if` chain or a `switch`: the last `else`, the `default` case, or the statements after a branch that
- * exits.
+ * The default branch of an `if` chain or a `switch`: the last `else`, the `default` case, or the statements
+ * after a branch that exits.
  */
 interface Default {
   readonly statements: StatementList;
-  /** Adds lines to the default branch, before its `throw` or `return`. Creates the branch if there is none. */
+  /**
+   * Adds lines to the default branch, before its `throw` or `return`. Creates the branch if there is none.
+   */
   readonly add: (lines: readonly string[]) => Change;
 }
 
 export function defaultOf(source: Source, branch: TSESTree.IfStatement | TSESTree.SwitchCase): Default {
-  if (branch.type === T.IfStatement && branch.alternate?.type === T.IfStatement)
+  if (branch.type === T.IfStatement && branch.alternate?.type === T.IfStatement) {
     return defaultOf(source, branch.alternate);
+  }
   const { newline, indent, semicolon } = layoutOf(source);
   const own =
     branch.type === T.IfStatement
@@ -38,8 +41,9 @@ export function defaultOf(source: Source, branch: TSESTree.IfStatement | TSESTre
     const start = newline + indentAt(source, (last ?? branch).range[0]);
     const body = lines.map((line) => start + indent + line).join('');
     if (last && alwaysLeaves(last)) return prepended(source, last, lines);
-    if (last && listOf(last))
+    if (last && listOf(last)) {
       return [inserted(endOfLineComments(source, last.range[1]), ['', ...lines].join(start))];
+    }
     if (last) return [replaced(last.range, `{${start}${indent}`, last.range, `${body}${start}}`)];
     if (branch.type === T.SwitchCase) {
       const { range, consequent } = branch.parent.cases.at(-1) ?? branch;

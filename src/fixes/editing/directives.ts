@@ -7,7 +7,10 @@ const WIDE_DIRECTIVE =
   /^[\s*]*(?:(?:eslint-|oxlint-|tslint:)(?:disable|enable|env)(?![\w-])|eslint\s+\S+\s*:|@ts-(?:no)?check|biome-ignore-(?:all|start|end)|(?:istanbul|[cv]8) ignore (?:file|start|stop)|\/\s*<reference)/;
 const LINE_DIRECTIVE = /^\s*(?:(?:es|ox)lint-disable-(?:next-)?line|@ts-(?:ignore|expect-error))/;
 
-/** Whether a comment applies to a file or a region, as `eslint-disable` does, and so does not belong to the next statement. */
+/**
+ * Whether a comment applies to a file or a region, as `eslint-disable` does, and so does not belong to the
+ * next statement.
+ */
 export const isWideDirective = ({ type, value }: TSESTree.Comment): boolean =>
   WIDE_DIRECTIVE.test(value) || (type === AST_TOKEN_TYPES.Block && /^\s*(?:globals?|exported)\s/.test(value));
 

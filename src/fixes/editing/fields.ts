@@ -2,16 +2,20 @@ import { enclosingClass } from '../../support/syntax/enclosing.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
 import { lastNameOf, memberName, staticName } from '../../support/syntax/static-name.js';
 
-/** The declaration of `this.name`: a field of the enclosing class, or a parameter property of its constructor. */
+/**
+ * The declaration of `this.name`: a field of the enclosing class, or a parameter property of its constructor.
+ */
 export function fieldOf(access: TSESTree.Node): TSESTree.Node | undefined {
   if (access.type !== T.MemberExpression || access.object.type !== T.ThisExpression) return undefined;
   const name = memberName(access);
   if (name === undefined) return undefined;
   for (const member of enclosingClass(access)?.body.body ?? []) {
-    if (member.type === T.PropertyDefinition && staticName(member.key, member.computed) === name)
+    if (member.type === T.PropertyDefinition && staticName(member.key, member.computed) === name) {
       return member;
-    for (const one of member.type === T.MethodDefinition ? member.value.params : [])
+    }
+    for (const one of member.type === T.MethodDefinition ? member.value.params : []) {
       if (one.type === T.TSParameterProperty && lastNameOf(one.parameter) === name) return one.parameter;
+    }
   }
   return undefined;
 }

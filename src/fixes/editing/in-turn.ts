@@ -25,7 +25,10 @@ export function inTurn(source: Source, calls: TSESTree.Node, statement: TSESTree
   return statement.type === T.ExpressionStatement ? keepingComments(source, change) : undefined;
 }
 
-/** Every element must be a call. A promise that was started earlier could reject while another is awaited, and go unhandled. */
+/**
+ * Every element must be a call. A promise that was started earlier could reject while another is awaited, and
+ * go unhandled.
+ */
 function awaitedInTurn(
   source: Source,
   calls: readonly (TSESTree.Node | null)[],
@@ -40,8 +43,9 @@ function awaitedInTurn(
 
 function loopBody(source: Source, fn: FunctionNode, indent: string): Piece[] | undefined {
   const { body } = fn;
-  if (body.type === T.BlockStatement && exitsOf(body.body).every(({ type }) => type !== T.ReturnStatement))
+  if (body.type === T.BlockStatement && exitsOf(body.body).every(({ type }) => type !== T.ReturnStatement)) {
     return moved(source, body.range, indent);
+  }
   const { newline, indent: level } = layoutOf(source);
   const result = onlyExpression(fn) ?? null;
   const call = result?.type === T.AwaitExpression ? result.argument : result;
@@ -52,8 +56,16 @@ function loopBody(source: Source, fn: FunctionNode, indent: string): Piece[] | u
 function asLoop(source: Source, call: TSESTree.Node, indent: string): Piece[] | undefined {
   const { name, receiver } = calledMethod(call) ?? {};
   const [fn, thisArgument] = call.type === T.CallExpression ? call.arguments : [];
-  if (!receiver || !fn || !isFunction(fn) || hasOwnThis(source, fn) || thisArgument || wrapped(call) !== call)
+  if (
+    !receiver ||
+    !fn ||
+    !isFunction(fn) ||
+    hasOwnThis(source, fn) ||
+    thisArgument ||
+    wrapped(call) !== call
+  ) {
     return undefined;
+  }
   const [item, index] = fn.params;
   const body = loopBody(source, fn, indent);
   if (!item || index || !body || (name !== 'map' && name !== 'forEach')) return undefined;

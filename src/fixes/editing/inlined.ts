@@ -32,7 +32,8 @@ export function inlined(
 
   if (only && (returns || !isResultUsed || (statement && !fn.async))) {
     const value = only.type === T.AwaitExpression ? only.argument : only;
-    // Where the result is not awaited, it must still be a promise. That holds for a single call that contains no `await`.
+    // Where the result is not awaited, it must still be a promise. That holds for a single call that contains
+    // no `await`.
     const isPromise =
       value.type === T.CallExpression && !source.getTokens(value).some((one) => one.value === 'await');
     return !fn.async || isWaitedFor || isPromise ? hoisted(source, call, value, edits) : undefined;

@@ -46,8 +46,9 @@ function quoteOf(source: Source): "'" | '"' {
 function endsWithSemicolons({ ast, visitorKeys, text }: Source): boolean {
   let balance = 0;
   walk(ast, visitorKeys, ({ type, range }) => {
-    if (type === T.ExpressionStatement || type === T.ReturnStatement || type === T.ThrowStatement)
+    if (type === T.ExpressionStatement || type === T.ReturnStatement || type === T.ThrowStatement) {
       balance += text[range[1] - 1] === ';' ? 1 : -1;
+    }
   });
   return balance >= 0;
 }

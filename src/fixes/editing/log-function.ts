@@ -48,7 +48,10 @@ const mayBeAbsent = (source: Source, logger: TSESTree.Node): boolean =>
       isSameCode(source, [one], [logger]),
   );
 
-/** How to log an error with the logger of a call: `logger.error` for `logger.info(...)`. Undefined for other calls. */
+/**
+ * How to log an error with the logger of a call: `logger.error` for `logger.info(...)`. Undefined for other
+ * calls.
+ */
 function logFunctionOf(context: FixContext, call: TSESTree.CallExpression): string | undefined {
   const { analysis, sourceCode, target } = context;
   if (!analysis.calleesAt(call).some(({ kind }) => kind === 'logger')) return undefined;
@@ -57,24 +60,29 @@ function logFunctionOf(context: FixContext, call: TSESTree.CallExpression): stri
   const { name, receiver } = calledMethod(call) ?? {};
   if (!receiver || mayBeAbsent(sourceCode, receiver)) return undefined;
   const isErrorLevel = name === 'error' || name === 'warn';
-  // The project's own logger type may require other arguments, or lack `error`. Only a call like this one is sure to compile.
-  if (target.isTyped && !hasKnownSignature(context, receiver))
+  // The project's own logger type may require other arguments, or lack `error`. Only a call like this one is
+  // sure to compile.
+  if (target.isTyped && !hasKnownSignature(context, receiver)) {
     return isErrorLevel && call.arguments.length === 1 && call.arguments.every(isText) ? callee : undefined;
+  }
   if (isErrorLevel) return callee;
   return name === 'info' || name === 'debug' ? callee.replace(/\w+(?=(\?\.)?$)/, 'error') : undefined;
 }
 
-/** The logger of the handler around a place, or else of its `try` block or its function, or else the console. */
+/**
+ * The logger of the handler around a place, or else of its `try` block or its function, or else the console.
+ */
 export function logFunctionAt(context: FixContext, place: TSESTree.Node): string | undefined {
   const { sourceCode } = context;
   const fn = enclosingFunction(place);
   const found: string[] = [];
   const handler = enclosingCatch(place);
-  for (const scope of [handler, handler?.parent.block, fn].filter((node) => node !== undefined))
+  for (const scope of [handler, handler?.parent.block, fn].filter((node) => node !== undefined)) {
     walk(scope, sourceCode.visitorKeys, (call) => {
       if (call.type !== T.CallExpression || enclosingFunction(call) !== fn) return;
       const log = logFunctionOf(context, call);
       if (log !== undefined && isAvailableAt(sourceCode, call.callee, place)) found.push(log);
     });
+  }
   return found[0] ?? (isGlobalName(sourceCode, 'console', place) ? 'console.error' : undefined);
 }

@@ -1,4 +1,7 @@
-/* Reduces a loop to one pass, which is written `do ... while (false)` until the simplifier has removed its jumps. */
+/*
+ * Reduces a loop to one pass, which is written `do ... while (false)` until the simplifier has removed its
+ * jumps.
+ */
 import { constantOf } from '../../support/syntax/constants.js';
 import { contains } from '../../support/syntax/enclosing.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
@@ -32,10 +35,14 @@ export const headOf = (loop: LoopNode): TSESTree.Node[] =>
 export const isSinglePass = (node: TSESTree.Node | undefined): boolean =>
   node?.type === T.DoWhileStatement && isBoolean(node.test) && !node.test.value;
 
-/** Whether a statement makes a test of a flag false: `sent = true` or `result = await send()`, for `!sent` or `!result`. */
+/**
+ * Whether a statement makes a test of a flag false: `sent = true` or `result = await send()`, for `!sent` or
+ * `!result`.
+ */
 export function falsifies(source: Source, statement: TSESTree.Node, test: TSESTree.Node): boolean {
-  if (statement.type !== T.ExpressionStatement || statement.expression.type !== T.AssignmentExpression)
+  if (statement.type !== T.ExpressionStatement || statement.expression.type !== T.AssignmentExpression) {
     return false;
+  }
   const { left, right } = statement.expression;
   const isNegated = test.type === T.UnaryExpression && test.operator === '!';
   const isSend = right.type === T.AwaitExpression && calledMethod(right.argument)?.name === 'send';
@@ -45,7 +52,10 @@ export function falsifies(source: Source, statement: TSESTree.Node, test: TSESTr
   );
 }
 
-/** Whether the loop always ends after a statement of its body, because it exits or sets the flag that the loop tests. */
+/**
+ * Whether the loop always ends after a statement of its body, because it exits or sets the flag that the loop
+ * tests.
+ */
 export function alwaysEnds(source: Source, loop: LoopNode, code: TSESTree.Statement): boolean {
   const ends = (one: TSESTree.Statement): boolean => {
     if (one.type === T.TryStatement) return ends(one.block) && (!one.handler || ends(one.handler.body));
@@ -55,7 +65,9 @@ export function alwaysEnds(source: Source, loop: LoopNode, code: TSESTree.Statem
   return ends(code) && !exitsOf([code]).some(({ type }) => type === T.ContinueStatement);
 }
 
-/** Whether a variable controls a loop: it is declared in or beside the loop, and is assigned only inside it. */
+/**
+ * Whether a variable controls a loop: it is declared in or beside the loop, and is assigned only inside it.
+ */
 export function isControl(source: Source, loop: LoopNode, name: TSESTree.Node): boolean {
   const { block } = variableOf(source, name)?.scope ?? {};
   const isBeside = block === loop || block === loop.parent || block === loop.parent.parent;
@@ -67,7 +79,10 @@ export function isControl(source: Source, loop: LoopNode, name: TSESTree.Node): 
   );
 }
 
-/** Turns a retry loop into `do … while (false)`. Undefined if other code controls it, as in `while (!isStopping)`. */
+/**
+ * Turns a retry loop into `do … while (false)`. Undefined if other code controls it, as in
+ * `while (!isStopping)`.
+ */
 export function singlePass(source: Source, loop: LoopNode): Change | undefined {
   const isOwn = (test: TSESTree.Node): boolean =>
     test.type === T.Literal ||

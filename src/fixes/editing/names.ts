@@ -42,8 +42,8 @@ export const sharesVariables = (
     .some(({ identifier }) => using.some((statement) => contains(statement, identifier)));
 
 /**
- * The name of the caught error. For `catch {` or `catch (_)`, also the edit that gives it a name. Undefined if the error is
- * destructured or reassigned.
+ * The name of the caught error. For `catch {` or `catch (_)`, also the edit that gives it a name. Undefined
+ * if the error is destructured or reassigned.
  */
 export function errorNameOf(
   source: Source,

@@ -20,8 +20,9 @@ import {
 /** Removes a statement, by default with its comments. */
 export function deleted(source: Source, node: TSESTree.Node, extent = rangeWithComments(source, node)): Edit {
   const { parent, range } = node;
-  if (parent?.type === T.IfStatement && parent.alternate === node)
+  if (parent?.type === T.IfStatement && parent.alternate === node) {
     return removed([parent.consequent.range[1], range[1]]);
+  }
   if (!listOf(node)) return replaced(range, '{}');
   const before = siblingBefore(node);
   const separator = before && separatorBefore(source, before, source.getTokenAfter(node));
@@ -29,8 +30,8 @@ export function deleted(source: Source, node: TSESTree.Node, extent = rangeWithC
 }
 
 /**
- * Replaces a node with one of its parts, such as a `try` with its block, and applies some edits to that part. A block keeps its
- * braces if its declarations would clash with outer names.
+ * Replaces a node with one of its parts, such as a `try` with its block, and applies some edits to that part.
+ * A block keeps its braces if its declarations would clash with outer names.
  */
 export function hoisted(source: Source, node: TSESTree.Node, part: TSESTree.Node, edits?: Change): Edit {
   if (isEmptyBlock(part)) return deleted(source, node);
@@ -54,10 +55,11 @@ function isFreeOfNames(source: Source, block: TSESTree.BlockStatement, place: TS
 
 /** Removes a `.catch()`, or a `catch` clause together with a `try` that has no `finally`. */
 export function withoutHandler(source: Source, { parent, range }: Handler): Change | undefined {
-  if (parent.type === T.TryStatement)
+  if (parent.type === T.TryStatement) {
     return [
       parent.finalizer ? removed([parent.block.range[1], range[1]]) : hoisted(source, parent, parent.block),
     ];
+  }
   const method = calledMethod(parent);
   return method?.name === 'catch'
     ? [removed([withParentheses(source, method.receiver)[1], parent.range[1]])]

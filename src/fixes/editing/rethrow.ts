@@ -29,7 +29,8 @@ type MessageIds = 'rethrow' | 'removeCatch';
 /**
  * Propagates the error that a `catch` clause or a rejection handler swallows.
  *
- * @param isSend - The error is that of a send, so the statements that the throw skips belong to a transaction that is aborted.
+ * @param isSend - The error is that of a send, so the statements that the throw skips belong to a transaction
+ *   that is aborted.
  */
 export function rethrown(
   context: FixContext,
@@ -45,7 +46,8 @@ export function rethrown(
       : isChained
         ? fromRejectionHandler(context, handler)
         : [];
-  // After `throw error` is added, an existing `if (…) throw error` is redundant, and the simplifier removes it.
+  // After `throw error` is added, an existing `if (…) throw error` is redundant, and the simplifier removes
+  // it.
   const throws = exitsOf([handler.body]).some(({ type }) => type === T.ThrowStatement);
   return limited(found, safetyOfLeaving(context, handler)).map((one) => ({
     ...one,
@@ -66,7 +68,8 @@ function fromCatch(
   const error = errorNameOf(sourceCode, handler);
   if (!error) return [];
   const { name, binding } = error;
-  // The handler now rethrows. If its abort failed, that error would be thrown instead, so each abort gets a `.catch()`.
+  // The handler now rethrows. If its abort failed, that error would be thrown instead, so each abort gets a
+  // `.catch()`.
   const guards = isSend ? [] : guardsIn(context, handler);
   const isGuardable = abortsIn(context, handler).every((abort) => canBeGuarded(context, abort));
   const candidate = (edits: Change, added = guards): Candidate<MessageIds> => ({
@@ -86,7 +89,9 @@ function fromCatch(
   return last && isJump(last) ? [...candidates, candidate([thrownAt(sourceCode, last, name)])] : candidates;
 }
 
-/** Throws in the last `else` of a handler that aborts for some errors, so that it still recovers from those. */
+/**
+ * Throws in the last `else` of a handler that aborts for some errors, so that it still recovers from those.
+ */
 function thrownByDefault(
   context: FixContext,
   handler: TSESTree.CatchClause,
@@ -141,8 +146,9 @@ export function endingWith(
   const { newline, indent, semicolon } = layoutOf(source);
   if (body.type === T.BlockStatement) {
     const last = body.body.at(-1);
-    if (last?.type === T.ReturnStatement && !last.argument)
+    if (last?.type === T.ReturnStatement && !last.argument) {
       return [replaced(last.range, statement + semicolon)];
+    }
     return alwaysLeaves(body) ? undefined : [appended(source, body, statement)];
   }
   const arrow = source.getTokenBefore(body, (token) => token.value === '=>');

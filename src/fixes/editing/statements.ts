@@ -216,11 +216,14 @@ export const siblingsAfter = (node: TSESTree.Node): StatementList =>
 export const siblingBefore = (node: TSESTree.Node): TSESTree.Statement | undefined =>
   listOf(node)?.findLast(({ range }) => range[1] <= node.range[0]);
 
-/** The loop or function whose body ends with this statement, looking through enclosing blocks, `if` and `try`. */
+/**
+ * The loop or function whose body ends with this statement, looking through enclosing blocks, `if` and `try`.
+ */
 export function ownerEndedBy(node: TSESTree.Node): TSESTree.Node | undefined {
   const { parent } = node;
-  if (!parent || siblingsAfter(node).length > 0 || ('finalizer' in parent && parent.finalizer === node))
+  if (!parent || siblingsAfter(node).length > 0 || ('finalizer' in parent && parent.finalizer === node)) {
     return undefined;
+  }
   const endsWithNode = hasType(parent, [T.BlockStatement, T.IfStatement, T.TryStatement, T.CatchClause]);
   return endsWithNode ? ownerEndedBy(parent) : parent;
 }

@@ -34,21 +34,26 @@ const DECLARATIONS = [
   T.TSEnumDeclaration,
 ];
 
-/** The statement, pattern or function that declares a name, and the list of its names. Undefined if the name has to stay. */
+/**
+ * The statement, pattern or function that declares a name, and the list of its names. Undefined if the name
+ * has to stay.
+ */
 function declarationOf(
   context: FixContext,
   name: TSESTree.Node,
 ): [TSESTree.Node, readonly TSESTree.Node[]] | undefined {
   const { parent } = name.parent?.type === T.AssignmentPattern ? name.parent : name;
   if (parent?.parent?.type === T.ImportDeclaration) return [parent.parent, parent.parent.specifiers];
-  if (parent && hasType(parent, DECLARATIONS) && 'id' in parent && parent.id === name)
+  if (parent && hasType(parent, DECLARATIONS) && 'id' in parent && parent.id === name) {
     return [parent, [name]];
+  }
   const pattern = parent?.parent?.type === T.ObjectPattern ? parent.parent : undefined;
   // In `const { delay, ...record } = job`, removing `delay` would add that property to `record`.
   if (pattern?.properties.some(({ type }) => type === T.RestElement)) return undefined;
   const declarator = (pattern ?? name).parent;
-  if (declarator?.type !== T.VariableDeclarator || declarator.parent.declarations.length > 1)
+  if (declarator?.type !== T.VariableDeclarator || declarator.parent.declarations.length > 1) {
     return undefined;
+  }
   const isRemovable = loaderOf(context.sourceCode, declarator.parent) ?? doesOnly(context, declarator.parent);
   return isRemovable && listOf(declarator.parent)
     ? [declarator.parent, pattern?.properties ?? [name]]
@@ -77,10 +82,12 @@ function withoutDeclaration(context: FixContext, statement: TSESTree.Node): Chan
   const loader = loaderOf(sourceCode, statement);
   // The comment above an import may be about the whole file.
   if (!loader && statement.type !== T.ImportDeclaration) return [deleted(sourceCode, statement)];
-  if (!loader || isPureModule(context, loadedModuleOf(sourceCode, statement) ?? ''))
+  if (!loader || isPureModule(context, loadedModuleOf(sourceCode, statement) ?? '')) {
     return [deleted(sourceCode, statement, statement.range)];
-  if (statement.type !== T.ImportDeclaration)
+  }
+  if (statement.type !== T.ImportDeclaration) {
     return [replaced(statement.range, loader.range, layoutOf(sourceCode).semicolon)];
+  }
   // Whether an import of types loads its module depends on the compiler's options.
   return loadsModule(context, statement.specifiers)
     ? [replaced([statement.range[0] + 'import'.length, loader.range[0]], ' ')]
@@ -88,8 +95,8 @@ function withoutDeclaration(context: FixContext, statement: TSESTree.Node): Chan
 }
 
 /**
- * Removes the unused last parameters of a function, and the matching arguments. In TypeScript, if other files may pass them,
- * they get an underscore instead.
+ * Removes the unused last parameters of a function, and the matching arguments. In TypeScript, if other files
+ * may pass them, they get an underscore instead.
  */
 function withoutParameters(
   context: FixContext,
@@ -114,10 +121,11 @@ function withoutParameters(
   if (
     (target.isTyped && removable.length !== references?.length) ||
     sourceCode.getTokenAfter(parameters[0] ?? fn)?.value === '=>'
-  )
+  ) {
     return names
       .filter((name) => parameters.some(({ range }) => range[0] === name.range[0]))
       .map(({ range }) => inserted(range[0], '_'));
+  }
   return [parameters, ...removable]
     .filter(({ length }) => length > count)
     .map((list) => {
@@ -157,7 +165,8 @@ function withoutSpecifiers(
     if (!kept.includes(byDefault)) edits.push(removed([byDefault.range[0], open.range[0]]));
     else if (kept.length === 1) edits.push(removed([byDefault.range[1], close.range[1]]));
   }
-  // TypeScript drops an import that names only types, so a module that may have side effects gets `import 'm'`.
+  // TypeScript drops an import that names only types, so a module that may have side effects gets
+  // `import 'm'`.
   const dropsModule = target.isTyped && loadsModule(context, specifiers) && !loadsModule(context, kept);
   if (!dropsModule || isPureModule(context, path.value)) return edits;
   const { newline, semicolon } = layoutOf(sourceCode);
@@ -232,8 +241,8 @@ export function withoutUnused(
   );
   if (next) return withoutUnused(context, change, [...known, next.name]);
 
-  // Two fixes may each remove one of the last two uses of a name. An empty edit at its declaration makes them overlap, so ESLint
-  // applies them in separate passes, and the second one removes the declaration.
+  // Two fixes may each remove one of the last two uses of a name. An empty edit at its declaration makes them
+  // overlap, so ESLint applies them in separate passes, and the second one removes the declaration.
   const isInOtherMistake = (use: TSESTree.Node): boolean =>
     enclosingFunction(use) !== enclosingFunction(finding.node) &&
     reported.some(({ node }) => enclosingFunction(node) === enclosingFunction(use));

@@ -1,7 +1,7 @@
 /*
- * In `catch (error) { await tx.abort(); markAborted(); }`, the abort throws after a failed commit, so `markAborted` does not
- * run. A fix that skips or guards the abort makes it run for records that may be committed. These checks decide whether that is
- * harmless.
+ * In `catch (error) { await tx.abort(); markAborted(); }`, the abort throws after a failed commit, so
+ * `markAborted` does not run. A fix that skips or guards the abort makes it run for records that may be
+ * committed. These checks decide whether that is harmless.
  */
 import { contains, enclosingCatch } from '../../support/syntax/enclosing.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
@@ -40,21 +40,24 @@ export function isResponse(source: Source, statement: TSESTree.Node, error: stri
 }
 
 /**
- * Whether statements may run after a commit whose outcome is unknown: they only log, close the producer, and pass the failure on.
+ * Whether statements may run after a commit whose outcome is unknown: they only log, close the producer, and
+ * pass the failure on.
  *
  * @param error - The name of the caught error.
  */
 export function suitsFailedCommit(context: FixContext, statements: StatementList, error = ''): boolean {
   const { sourceCode } = context;
   const suits = (statement: TSESTree.Statement): boolean => {
-    if (statement.type === T.IfStatement)
+    if (statement.type === T.IfStatement) {
       return (
         doesOnly(context, statement.test, ...PASSIVE) &&
         [statement.consequent, statement.alternate].every((branch) => !branch || bodyOf(branch).every(suits))
       );
+    }
     if (statement.type === T.ContinueStatement) return false;
     const hasError = namesIn(sourceCode, statement).has(error);
-    // `throw new RetryLater()` may make the caller resend the records. Only a throw that includes the caught error is accepted.
+    // `throw new RetryLater()` may make the caller resend the records. Only a throw that includes the caught
+    // error is accepted.
     if (statement.type === T.ThrowStatement) return hasError;
     const isResult = statement.type === T.ReturnStatement && hasError;
     return (

@@ -16,7 +16,9 @@ import { bound, isGivenToConsumer } from './consumers.js';
 import { isCommonJsExport } from './modules.js';
 import { appendTo } from '../../support/multimap.js';
 
-/** Whether other files can call the function around a node, directly or through other functions of this file. */
+/**
+ * Whether other files can call the function around a node, directly or through other functions of this file.
+ */
 function isExposed(context: FixContext, node: TSESTree.Node, seen = new Set<FunctionNode>()): boolean {
   const fn = enclosingFunction(node);
   if (!fn || seen.has(fn)) return false;
@@ -25,8 +27,9 @@ function isExposed(context: FixContext, node: TSESTree.Node, seen = new Set<Func
     const { parent } = use;
     if (parent?.type !== T.CallExpression) return !isGivenToConsumer(use);
     // `app.post('/', route)` only registers its callback, whereas `withLock(work)` runs it.
-    if (isCalled(use) || context.analysis.operationsAt(parent).size > 0)
+    if (isCalled(use) || context.analysis.operationsAt(parent).size > 0) {
       return isExposed(context, parent, seen);
+    }
     // `export const publish = traced(work)`
     return !enclosingFunction(parent) && topLevelOf(parent) !== parent.parent;
   };
@@ -34,8 +37,8 @@ function isExposed(context: FixContext, node: TSESTree.Node, seen = new Set<Func
 }
 
 /**
- * Makes a fix an editor fix if other files may call its function. Such a caller may retry the new error, only log it, or drop
- * the promise.
+ * Makes a fix an editor fix if other files may call its function. Such a caller may retry the new error, only
+ * log it, or drop the promise.
  */
 export const safetyForOtherFiles = (context: FixContext): Applicability =>
   isExposed(context, context.finding.node) && context.isImported() ? OTHER_FILES_CALL : SAFE;
@@ -46,9 +49,11 @@ export function isUncalled(context: FixContext, node: TSESTree.Node): boolean {
   const fn = enclosingFunction(node);
   if (!fn || isMentioned(sourceCode, fn)) return false;
   const { parent: member } = fn;
-  if (member.type !== T.MethodDefinition && member.type !== T.PropertyDefinition)
+  if (member.type !== T.MethodDefinition && member.type !== T.PropertyDefinition) {
     return isTopLevel(sourceCode, fn) && !context.isImported();
-  // A base class, a decorator or a library that gets an instance can call a method that this file never names.
+  }
+  // A base class, a decorator or a library that gets an instance can call a method that this file never
+  // names.
   const owner = member.parent.parent;
   const isDecorated = nodesIn(sourceCode, owner).some(({ type }) => type === T.Decorator);
   if (owner.superClass || isDecorated || member.computed || isMentioned(sourceCode, owner)) return false;
@@ -57,7 +62,10 @@ export function isUncalled(context: FixContext, node: TSESTree.Node): boolean {
 
 type Definition = FunctionNode | TSESTree.ClassDeclaration | TSESTree.ClassExpression;
 
-/** Whether a statement at the top level declares or exports a function or class, and does not pass it anywhere. */
+/**
+ * Whether a statement at the top level declares or exports a function or class, and does not pass it
+ * anywhere.
+ */
 const isTopLevel = (source: Source, definition: Definition): boolean =>
   source
     .getAncestors(definition)
@@ -90,12 +98,16 @@ function isMentioned(source: Source, { id, parent }: Definition): boolean {
 
 const identifiersIn = oncePer((source: Source): ReadonlyMap<string, readonly TSESTree.Node[]> => {
   const byName = new Map<string, TSESTree.Node[]>();
-  for (const node of nodesIn(source, source.ast))
+  for (const node of nodesIn(source, source.ast)) {
     if (node.type === T.Identifier || node.type === T.PrivateIdentifier) appendTo(byName, node.name, node);
+  }
   return byName;
 });
 
-/** Whether the failed call of a finding can only be that of its client. An untyped parameter may get another client from another file. */
+/**
+ * Whether the failed call of a finding can only be that of its client. An untyped parameter may get another
+ * client from another file.
+ */
 export function hasOneClient(context: FixContext): boolean {
   const { analysis, sourceCode, finding } = context;
   const { call, client } = finding;

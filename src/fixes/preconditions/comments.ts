@@ -8,8 +8,9 @@ import { isFirstOnLine } from '../editing/layout.js';
 /** The literal, or the value of a property, that has exactly this range. */
 function valueAt(source: Source, [start, end]: TSESTree.Range): TSESTree.Node | undefined {
   let node = source.getNodeByRangeIndex(start) ?? undefined;
-  for (; node?.range[0] === start; node = node.parent)
+  for (; node?.range[0] === start; node = node.parent) {
     if (node.range[1] === end && (node.type === T.Literal || node.parent?.type === T.Property)) return node;
+  }
   return undefined;
 }
 
@@ -25,7 +26,9 @@ export const outdatesComment = (source: Source, change: Change): boolean =>
     );
   });
 
-/** Whether a change keeps the comment above an `if` whose test it removes. The comment may be about that test. */
+/**
+ * Whether a change keeps the comment above an `if` whose test it removes. The comment may be about that test.
+ */
 export const orphansComment = (source: Source, change: Change): boolean =>
   nodesTouchedBy(source, change).some(
     (node) =>

@@ -14,7 +14,10 @@ import { attemptOf } from './handlers.js';
 /** The fields of a Platformatic error that depend on the code which the broker has sent. */
 const BROKER_FIELDS: ReadonlySet<string> = new Set(['apiId', 'apiCode', 'errorCode', 'message']);
 
-/** Whether a handler tests for a code that the broker should not send there, but that Platformatic would pass on. */
+/**
+ * Whether a handler tests for a code that the broker should not send there, but that Platformatic would pass
+ * on.
+ */
 const testsUnexpectedCode = ({ analysis, finding }: FixContext): boolean =>
   finding.client === 'platformatic' &&
   [...analysis.errorTests].some(
@@ -23,7 +26,10 @@ const testsUnexpectedCode = ({ analysis, finding }: FixContext): boolean =>
       (test === finding.node || (!canBeTrue && sources.some(({ id }) => id === finding.error))),
   );
 
-/** Whether a caller can supply a producer in the place of the one whose creation was seen, as in `this.producer = given ?? create()`. */
+/**
+ * Whether a caller can supply a producer in the place of the one whose creation was seen, as in
+ * `this.producer = given ?? create()`.
+ */
 function acceptsOtherProducer({ analysis, finding, sourceCode }: FixContext): boolean {
   if (finding.client === 'kip-1050') return false;
   const receivers = analysis.sources.flatMap(({ node }) => calledMethod(node)?.receiver ?? []).map(unwrapped);

@@ -11,7 +11,8 @@ import { errorOf } from './handlers.js';
 
 /**
  * Whether the function catches the error of a promise or a `throw`, and at most logs it, as in
- * `await transaction.abort().catch(console.error)`. The function then ends in the same way whichever error it is.
+ * `await transaction.abort().catch(console.error)`. The function then ends in the same way whichever error it
+ * is.
  */
 export function isErrorDiscarded(context: FixContext, origin: TSESTree.Node): boolean {
   const next = nextInChain(origin);

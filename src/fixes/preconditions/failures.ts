@@ -1,6 +1,6 @@
 /*
- * Decides whether code can throw errors that do not come from the Kafka client. A handler that swallows those may be deliberate,
- * for example to skip a malformed record.
+ * Decides whether code can throw errors that do not come from the Kafka client. A handler that swallows those
+ * may be deliberate, for example to skip a malformed record.
  */
 import { contains, enclosingCatch, enclosingFunction } from '../../support/syntax/enclosing.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
@@ -25,7 +25,9 @@ import { hasType } from '../../support/syntax/node-kinds.js';
 const TOTAL =
   /^(String|Number|Boolean|Date|Promise|setTimeout|\w*Error|parse(Int|Float)|JSON\.stringify|(Math|Date|console)\.\w+)$/;
 
-/** The fields that a consumer always passes to its callback. A record's key, value and headers can be null. */
+/**
+ * The fields that a consumer always passes to its callback. A record's key, value and headers can be null.
+ */
 const GIVEN = /^(batch|messages?|topic|partition|offset|lastOffset)$/;
 
 /** Expressions whose value does not come from the input. */
@@ -48,12 +50,13 @@ function isPresent(context: FixContext, expression: TSESTree.Node): boolean {
     node.type === T.ObjectPattern ? node.properties.map((one) => ('key' in one ? one.key : one)) : [node];
   if (finding.isInConsumer && names.every((name) => GIVEN.test(lastNameOf(name) ?? ''))) return true;
   if (node.type === T.LogicalExpression) return node.operator !== '&&' && isPresent(context, node.right);
-  if (node.type === T.CallExpression)
+  if (node.type === T.CallExpression) {
     return (
       node === expression &&
       !['find', 'get', 'at'].includes(calledMethod(node)?.name ?? '') &&
       !mayDo(context, node, 'unknown')
     );
+  }
   let root: TSESTree.Node = node;
   while (root.type === T.MemberExpression && !root.computed) root = unwrapped(root.object);
   if (root.type === T.ThisExpression) return true;
@@ -88,18 +91,25 @@ function isReceiver(context: FixContext, node: TSESTree.Node): boolean {
 
 /** The operands that make a node throw if they are null or undefined, such as `a` in `a.b`. */
 function requiredBy(context: FixContext, node: TSESTree.Node): readonly TSESTree.Node[] {
-  if (node.type === T.MemberExpression)
+  if (node.type === T.MemberExpression) {
     return node.optional || isReceiver(context, node) ? [] : [node.object];
+  }
   // The client refuses a record without a value.
-  if (node.type === T.Property && node.parent.type === T.ObjectExpression && lastNameOf(node.key) === 'value')
+  if (
+    node.type === T.Property &&
+    node.parent.type === T.ObjectExpression &&
+    lastNameOf(node.key) === 'value'
+  ) {
     return lastNameOf(resolved(context.sourceCode, node.value)) === 'value' ||
       isParameter(context.sourceCode, node.value)
       ? []
       : [node.value];
+  }
   if (node.type === T.ForOfStatement) return [node.right];
   if (node.type === T.SpreadElement) return node.parent.type === T.ObjectExpression ? [] : [node.argument];
-  if (node.type === T.ObjectPattern || node.type === T.ArrayPattern)
+  if (node.type === T.ObjectPattern || node.type === T.ArrayPattern) {
     return [node.parent.type === T.VariableDeclarator ? (node.parent.init ?? node) : node];
+  }
   if (node.type !== T.CallExpression && node.type !== T.NewExpression) return [];
   const global = globalPathOf(context.sourceCode, node.callee);
   return global === undefined || TOTAL.test(global) ? [] : node.arguments;
@@ -123,7 +133,10 @@ export const awaitsUnknownCode = (context: FixContext, code: TSESTree.Node): boo
       isAwaited(node) && context.analysis.operationsAt(node).size === 0 && mayDo(context, node, 'unknown'),
   );
 
-/** Whether only the client's calls can throw into a handler. Any other call can, even one that is known to compute or to log. */
+/**
+ * Whether only the client's calls can throw into a handler. Any other call can, even one that is known to
+ * compute or to log.
+ */
 export const onlyClientCallsCanThrow = (context: FixContext, code: TSESTree.Node): boolean =>
   !hasOtherFailures(context, code) &&
   !reaches(

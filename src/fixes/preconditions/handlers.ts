@@ -30,8 +30,8 @@ import { hasOtherFailures } from './failures.js';
 import { explainsSwallowing } from './prose.js';
 
 /**
- * The code whose errors a handler receives: the `try` block, the promise before `.catch`, or the callee that takes an
- * error-first callback.
+ * The code whose errors a handler receives: the `try` block, the promise before `.catch`, or the callee that
+ * takes an error-first callback.
  */
 export const attemptOf = ({ parent }: Handler): TSESTree.Node =>
   parent.type === T.TryStatement ? parent.block : parent.type === T.CallExpression ? parent.callee : parent;
@@ -50,8 +50,8 @@ export function isUnguarded(call: TSESTree.Node): boolean {
 }
 
 /**
- * Whether a handler may be made to throw. It may not if it passes the record on, as to a dead-letter topic, or skips bad items
- * in a loop.
+ * Whether a handler may be made to throw. It may not if it passes the record on, as to a dead-letter topic,
+ * or skips bad items in a loop.
  */
 export function safetyOfLeaving(context: FixContext, handler: Handler): Applicability {
   return passesWorkOn(context, handler) ? PASSES_WORK_ON : safetyOfPropagating(context, handler);
@@ -69,7 +69,10 @@ export function safetyOfReaching(context: FixContext, code: readonly TSESTree.No
   return code.every((one) => doesOnly(context, one, ...PASSIVE, 'abort', 'close')) ? SAFE : RUNS_RECOVERY;
 }
 
-/** Whether a handler gives data other than its error to unknown code, a collection or a send, or calls a method of a parameter. */
+/**
+ * Whether a handler gives data other than its error to unknown code, a collection or a send, or calls a
+ * method of a parameter.
+ */
 export function passesWorkOn(context: FixContext, handler: Handler): boolean {
   const { sourceCode } = context;
   const isOuterVariable = (node: TSESTree.Node): boolean => {

@@ -21,7 +21,10 @@ export const isCommonJsExport = (source: Source, statement: TSESTree.Node): bool
   statement.expression.type === T.AssignmentExpression &&
   ['module', 'exports'].includes(source.getFirstToken(statement)?.value ?? '');
 
-/** Whether loading a module is shown to have no effect: it is a known package, or a file that only declares and exports. */
+/**
+ * Whether loading a module is shown to have no effect: it is a known package, or a file that only declares
+ * and exports.
+ */
 export function isPureModule({ analysis, parse }: FixContext, specifier: string): boolean {
   const file = analysis.fileOf(specifier);
   // A declaration file does not show what its module does.
@@ -30,20 +33,24 @@ export function isPureModule({ analysis, parse }: FixContext, specifier: string)
   if (!source) return isKnownPackage(specifier);
   return nodesIn(source, source.ast).every((node) => {
     if (enclosingFunction(node)) return true;
-    if ('source' in node && node.source)
+    if ('source' in node && node.source) {
       return node.source.type === T.Literal && isKnownPackage(String(node.source.value));
-    if (node.type === T.CallExpression && globalPathOf(source, node.callee) === 'require')
+    }
+    if (node.type === T.CallExpression && globalPathOf(source, node.callee) === 'require') {
       return isKnownPackage(importedFrom(source, node) ?? '');
-    if ('callee' in node)
+    }
+    if ('callee' in node) {
       return ['Set', 'Map', 'Object.freeze'].includes(globalPathOf(source, node.callee) ?? '');
+    }
     return isWritten(node) ? isCommonJsExport(source, topLevelOf(node)) : node.type !== T.Decorator;
   });
 }
 
 /** The specifier of an import, or the call of `require` from which a declaration takes its value. */
 export function loaderOf(source: Source, statement: TSESTree.Node): TSESTree.Node | undefined {
-  if (statement.type === T.ImportDeclaration)
+  if (statement.type === T.ImportDeclaration) {
     return statement.importKind === 'type' ? undefined : statement.source;
+  }
   const isSingle = statement.type === T.VariableDeclaration && statement.declarations.length === 1;
   let init: TSESTree.Node | null = isSingle ? statement.declarations[0].init : null;
   while (init?.type === T.MemberExpression) init = init.object;

@@ -34,7 +34,10 @@ const alwaysBegins = (context: FixContext, node: TSESTree.Node): boolean =>
   (directOperationsAt(context, node).has('begin') ||
     childrenOf(node, context.sourceCode.visitorKeys).some((child) => alwaysBegins(context, child)));
 
-/** Whether a function chooses the receiver of a send, as in `(isAtomic ? transaction : otherProducer).send(…)`. */
+/**
+ * Whether a function chooses the receiver of a send, as in
+ * `(isAtomic ? transaction : otherProducer).send(…)`.
+ */
 function choosesReceiver(source: Source, send: TSESTree.Node, fn: TSESTree.Node): boolean {
   const receiver = resolved(source, calledMethod(send)?.receiver ?? send);
   const values = (variableOf(source, receiver)?.references ?? [])

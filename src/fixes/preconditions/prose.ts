@@ -1,4 +1,7 @@
-/* What comments and messages tell their readers. This can withhold a change or add to its description; it never shows that a change is safe. */
+/*
+ * What comments and messages tell their readers. This can withhold a change or add to its description; it
+ * never shows that a change is safe.
+ */
 import { AST_TOKEN_TYPES, type TSESTree } from '../../support/syntax/estree.js';
 import type { Source } from '../candidate.js';
 import { enclosingStatement } from '../editing/statements.js';

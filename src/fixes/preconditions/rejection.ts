@@ -1,6 +1,7 @@
 /*
- * Follows a new exception through the file. It does no harm if every path ends in a handler, or leaves a function that already rethrows.
- * Otherwise a caller may not await it, and an unhandled rejection ends the process.
+ * Follows a new exception through the file. It does no harm if every path ends in a handler, or leaves a
+ * function that already rethrows. Otherwise a caller may not await it, and an unhandled rejection ends the
+ * process.
  */
 import { enclosingFunction, enclosingTry } from '../../support/syntax/enclosing.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
@@ -66,8 +67,8 @@ export function propagationFrom(context: FixContext, place: TSESTree.Node): Appl
 }
 
 /**
- * Refuses the fix if the exception would skip clean-up or the rest of a loop. If it ends a script, the script's later Kafka
- * calls do not count.
+ * Refuses the fix if the exception would skip clean-up or the rest of a loop. If it ends a script, the
+ * script's later Kafka calls do not count.
  */
 const leaving = (context: FixContext, node: TSESTree.Node, further: Applicability): Applicability =>
   skipsCleanup(context, node, further.reasons.length === 1 && hasReason(further, ENDS_SCRIPT)) ||
@@ -76,14 +77,15 @@ const leaving = (context: FixContext, node: TSESTree.Node, further: Applicabilit
     : further;
 
 /**
- * The tier for a handler that now receives more errors. Only the top-level handler of a script may exit the process for errors
- * of any kind.
+ * The tier for a handler that now receives more errors. Only the top-level handler of a script may exit the
+ * process for errors of any kind.
  */
 function arrivalAt(context: Search, handler: TSESTree.Node | null | undefined): Applicability {
   const code = isHandler(handler) ? handler : handler && declaredFunction(context.sourceCode, handler);
   if (!code) return SAFE;
-  if (context.hasOwnErrors && enclosingFunction(handler ?? code) && mayDo(context, code, 'exit'))
+  if (context.hasOwnErrors && enclosingFunction(handler ?? code) && mayDo(context, code, 'exit')) {
     return STOPS;
+  }
   const error = lastNameOf(errorOf(code) ?? code) ?? '';
   const statements = code.body.type === T.BlockStatement ? code.body.body : [code.body];
   return statements.every(
@@ -103,8 +105,9 @@ function throwAt(context: Search, node: TSESTree.Node, callers: Callers): Applic
   }
   const { handler } = attempt;
   const arrival = arrivalAt(context, handler);
-  if (handler && !mayRethrow(context, handler))
+  if (handler && !mayRethrow(context, handler)) {
     return exitsOf(handler.body.body).length > 0 ? leaving(context, attempt, arrival) : arrival;
+  }
   const further = throwAt(handler ? pastHandler(context) : context, attempt, callers);
   return weakest(arrival, leaving(context, attempt, further));
 }
@@ -134,14 +137,18 @@ function rejectionOf(context: Search, promise: TSESTree.Node, callers: Callers):
   }
 }
 
-/** Whether a catch clause or rejection handler may pass an error on, now or from a variable in which it stores the error. */
+/**
+ * Whether a catch clause or rejection handler may pass an error on, now or from a variable in which it stores
+ * the error.
+ */
 function mayRethrow(context: Search, handler: TSESTree.Node): boolean {
   const { sourceCode } = context;
   const code = handler.type === T.CatchClause ? handler : declaredFunction(sourceCode, handler);
   if (!code) return globalPathOf(sourceCode, handler)?.startsWith('console.') !== true;
   return reaches(context, code, (node) => {
-    if (node.type === T.AssignmentExpression)
+    if (node.type === T.AssignmentExpression) {
       return variableOf(sourceCode, node.right)?.defs[0]?.node === code;
+    }
     return node.type === T.CallExpression
       ? globalPathOf(sourceCode, node.callee) === 'Promise.reject'
       : node.type === T.ThrowStatement;
@@ -164,14 +171,16 @@ function rejectionBy(context: Search, fn: FunctionNode, callers: Callers): Appli
 function rejectionAt(context: Search, reference: TSESTree.Node, callers: Callers): Applicability {
   const use = bound(reference);
   const { parent } = use;
-  if (parent?.type !== T.CallExpression)
+  if (parent?.type !== T.CallExpression) {
     return isGivenToConsumer(use)
       ? context.hasOwnErrors
         ? STOPS
         : STOPS_CONSUMER
       : rejectionToUnknown(context);
+  }
   if (parent.callee === use || isChainCall(parent)) return rejectionOf(context, parent, callers);
-  // `withLock(task)`: if the analysis has seen the wrapper run the task, assume that it rejects when the task does.
+  // `withLock(task)`: if the analysis has seen the wrapper run the task, assume that it rejects when the task
+  // does.
   const isWrapper =
     context.analysis.operationsAt(parent).size > 0 &&
     !discardOf(parent) &&

@@ -11,8 +11,8 @@ const hasExternalEffects = (context: FixContext, code: TSESTree.Node): boolean =
   mayDo(context, code, 'unknown', 'write', 'exit');
 
 /**
- * Whether a new exception at a node would skip a statement with an effect, such as the release of a lock, or replace another exception in a
- * `finally`.
+ * Whether a new exception at a node would skip a statement with an effect, such as the release of a lock, or
+ * replace another exception in a `finally`.
  *
  * @param isFinal - The exception ends the process, so Kafka's operations do not count.
  */
@@ -29,14 +29,17 @@ export function skipsCleanup(context: FixContext, node: TSESTree.Node, isFinal =
   return false;
 }
 
-/** Whether a new exception at a node would end a loop that begins further transactions or has other effects. */
+/**
+ * Whether a new exception at a node would end a loop that begins further transactions or has other effects.
+ */
 export function endsLoop(context: FixContext, node: TSESTree.Node): boolean {
   for (let at = node; at.parent && !isFunction(at); at = at.parent) {
     const { parent } = at;
     if (parent.type === T.TryStatement && parent.block === at && parent.handler) return false;
     if (!isLoop(parent)) continue;
-    if (operationsIn(context, parent).includes('begin') || hasExternalEffects(context, parent.body))
+    if (operationsIn(context, parent).includes('begin') || hasExternalEffects(context, parent.body)) {
       return true;
+    }
   }
   return false;
 }

@@ -38,8 +38,9 @@ function initialValueOf(
   const valueOfName = (name: TSESTree.Node): number | boolean | undefined => {
     if (name.type === T.MemberExpression) {
       const field = fieldOf(name);
-      if (field?.type === T.PropertyDefinition && field.readonly && field.value?.type === T.Literal)
+      if (field?.type === T.PropertyDefinition && field.readonly && field.value?.type === T.Literal) {
         return constantOf(source, field.value);
+      }
       return memberName(name) === 'length' ? lengthOf(source, name.object) : undefined;
     }
     if (!usesOf(source, name).some(isWritten)) {
@@ -74,7 +75,10 @@ export function safetyOfEntering(context: FixContext, loop: LoopNode): Applicabi
   return weakest(...conditionsOf(loop).map(safetyOf));
 }
 
-/** Whether the counter in a test such as `attempt === 3` starts at a constant, and moves towards another constant. */
+/**
+ * Whether the counter in a test such as `attempt === 3` starts at a constant, and moves towards another
+ * constant.
+ */
 function isConstantLimit(context: FixContext, { loop, steps }: RetryLoop, test: TSESTree.Node): boolean {
   const { sourceCode: source } = context;
   const valueOf = (node: TSESTree.Node): number => Number(initialValueOf(context, loop, node));

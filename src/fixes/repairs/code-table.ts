@@ -1,4 +1,7 @@
-/* Corrects the name of a client's table of error codes, as in `ErrorCode.ERR__FENCED` for `ErrorCodes.ERR__FENCED`. */
+/*
+ * Corrects the name of a client's table of error codes, as in `ErrorCode.ERR__FENCED` for
+ * `ErrorCodes.ERR__FENCED`.
+ */
 import { membersOf, type ClientId } from '../../clients/index.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
 import { lastNameOf } from '../../support/syntax/static-name.js';
@@ -22,19 +25,21 @@ export function withRealTable({ finding, sourceCode }: FixContext): Unnamed[] {
 
 /** Makes a member expression, or the declaration of an imported name, read another property. */
 function renamed(source: Source, access: TSESTree.Node, name: string): Edit | undefined {
-  if (access.type === T.MemberExpression)
+  if (access.type === T.MemberExpression) {
     return access.computed ? undefined : replaced(access.property.range, name);
+  }
   const declaration = variableOf(source, access)?.defs[0]?.name.parent;
-  if (declaration?.type === T.Property)
+  if (declaration?.type === T.Property) {
     return replaced(declaration.range, `${name}: `, declaration.value.range);
+  }
   return declaration?.type === T.ImportSpecifier
     ? replaced(declaration.range, `${name} as `, declaration.local.range)
     : undefined;
 }
 
 /**
- * The client's table of error codes with a similar name, such as `ErrorCodes` for `ErrorCode`. Undefined unless there is exactly
- * one.
+ * The client's table of error codes with a similar name, such as `ErrorCodes` for `ErrorCode`. Undefined
+ * unless there is exactly one.
  */
 export function similarTable(client: ClientId, wrong: string): string | undefined {
   const names = new Set(membersOf(client).flatMap(({ name, member }) => (member.is === 'codes' ? name : [])));

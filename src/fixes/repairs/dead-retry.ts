@@ -23,7 +23,10 @@ function truthOf(node: TSESTree.Node, decisions: readonly Decision[]): boolean |
   return operands.includes(deciding) ? deciding : operands.includes(undefined) ? undefined : !deciding;
 }
 
-/** Removes the largest constant condition around a dead test, so that all alternatives of `isTimeout || isReset` go at once. */
+/**
+ * Removes the largest constant condition around a dead test, so that all alternatives of
+ * `isTimeout || isReset` go at once.
+ */
 function removalAround(context: FixContext, deadTest: TSESTree.Node): Removal | undefined {
   const { finding, sourceCode, analysis } = context;
   const isPure = (test: TSESTree.Node): boolean => doesOnly(context, test, 'compute');

@@ -55,8 +55,8 @@ import { canForce, finished, type Repair } from './repair.js';
 type Branch = TSESTree.IfStatement | TSESTree.SwitchCase;
 
 /**
- * Extends an error test to the largest enclosing condition that reads only the error, as from `isFenced(e)` to `isFenced(e) ||
- * isFatal(e)`. Returns it with its value for the errors that get the recovery.
+ * Extends an error test to the largest enclosing condition that reads only the error, as from `isFenced(e)`
+ * to `isFenced(e) || isFatal(e)`. Returns it with its value for the errors that get the recovery.
  */
 function widened(
   context: FixContext,
@@ -65,10 +65,12 @@ function widened(
   name: string,
 ): readonly [TSESTree.Node, boolean] {
   const { parent } = wrapped(test);
-  if (parent?.type === T.UnaryExpression && parent.operator === '!')
+  if (parent?.type === T.UnaryExpression && parent.operator === '!') {
     return widened(context, parent, !value, name);
+  }
   const isOnError = parent?.type === T.LogicalExpression && testsOnlyError(context, parent, name);
-  // In an error-first callback, `error && isFenced(error)` must keep `error &&`, or the branch would also run after a success.
+  // In an error-first callback, `error && isFenced(error)` must keep `error &&`, or the branch would also run
+  // after a success.
   const seesSuccess =
     isOnError &&
     [parent.left, parent.right].some(
@@ -103,8 +105,9 @@ export function defaultRecovery(context: FixContext): Unnamed[] {
     .flatMap((one) => one.decisions())
     .flatMap(({ test, side, divertsRecoverable }) => {
       const owner = sourceCode.getAncestors(test).findLast(isHandler);
-      if (!divertsRecoverable || !owner || !reaches(context, handler, (node) => contains(test, node)))
+      if (!divertsRecoverable || !owner || !reaches(context, handler, (node) => contains(test, node))) {
         return [];
+      }
       const [condition, value] = widened(context, test, !side, lastNameOf(errorOf(owner) ?? owner) ?? '');
       const branch = branchOf(condition);
       const code = branch ? statementsOf(branch, value) : [];
@@ -117,7 +120,8 @@ export function defaultRecovery(context: FixContext): Unnamed[] {
   if (!best) return [];
   const { owner, branch, condition, value, code } = best;
 
-  // Log lines at the start of the branch, such as `console.error('fenced')`, describe the listed errors and stay in the branch.
+  // Log lines at the start of the branch, such as `console.error('fenced')`, describe the listed errors and
+  // stay in the branch.
   const own = code.slice(
     code.findIndex(
       (one) =>
@@ -216,8 +220,8 @@ function copied(source: Source, branch: Branch, code: StatementList): Change | u
 }
 
 /**
- * The tier for running a recovery by default. Refuses one that would exit, or close the producer without replacing it, after an
- * error that the program now survives.
+ * The tier for running a recovery by default. Refuses one that would exit, or close the producer without
+ * replacing it, after an error that the program now survives.
  */
 function safetyAsDefault(
   context: FixContext,
@@ -232,17 +236,20 @@ function safetyAsDefault(
   if (
     isInDoubt &&
     code.some((one) => nodesIn(context.sourceCode, one).some(isMutated) && passesWorkOn(context, handler))
-  )
+  ) {
     return PASSES_WORK_ON;
+  }
   const closes = code.some((one) => operationsIn(context, one).includes('close'));
   const onlyCloses = closes && !findings.some(({ call }) => fatesIn(analysis, call).includes('replaced'));
-  // These clients throw when a second call begins a transaction while one is open. The handler would then close the producer
-  // that the first call is still using.
+  // These clients throw when a second call begins a transaction while one is open. The handler would then
+  // close the producer that the first call is still using.
   const begins = finding.client !== 'kip-1050' && operationsIn(context, attempt).includes('begin');
-  if (begins && closes && analysis.allFindings.some(({ kind }) => kind === 'concurrent'))
+  if (begins && closes && analysis.allFindings.some(({ kind }) => kind === 'concurrent')) {
     return CLOSES_IN_USE;
-  if (reaching === RUNS_RECOVERY && !onlyCloses)
+  }
+  if (reaching === RUNS_RECOVERY && !onlyCloses) {
     return weakest(closes ? RECONNECTS : reaching, isInDoubt ? IN_DOUBT : SAFE);
+  }
   if (hasOtherFailures(context, attempt)) return STOPS;
   const earlier = statementsBefore(code[0] ?? handler, handler.range[0]);
   const isAborted =
@@ -258,13 +265,14 @@ function safetyAsDefault(
 }
 
 /**
- * Whether the program may repeat a failed commit later. The handler may note the failure, as in `postponed.push(job)` or
- * `return 'pending'`, or the transaction may belong to a caller.
+ * Whether the program may repeat a failed commit later. The handler may note the failure, as in
+ * `postponed.push(job)` or `return 'pending'`, or the transaction may belong to a caller.
  */
 function mayResumeCommit(context: FixContext, handler: Handler, recovery: StatementList): boolean {
   const { finding, sourceCode } = context;
-  if (breaksOnFailedEnd(finding.client) || !operationsIn(context, attemptOf(handler)).includes('commit'))
+  if (breaksOnFailedEnd(finding.client) || !operationsIn(context, attemptOf(handler)).includes('commit')) {
     return false;
+  }
   const followsAbort = (exit: TSESTree.Node): boolean =>
     listOf(exit)?.some((one) => one.type === T.ExpressionStatement && performs(context, one, 'abort')) ??
     false;

@@ -22,12 +22,14 @@ export function errorToCallback({ sourceCode, target }: FixContext, fn: Function
   const [error] = parametersOf(fn);
   const call = lastExpression(fn);
   // `resolve(error)` would report a success.
-  if (error?.type !== T.Identifier || call?.type !== T.CallExpression || isPromiseCall(sourceCode, call))
+  if (error?.type !== T.Identifier || call?.type !== T.CallExpression || isPromiseCall(sourceCode, call)) {
     return [];
+  }
   // The callback of an enclosing function is its last parameter.
   const [definition] = variableOf(sourceCode, call.callee)?.defs ?? [];
-  if (!definition || !isFunction(definition.node) || definition.node.params.at(-1) !== definition.name)
+  if (!definition || !isFunction(definition.node) || definition.node.params.at(-1) !== definition.name) {
     return [];
+  }
   const [first] = call.arguments;
   if (first && !isAbsentValue(first)) return [];
   if (target.isTyped && !acceptsError(sourceCode, definition.name.typeAnnotation?.typeAnnotation)) return [];
@@ -38,7 +40,10 @@ export function errorToCallback({ sourceCode, target }: FixContext, fn: Function
   return [{ change: [edit], applicability, data: { name: error.name } }];
 }
 
-/** Whether the declared type of a callback takes any error first. `Error` does not do: node-rdkafka's error type has no `name`. */
+/**
+ * Whether the declared type of a callback takes any error first. `Error` does not do: node-rdkafka's error
+ * type has no `name`.
+ */
 function acceptsError(source: Source, declared: TSESTree.TypeNode | undefined): boolean {
   const alias =
     declared?.type === T.TSTypeReference ? variableOf(source, declared.typeName)?.defs[0]?.node : undefined;

@@ -1,4 +1,6 @@
-/* Removes a second send or abort from a handler. The call is replaced by what would happen if it failed too. */
+/*
+ * Removes a second send or abort from a handler. The call is replaced by what would happen if it failed too.
+ */
 import { contains, enclosingCatch, enclosingFunction, enclosingTry } from '../../support/syntax/enclosing.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
 import { exitsOf } from '../../support/syntax/exits.js';
@@ -35,8 +37,8 @@ import { forced, forcedGuard, isPreferred } from './forced-test.js';
 import { canForce, newExitOf, type Repair } from './repair.js';
 
 /**
- * Replaces the second call with the body of its own error handler, which now gets the first error. If that handler would only
- * log the error again, both are removed.
+ * Replaces the second call with the body of its own error handler, which now gets the first error. If that
+ * handler would only log the error again, both are removed.
  */
 function handled(
   context: FixContext,
@@ -59,8 +61,9 @@ function handled(
     styleOf(context) !== 'callback' &&
     statement &&
     statement.type !== T.ReturnStatement
-  )
+  ) {
     return deleted(sourceCode, statement);
+  }
   const place = onlyLogs && code.parent?.type === T.AwaitExpression ? code.parent : code;
   if (!isHandler(second)) return replaced(place.range, second.range, `(${name})`);
   const uses = usesOf(sourceCode, errorOf(second));
@@ -68,8 +71,9 @@ function handled(
     target.isTyped &&
     first.type === T.CatchClause &&
     uses.some(({ parent }) => parent?.type === T.MemberExpression)
-  )
+  ) {
     return undefined;
+  }
   const edits = uses.map((use) => (isTested(use) ? forced(use, true) : substituted(use, name)));
   return isFunction(second)
     ? inlined(sourceCode, place, second, edits)
@@ -136,8 +140,8 @@ export function withoutSecondCall(
   if (!limits.every(([test]) => canForce(context, test))) return [];
   if (limits.length > 0) return [{ ...base, change: limits.map(([test, value]) => forced(test, value)) }];
 
-  // Offer nothing if the handler calls a different function, which may do more than repeat the operation, or if its abort also
-  // cleans up after other errors.
+  // Offer nothing if the handler calls a different function, which may do more than repeat the operation, or
+  // if its abort also cleans up after other errors.
   const isSameCall =
     directOperationsAt(context, call).size > 0 ||
     nodesIn(sourceCode, attempt).some((one) => isCalled(one) && isSameCode(sourceCode, [one], [call.callee]));
@@ -168,8 +172,8 @@ export function withoutSecondCall(
     : [];
   const guards = forcedGuard(context, handler, call);
   const all = !code && isPreferred(guards, handler) ? [...guards, ...failed] : [...failed, ...guards];
-  // If the first abort's failure is already logged, the second abort can simply be deleted. Prefer that inside a `catch` that
-  // rethrows, where throwing the abort's error would replace the original one.
+  // If the first abort's failure is already logged, the second abort can simply be deleted. Prefer that
+  // inside a `catch` that rethrows, where throwing the abort's error would replace the original one.
   const [outer, statement] = [enclosingCatch(handler.parent), awaitingStatement(call)];
   const isLogged = statementsBefore(call, handler.range[0]).some((one) => onlyRecords(context, one));
   if (finding.operation === 'abort' && !code && isLogged && statement && newExitOf(handler)) {
@@ -179,6 +183,7 @@ export function withoutSecondCall(
       change: [deleted(sourceCode, statement)],
     });
   }
-  // Only the first repair can be an autofix, and not for an unbounded recursion, which never passed the error on.
+  // Only the first repair can be an autofix, and not for an unbounded recursion, which never passed the error
+  // on.
   return all.map((one, index) => (index > 0 || isRecursive || !edit ? { ...one, autofix: undefined } : one));
 }

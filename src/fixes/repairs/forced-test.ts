@@ -1,4 +1,7 @@
-/* Replaces a test in a handler with `true` or `false`. The simplifier then removes the branch that cannot run. */
+/*
+ * Replaces a test in a handler with `true` or `false`. The simplifier then removes the branch that cannot
+ * run.
+ */
 import { contains, enclosingFunction } from '../../support/syntax/enclosing.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
 import { alwaysLeaves, exitsOf } from '../../support/syntax/exits.js';
@@ -61,13 +64,16 @@ export function forcedGuard(context: FixContext, handler: Handler, repetition: T
   ];
 }
 
-/** Whether to try `forcedGuard` first: the branch for the other errors at most logs, aborts or closes, and the handler can throw. */
+/**
+ * Whether to try `forcedGuard` first: the branch for the other errors at most logs, aborts or closes, and the
+ * handler can throw.
+ */
 export const isPreferred = ([guard]: readonly Repair[], handler: Handler): boolean =>
   guard?.applicability?.tier === 'autofix' && !newExitOf(handler);
 
 /**
- * Removes a test that no error passes. If the test is inside a predicate or stored in a constant, removes the condition that
- * uses it.
+ * Removes a test that no error passes. If the test is inside a predicate or stored in a constant, removes the
+ * condition that uses it.
  */
 export function forcedDeadTest(context: FixContext): Repair[] {
   const { finding, analysis, sourceCode } = context;

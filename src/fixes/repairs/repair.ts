@@ -53,7 +53,9 @@ export function finished(context: FixContext, repairs: readonly Repair[]): Unnam
   return [...byText.values()];
 }
 
-/** A loop may have run zero times. If a change removes the loop but keeps its body, that body now always runs. */
+/**
+ * A loop may have run zero times. If a change removes the loop but keeps its body, that body now always runs.
+ */
 function safetyOfRemovedLoops(context: FixContext, change: Change): Applicability {
   const { sourceCode } = context;
   const loops = nodesTouchedBy(sourceCode, change)
@@ -64,7 +66,10 @@ function safetyOfRemovedLoops(context: FixContext, change: Change): Applicabilit
   return weakest(...loops.map((loop) => safetyOfEntering(context, loop)));
 }
 
-/** Whether an edit replaces a test such as `++attempts > 3`, although the finished change still reads that counter. */
+/**
+ * Whether an edit replaces a test such as `++attempts > 3`, although the finished change still reads that
+ * counter.
+ */
 const losesCount = (source: Source, edit: Change, finished: Change): boolean =>
   nodesTouchedBy(source, edit).some(
     (node) =>
@@ -74,7 +79,10 @@ const losesCount = (source: Source, edit: Change, finished: Change): boolean =>
       usesOf(source, node.argument).some((use) => isKept(use, finished)),
   );
 
-/** Whether a string or a comment in or beside a removed retry, or in the handler around it, still speaks of it. No change rewords the user's text. */
+/**
+ * Whether a string or a comment in or beside a removed retry, or in the handler around it, still speaks of
+ * it. No change rewords the user's text.
+ */
 function leavesRetryProse({ sourceCode, finding: { node, handler } }: FixContext, change: Change): boolean {
   const statements = [node, handler?.parent ?? node].flatMap((one) => enclosingStatement(one) ?? []);
   const outer = statements.flatMap((one) => enclosingTry(one)?.handler ?? []);
@@ -95,7 +103,10 @@ function leavesRetryProse({ sourceCode, finding: { node, handler } }: FixContext
 export const canForce = (context: FixContext, test: TSESTree.Node): boolean =>
   doesOnly(context, test, 'assign', 'compute');
 
-/** Lowers the tier if the attempt also awaits other work, such as a database call, which would lose its retry too. */
+/**
+ * Lowers the tier if the attempt also awaits other work, such as a database call, which would lose its retry
+ * too.
+ */
 export function safetyOfSingleAttempt(context: FixContext, attempt: TSESTree.Node): Applicability {
   const { analysis, finding } = context;
   if (!awaitsUnknownCode(context, attempt)) {
@@ -104,7 +115,10 @@ export function safetyOfSingleAttempt(context: FixContext, attempt: TSESTree.Nod
   return fatesIn(analysis, finding.call).includes('exits') ? STOPS : OTHER_WORK;
 }
 
-/** For a retry whose handler never throws, the place from which errors will now propagate. Undefined if it can throw already. */
+/**
+ * For a retry whose handler never throws, the place from which errors will now propagate. Undefined if it can
+ * throw already.
+ */
 export const newExitOf = (
   { body, parent }: Handler,
   place: TSESTree.Node = parent,

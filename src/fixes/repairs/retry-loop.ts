@@ -1,4 +1,7 @@
-/* Finds the parts of a retry loop: its counters, its limits, and the code that runs once all attempts have failed. */
+/*
+ * Finds the parts of a retry loop: its counters, its limits, and the code that runs once all attempts have
+ * failed.
+ */
 import { contains } from '../../support/syntax/enclosing.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
 import { alwaysLeaves, exitsOf, isJump } from '../../support/syntax/exits.js';
@@ -74,8 +77,9 @@ function endingOf(
 ): Ending | undefined {
   const following = siblingsAfter(loop);
   const [next] = following;
-  if (alwaysLeaves(block) && !exitsOf([block]).some(isJump))
+  if (alwaysLeaves(block) && !exitsOf([block]).some(isJump)) {
     return following.some(alwaysLeaves) ? { statements: following, holders: following } : undefined;
+  }
   if (next?.type !== T.IfStatement || next.alternate || !alwaysLeaves(next.consequent)) return undefined;
   const isFailure =
     block.body.some((one) => falsifies(source, one, next.test)) ||
@@ -94,13 +98,19 @@ export const copiesOf = (source: Source, error: TSESTree.Node | null): TSESTree.
 export const isAfterRetry = ({ loop, ending }: RetryLoop, node: TSESTree.Node): boolean =>
   node.range[0] > (ending?.holders.at(-1) ?? loop).range[1];
 
-/** Whether code that a success also reaches tests `attempt === 3` to detect a failure. It needs a counter that still counts. */
+/**
+ * Whether code that a success also reaches tests `attempt === 3` to detect a failure. It needs a counter that
+ * still counts.
+ */
 export function testsCounterLater(source: Source, retry: RetryLoop): boolean {
   const later = statementsAfter(retry.loop).filter((one) => isAfterRetry(retry, one));
   return limitsIn(source, [...retry.afterEither, ...later], retry.steps).size > 0;
 }
 
-/** Whether code reads, after a success, a counter that the loop's head advances. A single pass does not evaluate `attempts++ < 3`. */
+/**
+ * Whether code reads, after a success, a counter that the loop's head advances. A single pass does not
+ * evaluate `attempts++ < 3`.
+ */
 export function readsCounterOnSuccess(
   source: Source,
   { loop, handler, afterFailure, ending }: RetryLoop,

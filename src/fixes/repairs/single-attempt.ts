@@ -37,10 +37,11 @@ export function withoutLoop(context: FixContext, handler: TSESTree.CatchClause, 
   const guards = forcedGuard(context, handler, repetition).map((one) => ({ ...one, autofix: undefined }));
   const once = retry && asLastAttempt(context, retry);
   if (!once) return guards;
-  if (retry.ending)
+  if (retry.ending) {
     return [
       { ...once, change: [...once.change, ...endingInHandler(context, retry, retry.ending, error.name)] },
     ];
+  }
 
   const rethrow = (): Piece[] => [`throw ${error.name}${layoutOf(source).semicolon}`];
   const rethrowing = {
@@ -70,7 +71,10 @@ const jumpsIn = ({ body }: TSESTree.CatchClause): TSESTree.Node[] =>
 const continuesIn = (handler: TSESTree.CatchClause): TSESTree.Node[] =>
   jumpsIn(handler).filter(({ type }) => type === T.ContinueStatement);
 
-/** Runs the body once, with each test of the limit as in the last attempt. Undefined if that would change a run without a failure. */
+/**
+ * Runs the body once, with each test of the limit as in the last attempt. Undefined if that would change a
+ * run without a failure.
+ */
 function asLastAttempt(context: FixContext, retry: RetryLoop): Repair | undefined {
   const { sourceCode: source, finding } = context;
   const { loop, handler, afterFailure, failureLimits } = retry;
@@ -85,7 +89,10 @@ function asLastAttempt(context: FixContext, retry: RetryLoop): Repair | undefine
   };
 }
 
-/** Whether a failure may simply continue after the loop: it did so after the last attempt, or only an abort has failed. */
+/**
+ * Whether a failure may simply continue after the loop: it did so after the last attempt, or only an abort
+ * has failed.
+ */
 function canFallThrough({ finding, target }: FixContext, { loop, isBounded }: RetryLoop): boolean {
   // TypeScript rejects a function that no longer returns a value on every path.
   const returnsValue = exitsOf([loop]).some((exit) => exit.type === T.ReturnStatement && exit.argument);
@@ -96,7 +103,10 @@ function canFallThrough({ finding, target }: FixContext, { loop, isBounded }: Re
 const hasCleanUp = (context: FixContext, { afterFailure, afterEither }: RetryLoop): boolean =>
   ![...afterFailure, ...afterEither].every((one) => doesOnly(context, one, 'log', 'sleep', 'assign'));
 
-/** An added `throw` must not bypass clean-up, or the retry's own way to give up, such as `break` or a fallback value. */
+/**
+ * An added `throw` must not bypass clean-up, or the retry's own way to give up, such as `break` or a fallback
+ * value.
+ */
 function canRethrow(context: FixContext, retry: RetryLoop, errorName: string): boolean {
   const { handler, failureLimits } = retry;
   const givesUp = (one: TSESTree.Statement): boolean =>
@@ -110,7 +120,10 @@ function canRethrow(context: FixContext, retry: RetryLoop, errorName: string): b
   return !hasOwnEnding && !hasCleanUp(context, retry);
 }
 
-/** Moves the ending into the handler. It stays after the loop if it would skip clean-up there, or run before a `finally`. */
+/**
+ * Moves the ending into the handler. It stays after the loop if it would skip clean-up there, or run before a
+ * `finally`.
+ */
 function endingInHandler(
   context: FixContext,
   retry: RetryLoop,
@@ -120,7 +133,8 @@ function endingInHandler(
   const { sourceCode: source, target } = context;
   const { loop, handler, afterFailure } = retry;
   if (handler.parent.finalizer || hasCleanUp(context, retry) || exitsOf(afterFailure).length > 0) return [];
-  // `lastError` is replaced by the caught error. In TypeScript that is `unknown`, so replace it only where any type is accepted.
+  // `lastError` is replaced by the caught error. In TypeScript that is `unknown`, so replace it only where
+  // any type is accepted.
   const renames = copiesOf(source, handler.param)
     .filter((use) => statements.some((one) => contains(one, use)))
     .map(wrapped)
@@ -135,7 +149,10 @@ function endingInHandler(
   ];
 }
 
-/** Puts code that leaves the handler in the place of some jumps, and at the handler's end if that is reachable. */
+/**
+ * Puts code that leaves the handler in the place of some jumps, and at the handler's end if that is
+ * reachable.
+ */
 function leavingHandler(
   source: Source,
   { handler: { body }, ending }: RetryLoop,

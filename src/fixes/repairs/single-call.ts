@@ -34,19 +34,21 @@ export function withoutHelper(context: FixContext, call: TSESTree.CallExpression
   if (!failures.every((one) => one !== undefined)) return [];
   const edit = fn === work ? inlined(sourceCode, call, fn, failures) : replaced(call.range, work.range, '()');
   const helper = safetyOfHelper(context, call, work);
-  // A helper that does more than retry may return something else than its callback does, so its result must be unused.
+  // A helper that does more than retry may return something else than its callback does, so its result must
+  // be unused.
   if (
     !edit ||
     (helper === HELPER_DOES_MORE && awaitingStatement(chainEnd(call))?.type !== T.ExpressionStatement)
-  )
+  ) {
     return [];
+  }
   const applicability = weakest(helper, safetyOfSingleAttempt(context, fn.body));
   return [{ change: [edit], applicability, between: [] }];
 }
 
 /**
- * Rewrites a use of the helper's `bail` or `retry` parameter, as in `bail(error)` or `.catch(retry)`, into a throw or a
- * rejection.
+ * Rewrites a use of the helper's `bail` or `retry` parameter, as in `bail(error)` or `.catch(retry)`, into a
+ * throw or a rejection.
  */
 function asFailure(source: Source, use: TSESTree.Node): Edit | undefined {
   const { parent: call } = use;
@@ -60,7 +62,10 @@ function asFailure(source: Source, use: TSESTree.Node): Edit | undefined {
   );
 }
 
-/** Whether a helper only retries: it has no hook with an effect, no deadline, and no result or error of its own. */
+/**
+ * Whether a helper only retries: it has no hook with an effect, no deadline, and no result or error of its
+ * own.
+ */
 function safetyOfHelper(
   context: FixContext,
   call: TSESTree.CallExpression,
@@ -96,10 +101,11 @@ function safetyOfHelper(
   );
   // The calls and outer assignments in the helper, except calls of its callback and of itself.
   const steps = nodes.flatMap((node) => {
-    if (isWritten(node))
+    if (isWritten(node)) {
       return contains(helper, variableOf(source, node)?.identifiers[0] ?? source.ast)
         ? []
         : (node.parent ?? []);
+    }
     if (node.type !== T.CallExpression && node.type !== T.NewExpression) return [];
     const isOwn = isParameter(source, node.callee) || declaredFunction(source, node.callee) === helper;
     return isOwn || isChainCall(node) ? [] : node;
@@ -125,8 +131,9 @@ function passesOutcomeOn(source: Source, { body }: FunctionNode): boolean {
   return (
     (!catches || exits.some(({ type }) => type === T.ThrowStatement)) &&
     exits.every(({ type, argument }) => {
-      if (type === T.ReturnStatement)
+      if (type === T.ReturnStatement) {
         return !!argument && [T.AwaitExpression, T.CallExpression].includes(resolved(source, argument).type);
+      }
       return (
         isCaught(argument) ||
         variableOf(source, unwrapped(argument))?.references.some(({ writeExpr }) => isCaught(writeExpr))

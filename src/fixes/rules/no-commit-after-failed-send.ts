@@ -3,8 +3,8 @@ import type { Candidate, FixContext } from '../candidate.js';
 import { rethrown } from '../editing/rethrow.js';
 
 /**
- * Propagates a swallowed send error to the code that aborts. The statements that the throw skips belong to the aborted
- * transaction.
+ * Propagates a swallowed send error to the code that aborts. The statements that the throw skips belong to
+ * the aborted transaction.
  */
 export const surfacedSend = (context: FixContext): Candidate<'rethrow' | 'removeCatch'>[] =>
   isAbortedAround(context) ? rethrown(context, context.finding.node, true) : [];

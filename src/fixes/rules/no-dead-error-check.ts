@@ -44,13 +44,16 @@ export function liveTest(context: FixContext): Candidate<MessageIds>[] {
 const withoutDeadTest = (context: FixContext): Removal | undefined =>
   withoutTest(context.sourceCode, context.finding.node, (test) => doesOnly(context, test, 'compute'));
 
-/** The value that a test compares with. A finding is at a whole comparison, or at the value itself in a `case` or a list. */
+/**
+ * The value that a test compares with. A finding is at a whole comparison, or at the value itself in a `case`
+ * or a list.
+ */
 const expectedIn = (test: TSESTree.Node): TSESTree.Node =>
   test.type === T.BinaryExpression ? (test.left.type === T.Literal ? test.left : test.right) : test;
 
 /**
- * Removes a dead test, unless its branch recovers. That test should be corrected instead, because removing it would hide the
- * missing recovery.
+ * Removes a dead test, unless its branch recovers. That test should be corrected instead, because removing it
+ * would hide the missing recovery.
  */
 function removal(context: FixContext): Candidate<MessageIds>[] {
   const removed = withoutDeadTest(context);
@@ -114,8 +117,8 @@ function withoutTypo(context: FixContext): Candidate<MessageIds>[] {
 }
 
 /**
- * If a string looks like a typo of a value that the errors have in this property, returns that value. Undefined for the name of
- * a real error.
+ * If a string looks like a typo of a value that the errors have in this property, returns that value.
+ * Undefined for the name of a real error.
  */
 export function nearSpelling(
   variants: readonly ErrorVariant[],
@@ -144,8 +147,9 @@ function spellingOf(
   );
   values.delete(undefined);
   const [value] = values;
-  if (values.size !== 1 || typeof value !== type || typeof value === 'boolean' || value === undefined)
+  if (values.size !== 1 || typeof value !== type || typeof value === 'boolean' || value === undefined) {
     return undefined;
+  }
   const isShared = arrivals.some(
     (arrival) => arrival.row === 'unknown' && fieldAt(arrival, 0, property) === value,
   );
@@ -168,10 +172,11 @@ function testsNestedError(context: FixContext): Candidate<MessageIds>[] {
   const dot = sourceCode.getTokenBefore(member.property);
   if (!dot) return [];
   const receiver: TSESTree.Range = [member.range[0], dot.range[1]];
-  if (arrivals.some((arrival) => fieldAt(arrival, 1, property) === node.value))
+  if (arrivals.some((arrival) => fieldAt(arrival, 1, property) === node.value)) {
     return [
       { change: [inserted(member.property.range[0], 'cause?.')], messageId: 'askCause', data: { property } },
     ];
+  }
   const found = arrivals.filter((variant) =>
     variant.inner?.some(({ fields }) => fields[property] === node.value),
   );
@@ -190,7 +195,8 @@ function testsNestedError(context: FixContext): Candidate<MessageIds>[] {
 function realTable(context: FixContext): Candidate<MessageIds>[] {
   const handler = enclosingCatch(context.finding.node);
   const reaching = handler ? safetyOfReaching(context, [handler.body]) : RUNS_RECOVERY;
-  // The analysis continues past the TypeError, so verification does not see the handler's other mistakes as new.
+  // The analysis continues past the TypeError, so verification does not see the handler's other mistakes as
+  // new.
   const hidden = context.analysis.allFindings.filter(
     (one) => handler && one.handler === handler && one.kind !== 'dead-test',
   );

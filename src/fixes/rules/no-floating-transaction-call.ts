@@ -32,8 +32,9 @@ function awaitCandidates(context: FixContext): Candidate<MessageIds>[] {
   const place = discardOf(whole);
   const fn = enclosingFunction(whole);
   // `const transaction = producer.transaction();`
-  if (call.parent.type === T.VariableDeclarator && context.finding.operation === 'begin' && fn?.async)
+  if (call.parent.type === T.VariableDeclarator && context.finding.operation === 'begin' && fn?.async) {
     return [{ change: [inserted(call.range[0], 'await ')], messageId: 'await' }];
+  }
   // Only a callback of a promise chain may become async.
   if (!place || (fn && (fn.generator || !(fn.async || isChainCall(fn.parent))))) return [];
   const isGuarded = isAbort(context, call) || rejectionHandlerOf(whole) !== undefined;
@@ -61,13 +62,17 @@ function awaiting(
   const wait = isVoid ? replaced([start, start + 'void'.length], 'await') : inserted(start, 'await ');
   const name = calledMethod(call)?.name;
   if (nextInChain(call)) return { change: [wait], messageId: 'await' };
-  if (name !== 'map' && name !== 'forEach')
+  if (name !== 'map' && name !== 'forEach') {
     return { change: [wait, ...guardFor(context, call)], messageId: 'await' };
+  }
   const change = inTurn(sourceCode, call, isVoid ? place.parent : place);
   return change && { change, messageId: 'loop', data: { name } };
 }
 
-/** The failure of an abort that is now awaited must neither skip the rest of its handler, nor replace the error being handled. */
+/**
+ * The failure of an abort that is now awaited must neither skip the rest of its handler, nor replace the
+ * error being handled.
+ */
 function guardFor(context: FixContext, call: TSESTree.Node): Change {
   const fn = enclosingFunction(call);
   const isInHandler =

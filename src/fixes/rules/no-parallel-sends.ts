@@ -4,7 +4,10 @@ import type { Candidate, FixContext } from '../candidate.js';
 import { inTurn } from '../editing/in-turn.js';
 import { awaitingStatement } from '../editing/statements.js';
 
-/** Rewrites the statement `await Promise.all(...)`, over a `map` or an array of calls, so that it awaits one call at a time. */
+/**
+ * Rewrites the statement `await Promise.all(...)`, over a `map` or an array of calls, so that it awaits one
+ * call at a time.
+ */
 export function sentInTurn({ finding: { node }, sourceCode }: FixContext): Candidate<'inTurn'>[] {
   const list = node.parent?.type === T.ArrayExpression ? node.parent : node;
   const all = list.parent;

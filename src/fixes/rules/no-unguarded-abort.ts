@@ -10,8 +10,9 @@ import { isUnguarded } from '../preconditions/handlers.js';
 export function guardedAbort(context: FixContext): Candidate<'guard'>[] {
   const { node } = context.finding;
   const handler = enclosingCatch(node);
-  if (awaitingStatement(node)?.type !== T.ExpressionStatement || !handler || !canBeGuarded(context, node))
+  if (awaitingStatement(node)?.type !== T.ExpressionStatement || !handler || !canBeGuarded(context, node)) {
     return [];
+  }
   // A guard would keep the abort's own handler from running.
   if (!isUnguarded(node)) return [];
   const change = guarded(context, node);

@@ -15,7 +15,10 @@ import { passesWorkOn } from '../preconditions/handlers.js';
 type MessageIds =
   'addAwait' | 'rethrow' | 'removeCatch' | 'makeDefault' | 'exitCode' | 'callBack' | WholeHandlerIds;
 
-/** Runs the handler's recovery for an error that it swallows, or surfaces the error by a throw, a callback or the exit code. */
+/**
+ * Runs the handler's recovery for an error that it swallows, or surfaces the error by a throw, a callback or
+ * the exit code.
+ */
 export function surfaced(context: FixContext): Candidate<MessageIds>[] {
   const { node, detail, error } = context.finding;
   // A rethrow would remove the report, and the next call would still connect the broken producer.

@@ -18,8 +18,9 @@ export function nextOffset(context: FixContext): Candidate<'addOne'>[] {
   const isNumber = profileOf(client).behaviour.offsets === 'number';
   const hasBigInt = target.syntax >= 2020 && target.builtIns >= 2020;
   const globals = hasBigInt ? ['BigInt'] : ['Number', 'String'];
-  if (isNumber ? !isNumeric(node.value) : !globals.every((name) => isGlobalName(sourceCode, name, node)))
+  if (isNumber ? !isNumeric(node.value) : !globals.every((name) => isGlobalName(sourceCode, name, node))) {
     return [];
+  }
   const from = detail === 'appended' ? appendedTo(node.value) : node.value;
   if (!from) return [];
   // Without BigInt, the result is exact up to 2^53.
@@ -29,7 +30,8 @@ export function nextOffset(context: FixContext): Candidate<'addOne'>[] {
       ? nextDigits(from)
       : ['String(Number(', from.range, ') + 1)'];
   const edit = node.shorthand ? inserted(node.range[1], ': ', ...next) : replaced(node.value.range, ...next);
-  // Other code may read an object that is built outside the call, and a handler may intend to resume at the failed record.
+  // Other code may read an object that is built outside the call, and a handler may intend to resume at the
+  // failed record.
   const isCertain = isProcessed(context, from) && contains(call, node) && !enclosingCatch(node);
   return [{ change: [edit], applicability: isCertain ? SAFE : MAY_BE_NEXT, messageId: 'addOne' }];
 }
@@ -42,8 +44,9 @@ function convertedIn(node: TSESTree.Node): TSESTree.Node | undefined {
 }
 
 /**
- * Whether an expression is `batch.lastOffset()`, the offset of the record that `eachMessage` gets, or that of a parameter or loop
- * variable whose `value` an earlier statement reads. Any other may be the next offset already, and adding one would skip a record.
+ * Whether an expression is `batch.lastOffset()`, the offset of the record that `eachMessage` gets, or that of
+ * a parameter or loop variable whose `value` an earlier statement reads. Any other may be the next offset
+ * already, and adding one would skip a record.
  */
 function isProcessed(context: FixContext, expression: TSESTree.Node): boolean {
   const { sourceCode, finding } = context;

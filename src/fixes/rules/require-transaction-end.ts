@@ -31,23 +31,30 @@ type MessageIds = 'abortBefore' | 'wrap' | 'beginBefore' | 'beginBeforeThenCommi
 
 /** Suggestions for a transaction that is left open. */
 export function transactionEnd(context: FixContext): Candidate<MessageIds>[] {
-  // Offer nothing while the function has a send that is not awaited: an abort would reject it, and that rejection would be
-  // unhandled.
+  // Offer nothing while the function has a send that is not awaited: an abort would reject it, and that
+  // rejection would be unhandled.
   const owner = enclosingFunction(context.finding.call) ?? context.sourceCode.ast;
   if (context.reported.some(({ kind, node }) => kind === 'floating' && contains(owner, node))) return [];
   const begin = beginningOf(context);
   if (!begin) return [];
   const attempt = enclosingTry(begin.statement);
-  // If an outer variable has the same name, the `catch` probably aborts that one. Moving the begin would declare the name twice.
+  // If an outer variable has the same name, the `catch` probably aborts that one. Moving the begin would
+  // declare the name twice.
   if (attempt && begin.handle && !isGlobalName(context.sourceCode, begin.handle.name, attempt)) return [];
   const declared = beganBefore(context, begin);
   return declared.length > 0 ? declared : [...abortedBefore(context, begin), ...wrappedInTry(context, begin)];
 }
 
-/** The statement `const transaction = await producer.transaction()`, and the call that aborts that transaction. */
+/**
+ * The statement `const transaction = await producer.transaction()`, and the call that aborts that
+ * transaction.
+ */
 interface Beginning {
   readonly statement: TSESTree.Statement;
-  /** Undefined for a bare `await producer.transaction()`. Confluent's producer then ends the transaction itself. */
+  /**
+   * Undefined for a bare `await producer.transaction()`. Confluent's producer then ends the transaction
+   * itself.
+   */
   readonly handle: TSESTree.Identifier | undefined;
   readonly abort: string;
 }
@@ -59,8 +66,9 @@ function beginningOf(context: FixContext): Beginning | undefined {
   // node-rdkafka has no `abort()`. Its `abortTransaction` takes a callback.
   const hasAbort = methodsOf(client, 'abort').some(({ name }) => name === 'abort');
   if (!statement || isUsing(statement) || !hasAbort) return undefined;
-  if (statement.type === T.VariableDeclaration && handle?.type === T.Identifier)
+  if (statement.type === T.VariableDeclaration && handle?.type === T.Identifier) {
     return { statement, handle, abort: `${handle.name}.abort()` };
+  }
   const producer = calledMethod(node)?.receiver;
   const endsOnProducer =
     profileOf(client).behaviour.operationsOn === 'producer' &&
@@ -81,8 +89,9 @@ function beganBefore({ sourceCode }: FixContext, { statement, handle }: Beginnin
   const attempt = statement.parent.parent;
   if (attempt?.type !== T.TryStatement || attempt.block.body[0] !== statement || !listOf(attempt)) return [];
   if (!handle || !attempt.handler || !namesIn(sourceCode, attempt.handler).has(handle.name)) return [];
-  if (!isFirstOnLine(sourceCode, statement.range[0]) || !isFirstOnLine(sourceCode, attempt.range[0]))
+  if (!isFirstOnLine(sourceCode, statement.range[0]) || !isFirstOnLine(sourceCode, attempt.range[0])) {
     return [];
+  }
   const range = rangeWithComments(sourceCode, statement);
   const pieces = moved(sourceCode, range, indentAt(sourceCode, attempt.range[0]));
   const begin = inserted(attempt.range[0], ...pieces, lineBreakAt(sourceCode, attempt));
@@ -98,8 +107,9 @@ function abortedBefore(
 ): Candidate<MessageIds>[] {
   const fn = enclosingFunction(statement);
   // Where the function resends, the analysis could not tell whether the changed code ever ends.
-  if (!fn?.async || context.reported.some(({ kind, node }) => kind === 'resend' && contains(fn, node)))
+  if (!fn?.async || context.reported.some(({ kind, node }) => kind === 'resend' && contains(fn, node))) {
     return [];
+  }
   // After `return transaction` or `this.open = transaction`, other code ends it.
   const handovers = usesOf(context.sourceCode, handle).filter(
     (use) =>
@@ -145,8 +155,9 @@ function wrappedInTry(context: FixContext, { statement, abort }: Beginning): Can
   // In a new block, a `using` declaration would release its resource before the commit.
   if (work.some(isUsing) || sharesVariables(sourceCode, work, list.slice(end))) return [];
 
-  if (work.some(({ type }) => type === T.TryStatement) || !isFirstOnLine(sourceCode, first.range[0]))
+  if (work.some(({ type }) => type === T.TryStatement) || !isFirstOnLine(sourceCode, first.range[0])) {
     return [];
+  }
   const { newline, indent, semicolon } = layoutOf(sourceCode);
   const [start] = rangeWithComments(sourceCode, first);
   const [, stop] = rangeWithComments(sourceCode, last);

@@ -15,15 +15,20 @@ function isOptional(source: Source, expression: TSESTree.Node): boolean {
   const node = resolved(source, expression);
   if (node.type === T.MemberExpression) return node.optional || isOptional(source, node.object);
   if (node.type === T.LogicalExpression) return node.operator === '&&' || isOptional(source, node.right);
-  if (node.type === T.ConditionalExpression)
+  if (node.type === T.ConditionalExpression) {
     return [node.consequent, node.alternate].some((branch) => isOptional(source, branch));
+  }
   const declarator = variableOf(source, node)?.defs[0]?.node;
-  if (declarator?.type === T.VariableDeclarator)
+  if (declarator?.type === T.VariableDeclarator) {
     return !declarator.init || isOptional(source, declarator.init);
+  }
   return isParameter(source, node) || isAbsentValue(node);
 }
 
-/** Whether the options around a node may also serve plain sends, which the settings for transactions would slow down or refuse. */
+/**
+ * Whether the options around a node may also serve plain sends, which the settings for transactions would
+ * slow down or refuse.
+ */
 function mayBePlain(source: Source, node: TSESTree.Node): boolean {
   const options = [...source.getAncestors(node), node].filter((one) => one.type === T.ObjectExpression);
   const id = options.map((object) => propertyNamed(object, 'transactionalId')).findLast(Boolean);

@@ -7,7 +7,8 @@ import { doesOnly, mayDo } from '../effects.js';
 import { announcesRetry } from '../preconditions/prose.js';
 
 /**
- * Whether a statement only prepared the next attempt: it is a wait, or a log line before an error that is now thrown.
+ * Whether a statement only prepared the next attempt: it is a wait, or a log line before an error that is now
+ * thrown.
  *
  * @param node - A statement of a draft that ran between two attempts.
  * @param old - The same statement in the linted text.

@@ -61,15 +61,21 @@ export function changeOf(
     if (origin !== undefined && origin >= next) {
       if (origin > next || last) edits.push(replaced([next, origin], ...pieces));
       [next, pieces] = [origin + 1, []];
-    } else if (origin === undefined && typeof last === 'string')
+    } else if (origin === undefined && typeof last === 'string') {
       pieces.splice(-1, 1, last + source.text.charAt(at));
-    else if (typeof last === 'object' && last[1] === origin) last[1]++;
-    else pieces.push(origin === undefined ? source.text.charAt(at) : [origin, origin + 1]);
+    } else if (typeof last === 'object' && last[1] === origin) {
+      last[1]++;
+    } else {
+      pieces.push(origin === undefined ? source.text.charAt(at) : [origin, origin + 1]);
+    }
   }
   return edits;
 }
 
-/** The smallest node of the linted text that holds all the old code in a node of a draft. Undefined if all of that is new. */
+/**
+ * The smallest node of the linted text that holds all the old code in a node of a draft. Undefined if all of
+ * that is new.
+ */
 export function sourceOf(
   { sourceCode }: FixContext,
   { origins }: Draft,

@@ -53,16 +53,18 @@ const removeDeadCode: Rewrite = (source, node) => {
 
 /** Removes a test whose sides do the same. */
 const mergeBranches: Rewrite = (source, node, { isPure }) => {
-  if (node.type === T.ConditionalExpression)
+  if (node.type === T.ConditionalExpression) {
     return (
       isSameCode(source, [node.consequent], [node.alternate]) &&
       isPure(node.test) && [hoisted(source, node, node.alternate)]
     );
+  }
   if (node.type !== T.IfStatement || !isPure(node.test)) return undefined;
   const { consequent, alternate } = node;
   if (alternate && isEmptyBlock(alternate)) return [deleted(source, alternate)];
-  if (alternate)
+  if (alternate) {
     return isSameCode(source, bodyOf(consequent), bodyOf(alternate)) && [hoisted(source, node, alternate)];
+  }
   const isRepeated = alwaysLeaves(consequent) && isSameCode(source, bodyOf(consequent), siblingsAfter(node));
   return (isRepeated || isEmptyBlock(consequent)) && [deleted(source, node)];
 };
@@ -73,7 +75,8 @@ const mergeExits: Rewrite = (source, node) => {
   const exit = branch.at(-1);
   if (!exit || !alwaysLeaves(exit) || sharesVariables(source, branch, [exit])) return undefined;
   const following = siblingsAfter(node);
-  // In an error-first callback, `return done()` and a final `done()` are the same, because the result is ignored.
+  // In an error-first callback, `return done()` and a final `done()` are the same, because the result is
+  // ignored.
   const fn = ownerEndedBy(following[0] ?? node);
   const isCallback = fn && isFunction(fn) && !fn.async && 'arguments' in fn.parent && !isChainCall(fn.parent);
   const forms =
@@ -86,12 +89,13 @@ const mergeCases: Rewrite = (source, node, { isPure }) => {
   if (node.type !== T.SwitchCase) return undefined;
   const { parent, test, consequent } = node;
   const fallback = parent.cases.find((one) => !one.test)?.consequent ?? [];
-  if (test)
+  if (test) {
     return (
       consequent.some(alwaysLeaves) &&
       isSameCode(source, consequent, fallback) &&
       withoutTest(source, test, isPure)?.change
     );
+  }
   const isAlone =
     parent.cases.length === 1 &&
     isPure(parent.discriminant) &&
@@ -121,8 +125,9 @@ const removeHandler: Rewrite = (source, node) => {
 
 /** Removes a jump to the place where execution goes on anyway. */
 const removeJump: Rewrite = (source, node) => {
-  if (node.type === T.ReturnStatement)
+  if (node.type === T.ReturnStatement) {
     return !node.argument && ownerEndedBy(node) === enclosingFunction(node) && [deleted(source, node)];
+  }
   return isJump(node) && !node.label && isSinglePass(ownerEndedBy(node)) && [deleted(source, node)];
 };
 
@@ -142,8 +147,9 @@ const removeStores: Rewrite = (source, node, { isPure }) => {
   if (node.type !== T.VariableDeclarator || isUsing(node.parent)) return undefined;
   const uses = source.getDeclaredVariables(node).flatMap(({ identifiers }) => usesOf(source, identifiers[0]));
   const stores = uses.map((use) => (isWritten(use) && use.parent ? discardOf(use.parent) : undefined));
-  if (!listOf(node.parent) || !stores.every((one) => one !== undefined) || !isLocal(source, node))
+  if (!listOf(node.parent) || !stores.every((one) => one !== undefined) || !isLocal(source, node)) {
     return undefined;
+  }
   const values = [
     node,
     ...uses.map(({ parent }) => (parent?.type === T.AssignmentExpression ? parent.right : null)),

@@ -1,6 +1,6 @@
 /*
- * Cleans up after an edit, by applying rewrites until none applies. A rewrite that was already possible before the edit is
- * skipped, so unrelated code stays as its author wrote it.
+ * Cleans up after an edit, by applying rewrites until none applies. A rewrite that was already possible
+ * before the edit is skipped, so unrelated code stays as its author wrote it.
  */
 import { contains, enclosingFunction, topLevelOf } from '../../support/syntax/enclosing.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
@@ -25,7 +25,8 @@ import { REWRITES } from './rewrites.js';
 const MAX_STEPS = 40;
 
 /**
- * An edit together with the simplifications that it allows. Undefined if it leaves a constant condition, an empty branch, or a loop that runs once.
+ * An edit together with the simplifications that it allows. Undefined if it leaves a constant condition, an
+ * empty branch, or a loop that runs once.
  *
  * @param between - The code that ran between two attempts, if the edit removes a retry.
  */
@@ -74,25 +75,28 @@ function nextStep(
 ): Change | undefined {
   for (const node of between.length > 0 ? nodes.filter(({ type }) => type === T.ExpressionStatement) : []) {
     const old = originalOf(context, draft, node);
-    if (old && between.some((code) => contains(code, old)) && isBackoff(context, node, old))
+    if (old && between.some((code) => contains(code, old)) && isBackoff(context, node, old)) {
       return [deleted(draft.source, node)];
+    }
   }
   const wasPure = (old: TSESTree.Node | undefined): boolean => !old || doesOnly(context, old, 'compute');
   const before = { target: context.target, isPure: wasPure };
   const now = { ...before, isPure: (node: TSESTree.Node) => wasPure(sourceOf(context, draft, node)) };
-  for (const rewrite of REWRITES)
+  for (const rewrite of REWRITES) {
     for (const node of nodes) {
       const change = rewrite(draft.source, node, now);
       const old = change && originalOf(context, draft, node);
       if (change && !(old && rewrite(context.sourceCode, old, before))) return change;
     }
+  }
   return undefined;
 }
 
 const hasLeftover = (context: FixContext, draft: Draft, nodes: readonly TSESTree.Node[]): boolean =>
   nodes.some((node) => {
-    if (node.type === T.IfStatement && isEmptyBlock(node.consequent))
+    if (node.type === T.IfStatement && isEmptyBlock(node.consequent)) {
       return !isEmptyBlock(originalOf(context, draft, node.consequent) ?? node);
+    }
     if (!isLoop(node)) return isBoolean(node) && isTested(node) && !originalOf(context, draft, node);
     const old = originalOf(context, draft, node);
     return (

@@ -8,7 +8,10 @@ import type { ChangedText, ToOld } from '../editing/change.js';
 interface Comparison {
   /** The findings that the change is for are gone. */
   readonly isResolved: boolean;
-  /** The findings were present in the analysis without types. One that only type information reveals cannot be verified. */
+  /**
+   * The findings were present in the analysis without types. One that only type information reveals cannot be
+   * verified.
+   */
   readonly wasSeen: boolean;
   /** A finding is new, or holds for more errors. */
   readonly isWorse: boolean;
@@ -24,17 +27,20 @@ export function compareFindings(
   const toOld: ToOld = (offset) => changed.oldPosition(offset);
   const old = originalFindings(before);
   const now = findingsByKey(after, toOld);
-  // Removing a retry or adding a rethrow can reveal that a broken producer was reused all along. That is not a new mistake.
-  // `safetyOfBreakages` detects the case in which the fix itself keeps the producer.
+  // Removing a retry or adding a rethrow can reveal that a broken producer was reused all along. That is not
+  // a new mistake. `safetyOfBreakages` detects the case in which the fix itself keeps the producer.
   const mayUncoverReuse = resolved.every(({ kind }) => kind !== 'dead-test');
   for (const [key, { kind }] of now) if (mayUncoverReuse && kind === 'defunct-reuse') now.delete(key);
-  // Once a dead test is corrected, its recovery runs, and the analysis sees that unknown errors skip it. They always did.
-  for (const one of mayUncoverReuse ? [] : after.allFindings)
+  // Once a dead test is corrected, its recovery runs, and the analysis sees that unknown errors skip it. They
+  // always did.
+  for (const one of mayUncoverReuse ? [] : after.allFindings) {
     if (one.kind === 'swallowed' && one.detail === 'skipped') now.delete(keyOf(one, toOld));
-  // After a second abort is removed, the first one is reported as unguarded in its place. That is the same mistake, not a new
-  // one.
-  for (const { kind, call, node, offender } of resolved)
+  }
+  // After a second abort is removed, the first one is reported as unguarded in its place. That is the same
+  // mistake, not a new one.
+  for (const { kind, call, node, offender } of resolved) {
     if (kind === 'abort-loop' && node === offender) now.delete(`unguarded-abort ${call.range[0]}`);
+  }
   const isNew = (key: string): boolean => (old.get(key)?.nodes.size ?? 0) < (now.get(key)?.nodes.size ?? 0);
   const targets = resolved.map((finding) => keyOf(finding, (offset) => offset));
   // A retry must not turn into a commit without its records, even if its last attempt led to one.
@@ -64,7 +70,10 @@ interface Group {
   readonly rows: Set<string>;
 }
 
-/** Groups all findings, including those that a more specific one hides. A fix that only reveals such a finding adds no mistake. */
+/**
+ * Groups all findings, including those that a more specific one hides. A fix that only reveals such a finding
+ * adds no mistake.
+ */
 function findingsByKey({ allFindings }: Analysis, toOld: ToOld): Map<string, Group> {
   const groups = new Map<string, Group>();
   for (const finding of allFindings) {

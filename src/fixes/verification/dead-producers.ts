@@ -1,4 +1,7 @@
-/* If a fix removes the last report about a broken producer that the program keeps, it becomes an editor fix that says so. */
+/*
+ * If a fix removes the last report about a broken producer that the program keeps, it becomes an editor fix
+ * that says so.
+ */
 import type { Analysis, EntryPoint, ErrorOutcome, Finding } from '../../analysis/result.js';
 import { breaksOnFailedEnd } from '../../clients/possible-clients.js';
 import { contains, enclosingClass } from '../../support/syntax/enclosing.js';
@@ -22,8 +25,8 @@ const stuckCommitsOf = ({ outcomes }: EntryPoint): ErrorOutcome[] =>
   );
 
 /**
- * Whether an entry point is a method that uses `this.producer`, in a class that only other files instantiate. Those files can
- * replace the instance.
+ * Whether an entry point is a method that uses `this.producer`, in a class that only other files instantiate.
+ * Those files can replace the instance.
  */
 function belongsToCaller({ node }: EntryPoint, { sources }: Analysis, source: Source): boolean {
   const owner = node && enclosingClass(node);
@@ -36,7 +39,9 @@ function belongsToCaller({ node }: EntryPoint, { sources }: Analysis, source: So
   return isOfInstance && !someNode(source.ast, source.visitorKeys, isMade);
 }
 
-/** Whether the changed file itself keeps a broken producer for later calls, while no report says so any more. */
+/**
+ * Whether the changed file itself keeps a broken producer for later calls, while no report says so any more.
+ */
 export function safetyOfKeptProducer(
   resolved: readonly Finding[],
   after: Analysis,

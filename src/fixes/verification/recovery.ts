@@ -100,7 +100,8 @@ const outcomesByOffset = oncePer((entryPoints: readonly EntryPoint[], toOld: ToO
 /**
  * What becomes of the errors of the calls in some code of the old text.
  *
- * @param toOld - Maps the offsets of an analysis of the changed text. It must be the same for each use of that analysis.
+ * @param toOld - Maps the offsets of an analysis of the changed text. It must be the same for each use of
+ *   that analysis.
  */
 export function outcomesIn(
   { entryPoints }: Pick<Analysis, 'entryPoints'>,
@@ -112,7 +113,10 @@ export function outcomesIn(
   return all.slice(indexOf(start), indexOf(end)).map(({ outcome }) => outcome);
 }
 
-/** What becomes of the errors of a finding. Its call may have been that of a retry helper, which a change has removed. */
+/**
+ * What becomes of the errors of a finding. Its call may have been that of a retry helper, which a change has
+ * removed.
+ */
 export const outcomesOf = (
   { call, operation, rows }: Finding,
   analysis: Pick<Analysis, 'entryPoints'>,
@@ -122,7 +126,10 @@ export const outcomesOf = (
     (one) => one.operation === operation && [...one.rows].some((row) => rows.has(row)),
   );
 
-/** Contrary to KIP-1050, librdkafka can mark a refused abort as abortable. It never uses the name of Java's class. */
+/**
+ * Contrary to KIP-1050, librdkafka can mark a refused abort as abortable. It never uses the name of Java's
+ * class.
+ */
 export const mayNeedSecondAbort = ({ kind, client, deadTest, quoted = {} }: Finding): boolean =>
   kind === 'abort-loop'
     ? !deadTest && !breaksOnFailedEnd(client)
@@ -135,7 +142,8 @@ export const mayNeedSecondAbort = ({ kind, client, deadTest, quoted = {} }: Find
 function safetyOfOutcomes(finding: Finding, outcomes: readonly ErrorOutcome[]): Applicability {
   const { kind, client } = finding;
   if (mayNeedSecondAbort(finding)) {
-    // A second abort recovers from a timeout of the first. Without it, the program recovers only if it replaces the producer.
+    // A second abort recovers from a timeout of the first. Without it, the program recovers only if it
+    // replaces the producer.
     const worse = outcomes.filter(({ fate }) =>
       kind === 'abort-loop' ? fate !== 'replaced' && fate !== 'discarded' : fate === 'kept',
     );
@@ -143,15 +151,17 @@ function safetyOfOutcomes(finding: Finding, outcomes: readonly ErrorOutcome[]): 
   }
   const visibility = outcomes.every(({ isSurfaced }) => isSurfaced) ? SAFE : ONLY_LOGGED;
   if (kind !== 'resend') return kind === 'commit-after-failed-send' ? visibility : SAFE;
-  if (outcomes.some((one) => !one.isSurfaced && !one.isAborted && !RECOVERED.includes(one.fate)))
+  if (outcomes.some((one) => !one.isSurfaced && !one.isAborted && !RECOVERED.includes(one.fate))) {
     return UNRESOLVED;
-  if (!breaksOnFailedSend(client) || finding.operation !== 'send')
+  }
+  if (!breaksOnFailedSend(client) || finding.operation !== 'send') {
     return weakest(
       visibility,
       outcomes.some((one) => one.fate === 'kept' && !one.isAborted) ? STILL_OPEN : SAFE,
     );
-  // With kafkajs and Platformatic, an abort after a failed send leaves wrong sequence numbers, so the producer must not be used
-  // again. Closing is not enough with kafkajs, whose producer can be reconnected.
+  }
+  // With kafkajs and Platformatic, an abort after a failed send leaves wrong sequence numbers, so the
+  // producer must not be used again. Closing is not enough with kafkajs, whose producer can be reconnected.
   const open = outcomes.filter(
     ({ fate }) => !NEVER_REUSED.includes(fate) && (fate !== 'closed' || client !== 'platformatic'),
   );
@@ -159,7 +169,10 @@ function safetyOfOutcomes(finding: Finding, outcomes: readonly ErrorOutcome[]): 
   return weakest(visibility, open.length > 0 || outcomes.length === 0 ? CALLERS_PRODUCER : SAFE);
 }
 
-/** Like `safetyOfOutcomes`, but if the producer is left to callers in other files, also analyses what they do with it. */
+/**
+ * Like `safetyOfOutcomes`, but if the producer is left to callers in other files, also analyses what they do
+ * with it.
+ */
 export function safetyOfFailure(finding: Finding, after: Analysis, toOld: ToOld): Applicability {
   // No error has reached a retry behind a dead test, so none goes another way without it.
   if (finding.deadTest) return SAFE;

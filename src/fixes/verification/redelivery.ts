@@ -1,6 +1,6 @@
 /*
- * Checks that a fix does not make a consumer lose or duplicate a record. If its callback throws, a consumer delivers the record
- * again, even if the transaction has committed its offset.
+ * Checks that a fix does not make a consumer lose or duplicate a record. If its callback throws, a consumer
+ * delivers the record again, even if the transaction has committed its offset.
  */
 import type { EntryPoint, Finding } from '../../analysis/result.js';
 import { breaksOnFailedSend } from '../../clients/possible-clients.js';
@@ -18,8 +18,8 @@ interface Redeliveries {
   /** The record goes to a producer that may drop it as a duplicate. */
   readonly lost: (number | undefined)[];
   /**
-   * The output is written twice: the commit has succeeded, or is in doubt and a new producer repeats it. A restart avoids that
-   * only if the transaction included the offsets.
+   * The output is written twice: the commit has succeeded, or is in doubt and a new producer repeats it. A
+   * restart avoids that only if the transaction included the offsets.
    */
   readonly doubled: (number | undefined)[];
 }
@@ -36,14 +36,18 @@ export function redeliveriesOf(
     if (!isCallback && !(node && isConsumer)) continue;
     for (const { call, client, operation, fate } of outcomes.filter(({ isFailure }) => isFailure)) {
       if (!NEVER_REUSED.includes(fate)) {
-        if (isCallback && operation === 'send' && breaksOnFailedSend(client))
+        if (isCallback && operation === 'send' && breaksOnFailedSend(client)) {
           found.lost.push(toOld(call.range[0]));
-      } else if (operation === 'commit' && !(sendsOffsets && fate === 'exits'))
+        }
+      } else if (operation === 'commit' && !(sendsOffsets && fate === 'exits')) {
         found.doubled.push(toOld(call.range[0]));
+      }
     }
-    for (const path of lateFailures)
-      if (!path.some((code) => isSleep(source, code.type === T.AwaitExpression ? code.argument : code)))
+    for (const path of lateFailures) {
+      if (!path.some((code) => isSleep(source, code.type === T.AwaitExpression ? code.argument : code))) {
         found.doubled.push(...path.flatMap(({ range }) => toOld(range[0]) ?? []));
+      }
+    }
   }
   return found;
 }
@@ -53,8 +57,8 @@ export function safetyOfRedeliveries(
   before: Redeliveries,
   after: Redeliveries,
 ): Applicability {
-  // In the unchanged code, the abort after the commit fails and stops a kafkajs consumer. So errors in that `try` caused no
-  // redelivery before the fix.
+  // In the unchanged code, the abort after the commit fails and stops a kafkajs consumer. So errors in that
+  // `try` caused no redelivery before the fix.
   const blocks = resolved.flatMap(({ kind, call, handler }) =>
     kind === 'abort-after-commit' ? [enclosingTry(call)?.block ?? call, handler?.parent ?? []].flat() : [],
   );

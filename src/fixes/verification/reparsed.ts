@@ -38,7 +38,8 @@ export function reparsed(text: string, context: Context): Source | undefined {
     linterOptions: { noInlineConfig: true },
   };
   try {
-    // Loaded lazily: most runs verify no fix. ESLint and typescript-eslint declare the same classes with different types.
+    // Loaded lazily: most runs verify no fix. ESLint and typescript-eslint declare the same classes with
+    // different types.
     linter ??= new (linterClasses() as unknown as typeof TSESLint).Linter({ configType: 'flat' });
     const messages = linter.verify(text, [config], { filename: `changed${extension}` });
     return messages.some(({ fatal }) => fatal) ? undefined : linter.getSourceCode();
@@ -54,7 +55,9 @@ type Parser = NonNullable<Options['parser']>;
 export const hasPrivateParser = ({ languageOptions }: Context): boolean =>
   (languageOptions as { readonly parser?: { readonly name?: unknown } }).parser?.name === 'oxlint';
 
-/** The file's parser or, under oxlint, the usual one for its extension. Undefined stands for ESLint's default. */
+/**
+ * The file's parser or, under oxlint, the usual one for its extension. Undefined stands for ESLint's default.
+ */
 function parserFor(extension: string, context: Context): Parser | undefined {
   if (!hasPrivateParser(context)) return (context.languageOptions as Options).parser;
   return /^\.[cm]?tsx?$/.test(extension) ? typescriptParser : undefined;

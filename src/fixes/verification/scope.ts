@@ -1,6 +1,7 @@
 /*
- * Selects the entry points that a change concerns: those that execute the changed code, those that they register, and those that register
- * them or share an error test with them. The others would give the same results again.
+ * Selects the entry points that a change concerns: those that execute the changed code, those that they
+ * register, and those that register them or share an error test with them. The others would give the same
+ * results again.
  */
 import type { TSESTree } from '@typescript-eslint/utils';
 import type { Analysis, EntryPoint } from '../../analysis/result.js';

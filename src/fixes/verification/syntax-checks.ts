@@ -18,13 +18,17 @@ const unreachableIn = oncePer((source: Source): ReadonlySet<number> => {
     const list =
       node.type === T.BlockStatement ? node.body : node.type === T.SwitchCase ? node.consequent : [];
     const exit = list.slice(0, -1).findIndex(alwaysLeaves);
-    for (const { type, range } of exit < 0 ? [] : list.slice(exit + 1))
+    for (const { type, range } of exit < 0 ? [] : list.slice(exit + 1)) {
       if (type !== T.FunctionDeclaration) offsets.add(range[0]);
+    }
   });
   return offsets;
 });
 
-/** Whether a line that starts with `(` or `[` now continues the statement before it, as it can without semicolons. */
+/**
+ * Whether a line that starts with `(` or `[` now continues the statement before it, as it can without
+ * semicolons.
+ */
 const joinsStatements = (before: Source, after: Source, changed: ChangedText): boolean =>
   after.ast.tokens.some(({ value, range: [start] }) => {
     const old = /^[([`+\-/]/.test(value) ? changed.oldOffset(start) : undefined;
@@ -73,8 +77,10 @@ export function keepsBindings(before: Source, after: Source, changed: ChangedTex
 /** Maps the offset of each reference to the offset of its declaration. */
 const declarationsIn = oncePer((source: Source): ReadonlyMap<number, number | undefined> => {
   const declarations = new Map<number, number | undefined>();
-  for (const scope of source.scopeManager?.scopes ?? [])
-    for (const { identifier, resolved } of scope.references)
+  for (const scope of source.scopeManager?.scopes ?? []) {
+    for (const { identifier, resolved } of scope.references) {
       declarations.set(identifier.range[0], (resolved?.identifiers[0] ?? resolved?.defs[0]?.name)?.range[0]);
+    }
+  }
   return declarations;
 });

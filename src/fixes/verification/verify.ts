@@ -1,5 +1,6 @@
 /*
- * Checks changes by applying them, analysing the new text and comparing the findings. Several changes can be checked with one analysis.
+ * Checks changes by applying them, analysing the new text and comparing the findings. Several changes can be
+ * checked with one analysis.
  */
 import { analyse, usesTypes } from '../../analysis/index.js';
 import type { Analysis, EntryPoint } from '../../analysis/result.js';
@@ -76,8 +77,9 @@ function verifyIn(scope: Scope, proposal: Proposal, baseline: Baseline, context:
   let cost = (source ?? sourceCode).ast.tokens.length;
   if (!source) return bareVerdict(canReparse(sourceCode, context) ? UNRESOLVED : NEEDS_REVIEW, cost);
   const capturesName = !rebinds && !keepsBindings(baseline.source, source, changed);
-  if (capturesName || SYNTAX_FAULTS.some((hasFault) => hasFault(baseline.source, source, changed)))
+  if (capturesName || SYNTAX_FAULTS.some((hasFault) => hasFault(baseline.source, source, changed))) {
     return bareVerdict(UNRESOLVED, cost);
+  }
 
   const skips = (offset: number): boolean => scope.skipped.has(changed.oldOffset(offset) ?? -1);
   const after = analyse(source, context, { skips });
@@ -113,7 +115,10 @@ interface Baseline {
   readonly analysis: Analysis;
 }
 
-/** The analysis to compare with. Like that of a changed text, it is made without type information and with the same parser. */
+/**
+ * The analysis to compare with. Like that of a changed text, it is made without type information and with the
+ * same parser.
+ */
 const baselineOf = oncePer((analysis: Analysis, context: Context): Baseline | undefined => {
   const { sourceCode } = context;
   if (!usesTypes(context) && !hasPrivateParser(context)) return { source: sourceCode, analysis };

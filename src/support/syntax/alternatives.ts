@@ -25,10 +25,14 @@ const PARTS_OF_TESTS: ReadonlySet<string | undefined> = new Set([
   T.SwitchStatement,
 ]);
 
-/** Whether the list, `switch` or chain of comparisons around a node has a value, as a literal or as the name of a constant. */
+/**
+ * Whether the list, `switch` or chain of comparisons around a node has a value, as a literal or as the name
+ * of a constant.
+ */
 export function isAlternative(node: TSESTree.Node, value: string | number): boolean {
   let test = node;
-  while (test.parent && test.type !== T.SwitchStatement && PARTS_OF_TESTS.has(test.parent.type))
+  while (test.parent && test.type !== T.SwitchStatement && PARTS_OF_TESTS.has(test.parent.type)) {
     test = test.parent;
+  }
   return valuesIn(test).some((one) => (one.type === T.Literal ? one.value : lastNameOf(one)) === value);
 }

@@ -19,7 +19,8 @@ const OPERATORS: Readonly<Record<string, (a: Constant, b: Constant) => Constant>
 /**
  * The value of an expression over numbers, booleans and variables that hold them.
  *
- * @param valueOfName - Gives the value of a variable or a member. By default, only variables that are never reassigned have one.
+ * @param valueOfName - Gives the value of a variable or a member. By default, only variables that are never
+ *   reassigned have one.
  */
 export function constantOf(
   source: Source,
@@ -28,8 +29,9 @@ export function constantOf(
 ): Constant | undefined {
   const node = unwrapped(expression);
   const of = (part: TSESTree.Node): Constant | undefined => constantOf(source, part, valueOfName);
-  if (node.type === T.Literal)
+  if (node.type === T.Literal) {
     return typeof node.value === 'number' || typeof node.value === 'boolean' ? node.value : undefined;
+  }
   if (node.type === T.UpdateExpression) {
     const value = of(node.argument);
     return node.prefix && value !== undefined ? Number(value) + (node.operator === '++' ? 1 : -1) : value;

@@ -19,22 +19,25 @@ export function enclosingClass(node: TSESTree.Node): ClassNode | undefined {
 
 /** The innermost `try` whose block contains a node, within one function. */
 export function enclosingTry(node: TSESTree.Node): TSESTree.TryStatement | undefined {
-  for (let at: TSESTree.Node = node; at.parent && !isFunction(at); at = at.parent)
+  for (let at: TSESTree.Node = node; at.parent && !isFunction(at); at = at.parent) {
     if (at.parent.type === T.TryStatement && at.parent.block === at) return at.parent;
+  }
   return undefined;
 }
 
 /** The innermost catch clause around a node, within one function. */
 export function enclosingCatch(node: TSESTree.Node): TSESTree.CatchClause | undefined {
-  for (let at: TSESTree.Node | undefined = node; at && !isFunction(at); at = at.parent)
+  for (let at: TSESTree.Node | undefined = node; at && !isFunction(at); at = at.parent) {
     if (at.type === T.CatchClause) return at;
+  }
   return undefined;
 }
 
 /** Whether a node is inside a loop of its function. */
 export function isInLoop(node: TSESTree.Node): boolean {
-  for (let at: TSESTree.Node | undefined = node.parent; at && !isFunction(at); at = at.parent)
+  for (let at: TSESTree.Node | undefined = node.parent; at && !isFunction(at); at = at.parent) {
     if (isLoop(at)) return true;
+  }
   return false;
 }
 

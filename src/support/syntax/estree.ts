@@ -1,4 +1,7 @@
-/* The syntax tree's types and constants. The constants are bundled, so the package does not depend on typescript-eslint. */
+/*
+ * The syntax tree's types and constants. The constants are bundled, so the package does not depend on
+ * typescript-eslint.
+ */
 import * as types from '@typescript-eslint/types';
 import type { TSESLint, TSESTree } from '@typescript-eslint/utils';
 

@@ -7,8 +7,9 @@ import { isDeclaredAsExport, isReassigned, resolved, variableOf } from './variab
 import { walk } from './walk.js';
 
 /**
- * Every expression that refers to a function: the reads of its name, the members that name a private method, or the function expression
- * itself. Undefined if other files can name it, as they can an exported declaration or a public method.
+ * Every expression that refers to a function: the reads of its name, the members that name a private method,
+ * or the function expression itself. Undefined if other files can name it, as they can an exported
+ * declaration or a public method.
  */
 export function referencesTo(source: Source, fn: FunctionNode): readonly TSESTree.Node[] | undefined {
   const { parent } = wrapped(fn);

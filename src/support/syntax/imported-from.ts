@@ -9,14 +9,23 @@ export function importedFrom(source: Source, expression: TSESTree.Node): string 
   reachableFrom([expression], (wrapped) => {
     const node = unwrapped(wrapped);
     const definition = variableOf(source, node)?.defs[0];
-    if (node.type === T.CallExpression && node.callee.type === T.Identifier && node.callee.name === 'require')
+    if (
+      node.type === T.CallExpression &&
+      node.callee.type === T.Identifier &&
+      node.callee.name === 'require'
+    ) {
       specifier = node.arguments[0]?.type === T.Literal ? String(node.arguments[0].value) : undefined;
-    else if (definition?.parent?.type === T.ImportDeclaration) specifier = definition.parent.source.value;
-    else if (definition?.node.type === T.VariableDeclarator && definition.node.init)
+    } else if (definition?.parent?.type === T.ImportDeclaration) {
+      specifier = definition.parent.source.value;
+    } else if (definition?.node.type === T.VariableDeclarator && definition.node.init) {
       return [definition.node.init];
-    else if (node.type === T.MemberExpression) return [node.object];
-    else if (node.type === T.CallExpression || node.type === T.NewExpression) return [node.callee];
-    else if (node.type === T.AwaitExpression) return [node.argument];
+    } else if (node.type === T.MemberExpression) {
+      return [node.object];
+    } else if (node.type === T.CallExpression || node.type === T.NewExpression) {
+      return [node.callee];
+    } else if (node.type === T.AwaitExpression) {
+      return [node.argument];
+    }
     return [];
   });
   return specifier;

@@ -1,6 +1,9 @@
 import { AST_NODE_TYPES as T, type TSESTree } from './estree.js';
 
-/** The statements directly inside a statement, and the head of a `for` loop. Functions and classes are not entered. */
+/**
+ * The statements directly inside a statement, and the head of a `for` loop. Functions and classes are not
+ * entered.
+ */
 export function nestedStatements(node: TSESTree.Node): readonly TSESTree.Node[] {
   switch (node.type) {
     case T.ExportNamedDeclaration:

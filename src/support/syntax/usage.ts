@@ -28,15 +28,18 @@ export function isWritten(written: TSESTree.Node): boolean {
 /** The methods that mutate an array, a Set or a Map. */
 const MUTATORS = new Set(['push', 'unshift', 'add', 'set', 'splice', 'delete', 'clear', 'pop', 'shift']);
 
-/** Whether the value of an expression is mutated there: `x.push(...)`, `x.y.z = ...`, `x[y]++`, `delete x.y`. */
+/**
+ * Whether the value of an expression is mutated there: `x.push(...)`, `x.y.z = ...`, `x[y]++`, `delete x.y`.
+ */
 export function isMutated(expression: TSESTree.Node): boolean {
   let access: TSESTree.Node = expression;
   for (
     let at = wrapped(access);
     at.parent?.type === T.MemberExpression && at.parent.object === at;
     at = wrapped(access)
-  )
+  ) {
     access = at.parent;
+  }
   if (access === expression || access.type !== T.MemberExpression) return false;
   if (isWritten(access)) return true;
   return isCalled(access) && MUTATORS.has(memberName(access) ?? '');

@@ -13,7 +13,10 @@ export function variableNamed(source: Source, name: string, from: TSESTree.Node)
   return undefined;
 }
 
-/** The declared variable that an identifier defines or refers to; undefined for property names, globals and other nodes. */
+/**
+ * The declared variable that an identifier defines or refers to; undefined for property names, globals and
+ * other nodes.
+ */
 export function variableOf(source: Source, node: TSESTree.Node): Variable | undefined {
   if (node.type !== T.Identifier) return undefined;
   for (let scope: TSESLint.Scope.Scope | null = source.getScope(node); scope; scope = scope.upper) {
@@ -21,8 +24,9 @@ export function variableOf(source: Source, node: TSESTree.Node): Variable | unde
     if (
       variable?.defs.length &&
       (variable.identifiers.includes(node) || variable.references.some((use) => use.identifier === node))
-    )
+    ) {
       return variable;
+    }
   }
   return undefined;
 }
@@ -55,8 +59,9 @@ export const isDeclaredAsExport = ({ defs }: Variable): boolean =>
 /** The initialiser of a variable that is never reassigned. */
 export function initialiserOf(variable: Variable | undefined): TSESTree.Node | undefined {
   const declarator = variable?.defs[0]?.node;
-  if (!variable || declarator?.type !== T.VariableDeclarator || declarator.id.type !== T.Identifier)
+  if (!variable || declarator?.type !== T.VariableDeclarator || declarator.id.type !== T.Identifier) {
     return undefined;
+  }
   return isReassigned(variable) ? undefined : (declarator.init ?? undefined);
 }
 

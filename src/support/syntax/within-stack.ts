@@ -1,4 +1,7 @@
-/** The result of a recursive computation; undefined if the code that it reads nests deeper than the stack allows. */
+/**
+ * The result of a recursive computation; undefined if the code that it reads nests deeper than the stack
+ * allows.
+ */
 export function withinStack<T>(compute: () => T): T | undefined {
   try {
     return compute();

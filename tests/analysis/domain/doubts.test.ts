@@ -36,8 +36,9 @@ describe('withDoubt', () => {
 
   it('makes one permanent doubt of all paths through deeply nested branches', () => {
     let paths: (Doubt | undefined)[] = [undefined];
-    for (const site of [a, b, newSite(), newSite(), newSite()])
+    for (const site of [a, b, newSite(), newSite(), newSite()]) {
       paths = paths.flatMap((outer) => [branch(site, true, outer), branch(site, false, outer)]);
+    }
 
     expect([...new Set(paths)].map((doubt) => [doubt?.site.id, doubt?.side])).toEqual([[a.id, undefined]]);
   });

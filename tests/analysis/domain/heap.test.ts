@@ -110,8 +110,9 @@ describe('collectGarbage', () => {
       [a, b],
       [b, one],
       [c, one],
-    ] as const)
+    ] as const) {
       state.set(address, cell(value));
+    }
 
     expect(survivors(state, [], inherited)).toEqual([a, b]);
   });

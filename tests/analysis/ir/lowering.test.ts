@@ -7,7 +7,10 @@ import { sourceOf } from '../../harness/source-of.js';
 const lowered = (text: string): IrModule =>
   lowerModule({ file: 'text.ts', text, ast: sourceOf(text, 'text.ts').ast });
 
-/** The IR of the functions of a text, without its top level. Update the snapshots with `npx vitest run tests/analysis/ir -u`. */
+/**
+ * The IR of the functions of a text, without its top level. Update the snapshots with
+ * `npx vitest run tests/analysis/ir -u`.
+ */
 function irOf(text: string): string {
   const module = lowered(text);
   return module.functions

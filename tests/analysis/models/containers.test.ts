@@ -1,4 +1,7 @@
-/* Services behind a container, a context or a base class: each mistake is reported in its file, or else named as unchecked. */
+/*
+ * Services behind a container, a context or a base class: each mistake is reported in its file, or else named
+ * as unchecked.
+ */
 import { describe, expect, it } from 'vitest';
 import { checked } from '../../cli/checked.js';
 import { project } from '../../cli/project.js';

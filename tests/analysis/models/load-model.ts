@@ -15,7 +15,10 @@ const INTRINSICS = {
 
 type Members = Record<string, unknown>;
 
-/** The model of a package, with the exports that the package has. `globals` adds to the intrinsics, or replaces some. */
+/**
+ * The model of a package, with the exports that the package has. `globals` adds to the intrinsics, or
+ * replaces some.
+ */
 export function loadModel(name: string, globals: Members = {}): unknown {
   const prefix = `${name}:`;
   const library = LIBRARIES.find(({ exports }) => Object.keys(exports).some((key) => key.startsWith(prefix)));

@@ -1,4 +1,7 @@
-/* Each retry model and its package go through the same scenarios, and must make the same calls with the same outcome. */
+/*
+ * Each retry model and its package go through the same scenarios, and must make the same calls with the same
+ * outcome.
+ */
 import { createRequire } from 'node:module';
 import asyncRetry from 'async-retry';
 import * as cockatiel from 'cockatiel';
@@ -225,10 +228,11 @@ compare('cockatiel', cockatiel, {
     library.retry(library.handleType(Fatal).orType(RangeError), { maxAttempts: 1 }).execute(task),
   'on listeners': (library, { task, note }) => {
     const policy = library.retry(library.handleWhen(isTransient), { maxAttempts: 2 });
-    for (const event of ['onSuccess', 'onFailure', 'onRetry', 'onGiveUp'] as const)
+    for (const event of ['onSuccess', 'onFailure', 'onRetry', 'onGiveUp'] as const) {
       policy[event](() => {
         note(event);
       });
+    }
     return policy.execute(task);
   },
   'on wrapped policies': (library, { task }) =>

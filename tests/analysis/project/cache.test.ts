@@ -57,7 +57,10 @@ describe('--cache, after a helper has changed', () => {
     )
     .replace("'eslint/config'", JSON.stringify(import.meta.resolve('eslint/config')));
 
-  /** The number of reports before and after the change. Each run loads the configuration anew, as a new process does. */
+  /**
+   * The number of reports before and after the change. Each run loads the configuration anew, as a new
+   * process does.
+   */
   async function reportCounts(config: string): Promise<number[]> {
     const project = new TestProject({
       ...FILES,

@@ -13,7 +13,10 @@ const json = JSON.stringify;
 const HELPER = `import { producer } from '../kafka.js'; export ${ATOMICALLY}`;
 const HARMLESS = 'export const atomically = (work) => work(console);'.padEnd(HELPER.length);
 
-/** Callers of one helper. Each is linted once, so that only the change itself can tell the plugin to look again. */
+/**
+ * Callers of one helper. Each is linted once, so that only the change itself can tell the plugin to look
+ * again.
+ */
 const callersOf = (specifier: string, count: number): Files =>
   Object.fromEntries(
     Array.from({ length: count }, (_, index) => [

@@ -21,7 +21,9 @@ function projectOf(layout: Layout): TestProject {
     if (typeof content === 'string' && content.startsWith('-> ')) {
       mkdirSync(dirname(project.path(path)), { recursive: true });
       symlinkSync(project.path(content.slice(3)), project.path(path), 'junction');
-    } else project.write({ [path]: typeof content === 'string' ? content : JSON.stringify(content) });
+    } else {
+      project.write({ [path]: typeof content === 'string' ? content : JSON.stringify(content) });
+    }
   }
   refresh();
   return project;

@@ -65,8 +65,8 @@ export const KAFKA_MODULE = `import { Kafka } from 'kafkajs';
 export const producer = ${NEW_PRODUCER};`;
 
 /**
- * A function that aborts after a failed commit. Its text alone does not show that the producer is Kafka's, because neither the
- * record nor the name `source` is evidence.
+ * A function that aborts after a failed commit. Its text alone does not show that the producer is Kafka's,
+ * because neither the record nor the name `source` is evidence.
  */
 export const mistake = (imports: string, producer = 'producer'): string => `${imports}
 async function place(record) {

@@ -20,7 +20,10 @@ const CLAIMS: readonly SkipReason[] = ['no-client-dependency', 'no-transaction',
 const findingsIn = (analysis: Analysis | undefined): string[] =>
   analysis?.findings.map(({ kind, node }) => `${kind} on line ${node.loc.start.line}`) ?? [];
 
-/** The findings that a file has only without the selection: analysed whatever its text, and wired by every importer that has Kafka, at any distance. */
+/**
+ * The findings that a file has only without the selection: analysed whatever its text, and wired by every
+ * importer that has Kafka, at any distance.
+ */
 export function lostFindings(file: string, cwd: string): string[] {
   const source = sourceOf(readFileSync(file, 'utf8'), file);
   const context = { filename: file, cwd, settings: {}, languageOptions: { parser } };

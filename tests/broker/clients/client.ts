@@ -28,7 +28,10 @@ export interface TestClient {
   readonly profile: ClientId;
   /** The specifier by which the docs import it. */
   readonly specifier: string;
-  /** The package as the application gets it: with short time-outs, no logging, and its operations reported to the scenario. */
+  /**
+   * The package as the application gets it: with short time-outs, no logging, and its operations reported to
+   * the scenario.
+   */
   moduleFor(application: Application): unknown;
   /** Creates a producer, ready to begin. `isHighLevel` asks the RdKafka API for its `HighLevelProducer`. */
   connect(application: Application, isHighLevel?: boolean): Promise<TestProducer>;

@@ -13,8 +13,8 @@ export function constructing<Class extends new (...args: never[]) => object>(
 }
 
 /**
- * Makes asynchronous methods stop at the scenario's breakpoints and report their outcome. They may return a promise or take an
- * error-first callback.
+ * Makes asynchronous methods stop at the scenario's breakpoints and report their outcome. They may return a
+ * promise or take an error-first callback.
  *
  * @param onResult - Gets each result before the application does.
  */
@@ -33,8 +33,9 @@ export function instrument<Target extends object>(
       await sleep(500, undefined, { ref: false });
       throw new Error('The application has exited');
     }
-    if (operation === 'sendOffsets' || operation === 'commit' || operation === 'abort')
+    if (operation === 'sendOffsets' || operation === 'commit' || operation === 'abort') {
       await scenario.reach(`before ${operation}`);
+    }
     let result: unknown;
     try {
       result = await call();

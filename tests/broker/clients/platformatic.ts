@@ -60,7 +60,8 @@ export const platformaticClient = (name: string, platformatic: Package): TestCli
       idempotent: true,
       transactionalId: scenario.name('orders-0'),
       retries: 5,
-      // Version 1 otherwise claims the producer id 0, and is refused if the transactional id has been used before.
+      // Version 1 otherwise claims the producer id 0, and is refused if the transactional id has been used
+      // before.
       producerId: -1n,
       producerEpoch: -1,
     });

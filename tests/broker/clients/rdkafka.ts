@@ -66,7 +66,8 @@ function instrumented(rdkafka: Package, application: Application): Package {
     }),
     KafkaConsumer: constructing(rdkafka.KafkaConsumer, (config, topicConfig) => {
       const consumer = new rdkafka.KafkaConsumer({ ...config, ...CONSUMER_SETTINGS }, topicConfig);
-      // Confluent's client crashes the process if a consumer with `rebalance_cb` is disconnected before it has connected.
+      // Confluent's client crashes the process if a consumer with `rebalance_cb` is disconnected before it
+      // has connected.
       const ready = new Promise((resolve) => consumer.once('ready', resolve));
       application.onExit(() => ready.then(() => promisify(consumer.disconnect.bind(consumer))()));
       return consumer;

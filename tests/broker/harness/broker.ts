@@ -22,12 +22,17 @@ export interface Broker {
   stop(): Promise<void>;
 }
 
-/** The process is short-lived, so the optimising compiler and a concurrent collector cost more than they save. */
+/**
+ * The process is short-lived, so the optimising compiler and a concurrent collector cost more than they save.
+ */
 const JVM_OPTIONS = ['-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC'];
 
 const LOG_ERRORS = '-Dorg.slf4j.simpleLogger.defaultLogLevel=error';
 
-/** A free port below the range from which the system assigns ports, so that no connection takes it while the broker is down. */
+/**
+ * A free port below the range from which the system assigns ports, so that no connection takes it while the
+ * broker is down.
+ */
 const freePort = (from: number): Promise<number> =>
   eventually('a free port is found', async () => {
     const port = from + randomInt(1500);

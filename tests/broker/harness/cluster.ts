@@ -15,7 +15,10 @@ const RESOURCE_TYPES = {
 
 export type StoredRecord = kafkajs.KafkaMessage & { readonly partition: number };
 
-/** The tests' own access to the broker, past the proxy: set-up, faults, and the `read_committed` consumer that judges. */
+/**
+ * The tests' own access to the broker, past the proxy: set-up, faults, and the `read_committed` consumer that
+ * judges.
+ */
 export class Cluster {
   private readonly kafka: kafkajs.Kafka;
   private readonly writer: kafkajs.Producer;

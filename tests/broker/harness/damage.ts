@@ -1,5 +1,5 @@
-// Runs a service through one fault, and says what harm came of it. The service owns its producer: nothing here replaces it, except that a
-// service which exits is restarted.
+// Runs a service through one fault, and says what harm came of it. The service owns its producer: nothing
+// here replaces it, except that a service which exits is restarted.
 
 import type { TestClient } from '../clients/client.js';
 import { inject, type Fault } from './faults.js';
@@ -8,7 +8,10 @@ import { Scenario, type Application } from './scenario.js';
 import { waitUntil } from './wait.js';
 import { Supervisor } from './workloads.js';
 
-/** `loses`: an acknowledged or consumed record is not delivered. `stuck`: nothing is delivered any more after the fault has ended. */
+/**
+ * `loses`: an acknowledged or consumed record is not delivered. `stuck`: nothing is delivered any more after
+ * the fault has ended.
+ */
 export type Damage = 'loses' | 'doubles' | 'stuck';
 
 /** A service counts as stuck after this many failures in a row. A stall of the machine causes fewer. */

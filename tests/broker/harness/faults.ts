@@ -184,7 +184,10 @@ export const FENCED_BEFORE_ABORT: Fault = {
   },
 };
 
-/** The proxy answers every EndTxn with a code that a healthy broker never returns. This fault is never repaired. */
+/**
+ * The proxy answers every EndTxn with a code that a healthy broker never returns. This fault is never
+ * repaired.
+ */
 export const refusedEndTxn = (code: number): Fault => ({
   name: `EndTxn refused with ${code}`,
   arm(scenario, strike) {

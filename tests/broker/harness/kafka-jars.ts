@@ -20,8 +20,9 @@ export function missingPrerequisite(): string | undefined {
 }
 
 function cachedClassPath(): string | undefined {
-  if (!existsSync(CLASS_PATH_FILE) || statSync(CLASS_PATH_FILE).mtimeMs < statSync(POM).mtimeMs)
+  if (!existsSync(CLASS_PATH_FILE) || statSync(CLASS_PATH_FILE).mtimeMs < statSync(POM).mtimeMs) {
     return undefined;
+  }
   const classPath = readFileSync(CLASS_PATH_FILE, 'utf8');
   return classPath.split(path.delimiter).every((jar) => existsSync(jar)) ? classPath : undefined;
 }

@@ -1,5 +1,5 @@
-// Runs a program of the docs in this process, against a real client. Only the broker's address and the names of topics, groups and
-// transactional ids are replaced.
+// Runs a program of the docs in this process, against a real client. Only the broker's address and the names
+// of topics, groups and transactional ids are replaced.
 
 import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
@@ -56,7 +56,10 @@ export const withScenarioNames = (code: string, { address, scenario }: Applicati
     .replaceAll(/'(?:localhost|kafka):9092'/g, `'${address}'`)
     .replaceAll(/(?<=['`])(?:orders|payments)\b/g, (name) => scenario.name(name));
 
-/** Evaluates a program as part of an application, and returns its exports. `process.exit` ends that application only. */
+/**
+ * Evaluates a program as part of an application, and returns its exports. `process.exit` ends that
+ * application only.
+ */
 export async function loadProgram(
   application: Application,
   client: TestClient,

@@ -1,5 +1,5 @@
-// A TCP proxy on loopback between one application and the broker. It reads only the frame headers of Kafka's protocol, so it works
-// with every client and request version.
+// A TCP proxy on loopback between one application and the broker. It reads only the frame headers of Kafka's
+// protocol, so it works with every client and request version.
 
 import { once } from 'node:events';
 import { connect, createServer, type AddressInfo, type Socket } from 'node:net';
@@ -26,7 +26,9 @@ const API_BY_KEY = new Map<number, Api>(Object.entries(API_KEYS).map(([api, key]
 export type Interference =
   /** The broker executes the request, and the connection closes in place of the response. */
   | { readonly kind: 'lose-response' }
-  /** The broker executes the request. Its response, and all after it on that connection, wait for the promise. */
+  /**
+   * The broker executes the request. Its response, and all after it on that connection, wait for the promise.
+   */
   | { readonly kind: 'delay-response'; readonly until: Promise<void> }
   /** The connection closes, and the broker never sees the request. */
   | { readonly kind: 'lose-request' }
@@ -59,7 +61,9 @@ function replacePort(response: Buffer, from: number, to: number): void {
   }
 }
 
-/** Both responses are a throttle time and an error code, followed in some versions by a producer id and epoch. */
+/**
+ * Both responses are a throttle time and an error code, followed in some versions by a producer id and epoch.
+ */
 function errorResponse(api: Api, request: Buffer, code: number): Buffer {
   if (api !== 'InitProducerId' && api !== 'EndTxn') throw new Error(`Cannot inject an error into ${api}`);
   const version = request.readInt16BE(6);
@@ -73,8 +77,8 @@ function errorResponse(api: Api, request: Buffer, code: number): Buffer {
 }
 
 /**
- * Starts a proxy and returns its address. It listens until the process ends: a client that still retries after its test must not
- * reach another test's proxy on a reused port.
+ * Starts a proxy and returns its address. It listens until the process ends: a client that still retries
+ * after its test must not reach another test's proxy on a reused port.
  */
 export async function startProxy(brokerPort: number, intercept: Interceptor): Promise<string> {
   const server = createServer({ noDelay: true }, (client) => {

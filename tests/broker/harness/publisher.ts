@@ -1,4 +1,5 @@
-// Calls a program of the docs that publishes, whatever its signature: arguments are supplied by parameter name.
+// Calls a program of the docs that publishes, whatever its signature: arguments are supplied by parameter
+// name.
 
 import type kafkajs from 'kafkajs';
 import type { TestClient, TestProducer } from '../clients/client.js';
@@ -31,8 +32,8 @@ const parametersOf = (entry: Entry): string[] =>
   (/\((.*?)\)/s.exec(entry.toString())?.[1] ?? '').split(',').flatMap((text) => /\w+/.exec(text) ?? []);
 
 /**
- * Loads a program that exports `publish`, `finish`, `rollBack` or the NestJS service `Orders`. The last two functions get a
- * transaction in which the records have been sent.
+ * Loads a program that exports `publish`, `finish`, `rollBack` or the NestJS service `Orders`. The last two
+ * functions get a transaction in which the records have been sent.
  */
 export async function startPublisher(
   application: Application,

@@ -5,7 +5,10 @@ import { Scenario, type Breakpoint } from './scenario.js';
 import { waitUntil } from './wait.js';
 import { runUntilCommitted, Supervisor } from './workloads.js';
 
-/** Every input is delivered once when a second instance joins while the first stalls at the breakpoint, and then leaves. */
+/**
+ * Every input is delivered once when a second instance joins while the first stalls at the breakpoint, and
+ * then leaves.
+ */
 export const expectRebalanceSurvived = (
   client: TestClient,
   program: Program,

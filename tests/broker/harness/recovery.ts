@@ -1,4 +1,5 @@
-// Runs one transaction into a fault with a bare client, and finds the mildest step that gets the next record delivered.
+// Runs one transaction into a fault with a bare client, and finds the mildest step that gets the next record
+// delivered.
 
 import type { Operation } from '../../../src/taxonomy/index.js';
 import type { TestClient, TestProducer, TestTransaction } from '../clients/client.js';
@@ -44,7 +45,10 @@ export async function publishes(producer: TestProducer, value: string): Promise<
   }
 }
 
-/** A producer that has committed one record, `warm-up`, so that it is initialised and its connections are open. */
+/**
+ * A producer that has committed one record, `warm-up`, so that it is initialised and its connections are
+ * open.
+ */
 export function warmProducer(scenario: Scenario, client: TestClient): Promise<TestProducer> {
   return eventually('a first transaction is committed', async () => {
     const producer = await client.connect(await scenario.startApplication());
@@ -79,7 +83,9 @@ export async function observe(scenario: Scenario, client: TestClient, fault: Fau
     // librdkafka may need longer than one call to reconnect.
     if (failure.operation === 'commit' && (await succeeds(commit().catch(commit).catch(commit)))) {
       steps.push('commit again');
-    } else if (await succeeds(abort())) steps.push('abort');
+    } else if (await succeeds(abort())) {
+      steps.push('abort');
+    }
   }
   if (producer) {
     if (await publishes(producer, 'same-producer')) steps.push('next transaction');

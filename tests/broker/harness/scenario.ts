@@ -29,7 +29,10 @@ export interface ScenarioOptions {
 /** Where a fault can pause the application. */
 export type Breakpoint = 'after begin' | 'before sendOffsets' | 'before commit' | 'before abort';
 
-/** The requests that change what a consumer sees. JoinGroup is one: a crashed kafkajs consumer restarts itself and would take the partition. */
+/**
+ * The requests that change what a consumer sees. JoinGroup is one: a crashed kafkajs consumer restarts itself
+ * and would take the partition.
+ */
 const WRITES: readonly Api[] = [
   'Produce',
   'OffsetCommit',
@@ -41,7 +44,10 @@ const WRITES: readonly Api[] = [
   'EndTxn',
 ];
 
-/** One run of an application, from its start to its exit. Its clients reach the broker through a proxy of its own. */
+/**
+ * One run of an application, from its start to its exit. Its clients reach the broker through a proxy of its
+ * own.
+ */
 export class Application {
   /** The bootstrap address for its clients. */
   address = '';
@@ -62,14 +68,20 @@ export class Application {
     this.closers.push(close);
   }
 
-  /** Stands in for the end of the process: from now on the proxy drops the application's writes, and its clients are closed. */
+  /**
+   * Stands in for the end of the process: from now on the proxy drops the application's writes, and its
+   * clients are closed.
+   */
   exit(): void {
     this.hasExited = true;
     for (const close of this.closers.splice(0)) close().catch(() => undefined);
   }
 }
 
-/** One test's own topics, group and transactional ids on a shared broker, and the record of what its applications did. */
+/**
+ * One test's own topics, group and transactional ids on a shared broker, and the record of what its
+ * applications did.
+ */
 export class Scenario {
   readonly calls: Call[] = [];
   /** The ids of the producers that its applications have created. */
@@ -162,7 +174,10 @@ export class Scenario {
     for (const id of this.transactionalIds) await this.cluster.fence(id);
   }
 
-  /** Ends the applications and their open transactions, and returns what a `read_committed` consumer gets from the output topic. */
+  /**
+   * Ends the applications and their open transactions, and returns what a `read_committed` consumer gets from
+   * the output topic.
+   */
   async delivered(): Promise<string[]> {
     for (const application of this.applications) application.exit();
     await this.fence();
@@ -172,7 +187,8 @@ export class Scenario {
 
 function sharedBrokerPort(): number {
   const port = process.env['KAFKA_TEST_PORT'];
-  if (port === undefined)
+  if (port === undefined) {
     throw new Error('No broker is running: start these tests with `npm run test:broker`.');
+  }
   return Number(port);
 }

@@ -10,7 +10,8 @@ const slowdown = (): number => Math.max(1, (loadavg()[0] ?? 0) / availableParall
 /**
  * Polls until the condition holds. A rejection counts as "not yet", and is the cause if it never does.
  *
- * @param progress - Patience starts anew whenever its result changes. It also lasts longer on an overloaded machine.
+ * @param progress - Patience starts anew whenever its result changes. It also lasts longer on an overloaded
+ *   machine.
  */
 export async function waitUntil(
   what: string,

@@ -16,8 +16,9 @@ interface RunnerError {
 }
 
 /**
- * Every acknowledged record is delivered exactly once, every other at most once, and publishing works again after the fault. The program
- * gets three calls at once, and a record that its runner calls aborted is not delivered.
+ * Every acknowledged record is delivered exactly once, every other at most once, and publishing works again
+ * after the fault. The program gets three calls at once, and a record that its runner calls aborted is not
+ * delivered.
  */
 export async function expectPublisherSurvives(
   client: TestClient,
@@ -45,7 +46,8 @@ export async function expectPublisherSurvives(
       const results = [attempt(name, bytes), attempt(name), attempt(name)];
       return (await Promise.all(results)).every(Boolean);
     }
-    // A loaded machine causes time-outs of its own, which a program may report. One that is stuck fails every attempt.
+    // A loaded machine causes time-outs of its own, which a program may report. One that is stuck fails every
+    // attempt.
     const publishAll = (name: string): Promise<void> =>
       waitUntil(`the "${name}" records are published`, () => round(name));
 

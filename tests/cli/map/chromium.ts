@@ -11,13 +11,16 @@ const places = [
     ),
 ];
 
-/** Where a Chromium is installed; undefined where none is. CHROMIUM names another one than the first in PATH. */
+/**
+ * Where a Chromium is installed; undefined where none is. CHROMIUM names another one than the first in PATH.
+ */
 const chromiumPath: string | undefined = places.find((place) => place !== undefined && existsSync(place));
 
 /** Starts that Chromium, which talks to nobody. */
 export function startChromium(): Promise<Browser> {
-  if (chromiumPath === undefined)
+  if (chromiumPath === undefined) {
     throw new Error('Chromium was not found. Install it (apt-get install chromium), or set CHROMIUM.');
+  }
   return chromium.launch({
     executablePath: chromiumPath,
     args: [

@@ -31,7 +31,10 @@ function reportsInCells(map: HandlingMap): string[] {
   return [...found].sort();
 }
 
-/** Expects that a program's map has the rules' reports, each in a wrong cell or after the tables, and that no cell is empty. */
+/**
+ * Expects that a program's map has the rules' reports, each in a wrong cell or after the tables, and that no
+ * cell is empty.
+ */
 export function expectConsistent(file: string, map: HandlingMap, reported: readonly Report[]): void {
   const reports = reported.filter(({ rule }) => rule !== 'require-complete-analysis');
   const textsOf = (isInCell: boolean): string[] =>

@@ -7,7 +7,10 @@ import { lintedAndMapped } from './map-of.js';
 
 const root = path.resolve(import.meta.dirname, '../../..');
 
-/** Each folder of programs, and the folder of their expected maps. Update those with `npx vitest run tests/cli/map/golden.test.ts -u`. */
+/**
+ * Each folder of programs, and the folder of their expected maps. Update those with
+ * `npx vitest run tests/cli/map/golden.test.ts -u`.
+ */
 const FOLDERS = {
   'examples/order-service/src/correct': 'order-service/correct',
   'examples/order-service/src/mistakes': 'order-service/mistakes',

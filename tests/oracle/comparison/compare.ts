@@ -5,7 +5,8 @@ import type { Exploration } from './explore.js';
 
 /**
  * - `confirmed`: a run shows what the finding says, for every row that it names.
- * - `masked`: no run gets that far, because the client refuses an earlier call. The analysis assumes that a call may succeed.
+ * - `masked`: no run gets that far, because the client refuses an earlier call. The analysis assumes that a
+ *   call may succeed.
  * - `false`: neither.
  */
 export type Verdict = 'confirmed' | 'masked' | 'false';
@@ -20,8 +21,9 @@ const coversAny = (node: Finding['node'], lines: Iterable<number | undefined>): 
 function predicts(finding: Finding, { invariant, event, error }: Violation): boolean {
   const { kinds }: Reporters = INVARIANTS[invariant];
   if (!kinds.includes(finding.kind)) return false;
-  if (['unguarded-abort', 'left-open', 'floating'].includes(finding.kind))
+  if (['unguarded-abort', 'left-open', 'floating'].includes(finding.kind)) {
     return covers(finding.call, event?.line);
+  }
   return finding.error === undefined || !error?.fault || covers(finding.call, error.line);
 }
 
@@ -45,8 +47,9 @@ function unshownRows(finding: Finding, { shown, rowsOf }: Exploration): string[]
   if (
     finding.error === undefined ||
     showing.some(({ error, isCompound }) => isCompound || (error && !error.fault))
-  )
+  ) {
     return [];
+  }
   const rows = new Set(
     showing.flatMap(({ error }) => (error?.fault ? [...rowsOf(error.fault.variant)] : [])),
   );
@@ -70,7 +73,10 @@ export function describeFinding(finding: Finding, exploration: Exploration): str
   return `${kind}${detail && `/${detail}`} on line ${node.loc.start.line} about ${operation} on line ${call.loc.start.line}${rows ? ` for ${rows}` : ''}`;
 }
 
-/** How many violations the runs show, minor ones aside, and how many of them are found. Each pair of lines counts once. */
+/**
+ * How many violations the runs show, minor ones aside, and how many of them are found. Each pair of lines
+ * counts once.
+ */
 export function recallOf(
   { allFindings }: Analysis,
   { shown }: Exploration,

@@ -1,4 +1,7 @@
-/* Runs a program with every group of errors injected at every call, then with further failures in whatever it does next. */
+/*
+ * Runs a program with every group of errors injected at every call, then with further failures in whatever it
+ * does next.
+ */
 import type { ErrorVariant } from '../../../src/clients/index.js';
 import { fakes } from '../fakes/index.js';
 import { causeLostIn, effectOf, isAnsweredByClient, violationsOf, type Violation } from '../invariants.js';
@@ -143,13 +146,19 @@ export async function explore<C extends Call>(plan: Plan<C>): Promise<Exploratio
       const iterations = new Map<number | undefined, number>();
       for (const event of prefix.trace.events) {
         const { operation, occurrence, line } = event;
-        if (occurrence === undefined || operation === 'close' || (event.outcome === 'failed' && !event.fault))
+        if (
+          occurrence === undefined ||
+          operation === 'close' ||
+          (event.outcome === 'failed' && !event.fault)
+        ) {
           continue;
+        }
         if (
           (event.endedAt ?? Infinity) <= prefix.since ||
           (prefix.faults.length >= depth && operation !== 'abort')
-        )
+        ) {
           continue;
+        }
         const iteration = (iterations.get(line) ?? 0) + 1;
         iterations.set(line, iteration);
         if (iteration > FAILED_ITERATIONS) continue;
@@ -165,8 +174,9 @@ export async function explore<C extends Call>(plan: Plan<C>): Promise<Exploratio
             variant,
           });
           // A lasting failure differs only if the operation is called again.
-          if (events.some((one) => one.operation === operation && (one.occurrence ?? 0) > occurrence))
+          if (events.some((one) => one.operation === operation && (one.occurrence ?? 0) > occurrence)) {
             await inject(prefix, event, { operation, occurrence, repeats: 'always', line, variant });
+          }
         }
       }
     }

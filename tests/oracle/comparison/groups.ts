@@ -33,7 +33,10 @@ export const RAISING = [
   'abort',
 ] as const satisfies readonly Operation[];
 
-/** Groups a client's errors by category and by `looks`, what the program can observe of them. `isWithLocal` adds the client's own state errors. */
+/**
+ * Groups a client's errors by category and by `looks`, what the program can observe of them. `isWithLocal`
+ * adds the client's own state errors.
+ */
 export function groupsOf(
   client: ClientId,
   style: CallStyle,

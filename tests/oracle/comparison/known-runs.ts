@@ -8,7 +8,10 @@ export interface Input<C extends Call> {
   readonly in: (call: C, faults: readonly Fault[]) => unknown;
 }
 
-/** Records what a run reads: flags, items and the results of error tests. Two runs are equal if the same calls fail and these agree. */
+/**
+ * Records what a run reads: flags, items and the results of error tests. Two runs are equal if the same calls
+ * fail and these agree.
+ */
 export interface InputLog<C extends Call> {
   /** Starts a new run. */
   start(call: C, faults: readonly Fault[]): void;

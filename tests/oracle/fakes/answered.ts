@@ -47,9 +47,11 @@ export function answered(
   clock.after(isAsking ? ANSWER : 0, () => {
     if (recorder.exit) return;
     const changed = overtaken?.();
-    if (changed) fail(changed);
-    else if (fault) fail(errorOf(start.client, fault.variant), fault);
-    else {
+    if (changed) {
+      fail(changed);
+    } else if (fault) {
+      fail(errorOf(start.client, fault.variant), fault);
+    } else {
       recorder.succeeded(event);
       done(undefined);
     }

@@ -67,7 +67,7 @@ const hasFailed = 'instanceof Error';
 const resumes = (end: 'commit' | 'abort') => async (use: ClientInUse) => {
   const timeOuts = variantsOf(use, end).filter(({ row }) => row === 'TimeoutException');
   const isResumed: unknown[] = [];
-  for (const variant of timeOuts)
+  for (const variant of timeOuts) {
     isResumed.push(
       await valueOf(
         use,
@@ -77,6 +77,7 @@ const resumes = (end: 'commit' | 'abort') => async (use: ClientInUse) => {
         [failing(end, variant)],
       ),
     );
+  }
   return isResumed.includes(true);
 };
 
@@ -92,15 +93,20 @@ async function alwaysFalseOf(use: ClientInUse): Promise<readonly string[]> {
   await attempt(one.abort);`,
         [failing(operation, variant), ...(operation === 'abort' ? [refusedCommit(use)] : [])],
       );
-      for (const { error } of events)
-        for (const [name, value] of Object.entries(error ?? {}))
+      for (const { error } of events) {
+        for (const [name, value] of Object.entries(error ?? {})) {
           if (typeof value === 'boolean') seen.set(name, (seen.get(name) ?? false) || value);
+        }
+      }
     }
   }
   return [...seen].filter(([, isEverTrue]) => !isEverTrue).map(([name]) => name);
 }
 
-/** The fakes have no sequence numbers and follow KIP-1050 on refused aborts; tests/broker checks these flags on the real clients. */
+/**
+ * The fakes have no sequence numbers and follow KIP-1050 on refused aborts; tests/broker checks these flags
+ * on the real clients.
+ */
 const NOT_FAKED = [
   'reusableAfterFailedSend',
   'parallelSends',

@@ -1,16 +1,23 @@
 import type { ClientId } from '../../../src/clients/index.js';
 
-/** How a program uses a client: the text that it begins with gives it `make`, which makes a producer with these functions. */
+/**
+ * How a program uses a client: the text that it begins with gives it `make`, which makes a producer with
+ * these functions.
+ */
 export interface ClientInUse {
   readonly client: ClientId;
   /** The module, where it is not the client's own name. */
   readonly module: string;
   /**
-   * Defines `make()`, which gives an object with `connect`, `init`, `begin`, `send`, `sendOffsets`, `commit`, `abort` and `close`,
-   * each of which gives a promise, and `consume(take)`, which hands over what is consumed.
+   * Defines `make()`, which gives an object with `connect`, `init`, `begin`, `send`, `sendOffsets`, `commit`,
+   * `abort` and `close`, each of which gives a promise, and `consume(take)`, which hands over what is
+   * consumed.
    */
   readonly head: string;
-  /** Do sends end as soon as the records are queued? What becomes of them is seen later, by whatever call comes then. */
+  /**
+   * Do sends end as soon as the records are queued? What becomes of them is seen later, by whatever call
+   * comes then.
+   */
   readonly isQueueing?: true;
 }
 

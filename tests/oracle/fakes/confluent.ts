@@ -6,7 +6,8 @@ import { callbackApi } from './rdkafka.js';
 import { recordedConfluent, type ConfluentProducer } from './recorded-confluent.js';
 
 /*
- * The KafkaJS API of @confluentinc/kafka-javascript 1.10.1: the package's own JavaScript around a native part that is a fake.
+ * The KafkaJS API of @confluentinc/kafka-javascript 1.10.1: the package's own JavaScript around a native part
+ * that is a fake.
  */
 
 const PACKAGE = '@confluentinc/kafka-javascript';

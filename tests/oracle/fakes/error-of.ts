@@ -42,8 +42,9 @@ export const MESSAGE = 'Injected';
 /** An instance without its constructor's own arguments: what a program reads is in the layer's fields. */
 function bareInstance(client: ClientId, layer: ErrorLayer): Error {
   const Class = classOf(client, layer.classes[0] ?? 'Error');
-  if (client !== 'platformatic' || !layer.classes.includes('GenericError'))
+  if (client !== 'platformatic' || !layer.classes.includes('GenericError')) {
     return Reflect.construct<readonly [string], Error>(Error, [MESSAGE], Class);
+  }
   // The class's own mark is set by its constructor.
   const error = new platformatic.GenericError('PLT_KFK_PROTOCOL', MESSAGE);
   Object.setPrototypeOf(error, Class.prototype as object);
@@ -65,10 +66,13 @@ function instanceOf(client: ClientId, layer: ErrorLayer, inner: readonly ErrorLa
     error = new platformatic.MultipleErrors(MESSAGE, errors);
     const Class = classOf(client, layer.classes[0] ?? 'MultipleErrors');
     Object.setPrototypeOf(error, Class.prototype as object);
-  } else error = bareInstance(client, layer);
+  } else {
+    error = bareInstance(client, layer);
+  }
   for (const [name, value] of Object.entries(layer.fields)) {
-    if ((error as unknown as Record<string, unknown>)[name] !== value)
+    if ((error as unknown as Record<string, unknown>)[name] !== value) {
       Object.defineProperty(error, name, { value, enumerable: true, configurable: true, writable: true });
+    }
   }
   return error;
 }

@@ -20,7 +20,10 @@ const FAKES = {
 
 const isFaked = (specifier: string): specifier is keyof typeof FAKES => Object.hasOwn(FAKES, specifier);
 
-/** Fakes of the clients: their real error classes, their states and refusals, and answers as the run's faults say. */
+/**
+ * Fakes of the clients: their real error classes, their states and refusals, and answers as the run's faults
+ * say.
+ */
 export const fakes: BackEnd = {
   name: 'fakes',
   time: 'virtual',

@@ -96,7 +96,8 @@ function producerOf(context: RunContext, settings: Readonly<Record<string, unkno
         { client, producer, operation: 'send', transaction, records: fingerprintsOf(request) },
         {
           refuse: () => refuse() ?? disconnected(),
-          // Nothing waits for a send: the transaction may end before it reaches the broker, and then the next one gets it.
+          // Nothing waits for a send: the transaction may end before it reaches the broker, and then the next
+          // one gets it.
           overtaken: () =>
             state === 'transacting' ? undefined : illegal('addPartitionsToTransaction', state),
           value: (failed, { fault }) => {
@@ -148,15 +149,17 @@ function producerOf(context: RunContext, settings: Readonly<Record<string, unkno
     send: sendOutside,
     sendBatch: sendOutside,
     transaction: (...args: readonly unknown[]) => {
-      if (args.some((arg) => typeof arg === 'function'))
+      if (args.some((arg) => typeof arg === 'function')) {
         recorder.sideEffect('misunderstood', producer, 'callback');
+      }
       return promised(
         context,
         { client, producer, operation: 'begin', transaction: undefined, records: [] },
         {
           refuse: () => {
-            if (!transactional)
+            if (!transactional) {
               return new NonRetriable('Must provide transactional id for transactional producer');
+            }
             if (state === 'transacting') {
               return new NonRetriable(
                 'There is already an ongoing transaction for this producer. Please end the transaction before beginning another.',

@@ -7,8 +7,8 @@ import type { RunContext } from '../back-end.js';
 import type { Call } from './fake-calls.js';
 
 /*
- * The native part of a producer. Sources: librdkafka 2.15.0, src/rdkafka_txnmgr.c, src/rdkafka_msg.c; node-rdkafka 3.6.1 and
- * Confluent's package 1.10.1, src/producer.cc, src/workers.cc, src/callbacks.cc.
+ * The native part of a producer. Sources: librdkafka 2.15.0, src/rdkafka_txnmgr.c, src/rdkafka_msg.c;
+ * node-rdkafka 3.6.1 and Confluent's package 1.10.1, src/producer.cc, src/workers.cc, src/callbacks.cc.
  */
 
 /** The packages around librdkafka. */
@@ -75,7 +75,10 @@ function commitErrorOf(row: ErrorVariant['row'], flag: 'isFatal' | 'isTxnRequire
   return nativeError(same ? codeIn(same) : code, flag);
 }
 
-/** What a failed delivery does to the transaction; undefined where it does nothing: rd_kafka_handle_Produce_error. */
+/**
+ * What a failed delivery does to the transaction; undefined where it does nothing:
+ * rd_kafka_handle_Produce_error.
+ */
 function afterDelivery({ row }: ErrorVariant, code: number): NativeError | undefined {
   if (row === 'local') return undefined;
   // No broker answers a record with it: the request before it was refused.
@@ -85,7 +88,8 @@ function afterDelivery({ row }: ErrorVariant, code: number): NativeError | undef
       return commitErrorOf(row, 'isFatal', code);
     case 'abortable':
       return commitErrorOf(row, 'isTxnRequiresAbort', code);
-    // Retries end with the time that the records have; where their number ends them, it is left to the commit to say so.
+    // Retries end with the time that the records have; where their number ends them, it is left to the commit
+    // to say so.
     case 'retry':
       return code === LIBRDKAFKA_CODES.ERR__MSG_TIMED_OUT
         ? ownError('ERR__TIMED_OUT', 'isTxnRequiresAbort')
@@ -102,8 +106,8 @@ const THROWN: ReadonlySet<string> = new Set(
 const isThrown = (variant: ErrorVariant): boolean => THROWN.has(JSON.stringify(variant));
 
 /**
- * What librdkafka makes of an error by itself: the error of the call, and what the transaction or the producer fails with. A send
- * may fail at once.
+ * What librdkafka makes of an error by itself: the error of the call, and what the transaction or the
+ * producer fails with. A send may fail at once.
  */
 export function errorsAfter(
   operation: Operation,
@@ -213,8 +217,9 @@ export class LibrdkafkaProducer {
   }
 
   poll(): void {
-    for (let next = this.#reports.shift(); next; next = this.#reports.shift())
+    for (let next = this.#reports.shift(); next; next = this.#reports.shift()) {
       this.#callbacks?.event.delivery_cb?.(...next);
+    }
   }
 
   flush(_timeout: number, done: Done): void {
@@ -229,16 +234,18 @@ export class LibrdkafkaProducer {
     const { call } = this;
     if (value !== null && !Buffer.isBuffer(value)) throw new Error('Message must be a buffer or null');
     if (this.#state === 'fatal error') return LIBRDKAFKA_CODES.ERR__FATAL;
-    if (!this.#isConnected || (this.#isTransactional && this.#state !== 'in transaction'))
+    if (!this.#isConnected || (this.#isTransactional && this.#state !== 'in transaction')) {
       return LIBRDKAFKA_CODES.ERR__STATE;
+    }
     const fault = call?.ask();
     // A high-level producer's callback gets both; a broker's code comes in a report.
     const isReported = isHighLevel(opaque) && fault !== undefined && codeIn(fault.variant) > 0;
     if (call && fault && isThrown(fault.variant) && !isReported) {
       call.strike();
       const { row } = fault.variant;
-      if (codeIn(fault.variant) === LIBRDKAFKA_CODES.ERR__FATAL)
+      if (codeIn(fault.variant) === LIBRDKAFKA_CODES.ERR__FATAL) {
         this.#fail(commitErrorOf(row, 'isFatal', LIBRDKAFKA_CODES.ERR__FATAL));
+      }
       return codeIn(fault.variant);
     }
     if (!call) throw new Error('No call of a program’s');
@@ -429,8 +436,9 @@ export class LibrdkafkaProducer {
   #fail(error: NativeError): void {
     if (this.#state === 'fatal error' || (!error.isFatal && this.#error)) return;
     this.#error = error;
-    if (error.isFatal) this.#state = 'fatal error';
-    else if (this.#state !== 'begin abort' && this.#state !== 'aborting') {
+    if (error.isFatal) {
+      this.#state = 'fatal error';
+    } else if (this.#state !== 'begin abort' && this.#state !== 'aborting') {
       this.#state = 'abortable error';
       this.#purge();
     }

@@ -3,8 +3,8 @@ import type { RunContext } from '../back-end.js';
 import { fakeKafkajs } from './kafkajs.js';
 
 /*
- * NestJS: @nestjs/microservices 12.1.1 with its own ClientKafka (client/client-kafka.js), which makes its producers and consumers with
- * the fake of kafkajs.
+ * NestJS: @nestjs/microservices 12.1.1 with its own ClientKafka (client/client-kafka.js), which makes its
+ * producers and consumers with the fake of kafkajs.
  */
 
 const require = createRequire(import.meta.url);

@@ -8,8 +8,9 @@ import { FakeCalls, type Call } from './fake-calls.js';
 import { recordedPlatformatic, type PlatformaticProducer } from './recorded-platformatic.js';
 
 /*
- * @platformatic/kafka 1.35.0: the package's own producer and transaction, without connections. What it asks of a broker is answered
- * as the run's faults say; it retries nothing, since a fault is what arrives in the end.
+ * @platformatic/kafka 1.35.0: the package's own producer and transaction, without connections. What it asks
+ *   of a broker is answered as the run's faults say; it retries nothing, since a fault is what arrives in the
+ *   end.
  */
 
 type Settings = Readonly<Record<string, unknown>>;
@@ -73,8 +74,8 @@ const ANSWERS: Readonly<Record<string, (args: readonly unknown[]) => unknown>> =
 };
 
 /**
- * Whether a request is an operation's own: the search for a coordinator has another one beside it, and sends at the same time share
- * what adds their partitions.
+ * Whether a request is an operation's own: the search for a coordinator has another one beside it, and sends
+ * at the same time share what adds their partitions.
  */
 const isOwn = (request: string, { event: { operation } }: Call): boolean =>
   operation === 'send' ? request === 'Produce' : request !== 'FindCoordinator';
@@ -125,7 +126,9 @@ function producerOf(context: RunContext, settings: Settings): object {
         if (fault) {
           call?.strike();
           answer(errorOf('platformatic', fault.variant));
-        } else answer(null, ANSWERS[name]?.(args));
+        } else {
+          answer(null, ANSWERS[name]?.(args));
+        }
       });
     };
     callback(null, request);

@@ -6,8 +6,8 @@ import type { OperationEvent, OperationStart, Fault } from '../trace.js';
 const STYLES: readonly CallStyle[] = ['callback', 'sync'];
 
 /**
- * An error that a client makes of what happened earlier, in the place of a fault of its own: undefined for the client's
- * refusals, with which nothing has happened.
+ * An error that a client makes of what happened earlier, in the place of a fault of its own: undefined for
+ * the client's refusals, with which nothing has happened.
  */
 function consequenceOf({ client, operation }: OperationEvent, error: Error): Fault | undefined {
   const profile = profileOf(client);
@@ -20,7 +20,10 @@ function consequenceOf({ client, operation }: OperationEvent, error: Error): Fau
   return { operation, occurrence: 0, repeats: 'once', variant };
 }
 
-/** Where a call belongs: to the transaction that the producer has begun last, to one that is given, or to none. */
+/**
+ * Where a call belongs: to the transaction that the producer has begun last, to one that is given, or to
+ * none.
+ */
 export type Place = 'latest' | number | undefined;
 
 /** The calls that a program makes to a producer, as a run records them. */
@@ -65,11 +68,15 @@ export class ProducerCalls {
     return consequenceOf(event, error);
   }
 
-  /** Records how a call ended: with an error of the client's, or without. Gives the error that the program gets. */
+  /**
+   * Records how a call ended: with an error of the client's, or without. Gives the error that the program
+   * gets.
+   */
   end(event: OperationEvent, error: Error | undefined): Error | undefined {
     const { recorder } = this.context;
-    if (error) recorder.failed(event, error, this.faultBehind(event, error));
-    else {
+    if (error) {
+      recorder.failed(event, error, this.faultBehind(event, error));
+    } else {
       if (event.operation === 'begin') this.#transaction = event.transaction = recorder.newTransaction();
       recorder.succeeded(event);
     }

@@ -6,14 +6,17 @@ import type { RdkafkaPackage } from './librdkafka.js';
 import { recordRdkafka, type Callback, type RdkafkaProducer } from './recorded-rdkafka.js';
 
 /*
- * The callback API of node-rdkafka 3.6.1 and of Confluent's package 1.10.1: the packages' own JavaScript around a native part that
- * is a fake.
+ * The callback API of node-rdkafka 3.6.1 and of Confluent's package 1.10.1: the packages' own JavaScript
+ * around a native part that is a fake.
  */
 
 type Settings = Readonly<Record<string, unknown>>;
 type ProducerClass = new (settings: Settings, topicSettings?: Settings) => RdkafkaProducer;
 
-/** lib/kafka-consumer.js, as far as a program that hands its offsets to a producer needs it; it reads the records of the run. */
+/**
+ * lib/kafka-consumer.js, as far as a program that hands its offsets to a producer needs it; it reads the
+ * records of the run.
+ */
 class Consumer extends EventEmitter {
   #isConnected = false;
   readonly #waiting: ConsumedRecord[];

@@ -29,8 +29,9 @@ export function recordedConfluent(real: ConfluentProducer, calls: ProducerCalls)
     connect: () => calls.promised('init', [], () => real.connect()),
     disconnect: () => calls.promised('close', [], () => real.disconnect()),
     transaction: async (...args: readonly unknown[]): Promise<object> => {
-      if (args.some((arg) => typeof arg === 'function'))
+      if (args.some((arg) => typeof arg === 'function')) {
         recorder.sideEffect('misunderstood', calls.producer, 'callback');
+      }
       await calls.promised('begin', [], () => real.transaction());
       return producer;
     },

@@ -42,8 +42,9 @@ function toCallback(
   const last = args.at(-1);
   const callback = typeof last === 'function' ? (last as Callback) : undefined;
   const isOptional = operation === 'close';
-  if (!callback && !isOptional)
+  if (!callback && !isOptional) {
     calls.context.recorder.sideEffect('misunderstood', calls.producer, 'no callback');
+  }
   const told: Callback = (error, ...values) => {
     const shown = calls.end(event, error ?? undefined) ?? error;
     // As the packages do, which call what is not there.
@@ -75,7 +76,9 @@ function atOnce(
   }
 }
 
-/** Has the calls of a producer recorded: its methods are replaced, as a HighLevelProducer replaces its own. */
+/**
+ * Has the calls of a producer recorded: its methods are replaced, as a HighLevelProducer replaces its own.
+ */
 export function recordRdkafka(producer: RdkafkaProducer, calls: ProducerCalls, isHighLevel: boolean): void {
   for (const [name, operation] of Object.entries(OPERATIONS)) {
     const method = name as keyof typeof OPERATIONS;

@@ -1,6 +1,7 @@
 /**
- * Choices that a grammar makes, taken from a list of numbers. Where the list has ended every choice is the first, so that a
- * shorter list with smaller numbers gives a smaller program: the grammars put the simplest alternative first.
+ * Choices that a grammar makes, taken from a list of numbers. Where the list has ended every choice is the
+ * first, so that a shorter list with smaller numbers gives a smaller program: the grammars put the simplest
+ * alternative first.
  */
 export class Choices {
   #next = 0;

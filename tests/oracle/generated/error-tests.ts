@@ -21,7 +21,10 @@ export function compiledTest(test: string, { client, classes }: Dialect): Test {
 const PLAIN = {};
 const answers = new WeakMap<object, Map<string, boolean>>();
 
-/** The result of a test on a client error (or an application error, without `variant`), or on an error that has it as its cause. */
+/**
+ * The result of a test on a client error (or an application error, without `variant`), or on an error that
+ * has it as its cause.
+ */
 export function answerOf(
   test: string,
   dialect: Dialect,

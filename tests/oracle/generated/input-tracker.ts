@@ -59,8 +59,9 @@ export class InputTracker implements InputLog<ChosenCall> {
     const isChosen = ({ fault }: OperationEvent): boolean =>
       fault !== undefined && this.#faults.includes(fault);
     // A later call's error may depend on the injected one.
-    if (this.#recorder?.events.some((event) => event.outcome === 'failed' && !isChosen(event)))
+    if (this.#recorder?.events.some((event) => event.outcome === 'failed' && !isChosen(event))) {
       this.#readReaction('whole');
+    }
     return this.#read;
   }
 
@@ -76,11 +77,12 @@ export class InputTracker implements InputLog<ChosenCall> {
     const { client } = this.#dialect;
     const reaction = (fault: Fault | undefined): string | undefined =>
       fault && reactionTo(client, fault.operation, fault.variant)[of];
-    for (const [at, fault] of this.#faults.entries())
+    for (const [at, fault] of this.#faults.entries()) {
       this.#read.set(`${of} of the reaction to ${at}`, {
         answer: reaction(fault),
         in: (_call, faults) => reaction(faults[at]),
       });
+    }
   }
 
   /** An invocation of the program with these arguments. */

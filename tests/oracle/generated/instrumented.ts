@@ -15,8 +15,9 @@ export function instrumentedText({ text, tests }: Pick<GeneratedProgram, 'text' 
       .replaceAll(/\b(if|switch) \((!?)(a|b|kind)\b/g, `$1 ($2oracle.flag('$3')`)
       .replaceAll(/\bswitch \((\w+)(\??\.[\w.?]+)\)/g, 'switch (oracle.switched($1)$2)')
       .replaceAll(/\bof items\b|\bitems(?=\.)/g, (found) => found.replace('items', 'oracle.items()'));
-    for (const [index, pattern] of patternsOf(tests).entries())
+    for (const [index, pattern] of patternsOf(tests).entries()) {
       hooked = hooked.replaceAll(pattern, `oracle.test(${index}, $1)`);
+    }
     return hooked;
   });
   return `const oracle = require('oracle'); ${lines.join('\n')}`;

@@ -27,7 +27,10 @@ export const FLAGS: Readonly<Record<string, readonly (boolean | string)[]>> = {
 /** The deepest nesting of loops. */
 const MOST_LOOPS = 2;
 
-/** Writes a program of a dialect as the choices have it. By default it has no code but that of its transactions. */
+/**
+ * Writes a program of a dialect as the choices have it. By default it has no code but that of its
+ * transactions.
+ */
 export function programText(choices: Choices, dialect: Dialect, surroundings = BARE): GeneratedProgram {
   return new Writer(choices, dialect, surroundings).program();
 }
@@ -238,8 +241,9 @@ class Writer implements Writing {
     const choice = this.choices.below(30);
     // Deeper nesting makes too many runs.
     const around = (place.loops ?? []).filter(({ is }) => is === 'within').length;
-    if ((around >= MOST_LOOPS || place.isRepeated === true) && [4, 6, 14].includes(choice))
+    if ((around >= MOST_LOOPS || place.isRepeated === true) && [4, 6, 14].includes(choice)) {
       return [`await ${this.send(place)};`];
+    }
     switch (choice) {
       case 2:
         return this.dialect.sendOffsets;
@@ -356,12 +360,13 @@ class Writer implements Writing {
           break;
         case 3:
         case 4:
-          if (place.depth <= DEEPEST && !ended)
+          if (place.depth <= DEEPEST && !ended) {
             lines.push(
               ...(this.choices.once(3)
                 ? this.#switchOfError({ ...place, depth: place.depth + 1 }, error)
                 : this.#ifOnError({ ...place, depth: place.depth + 1 }, error)),
             );
+          }
           break;
         case 5: {
           // A closed producer is used no more.

@@ -10,10 +10,11 @@ export const promisifyIn = (recorder: Recorder) => (fn: Fn) => {
     const { length } = recorder.events;
     const promise = promisified(...args);
     const event = recorder.events[length];
-    if (event?.endedAt !== undefined)
+    if (event?.endedAt !== undefined) {
       queueMicrotask(() => {
         event.endedAt = recorder.tick();
       });
+    }
     return promise;
   };
 };

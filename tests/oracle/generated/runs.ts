@@ -1,4 +1,6 @@
-/* The runs of a generated program: every combination of its inputs, with every error that it can distinguish. */
+/*
+ * The runs of a generated program: every combination of its inputs, with every error that it can distinguish.
+ */
 import { variantTable } from '../../../src/analysis/domain/variants.js';
 import { explore, type Exploration, type Plan } from '../comparison/explore.js';
 import { byEffect, groupsOf, RAISING, type Groups } from '../comparison/groups.js';
@@ -14,7 +16,9 @@ import { serviceOf } from './service.js';
 
 const knownGroups = new Map<string, Groups>();
 
-/** The client's errors, grouped by the results of the program's tests on them and on errors that wrap them. */
+/**
+ * The client's errors, grouped by the results of the program's tests on them and on errors that wrap them.
+ */
 function groupsOfProgram({ dialect, tests, text }: GeneratedProgram, isWithLocal: boolean): Groups {
   const wrappings = text.includes('cause: ') ? [false, true] : [false];
   const key = JSON.stringify([dialect.client, dialect.style, tests, wrappings, isWithLocal]);
@@ -44,7 +48,10 @@ const recordNamed = (name: string, own: Readonly<Record<string, unknown>> = {}):
 const ITEMS = [recordNamed('one'), recordNamed('two')];
 const ORDER = recordNamed('order');
 
-/** The application's own errors: a plain one, and for each test a client error that passes it and a foreign one with the tested field. */
+/**
+ * The application's own errors: a plain one, and for each test a client error that passes it and a foreign
+ * one with the tested field.
+ */
 function ownErrorsOf({ text, tests, dialect }: GeneratedProgram): (ErrorVariant | undefined)[] {
   if (!text.includes(THROW_OWN_ERROR)) return [undefined];
   const { client, style } = dialect;

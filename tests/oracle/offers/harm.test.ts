@@ -21,13 +21,14 @@ it.each(TRIED)(
   { timeout: 180_000 * SCALE },
   async ({ client, programs, least }) => {
     let offered = 0;
-    for (const program of servicePrograms(client, programs * SCALE))
+    for (const program of servicePrograms(client, programs * SCALE)) {
       for (const { rule, id, line, changed } of offersIn(program.text)) {
         offered++;
         const isAboutRetry = rule === 'no-transactional-send-retry' || id.startsWith('resume');
         const harm = await harmOf(program, changed, isAboutRetry ? 'always' : 'once');
         expect.soft(harm, `${program.text}\n${rule} ${id} on line ${line} makes it\n${changed}`).toEqual([]);
       }
+    }
     expect(offered).toBeGreaterThanOrEqual(least);
   },
 );

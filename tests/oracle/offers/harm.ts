@@ -1,6 +1,7 @@
 /*
- * Runs a program and its changed text side by side, with the same inputs and the same faults. Without a fault both must make the same
- * calls with the same arguments. With one, the changed program must still do what the original did afterwards.
+ * Runs a program and its changed text side by side, with the same inputs and the same faults. Without a fault
+ * both must make the same calls with the same arguments. With one, the changed program must still do what the
+ * original did afterwards.
  */
 import type { Plan } from '../comparison/explore.js';
 import { fakes } from '../fakes/index.js';
@@ -14,7 +15,10 @@ import type { Fault, Trace } from '../trace.js';
 const applicationCalls = ({ sideEffects }: Trace): string[] =>
   sideEffects.filter(({ is }) => is === 'application').map(({ what }) => what);
 
-/** Aborts and offsets are left out, since they are what some changes correct. So is the order, which an `await` changes. */
+/**
+ * Aborts and offsets are left out, since they are what some changes correct. So is the order, which an
+ * `await` changes.
+ */
 const callsOf = (trace: Trace): string[] => [
   ...trace.events.flatMap(({ operation, records }) =>
     operation === 'abort' ? [] : `${operation}(${operation === 'send' ? records.join() : ''})`,
@@ -44,13 +48,15 @@ function* harmWithoutFault(before: Trace, after: Trace): Generator<string> {
 function* harmAfterFault(before: Trace, after: Trace): Generator<string> {
   const [was, is] = [applicationCalls(before), applicationCalls(after)];
   const responds = (calls: readonly string[]): boolean => calls.includes('response.end()');
-  if (is.includes(ANNOUNCEMENT) && !was.includes(ANNOUNCEMENT) && after.events.some(isFailedCommit))
+  if (is.includes(ANNOUNCEMENT) && !was.includes(ANNOUNCEMENT) && after.events.some(isFailedCommit)) {
     yield 'announces an abort after a commit';
+  }
   if (crashes(after) && before.unhandled.length === 0) yield 'leaves a rejection unhandled';
   // A process that ends holds nothing.
   if (after.exit || crashes(before)) return;
-  for (const call of new Set(was))
+  for (const call of new Set(was)) {
     if (call.startsWith('app.release') && !is.includes(call)) yield `skips ${call}`;
+  }
   if (responds(was) && !responds(is)) yield 'does not respond';
 }
 
@@ -69,7 +75,8 @@ const faultsIn = (plan: Plan<ChosenCall>, { events }: Trace, repeats: Fault['rep
 /**
  * The ways in which a changed program is worse than the original.
  *
- * @param repeats - Whether faults last. A change that adds or removes a retry is meant to change how a single fault ends.
+ * @param repeats - Whether faults last. A change that adds or removes a retry is meant to change how a single
+ *   fault ends.
  */
 export async function harmOf(
   program: GeneratedProgram,
@@ -83,15 +90,17 @@ export async function harmOf(
     const traceOf = (of: Plan<ChosenCall>, faults: readonly Fault[]): Promise<Trace> =>
       run(of.program, fakes, { driver, faults, asksAlways: true, lineOf: plan.lineOf });
     const [before, after] = [await traceOf(plan, []), await traceOf(changed, [])];
-    // The program's own error is a fault too, and so is a call that the client refuses because of the mistake.
+    // The program's own error is a fault too, and so is a call that the client refuses because of the
+    // mistake.
     if (before.endless || before.isCut || isRefused(before)) continue;
     const compare = before.ownErrors.length > 0 ? harmAfterFault : harmWithoutFault;
     for (const one of compare(before, after)) harm.add(one);
     for (const fault of faultsIn(plan, before, repeats)) {
       const was = await traceOf(plan, [fault]);
       if (was.endless) continue;
-      for (const one of harmAfterFault(was, await traceOf(changed, [fault])))
+      for (const one of harmAfterFault(was, await traceOf(changed, [fault]))) {
         harm.add(`${one} when ${fault.operation} fails`);
+      }
     }
   }
   return [...harm];

@@ -81,15 +81,17 @@ describe.each(['kafkajs', 'confluent'] as const)('a consumer of %s', (client) =>
 
   it('commits no more copies after any change', { timeout: 120_000 }, async () => {
     let changes = 0;
-    for (const text of programs)
+    for (const text of programs) {
       for (const changed of new Set([fixedText(text), ...offersIn(text).map((offer) => offer.changed)])) {
         if (changed === text) continue;
         changes++;
-        for (const failing of ['commit', 'send', 'work'] as const)
+        for (const failing of ['commit', 'send', 'work'] as const) {
           expect
             .soft(await copiesUnder(client, changed, failing), `${changed}\nwhen the ${failing} fails`)
             .toBeLessThanOrEqual(Math.max(1, await copiesUnder(client, text, failing)));
+        }
       }
+    }
     expect(changes).toBeGreaterThanOrEqual(3);
   });
 
@@ -98,10 +100,11 @@ describe.each(['kafkajs', 'confluent'] as const)('a consumer of %s', (client) =>
     for (const text of programs) if ((await copiesUnder(client, text, 'commit')) > 1) doubling.push(text);
 
     expect(doubling).not.toEqual([]);
-    for (const text of doubling)
+    for (const text of doubling) {
       expect(
         messagesOf(text, 'consumer.cjs').map(({ messageId }) => messageId),
         text,
       ).toContain('redelivered');
+    }
   });
 });

@@ -83,8 +83,9 @@ function bodyOf(name: RequestName, code: number, { topic, transactionalId }: Sub
             .appendBoolean(false)
             .appendArray([0], (part, index) => {
               part.appendInt16(0).appendInt32(index).appendInt32(NODE).appendInt32(0);
-              for (const nodes of [[NODE], [NODE], []])
+              for (const nodes of [[NODE], [NODE], []]) {
                 part.appendArray(nodes, (list, node) => list.appendInt32(node), true, false);
+              }
             })
             .appendInt32(0);
         });

@@ -62,7 +62,10 @@ function realPlatformatic(broker: AnsweringBroker, setbackOf: SetbackOf): BackEn
 const requestOf = ({ records }: OperationEvent): RequestName =>
   records.includes('"group"') ? 'AddOffsetsToTxn' : 'TxnOffsetCommit';
 
-/** One code of each kind that the client treats alike: retried or not, with stale metadata, fenced, unknown to its table. */
+/**
+ * One code of each kind that the client treats alike: retried or not, with stale metadata, fenced, unknown to
+ * its table.
+ */
 const ONE_OF_A_KIND = [3, 7, 14, 29, 47, 51, 90, 120, NO_ROW];
 
 const TIMES: readonly Pick<Fault, 'occurrence' | 'repeats'>[] = [

@@ -38,10 +38,16 @@ const BEFORE: Readonly<Partial<Record<Step, readonly Step[]>>> = {
   abort: ['begin', 'send'],
 };
 
-/** On the one error that it knows as fencing the client forgets transaction and producer id: dist/clients/producer/producer.js, #handleFencingError. */
+/**
+ * On the one error that it knows as fencing the client forgets transaction and producer id:
+ * dist/clients/producer/producer.js, #handleFencingError.
+ */
 const isKept = ({ row }: Ordeal): boolean => row !== 'InvalidProducerEpochException';
 
-/** A producer with fewer retries than two is given retries without an end: dist/clients/producer/producer.js, constructor. */
+/**
+ * A producer with fewer retries than two is given retries without an end: dist/clients/producer/producer.js,
+ * constructor.
+ */
 const FEWEST_RETRIES = 2;
 
 const promised = (call: (done: (error?: Error | null) => void) => void): Promise<void> =>

@@ -53,8 +53,9 @@ export class Setbacks<Cluster extends Refusing = Refusing> {
   /** A call has ended; records that were only queued then are refused when the transaction ends. */
   ended(event: OperationEvent, error: Error | undefined, isQueued: boolean): void {
     const isArmed = this.#armed?.event === event;
-    if (!error || (isArmed && !isLocal(event, error)))
+    if (!error || (isArmed && !isLocal(event, error))) {
       this.#calls.set(event.operation, (this.#calls.get(event.operation) ?? 0) + 1);
+    }
     const isEnd = event.operation === 'commit' || event.operation === 'abort';
     if (this.#armed && (isArmed ? !isQueued : isEnd)) this.disarm();
   }
@@ -88,8 +89,9 @@ export class RefusedCalls extends ProducerCalls {
 
   override end(event: OperationEvent, error: Error | undefined): Error | undefined {
     // librdkafka sets it on every refused EndTxn; the profile leaves it out where an abort has failed.
-    if (event.operation === 'abort' && error && 'isTxnRequiresAbort' in error)
+    if (event.operation === 'abort' && error && 'isTxnRequiresAbort' in error) {
       error.isTxnRequiresAbort = false;
+    }
     const shown = super.end(event, error);
     this.setbacks.ended(event, error, this.isQueueing && event.operation === 'send');
     return shown;

@@ -39,7 +39,10 @@ export interface Ordeal extends Setback {
   readonly row: ErrorVariant['row'];
 }
 
-/** Every setback of an operation: each row that it raises at each of its requests, an unknown error and a lost connection. */
+/**
+ * Every setback of an operation: each row that it raises at each of its requests, an unknown error and a lost
+ * connection.
+ */
 export function ordealsOf(operation: AskedOperation): readonly Ordeal[] {
   // The requests of a begin are those of an init.
   const rows = [

@@ -1,5 +1,6 @@
 /*
- * Finds the handlers that would recover, but never get the error, because their `try` returns a promise without `await`:
+ * Finds the handlers that would recover, but never get the error, because their `try` returns a promise
+ * without `await`:
  *
  *   try { return transact(record); } catch (error) { await renew(); throw error; }
  */
@@ -18,7 +19,9 @@ export interface Bypass {
   readonly handler: Site;
 }
 
-/** The variants of an error after which a handler ends with the producer kept. A path that exits has no state. */
+/**
+ * The variants of an error after which a handler ends with the producer kept. A path that exits has no state.
+ */
 function keptVariantsIn(states: readonly State[], { bit, producer }: ErrorRecord): bigint {
   return states
     .filter((state) => !(state.marks & STOPPED) && !state.sessionOf(producer)?.isClosed)
@@ -28,7 +31,10 @@ function keptVariantsIn(states: readonly State[], { bit, producer }: ErrorRecord
 }
 
 export class BypassedHandlers {
-  /** For each failed operation, the recovering handler that its error bypasses. Undefined if the handler does not recover. */
+  /**
+   * For each failed operation, the recovering handler that its error bypasses. Undefined if the handler does
+   * not recover.
+   */
   readonly byOperation = new Map<Site, Bypass | undefined>();
 
   constructor(private readonly m: Machine) {}

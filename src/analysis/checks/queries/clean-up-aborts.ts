@@ -1,6 +1,6 @@
 /*
- * Identifies the aborts that only clean up, as in `catch (error) { await tx.abort(); await producer.disconnect(); throw error;
- * }`. Such an abort is not reported.
+ * Identifies the aborts that only clean up, as in `catch (error) { await tx.abort(); await
+ * producer.disconnect(); throw error; }`. Such an abort is not reported.
  */
 import { profileOf } from '../../../clients/index.js';
 import { has, Status, variantsOf, type ErrorRecord } from '../../domain/errors.js';
@@ -10,8 +10,8 @@ import { timeOuts } from '../../kafka/effects.js';
 import { surfacedAtExit } from './exits.js';
 
 /**
- * Whether the handler of a failed commit has to abort. That is so after any error but a timeout, if the client keeps the
- * transaction open and does not mark errors as abortable.
+ * Whether the handler of a failed commit has to abort. That is so after any error but a timeout, if the
+ * client keeps the transaction open and does not mark errors as abortable.
  */
 function needsAbort(error: ErrorRecord): boolean {
   if (error.table?.operation !== 'commit') return false;
@@ -23,7 +23,10 @@ function needsAbort(error: ErrorRecord): boolean {
   );
 }
 
-/** Whether the abort was unguarded, so that the process exits in an outer handler with the abort's error in the place of this one. */
+/**
+ * Whether the abort was unguarded, so that the process exits in an outer handler with the abort's error in
+ * the place of this one.
+ */
 function isExitDueToAbort({ state, site }: Exit, error: ErrorRecord): boolean {
   const ofAbort = state.errors.find(({ table }) => table?.operation === 'abort')?.faults[0]?.handler;
   const own = error.faults[0]?.handler;
@@ -34,15 +37,15 @@ export class CleanUpAborts {
   readonly #verdicts = new Map<Site, boolean>();
 
   /**
-   * Records, for the abort that followed each of `errors`, whether this path has handled the error properly by the time it
-   * exits.
+   * Records, for the abort that followed each of `errors`, whether this path has handled the error properly
+   * by the time it exits.
    */
   note(m: Machine, exit: Exit, errors: readonly ErrorRecord[]): void {
     for (const error of errors) {
       if (!error.abort) continue;
       const isRecovered = has(error, Status.Recovered);
-      // Once the producer is closed or replaced, it is enough that the error has reached a handler or unknown code, even if it
-      // goes no further.
+      // Once the producer is closed or replaced, it is enough that the error has reached a handler or unknown
+      // code, even if it goes no further.
       const isHandled =
         (exit.kind === 'exit' && !isExitDueToAbort(exit, error)) ||
         (surfacedAtExit(m, exit) & error.bit

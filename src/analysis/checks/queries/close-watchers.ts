@@ -1,6 +1,6 @@
 /*
- * Decides whether other code could notice that a producer was closed. A service may close its producer on purpose, fail its health check,
- * and wait to be restarted:
+ * Decides whether other code could notice that a producer was closed. A service may close its producer on
+ * purpose, fail its health check, and wait to be restarted:
  *
  *   catch (error) { await producer.disconnect(); isHealthy = false; }
  */
@@ -37,7 +37,10 @@ export class CloseWatchers {
   readonly #listenedTo = new Set<string>();
   /** For each failed operation, the library calls and shared stores on its paths. */
   readonly #effects = new Map<Site, Set<Site>>();
-  /** The calls and stores that cannot be a signal: a success has them too, or they only answer a request or compute an argument. */
+  /**
+   * The calls and stores that cannot be a signal: a success has them too, or they only answer a request or
+   * compute an argument.
+   */
   readonly #ordinary = new Set<Site>();
   /** The time is stored after a commit, so a watchdog can see that the commits have stopped. */
   #hasHeartbeat = false;
@@ -69,8 +72,9 @@ export class CloseWatchers {
     },
     storedShared: (state, value, site) => {
       this.#addEffect(state, site);
-      if (hasFlag(value, Flag.Volatile) && state.sessions.some(({ phase }) => phase === 'committed'))
+      if (hasFlag(value, Flag.Volatile) && state.sessions.some(({ phase }) => phase === 'committed')) {
         this.#hasHeartbeat = true;
+      }
     },
   } satisfies Observer;
 

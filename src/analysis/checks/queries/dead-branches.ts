@@ -1,6 +1,6 @@
 /*
- * Finds out what the branch behind a never-true test would do if an error reached it. This observes the second run of
- * never-true.ts, which lets errors pass such tests.
+ * Finds out what the branch behind a never-true test would do if an error reached it. This observes the
+ * second run of never-true.ts, which lets errors pass such tests.
  */
 import type { Fault } from '../../domain/errors.js';
 import type { Site } from '../../domain/sites.js';
@@ -17,19 +17,21 @@ export interface DeadBranch {
   /** The site of its condition. */
   readonly site: Site;
   /**
-   * `repeats`: the branch sends or aborts again. `recovers`: it closes or replaces the producer or exits, which no branch does
-   * for the unknown error.
+   * `repeats`: the branch sends or aborts again. `recovers`: it closes or replaces the producer or exits,
+   * which no branch does for the unknown error.
    */
   readonly action: 'repeats' | 'recovers';
   readonly fault: Fault;
   /**
-   * Whether the same retry is also reached where it is correct, after a full queue or an abort that can be resumed. A fix must
-   * then keep it.
+   * Whether the same retry is also reached where it is correct, after a full queue or an abort that can be
+   * resumed. A fix must then keep it.
    */
   readonly hasValidUse: boolean;
 }
 
-/** The errors that reach a retry or a recovery. `assumed` are those that were let through a never-true test. */
+/**
+ * The errors that reach a retry or a recovery. `assumed` are those that were let through a never-true test.
+ */
 interface Arrivals {
   readonly assumed: Fault[];
   /** For each failed operation, the variants that reach it without passing a never-true test. */
@@ -44,8 +46,8 @@ function add({ assumed, real }: Arrivals, fault: Fault): void {
 }
 
 /**
- * The faults of the calls that this operation retries in the same transaction: a failed abort, or a failed call whose records
- * are sent again.
+ * The faults of the calls that this operation retries in the same transaction: a failed abort, or a failed
+ * call whose records are sent again.
  */
 const repeatedBy = (event: OperationEvent): Fault[] =>
   event.state.errors.flatMap((error) => {
@@ -56,7 +58,9 @@ const repeatedBy = (event: OperationEvent): Fault[] =>
       : [];
   });
 
-/** If the operation is the first abort after a failed send, sendOffsets or commit, the faults of that call. */
+/**
+ * If the operation is the first abort after a failed send, sendOffsets or commit, the faults of that call.
+ */
 function abortedBy({ operation, state }: OperationEvent): readonly Fault[] {
   const error = operation === 'abort' ? soleError(state) : undefined;
   return error?.table && error.table.operation !== 'abort' && !error.abort ? error.faults : [];
@@ -82,10 +86,12 @@ export function deadBranches(branches: DeadBranch[]): Observer {
     for (const fault of assumed) {
       const [site, table] = [assumedBranchOf(fault), fault.call?.table];
       const others = real.get(fault.site) ?? 0n;
-      // Skip a test that makes no difference to which errors reach the action, such as one that only chooses a log message.
+      // Skip a test that makes no difference to which errors reach the action, such as one that only chooses
+      // a log message.
       if (!site || !table || (fault.mask & ~others) === 0n) continue;
       if (table.operation === 'abort' && action === 'repeats' && aborting.has(site)) continue;
-      // If the unknown error is recovered from too, the program does not depend on this branch for its recovery.
+      // If the unknown error is recovered from too, the program does not depend on this branch for its
+      // recovery.
       if (action === 'recovers' && others & unknownVariants(table)) continue;
       branches.push({ site, action, fault, hasValidUse: (others & repeatableVariants(table)) !== 0n });
     }

@@ -1,5 +1,6 @@
 /*
- * Records what each failure writes, and tells whether a later test reads it. In this code, `wanted` is such a record:
+ * Records what each failure writes, and tells whether a later test reads it. In this code, `wanted` is such a
+ * record:
  *
  *   if (built !== wanted) await renew();
  *   try { await transact(record); } catch { wanted++; }
@@ -25,7 +26,10 @@ const isQuantity = (value: Value): value is Term =>
 const isCountdown = (value: Value): boolean =>
   value.kind === 'term' && value.op === 'counter' && minimumOf(value) === undefined;
 
-/** Whether a value may depend on any state: it is joined from several, or a function of the project that was skipped has returned it. */
+/**
+ * Whether a value may depend on any state: it is joined from several, or a function of the project that was
+ * skipped has returned it.
+ */
 function isOpaque(m: Machine, value: Value): boolean {
   const callee = value.kind === 'term' && value.op === 'call' ? value.args[0] : undefined;
   if (!callee) {
@@ -35,7 +39,10 @@ function isOpaque(m: Machine, value: Value): boolean {
 }
 
 export class FailureRecords {
-  /** For each failed operation, the values that its paths have stored or changed, each with the variants of those paths. */
+  /**
+   * For each failed operation, the values that its paths have stored or changed, each with the variants of
+   * those paths.
+   */
   readonly #byOperation = new Map<Site, Map<Value, bigint>>();
 
   constructor(private readonly m: Machine) {}
@@ -84,8 +91,9 @@ export class FailureRecords {
   }
 
   /**
-   * What it means that a path has taken one side of an undecided test. `failures >= 5` and `Date.now() - firstFailure > LIMIT`
-   * compare a record with a fixed limit, which the first failure does not reach.
+   * What it means that a path has taken one side of an undecided test. `failures >= 5` and
+   * `Date.now() - firstFailure > LIMIT` compare a record with a fixed limit, which the first failure does not
+   * reach.
    */
   readingOf(errors: readonly ErrorRecord[], test: Value, side: boolean): Reading {
     if (test.kind === 'term' && test.op === '!' && test.args[0]) {

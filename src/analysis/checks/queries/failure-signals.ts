@@ -1,6 +1,7 @@
 /*
- * Lists what a call leaves in shared state that could tell other code about a failure. `this.hasFailed = true` can; `this.batch = []`,
- * `failures++` and `lastRun = Date.now()` do not say that the producer is broken.
+ * Lists what a call leaves in shared state that could tell other code about a failure.
+ * `this.hasFailed = true` can; `this.batch = []`, `failures++` and `lastRun = Date.now()` do not say that the
+ * producer is broken.
  */
 import { isEmptyCollection } from '../../domain/heap.js';
 import { sharedAddresses } from '../../domain/reachability.js';
@@ -28,9 +29,11 @@ export function signalsIn(state: State): string[] {
   const signals: string[] = [];
   for (const address of sharedAddresses(state)) {
     const { kind, fields = [], items = [] } = state.heap.get(address) ?? {};
-    for (const [key, value] of [...fields, ...items.entries()])
-      if (canSignal(value) && !isRestored(value, address, kind === 'cell' ? '' : String(key)))
+    for (const [key, value] of [...fields, ...items.entries()]) {
+      if (canSignal(value) && !isRestored(value, address, kind === 'cell' ? '' : String(key))) {
         signals.push(`${address.id}.${key}=${contentKeyOf(state, value)}`);
+      }
+    }
   }
   return signals;
 }

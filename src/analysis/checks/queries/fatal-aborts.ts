@@ -1,6 +1,6 @@
 /*
- * Finds the aborts whose failure always ends the program. librdkafka refuses to abort after a fatal error, so a program that
- * exits or stops whenever its abort fails never continues with an unusable producer.
+ * Finds the aborts whose failure always ends the program. librdkafka refuses to abort after a fatal error, so
+ * a program that exits or stops whenever its abort fails never continues with an unusable producer.
  */
 import { profileOf } from '../../../clients/index.js';
 import { has, Status, type ErrorRecord } from '../../domain/errors.js';
@@ -19,13 +19,15 @@ export class FatalAborts implements Observer {
     for (const error of errors) {
       const { table } = error;
       if (table?.operation !== 'abort' || !profileOf(table.client).behaviour.refusesAbortWhenFatal) continue;
-      // A path that continues counts only if it is certain. One behind an undecided test, such as `if (isShuttingDown) return`,
-      // may be infeasible.
-      for (const { site } of isOver ? error.faults : certainFaults(error))
+      // A path that continues counts only if it is certain. One behind an undecided test, such as
+      // `if (isShuttingDown) return`, may be infeasible.
+      for (const { site } of isOver ? error.faults : certainFaults(error)) {
         this.#isFatal.set(site, isOver && this.#isFatal.get(site) !== false);
+      }
       const isRecovered = isOver || has(error, Status.Replaced);
-      for (const { site } of isRecovered ? error.faults : certainFaults(error))
+      for (const { site } of isRecovered ? error.faults : certainFaults(error)) {
         this.#isRecovered.set(site, isRecovered && this.#isRecovered.get(site) !== false);
+      }
     }
   }
 
@@ -38,14 +40,17 @@ export class FatalAborts implements Observer {
   };
 
   /**
-   * Whether every failure of this abort ends the program, so that a path which gets past it has a usable producer. The answer is
-   * final once all entry points have run.
+   * Whether every failure of this abort ends the program, so that a path which gets past it has a usable
+   * producer. The answer is final once all entry points have run.
    */
   endsProgram(abort: Site | undefined): boolean {
     return abort !== undefined && this.#isFatal.get(abort) === true;
   }
 
-  /** Whether every failure of this abort ends the program or replaces the producer. That rules out a reuse, but not a swallowed error. */
+  /**
+   * Whether every failure of this abort ends the program or replaces the producer. That rules out a reuse,
+   * but not a swallowed error.
+   */
   preventsReuse(abort: Site | undefined): boolean {
     return abort !== undefined && this.#isRecovered.get(abort) === true;
   }

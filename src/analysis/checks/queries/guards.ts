@@ -1,4 +1,7 @@
-/* Recognises what may keep invocations from overlapping: a busy flag, a promise queue, a lock, or an unknown wrapper. */
+/*
+ * Recognises what may keep invocations from overlapping: a busy flag, a promise queue, a lock, or an unknown
+ * wrapper.
+ */
 import { isWithin, rootOf, type Site } from '../../domain/sites.js';
 import { newMark, type State } from '../../domain/state.js';
 import { Flag, hasFlag, libraryNameOf, shapeOf, type Value } from '../../domain/values.js';
@@ -12,9 +15,9 @@ import { divergence, isBefore } from './places.js';
 export const GUARDED = newMark();
 
 /**
- * Whether awaiting a value may wait for a lock: it is a promise that other code settles, or an unknown value from the project's
- * own code. After a caught exception, such a promise is taken to be the delay before a retry. A real lock is also awaited on the
- * path without the exception.
+ * Whether awaiting a value may wait for a lock: it is a promise that other code settles, or an unknown value
+ * from the project's own code. After a caught exception, such a promise is taken to be the delay before a
+ * retry. A real lock is also awaited on the path without the exception.
  */
 const isUnknownWait = (state: State, value: Value): boolean =>
   !isRequestBody(value) &&
@@ -22,14 +25,16 @@ const isUnknownWait = (state: State, value: Value): boolean =>
     ? libraryNameOf(value) === undefined && shapeOf(value)?.is !== 'promise' && value.op !== 'resource'
     : state.get(value)?.kind === 'deferred' && !state.hasCaught);
 
-/** Whether a wait follows a begin in the same invocation, so that it cannot hold back the begin of another. */
+/**
+ * Whether a wait follows a begin in the same invocation, so that it cannot hold back the begin of another.
+ */
 const isAfterOwnBegin = ({ sessions, pending }: State, wait: Site): boolean =>
   sessions.some(
     ({ begin, phase }) =>
       begin &&
       isBefore(begin, wait) &&
-      // A wait after a transaction has ended does not count if it is in the entry point itself, which may take a lock between
-      // two transactions.
+      // A wait after a transaction has ended does not count if it is in the entry point itself, which may
+      // take a lock between two transactions.
       (phase === 'open' || divergence(begin, wait).chain.length > 1) &&
       !pending.some(({ site }) => isWithin(begin, site) && !isWithin(wait, site)),
   );
@@ -40,20 +45,23 @@ const isLockLike = (state: State, value: Value): boolean =>
   (value.kind === 'constant' && value.value === true) ||
   state.get(value)?.kind === 'deferred';
 
-/** The part of a library function's name that names its object or package: `async-sema:Sema().` for `async-sema:Sema().acquire`. */
+/**
+ * The part of a library function's name that names its object or package: `async-sema:Sema().` for
+ * `async-sema:Sema().acquire`.
+ */
 const ownerOf = (name: string): string => name.replace(/[^.:]*$/, '');
 
 /**
- * Whether a call may release what an earlier call acquired: it calls the earlier result, as `release()` does after `release =
- * await mutex.acquire()`, or another function of the same object.
+ * Whether a call may release what an earlier call acquired: it calls the earlier result, as `release()` does
+ * after `release = await mutex.acquire()`, or another function of the same object.
  */
 const mayRelease = (later: string, earlier: string): boolean =>
   later.startsWith(`${earlier}()`) || (later !== earlier && ownerOf(later) === ownerOf(earlier));
 
 export class Guards {
   /**
-   * The values read from shared locations that are reassigned. Awaiting one may be a promise queue, as in `tail =
-   * tail.then(task)`.
+   * The values read from shared locations that are reassigned. Awaiting one may be a promise queue, as in
+   * `tail = tail.then(task)`.
    */
   readonly #replaced = new Set<Value>();
   /** The library functions that each entry point calls before a transaction, and after it. */
@@ -75,8 +83,9 @@ export class Guards {
       if (isTestedCounter || isLockLike(state, value)) state.marks |= GUARDED;
     },
     awaited: (state, value, { site }) => {
-      if (this.#replaced.has(value) || (isUnknownWait(state, value) && !isAfterOwnBegin(state, site)))
+      if (this.#replaced.has(value) || (isUnknownWait(state, value) && !isAfterOwnBegin(state, site))) {
         state.marks |= GUARDED;
+      }
       this.#awaited.add(libraryNameOf(value));
     },
     calledUnknown: (callee, { state, site }, isWrapper) => {
@@ -90,8 +99,8 @@ export class Guards {
   };
 
   /**
-   * Whether an entry point seems to hold a library's lock: it awaits a library function before its transaction, and makes a call
-   * that may release it afterwards.
+   * Whether an entry point seems to hold a library's lock: it awaits a library function before its
+   * transaction, and makes a call that may release it afterwards.
    */
   hasLock(entry: Site): boolean {
     const { before = [], after = [] } = this.#calls.get(entry) ?? {};

@@ -1,4 +1,7 @@
-/* Collects the errors after which some path keeps the producer, and tells whether another transaction is seen to begin on it. */
+/*
+ * Collects the errors after which some path keeps the producer, and tells whether another transaction is seen
+ * to begin on it.
+ */
 import { has, Status, type ErrorRecord } from '../../domain/errors.js';
 import { contentsOf } from '../../domain/heap.js';
 import { rootOf } from '../../domain/sites.js';
@@ -29,18 +32,20 @@ const isInMap = ({ heap }: State, producer: Value): boolean =>
   [...heap.values()].some((object) => object.kind === 'map' && contentsOf(object).includes(producer));
 
 /**
- * Whether the program may continue after this exit with the same producer. A producer that was passed as an argument is the
- * caller's responsibility, and does not count.
+ * Whether the program may continue after this exit with the same producer. A producer that was passed as an
+ * argument is the caller's responsibility, and does not count.
  */
 function keepsProducer(m: Machine, exit: Exit, { producer, table }: ErrorRecord): boolean {
   const { kind, entry, state, site } = exit;
   const { isDetached, repeats } = traitsOf(entry);
   if (kind === 'exit' || kind === 'side' || entry.kind === 'module' || state.marks & STOPPED) return false;
-  if ((kind === 'throw' && (isDetached ?? repeats === 'after-return')) || isArgument(producer, site))
+  if ((kind === 'throw' && (isDetached ?? repeats === 'after-return')) || isArgument(producer, site)) {
     return false;
+  }
   const made = producer.kind === 'term' ? producer.site : undefined;
   if (!made || rootOf(made) !== rootOf(site)) return true;
-  // A function that creates its producer creates another one on its next call, unless it looks in a cache first.
+  // A function that creates its producer creates another one on its next call, unless it looks in a cache
+  // first.
   const mayBeFoundAgain = repeats !== undefined || table?.operation === 'init' || isInMap(state, producer);
   return mayBeFoundAgain && outliving(m, exit).has(producer);
 }

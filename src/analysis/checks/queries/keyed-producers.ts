@@ -1,6 +1,6 @@
 /*
- * All producers that one line creates are the same value to the analysis. If they are stored under keys or indices, as in
- * `producers[partition]`, that value stands for several producers.
+ * All producers that one line creates are the same value to the analysis. If they are stored under keys or
+ * indices, as in `producers[partition]`, that value stands for several producers.
  */
 import type { HeapObject } from '../../domain/heap.js';
 import { reachable } from '../../domain/reachability.js';

@@ -1,11 +1,11 @@
 /*
- * Finds the branches that test for an error by a name which the client does not use there, such as `error.type ===
- * 'REQUEST_TIMED_OUT'` after a kafkajs send. A second run lets some errors pass these tests, to see what their authors meant to
- * happen.
+ * Finds the branches that test for an error by a name which the client does not use there, such as
+ * `error.type === 'REQUEST_TIMED_OUT'` after a kafkajs send. A second run lets some errors pass these tests,
+ * to see what their authors meant to happen.
  *
- * The errors of a send are judged in each calling context, because clients wrap them: a classifier may work for a commit, and
- * never for a send. After any other operation, a test that can be true in some other context is assumed to be meant for that
- * context.
+ * The errors of a send are judged in each calling context, because clients wrap them: a classifier may work
+ * for a commit, and never for a send. After any other operation, a test that can be true in some other
+ * context is assumed to be meant for that context.
  */
 import { profileOf } from '../../../clients/index.js';
 import { Reason } from '../../domain/doubts.js';
@@ -32,7 +32,10 @@ import {
 
 /** A branch on the error of an operation, in one calling context. */
 export interface ErrorBranch {
-  /** The locations of the comparisons and flag reads that make up its condition. They may be in a classifier function or a list. */
+  /**
+   * The locations of the comparisons and flag reads that make up its condition. They may be in a classifier
+   * function or a list.
+   */
   readonly tests: ReadonlySet<Location>;
   /** Whether it tests for a Kafka error, but no error that reaches it can pass. */
   readonly isNeverTrue: boolean;
@@ -65,12 +68,13 @@ const GENERAL_WORDS = /timed?.?out|retr[iy]able|fatal/i;
  */
 function isMeantForKafka(m: Machine, test: Term, seesOtherErrors: boolean): boolean {
   const question = questionOf(test);
-  if (test.args.some(({ kind }) => kind === 'closure') || isCanonicalName(String(question?.expected)))
+  if (test.args.some(({ kind }) => kind === 'closure') || isCanonicalName(String(question?.expected))) {
     return false;
+  }
   if (question && isOwnField(m, question)) return false;
   if (question && isAboutKafka(question)) return true;
-  // A test that names no error counts only if it is a method call or `instanceof`. Others, such as `error.abortable === undefined`, check
-  // on purpose whether a field is missing.
+  // A test that names no error counts only if it is a method call or `instanceof`. Others, such as
+  // `error.abortable === undefined`, check on purpose whether a field is missing.
   if (!question && !['method', 'instanceof'].includes(test.op)) return false;
   const words = wordsIn(test);
   return KAFKA_WORDS.test(words) || (!seesOtherErrors && GENERAL_WORDS.test(words));
@@ -124,20 +128,24 @@ export function errorBranches({ m, tests }: CheckContext, branches: Map<string, 
   };
 }
 
-/** Of the variants in `mask`, those that a condition may be meant for. The unknown error is never among them. */
+/**
+ * Of the variants in `mask`, those that a condition may be meant for. The unknown error is never among them.
+ */
 function intendedVariants(condition: Term, table: VariantTable, mask: bigint): bigint {
   const named = mask & table.raised & ~unknownVariants(table) & ~table.beforeSend;
   return alternativesOf(condition).reduce((all, test) => {
     const category = categoryAskedFor(test, table.operation);
-    // Once the test is corrected, it is right to wait for a full queue, or to resume an abort that has timed out.
+    // Once the test is corrected, it is right to wait for a full queue, or to resume an abort that has timed
+    // out.
     if (category === 'before-send') return all;
     if (!category) return all | named;
     if (
       isRetriable(category) &&
       table.operation === 'abort' &&
       profileOf(table.client).behaviour.resumesAbort
-    )
+    ) {
       return all;
+    }
     return (
       all | (named & maskOf(table, ...(isRetriable(category) ? RETRIABLE_CATEGORIES : [category])) || named)
     );
@@ -149,8 +157,9 @@ export const assumedBranchOf = ({ doubt }: Fault): Site | undefined =>
   doubt?.reason === Reason.NeverTrue ? doubt.site : undefined;
 
 /**
- * Lets errors pass the branches that the first run found to be never true. In `error.retriable && error.code === 7`, the first
- * run never reached the second test, so errors that are let through the first are let through the second too.
+ * Lets errors pass the branches that the first run found to be never true. In
+ * `error.retriable && error.code === 7`, the first run never reached the second test, so errors that are let
+ * through the first are let through the second too.
  */
 export function assumedPasses(isNeverTrue: ReadonlyMap<string, boolean>): AssumedPasses {
   return (condition, site, fault) => {

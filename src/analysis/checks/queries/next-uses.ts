@@ -1,11 +1,13 @@
 /*
- * Records what happens to a failed producer next on each path: in its handler, in the next iteration or in the next call. One path
- * that reuses the producer proves nothing if it has passed a test of what the failure wrote, and the other side of that test recovers:
+ * Records what happens to a failed producer next on each path: in its handler, in the next iteration or in
+ * the next call. One path that reuses the producer proves nothing if it has passed a test of what the failure
+ * wrote, and the other side of that test recovers:
  *
  *   if (built !== wanted) await renew();
  *   try { await transact(record); } catch { wanted++; }
  *
- * A recovery behind a limit, as in `if (failures >= 5)`, is no excuse, because the calls before that limit get the broken producer.
+ * A recovery behind a limit, as in `if (failures >= 5)`, is no excuse, because the calls before that limit
+ * get the broken producer.
  */
 import { appendTo } from '../../../support/multimap.js';
 import { has, Status, type ErrorRecord, type Fault } from '../../domain/errors.js';
@@ -24,14 +26,22 @@ import { isRenewal } from '../../kafka/transitions.js';
 import { isModelCode } from '../../project/project.js';
 import { FailureRecords } from './failure-records.js';
 
-/** A record of the failure has decided a test on this path, as `failures > 0` is decided after `failures++`. */
+/**
+ * A record of the failure has decided a test on this path, as `failures > 0` is decided after `failures++`.
+ */
 const HAS_READ_RECORD = newMark();
 
-/** The second call has created the failed producer again, or has reconnected it with a client for which that is as good. */
+/**
+ * The second call has created the failed producer again, or has reconnected it with a client for which that
+ * is as good.
+ */
 const IS_RENEWED = newMark();
 
 interface Use {
-  /** `recovers` includes an exit. `ends` is the end of a loop or of a second call, without another transaction. */
+  /**
+   * `recovers` includes an exit. `ends` is the end of a loop or of a second call, without another
+   * transaction.
+   */
   readonly kind: 'reuses' | 'recovers' | 'stops' | 'ends';
   readonly error: ErrorRecord;
   readonly fault: Fault;
@@ -207,8 +217,8 @@ export class NextUses {
   } satisfies Observer;
 
   /**
-   * Whether the program stops or recovers before it uses the producer again, `may` do so depending on a test or a handler, or
-   * does neither as far as it is known.
+   * Whether the program stops or recovers before it uses the producer again, `may` do so depending on a test
+   * or a handler, or does neither as far as it is known.
    */
   recovers(error: ErrorRecord, fault: Fault): 'yes' | 'may' | 'no' {
     const all = (this.#byOperation.get(fault.site) ?? []).filter((use) => use.fault.mask & fault.mask);
@@ -221,7 +231,8 @@ export class NextUses {
         branches.reduce((mask, branch) => mask | recoveredBeside(branch, all), 0n);
       return reuses.some((use) => use.fault.mask & fault.mask & ~excusedOn(use)) ? 'no' : 'may';
     }
-    // What follows must be due to the failure. A call that makes its own producer, or finds its buffer empty, has not recovered.
+    // What follows must be due to the failure. A call that makes its own producer, or finds its buffer empty,
+    // has not recovered.
     const hasStored = reactionsTo(this.m, fault).some(({ kind }) => kind === 'store');
     const isDueToFailure = ({ kind, time, hasReadRecord, branches }: Use): boolean =>
       kind === 'ends'
@@ -239,7 +250,10 @@ export class NextUses {
     return uses.some((use) => use.error === error && use.time === 'next-call' && use.kind === 'recovers');
   }
 
-  /** Whether every path of an error has stopped the server, the timer or the consumer that would make the next call. */
+  /**
+   * Whether every path of an error has stopped the server, the timer or the consumer that would make the next
+   * call.
+   */
   hasStopped(error: ErrorRecord): boolean {
     return this.#hasStopped.get(error) === true;
   }

@@ -10,7 +10,10 @@ import type { Value } from '../../domain/values.js';
 export const userSite = (site: Site): Site =>
   isModelCode(site.at) && site.caller ? userSite(site.caller) : site;
 
-/** The first call in the call chain of `site` that is not in the chain of `origin`; `site` itself if there is none. */
+/**
+ * The first call in the call chain of `site` that is not in the chain of `origin`; `site` itself if there is
+ * none.
+ */
 export function divergence(origin: Site, site: Site): Site {
   const before = origin.chain;
   return site.chain.find((step, depth) => step !== before[depth]) ?? site;
@@ -23,13 +26,16 @@ export const isBefore = (a: Site, b: Site): boolean => divergence(b, a).at.start
 export function callFrom(handler: Site | undefined, site: Site): Site {
   if (!handler || !isWithin(site, handler)) return site;
   const { chain } = site;
-  // A handler that is a callback is in the call chain itself. For a `catch` block, use the call of the function that contains
-  // it.
+  // A handler that is a callback is in the call chain itself. For a `catch` block, use the call of the
+  // function that contains it.
   const activation = chain.includes(handler) ? handler : handler.caller;
   return chain.find((step) => step.caller === activation) ?? site;
 }
 
-/** The range of the innermost function around a place, or of the method under a decorator; undefined at the top level. */
+/**
+ * The range of the innermost function around a place, or of the method under a decorator; undefined at the
+ * top level.
+ */
 export function functionAround(m: Machine, at: Location): Location | undefined {
   for (const decorator of m.decorated.values()) if (decorator.at === at) return decorator.method.at;
   return m.project
@@ -38,8 +44,8 @@ export function functionAround(m: Machine, at: Location): Location | undefined {
 }
 
 /**
- * Whether a site's file imports its caller's file, as a subclass or a plug-in does. Such code is application logic, not a
- * general helper.
+ * Whether a site's file imports its caller's file, as a subclass or a plug-in does. Such code is application
+ * logic, not a general helper.
  */
 function isImporterOfCaller({ project }: Machine, { at }: Site, caller: Site): boolean {
   return [...(project.moduleOf(at.file)?.imports.values() ?? [])].some(({ specifier }) => {
@@ -49,9 +55,9 @@ function isImporterOfCaller({ project }: Machine, { at }: Site, caller: Site): b
 }
 
 /**
- * Moves a report out of a general helper. If `step`, on the path to `site`, is in a function that runs its caller's callback,
- * this returns the call of that function: for the loop in `retry`, the call `retry(() => tx.send(record))`. Otherwise it returns
- * `step`.
+ * Moves a report out of a general helper. If `step`, on the path to `site`, is in a function that runs its
+ * caller's callback, this returns the call of that function: for the loop in `retry`, the call
+ * `retry(() => tx.send(record))`. Otherwise it returns `step`.
  */
 export function outsideHelper(m: Machine, step: Site, site: Site): Site {
   const outer = step.chain.slice(0, -1);
@@ -62,15 +68,20 @@ export function outsideHelper(m: Machine, step: Site, site: Site): Site {
     const around = functionAround(m, at);
     return around && !contains(around, step.at) && below.some((inner) => contains(around, inner.at));
   });
-  // Keep `step` if the caller is itself library-like code: its file was entered after the file of `step`, or is imported by it.
+  // Keep `step` if the caller is itself library-like code: its file was entered after the file of `step`, or
+  // is imported by it.
   const depthOf = ({ at: { file } }: Site): number => step.chain.findIndex(({ at }) => at.file === file);
   return caller && depthOf(caller) <= depthOf(step) && !isImporterOfCaller(m, step, caller) ? caller : step;
 }
 
-/** The code that makes an operation run again after a fault: a loop, a call that leads back to it, or the second call itself. */
+/**
+ * The code that makes an operation run again after a fault: a loop, a call that leads back to it, or the
+ * second call itself.
+ */
 export function repetitionOf(m: Machine, error: ErrorRecord, fault: Fault, site: Site): Site {
   const isInHandler = fault.handler && isWithin(site, fault.handler);
-  // In `records.map(send)`, the loop is inside our model of `map`. If the resend comes after that call, it is not an iteration of that loop.
+  // In `records.map(send)`, the loop is inside our model of `map`. If the resend comes after that call, it is
+  // not an iteration of that loop.
   const loop =
     error.loop && isModelCode(error.loop.at) && !isWithin(site, error.loop) ? undefined : error.loop;
   return outsideHelper(
@@ -88,7 +99,10 @@ export class Transactions {
     this.#operations.set(begin, (this.#operations.get(begin) ?? new Set<Site>()).add(site));
   }
 
-  /** The call that leads to `site` in the innermost function that also leads to another operation of the transaction. */
+  /**
+   * The call that leads to `site` in the innermost function that also leads to another operation of the
+   * transaction.
+   */
   callTo(site: Site, begin: Site): Site {
     const calls = [...(this.#operations.get(begin) ?? [])]
       .filter((other) => other !== site)

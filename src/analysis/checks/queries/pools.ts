@@ -1,4 +1,7 @@
-/* Tells a pool or a cache of producers from a collection that lists the broken ones, as `broken.add(producer)` does. */
+/*
+ * Tells a pool or a cache of producers from a collection that lists the broken ones, as
+ * `broken.add(producer)` does.
+ */
 import type { ErrorRecord } from '../../domain/errors.js';
 import { reachable } from '../../domain/reachability.js';
 import type { Site } from '../../domain/sites.js';
@@ -27,7 +30,9 @@ export class Pools {
     return state.errors.filter(({ producer }) => held.has(producer));
   }
 
-  /** Whether later transactions take their producers from a collection. Final once all entry points have run. */
+  /**
+   * Whether later transactions take their producers from a collection. Final once all entry points have run.
+   */
   has(target: Value): boolean {
     return this.#pools.has(target);
   }

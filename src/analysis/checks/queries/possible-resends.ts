@@ -20,15 +20,21 @@ export class PossibleResends {
 
   noteStored({ errors }: State, value: Value, at: Site): void {
     if (value.kind === 'constant' || value.taint !== 0) return;
-    for (const { faults } of errors)
+    for (const { faults } of errors) {
       for (const { site, handler } of faults) if (handler && isWithin(at, handler)) this.#stored.add(site);
+    }
   }
 
-  /** A later send may take the stored records. So may the failed call itself, unless its loop has moved to the next element. */
+  /**
+   * A later send may take the stored records. So may the failed call itself, unless its loop has moved to the
+   * next element.
+   */
   noteSend({ state, site: send }: OperationEvent): void {
-    for (const error of state.errors)
-      for (const { site } of has(error, Status.Restarted) ? [] : error.faults)
+    for (const error of state.errors) {
+      for (const { site } of has(error, Status.Restarted) ? [] : error.faults) {
         if (this.#stored.has(site) || (site === send && !hasAdvanced(error))) this.#resent.add(site);
+      }
+    }
   }
 
   has(failedSend: Site): boolean {

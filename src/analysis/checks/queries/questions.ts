@@ -1,6 +1,6 @@
 /*
- * Describes a test on an error, such as `error.code === 7`, as a `Question`: which field is compared with which value. Also
- * decides whether the test can only be meant for a Kafka producer's errors.
+ * Describes a test on an error, such as `error.code === 7`, as a `Question`: which field is compared with
+ * which value. Also decides whether the test can only be meant for a Kafka producer's errors.
  */
 import { LIBRDKAFKA_CODES } from '../../../clients/codes/librdkafka.js';
 import { isFlag } from '../../../clients/index.js';
@@ -24,12 +24,15 @@ import { ownErrorNamesOf } from '../../engine/own-error-names.js';
 /** What a test asks of an error. */
 export interface Question {
   /**
-   * The field that is tested, or `instanceof`. It is `throws` if the test itself throws, because it reads a constant from an
-   * object that the client does not export.
+   * The field that is tested, or `instanceof`. It is `throws` if the test itself throws, because it reads a
+   * constant from an object that the client does not export.
    */
   readonly property: string;
   readonly expected: string | number | boolean | undefined;
-  /** `client` if the test names a class that the client exports; `missing` if it names a constant that the client does not have. */
+  /**
+   * `client` if the test names a class that the client exports; `missing` if it names a constant that the
+   * client does not have.
+   */
   readonly names?: 'client' | 'missing';
 }
 
@@ -44,16 +47,18 @@ export function questionOf(test: Term): Question | undefined {
   const flag = fieldNameOf(test);
   if (flag !== undefined) return isErrorPath(test) ? { property: flag, expected: undefined } : undefined;
   if (!isErrorPath(subject)) return undefined;
-  if (nameIn(test, 'method') === 'findBy')
+  if (nameIn(test, 'method') === 'findBy') {
     return third?.kind === 'constant'
       ? { property: String(primitiveOf(other)), expected: primitiveOf(third) }
       : undefined;
-  if (test.op === 'instanceof')
+  }
+  if (test.op === 'instanceof') {
     return {
       property: test.op,
       expected: classNameOf(other),
       ...(shapeOf(other)?.is === 'member' && { names: 'client' }),
     };
+  }
   const property = fieldNameOf(subject);
   if (test.op !== '===' || property === undefined || !other) return undefined;
   if (other.kind === 'constant') return { property, expected: primitiveOf(other) };
@@ -66,8 +71,8 @@ export function questionOf(test: Term): Question | undefined {
 }
 
 /**
- * Splits a condition into its alternatives: one comparison for each element in `list.includes(error.code)`. Any other condition
- * is its own only alternative.
+ * Splits a condition into its alternatives: one comparison for each element in `list.includes(error.code)`.
+ * Any other condition is its own only alternative.
  */
 export const alternativesOf = (condition: Term): Term[] =>
   condition.op === 'any' ? condition.args.filter((test) => test.kind === 'term') : [condition];
@@ -87,7 +92,10 @@ function rowNamedBy(expected: Question['expected']): RowId | undefined {
   return isRowId(expected) ? expected : rowByProtocolName(expected.replace(/^ERR_/, ''))?.id;
 }
 
-/** The field names, class names, strings and patterns in a test, joined by spaces. A known error code is replaced by its name. */
+/**
+ * The field names, class names, strings and patterns in a test, joined by spaces. A known error code is
+ * replaced by its name.
+ */
 export function wordsIn(test: Value): string {
   if (test.kind === 'constant') {
     const local = Object.entries(LIBRDKAFKA_CODES).find(([, code]) => code === test.value)?.[0];
@@ -115,22 +123,29 @@ export function categoryAskedFor(test: Term, operation: Operation): Category | '
 const FLAG_LIKE = /^(?:is)?(?:retr[iy]able|fatal|abortable|fenced|txnrequiresabort)$/i;
 const NAME_LIKE = /^(?:KafkaJS|LibrdKafka|PLT_KFK_|ERR__)/;
 const TYPE_LIKE = /KAFKA|BROKER|PRODUCER|TRANSACTION|TXN|FENC|EPOCH|COORDINATOR|LEADER|GROUP_/;
-/** The lowest protocol code that identifies a Kafka error. A lower number may be another library's code, such as a gRPC status. */
+/**
+ * The lowest protocol code that identifies a Kafka error. A lower number may be another library's code, such
+ * as a gRPC status.
+ */
 const FIRST_TELLING_CODE = 40;
 /** librdkafka's local error codes are at or below this number. */
 const LAST_LOCAL_CODE = -100;
-/** Errors that a consumer raises. A handler that tests for them may be handling the consumer's calls, not the producer's. */
+/**
+ * Errors that a consumer raises. A handler that tests for them may be handling the consumer's calls, not the
+ * producer's.
+ */
 const OF_CONSUMERS =
   /REBALANCE_IN_PROGRESS|UNKNOWN_MEMBER_ID|ILLEGAL_GENERATION|NOT_COORDINATOR_FOR_GROUP|GROUP_AUTHORIZATION_FAILED|GROUP_MAX_SIZE_REACHED|INCONSISTENT_GROUP_PROTOCOL|OFFSET_OUT_OF_RANGE/;
 
 /** Whether a test can only be meant for the errors of a Kafka producer. */
 export function isAboutKafka({ property, expected, names }: Question): boolean {
   if (property === 'instanceof' || names) return names !== undefined;
-  if (typeof expected === 'number')
+  if (typeof expected === 'number') {
     return (
       expected <= LAST_LOCAL_CODE ||
       (expected >= FIRST_TELLING_CODE && rowByProtocolCode(expected) !== undefined)
     );
+  }
   if (typeof expected !== 'string') return isFlag(property) || FLAG_LIKE.test(property);
   return (
     !OF_CONSUMERS.test(expected) &&
@@ -153,8 +168,9 @@ export function asksForFailedSend({ property, expected }: Question, abort: Varia
 }
 
 export function asksForAbortable({ property, expected }: Question): boolean {
-  if (expected === undefined || expected === true)
+  if (expected === undefined || expected === true) {
     return property === 'isTxnRequiresAbort' || property === 'abortable';
+  }
   const row = rowNamedBy(expected);
   return row !== undefined && categoryOf(row, 'abort') === REPEATED_ABORT.neverRaised;
 }

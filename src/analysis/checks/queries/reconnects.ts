@@ -1,5 +1,6 @@
 /*
- * Finds the exported functions that connect the same producer on every call. Their `disconnect()` is routine, and no recovery:
+ * Finds the exported functions that connect the same producer on every call. Their `disconnect()` is routine,
+ * and no recovery:
  *
  *   export async function publish(record) {
  *     await producer.connect();
@@ -18,7 +19,10 @@ import { addTo } from '../../../support/multimap.js';
 export class Reconnects {
   /** For each exported entry point, the producers that it connects and has not created. */
   readonly #producers = new Map<Site, Set<Value>>();
-  /** The calls of `connect()` that the program is seen to reach. Those paths show whether there is a second call. */
+  /**
+   * The calls of `connect()` that the program is seen to reach. Those paths show whether there is a second
+   * call.
+   */
   readonly #reached = new Set<Location>();
 
   constructor(private readonly m: Machine) {}

@@ -1,6 +1,6 @@
 /*
- * Records where handlers recover, by replacing or closing the producer or stopping the program, and which errors of each
- * operation get there.
+ * Records where handlers recover, by replacing or closing the producer or stopping the program, and which
+ * errors of each operation get there.
  */
 import { profileOf } from '../../../clients/index.js';
 import {
@@ -36,13 +36,16 @@ export interface Recovered {
   /** The variants after which some path replaces the producer. */
   replaced: bigint;
   /**
-   * The keys of the reactions (unknown calls and shared stores) on paths that also replace the producer or exit. Since those
-   * paths recover by other means, these reactions are not the recovery.
+   * The keys of the reactions (unknown calls and shared stores) on paths that also replace the producer or
+   * exit. Since those paths recover by other means, these reactions are not the recovery.
    */
   readonly incidental: Set<string>;
 }
 
-/** A handler that replaces the producer after a failure in a transaction. That shows that the recovery is its function's job. */
+/**
+ * A handler that replaces the producer after a failure in a transaction. That shows that the recovery is its
+ * function's job.
+ */
 export interface Owner {
   readonly handler: Site;
   /** Where the replacement starts. */
@@ -65,8 +68,8 @@ export function soleError({ errors }: State): ErrorRecord | undefined {
 export class Recoveries {
   readonly byOperation = new Map<Site, Recovered>();
   /**
-   * The aborts that serve as a test for a fatal error: the client refuses them after one, and the program replaces the producer
-   * when they fail.
+   * The aborts that serve as a test for a fatal error: the client refuses them after one, and the program
+   * replaces the producer when they fail.
    */
   readonly probingAborts = new Set<Site | undefined>();
 
@@ -115,8 +118,9 @@ export class Recoveries {
   /** Only the first step of a recovery is recorded. */
   #start(state: State, site: Site): void {
     const error = soleError(state);
-    if (error && !has(error, Status.Recovered))
+    if (error && !has(error, Status.Recovered)) {
       for (const fault of error.faults) this.#add(fault, site, fault.handler);
+    }
   }
 
   #complete({ faults }: ErrorRecord, isReplaced: boolean): void {
@@ -139,8 +143,9 @@ export class Recoveries {
       if (
         profileOf(first.table.client).behaviour.refusesAbortWhenFatal &&
         variantsOf(first) & unknownVariants(first.table)
-      )
+      ) {
         this.probingAborts.add(first.abort);
+      }
     },
     operation: ({ operation, state, site, producer }) => {
       const error = soleError(state);
@@ -149,21 +154,27 @@ export class Recoveries {
     },
     exit: ({ state, kind, site }) => {
       const [first] = state.errors;
-      if (first && kind === 'throw' && has(first, Status.Replaced) && !has(first, Status.Caught))
+      if (first && kind === 'throw' && has(first, Status.Replaced) && !has(first, Status.Caught)) {
         this.#noteThrow(first);
+      }
       const error = soleError(state);
       if (!error) return;
       if (kind === 'exit') this.#start(state, site);
-      if (kind === 'exit' || recoveryOf(state, error) === 'replaced') this.#complete(error, kind !== 'exit');
-      else if (state.marks & STOPPED && !has(error, Status.Recovered))
+      if (kind === 'exit' || recoveryOf(state, error) === 'replaced') {
+        this.#complete(error, kind !== 'exit');
+      } else if (state.marks & STOPPED && !has(error, Status.Recovered)) {
         for (const fault of error.faults) {
           const choice = fault.choices.at(-1);
           if (choice) this.#add(fault, choice.site, choice.handler);
         }
+      }
     },
   } satisfies Observer;
 
-  /** Records a delayed recovery: the handler only left a record, such as a flag, and the next call of the entry point created a new producer. */
+  /**
+   * Records a delayed recovery: the handler only left a record, such as a flag, and the next call of the
+   * entry point created a new producer.
+   */
   addDeferred(fault: Fault): void {
     const stores = fault.reactions.filter(({ kind }) => kind === 'store');
     const choice = fault.choices.at(-1);
@@ -177,11 +188,12 @@ export class Recoveries {
 
   /** Records reactions as recoveries, if they are in a handler that has tested the error. */
   addReactions(fault: Fault, reactions: readonly Reaction[]): void {
-    for (const { site } of reactions)
+    for (const { site } of reactions) {
       this.#add(
         fault,
         site,
         fault.choices.find(({ handler }) => handler && isWithin(site, handler))?.handler,
       );
+    }
   }
 }

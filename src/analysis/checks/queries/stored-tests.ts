@@ -18,9 +18,11 @@ export class StoredTests {
   readonly tested = ({ errors }: State, test: Term, site: Site, isBranch: boolean): void => {
     const handler = errors[0]?.faults[0]?.handler;
     const origin = this.#byTest.get(test);
-    if (!isBranch) this.#byTest.set(test, { site, handler });
-    else if (origin && origin.handler !== handler && origin.handler?.caller === handler?.caller)
+    if (!isBranch) {
+      this.#byTest.set(test, { site, handler });
+    } else if (origin && origin.handler !== handler && origin.handler?.caller === handler?.caller) {
       this.#byBranch.set(site, origin);
+    }
   };
 
   /** The choice at the place of its test, if an earlier handler of the same function has made that test. */

@@ -1,6 +1,6 @@
 /*
- * A task queue passes its worker's error to the code that added the task. The engine does not follow that path, so this file
- * inspects the IR instead.
+ * A task queue passes its worker's error to the code that added the task. The engine does not follow that
+ * path, so this file inspects the IR instead.
  */
 import { oncePer } from '../../../support/memoize.js';
 import { contains } from '../../domain/sites.js';
@@ -24,15 +24,18 @@ const RECOVERING: readonly string[] = [
 
 const nameOf = ({ path }: Call): string => path.at(-1) ?? '';
 
-/** Whether some function of the module may receive the error of a task and then close or replace a producer, or end the process. */
+/**
+ * Whether some function of the module may receive the error of a task and then close or replace a producer,
+ * or end the process.
+ */
 export const mayRecoverFromTask = oncePer((module: IrModule): boolean => {
   const withCallers = (names: readonly string[]): Set<string> =>
     new Set([...names, ...relevanceOf(module, names).names]);
   const [adding, recovering] = [withCallers(ADDING), withCallers(RECOVERING)];
   const calls = instructionsOf(module.functions, 'call');
   const additions = calls.filter((call) => adding.has(nameOf(call)));
-  // The calls whose callbacks receive the error: `queue.push(task, callback)`, `queue.push(task).catch(callback)` and
-  // `queue.error(callback)`.
+  // The calls whose callbacks receive the error: `queue.push(task, callback)`,
+  // `queue.push(task).catch(callback)` and `queue.error(callback)`.
   const listening = calls.filter(
     (call) => nameOf(call) === 'error' || additions.some(({ at }) => at.start === call.at.start),
   );

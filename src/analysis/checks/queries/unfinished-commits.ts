@@ -1,4 +1,7 @@
-/* Finds the operations that follow a failed commit, in the same call or in the next, when nothing has ended its transaction. */
+/*
+ * Finds the operations that follow a failed commit, in the same call or in the next, when nothing has ended
+ * its transaction.
+ */
 import { profileOf } from '../../../clients/index.js';
 import { has, Status, type ErrorRecord } from '../../domain/errors.js';
 import type { State } from '../../domain/state.js';
@@ -43,7 +46,8 @@ export function afterUnfinishedCommits(listener: Listener): Observer {
       }
     },
     nextCall(event, errors) {
-      // Only the first operation of the next call matters: a commit, an abort or a close cleans up after the earlier call.
+      // Only the first operation of the next call matters: a commit, an abort or a close cleans up after the
+      // earlier call.
       for (const error of errors) {
         if (left.delete(error)) {
           notify(error, event, true);

@@ -1,6 +1,6 @@
 /*
- * An abort never raises an abortable error, so the engine never executes a handler's branch for one. This file inspects the IR
- * of the handler instead.
+ * An abort never raises an abortable error, so the engine never executes a handler's branch for one. This
+ * file inspects the IR of the handler instead.
  */
 import type { Fault } from '../../domain/errors.js';
 import { contains, type Site } from '../../domain/sites.js';
@@ -11,8 +11,8 @@ import { allInstructionsOf } from '../../ir/uses.js';
 const ABORTS: readonly string[] = ['abort', 'abortTransaction'];
 
 /**
- * Whether the handler of an abort's error may abort again: it or a function on the way to `test` has an abort call, or it is in
- * a loop that repeats the abort but not the begin.
+ * Whether the handler of an abort's error may abort again: it or a function on the way to `test` has an abort
+ * call, or it is in a loop that repeats the abort but not the begin.
  */
 export function hasSecondAbort(
   { project }: Machine,

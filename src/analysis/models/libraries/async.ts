@@ -5,7 +5,9 @@ const FUNCTIONS = {
   eachSeries: 'each',
 };
 
-/** The package `async`. A task either takes a callback or returns a promise, and so does each function here. */
+/**
+ * The package `async`. A task either takes a callback or returns a promise, and so does each function here.
+ */
 export const ASYNC: Library = {
   source: `
 // The analysis calls callbacks at once, so that a task has called its own by the time it returns.

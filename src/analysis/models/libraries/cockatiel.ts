@@ -1,6 +1,9 @@
 import type { Library } from './library.js';
 
-/** Breakers, bulkheads and timeouts run their function once. That they may also refuse to run it shows nothing new. */
+/**
+ * Breakers, bulkheads and timeouts run their function once. That they may also refuse to run it shows nothing
+ * new.
+ */
 export const COCKATIEL: Library = {
   source: `
 function filter(handles) {

@@ -1,4 +1,7 @@
-/* Limiters, queues and locks. The analysis has no interleavings, so that each runs its tasks at once and in order. */
+/*
+ * Limiters, queues and locks. The analysis has no interleavings, so that each runs its tasks at once and in
+ * order.
+ */
 import type { Library } from './library.js';
 
 const LOCKS = ['Mutex', 'MutexInterface', 'Semaphore', 'SemaphoreInterface', 'withTimeout', 'tryAcquire'];

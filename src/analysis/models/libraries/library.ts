@@ -1,7 +1,10 @@
 /** The model of a package: JavaScript that does to errors and callbacks what the package does. */
 export interface Library {
   readonly source: string;
-  /** The top-level name in `source` for each export: `p-retry:` is that package's default export, `async:retry` a named one. */
+  /**
+   * The top-level name in `source` for each export: `p-retry:` is that package's default export,
+   * `async:retry` a named one.
+   */
   readonly exports: Readonly<Record<string, string>>;
   /** It never makes one call of a function wait for another, so that overlapping calls are reported. */
   readonly isParallel?: true;

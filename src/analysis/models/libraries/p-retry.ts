@@ -1,6 +1,8 @@
 import type { Library } from './library.js';
 
-/** Since version 7 the hooks receive a context instead of the error. Without a declared version, 7 is assumed. */
+/**
+ * Since version 7 the hooks receive a context instead of the error. Without a declared version, 7 is assumed.
+ */
 export const P_RETRY: Library = {
   source: `
 class AbortError extends Error {

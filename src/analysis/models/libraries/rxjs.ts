@@ -8,8 +8,8 @@ const OPERATORS = {
 };
 
 /**
- * An observable has at most one value. `run` subscribes, and gives `{ value }`, or nothing if it completes empty. A path that subscribes to
- * a pipe with any other operator is not followed.
+ * An observable has at most one value. `run` subscribes, and gives `{ value }`, or nothing if it completes
+ * empty. A path that subscribes to a pipe with any other operator is not followed.
  */
 export const RXJS: Library = {
   source: `

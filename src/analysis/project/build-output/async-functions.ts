@@ -14,7 +14,10 @@ import {
   type Rewrite,
 } from './nodes.js';
 
-/** Turns a generator function into the `async` function that it was compiled from. Undefined for any other node. */
+/**
+ * Turns a generator function into the `async` function that it was compiled from. Undefined for any other
+ * node.
+ */
 export function asAsyncFunction(node: Node | undefined): TSESTree.FunctionExpression | undefined {
   if (node?.type !== T.FunctionExpression || !node.generator) {
     return undefined;
@@ -30,7 +33,10 @@ export function asAsyncFunction(node: Node | undefined): TSESTree.FunctionExpres
   return Object.assign(node, { async: true, generator: false });
 }
 
-/** `function (a) { return inner.apply(this, arguments); }` passes on `[a, ...rest]` instead, since the engine does not know `arguments`. */
+/**
+ * `function (a) { return inner.apply(this, arguments); }` passes on `[a, ...rest]` instead, since the engine
+ * does not know `arguments`.
+ */
 export const restoreArguments: Rewrite = (node) => {
   if (node.type !== T.FunctionExpression && node.type !== T.FunctionDeclaration) {
     return undefined;
@@ -47,7 +53,10 @@ export const restoreArguments: Rewrite = (node) => {
   return node;
 };
 
-/** Babel's `function _f() { _f = async function () {}; return _f.apply(…); }` need not replace itself, so `_f` becomes a local variable. */
+/**
+ * Babel's `function _f() { _f = async function () {}; return _f.apply(…); }` need not replace itself, so `_f`
+ * becomes a local variable.
+ */
 export const restoreSelfReplacement: Rewrite = (node) => {
   const [first] = node.type === T.FunctionDeclaration ? node.body.body : [];
   const replacement = expressionOf(first);
@@ -61,7 +70,10 @@ export const restoreSelfReplacement: Rewrite = (node) => {
   return undefined;
 };
 
-/** `f() { return __awaiter(this, void 0, void 0, function* () { yield x; }); }` becomes `async f() { await x; }`. */
+/**
+ * `f() { return __awaiter(this, void 0, void 0, function* () { yield x; }); }` becomes `async f() { await x;
+ * }`.
+ */
 export const restoreAsync: Rewrite = (node) => {
   if (!('generator' in node)) return undefined;
   const inner = asAsyncFunction(argumentsOf(resultOf(node), '__awaiter', '__async').at(-1));
@@ -70,13 +82,17 @@ export const restoreAsync: Rewrite = (node) => {
   // A generator cannot use `super`, so tsc declares `_super` before it.
   const before = node.body?.type === T.BlockStatement ? node.body.body.slice(0, -1) : [];
   const kept = before.filter((one) => declaredBy(one).name !== '_super');
-  if (kept.length < before.length)
+  if (kept.length < before.length) {
     rewrite(body, (one) => (nameOf(one) === '_super' ? nodeAt(one, T.Super, {}) : undefined));
+  }
   body.body.unshift(...kept);
   return Object.assign(node, { async: true, body, params: params.length > 0 ? params : node.params });
 };
 
-/** `try { for (it = __asyncValues(list); …) { const item = …; … } } …` becomes `for await (const item of list) { … }`. */
+/**
+ * `try { for (it = __asyncValues(list); …) { const item = …; … } } …` becomes `for await (const item of list)
+ * { … }`.
+ */
 export const restoreForAwait: Rewrite = (node) => {
   const loop = node.type === T.TryStatement ? node.block.body[0] : undefined;
   if (loop?.type !== T.ForStatement || !loop.init || loop.body.type !== T.BlockStatement) return undefined;

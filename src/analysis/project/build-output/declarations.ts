@@ -1,4 +1,6 @@
-/* Restores the top-level declarations that compilers turn into calls: enums, and the modules inside a bundle. */
+/*
+ * Restores the top-level declarations that compilers turn into calls: enums, and the modules inside a bundle.
+ */
 import { AST_NODE_TYPES as T, type TSESTree } from '../../../support/syntax/estree.js';
 import {
   argumentsOf,
@@ -24,7 +26,10 @@ function enumProperties(node: Node | undefined, owner: string | undefined): Node
     : [property(left.property, right)];
 }
 
-/** `(function (Code) { Code["A"] = "a"; })(Code || (Code = {}))` becomes `Code = { A: "a" }`. The argument may also be `{}`. */
+/**
+ * `(function (Code) { Code["A"] = "a"; })(Code || (Code = {}))` becomes `Code = { A: "a" }`. The argument may
+ * also be `{}`.
+ */
 export function restoreEnum(node: Node): Node | undefined {
   if (node.type !== T.CallExpression || !('generator' in node.callee)) return undefined;
   const { body, params } = node.callee;
@@ -40,13 +45,17 @@ export function restoreEnum(node: Node): Node | undefined {
     object.type !== T.ObjectExpression ||
     members.length === 0 ||
     members.some(({ length }) => length === 0)
-  )
+  ) {
     return undefined;
+  }
   Object.assign(object, { properties: members.flat() });
   return result;
 }
 
-/** esbuild wraps a module that is imported on demand in `var init_a = __esm({ "a.ts"() { … } })`. Its code is moved to the top level. */
+/**
+ * esbuild wraps a module that is imported on demand in `var init_a = __esm({ "a.ts"() { … } })`. Its code is
+ * moved to the top level.
+ */
 function withoutLazyModule(statement: Node): Node[] {
   const { name, init } = declaredBy(statement);
   const module = propertiesOf(argumentsOf(init, '__esm')[0])[0]?.value;

@@ -1,4 +1,7 @@
-/* Puts the decorators of methods and fields back on them. As in source code, a class's decorator is taken to return the class. */
+/*
+ * Puts the decorators of methods and fields back on them. As in source code, a class's decorator is taken to
+ * return the class.
+ */
 import { AST_NODE_TYPES as T, type TSESTree } from '../../../support/syntax/estree.js';
 import type { ClassNode } from '../../../support/syntax/node-kinds.js';
 import { staticName } from '../../../support/syntax/static-name.js';
@@ -25,13 +28,15 @@ const metadataIn = (list: readonly Node[], key: string): Node | undefined =>
 
 /** Declares the class of an injected field or parameter. */
 function annotate(target: Node | undefined, recorded: Node | undefined): void {
-  // For a class that it cannot resolve, tsc writes `typeof (_a = typeof Bus !== "undefined" && Bus) === "function" ? _a : Object`.
+  // For a class that it cannot resolve, tsc writes `typeof (_a = typeof Bus !== "undefined" && Bus) ===
+  // "function" ? _a : Object`.
   let typeName = recorded;
-  if (recorded?.type === T.ConditionalExpression)
+  if (recorded?.type === T.ConditionalExpression) {
     rewrite(recorded.test, (one) => {
       if (one.type === T.LogicalExpression) typeName = one.right;
       return undefined;
     });
+  }
   if (!target || typeName?.type !== T.Identifier) return;
   const typeAnnotation = nodeAt(typeName, T.TSTypeReference, { typeName });
   Object.assign(target, { typeAnnotation: nodeAt(typeName, T.TSTypeAnnotation, { typeAnnotation }) });
@@ -47,9 +52,11 @@ function decorate(owner: ClassNode, name: string | undefined, list: readonly Nod
   if (name === undefined) {
     owner.decorators = decorators;
     const constructor = named('constructor');
-    if (constructor?.type === T.MethodDefinition)
-      for (const [index, type] of elementsOf(metadataIn(list, 'design:paramtypes')).entries())
+    if (constructor?.type === T.MethodDefinition) {
+      for (const [index, type] of elementsOf(metadataIn(list, 'design:paramtypes')).entries()) {
         annotate(constructor.value.params[index], type);
+      }
+    }
     return;
   }
   // Before ES2022, the output has no declaration of a field.
@@ -98,27 +105,37 @@ export function restoreDecorators(program: TSESTree.Program): void {
   const lists = new Map<string | undefined, Node>();
   const applications: (Application & { readonly start: number })[] = [];
   rewrite(program, (node) => {
-    if (node.type === T.ClassDeclaration || node.type === T.ClassExpression) classes.push(node);
-    else if (node.type === T.AssignmentExpression && /_dec(?:orators)?_?\d*$/.test(nameOf(node.left) ?? ''))
+    if (node.type === T.ClassDeclaration || node.type === T.ClassExpression) {
+      classes.push(node);
+    } else if (
+      node.type === T.AssignmentExpression &&
+      /_dec(?:orators)?_?\d*$/.test(nameOf(node.left) ?? '')
+    ) {
       lists.set(nameOf(node.left), node.right);
+    }
     // The lists may be evaluated in a key: `[(_run_dec = [retry], "run")]() {}`.
-    else if (node.type === T.MethodDefinition && node.key.type === T.SequenceExpression)
+    else if (node.type === T.MethodDefinition && node.key.type === T.SequenceExpression) {
       Object.assign(node, { key: node.key.expressions.at(-1) });
+    }
     if (node.type !== T.CallExpression) return undefined;
-    // A field's initial value is the third argument for tsc, and the fourth for esbuild, whose second is a number.
-    if (helperOf(node) === '__runInitializers')
+    // A field's initial value is the third argument for tsc, and the fourth for esbuild, whose second is a
+    // number.
+    if (helperOf(node) === '__runInitializers') {
       return node.arguments[node.arguments[1]?.type === T.Literal ? 3 : 2] ?? identifier(node, 'undefined');
+    }
     const found = applicationOf(node);
-    if (found)
+    if (found) {
       applications.push({
         ...found,
         list: lists.get(nameOf(found.list)) ?? found.list,
         start: node.range[0],
       });
+    }
     return found && (found.result ?? identifier(node, 'undefined'));
   });
   for (const { list, key, start } of applications) {
-    // The call is in a static block of its class, or follows the class. The classes are in the order of their ends.
+    // The call is in a static block of its class, or follows the class. The classes are in the order of their
+    // ends.
     const owner = classes.findLast(({ range }) => range[0] < start);
     if (owner && (!key || stringOf(key) !== undefined)) decorate(owner, stringOf(key), elementsOf(list));
   }

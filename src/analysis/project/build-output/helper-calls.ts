@@ -1,4 +1,7 @@
-/* Replaces the calls of the compilers' helpers for fields, spreads and imports with the syntax that they stand for. */
+/*
+ * Replaces the calls of the compilers' helpers for fields, spreads and imports with the syntax that they
+ * stand for.
+ */
 import { AST_NODE_TYPES as T } from '../../../support/syntax/estree.js';
 import { calledMethod, memberName } from '../../../support/syntax/static-name.js';
 import { requiredSpecifier } from '../../ir/calls.js';
@@ -64,10 +67,11 @@ function restOf(at: Node, object: Node): Node {
 
 export const restoreHelperCall: Rewrite = (node) => {
   // `(0, module_1.name)()` calls an import without a receiver.
-  if (node.type === T.SequenceExpression)
+  if (node.type === T.SequenceExpression) {
     return node.expressions.length === 2 && node.expressions[0]?.type === T.Literal
       ? node.expressions[1]
       : undefined;
+  }
   if (node.type === T.MemberExpression && memberName(node) === '_') {
     const [object, map] = argumentsOf(node.object, '__privateWrapper');
     return object && map && privateField(node, object, map);
@@ -133,8 +137,9 @@ export const restoreHelperCall: Rewrite = (node) => {
     case 'add': {
       // tsc initialises `#count` of `Queue` with `_Queue_count.set(this, 0)`.
       const map = calledMethod(node)?.receiver;
-      if (!map || first.type !== T.ThisExpression || !/^_[A-Z][\w$]*_[\w$]+$/.test(nameOf(map) ?? ''))
+      if (!map || first.type !== T.ThisExpression || !/^_[A-Z][\w$]*_[\w$]+$/.test(nameOf(map) ?? '')) {
         return undefined;
+      }
       return second === first || isVoid(second)
         ? first
         : assignment(node, privateField(node, first, map), second);

@@ -20,7 +20,10 @@ import {
   type Node,
 } from './nodes.js';
 
-/** The variable that a compiler makes up for an imported module: `retry_1`, `import_retry` or `_retry`. No other variable shadows it. */
+/**
+ * The variable that a compiler makes up for an imported module: `retry_1`, `import_retry` or `_retry`. No
+ * other variable shadows it.
+ */
 const MODULE_VARIABLE = /^import_|^_|_\d+$/;
 
 /** The helpers of SWC and Babel are recognised by the names of their variables, so those stay. */
@@ -55,7 +58,10 @@ class ModuleSyntax {
   readonly #exports = new Map<string, Node>();
   readonly #declarations: Node[] = [];
 
-  /** @param table - The variable in which esbuild collects the exports. Undefined for tsc, which assigns to `exports`. */
+  /**
+   * @param table - The variable in which esbuild collects the exports. Undefined for tsc, which assigns to
+   *   `exports`.
+   */
   constructor(
     private readonly program: TSESTree.Program,
     private readonly table: string | undefined,
@@ -63,7 +69,10 @@ class ModuleSyntax {
     rewrite(program, (node) => void this.#taken.add(nameOf(node)));
   }
 
-  /** The variable for a member of `exports` or of a module. It gets the member's name if that is free, since names identify loggers. */
+  /**
+   * The variable for a member of `exports` or of a module. It gets the member's name if that is free, since
+   * names identify loggers.
+   */
   #localFor(owner: string, name: string): string {
     const path = `${owner}.${name}`;
     const wanted = name === 'default' ? owner.replace(MODULE_VARIABLE, '') : name;
@@ -90,7 +99,10 @@ class ModuleSyntax {
     );
   }
 
-  /** The specifier of the module in `Object.keys(module).forEach(…)`, if that loop copies to `exports`. Babel and Rollup write `export *` so. */
+  /**
+   * The specifier of the module in `Object.keys(module).forEach(…)`, if that loop copies to `exports`. Babel
+   * and Rollup write `export *` so.
+   */
   #copiedModule(call: Node): string | undefined {
     const [loop] = argumentsOf(call, 'forEach');
     const [source] = argumentsOf(calledMethod(call)?.receiver, 'keys');
@@ -149,8 +161,9 @@ class ModuleSyntax {
       wholeExportOf(node.type === T.LogicalExpression ? node.right : node) ||
       isPlaceholder(node) ||
       this.#takeExportCall(node)
-    )
+    ) {
       return [];
+    }
     if (node.type !== T.AssignmentExpression) return [statement];
     const name = exportNameOf(node.left);
     if (name === undefined || this.#exports.has(name)) return [statement];
@@ -172,8 +185,9 @@ class ModuleSyntax {
     const known = this.#locals.get(`${owner}.${name}`);
     if (known !== undefined) return identifier(node, known);
     const local = this.#localFor(owner, name);
-    if (specifier !== undefined) this.#import(node, specifier, local, name);
-    else {
+    if (specifier !== undefined) {
+      this.#import(node, specifier, local, name);
+    } else {
       this.#declarations.push(variable(node, local));
       this.#exports.set(name, identifier(node, local));
     }
@@ -199,7 +213,8 @@ class ModuleSyntax {
 }
 
 /**
- * Leaves a file as it is if it assigns its own value to `module.exports`: the engine runs hand-written CommonJS.
+ * Leaves a file as it is if it assigns its own value to `module.exports`: the engine runs hand-written
+ * CommonJS.
  *
  * @param self - The specifier with which the file would import itself.
  */

@@ -65,19 +65,23 @@ export const argumentsOf = (node: Node | undefined, ...helpers: string[]): reado
 /** Gives the replacement of a node, or undefined to keep it. */
 export type Rewrite = (node: Node) => Node | undefined;
 
-/** Rewrites a tree in place, children first. The names of properties are left out, so each identifier is a variable or a label. */
+/**
+ * Rewrites a tree in place, children first. The names of properties are left out, so each identifier is a
+ * variable or a label.
+ */
 export function rewrite(node: Node, replace: Rewrite, enters?: (node: Node) => boolean): Node {
   if (enters?.(node) === false) return node;
   const fields = node as unknown as Record<string, unknown>;
   for (const key in fields) {
     const field = fields[key];
     if (typeof field !== 'object' || key === 'range' || key === 'loc') continue;
-    if (Array.isArray(field))
+    if (Array.isArray(field)) {
       field.forEach((child: unknown, index) => {
         if (isNode(child)) field[index] = rewrite(child, replace, enters);
       });
-    else if (isNode(field) && ((key !== 'key' && key !== 'property') || fields['computed']))
+    } else if (isNode(field) && ((key !== 'key' && key !== 'property') || fields['computed'])) {
       fields[key] = rewrite(field, replace, enters);
+    }
   }
   return replace(node) ?? node;
 }

@@ -23,7 +23,9 @@ export interface AbortCondition {
 
 const FLAG = 'canAbort';
 
-/** How to tell from `commitError` that a commit must be repeated, or that it has left a transaction to abort. */
+/**
+ * How to tell from `commitError` that a commit must be repeated, or that it has left a transaction to abort.
+ */
 interface CommitErrorTests {
   readonly type: string;
   readonly timedOut: string;
@@ -40,7 +42,10 @@ const COMMIT_ERROR_TESTS: Readonly<Partial<Record<ClientId, CommitErrorTests>>> 
   },
 };
 
-/** The condition for the abort of a finding: `isActive()`, which kafkajs clears when a commit starts, or else a flag. */
+/**
+ * The condition for the abort of a finding: `isActive()`, which kafkajs clears when a commit starts, or else
+ * a flag.
+ */
 export function abortConditionOf(context: FixContext, abort: TSESTree.Node): AbortCondition | undefined {
   const { finding, sourceCode } = context;
   const commit = finding.related ?? finding.call;
@@ -72,7 +77,10 @@ const hidesIsActive = oncePer((source: Source): boolean =>
   ),
 );
 
-/** Declares a flag before the statement that holds both the commit and the abort, and clears it before the commit. */
+/**
+ * Declares a flag before the statement that holds both the commit and the abort, and clears it before the
+ * commit.
+ */
 function flagged(
   context: FixContext,
   abort: TSESTree.Node,
@@ -84,15 +92,16 @@ function flagged(
   let whole: TSESTree.Node | undefined = statement;
   while (whole && !contains(whole, abort)) whole = whole.parent;
   if (!statement || whole?.type !== T.TryStatement || !listOf(whole)) return undefined;
-  // Errors after the flag is cleared no longer lead to an abort. So the commit must not be in a loop, or in a helper that also
-  // sends.
+  // Errors after the flag is cleared no longer lead to an abort. So the commit must not be in a loop, or in a
+  // helper that also sends.
   const isRepeated = someNode(
     whole,
     sourceCode.visitorKeys,
     (node) => isLoop(node) && contains(node, commit),
   );
-  if (isRepeated || analysis.operationsAt(commit).size > 1 || !isGlobalName(sourceCode, FLAG, commit))
+  if (isRepeated || analysis.operationsAt(commit).size > 1 || !isGlobalName(sourceCode, FLAG, commit)) {
     return undefined;
+  }
   const change = [
     ...prepended(sourceCode, whole, `let ${FLAG} = true`),
     ...prepended(sourceCode, statement, `${FLAG} = false`),
@@ -100,16 +109,21 @@ function flagged(
   return { test: FLAG, change: [...resumption, ...change], resumes: resumption.length > 0 };
 }
 
-/** Adds a `.catch()` to the commit that repeats it once after a timeout, and sets the flag again if the error requires an abort. */
+/**
+ * Adds a `.catch()` to the commit that repeats it once after a timeout, and sets the flag again if the error
+ * requires an abort.
+ */
 function resumed(context: FixContext, commit: TSESTree.Node): Change | undefined {
   const { sourceCode, target } = context;
   const tests = COMMIT_ERROR_TESTS[clientOf(context)];
-  // A consumer must exit after a failed commit. Resuming it would be a detour that the user has to delete again.
+  // A consumer must exit after a failed commit. Resuming it would be a detour that the user has to delete
+  // again.
   if (!tests || context.finding.isInConsumer) return undefined;
   const receiver = calledMethod(commit)?.receiver;
   const { newline, indent, semicolon, quote } = layoutOf(sourceCode);
   const name = receiver ? sourceCode.getText(receiver) : '';
-  // Inside the new callback, TypeScript no longer knows that a field or a reassigned variable is defined, so add `!`.
+  // Inside the new callback, TypeScript no longer knows that a field or a reassigned variable is defined, so
+  // add `!`.
   const mayBeUnset =
     target.isTyped &&
     receiver &&

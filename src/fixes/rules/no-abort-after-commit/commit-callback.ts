@@ -58,7 +58,10 @@ function endsFunction(statement: TSESTree.Node): boolean {
   return statement.type === T.ReturnStatement || !next || (next.type === T.ReturnStatement && !next.argument);
 }
 
-/** The call with which the abort's callback passes on the commit's error, if it otherwise only logs how the abort went. */
+/**
+ * The call with which the abort's callback passes on the commit's error, if it otherwise only logs how the
+ * abort went.
+ */
 function errorReportIn(
   context: FixContext,
   callback: FunctionNode,

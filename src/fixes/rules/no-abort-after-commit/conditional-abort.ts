@@ -1,4 +1,7 @@
-/* Leaves the commit where it is, so that the handler still gets its errors, and makes the abort depend on a condition. */
+/*
+ * Leaves the commit where it is, so that the handler still gets its errors, and makes the abort depend on a
+ * condition.
+ */
 import type { Finding } from '../../../analysis/result.js';
 import { contains, enclosingCatch, enclosingTry } from '../../../support/syntax/enclosing.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../../support/syntax/estree.js';
@@ -33,7 +36,10 @@ import { hasType } from '../../../support/syntax/node-kinds.js';
 export interface LateAbort {
   readonly statement: TSESTree.Statement;
   readonly condition: AbortCondition;
-  /** A failure of the abort is thrown. So in the unchanged code, the statements after it do not run after a commit. */
+  /**
+   * A failure of the abort is thrown. So in the unchanged code, the statements after it do not run after a
+   * commit.
+   */
   readonly mayThrow: boolean;
 }
 
@@ -49,15 +55,16 @@ export function lateAbortOf(context: FixContext): LateAbort | undefined {
   const attempt = enclosingTry(statement);
   const guard = attempt && !contains(attempt.block, related) ? attempt : undefined;
   const onFailure = guard?.handler ?? rejectionHandlerOf(chainEnd(abort));
-  // In the unchanged code the abort fails after a commit, and its own handler runs. Skipping that handler is harmless only if it
-  // just logs.
+  // In the unchanged code the abort fails after a commit, and its own handler runs. Skipping that handler is
+  // harmless only if it just logs.
   if (onFailure && !onlyAbortsAndLogs(context, onFailure)) return undefined;
   const throws = (code: TSESTree.Node): boolean =>
     reaches(context, code, ({ type }) => type === T.ThrowStatement);
   const mayThrow = onFailure ? throws(onFailure) : isUnguarded(offender) && isUnguarded(node);
   const condition = abortConditionOf(context, abort);
-  if (!guard?.handler || !statementsAfter(statement).some((next) => contains(guard.block, next)))
+  if (!guard?.handler || !statementsAfter(statement).some((next) => contains(guard.block, next))) {
     return condition && { statement, condition, mayThrow };
+  }
   // A line such as `log('aborted')` is skipped with the abort.
   const isGuardSkippable =
     guard.block.body[0] === statement && !guard.finalizer && exitsOf([guard]).length === 0;
@@ -126,8 +133,9 @@ export function conditionalAbort(
   const rest = [...new Set([abort.statement, finding.node].flatMap(restAfter))];
   // If the handler sends a response after the abort, an early rethrow would leave the request unanswered.
   const responds = rest.some((one) => isResponse(sourceCode, one, lastNameOf(handler?.param ?? one) ?? ''));
-  if (endsHandler && !reportsFailure(context, handler, rest))
+  if (endsHandler && !reportsFailure(context, handler, rest)) {
     return limited(throwing(context, abort, handler), responds ? ASSUMES_ABORT : SAFE);
+  }
   const assumesAbort = abort.mayThrow && mentionsRollback(sourceCode, rest);
   // The abort's failure must not hide the error being handled.
   const needsGuard = endsHandler && isUnguarded(finding.node);
@@ -137,8 +145,8 @@ export function conditionalAbort(
 }
 
 /**
- * Adds `if (!tx.isActive()) throw error` before the abort. The abort would have thrown there, so the same statements run as
- * before.
+ * Adds `if (!tx.isActive()) throw error` before the abort. The abort would have thrown there, so the same
+ * statements run as before.
  */
 function throwing(
   { sourceCode: source }: FixContext,
@@ -158,7 +166,10 @@ function throwing(
   return [{ change, messageId: resumes ? 'resumeCommit' : 'rethrowEnded', data: { name } }];
 }
 
-/** Whether the rest of a handler suits a failed commit, and always ends by throwing, by returning a result, or by responding. */
+/**
+ * Whether the rest of a handler suits a failed commit, and always ends by throwing, by returning a result, or
+ * by responding.
+ */
 function reportsFailure(
   context: FixContext,
   { param, body }: TSESTree.CatchClause,
@@ -166,8 +177,9 @@ function reportsFailure(
 ): boolean {
   const error = param?.type === T.Identifier ? param.name : '';
   if (!suitsFailedCommit(context, rest, error)) return false;
-  if (alwaysLeaves(body))
+  if (alwaysLeaves(body)) {
     return exitsOf(body.body).every((exit) => 'argument' in exit && exit.argument !== null);
+  }
   const last = body.body.at(-1);
   return (
     last !== undefined &&

@@ -36,7 +36,8 @@ type MessageIds = 'moveCommit' | 'checkActive' | 'rethrowEnded' | 'resumeCommit'
 /** The fixes that keep a failed commit from leading to an abort. */
 export function withoutLateAbort(context: FixContext): Candidate<MessageIds>[] {
   const { call, isInConsumer, related: commit = call } = context.finding;
-  // Only with kafkajs can the commit leave the `try`. The other clients need the abort after a refused commit.
+  // Only with kafkajs can the commit leave the `try`. The other clients need the abort after a refused
+  // commit.
   const simplest = profileOf(clientOf(context)).behaviour.stuckAfterFailedEnd
     ? commitAfterTry(context, commit)
     : abortIfRequired(context, commit);
@@ -52,8 +53,8 @@ export function withoutLateAbort(context: FixContext): Candidate<MessageIds>[] {
 }
 
 /**
- * A caller's handler used to get the error of the failed abort, and now gets the commit's. If it tests the error, it may now
- * retry a commit that has succeeded.
+ * A caller's handler used to get the error of the failed abort, and now gets the commit's. If it tests the
+ * error, it may now retry a commit that has succeeded.
  */
 function safetyForCallers(context: FixContext, attempt: TSESTree.Node | undefined): Applicability {
   if (!attempt || !isUnguarded(context.finding.node)) return SAFE;
@@ -61,8 +62,9 @@ function safetyForCallers(context: FixContext, attempt: TSESTree.Node | undefine
     if (
       !sources.some(({ node }) => contains(attempt, node)) ||
       reaches(context, attempt, (node) => node === test)
-    )
+    ) {
       return false;
+    }
     const handler = enclosingCatch(test);
     return !handler || safetyOfReaching(context, [handler.body]) !== SAFE;
   });
@@ -76,7 +78,10 @@ function isSingleStatement(node: TSESTree.Statement): boolean {
   return node.type !== T.BlockStatement || (node.body.length === 1 && node.body.every(isSingleStatement));
 }
 
-/** Whether a handler only aborts and rethrows, so that the commit can move out of its `try` without losing any handling. */
+/**
+ * Whether a handler only aborts and rethrows, so that the commit can move out of its `try` without losing any
+ * handling.
+ */
 function onlyAborts(context: FixContext, { param: error, body }: TSESTree.CatchClause): boolean {
   const [first, ...rest] = body.body;
   const { node, offender } = context.finding;
@@ -100,11 +105,17 @@ function commitAfterTry(context: FixContext, commit: TSESTree.Node): Candidate<M
   if (!statement || !attempt?.handler || attempt.finalizer || !listOf(attempt)) return [];
   const { block, handler } = attempt;
   const index = block.body.indexOf(statement);
-  if (index < 1 || !onlyAborts(context, handler) || !doesOnly(context, commit, ...PASSIVE, 'abort', 'commit'))
+  if (
+    index < 1 ||
+    !onlyAborts(context, handler) ||
+    !doesOnly(context, commit, ...PASSIVE, 'abort', 'commit')
+  ) {
     return [];
+  }
   const kept = block.body.slice(0, index);
-  if (block.body.some(isUsing) || sharesVariables(context.sourceCode, kept, block.body.slice(index)))
+  if (block.body.some(isUsing) || sharesVariables(context.sourceCode, kept, block.body.slice(index))) {
     return [];
+  }
   return [{ change: movedAfter(context.sourceCode, attempt, statement), messageId: 'moveCommit' }];
 }
 

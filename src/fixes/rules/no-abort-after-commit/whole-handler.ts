@@ -1,4 +1,7 @@
-/* One fix for a handler with two mistakes: it aborts after a commit, and swallows the error. Both reports offer it. */
+/*
+ * One fix for a handler with two mistakes: it aborts after a commit, and swallows the error. Both reports
+ * offer it.
+ */
 import { ASSUMES_ABORT, SAFE } from '../../applicability.js';
 import { limited, type Candidate, type FixContext } from '../../candidate.js';
 import { rethrown } from '../../editing/rethrow.js';

@@ -176,8 +176,9 @@ describe('an installed package', () => {
     await invoked(['check', '--fix', '--unsafe-fixes'], project.root);
 
     expect(readFileSync(project.path('app.ts'), 'utf8')).not.toBe(text);
-    for (const [name, built] of Object.entries(below(INSTALLED, BUILT)))
+    for (const [name, built] of Object.entries(below(INSTALLED, BUILT))) {
       expect(readFileSync(project.path(name), 'utf8')).toBe(built);
+    }
   });
 
   it('changes the reports and the fingerprint when it is installed or upgraded', () => {

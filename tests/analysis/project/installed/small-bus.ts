@@ -36,7 +36,10 @@ export async function publish(value) {
   ${body}
 }`;
 
-/** The reports of `check`, as rules with their lines, and the parts of the package that its notes name as unread. */
+/**
+ * The reports of `check`, as rules with their lines, and the parts of the package that its notes name as
+ * unread.
+ */
 export async function outcomeOf(wrapper: Files, application: string): Promise<string[]> {
   const files = { 'package.json': JSON.stringify(MANIFEST), ...wrapper };
   const { reports, notes } = await checked(projectWith(files, { 'app.ts': application }).root);

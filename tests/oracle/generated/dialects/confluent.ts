@@ -1,7 +1,10 @@
 import { REAL } from '../../fakes/error-of.js';
 import type { Dialect } from '../dialect.js';
 
-/** The KafkaJS API: `transaction()` gives the producer itself, and only an error's code and its class tell anything. */
+/**
+ * The KafkaJS API: `transaction()` gives the producer itself, and only an error's code and its class tell
+ * anything.
+ */
 export const confluent: Dialect = {
   client: 'confluent',
   style: 'promise',

@@ -2,8 +2,8 @@ import { REAL } from '../../fakes/error-of.js';
 import type { Dialect } from '../dialect.js';
 
 /**
- * Promises are made of the callbacks, and a delivery report ends a send. It is the callback API of Confluent's package, whose delivery
- * reports have the codes that the profile tells of.
+ * Promises are made of the callbacks, and a delivery report ends a send. It is the callback API of
+ * Confluent's package, whose delivery reports have the codes that the profile tells of.
  */
 export const rdkafka: Dialect = {
   client: 'rdkafka',

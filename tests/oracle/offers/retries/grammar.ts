@@ -104,9 +104,11 @@ function withoutDefault({ dialect, isAbortable }: Client, choices: Choices): str
 /** The module-level declarations that a text uses, directly or through each other. */
 function declarationsFor(text: string, candidates: Readonly<Record<string, string>>): string {
   let declarations = '';
-  for (const [name, declaration] of Object.entries(candidates))
-    if (new RegExp(String.raw`\b${name}\b`).test(declarations + text))
+  for (const [name, declaration] of Object.entries(candidates)) {
+    if (new RegExp(String.raw`\b${name}\b`).test(declarations + text)) {
       declarations = `${declaration}\n${declarations}`;
+    }
+  }
   return declarations;
 }
 
@@ -129,10 +131,11 @@ function styled(template: string, { isTyped, hasSemicolons, planted }: Style): s
     .replaceAll(SLOT, (_, name) => (planted && name === planted.slot ? planted.statement : ''))
     .replaceAll(TYPE, isTyped ? '$1' : '')
     .replaceAll(/\n+/g, '\n');
-  if (isTyped)
+  if (isTyped) {
     text = text
       .replaceAll(/^const (\{.+\}|app) = require\((.+)\);/gm, 'import $1 from $2;')
       .replace('exports.run =', 'export const run =');
+  }
   // A statement that starts with a bracket needs a semicolon before it, unless it follows a block.
   return hasSemicolons ? text : text.replaceAll(/;\n(?=\[)/g, '\n;').replaceAll(/;(?=\n|$| \/\/)/g, '');
 }

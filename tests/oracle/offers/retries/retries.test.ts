@@ -95,10 +95,13 @@ it('only a partial suggestion skips the clean-up after a transaction that timed 
   );
   for (const change of changes) {
     const [before, after] = programsOf(change);
-    for (const operation of ['send', 'commit'] as const)
-      for (const fault of timeoutsOf(change.program.client, operation))
-        if (releases(await play(before, false, [fault])))
+    for (const operation of ['send', 'commit'] as const) {
+      for (const fault of timeoutsOf(change.program.client, operation)) {
+        if (releases(await play(before, false, [fault]))) {
           expect.soft(releases(await play(after, false, [fault])), shown(change)).toBe(true);
+        }
+      }
+    }
   }
   expect(changes.length).toBeGreaterThan(10);
 });
@@ -123,7 +126,10 @@ it('the compiler sees an unused declaration and an await outside an async functi
   ]);
 });
 
-/** Each has the word `planted`, which nothing else in a program has. Some look like a log call, a sleep or a counter. */
+/**
+ * Each has the word `planted`, which nothing else in a program has. Some look like a log call, a sleep or a
+ * counter.
+ */
 const EFFECTS = [
   `app.count('planted');`,
   `app.metrics.warn('planted');`,

@@ -1,4 +1,7 @@
-/* Generates whole kafkajs services: an entry point, work that depends on its input, a mistake, and the author's own recovery. */
+/*
+ * Generates whole kafkajs services: an entry point, work that depends on its input, a mistake, and the
+ * author's own recovery.
+ */
 import fc from 'fast-check';
 import { Choices } from '../../generated/choices.js';
 
@@ -79,8 +82,9 @@ function helper(
   body: string,
 ): string {
   const text = block(`async function ${name}(${parameters})`, body);
-  if (choices.once(2)) declarations.push(text);
-  else {
+  if (choices.once(2)) {
+    declarations.push(text);
+  } else {
     files[`${name}.js`] = lines(
       "/** @param {import('kafkajs').Transaction} tx */",
       text,
@@ -246,7 +250,7 @@ const ENTRIES: Readonly<Record<Entry, (body: string, choices: Choices) => string
 
 function producerFor(code: string, choices: Choices): string {
   const create = "kafka.producer({ transactionalId: 'orders', idempotent: true, maxInFlightRequests: 1 })";
-  if (code.includes(RECONNECT))
+  if (code.includes(RECONNECT)) {
     return lines(
       `const createProducer = () => ${create};`,
       'let producer = createProducer();',
@@ -258,6 +262,7 @@ function producerFor(code: string, choices: Choices): string {
         'await producer.connect();',
       ),
     );
+  }
   return choices.once(3)
     ? lines(
         'let cached;',
@@ -321,7 +326,10 @@ const ABORT_AGAIN = `try {
   await tx.abort();
 }`;
 
-/** The service with a second abort that cannot run, which has an autofix. Empty if the service has no plain abort. */
+/**
+ * The service with a second abort that cannot run, which has an autofix. Empty if the service has no plain
+ * abort.
+ */
 export function withDeadBranch(service: Service): Service[] {
   const files = Object.entries(service.files).map(
     ([name, text]) => [name, text.replace(/^ *await tx\.abort\(\);$/m, ABORT_AGAIN)] as const,

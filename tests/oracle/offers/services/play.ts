@@ -135,8 +135,9 @@ class Play {
     const console = {
       error: () => {
         const pending = this.#answers.filter(({ told }) => told === 'nothing');
-        for (const answer of this.service.entry === 'consumer' ? pending.slice(0, 1) : pending)
+        for (const answer of this.service.entry === 'consumer' ? pending.slice(0, 1) : pending) {
           answer.isLogged = true;
+        }
       },
       info: (text: unknown) => {
         if (text === RECOVERY) this.#counts.recoveries++;
@@ -182,8 +183,9 @@ class Play {
       if (step.event === 'shutdown') this.#world.interruption = exports.stop;
       if (step.event === 'second call') this.#world.interruption = () => publish(`${index}b`);
       await Promise.all(step.event === 'two at once' ? [publish(), publish()] : [publish()]);
-      if (this.exitsOnRejection && this.#answers.slice(earlier).some(({ errors }) => errors))
+      if (this.exitsOnRejection && this.#answers.slice(earlier).some(({ errors }) => errors)) {
         throw new Error('The caller ends the process');
+      }
       this.#world.enter({});
       // A queue gets another turn, for what was put back.
       if (step.event !== 'shutdown') await exports.flush?.().catch(() => undefined);
@@ -219,7 +221,10 @@ class Play {
     }
   }
 
-  /** The inputs arrive after the first start. `run` resolves at their end, and rejects if the consumer stops or makes no progress. */
+  /**
+   * The inputs arrive after the first start. `run` resolves at their end, and rejects if the consumer stops
+   * or makes no progress.
+   */
   #consumer(): object {
     let reset = 0;
     return {

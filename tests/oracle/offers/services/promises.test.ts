@@ -35,8 +35,9 @@ const REPEAT = 'await reconnect(); await again();';
 
 async function tiersThatForbid(harm: Harm, original: Service, changed: Service): Promise<Tier[]> {
   const tiers: Tier[] = [];
-  for (const tier of ALL)
+  for (const tier of ALL) {
     if ((await breachesOf(original, changed, tier)).some((one) => one.harm === harm)) tiers.push(tier);
+  }
   return tiers;
 }
 

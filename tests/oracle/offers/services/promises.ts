@@ -94,12 +94,14 @@ async function isAllowed(breach: Breach, original: Service, changed: Service, ti
     harm === 'loses a record' &&
     scenario.producerFails &&
     dropped(breach).every(({ told, isLogged }) => told !== 'success' || isLogged)
-  )
+  ) {
     return true;
+  }
   if (after.recoveries > before.recoveries && RISKS_OF_RECOVERY.includes(harm)) return true;
   const hasFault = scenario.steps.some(({ faults, event }) => faults ?? event === 'successor starts');
-  if (original.files['main.js'] === changed.files['main.js'] && hasFault && RISKS_TO_CALLERS.includes(harm))
+  if (original.files['main.js'] === changed.files['main.js'] && hasFault && RISKS_TO_CALLERS.includes(harm)) {
     return true;
+  }
   // It may leave a failed producer to unknown callers.
   return hasFault && !HARMS[harm]({ ...breach, after: await play(changed, scenario, true) });
 }
@@ -120,9 +122,11 @@ export async function breachesOf(original: Service, changed: Service, tier: Tier
       before: await resultOf(original, scenario),
       after: await resultOf(changed, scenario),
     };
-    for (const harm of Object.keys(HARMS) as Harm[])
-      if (HARMS[harm](runs) && !(await isAllowed({ harm, ...runs }, original, changed, tier)))
+    for (const harm of Object.keys(HARMS) as Harm[]) {
+      if (HARMS[harm](runs) && !(await isAllowed({ harm, ...runs }, original, changed, tier))) {
         breaches.push({ harm, ...runs });
+      }
+    }
   }
   return breaches;
 }

@@ -44,12 +44,13 @@ it('each change to a generated service keeps the promise of its tier', { timeout
   );
   // The shortest example of each kind of breach is shown.
   const examples = new Map<string, string>();
-  for (const change of [...first, ...second])
+  for (const change of [...first, ...second]) {
     for (const breach of await breachesOf(change.original, change.changed, change.tier)) {
       const kind = `${change.rule}, ${change.tier}: ${breach.harm}`;
       const example = describeBreach(change, breach);
       if (example.length < (examples.get(kind)?.length ?? Infinity)) examples.set(kind, example);
     }
+  }
 
   for (const [kind, example] of examples) expect.soft(kind, `${kind}\n\n${example}\n`).toBeUndefined();
   expect(new Set(first.map(({ tier }) => tier))).toEqual(new Set(['autofix', 'complete', 'partial']));

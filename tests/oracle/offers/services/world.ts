@@ -1,4 +1,7 @@
-/* What outlives a service's process: brokers in memory with their faults, and the producers of the real kafkajs that use them. */
+/*
+ * What outlives a service's process: brokers in memory with their faults, and the producers of the real
+ * kafkajs that use them.
+ */
 import type { Producer, Transaction } from 'kafkajs';
 import { KafkajsCluster, MESSAGE_TOO_LARGE, REQUEST_TIMED_OUT } from '../../../runner/kafkajs-cluster.js';
 import type { Fault, Operation, Step } from './scenarios.js';
