@@ -2,6 +2,7 @@ import eslintPlugin from 'eslint-plugin-eslint-plugin';
 import { createNodeResolver, importX } from 'eslint-plugin-import-x';
 import { defineConfig, globalIgnores } from 'eslint/config';
 import tseslint from 'typescript-eslint';
+import prettier from './prettier.config.js';
 
 /** The layers of src. Each imports only from those before it. */
 const LAYERS = [
@@ -62,6 +63,15 @@ export default defineConfig(
     },
   },
   { files: ['**/*.{js,mjs}'], extends: [tseslint.configs.strict, tseslint.configs.stylistic] },
+  {
+    // The runners are printed for users, who compare new versions with their copies.
+    ignores: ['runners', 'tests/cli/map/programs'],
+    rules: {
+      curly: ['error', 'multi-line', 'consistent'],
+      // Prettier wraps the code, but not the comments.
+      'max-len': ['error', { code: Number.MAX_SAFE_INTEGER, comments: prettier.printWidth }],
+    },
+  },
   {
     files: ['src/**/*.ts'],
     plugins: { 'import-x': importX },
