@@ -65,7 +65,7 @@ export default defineConfig(
   { files: ['**/*.{js,mjs}'], extends: [tseslint.configs.strict, tseslint.configs.stylistic] },
   {
     // The runners are printed for users, who compare new versions with their copies.
-    ignores: ['runners', 'tests/cli/map/programs'],
+    ignores: ['runners/**', 'tests/cli/map/programs/**'],
     rules: {
       curly: ['error', 'multi-line', 'consistent'],
       // Prettier wraps the code, but not the comments.

@@ -447,7 +447,11 @@ describe('the engine does not guess', () => {
 });
 
 it.each([
-  ['a generator yields a producer for each attempt', 'for await (const own of producers()) for (const line of queue.splice(0, 1))', []],
+  [
+    'a generator yields a producer for each attempt',
+    'for await (const own of producers()) for (const line of queue.splice(0, 1))',
+    [],
+  ],
   [
     'every attempt gets the same producer',
     'const own = producer; for await (const line of process.stdin)',

@@ -84,8 +84,8 @@ function accessWith(module: IrModule, names: Names, scope: ProjectScope): Module
 }
 
 /**
- * Adds the modules that only a type names, as in `@param {import('./orders.js').Orders}`. The IR has no
- * import for those.
+ * Adds the modules that only an `import()` type names, in TypeScript or in JSDoc. The IR has no import for
+ * those.
  */
 const withTypeImports = (imports: readonly ScannedImport[], file: string): ScannedImport[] => [
   ...imports,
