@@ -186,6 +186,18 @@ describe('a commit stays in its try', () => {
     expect(offer(program(GUARDED, rest))).toEqual([`Abort only if \`tx.isActive()\`. ${REMAINING}`]);
   });
 
+  it('and an unguarded abort is reported although the process exits later', () => {
+    const code = `${KAFKAJS}
+      async function run(record) {
+        const tx = await producer.transaction();
+        try { await tx.send(record); await tx.commit(); } catch (error) { await tx.abort(); throw error; }
+      }
+      await run({ topic: 't', messages: [] }).catch(console.error);
+      process.exit(1);`;
+
+    expect(lint(code, 'app.js').map(({ rule }) => rule)).toContain('no-abort-after-commit');
+  });
+
   it('and is not reported at all where the handler ends the process', () => {
     const code = program(GUARDED, 'console.error(e); process.exit(1);');
 

@@ -46,6 +46,8 @@ export async function record(value: string) {
   }
   await tx.commit();
 }
+// Beside a rollback, the calls above are no evidence of Kafka, so only a setting can make them so.
+export const undo = (database) => database.rollback();
 `;
 const SWALLOWED = ['6 no-commit-after-failed-send'];
 

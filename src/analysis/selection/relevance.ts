@@ -21,7 +21,6 @@ function methodNames(operations: readonly Operation[]): string[] {
   );
 }
 
-const CREATE_METHODS: readonly string[] = methodNames(['create']);
 export const SEND_METHODS: readonly string[] = methodNames(['send']);
 export const BEGIN_METHODS: readonly string[] = methodNames(['begin']);
 export const OFFSET_METHODS: readonly string[] = methodNames(['sendOffsets']);

@@ -23,14 +23,15 @@ function needsAbort(error: ErrorRecord): boolean {
   );
 }
 
-/**
- * Whether the abort was unguarded, so that the process exits in an outer handler with the abort's error in
- * the place of this one.
- */
-function isExitDueToAbort({ state, site }: Exit, error: ErrorRecord): boolean {
+/** Whether the abort was unguarded, so that its error has taken the place of this one in an outer handler. */
+function isReplacedByAbortError({ state, site }: Exit, error: ErrorRecord): boolean {
   const ofAbort = state.errors.find(({ table }) => table?.operation === 'abort')?.faults[0]?.handler;
   const own = error.faults[0]?.handler;
-  return ofAbort !== undefined && isWithin(site, ofAbort) && !(own && isWithin(ofAbort, own));
+  if (!ofAbort || (own && isWithin(ofAbort, own))) {
+    return false;
+  }
+  const staysInOwnHandler = own !== undefined && error.abort !== undefined && isWithin(error.abort, own);
+  return staysInOwnHandler || isWithin(site, ofAbort);
 }
 
 export class CleanUpAborts {
@@ -47,7 +48,7 @@ export class CleanUpAborts {
       // Once the producer is closed or replaced, it is enough that the error has reached a handler or unknown
       // code, even if it goes no further.
       const isHandled =
-        (exit.kind === 'exit' && !isExitDueToAbort(exit, error)) ||
+        (exit.kind === 'exit' && !isReplacedByAbortError(exit, error)) ||
         (surfacedAtExit(m, exit) & error.bit
           ? isRecovered || needsAbort(error)
           : isRecovered && error.sink !== undefined);
