@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import { checked, placesIn } from './checked.js';
 import { project } from './project.js';
+import { TestProject } from '../analysis/project/project.js';
 
 const WRITER = `import { Producer } from '@platformatic/kafka';
 export async function write(options, messages) {
@@ -41,4 +42,14 @@ it('reports a wrong value where a caller writes it', async () => {
   expect(placesIn(await checked(projectWith('{ transactionalId: `orders-${Math.random()}` }')))).toEqual([
     'main.js:2 valid-transactional-producer',
   ]);
+});
+
+it('keeps the report while the file has an unsaved edit', () => {
+  const files = new TestProject({
+    'package.json': '{ "type": "module", "dependencies": { "@platformatic/kafka": "^2.15.0" } }',
+    'writer.js': WRITER,
+    'main.js': "import { write } from './writer.js'; await write({ transactionalId: 'orders-0' }, orders);",
+  });
+
+  expect(files.lint('writer.js', {}, `// Writes records.\n${WRITER}`)).toEqual(['valid-transactional-producer']);
 });

@@ -45,7 +45,10 @@ export function callerSettingReports(
 ): Report[] {
   if (unknownSettings.size === 0 || operations.size === 0 || !isInProject(environment)) return [];
   return mistakesSeenByImporters(project.linted.file, environment).flatMap(({ at, ...mistake }) => {
-    const site = [...unknownSettings].find(([{ start }]) => start === at.start)?.[1];
+    // The importers have seen the saved file. An unsaved edit elsewhere moves the settings, but keeps their
+    // length.
+    const alike = [...unknownSettings].filter(([{ start, end }]) => end - start === at.end - at.start);
+    const site = alike.find(([{ start }]) => alike.length === 1 || start === at.start)?.[1];
     return site ? { ...mistake, site, call: site, operation: 'create' } : [];
   });
 }

@@ -24,7 +24,7 @@ import { wiringOf } from './wiring.js';
 
 /** A mistake in the settings of a producer, without the sites of the run that has found it. */
 export type SettingMistake = KindAndDetail<'invalid-producer'> &
-  Pick<Report, 'client' | 'quoted'> & { readonly at: Pick<Location, 'file' | 'start'> };
+  Pick<Report, 'client' | 'quoted'> & { readonly at: Pick<Location, 'file' | 'start' | 'end'> };
 
 /** What a file has settled by itself, in terms that hold for every caller. */
 interface Contract {
@@ -81,7 +81,7 @@ function contractFrom(run: Run): Contract {
     unknownSettings: new Set(Array.from(run.unknownSettings.keys(), ({ start }) => start)),
     settingMistakes: reports.flatMap(({ kind, detail, client, quoted = {}, site: { at } }) =>
       kind === 'invalid-producer'
-        ? { kind, detail, client, quoted, at: { file: at.file, start: at.start } }
+        ? { kind, detail, client, quoted, at: { file: at.file, start: at.start, end: at.end } }
         : [],
     ),
   };

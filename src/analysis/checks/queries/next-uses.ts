@@ -234,14 +234,17 @@ export class NextUses {
     // What follows must be due to the failure. A call that makes its own producer, or finds its buffer empty,
     // has not recovered.
     const hasStored = reactionsTo(this.m, fault).some(({ kind }) => kind === 'store');
+    // If other paths of the next call do use the producer, one that ends without it just has nothing to send.
+    const isNeverUsed = later.every(({ kind, time }) => kind !== 'reuses' || time !== 'next-call');
     const isDueToFailure = ({ kind, time, hasReadRecord, branches }: Use): boolean =>
       kind === 'ends'
-        ? time === 'next-call' && hasReadRecord
+        ? time === 'next-call' && hasReadRecord && isNeverUsed
         : hasReadRecord ||
           hasStored ||
           branches.length > 0 ||
           (kind === 'stops' && time === 'next-iteration');
-    return fault.mask & ~variantsWhere(uses, isDueToFailure) ? 'no' : 'yes';
+    const recoveries = uses.filter(({ kind }) => kind !== 'reuses');
+    return fault.mask & ~variantsWhere(recoveries, isDueToFailure) ? 'no' : 'yes';
   }
 
   /** Whether the call after an error is seen to close its producer or to get another one. */
