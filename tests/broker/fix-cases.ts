@@ -195,12 +195,14 @@ export const FIX_CASES: readonly FixCase[] = [
     ['a loop', 'confluent', confluent.keeping(confluent.transaction(confluent.retryLoop))],
     ['a resend that cannot run, beside other work', 'confluent', confluent.exiting(confluent.transaction(`try {\nstructuredClone(value);\n${confluent.send}\n} catch (error) {\nif (!error.retriable) throw error;\n${confluent.send}\n}`))],
     ['a resend, for unknown callers', 'confluent', confluent.exporting(confluent.transaction(confluent.resend))],
+    ['a handler with only a resend that cannot run', 'kafkajs', kafkajs.exiting(kafkajs.transaction(`try {\n${kafkajs.send}\n} catch (error) {\nif (error.type === 'REQUEST_TIMED_OUT') ${kafkajs.send}\n}`))],
     ["a loop on the caller's producer", 'kafkajs', borrowing(kafkajs.transaction(kafkajs.retryLoop))],
     ["a resend on the caller's producer", 'kafkajs', borrowing(kafkajs.transaction(kafkajs.resend))],
   ]),
   ...casesOf('no-abortable-handling-around-abort', [
     ['a check', 'platformatic', platformatic.replacing(aborting(platformatic, abortableCheck("abortError.findBy('apiId', 'TRANSACTION_ABORTABLE')")))],
     ['a check with a comment', 'confluent', confluent.keeping(aborting(confluent, abortableCheck('abortError.abortable /* KIP-890 */')))],
+    ['a handler with only a check', 'kafkajs', `${kafkajs.replacing(aborting(kafkajs, 'await rollBack(transaction).catch((abortError) => console.error(abortError));'))}\nasync function rollBack(transaction) {\ntry {\nawait transaction.abort();\n} catch (error) {\nif (error.name === 'TransactionAbortableException') await transaction.abort();\n}\n}`],
     ['a check', 'rdkafka', rdkafka(`try {\n${RDKAFKA_SEND}\n${rdkafkaCall('commitTransaction')}\n} catch (error) {\nif (!error.isTxnRequiresAbort) throw error;\n${abortableCheck('abortError.abortable').replace('await transaction.abort();', rdkafkaCall('abortTransaction'))}\nthrow error;\n}`)],
     ['a second abort', 'kafkajs', kafkajs.replacing(aborting(kafkajs, `try {\nawait transaction.abort();\n} catch {\nawait transaction.abort();\n}`))],
     ['a second abort with a comment', 'kafkajs', kafkajs.replacing(aborting(kafkajs, `try {\nawait transaction.abort();\n} catch {\n// KIP-890\nawait transaction.abort();\n}`))],
@@ -224,6 +226,7 @@ export const FIX_CASES: readonly FixCase[] = [
     ['eachMessage', 'kafkajs', pipeline('')],
     ['a branch for fencing', 'kafkajs', kafkajs.exporting(fencing(''))],
     ['a branch for fencing, around other code', 'kafkajs', kafkajs.exporting(fencing('globalThis.validate?.(value);\n'))],
+    ['a promise that is returned without await', 'kafkajs', kafkajs.relaying(kafkajs.transaction(kafkajs.send)).replace('await write(value);', 'return write(value);')],
     ['the shape of the manual, in a consumer', 'kafkajs', MANUAL_CONSUMER.replace('await notify(message);\n', '').replace('abort();\nthrow error;', 'abort();')],
     ['eachMessage, and an exit', 'kafkajs', pipeline('process.exit(1);')],
     ['a function with a callback', 'platformatic', {

@@ -3,48 +3,14 @@
 // faults, unless PROVE=all), and `test:broker:extra` everything else.
 
 import { describe, expect, it } from 'vitest';
-import { rules } from '../../src/rules/index.js';
-import { messagesOf } from '../harness/lint.js';
 import { IS_EXHAUSTIVE } from '../harness/thoroughness.js';
 import type { TestClient } from './clients/client.js';
 import { CLIENTS, clientsOf, IS_EXTRA, STANDARD_CLIENTS } from './clients/index.js';
-import {
-  AUTOFIX_CASES,
-  FIX_CASES,
-  IN_TURN_CASES,
-  LISTED_CASES,
-  RETRY_ON_KEPT_PRODUCER,
-  UNSUPPORTED_CASES,
-  WITHHELD_CASES,
-  type FixCase,
-} from './fix-cases.js';
+import { IN_TURN_CASES, RETRY_ON_KEPT_PRODUCER } from './fix-cases.js';
+import { OFFERS, offersFor, programOf, type Offer } from './fix-offers.js';
 import { damageUnder } from './harness/damage.js';
 import { ALL_FAULTS, FAULTS } from './harness/faults.js';
-import { isPipeline, type Program } from './harness/program.js';
-
-interface Offer {
-  /** `autofix`, or the message id of a suggestion. */
-  readonly kind: string;
-  readonly before: Program;
-  readonly after: Program;
-}
-
-const programOf = (code: string): Program => ({ language: 'js', code });
-
-function offersFor({ rule, code, withCaller = (text) => text }: FixCase): Offer[] {
-  return messagesOf(code, 'service.js')
-    .filter(({ ruleId }) => ruleId === `kafka-transactions/${rule}`)
-    .flatMap(({ fix, suggestions = [] }) => [...(fix ? [{ fix, messageId: 'autofix' }] : []), ...suggestions])
-    .map(({ fix: { range, text }, messageId = '' }) => ({
-      kind: messageId,
-      before: programOf(withCaller(code)),
-      after: programOf(withCaller(code.slice(0, range[0]) + text + code.slice(range[1]))),
-    }));
-}
-
-const OFFERS = [...FIX_CASES, ...LISTED_CASES].flatMap((one) =>
-  offersFor(one).map((offer) => ({ ...one, ...offer })),
-);
+import { isPipeline } from './harness/program.js';
 
 const clientsFor = ({ kind }: Offer): readonly TestClient[] =>
   kind === 'autofix' ? CLIENTS : IS_EXTRA ? [...STANDARD_CLIENTS, ...CLIENTS] : [];
@@ -70,29 +36,6 @@ const RUNS = OFFERS.filter((offer) => clientsFor(offer).length > 0).flatMap((off
       ),
     ),
 );
-
-describe('the cases', () => {
-  it.for(FIX_CASES)('get an offer: $rule, $name', (one) => {
-    expect(OFFERS.filter(({ code }) => code === one.code)).not.toEqual([]);
-  });
-
-  it.for(AUTOFIX_CASES)('get an autofix: $profile, $name', (one) => {
-    expect(offersFor(one).map(({ kind }) => kind)).toContain('autofix');
-  });
-
-  it.for([...WITHHELD_CASES, ...UNSUPPORTED_CASES])('get no offer: $rule, $name', (one) => {
-    expect(offersFor(one)).toEqual([]);
-  });
-
-  it.each([...new Set(FIX_CASES.map(({ rule }) => rule))])('cover every suggestion of %s', (rule) => {
-    const { messages } = rules[rule as keyof typeof rules].meta;
-    // Only the description of a fix ends with its conditions.
-    const suggestions = Object.entries<string>(messages).filter(([, text]) => text.endsWith('{{remaining}}'));
-    const kinds = OFFERS.filter((offer) => offer.rule === rule).map(({ kind }) => kind);
-
-    expect(kinds).toEqual(expect.arrayContaining(suggestions.map(([id]) => id)));
-  });
-});
 
 // A stall of the machine adds a time-out to the injected fault; a harmful change fails every attempt.
 describe.concurrent('on a real broker', { retry: 2 }, () => {
