@@ -51,5 +51,7 @@ it('keeps the report while the file has an unsaved edit', () => {
     'main.js': "import { write } from './writer.js'; await write({ transactionalId: 'orders-0' }, orders);",
   });
 
-  expect(files.lint('writer.js', {}, `// Writes records.\n${WRITER}`)).toEqual(['valid-transactional-producer']);
+  expect(files.lint('writer.js', {}, `// Writes records.\n${WRITER}`)).toEqual([
+    'valid-transactional-producer',
+  ]);
 });

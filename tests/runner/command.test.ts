@@ -133,8 +133,7 @@ describe('kafka-transactions runner', () => {
 
   it('has no note on a sound copy from 0.4.0 whose producer has no type', async () => {
     const head = runnerSource('confluent').replace('0.0.0-source', '0.4.0').split('\n', 2).join('\n');
-    const code =
-      'export async function begin(producer) { return await producer.transaction(); }';
+    const code = 'export async function begin(producer) { return await producer.transaction(); }';
     const root = project({
       'package.json': manifest('kafkajs'),
       'runner.js': `${head}\n${code}`,
