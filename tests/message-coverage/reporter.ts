@@ -21,6 +21,7 @@ const MESSAGE_TESTS = [
   'tests/analysis/recovery-owners.test.ts',
   'tests/analysis/pending-commits.test.ts',
   'tests/analysis/repeats.test.ts',
+  'tests/analysis/stale-offsets.test.ts',
   'tests/analysis/tables.test.ts',
   'tests/analysis/late-calls.test.ts',
   'tests/analysis/models/races.test.ts',
