@@ -1,6 +1,6 @@
 repos:
   - repo: REPOSITORY_URL
-    rev: 38c51a6a17227422d61a5b940ee142026f19f650
+    rev: 9f1b11bebfcf74df029060ecc71099afebe68251
     hooks:
       - id: kafka-transactions
         args: [--fix]
