@@ -1,6 +1,6 @@
 repos:
   - repo: REPOSITORY_URL
-    rev: 9f1b11bebfcf74df029060ecc71099afebe68251
+    rev: afb817611eb42059469cc4afe5b4bc9e25349418
     hooks:
       - id: kafka-transactions
         args: [--fix]
