@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { lint } from '../harness/lint.js';
+import { ABORT, HERE, KAFKAJS } from './twins.js';
 
 const SET_UP = `import express from 'express';
 import pLimit from 'p-limit';
@@ -477,4 +478,33 @@ it.each([
     }`;
 
   expect(lint(code, 'a.js').map(({ rule }) => rule)).toEqual(rules);
+});
+
+// Whether the loop goes on is uncertain, so the next call's use of the producer is uncertain too.
+it('does not count an uncertain use of the failed producer in the next call as a recovery', () => {
+  const code = `${KAFKAJS}
+    import { fulfil, log } from '@acme/orders';
+    const producer = make();
+    async function park(order) {
+      const tx = await producer.transaction();
+      try {
+        await tx.send({ topic: 'parked', messages: [{ value: order }] });
+        await tx.commit().catch((error) => console.error(error)); ${HERE}
+      } catch (error) {
+        ${ABORT}
+        throw error;
+      }
+    }
+    export async function handle(order, policy) {
+      const limit = policy.parks ? 1 : policy.retries + 1;
+      for (let attempt = 1; attempt <= limit; attempt++) {
+        const problem = await fulfil(order);
+        if (!problem) return;
+        log.errors.push(problem);
+        if (policy.parks) await park(order);
+      }
+    }`;
+  const line = code.split('\n').findIndex((text) => text.includes(HERE)) + 1;
+
+  expect(lint(code, 'a.js')).toMatchObject([{ rule: 'require-application-recoverable-path', line }]);
 });
