@@ -18,6 +18,24 @@ it('accepts an abort that depends on isActive(), which kafkajs clears at the com
   expect(rulesOf(guarded('tx'))).toEqual(['no-abort-after-commit']);
 });
 
+it.each([
+  ['await pool.destroy(producer);', []],
+  ['await discard({ producer, error });', []],
+  ['await discard(messages);', ['require-transaction-end']],
+  ['producer.logger().error(error);', ['require-transaction-end']],
+])('leaves a transaction to unknown code only if that is given the producer: %s', (handling, rules) => {
+  const code = `import { discard, pool } from '@acme/producers';
+export async function publish(messages) {
+  const producer = await pool.acquire();
+  const tx = await producer.transaction();
+  try { await tx.send({ topic: 't', messages }); }
+  catch (error) { ${handling} throw error; }
+  await tx.commit();
+}`;
+
+  expect(rulesOf(code)).toEqual(rules);
+});
+
 it.each(["kafka.producer({ transactionalId: 't' })", 'create(options)'])(
   'takes `%s` after a failure for a new producer',
   (creation) => {

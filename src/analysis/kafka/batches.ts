@@ -1,18 +1,14 @@
 /* Recognises what a consumer gives to `eachMessage` and `eachBatch`. */
 import { typeOf } from '../../clients/index.js';
 import { reachable } from '../domain/reachability.js';
-import { fieldNameOf, shapeOf, type Value } from '../domain/values.js';
+import { fieldNameOf, shapeOf, untyped, type Value } from '../domain/values.js';
 import { traitsOf } from '../engine/entry-kinds.js';
 import type { Entry, Invocation, Machine } from '../engine/machine.js';
 import { reachableFrom } from '../../support/work-list.js';
 
-/** A value without the types that declarations have given it. */
-const untyped = (value: Value | undefined): Value | undefined =>
-  value?.kind === 'term' && value.op === 'typed' ? untyped(value.args[0]) : value;
-
 /** The object of which a value is the field of that name. */
 function ownerOf(value: Value | undefined, name: string): Value | undefined {
-  const field = untyped(value);
+  const field = value && untyped(value);
   return field?.kind === 'term' && fieldNameOf(field) === name ? field.args[0] : undefined;
 }
 
@@ -56,6 +52,7 @@ export function isDelivered({ entry }: Machine, value: Value): boolean {
   if (op === 'consumed' || (isBatchHandler(entry) && isBatchRecords(value))) return true;
   if (op === 'element') return shape?.is === 'client' && typeOf(shape.client, shape.type).isRecord === true;
   if (op === 'parameter') return shape?.is === 'record' && entry?.shapes?.includes(shape) === true;
-  const payload = untyped(ownerOf(value, 'message'));
+  const owner = ownerOf(value, 'message');
+  const payload = owner && untyped(owner);
   return traitsOf(entry).consumes === true && payload?.kind === 'term' && payload.op === 'parameter';
 }
