@@ -12,7 +12,8 @@ import { IS_EXHAUSTIVE } from '../harness/thoroughness.js';
 import { KAFKAJS } from './twins.js';
 
 const SEED = 1050;
-const RUNS = IS_EXHAUSTIVE ? 20_000 : 400;
+const SCALE = IS_EXHAUSTIVE ? 50 : 1;
+const RUNS = 400 * SCALE;
 
 const DECLARATIONS = `let a = 0, b = 'x';
 var c;
@@ -116,7 +117,7 @@ function excluded(body: string, conditions: readonly string[]): string[] {
   return conditions.filter((_, index) => !lines.includes(index));
 }
 
-it('never excludes a value that a program has in Node', () => {
+it('never excludes a value that a program has in Node', { timeout: 180_000 * SCALE }, () => {
   fc.assert(
     fc.property(program, (body) => {
       expect(excluded(body, factsOf(body))).toEqual([]);
