@@ -31,17 +31,32 @@ jobs:
       PROVE: all
     steps:
       - uses: actions/checkout@v6
+        with:
+          fetch-depth: 0
       - uses: actions/setup-node@v6
         with:
           node-version: 22
           cache: npm
       - run: npm ci
       - run: npm run test:hosts
-      - run: npm run test:properties -- tests/integration/programs.test.ts
-      - run: npm run test:properties -- robustness offers/fixes
       - run: npm run test:broker -- fixes
       - run: npm run prove
       - run: npm run demo
+
+  all-programs:
+    runs-on: ubuntu-latest
+    timeout-minutes: 120
+    env:
+      PROVE: all
+    steps:
+      - uses: actions/checkout@v6
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 22
+          cache: npm
+      - run: npm ci
+      - run: npm test
+      - run: npm run test:properties
 
   # .ci/run tests kafkajs and Platformatic 1 on a broker. These clients need a compiler or a newer Node.js.
   broker-extra-clients:

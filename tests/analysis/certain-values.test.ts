@@ -12,8 +12,7 @@ import { IS_EXHAUSTIVE } from '../harness/thoroughness.js';
 import { KAFKAJS } from './twins.js';
 
 const SEED = 1050;
-const SCALE = IS_EXHAUSTIVE ? 50 : 1;
-const RUNS = 400 * SCALE;
+const RUNS = IS_EXHAUSTIVE ? 20_000 : 100;
 
 const DECLARATIONS = `let a = 0, b = 'x';
 var c;
@@ -117,7 +116,7 @@ function excluded(body: string, conditions: readonly string[]): string[] {
   return conditions.filter((_, index) => !lines.includes(index));
 }
 
-it('never excludes a value that a program has in Node', { timeout: 180_000 * SCALE }, () => {
+it('never excludes a value that a program has in Node', { timeout: 180_000 + RUNS * 300 }, () => {
   fc.assert(
     fc.property(program, (body) => {
       expect(excluded(body, factsOf(body))).toEqual([]);

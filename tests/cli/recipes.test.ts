@@ -6,6 +6,7 @@ import { recipeSource } from '../../scripts/build/recipe-source.js';
 import { RECIPE_NAMES } from '../../src/cli/recipes.js';
 import { CLIENT_TYPES } from '../harness/client-types.js';
 import { lint } from '../harness/lint.js';
+import { sampleOf } from '../harness/thoroughness.js';
 import { blocksUnder, documentOf } from '../manual/rule-documents.js';
 import { RUNNER_CLIENTS, RUNNERS } from '../runner/runners.js';
 import { checked } from './checked.js';
@@ -25,17 +26,18 @@ describe.each(RECIPES)('the recipe for %s, %s', (client, name) => {
   });
 
   it('has no report and no note under strict, in any form', async () => {
-    const folder = project({
+    const forms = Object.entries({
       'a.ts': await printed(name, '--client', client),
       'b.mjs': await printed(name, '--client', client, '--js'),
       'c.cjs': await printed(name, '--client', client, '--cjs'),
     });
+    const files = sampleOf(forms, 3, RUNNER_CLIENTS.indexOf(client) + RECIPE_NAMES.indexOf(name));
 
-    expect(await checked(folder)).toMatchObject({
+    expect(await checked(project(Object.fromEntries(files)))).toMatchObject({
       reports: [],
       notes: [],
       errors: [],
-      coverage: ['a.ts', 'b.mjs', 'c.cjs'].map((file) => ({ file, client: RUNNERS[client] })),
+      coverage: files.map(([file]) => ({ file, client: RUNNERS[client] })),
     });
   });
 

@@ -1,5 +1,6 @@
-// Runs the recipes and the runner's example programs on the fakes with every error of the profiles, including
-// those that a broker cannot be made to return. tests/broker runs the same programs on a real broker.
+// Runs the recipes and the runner's example programs on the fakes with the errors of the profiles, including
+// those that a broker cannot be made to return. Without PROVE=all, a client's programs take turns with the
+// errors. tests/broker runs the same programs on a real broker.
 
 import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
@@ -8,6 +9,7 @@ import { describe, expect, it } from 'vitest';
 import { recipeSource } from '../../scripts/build/recipe-source.js';
 import { RECIPE_NAMES } from '../../src/cli/recipes.js';
 import { profileOf } from '../../src/clients/index.js';
+import { sampleOf } from '../harness/thoroughness.js';
 import { fakes } from '../oracle/fakes/index.js';
 import { isPropagated, violationsOf, type Invariant } from '../oracle/invariants.js';
 import { compiledProgram } from '../oracle/program.js';
@@ -103,7 +105,10 @@ describe.each(CLIENTS)('%s', (client, label, publish) => {
       .filter(({ layers: [{ fields }] }) => fields['closed'] !== true)
       .map((variant) => ({ operation, occurrence: 1, repeats: 'once', variant }));
 
-  describe.each(programsOf(client, label, publish))('%s', (_name, code, caller) => {
+  const programs = programsOf(client, label, publish);
+
+  describe.each(programs)('%s', (_name, code, caller) => {
+    const turn = programs.findIndex(([, other]) => other === code);
     const isPipeline = caller === CALL_RUN;
     const program = compiledProgram('guide.ts', `${code}\n${caller}`);
     const runWith = (...faults: Fault[]) =>
@@ -137,12 +142,13 @@ describe.each(CLIENTS)('%s', (client, label, publish) => {
     ] as const;
 
     it.each(operations)('commits or reports the error, whatever %s raises', async (operation) => {
-      for (const fault of faultsOf(operation)) await expectHandled(fault);
+      for (const fault of sampleOf(faultsOf(operation), 3, turn)) await expectHandled(fault);
     });
 
     it('reports the error of the send, whatever the abort raises', async () => {
       const send = faultsOf('send').filter(({ variant }) => variant.row === 'RecordTooLargeException');
-      for (const fault of faultsOf('abort')) await expectHandled(...send.slice(0, 1), fault);
+      for (const fault of sampleOf(faultsOf('abort'), 3, turn))
+        await expectHandled(...send.slice(0, 1), fault);
     });
   });
 });

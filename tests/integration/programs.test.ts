@@ -39,7 +39,7 @@ describe('the reports match the labels, their advice fits their paths, and the h
     it(name, () => {
       const file = path.basename(name);
       // The map takes as long as the lint.
-      const isMapped = IS_EXHAUSTIVE || index % 4 === 0;
+      const isMapped = IS_EXHAUSTIVE || index % 8 === 0;
       const { reports, map } = isMapped ? lintedAndMapped(text, file) : { reports: lint(text, file) };
 
       expect(mismatches(labels, reports)).toEqual({

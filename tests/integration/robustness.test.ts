@@ -251,7 +251,7 @@ describe('no mutation of a program of the corpus', () => {
           lint(text, file);
         },
       ),
-      { numRuns: IS_EXHAUSTIVE ? 300 : 75, seed: 1_050, includeErrorInReport: true },
+      { numRuns: IS_EXHAUSTIVE ? 300 : 25, seed: 1_050, includeErrorInReport: true },
     );
   });
 });

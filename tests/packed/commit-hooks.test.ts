@@ -1,10 +1,11 @@
 import { cp, mkdtemp, readFile, realpath, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { parse as parseYaml } from 'yaml';
 import { ATOMICALLY, KAFKA_MODULE } from '../analysis/project/project.js';
 import { IS_EXHAUSTIVE } from '../harness/thoroughness.js';
-import { BIN, INSTALL, copied, run, succeeds } from './fresh-project.js';
+import { BIN, INSTALL, copied, installed, run, succeeds } from './fresh-project.js';
 import { committedRepository, IDENTITY } from './repository.js';
 import { ABORTS_ONCE, withSecondAbort } from './second-abort.js';
 
@@ -104,7 +105,7 @@ describe('husky with lint-staged', () => {
     SLOW,
   );
 
-  it(
+  it.runIf(IS_EXHAUSTIVE)(
     'agrees with ESLint and CI from the first baseline to a new mistake',
     async () => {
       const CHECK = `${BIN}kafka-transactions check --preset eslint`;
@@ -182,118 +183,135 @@ it('names a revision for pre-commit that is in the history and has the hooks', a
   );
 });
 
-// The newest release installs a hook from git. Version 3 packs it first.
-describe.each(IS_EXHAUSTIVE ? ['pre-commit', 'pre-commit<4'] : ['pre-commit'])(
-  'the newest %s',
-  (requirement) => {
-    let folder = '';
-    let repository = '';
-    let revision = '';
-    let env: Record<string, string> = {};
-    const commit = (): ReturnType<typeof run> => run('git add -A && git commit -m change', folder, env);
+it('has a hook for pre-commit with each preset', async () => {
+  const { folder, remove } = await installed('setups/esm');
+  onTestFinished(remove);
+  await writeFile(path.join(folder, 'src/bad.ts'), BAD);
+  await writeFile(
+    path.join(folder, 'src/unsafe.js'),
+    (await good('pre-commit')).replace(', idempotent: true', ''),
+  );
+  await succeeds('git init -q', folder);
+  const manifest = await readFile(path.join(root, '.pre-commit-hooks.yaml'), 'utf8');
+  const statuses: Record<string, number[]> = {};
+  for (const { id, entry } of parseYaml(manifest) as { id: string; entry: string }[]) {
+    const ends = [
+      await run(`${BIN}${entry} src/bad.ts`, folder),
+      await run(`${BIN}${entry} src/unsafe.js`, folder),
+    ];
+    statuses[id] = ends.map(({ status }) => status);
+  }
 
-    beforeAll(async () => {
-      folder = await realpath(await mkdtemp(path.join(tmpdir(), 'hooks-')));
-      const venv = `${folder}-home/venv`;
-      env = {
-        PATH: `${venv}/bin${path.delimiter}${process.env['PATH'] ?? ''}`,
-        PRE_COMMIT_HOME: `${folder}-home`,
+  expect(statuses).toEqual({ 'kafka-transactions': [1, 0], 'kafka-transactions-strict': [1, 1] });
+});
+
+// The newest release installs a hook from git. Version 3 packs it first. Each builds the package once more.
+describe.runIf(IS_EXHAUSTIVE).each(['pre-commit', 'pre-commit<4'])('the newest %s', (requirement) => {
+  let folder = '';
+  let repository = '';
+  let revision = '';
+  let env: Record<string, string> = {};
+  const commit = (): ReturnType<typeof run> => run('git add -A && git commit -m change', folder, env);
+
+  beforeAll(async () => {
+    folder = await realpath(await mkdtemp(path.join(tmpdir(), 'hooks-')));
+    const venv = `${folder}-home/venv`;
+    env = {
+      PATH: `${venv}/bin${path.delimiter}${process.env['PATH'] ?? ''}`,
+      PRE_COMMIT_HOME: `${folder}-home`,
+    };
+    await succeeds(`python3 -m venv ${venv} && ${venv}/bin/pip install --quiet '${requirement}'`, root);
+    ({ folder: repository, revision } = await committedRepository(tmpdir()));
+    await cp(path.join(setups, 'pre-commit'), folder, { recursive: true });
+    const config = path.join(folder, '.pre-commit-config.yaml');
+    const text = await readFile(config, 'utf8');
+    await writeFile(
+      config,
+      text.replace(/repo: .*/, `repo: ${repository}`).replace(/rev: .*/, `rev: ${revision}`),
+    );
+    await succeeds(`git init -q && ${IDENTITY} && pre-commit install --install-hooks`, folder, env);
+    await succeeds('git add -A && git commit -m first', folder, env);
+  }, SLOW);
+  afterAll(async () => {
+    for (const place of [folder, repository, `${folder}-home`]) {
+      await rm(place, { recursive: true, force: true });
+    }
+  }, SLOW);
+
+  it(
+    'lets a good commit pass',
+    async () => {
+      expect(await commits(folder)).toBe(1);
+      expect(await committed(folder, 'src/publish.js')).toBe(await good('pre-commit'));
+    },
+    SLOW,
+  );
+
+  it(
+    'fixes what can be fixed, and lets it be looked at before it is committed',
+    async () => {
+      await writeFile(path.join(folder, 'src/fixable.ts'), await fixable());
+      const { status, stderr, stdout } = await commit();
+
+      expect(status).toBe(1);
+      expect(stdout + stderr).toContain('files were modified by this hook');
+      expect(await commit()).toMatchObject({ status: 0 });
+      expect(await committed(folder, 'src/fixable.ts')).toContain(ABORTS_ONCE);
+    },
+    SLOW,
+  );
+
+  it(
+    'blocks a bad commit, and says why',
+    async () => {
+      await writeFile(path.join(folder, 'src/bad.ts'), BAD);
+      const { status, stderr, stdout } = await commit();
+
+      expect(status).toBe(1);
+      expect(stdout + stderr).toContain('kafka-transactions/require-transaction-end');
+      expect(await commits(folder)).toBe(2);
+    },
+    SLOW,
+  );
+
+  it(
+    "is blocked by a helper's tracked caller, which --ignore-pattern leaves out and `exclude` does not",
+    async () => {
+      const commitHelper = await helperWithCaller(folder, env);
+      const configure = async (fields: object): Promise<void> => {
+        const repos = [{ repo: repository, rev: revision, hooks: [{ id: 'kafka-transactions', ...fields }] }];
+        await writeFile(path.join(folder, '.pre-commit-config.yaml'), JSON.stringify({ repos }));
+        await succeeds(TRACK_ALL, folder);
       };
-      await succeeds(`python3 -m venv ${venv} && ${venv}/bin/pip install --quiet '${requirement}'`, root);
-      ({ folder: repository, revision } = await committedRepository(tmpdir()));
-      await cp(path.join(setups, 'pre-commit'), folder, { recursive: true });
-      const config = path.join(folder, '.pre-commit-config.yaml');
-      const text = await readFile(config, 'utf8');
+      expect(await commitHelper()).toBe(0);
+
+      await configure({ exclude: '^src/caller' });
+      expect(await commitHelper()).toBe(1);
+
+      await configure({ args: ['--ignore-pattern', 'src/caller.js'] });
+      expect(await commitHelper()).toBe(0);
+    },
+    SLOW,
+  );
+
+  // try-repo installs everything once more; run uses the environment that is there.
+  it.each(['run', 'try-repo'])(
+    'offers both presets to pre-commit %s',
+    async (command) => {
+      const hooks = [{ id: 'kafka-transactions' }, { id: 'kafka-transactions-strict' }];
       await writeFile(
-        config,
-        text.replace(/repo: .*/, `repo: ${repository}`).replace(/rev: .*/, `rev: ${revision}`),
+        path.join(folder, 'both.yaml'),
+        JSON.stringify({ repos: [{ repo: repository, rev: revision, hooks }] }),
       );
-      await succeeds(`git init -q && ${IDENTITY} && pre-commit install --install-hooks`, folder, env);
-      await succeeds('git add -A && git commit -m first', folder, env);
-    }, SLOW);
-    afterAll(async () => {
-      for (const place of [folder, repository, `${folder}-home`]) {
-        await rm(place, { recursive: true, force: true });
-      }
-    }, SLOW);
+      const from = command === 'run' ? '--config both.yaml' : repository;
+      const good = await readFile(path.join(folder, 'src/publish.js'), 'utf8');
+      await writeFile(path.join(folder, 'src/unsafe.js'), good.replace(', idempotent: true', ''));
+      const { stdout } = await run(`pre-commit ${command} ${from} --files src/unsafe.js`, folder, env);
 
-    it(
-      'lets a good commit pass',
-      async () => {
-        expect(await commits(folder)).toBe(1);
-        expect(await committed(folder, 'src/publish.js')).toBe(await good('pre-commit'));
-      },
-      SLOW,
-    );
-
-    it(
-      'fixes what can be fixed, and lets it be looked at before it is committed',
-      async () => {
-        await writeFile(path.join(folder, 'src/fixable.ts'), await fixable());
-        const { status, stderr, stdout } = await commit();
-
-        expect(status).toBe(1);
-        expect(stdout + stderr).toContain('files were modified by this hook');
-        expect(await commit()).toMatchObject({ status: 0 });
-        expect(await committed(folder, 'src/fixable.ts')).toContain(ABORTS_ONCE);
-      },
-      SLOW,
-    );
-
-    it(
-      'blocks a bad commit, and says why',
-      async () => {
-        await writeFile(path.join(folder, 'src/bad.ts'), BAD);
-        const { status, stderr, stdout } = await commit();
-
-        expect(status).toBe(1);
-        expect(stdout + stderr).toContain('kafka-transactions/require-transaction-end');
-        expect(await commits(folder)).toBe(2);
-      },
-      SLOW,
-    );
-
-    it(
-      "is blocked by a helper's tracked caller, which --ignore-pattern leaves out and `exclude` does not",
-      async () => {
-        const commitHelper = await helperWithCaller(folder, env);
-        const configure = async (fields: object): Promise<void> => {
-          const repos = [
-            { repo: repository, rev: revision, hooks: [{ id: 'kafka-transactions', ...fields }] },
-          ];
-          await writeFile(path.join(folder, '.pre-commit-config.yaml'), JSON.stringify({ repos }));
-          await succeeds(TRACK_ALL, folder);
-        };
-        expect(await commitHelper()).toBe(0);
-
-        await configure({ exclude: '^src/caller' });
-        expect(await commitHelper()).toBe(1);
-
-        await configure({ args: ['--ignore-pattern', 'src/caller.js'] });
-        expect(await commitHelper()).toBe(0);
-      },
-      SLOW,
-    );
-
-    // try-repo installs everything once more; run uses the environment that is there.
-    it.each(IS_EXHAUSTIVE ? ['run', 'try-repo'] : ['run'])(
-      'offers both presets to pre-commit %s',
-      async (command) => {
-        const hooks = [{ id: 'kafka-transactions' }, { id: 'kafka-transactions-strict' }];
-        await writeFile(
-          path.join(folder, 'both.yaml'),
-          JSON.stringify({ repos: [{ repo: repository, rev: revision, hooks }] }),
-        );
-        const from = command === 'run' ? '--config both.yaml' : repository;
-        const good = await readFile(path.join(folder, 'src/publish.js'), 'utf8');
-        await writeFile(path.join(folder, 'src/unsafe.js'), good.replace(', idempotent: true', ''));
-        const { stdout } = await run(`pre-commit ${command} ${from} --files src/unsafe.js`, folder, env);
-
-        expect(stdout).toMatch(/^Kafka transactions\.+Passed$/m);
-        expect(stdout).toMatch(/^Kafka transactions \(strict\)\.+Failed$/m);
-        expect(stdout).toContain('kafka-transactions/valid-transactional-producer');
-      },
-      SLOW,
-    );
-  },
-);
+      expect(stdout).toMatch(/^Kafka transactions\.+Passed$/m);
+      expect(stdout).toMatch(/^Kafka transactions \(strict\)\.+Failed$/m);
+      expect(stdout).toContain('kafka-transactions/valid-transactional-producer');
+    },
+    SLOW,
+  );
+});

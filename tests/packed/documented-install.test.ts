@@ -144,14 +144,17 @@ for (const major of IS_EXHAUSTIVE ? [10, 11, 12] : [12]) {
       expect(stderr).toContain('npx canceled due to missing packages');
     });
 
-    it("installs the test packages in a contributor's `npm ci`, and not in a user's", async () => {
-      const { folder, marker } = await repositoryWithPrepareScript();
-      const lock = `npm install --allow-git=root --package-lock-only --ignore-scripts git+file://${folder}`;
-      await succeeds(`${lock} && npm ci --allow-git=root`, await newProject(), env);
-      expect(existsSync(marker)).toBe(false);
+    it.runIf(IS_EXHAUSTIVE)(
+      "installs the test packages in a contributor's `npm ci`, and not in a user's",
+      async () => {
+        const { folder, marker } = await repositoryWithPrepareScript();
+        const lock = `npm install --allow-git=root --package-lock-only --ignore-scripts git+file://${folder}`;
+        await succeeds(`${lock} && npm ci --allow-git=root`, await newProject(), env);
+        expect(existsSync(marker)).toBe(false);
 
-      await succeeds('npm ci', folder, env);
-      expect(existsSync(marker)).toBe(true);
-    });
+        await succeeds('npm ci', folder, env);
+        expect(existsSync(marker)).toBe(true);
+      },
+    );
   });
 }

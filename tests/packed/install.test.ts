@@ -80,7 +80,7 @@ const YARN_4_PROJECT = {
   '.yarnrc.yml': 'enableTelemetry: false\nenableImmutableInstalls: false',
 };
 
-// Each of these builds the package once more. Without PROVE=all, the test of pre-commit covers that.
+// Each of these builds the package once more. Without PROVE=all, the README's install covers that.
 describe.runIf(IS_EXHAUSTIVE)('from a git URL', () => {
   it('npx checks a project that has nothing installed, and leaves nothing in it', async () => {
     const folder = await newProject({ '.npmrc': 'legacy-peer-deps=true' });
@@ -132,7 +132,7 @@ describe('the tarball from `npm pack`', () => {
 
   beforeAll(async () => {
     ({ tarball } = await packed());
-    // In a fresh clone, `npm pack` first installs the build's tools, as the install by pre-commit does.
+    // In a fresh clone, `npm pack` first installs the build's tools.
     if (!IS_EXHAUSTIVE) return;
     await succeeds(`git clone -q ${repository.folder} clone`, scratch);
     const clone = path.join(scratch, 'clone');

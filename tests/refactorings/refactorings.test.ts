@@ -3,9 +3,9 @@ import { differencesIn, MOVES, programAt, programsOneIn, RENAMES, REWRITES } fro
 import { DIFFERENCES } from './differences.js';
 
 describe.each([
-  { how: 'is rewritten', changes: REWRITES, every: 60 },
-  { how: 'has its identifiers renamed', changes: RENAMES, every: 9 },
-  { how: 'has its producer and helpers moved to another file', changes: MOVES, every: 9 },
+  { how: 'is rewritten', changes: REWRITES, every: 120 },
+  { how: 'has its identifiers renamed', changes: RENAMES, every: 18 },
+  { how: 'has its producer and helpers moved to another file', changes: MOVES, every: 18 },
 ])('a program that $how', ({ changes, every }) => {
   const withKnownDifference = Object.keys(DIFFERENCES).filter((file) =>
     Object.keys(DIFFERENCES[file]?.changes ?? {}).some((name) => name in changes),

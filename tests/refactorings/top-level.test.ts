@@ -28,14 +28,12 @@ function mainReportsIn(text: string, file: string): string[] {
 }
 
 describe('a program whose function is moved to the top level', () => {
-  const sample = new Set(programsOneIn(6));
-  const programs = programsOneIn(1)
-    .filter((file) => sample.has(file) || MAIN_RULES.some((rule) => file.includes(rule)))
-    .flatMap((file) => {
-      const source = programAt(file);
-      const moved = movedToTopLevel(source);
-      return moved === undefined ? [] : [[file, source.text, moved] as const];
-    });
+  const ofMainRules = programsOneIn(3).filter((file) => MAIN_RULES.some((rule) => file.includes(rule)));
+  const programs = [...new Set([...programsOneIn(12), ...ofMainRules])].flatMap((file) => {
+    const source = programAt(file);
+    const moved = movedToTopLevel(source);
+    return moved === undefined ? [] : [[file, source.text, moved] as const];
+  });
 
   it.each([
     [

@@ -23,7 +23,7 @@ import { wrapped, WRAPPERS } from './kafkajs-wrappers.js';
 import { callThenReuse, REUSES } from './reuse.js';
 import { runnerExports } from './runners.js';
 
-const { SEED = 1, RUNS = IS_EXHAUSTIVE ? 10_000 : 1000, RUNNER } = process.env;
+const { SEED = 1, RUNS = IS_EXHAUSTIVE ? 10_000 : 400, RUNNER } = process.env;
 const { createTransactionRunner } = (
   RUNNER ? await import(pathToFileURL(path.resolve(RUNNER)).href) : runnerExports('kafkajs')
 ) as typeof Kafkajs;

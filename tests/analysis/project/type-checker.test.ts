@@ -1,6 +1,8 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
+import { labelledPrograms } from '../../harness/labelled-programs.js';
+import { sampleOf } from '../../harness/thoroughness.js';
 import {
   expectedIn,
   fixturesIn,
@@ -47,7 +49,10 @@ describe('what the type checker finds that the text does not', () => {
 });
 
 it.each(['lookalikes', 'correct'] as const)('types add no report to the programs in %s', async (folder) => {
-  const withTypes = await lintPrograms(folder, ['.'], true);
+  const files = labelledPrograms.flatMap(({ name }) =>
+    name.startsWith(`${folder}/`) ? name.slice(folder.length + 1) : [],
+  );
+  const withTypes = await lintPrograms(folder, sampleOf(files, 4), true);
   const reported = withTypes.map(({ file }) => file);
   const withoutTypes = reported.length > 0 ? await lintPrograms(folder, reported, false) : [];
 

@@ -2,6 +2,7 @@ import * as platformatic from '@platformatic/kafka';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { profileOf } from '../../../src/clients/index.js';
 import { isVariant } from '../../clients/observed-error.js';
+import { sampleOf } from '../../harness/thoroughness.js';
 import type { BackEnd } from '../back-end.js';
 import { CLIENTS_IN_USE } from '../fakes/clients-in-use.js';
 import { fakes } from '../fakes/index.js';
@@ -125,8 +126,8 @@ describe('the fake of @platformatic/kafka', () => {
   it.each(HANDLING_PROGRAMS)('does what the client does whatever is refused: $name', async (program) => {
     const differing: unknown[] = [];
     let refusals = 0;
-    for (const ordeal of ordeals) {
-      for (const times of TIMES) {
+    for (const [index, ordeal] of ordeals.entries()) {
+      for (const times of sampleOf(TIMES, TIMES.length, index + HANDLING_PROGRAMS.indexOf(program))) {
         const { refused, difference } = await compare(programOf(program), ordeal, times);
         if (refused) refusals += 1;
         if (difference !== undefined) differing.push(difference);

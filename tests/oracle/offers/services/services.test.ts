@@ -9,7 +9,7 @@ import { generatedServices, withDeadBranch } from './grammar.js';
 import { play } from './play.js';
 import { breachesOf, type Breach } from './promises.js';
 
-const { SEED = 2, RUNS = IS_EXHAUSTIVE ? 1500 : 200 } = process.env;
+const { SEED = 2, RUNS = IS_EXHAUSTIVE ? 1500 : 100 } = process.env;
 const GENERATED = generatedServices(Number(RUNS), Number(SEED));
 const SERVICES = [
   ...GENERATED,
