@@ -40,6 +40,11 @@ export const DIFFERENCES: Readonly<Record<string, Difference>> = {
     changes: { 'move-constants': '-dead-test', 'move-variables': '-dead-test', 'move-helpers': '-dead-test' },
     cause: 'The two dead names of an imported set share one report, at its look-up.',
   },
+  'incorrect/no-defunct-producer-reuse/falconry.js': {
+    changes: { 'assign-later': '-defunct-reuse' },
+    cause:
+      'A waiter that is taken from a list into a `let` is unknown code, which may close the producer that it is given.',
+  },
   'incorrect/no-floating-transaction-call/photo-tagger.ts': {
     changes: { 'if-to-switch': '-floating' },
     cause: 'A `switch` without a default on an unknown value is taken to match one of its cases.',
@@ -111,5 +116,10 @@ export const DIFFERENCES: Readonly<Record<string, Difference>> = {
   'known-misses/sensor-fusion.ts': {
     changes: { 'log-and-rethrow': '+left-open' },
     cause: 'Inside of a `try` block, a call that is not awaited is taken to throw.',
+  },
+  'lookalikes/rxjs-command-bus.ts': {
+    changes: { 'move-classes': '+floating +swallowed', 'move-helpers': '+floating +swallowed' },
+    cause:
+      'False reports: the moved files are in no package with dependencies, and there `transaction()`, `send()` and `commit()` count as evidence of Kafka.',
   },
 };
