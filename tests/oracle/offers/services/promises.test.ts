@@ -58,6 +58,44 @@ it.each<[Harm, string, string, Tier[]]>([
   expect(await tiersThatForbid(harm, serviceWith(before), serviceWith(after))).toEqual(tiers);
 });
 
+it('an editor fix may stop a consumer in a rebalance only if the record was lost before', async () => {
+  const consumerWith = (handler: string): Service => ({
+    entry: 'consumer',
+    files: {
+      'main.js': `const kafka = new (require('kafkajs').Kafka)();
+const producer = kafka.producer();
+const consumer = kafka.consumer({ groupId: 'orders' });
+exports.start = () => producer.connect();
+exports.stop = () => producer.disconnect();
+async function eachMessage({ topic, partition, message }) {
+  const tx = await producer.transaction();
+  try {
+    await tx.send({ topic: 'orders', messages: [{ key: 'k', value: message.value }] });
+    const partitions = [{ partition, offset: String(Number(message.offset) + 1) }];
+    await tx.sendOffsets({ consumerGroupId: 'orders', topics: [{ topic, partitions }] });
+    await tx.commit();
+  } catch (error) {
+    await tx.abort().catch(console.error);
+    ${handler}
+  }
+}
+exports.consume = async () => {
+  await consumer.subscribe({ topics: ['input'] });
+  await consumer.run({ autoCommit: false, eachMessage });
+};`,
+    },
+  });
+  const forbiddenFor = (handler: string): Promise<Tier[]> =>
+    tiersThatForbid(
+      'stops without a failure of the producer',
+      consumerWith(handler),
+      consumerWith('process.exit(1);'),
+    );
+
+  expect(await forbiddenFor('console.error(error);')).toEqual(UNREVIEWED);
+  expect(await forbiddenFor('throw error;')).toEqual(ALL);
+});
+
 it('no tier may change the records', async () => {
   expect(await tiersThatForbid('changes the records', serviceWith(''), serviceWith('', 'audit'))).toEqual(
     ALL,

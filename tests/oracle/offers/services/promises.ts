@@ -25,6 +25,12 @@ const dropped = ({ before, after }: Runs): Answer[] =>
     ({ id }) => copies(before, id) > 0 && copies(after, id) === 0 && !after.parked.includes(id),
   );
 
+/** Whether the changed service commits an input once that the original has acknowledged and lost. */
+const savesRecord = ({ before, after }: Runs): boolean =>
+  before.answers.some(
+    ({ id, told }) => told === 'success' && copies(before, id) === 0 && copies(after, id) === 1,
+  );
+
 /** Tests the two answers to each struck input that the changed service has answered but not committed. */
 const someFailure = ({ before, after }: Runs, test: (was: Answer, is: Answer) => boolean): boolean =>
   after.answers.some(
@@ -97,6 +103,8 @@ async function isAllowed(breach: Breach, original: Service, changed: Service, ti
   ) {
     return true;
   }
+  // A consumer that swallowed the error of a rebalance now exits, and gets the record again after its restart.
+  if (harm === 'stops without a failure of the producer' && savesRecord(breach)) return true;
   if (after.recoveries > before.recoveries && RISKS_OF_RECOVERY.includes(harm)) return true;
   const hasFault = scenario.steps.some(({ faults, event }) => faults ?? event === 'successor starts');
   if (original.files['main.js'] === changed.files['main.js'] && hasFault && RISKS_TO_CALLERS.includes(harm)) {
