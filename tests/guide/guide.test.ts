@@ -147,8 +147,9 @@ describe.each(CLIENTS)('%s', (client, label, publish) => {
 
     it('reports the error of the send, whatever the abort raises', async () => {
       const send = faultsOf('send').filter(({ variant }) => variant.row === 'RecordTooLargeException');
-      for (const fault of sampleOf(faultsOf('abort'), 3, turn))
+      for (const fault of sampleOf(faultsOf('abort'), 3, turn)) {
         await expectHandled(...send.slice(0, 1), fault);
+      }
     });
   });
 });

@@ -103,7 +103,7 @@ async function isAllowed(breach: Breach, original: Service, changed: Service, ti
   ) {
     return true;
   }
-  // A consumer that swallowed the error of a rebalance now exits, and gets the record again after its restart.
+  // A consumer that swallowed the error of a rebalance now exits, and its restart gets the record again.
   if (harm === 'stops without a failure of the producer' && savesRecord(breach)) return true;
   if (after.recoveries > before.recoveries && RISKS_OF_RECOVERY.includes(harm)) return true;
   const hasFault = scenario.steps.some(({ faults, event }) => faults ?? event === 'successor starts');
