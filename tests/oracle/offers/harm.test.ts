@@ -8,7 +8,7 @@ import { servicePrograms } from './service-programs.js';
 
 /** How many programs are tried, and the least number of fixes and suggestions in them. */
 const TRIED = [
-  { client: 'kafkajs', programs: IS_EXHAUSTIVE ? 150 : 60, least: 25 },
+  { client: 'kafkajs', programs: IS_EXHAUSTIVE ? 150 : 60, least: IS_EXHAUSTIVE ? 60 : 25 },
   { client: 'confluent', programs: 20, least: 5 },
   { client: 'platformatic', programs: 20, least: 5 },
   { client: 'rdkafka', programs: 20, least: 2 },

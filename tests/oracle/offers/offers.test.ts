@@ -14,7 +14,7 @@ import { servicePrograms } from './service-programs.js';
 
 /** How many programs are tried, and the least number of fixes and suggestions in them. */
 const TRIED = [
-  { client: 'kafkajs', programs: IS_EXHAUSTIVE ? 60 : 30, least: 10 },
+  { client: 'kafkajs', programs: IS_EXHAUSTIVE ? 60 : 30, least: IS_EXHAUSTIVE ? 30 : 10 },
   { client: 'confluent', programs: 20, least: 5 },
   { client: 'platformatic', programs: 10, least: 4 },
   { client: 'rdkafka', programs: 20, least: 2 },

@@ -25,7 +25,7 @@ const dropped = ({ before, after }: Runs): Answer[] =>
     ({ id }) => copies(before, id) > 0 && copies(after, id) === 0 && !after.parked.includes(id),
   );
 
-/** Whether the changed service commits an input once that the original has acknowledged and lost. */
+/** Whether the original loses an input that it has acknowledged, and the changed service commits it once. */
 const savesRecord = ({ before, after }: Runs): boolean =>
   before.answers.some(
     ({ id, told }) => told === 'success' && copies(before, id) === 0 && copies(after, id) === 1,
