@@ -9,7 +9,7 @@ import { variantTable, type VariantTable } from '../domain/variants.js';
 import { mark, onCatch } from '../engine/error-flow.js';
 import type { Invocation, Machine } from '../engine/machine.js';
 import { observe } from '../engine/promises.js';
-import { activationOf, callDetached, register } from '../models/events.js';
+import { activationOf, callDetached, register, SIDE_PATH } from '../models/events.js';
 import { clientShape, kindOf, RECORD } from './api.js';
 import { consumerKind } from './consumers.js';
 import type { ClientCall } from './events.js';
@@ -71,6 +71,8 @@ export function emitReady(m: Machine, { producer, receiver, invocation }: Client
 
 /** The listeners of the producers that a path has not connected become entry points. */
 export function exposeWaitingListeners(m: Machine, state: State): void {
+  // The path that a side path has branched from may still connect them.
+  if (state.marks & SIDE_PATH) return;
   for (const { producer } of state.sessions) {
     const listener = takeReadyListener(state, producer);
     if (listener) m.expose(state, listener, { kind: 'detached' });

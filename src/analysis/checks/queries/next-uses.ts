@@ -77,6 +77,7 @@ export class NextUses {
   readonly #records: FailureRecords;
   readonly #byOperation = new Map<Site, Use[]>();
   readonly #hasStopped = new Map<ErrorRecord, boolean>();
+  readonly #reconnected = new Set<ErrorRecord>();
   /** The errors that the running second call follows. */
   #previous: readonly ErrorRecord[] = [];
 
@@ -197,6 +198,11 @@ export class NextUses {
         state.marks |= IS_RENEWED;
       }
     },
+    called: ({ name, producer }) => {
+      for (const error of this.m.previous && name === 'connect' ? this.#previous : []) {
+        if (error.producer === producer) this.#reconnected.add(error);
+      }
+    },
     operation: this.#noteOperation,
     nextCall: this.#noteOperation,
     callingAgain: (errors) => {
@@ -245,6 +251,11 @@ export class NextUses {
           (kind === 'stops' && time === 'next-iteration');
     const recoveries = uses.filter(({ kind }) => kind !== 'reuses');
     return fault.mask & ~variantsWhere(recoveries, isDueToFailure) ? 'no' : 'yes';
+  }
+
+  /** Whether the same producer is connected again after an error, on its path or in the next call. */
+  isReconnected(error: ErrorRecord): boolean {
+    return has(error, Status.Reconnected) || this.#reconnected.has(error);
   }
 
   /** Whether the call after an error is seen to close its producer or to get another one. */
