@@ -131,3 +131,102 @@ app.post('/', async ({ body: messages }) => { ${transaction()} });`;
 
   expect(lint(code, 'app.js').map(({ rule }) => rule)).toEqual(rules);
 });
+
+const REUSE = ['no-defunct-producer-reuse'];
+const rulesFor = (routes: string, other = ''): unknown =>
+  projectOf(routes, other, 'process.exit(1);').lint('routes.ts');
+
+it('accepts tests for the errors of other routes in a handler, but not in the route', () => {
+  const body =
+    "if (error.type === 'entity.too.large' || error.code === 'TIMED_OUT') return; process.exit(1);";
+
+  expect(rulesFor(`${EXPRESS} router.${ROUTE} router.use((error, req, res, next) => { ${body} });`)).toEqual(
+    [],
+  );
+  expect(
+    rulesFor(`${EXPRESS} router.post('/', (req) => send(req.body).catch((error) => { ${body} }));`),
+  ).toContain('no-dead-error-check');
+});
+
+const filterFor = (classes: string): string => `${FAIL}
+import { Catch, HttpException } from '@nestjs/common'; import { KafkaJSError, KafkaJSProtocolError } from 'kafkajs';
+export class Outage extends Error {}
+@Catch(${classes}) export class Fatal { catch(error) { fail(error); } }
+@Catch() export class Answer { catch(error, host) { host.switchToHttp().getResponse().sendStatus(503); } }`;
+
+it.each([
+  ['Outage, HttpException', 'error', REUSE],
+  ['Outage, Error', 'error', []],
+  ['KafkaJSError', 'error', []],
+  ['KafkaJSProtocolError', 'error', REUSE],
+  ['Outage', 'new Outage()', []],
+  ['Outage', 'new BadGatewayException()', REUSE],
+  ['HttpException', 'new BadGatewayException(error)', []],
+])('runs a filter for %s only if it can catch %s', (classes, thrown, rules) => {
+  const routes = `import { BadGatewayException } from '@nestjs/common'; import { Outage } from './other.js';
+${CONTROLLER.replace('send(body)', `send(body).catch((error) => { throw ${thrown}; })`)}`;
+
+  expect(rulesFor(routes, filterFor(classes))).toEqual(rules);
+});
+
+it.each([
+  ['@Post() @UseFilters(new Answer())', REUSE],
+  ['@Post() @UseFilters(Answer, Fatal)', []],
+  ["@Cron('* * * * *')", REUSE],
+  ["@EventPattern('orders')", []],
+])('finds the filter for %s', (decorators, rules) => {
+  const routes = `import { UseFilters } from '@nestjs/common'; import { Cron } from '@nestjs/schedule';
+import { EventPattern } from '@nestjs/microservices'; import { Answer, Fatal } from './other.js';
+${CONTROLLER.replace('@Post()', decorators)}`;
+
+  expect(rulesFor(routes, filterFor(''))).toEqual(rules);
+});
+
+it.each([
+  ['return reply.code(503).send({ error });', REUSE],
+  ['reply.code(503).send(error);', []],
+  ["return new Error('failed');", []],
+  ['throw error;', []],
+])("runs Fastify's outer handler only if the nearer one passes the error on: %s", (body, rules) => {
+  const routes = `${FASTIFY} app.setErrorHandler(fail);
+app.register(async (api) => {
+  api.setErrorHandler((error, request, reply) => { ${body} });
+  api.register(async (orders) => { orders.${ROUTE} });
+});`;
+
+  expect(rulesFor(routes)).toEqual(rules);
+});
+
+it.each([
+  ['plugin', REUSE],
+  ['fp(plugin)', []],
+])('applies the handler of another plugin only if that has no scope: %s', (exported, rules) => {
+  const other = `${FAIL} import fp from 'fastify-plugin';
+const plugin = async (scope) => { scope.setErrorHandler(fail); }; export default ${exported};`;
+
+  expect(
+    rulesFor(`${FASTIFY} import other from './other.js'; app.register(other); app.${ROUTE}`, other),
+  ).toEqual(rules);
+});
+
+it.each([
+  ['app.onError(fail);', REUSE],
+  ['app.use(async (c, next) => { await next(); if (c.error) fail(c.error); });', []],
+])('hides only the outer handler behind that of a Hono router: %s', (outer, rules) => {
+  const routes = `${FAIL} import { Hono } from 'hono'; const app = new Hono(), orders = new Hono(); ${outer}
+orders.onError((error, c) => c.text('failed', 503)); orders.${ROUTE} app.route('/orders', orders);`;
+
+  expect(rulesFor(routes)).toEqual(rules);
+});
+
+it.each([
+  ["ctx.throw(503, 'failed');", []],
+  ["ctx.app.emit('error', error, ctx);", []],
+  ['ctx.status = 503;', REUSE],
+])("calls Koa's listener only if the error is raised again: %s", (action, rules) => {
+  const routes = `${KOA_APP} app.on('error', fail);
+app.use(async (ctx, next) => { try { await next(); } catch (error) { ${action} } });
+app.use(async (ctx) => { try { await send(ctx.query); } catch (error) { ctx.throw(503, error); } });`;
+
+  expect(rulesFor(routes)).toEqual(rules);
+});

@@ -376,7 +376,11 @@ describe('the engine does not guess', () => {
     });`;
 
   it("a pool's size and validation count", () => {
-    expect(rulesFor(pooled('{ testOnReturn: true }'))).toEqual([]);
+    expect(rulesFor(pooled('{ testOnReturn: true }'))).toEqual(REUSE);
+    expect(rulesFor(pooled('{ testOnBorrow: true }'))).toEqual([]);
+    expect(
+      rulesFor(pooled('{ testOnBorrow: true }').replace('!failed.has(old)', 'failed.has(old) ? null : true')),
+    ).toEqual(REUSE);
     expect(rulesFor(pooled('{ testOnBorrow: true, max: 4 }'))).toEqual(['no-concurrent-transactions']);
     expect(rulesFor(pooled('{ max: 1 }'))).toEqual(REUSE);
   });

@@ -25,6 +25,7 @@ import { variantsOf, type ErrorRecord, type Fault } from '../domain/errors.js';
 import { contains, type Site } from '../domain/sites.js';
 import type { Fact, State } from '../domain/state.js';
 import { fieldNameOf, ownersOf, type Term } from '../domain/values.js';
+import { isHandledForFramework } from '../engine/error-handlers.js';
 import type { Entry, Machine } from '../engine/machine.js';
 import type { Location } from '../ir/instructions.js';
 import { readsProperty } from '../ir/property-reads.js';
@@ -280,6 +281,10 @@ export function errorChecks(context: CheckContext, records: Map<Location, TestRe
         (!contains(first.handler.at, site.at) && mayHaveOtherCallers(m, site));
       if (!error?.table || !first) return;
       record.canBeTrue ||= question.names !== 'missing' && canHold(tests, state, test, error);
+      if (isHandledForFramework(error, site)) {
+        record.seesOtherErrors = true;
+        return;
+      }
       record.matchesSomeError ||= (error.table.raised & tests.answers(test, error).yes) !== 0n;
       record.entries.add(m.entry);
       for (const fault of error.faults) record.faults.set(fault.site, fault);

@@ -28,7 +28,9 @@ const KINDS = {
   request: { repeats: 'always', overlap: 'requests' },
   /** The handler of a server that does not catch rejections. */
   'bare-request': { repeats: 'after-return', overlap: 'requests' },
-  /** A scheduled job or a message handler whose errors a framework catches. */
+  /** A message handler of a NestJS microservice. Its errors go to the exception filters. */
+  message: { repeats: 'always' },
+  /** A scheduled job or a listener whose errors a library catches. No error handler of a server gets them. */
   job: { repeats: 'always' },
   /** The function that runs the tasks of a queue. */
   worker: { repeats: 'always', passesErrorsOn: true },

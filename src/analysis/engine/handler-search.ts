@@ -3,43 +3,10 @@
  * without failures or findings, and only after some route has failed.
  */
 import { oncePer } from '../../support/memoize.js';
-import { State } from '../domain/state.js';
-import type { Value } from '../domain/values.js';
-import type { IrModule } from '../ir/instructions.js';
 import { muted } from './invoke.js';
 import type { Machine } from './machine.js';
-import { resolveObject } from './objects.js';
+import { nestHandlersIn, type NestHandler } from './nest-handlers.js';
 import { Wiring } from './wiring.js';
-
-/** The `catch` method of a NestJS exception filter, or the `intercept` method of an interceptor. */
-export interface NestHandler {
-  readonly callee: Value;
-  readonly style: 'catch' | 'intercept';
-}
-
-const NEST_METHODS = ['catch', 'intercept'] as const;
-
-function nestHandlersIn(m: Machine, { file, functions }: IrModule): NestHandler[] {
-  if (!functions.some(({ name }) => NEST_METHODS.some((method) => method === name))) {
-    return [];
-  }
-  const state = new State(m.shared);
-  return functions.flatMap(({ kind, name }) => {
-    if (kind !== 'constructor' || name === undefined) {
-      return [];
-    }
-    const instance = resolveObject(
-      m,
-      state,
-      m.values.term('unknown', [], { shape: { is: 'instance', file, name } }),
-    );
-    const methods = state.get(state.get(instance)?.prototype ?? instance)?.fields;
-    return NEST_METHODS.flatMap((style) => {
-      const method = methods?.get(style);
-      return method ? { callee: m.values.bound(method, instance), style } : [];
-    });
-  });
-}
 
 /**
  * Runs the other files, which adds their layers and hooks. Returns NestJS's handlers, which no call

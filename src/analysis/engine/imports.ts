@@ -74,6 +74,18 @@ const bindingValue = (
   return typeof binding === 'string' ? moduleVariable(m, state, module, binding) : undefined;
 };
 
+/** The value of a path such as `['errors', 'Timeout']` at the top level of a module. */
+export function valueAtPath(
+  m: Machine,
+  module: IrModule,
+  [name = '', ...fields]: readonly string[],
+): Value | undefined {
+  const state = new State(m.shared);
+  let value = bindingValue(m, state, module, name);
+  for (const key of fields) value &&= field(m, state, value, key);
+  return value && force(m, state, value);
+}
+
 function valueInScript(m: Machine, state: State, file: string, name: string | undefined): Value | undefined {
   const found = name === undefined ? undefined : m.project.findExport(file, name);
   if (found) return bindingValue(m, state, found.module, found.binding);

@@ -28,7 +28,9 @@ const decoratorsOf = (node: { decorators?: TSESTree.Decorator[] }): TSESTree.Exp
 
 const importOf = (b: Builder, decorator: TSESTree.Expression): Decorator => ({
   ...(b.module.imports.get(pathOf(decorator)[0] ?? '') ?? { specifier: '.', name: undefined }),
-  hasArguments: decorator.type === T.CallExpression && decorator.arguments.length > 0,
+  argumentPaths: (decorator.type === T.CallExpression ? decorator.arguments : []).map((argument) =>
+    pathOf(argument.type === T.NewExpression ? argument.callee : argument),
+  ),
 });
 
 function optionsOf(b: Builder, member: Member): FunctionOptions {

@@ -221,7 +221,8 @@ export interface Import {
 }
 
 export interface Decorator extends Import {
-  readonly hasArguments: boolean;
+  /** The names that spell each argument: `@Catch(db.Failure)` has `[['db', 'Failure']]`. */
+  readonly argumentPaths: readonly (readonly string[])[];
 }
 
 export interface IrModule {

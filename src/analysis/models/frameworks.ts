@@ -18,10 +18,8 @@ const REGISTRATIONS: readonly (readonly [RegExp, EntryKind])[] = [
   [/^koa:\w*\(\)\.(?:use\(\)\.)*use$/, 'request'],
   [new RegExp(`^@nestjs/common:${VERB}$`, 'i'), 'request'],
   [/^(?:https?:createServer|http2:create(?:Secure)?Server)$/, 'bare-request'],
-  [
-    /^@nestjs\/(?:microservices:(?:Event|Message)Pattern|schedule:(?:Cron|Interval)|event-emitter:OnEvent)$/,
-    'job',
-  ],
+  [/^@nestjs\/microservices:(?:Event|Message)Pattern$/, 'message'],
+  [/^@nestjs\/(?:schedule:(?:Cron|Interval)|event-emitter:OnEvent)$/, 'job'],
   [/^node-cron:schedule$/, 'job'],
   [/^async[:/](?:queue|priorityQueue|cargo|cargoQueue):?$/, 'worker'],
 ];

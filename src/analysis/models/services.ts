@@ -166,7 +166,7 @@ function mayDeclareLifetime(m: Machine, state: State, target: Closure): boolean 
   return (
     keys.some(isComputed) ||
     decoratedClasses(m).has(target) ||
-    target.fn.decorators.some(({ name, hasArguments }) => name !== 'injectable' || hasArguments)
+    target.fn.decorators.some(({ name, argumentPaths }) => name !== 'injectable' || argumentPaths.length > 0)
   );
 }
 

@@ -13,6 +13,7 @@ import { variantsOf, type Fault } from '../../domain/errors.js';
 import { rootOf, type Site } from '../../domain/sites.js';
 import { fieldNameOf, type Term, type Value } from '../../domain/values.js';
 import { maskOf, type VariantTable } from '../../domain/variants.js';
+import { isHandledForFramework } from '../../engine/error-handlers.js';
 import type { Machine } from '../../engine/machine.js';
 import type { Location } from '../../ir/instructions.js';
 import { unknownVariants } from '../../kafka/effects.js';
@@ -94,6 +95,7 @@ export function errorBranches({ m, tests }: CheckContext, branches: Map<string, 
       if (!isBranch) return void computedAt.set(condition, site.at);
       const error = state.errors.find(({ bit }) => bit === condition.taint);
       if (!error?.table || condition.op === 'nullish' || error.faults.every(isImported)) return;
+      if (isHandledForFramework(error, site)) return;
       const record = records.get(site) ?? {
         condition,
         tests: new Set(),
