@@ -34,6 +34,8 @@ export interface ConfigurationOptions {
    * is ignored.
    */
   readonly needsRules?: boolean;
+  /** The ESLint configuration may be in a subfolder only, as it may with `needsRules`. */
+  readonly mayBeNested?: boolean;
   /** The plugin's other prefixes in an ESLint configuration that is not loaded. */
   readonly aliases?: readonly string[] | undefined;
 }
@@ -46,6 +48,8 @@ export interface FileConfig {
   readonly ruleIds: RuleIds;
   /** The plugin's rules that the ESLint configuration turns on, by name. */
   readonly severities: Readonly<Record<string, 'warn' | 'error'>>;
+  /** `--preset eslint`: the file is TypeScript, and ESLint itself has no parser for it. */
+  readonly lacksParser?: boolean;
 }
 
 export interface Configuration {
@@ -82,7 +86,8 @@ const TYPESCRIPT = {
 
 const NO_FLAT_CONFIG =
   '--preset eslint needs a flat ESLint configuration, and ESLint 8.57 or later in the project.';
-const defaultsOf = (file: string): Linter.Config => (/\.[cm]?tsx?$/.test(file) ? TYPESCRIPT : SCRIPTS);
+const isTypeScript = (file: string): boolean => /\.[cm]?tsx?$/.test(file);
+const defaultsOf = (file: string): Linter.Config => (isTypeScript(file) ? TYPESCRIPT : SCRIPTS);
 
 function readSettings(option: string, cwd: string): unknown {
   const isInline = option.trimStart().startsWith('{');
@@ -124,6 +129,7 @@ async function projectESLint({
   config,
   'config-lookup': findsConfig,
   needsRules,
+  mayBeNested = needsRules,
 }: ConfigurationOptions): Promise<{ eslint: ESLint; Linter: typeof Linter } | undefined> {
   if (config === undefined && !findsConfig) return undefined;
   const installed = installedESLint(join(cwd, 'package.json')) ?? installedESLint();
@@ -141,7 +147,7 @@ async function projectESLint({
     overrideConfigFile: config,
     baseConfig: needsRules ? [] : [SCRIPTS, TYPESCRIPT],
   });
-  return config !== undefined || needsRules || (await eslint.findConfigFile())
+  return config !== undefined || mayBeNested || (await eslint.findConfigFile())
     ? { eslint, Linter: installed.Linter }
     : undefined;
 }
@@ -172,6 +178,43 @@ function fileConfigOf(
   };
 }
 
+const hasRules = (config: FileConfig | undefined): config is FileConfig =>
+  Object.keys(config?.severities ?? {}).length > 0;
+
+/** Whether a file gets a parser other than ESLint's default, which reads only JavaScript. */
+function hasCustomParser(config: FileConfig | undefined): boolean {
+  const parser = config?.languageOptions.parser as { readonly name?: string } | undefined;
+  return parser !== undefined && parser.name !== 'espree';
+}
+
+/** Turns off typed linting, for a file that the configuration gives no parser with type information. */
+export const withoutTypes = (config: FileConfig): FileConfig => ({
+  ...config,
+  settings: { [SETTINGS_KEY]: { ...(config.settings[SETTINGS_KEY] as object), types: false } },
+});
+
+const withOwnParser = (config: FileConfig): FileConfig => ({
+  ...withoutTypes(config),
+  languageOptions: TYPESCRIPT.languageOptions,
+  lacksParser: true,
+});
+
+/**
+ * For a TypeScript file that no `files` pattern matches: the configuration of a JavaScript file in its place.
+ * Undefined if the file is ignored.
+ */
+async function configAsJavaScript(
+  file: string,
+  { configOf }: Configuration,
+): Promise<FileConfig | undefined> {
+  const own = await configOf(file);
+  if (!own) return undefined;
+  // An entry without `files` applies to any name. If it skips this one, that is due to its `ignores`.
+  if (!hasRules(own) && hasRules(await configOf(`${file}.cts`))) return undefined;
+  // A project that compiles in place ignores `**/*.js`.
+  return (await configOf(file.replace(/tsx?$/, 'js'))) ?? own;
+}
+
 /** @throws UsageError if `settings` are wrong, or there is no ESLint to read `config`. */
 export async function loadConfiguration(options: ConfigurationOptions): Promise<Configuration> {
   const { cwd, config, 'config-lookup': findsConfig, needsRules = false } = options;
@@ -182,6 +225,9 @@ export async function loadConfiguration(options: ConfigurationOptions): Promise<
   let eslint = project?.eslint;
   const warnings = new Set(findsConfig && !eslint ? unusedConfigWarnings(cwd) : []);
   const sources = new Set(settings === undefined ? [] : ['--settings']);
+  let defaults: Promise<Configuration> | undefined;
+  const withDefaults = (): Promise<Configuration> =>
+    (defaults ??= loadConfiguration({ ...options, needsRules: false, mayBeNested: true }));
 
   async function configOf(file: string): Promise<FileConfig | undefined> {
     try {
@@ -192,7 +238,10 @@ export async function loadConfiguration(options: ConfigurationOptions): Promise<
       const found = eslint ? ((await eslint.calculateConfigForFile(file)) as unknown) : defaultsOf(file);
       if (source !== undefined) sources.add(relativePath(source, cwd));
       const own = found ? fileConfigOf(found, settings, options.aliases) : undefined;
-      return needsRules && Object.keys(own?.severities ?? {}).length === 0 ? undefined : own;
+      if (!needsRules) return own;
+      if (!isTypeScript(file) || hasCustomParser(own)) return hasRules(own) ? own : undefined;
+      const substitute = own ?? (await configAsJavaScript(file, await withDefaults()));
+      return hasRules(substitute) ? withOwnParser(substitute) : undefined;
     } catch (error) {
       if (config !== undefined || needsRules || !lacksPackage(error)) {
         throw new UsageError(reasonOf(error), { cause: error });
@@ -205,6 +254,5 @@ export async function loadConfiguration(options: ConfigurationOptions): Promise<
   }
   const covers = async (file: string): Promise<boolean> =>
     !needsRules || (await eslint?.findConfigFile(file)) !== undefined;
-  const withDefaults = (): Promise<Configuration> => loadConfiguration({ ...options, needsRules: false });
   return { cwd, Linter, needsRules, warnings, sources, covers, configOf, withDefaults };
 }

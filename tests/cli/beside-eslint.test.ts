@@ -3,6 +3,7 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, realpathSync, symlinkSync } from 'node:fs';
 import path from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { presets } from '../../src/presets.js';
 import { checked, CORRECT, FIXABLE, FIXABLE_RULE, FIXED, FLOATING, placesIn, read, RULE } from './checked.js';
 import { invoked } from './invoked.js';
 import { project } from './project.js';
@@ -14,6 +15,8 @@ const STRICT_RULE = 'valid-transactional-producer';
 /** A mistake for each preset. */
 const BOTH = FLOATING.replace("'t'", 'crypto.randomUUID()');
 const WRAPPER = "{ settings: { 'kafka-transactions': { modules: { '@acme/kafka': 'kafkajs' } } } }";
+
+const ALL_OFF = JSON.stringify(Object.fromEntries(Object.keys(presets.recommended).map((id) => [id, 'off'])));
 
 const config = (preset: string, ...entries: string[]): string =>
   `module.exports = [require(${JSON.stringify(path.join(root, 'dist/index.cjs'))}).configs.${preset}, ${entries.join(', ')}];`;
@@ -31,19 +34,57 @@ describe('--preset eslint', () => {
     expect(result.reports.map(({ severity }) => severity)).toEqual(['error', 'warning']);
   });
 
-  it('finds the configuration beside a file, and passes over the files that it does not match', async () => {
+  it('finds the configuration beside a file', async () => {
     const folder = project({
       [`app/${CONFIG}`]: config('recommended'),
       'app/a.js': FLOATING,
       'app/b.ts': FLOATING,
     });
 
-    expect(placesIn(await checked(folder, '--preset', 'eslint', 'app'))).toEqual([`app/a.js:6 ${RULE}`]);
+    expect(placesIn(await checked(folder, '--preset', 'eslint', 'app'))).toEqual([
+      `app/a.js:6 ${RULE}`,
+      `app/b.ts:6 ${RULE}`,
+    ]);
+  });
+
+  describe('with a TypeScript file that ESLint has no parser for', () => {
+    const check = (entries: string) =>
+      checked(
+        project({
+          [CONFIG]: `${config('recommended')} const [preset] = module.exports; module.exports = [${entries}];`,
+          'src/a.ts': BOTH.replace('(value)', '(value: string)'),
+        }),
+        '--preset',
+        'eslint',
+        'src/a.ts',
+      );
+
+    it.each([
+      'preset',
+      "{ ...preset, files: ['src/**/*.js'] }",
+      "{ ...preset, files: ['**/*.ts'] }",
+      "preset, { ignores: ['**/*.js'] }",
+    ])('uses its own parser, and says so, for [%s]', async (entries) => {
+      expect(await check(entries)).toMatchObject({
+        code: 1,
+        reports: [{ rule: RULE }],
+        notes: [{ kind: 'unmatched', file: 'src/a.ts' }],
+      });
+    });
+
+    it.each([
+      "preset, { ignores: ['**/*.ts'] }",
+      "{ ...preset, ignores: ['src/a.ts'] }",
+      "{ ...preset, files: ['lib/**/*.js'] }",
+      `preset, { files: ['src/*.js'], rules: { 'kafka-transactions/${RULE}': 'off' } }`,
+    ])('reports nothing for [%s]', async (entries) => {
+      expect(await check(entries)).toMatchObject({ code: 0, reports: [] });
+    });
   });
 
   it('names the files with transactions that the configuration does not match, unless it ignores them', async () => {
     const folder = project({
-      [CONFIG]: config('recommended', "{ ignores: ['old/'] }"),
+      [CONFIG]: config('recommended', "{ ignores: ['old/'] }", `{ files: ['*.ts'], rules: ${ALL_OFF} }`),
       'a.js': CORRECT,
       'b.ts': FLOATING,
       'b.test.ts': FLOATING,

@@ -12,6 +12,7 @@ import { fromMarkdown } from 'mdast-util-from-markdown';
 import { toString } from 'mdast-util-to-string';
 import { globSync } from 'tinyglobby';
 import { visit } from 'unist-util-visit';
+import tseslint from 'typescript-eslint';
 import { describe, expect, it } from 'vitest';
 import { parse as parseYaml } from 'yaml';
 import testManifest from '../package.json' with { type: 'json' };
@@ -265,20 +266,23 @@ describe('README.md', () => {
 
   /** An ESLint with the README's configuration, in a folder with nothing else but these files. */
   function eslintWith(files: Readonly<Record<string, string>>, fix = false): ESLint {
-    const body = configuration?.replace(/^import .*/, '').replace('export default', '');
-    const overrideConfig = runInThisContext(`(kafkaTransactions) => ${body?.trim()}`) as (
-      given: unknown,
+    const body = configuration?.replaceAll(/^import .*/gm, '').replace('export default', '');
+    const overrideConfig = runInThisContext(`(kafkaTransactions, tseslint) => ${body?.trim()}`) as (
+      ...imports: unknown[]
     ) => Linter.Config[];
     return new ESLint({
       cwd: project(files),
       overrideConfigFile: true,
-      overrideConfig: overrideConfig(plugin),
+      overrideConfig: overrideConfig(plugin, tseslint),
       fix,
     });
   }
 
   it.each([
     ['an empty folder', {}],
+    ['a package without a client', { 'package.json': '{ "dependencies": { "express": "5" } }' }],
+    ['a package with another API', { 'package.json': '{ "dependencies": { "@platformatic/kafka": "2" } }' }],
+    ['a package with callbacks', { 'package.json': '{ "dependencies": { "node-rdkafka": "3" } }' }],
     ['a package with a client', { 'package.json': '{ "dependencies": { "kafkajs": "2" } }' }],
   ])('has a snippet for each main rule, which that rule reports in %s', async (_, files) => {
     const reported = [];
@@ -300,17 +304,19 @@ describe('README.md', () => {
     expect(others).toEqual([]);
   });
 
-  it('has a hook and a CI step that fail on a mistake', async () => {
+  it('has a hook and a CI step that fail on a mistake in TypeScript, even without its parser', async () => {
     const folder = project({
-      'a.js': snippets[0] ?? '',
+      'a.ts': snippets[0] ?? '',
       'eslint.config.mjs':
-        configuration?.replace(manifest.name, pathToFileURL(path.join(root, 'dist/index.cjs')).href) ?? '',
+        configuration
+          ?.replaceAll(/.*tseslint.*/g, '')
+          .replace(manifest.name, pathToFileURL(path.join(root, 'dist/index.cjs')).href) ?? '',
     });
     const commands = [...text.matchAll(/(?:entry|run): npx --no -- kafka-transactions (.*)/g)];
 
     expect(commands).toHaveLength(2);
     for (const [, command = ''] of commands) {
-      expect(await invoked([...command.split(' '), 'a.js'], folder)).toMatchObject({
+      expect(await invoked([...command.split(' '), 'a.ts'], folder)).toMatchObject({
         code: 1,
         out: expect.stringContaining('no-transactional-send-retry') as string,
       });

@@ -29,7 +29,7 @@ import { reportOf } from './reports.js';
 import { unsafeFixOf, type CheckResult, type Note, type Report } from './result.js';
 import type { Severities } from './severities.js';
 import { UncheckedTransactions } from './unchecked.js';
-import { unmatchedFileNotes } from './unmatched-files.js';
+import { missingParserNote, unmatchedFileNotes } from './unmatched-files.js';
 import type { RuleIds } from '../rule-ids.js';
 
 export interface CheckOptions extends Selection {
@@ -141,6 +141,7 @@ export async function checkFiles(
     reports.push(...own);
     if (analysis) {
       const { sources, footprint } = analysis;
+      if (file.config.lacksParser && sources.length > 0) notes.push(missingParserNote(file));
       kept.push(...keptProducersIn(file, analysis));
       analyses.push({ name: file.name, path: realPathOf(file.path), sources, footprint });
     }

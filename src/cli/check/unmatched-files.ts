@@ -3,16 +3,17 @@
  * the plugin to their files.
  */
 import { analysisOf } from '../../analysis/index.js';
-import { SETTINGS_KEY } from '../../settings.js';
-import type { Configuration } from '../configuration.js';
+import { withoutTypes, type Configuration } from '../configuration.js';
 import { parseSourceFile, readSourceFile, reasonNotToParse, type SourceFile } from '../source-file.js';
 import type { Note } from './result.js';
 
-/** The configuration gives such a file no parser with type information. */
-function withoutTypes(file: SourceFile): SourceFile {
-  const settings = { [SETTINGS_KEY]: { ...(file.config.settings[SETTINGS_KEY] as object), types: false } };
-  return { ...file, config: { ...file.config, settings } };
-}
+/** For a TypeScript file with a transaction, which `check` reads with its own parser. */
+export const missingParserNote = ({ name }: SourceFile): Note => ({
+  kind: 'unmatched',
+  file: name,
+  message:
+    'ESLint itself does not check the transactions of this file, because its configuration has no parser for it. `check` has used its own. Match the file in `files`, with the parser of typescript-eslint.',
+});
 
 function hasTransaction(file: SourceFile): boolean {
   if (reasonNotToParse(file)) return false;
@@ -35,7 +36,7 @@ export async function unmatchedFileNotes(
   const notes: Note[] = [];
   for (const path of paths) {
     const file = await readSourceFile(path, withDefaults);
-    if ('text' in file && hasTransaction(withoutTypes(file))) {
+    if ('text' in file && hasTransaction({ ...file, config: withoutTypes(file.config) })) {
       notes.push({
         kind: 'unmatched',
         file: file.name,
