@@ -86,6 +86,8 @@ interface FindingFields {
   readonly hasRunner: boolean;
   /** The transaction is for consumed records, which are delivered again if their handler throws. */
   readonly isInConsumer: boolean;
+  /** In a consumer: the handler also catches the errors of a record that cannot be parsed or is invalid. */
+  readonly catchesBadRecords: boolean;
   /** Only the module's top level reaches the handler, and no transaction follows it there. */
   readonly endsScript: boolean;
   /** The first failure on its path, if there is one: an operation's, or an error of the application's own. */
@@ -253,7 +255,10 @@ export interface Escape {
 export interface Begin {
   readonly at: Location;
   readonly entry: Location;
-  /** The calls that lead from the entry point to it, each with the name of the function that makes it. */
+  /**
+   * The calls that lead from the entry point to it, each with the name of the function that makes it. A
+   * general helper is not named, because its other callers need not begin a transaction.
+   */
   readonly calls: readonly { readonly at: Location; readonly caller: string | undefined }[];
   /** The operations that some path reaches after it. */
   readonly operations: readonly Operation[];

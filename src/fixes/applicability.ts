@@ -93,7 +93,7 @@ export const IN_DOUBT = of(
 );
 export const ONLY_LOGGED = of(
   'partial',
-  'A failed send is then only logged: check that all records of its transaction are sent again later, in a new one.',
+  'A failed send may then not reach the caller: check that all records of its transaction are sent again, in a new one.',
 );
 export const OTHER_WORK = of(
   'partial',

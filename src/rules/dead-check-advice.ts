@@ -105,10 +105,7 @@ export function valueAdvice(finding: Finding, property: string, value: string | 
     layer !== undefined &&
     (isClass ? layer.classes.includes(String(value)) : layer.fields[property] === value);
   const variants = commonVariants(finding);
-  const { path, shadowed } = finding.quoted ?? {};
-  if (shadowed) {
-    return 'An earlier check has already taken these errors: move this one before it, or remove it.';
-  }
+  const { path } = finding.quoted ?? {};
   if (variants.some(({ layers }) => matches(layers[0]))) {
     // Without a path the spelling is right, but only another form of the call raises that error, such as one
     // with a callback.

@@ -44,12 +44,12 @@ export const noAbortableHandlingAroundAbort = createRule({
   messages: {
     abortableTest: {
       problem:
-        'This checks the error from {{call}} for `{{spelling}}`, but aborting again cannot repair a failed abort (KIP-1050).',
+        'This checks the error from {{call}} for `{{spelling}}`, but a failed abort must not be treated as abortable (KIP-1050).',
       help: 'Remove the branch{{andRecover}}.',
     },
     sharedTest: {
       problem:
-        'This passes the error from {{call}} to a check for `{{spelling}}`, but aborting again cannot repair a failed abort (KIP-1050).',
+        'This passes the error from {{call}} to a check for `{{spelling}}`, but a failed abort must not be treated as abortable (KIP-1050).',
       help: 'Keep this error out of that check{{andRecover}}.',
     },
     sharedLoop: {

@@ -2,11 +2,14 @@ import type { Finding } from '../analysis/result.js';
 import { breaksOnFailedSend } from '../clients/possible-clients.js';
 import { surfacedSend } from '../fixes/rules/no-commit-after-failed-send.js';
 import { createRule } from './create-rule.js';
-import { restartAdvice } from './wording.js';
+import { restartAdvice, wordsOf } from './wording.js';
 
 const MESSAGE_IDS = { send: 'records', 'maybe-resent': 'lostOrDuplicated', offsets: 'offsets' } as const;
 
 function adviceFor(finding: Finding): string {
+  if (finding.catchesBadRecords && !finding.hasRunner) {
+    return `Move the send out of the \`try\` that catches bad records. If it fails, abort and ${wordsOf(finding).recover}.`;
+  }
   if (finding.hasRunner) return 'Rethrow the error, so that the runner aborts the transaction.';
   if (finding.isInConsumer) return `Abort instead of committing. ${restartAdvice(finding)}`;
   if (finding.producerOwner !== undefined) return 'Rethrow the error, so that the transaction is aborted.';

@@ -5,13 +5,21 @@ import { branchAdvice, flagAdvice, tableAdvice, valueAdvice } from './dead-check
 
 function messageOf(
   finding: Finding,
-): Message<'runnerError' | 'deadClass' | 'deadFlag' | 'deadValue' | 'missingConstant' | 'throws'> {
-  const { property = '', spelling = '', missing, path } = finding.quoted ?? {};
+): Message<
+  'runnerError' | 'shadowed' | 'deadClass' | 'deadFlag' | 'deadValue' | 'missingConstant' | 'throws'
+> {
+  const { property = '', spelling = '', missing, path, shadowed } = finding.quoted ?? {};
   const field = path ? `${path}.${property}` : property;
   if (finding.detail === 'runner') return { messageId: 'runnerError' };
   const advice = branchAdvice(finding);
   if (property === 'throws') {
     return { messageId: 'throws', data: { advice: advice ?? tableAdvice(finding, spelling) } };
+  }
+  if (shadowed && missing === undefined) {
+    return {
+      messageId: 'shadowed',
+      data: { advice: advice ?? 'Move this check before that one, or remove it.' },
+    };
   }
   if (spelling === 'true' || spelling === property) {
     return { messageId: 'deadFlag', data: { field, advice: advice ?? flagAdvice(finding, property) } };
@@ -55,6 +63,11 @@ export const noDeadErrorCheck = createRule({
     },
     deadValue: {
       problem: '{{client}} never sets `{{field}}` to {{literal}} here.',
+      help: '{{advice}}',
+    },
+    shadowed: {
+      problem:
+        'This check is never true, because an earlier check has already taken the errors that match it.',
       help: '{{advice}}',
     },
     runnerError: {

@@ -1,6 +1,8 @@
+import type { Finding } from '../analysis/result.js';
 import { breaksOnFailedSend } from '../clients/possible-clients.js';
 import { redelivered } from '../fixes/rules/require-rewind-after-abort.js';
 import { createRule } from './create-rule.js';
+import { badRecordAdvice } from './wording.js';
 
 const MESSAGE_IDS = {
   'next-record': 'skipped',
@@ -11,6 +13,16 @@ const MESSAGE_IDS = {
 
 const START_AT_COMMITTED =
   "Set `mode: 'committed'`, and `fallbackMode: 'earliest'` for partitions without a committed offset.";
+
+function adviceFor({ client, hasRunner, catchesBadRecords }: Finding): string {
+  if (catchesBadRecords) return badRecordAdvice('exit with a failure');
+  if (hasRunner) {
+    return 'Whatever the `outcome`, rewind the consumer to its committed offsets, or exit with a failure.';
+  }
+  return breaksOnFailedSend(client)
+    ? 'Exit with a failure, so that a restart continues from the committed offsets.'
+    : 'Rewind the consumer to its committed offsets, or exit with a failure.';
+}
 
 export const requireRewindAfterAbort = createRule({
   name: 'require-rewind-after-abort',
@@ -51,15 +63,9 @@ export const requireRewindAfterAbort = createRule({
     rethrow: 'Rethrow `{{name}}`.{{remaining}}',
   },
   kinds: ['missing-rewind', 'early-resolve', 'start-position'],
-  message: ({ kind, detail, client, hasRunner }) => ({
-    messageId: kind === 'early-resolve' ? 'resolved' : MESSAGE_IDS[detail],
-    data: {
-      advice: hasRunner
-        ? 'Whatever the `outcome`, rewind the consumer to its committed offsets, or exit with a failure.'
-        : breaksOnFailedSend(client)
-          ? 'Exit with a failure, so that a restart continues from the committed offsets.'
-          : 'Rewind the consumer to its committed offsets, or exit with a failure.',
-    },
+  message: (finding) => ({
+    messageId: finding.kind === 'early-resolve' ? 'resolved' : MESSAGE_IDS[finding.detail],
+    data: { advice: adviceFor(finding) },
   }),
   candidates: (context) => (context.finding.detail === 'next-record' ? redelivered(context) : []),
 });

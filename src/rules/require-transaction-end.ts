@@ -1,6 +1,7 @@
 import type { Finding } from '../analysis/result.js';
 import { breaksOnFailedSend } from '../clients/possible-clients.js';
 import { transactionEnd } from '../fixes/rules/require-transaction-end.js';
+import { enclosingFunction } from '../support/syntax/enclosing.js';
 import { createRule } from './create-rule.js';
 import { restartAdvice, wordsOf } from './wording.js';
 
@@ -19,11 +20,24 @@ const MESSAGE_IDS_AFTER_ERROR = {
   again: 'againAfterError',
 } as const;
 
+/** Whether the transaction is begun at the top level, and is open when that ends. */
+const isOpenAtEndOfScript = ({ node, detail }: Finding): boolean =>
+  (detail === 'throws' || detail === 'returns') && !enclosingFunction(node);
+
+/** How the code is left with the transaction open: "the function returns on line 7". */
+function exitOf(finding: Finding): string {
+  const throws = finding.detail === 'throws';
+  if (isOpenAtEndOfScript(finding)) return throws ? 'an error ends the script' : 'the script ends';
+  if (throws) return 'the function throws';
+  return finding.related ? `the function returns ${wordsOf(finding).at}` : 'the function returns';
+}
+
 /** What must follow the abort on the reported path, as a further sentence. Empty if the abort is enough. */
 function afterAbort(finding: Finding): string {
   const { client, detail, failure, isInConsumer, recreatesProducer } = finding;
   // A consumer that goes on after the abort skips the aborted input.
   if (isInConsumer && detail !== 'throws') return ` ${restartAdvice(finding)}`;
+  if (isOpenAtEndOfScript(finding)) return '';
   return failure === 'send' && breaksOnFailedSend(client) && !recreatesProducer
     ? ` After a failed send, also ${wordsOf(finding).recover}.`
     : '';
@@ -39,7 +53,7 @@ export const requireTransactionEnd = createRule({
   },
   messages: {
     throws: {
-      problem: 'This transaction is still open when the function throws.',
+      problem: 'This transaction is still open when {{exit}}.',
       help: 'Abort it before the error propagates.{{afterAbort}}',
     },
     stranded: {
@@ -48,15 +62,15 @@ export const requireTransactionEnd = createRule({
       help: 'Declare it before the `try`.',
     },
     returns: {
-      problem: 'This transaction is still open when the function returns{{where}}.',
-      help: 'Commit it before returning, or abort it if you mean to discard its records.',
+      problem: 'This transaction is still open when {{exit}}.',
+      help: 'Commit it {{beforeExit}}, or abort it if you mean to discard its records.',
     },
     again: {
       problem: 'This transaction is still open when the next one begins {{at}}.',
       help: 'Commit it first, or abort it if you mean to discard its records.',
     },
     returnsAfterError: {
-      problem: 'After an error, this transaction is still open when the function returns{{where}}.',
+      problem: 'After an error, this transaction is still open when {{exit}}.',
       help: 'Abort it after the error, because it may have only some of its records.{{afterAbort}}',
     },
     againAfterError: {
@@ -79,7 +93,11 @@ export const requireTransactionEnd = createRule({
   kinds: ['left-open'],
   message: (finding) => ({
     messageId: (finding.failure ? MESSAGE_IDS_AFTER_ERROR : MESSAGE_IDS)[finding.detail],
-    data: { where: finding.related ? ` ${wordsOf(finding).at}` : '', afterAbort: afterAbort(finding) },
+    data: {
+      exit: exitOf(finding),
+      beforeExit: isOpenAtEndOfScript(finding) ? 'first' : 'before returning',
+      afterAbort: afterAbort(finding),
+    },
   }),
   candidates: (context) => (context.finding.detail === 'refused-commit' ? [] : transactionEnd(context)),
 });

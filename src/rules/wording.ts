@@ -2,9 +2,10 @@
 import type { Finding, NamedError, RemoteLocation } from '../analysis/result.js';
 import { methodsOf, profileOf, type ErrorVariant } from '../clients/index.js';
 import { categoryOfError } from '../clients/overrides.js';
+import { breaksOnFailedSend } from '../clients/possible-clients.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../support/syntax/estree.js';
 import { lastNameOf } from '../support/syntax/static-name.js';
-import type { Category, RowId } from '../taxonomy/index.js';
+import { rowOf, type Category, type RowId } from '../taxonomy/index.js';
 import { errorNameAmong, RESUMABLE_TESTS } from './error-spelling.js';
 
 /** The errors that most readers have met. A message names the first that applies. */
@@ -37,6 +38,11 @@ export function exampleOf(
   const named = (variant: ErrorVariant): NamedError | undefined => {
     const { row } = variant;
     if (row === 'unknown' || row === 'local') return undefined;
+    // An error that KIP-1050 does not list is application-recoverable only by default. librdkafka survives
+    // many of those, such as a record that is too large, so they are no example of a broken producer.
+    if (about.includes('application-recoverable') && !rowOf(row).inKip && !breaksOnFailedSend(client)) {
+      return undefined;
+    }
     const alike = [...variants].filter((one) => one.row === row && categoryIn(one) === categoryIn(variant));
     const name =
       errorNameAmong(alike, row, client, operation) ?? (row === 'TimeoutException' ? 'a timeout' : undefined);
@@ -88,11 +94,17 @@ export function ifResumable({ client }: Finding): string {
   return test === undefined ? 'after a timeout' : `if \`${test}\``;
 }
 
+/** The advice for a consumer whose handler would otherwise stop it at the same record after each restart. */
+export const badRecordAdvice = (recover: string): string =>
+  `Handle bad records in a separate \`try\`, and ${recover} only after other errors.`;
+
 /** What to do about a consumer's broken producer, as a sentence. */
-export const restartAdvice = ({ recreatesProducer }: Finding): string =>
-  recreatesProducer
+export function restartAdvice(finding: Finding): string {
+  if (finding.catchesBadRecords) return badRecordAdvice(recoveryFor(finding));
+  return finding.recreatesProducer
     ? 'Recreate the producer and the consumer, and continue from the committed offsets.'
     : 'Exit with a failure, so that a restart continues from the committed offsets.';
+}
 
 /**
  * The advice for a broken producer that only an installed package can replace; undefined for any other

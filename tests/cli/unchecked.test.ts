@@ -342,3 +342,22 @@ ${onClass} export class Writer {
     expect(await notesIn(writer(imports, onMethod, onClass, call))).toEqual([]);
   });
 });
+
+it.each([
+  ['a callback', '(run) => run()', 'call(() => producer.transaction())', 'tx.commit()'],
+  [
+    "a method's name",
+    '(target, name) => target[name]()',
+    "call(producer, 'transaction')",
+    "call(tx, 'commit')",
+  ],
+])('a general helper that gets %s is not said to run a transaction', async (_, helper, begin, commit) => {
+  const main = CORRECT.replace('producer.transaction()', begin).replace('tx.commit()', commit);
+
+  expect(
+    await notesIn({
+      'call.js': `export const call = ${helper};\nexport const ping = (db) => call(db, 'ping');`,
+      'a.js': `import { call } from './call.js';\n${main}`,
+    }),
+  ).toEqual([]);
+});

@@ -147,7 +147,7 @@ it('names the flag that a check compares with `true`', () => {
     ${publishing("await tx.abort().catch((error) => { if (has('abortable', true)(error)) return tx.abort(); throw error; });")}`);
 
   expect(messagesFrom('no-abortable-handling-around-abort', code)).toEqual([
-    'This checks the error from `abort()` (line 2) for `abortable`, but aborting again cannot repair a failed abort (KIP-1050). Remove the branch, and recreate the producer if a send or the abort has failed.',
+    'This checks the error from `abort()` (line 2) for `abortable`, but a failed abort must not be treated as abortable (KIP-1050). Remove the branch, and recreate the producer if a send or the abort has failed.',
   ]);
 });
 
@@ -227,4 +227,72 @@ describe('the example error of a resend', () => {
       "This resends the records of `send()` (line 1) in the same transaction after a producer-retriable error such as a timeout, which can duplicate them. Abort, then send all of the transaction's records again with a new producer. Do not resend after a failed commit.",
     ]);
   });
+});
+
+it.each([
+  [
+    'await tx.send(record); await tx.commit();',
+    'an error ends the script. Abort it before the error propagates.',
+  ],
+  [
+    'if (process.argv[2]) await tx.commit();',
+    'the script ends. Commit it first, or abort it if you mean to discard its records.',
+  ],
+])('a script that runs `%s` is not called a function', (code, end) => {
+  expect(
+    messagesFrom('require-transaction-end', kafkajs(`const tx = await producer.transaction(); ${code}`)),
+  ).toEqual([`This transaction is still open when ${end}`]);
+});
+
+describe('a consumer whose handler also catches bad records', () => {
+  const consuming = (body: string): string =>
+    kafkajs(`function checked(value) { if (!value) throw new Error('empty'); return value; }
+      function lenient(value) { try { return JSON.parse(value); } catch { return {}; } }
+      await new Kafka({}).consumer({ groupId: 'g' }).run({ autoCommit: false, async eachMessage({ message }) {
+        const tx = await producer.transaction();
+        const forward = async () => { await tx.send(JSON.parse(message.value)); };
+        ${body}
+      } });`);
+  const MOVE = 'out of the `try` that catches bad records. If it fails, abort and exit with a failure.';
+  const EXIT = 'Abort instead of committing. Exit with a failure';
+
+  it.each([
+    ['try { await tx.send(JSON.parse(message.value)); } catch {}', MOVE],
+    ['try { await tx.send(checked(message.value)); } catch {}', MOVE],
+    ['await forward().catch(() => {});', MOVE],
+    ['try { await tx.send(lenient(message.value)); } catch {}', EXIT],
+    ['const record = JSON.parse(message.value); try { await tx.send(record); } catch {}', EXIT],
+  ])('is told apart in `%s`', (code, advice) => {
+    expect(messagesFrom('no-commit-after-failed-send', consuming(`${code} await tx.commit();`))).toEqual([
+      expect.stringContaining(advice),
+    ]);
+  });
+
+  it('is not told to exit for those', () => {
+    const code = 'try { await forward(); await tx.commit(); } catch { if (tx.isActive()) await tx.abort(); }';
+
+    expect(messagesFrom('require-application-recoverable-path', consuming(code))).toEqual([
+      expect.stringContaining(
+        'Handle bad records in a separate `try`, and exit with a failure only after other errors.',
+      ),
+    ]);
+  });
+});
+
+it('a record that is too large is no example of an error that breaks a librdkafka producer', () => {
+  const code = rdkafka(`export async function publish(values) {
+    const failures = [];
+    for (const value of values) {
+      await begin();
+      try { producer.produce('t', null, value); } catch (error) { await abort(); failures.push(error); continue; }
+      await commit();
+    }
+    return failures;
+  }`);
+
+  expect(messagesFrom('no-defunct-producer-reuse', code)).toMatchInlineSnapshot(`
+    [
+      "This reuses a producer left unusable by an application-recoverable error from \`produce()\` (line 5). Recreate the producer; an abort is not enough.",
+    ]
+  `);
 });

@@ -292,7 +292,7 @@ export async function publish(messages) {
         {
           messageId: 'abortableTest',
           message:
-            'This checks the error from `abortTransaction()` (line 3) for `isTxnRequiresAbort`, but aborting again cannot repair a failed abort (KIP-1050). Remove the branch, and recreate the producer if the abort has failed.',
+            'This checks the error from `abortTransaction()` (line 3) for `isTxnRequiresAbort`, but a failed abort must not be treated as abortable (KIP-1050). Remove the branch, and recreate the producer if the abort has failed.',
           line: 4,
           column: 18,
           endLine: 4,
@@ -341,7 +341,7 @@ export async function publish(messages) {
         {
           messageId: 'abortableTest',
           message:
-            'This checks the error from `abort()` (line 8) for `TransactionAbortableException`, but aborting again cannot repair a failed abort (KIP-1050). Remove the branch, and recreate the producer if a send or the abort has failed.',
+            'This checks the error from `abort()` (line 8) for `TransactionAbortableException`, but a failed abort must not be treated as abortable (KIP-1050). Remove the branch, and recreate the producer if a send or the abort has failed.',
           line: 10,
           column: 11,
           endLine: 10,
@@ -363,7 +363,7 @@ export async function publish(messages) {
         {
           messageId: 'abortableTest',
           message:
-            'This checks the error from `abort()` (line 3) for `120`, but aborting again cannot repair a failed abort (KIP-1050). Remove the branch, and recreate the producer if the abort has failed.',
+            'This checks the error from `abort()` (line 3) for `120`, but a failed abort must not be treated as abortable (KIP-1050). Remove the branch, and recreate the producer if the abort has failed.',
           line: 4,
           column: 9,
           endLine: 4,
@@ -396,7 +396,7 @@ export class Orders {
         {
           messageId: 'abortableTest',
           message:
-            'This checks the error from `abort()` (line 6) for `TRANSACTION_ABORTABLE`, but aborting again cannot repair a failed abort (KIP-1050). Remove the branch, and recreate the producer if a send or the abort has failed.',
+            'This checks the error from `abort()` (line 6) for `TRANSACTION_ABORTABLE`, but a failed abort must not be treated as abortable (KIP-1050). Remove the branch, and recreate the producer if a send or the abort has failed.',
           line: 8,
           column: 11,
           endLine: 8,

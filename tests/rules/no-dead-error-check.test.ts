@@ -238,9 +238,9 @@ export async function publish(messages) {
 `),
       errors: [
         {
-          messageId: 'deadClass',
+          messageId: 'shadowed',
           message:
-            'kafkajs never throws `KafkaJSNumberOfRetriesExceeded` here. An earlier check has already taken these errors: move this one before it, or remove it.',
+            'This check is never true, because an earlier check has already taken the errors that match it. Move this check before that one, or remove it.',
           line: 9,
           column: 14,
           endLine: 9,

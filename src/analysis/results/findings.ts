@@ -16,6 +16,7 @@ import { rowsIn, variantsIn } from '../domain/variants.js';
 import type { Location } from '../ir/instructions.js';
 import { isInRunner } from '../kafka/runner.js';
 import { importPathOf, isInstalledFor } from '../project/installed-paths.js';
+import { catchesBadRecords } from './bad-records.js';
 import { callerSettingReports, isReportedAtCreation } from './caller-settings.js';
 import { isInherited } from './contracts.js';
 import { decisionsOf } from './decisions.js';
@@ -96,6 +97,8 @@ function findingOf(report: Report, nodes: Nodes, run: Run): Finding | undefined 
   const mask = fault && !deadTest ? fault.mask : 0n;
   const remote = (place: Site | undefined): RemoteLocation | undefined =>
     place && remoteLocationOf(project.linted.file, userSite(place).at);
+  const isInConsumer = consumers.has(rootOf(report.call));
+  const firstHandler = nodeOf(nodes, (report.earlier ?? fault)?.handler);
   return (
     node && {
       ...({ kind, detail } as KindAndDetail),
@@ -116,7 +119,8 @@ function findingOf(report: Report, nodes: Nodes, run: Run): Finding | undefined 
       remoteCall: remote(report.call),
       remoteRelated: remote(report.related),
       hasRunner: [report.call, report.related, fault?.begin].some(isInRunner),
-      isInConsumer: consumers.has(rootOf(report.call)),
+      isInConsumer,
+      catchesBadRecords: isInConsumer && catchesBadRecords(firstHandler, nodes, run),
       endsScript: report.endsScript ?? false,
       failure: failureOf(report),
       isRecovered: isRecovered(run, report),

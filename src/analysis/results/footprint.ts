@@ -12,6 +12,19 @@ import { lineKeyOf, locationKey } from './line-key.js';
 import type { Begin, Footprint } from '../result.js';
 import type { Run } from './run-checks.js';
 
+/**
+ * Whether a call on the way to a begin is inside a general helper, which runs whatever it is given. In
+ * `retry(() => producer.transaction())`, the calls inside `retry` are.
+ */
+function runsCallersCallback({ chain }: Site, index: number): boolean {
+  const isInside = (inner: Site, outer: Site): boolean =>
+    inner.at !== outer.at && contains(outer.at, inner.at);
+  const [call, ...later] = chain.slice(index);
+  return chain
+    .slice(0, index)
+    .some((outer) => call && !isInside(call, outer) && later.some((inner) => isInside(inner, outer)));
+}
+
 function beginsOf({ operations, continued, project }: Run): Begin[] {
   const all = [...operations.values()];
   const callerOf = (at: Location): string | undefined =>
@@ -21,14 +34,21 @@ function beginsOf({ operations, continued, project }: Run): Begin[] {
     all.flatMap((call) =>
       !call.begin && call.producer === producer && isOfTransaction(call) ? call.table.operation : [],
     );
-  return all
-    .filter(({ table }) => table.operation === 'begin')
-    .map((call) => ({
-      at: userSite(call.site).at,
-      entry: rootOf(call.site).at,
-      calls: call.site.chain.map(({ at }) => ({ at, caller: callerOf(at) })),
-      operations: [...(continued.get(call.site) ?? continuedElsewhere(call))],
-    }));
+  const begins = all.filter(({ table }) => table.operation === 'begin');
+  const leadingToBegin = new Set(begins.flatMap(({ site }) => site.chain));
+  /** The calls that lead only to other operations for some caller, as in `call(producer, 'connect')`. */
+  const generalCalls = new Set(
+    all.flatMap(({ site }) => site.chain.flatMap((step) => (leadingToBegin.has(step) ? [] : step.at))),
+  );
+  return begins.map((call) => ({
+    at: userSite(call.site).at,
+    entry: rootOf(call.site).at,
+    calls: call.site.chain.map(({ at }, index) => ({
+      at,
+      caller: generalCalls.has(at) || runsCallersCallback(call.site, index) ? undefined : callerOf(at),
+    })),
+    operations: [...(continued.get(call.site) ?? continuedElsewhere(call))],
+  }));
 }
 
 function followedCalls({ operations, resolutions, escapes, intended }: Run): Set<string> {
