@@ -91,7 +91,15 @@ export const IN_DOUBT = of(
   'partial',
   'A failed commit may have succeeded, so its records must not be sent again.',
 );
-export const ONLY_LOGGED = of(
+export const FOLLOWS_COMMIT = of(
+  'partial',
+  'The rest of the handler now also runs after a failed commit, which may have succeeded: check that nothing then resends the records or undoes their work.',
+);
+export const SKIPS_HANDLER = of(
+  'partial',
+  'Check that a failed commit does not need the rest of the handler, which the rethrow skips.',
+);
+export const MAY_GO_UNREPORTED = of(
   'partial',
   'A failed send may then not reach the caller: check that all records of its transaction are sent again, in a new one.',
 );
@@ -127,6 +135,10 @@ export const ENDS_PENDING_COMMIT = of(
 export const QUEUE_MAY_FILL = of(
   'partial',
   'Check that you do not need the retry to wait for a full local queue (`ERR__QUEUE_FULL`).',
+);
+export const CONFLUENT_QUEUE_MAY_FILL = of(
+  'partial',
+  "If the client is Confluent's, check that you do not need the retry to wait for a full local queue.",
 );
 export const EMPTIES_HANDLER = of(
   'partial',

@@ -230,6 +230,8 @@ export function effectsOf(
     if (isMutated(receiver) && resolved(frame.source, receiver).type === T.ArrayExpression) {
       return effectsOfWrite(receiver, frame);
     }
+    // `items.forEach((item) => …)` has the effects of its callback, which the caller visits.
+    if (name === 'forEach' && call.arguments.every(isFunction)) return ['compute'];
     if (!PURE_METHODS.test(name) || isAwaited(call) || discardOf(wrapped(call))) return ['unknown'];
     return isBuiltInValue(receiver, frame) ? [] : ['compute'];
   }

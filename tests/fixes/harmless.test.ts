@@ -138,9 +138,10 @@ describe('an abort', () => {
   it('is not skipped or guarded before code that announces it', () => {
     const code = `${KAFKAJS}\n${supervised(exported(transaction("await tx.abort(); m.state = 'aborted'; throw e;")))}`;
 
-    expect(offersOf('no-abort-after-commit', code)).toEqual([
-      expect.stringMatching(/^if \(!tx\.isActive\(\)\) \{ throw e; \} $/),
-    ]);
+    const [offer] = messagesOf(code, 'program.ts').flatMap(({ suggestions = [] }) => suggestions);
+
+    expect(offer?.fix.text).toBe('if (!tx.isActive()) { throw e; } ');
+    expect(offer?.desc).toMatch(ASKS_FOR_CHECK);
   });
 
   itWithholds(

@@ -25,3 +25,22 @@ export async function publish(kafka: ${type}, transactionalId, messages) {
 
   expect(offersOf(code, path.join(cwd, 'publish.ts'), /send-retry/, cwd)[0]?.summary).toMatch(summary);
 });
+
+it.each([
+  ['{ "kafkajs": "2" }', /send once\.$/],
+  ['{}', /If the client is Confluent's, check .* full local queue/],
+])('mentions a full queue only if the client may have one: %s', (dependencies, summary) => {
+  const code = `
+export async function publish(producer, messages) {
+  const tx = await producer.transaction();
+  try {
+    try { await tx.send({ topic: 'orders', messages }); } catch { await tx.send({ topic: 'orders', messages }); }
+    await tx.commit();
+  } catch {
+    process.exit(1);
+  }
+}`;
+  const cwd = project({ 'package.json': `{ "dependencies": ${dependencies} }`, 'publish.js': code });
+
+  expect(offersOf(code, path.join(cwd, 'publish.js'), /send-retry/, cwd)[0]?.summary).toMatch(summary);
+});

@@ -63,7 +63,7 @@ new RuleTester().run('fixes of no-abort-after-commit', noAbortAfterCommit, {
           suggestions: [
             {
               messageId: 'rethrowEnded',
-              desc: 'Rethrow `error` instead of aborting once the commit has started. A broken producer must still be recreated.',
+              desc: 'Rethrow `error` instead of aborting once the commit has started. Check that a failed commit does not need the rest of the handler, which the rethrow skips. A broken producer must still be recreated.',
             },
           ],
         },

@@ -206,7 +206,7 @@ describe('a commit stays in its try', () => {
 
   it("and its error is thrown where only the abort's failure kept it from being swallowed", () => {
     expect(offer(program('await tx.abort()', 'await library.park(m);'))).toEqual([
-      `Rethrow \`e\` instead of aborting once the commit has started. ${REMAINING}`,
+      `Rethrow \`e\` instead of aborting once the commit has started. Check that a failed commit does not need the rest of the handler, which the rethrow skips. ${REMAINING}`,
     ]);
   });
 });

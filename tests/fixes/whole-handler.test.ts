@@ -113,6 +113,27 @@ it('only suggests a change after which a failed commit throws another error, whi
   expect(offer?.desc).toBe('Abort only if `tx.isActive()`. A failure of the abort is then only logged.');
 });
 
+it.each([
+  ['record.messages.forEach((message) => console.error(message));', /^Abort only if [^ ]+ A failure/],
+  ["console.error('transaction aborted', error);", /still announce an abort/],
+  ['await pageOperator(error);', /now also runs after a failed commit/],
+  ['response.failures += 1;', /now also runs after a failed commit/],
+])('guards only the abort, so that a failed commit reaches %s', (rest, description) => {
+  const [offer] = offersIn(kafkajs(publishing(`await tx.abort(); ${rest} throw error;`)));
+
+  expect(offer?.desc).toMatch(description);
+  expect(offer?.output).toContain(`if (tx.isActive()) { await tx.abort()${GUARD}; } ${rest} throw error;`);
+});
+
+it.each(['await response.rollback();', 'response.pending.push(record);'])(
+  'offers nothing if a failed commit must reach a log line, but not %s',
+  (rest) => {
+    const code = kafkajs(publishing(`await tx.abort(); ${rest} console.error(error); throw error;`));
+
+    expect(offersIn(code)).toEqual([{ desc: undefined, output: code }]);
+  },
+);
+
 it('gives each new setting a line where the others have one', () => {
   const code = kafkajs(MENDED).replace(/\{ transactionalId.*?\}/, "{\n  transactionalId: 'orders',\n}");
 

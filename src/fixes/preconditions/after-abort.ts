@@ -10,11 +10,19 @@ import { isFunction } from '../../support/syntax/node-kinds.js';
 import { calledMethod, lastNameOf } from '../../support/syntax/static-name.js';
 import { unwrapped } from '../../support/syntax/unwrapped.js';
 import { isParameter } from '../../support/syntax/variables.js';
+import {
+  ASSUMES_ABORT,
+  FOLLOWS_COMMIT,
+  MENTIONS_ABORT,
+  SAFE,
+  weakest,
+  type Applicability,
+} from '../applicability.js';
 import type { FixContext, Source } from '../candidate.js';
 import { namesIn } from '../editing/names.js';
 import { bodyOf, statementsAfter, statementsBefore, type StatementList } from '../editing/statements.js';
 import { reaches } from '../calls.js';
-import { doesOnly, PASSIVE } from '../effects.js';
+import { doesOnly, mayDo, onlyRecords, PASSIVE } from '../effects.js';
 import { mentionsRollback } from './prose.js';
 
 const RESPONSE_METHOD = /^(?:status|sendStatus|code|writeHead|send|json|end)$/;
@@ -45,7 +53,7 @@ export function isResponse(source: Source, statement: TSESTree.Node, error: stri
  *
  * @param error - The name of the caught error.
  */
-export function suitsFailedCommit(context: FixContext, statements: StatementList, error = ''): boolean {
+function suitsFailedCommit(context: FixContext, statements: StatementList, error = ''): boolean {
   const { sourceCode } = context;
   const suits = (statement: TSESTree.Statement): boolean => {
     if (statement.type === T.IfStatement) {
@@ -66,7 +74,36 @@ export function suitsFailedCommit(context: FixContext, statements: StatementList
       isResponse(sourceCode, statement, error)
     );
   };
-  return !mentionsRollback(sourceCode, statements) && statements.every(suits);
+  return statements.every(suits);
+}
+
+/** Whether code sends records, or adds to a list from which they may be sent again. */
+const mayResend = (context: FixContext, code: TSESTree.Node): boolean =>
+  mayDo(context, code, 'send') ||
+  exitsOf([code]).some(({ type }) => type === T.ContinueStatement) ||
+  (mayDo(context, code, 'unknown', 'write', 'assign') &&
+    reaches(context, code, (node) => ['push', 'unshift'].includes(calledMethod(node)?.name ?? '')));
+
+/**
+ * The tier of a fix that makes some statements run after a failed commit.
+ *
+ * @param error - The name of the caught error.
+ */
+export function safetyAfterCommit(
+  context: FixContext,
+  statements: StatementList,
+  error: string,
+): Applicability {
+  const { sourceCode } = context;
+  // A log line that says "aborted" misleads only its reader. A status or a `db.rollback()` does damage.
+  const actions = statements.filter((statement) => !onlyRecords(context, statement));
+  if (mentionsRollback(sourceCode, actions) || actions.some((action) => mayResend(context, action))) {
+    return ASSUMES_ABORT;
+  }
+  return weakest(
+    suitsFailedCommit(context, statements, error) ? SAFE : FOLLOWS_COMMIT,
+    mentionsRollback(sourceCode, statements) ? MENTIONS_ABORT : SAFE,
+  );
 }
 
 /** Whether the rest of a handler may also run when its abort has failed. */
@@ -80,5 +117,7 @@ export function canBeGuarded(context: FixContext, abort: TSESTree.Node): boolean
     !statementsBefore(abort, handler.range[0]).some((one) =>
       namesIn(context.sourceCode, one).has('isActive'),
     );
-  return followsCommit ? suitsFailedCommit(context, rest, error) : !exitsOf(rest).some(isJump);
+  return followsCommit
+    ? !mentionsRollback(context.sourceCode, rest) && suitsFailedCommit(context, rest, error)
+    : !exitsOf(rest).some(isJump);
 }

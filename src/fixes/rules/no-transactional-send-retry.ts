@@ -1,8 +1,14 @@
 import { profileOf } from '../../clients/index.js';
 import { contains } from '../../support/syntax/enclosing.js';
 import { isHandler } from '../../support/syntax/node-kinds.js';
-import { LOSES_RECOVERY, QUEUE_MAY_FILL, SAFE, type Applicability } from '../applicability.js';
-import { limited, named, type Candidate, type FixContext } from '../candidate.js';
+import {
+  CONFLUENT_QUEUE_MAY_FILL,
+  LOSES_RECOVERY,
+  QUEUE_MAY_FILL,
+  SAFE,
+  type Applicability,
+} from '../applicability.js';
+import { clientOf, limited, named, type Candidate, type FixContext } from '../candidate.js';
 import { attemptOf } from '../preconditions/handlers.js';
 import { branchRemovals, type RemovalIds } from '../repairs/branch-removals.js';
 import { withoutDeadRetry } from '../repairs/dead-retry.js';
@@ -27,12 +33,15 @@ export function singleSend(context: FixContext): Candidate<'sendOnce' | RemovalI
  */
 function safetyForFullQueue(context: FixContext): Applicability {
   const { analysis, finding } = context;
+  const client = clientOf(context);
+  if (client === 'kafkajs') return SAFE;
   // The retry of a failed sendOffsets or commit may also be the retry of the sends before it.
   const attempt = isHandler(finding.handler) ? attemptOf(finding.handler) : finding.node;
   const calls = analysis.sources.map(({ node }) => node).filter((call) => contains(attempt, call));
   const retried = [finding.call, ...calls].flatMap((call) => analysis.retriedErrorsOf(call));
   if (!retried.some(({ beforeSend }) => beforeSend)) return SAFE;
-  return testsForFullQueue(context) ? LOSES_RECOVERY : QUEUE_MAY_FILL;
+  if (testsForFullQueue(context)) return LOSES_RECOVERY;
+  return client === 'kafkajs-like' ? CONFLUENT_QUEUE_MAY_FILL : QUEUE_MAY_FILL;
 }
 
 const testsForFullQueue = ({ analysis, finding }: FixContext): boolean =>

@@ -20,13 +20,14 @@ import { deleted } from '../editing/removal.js';
 import { doesOnly } from '../effects.js';
 import { isBackoff } from './backoff.js';
 import { changeOf, edited, originalOf, sourceOf, type Draft } from './draft.js';
+import { reversesTest } from './reversed-test.js';
 import { REWRITES } from './rewrites.js';
 
 const MAX_STEPS = 40;
 
 /**
  * An edit together with the simplifications that it allows. Undefined if it leaves a constant condition, an
- * empty branch, or a loop that runs once.
+ * empty branch, a loop that runs once, or a test whose sense is reversed.
  *
  * @param between - The code that ran between two attempts, if the edit removes a retry.
  */
@@ -60,9 +61,13 @@ export function simplified(
     const { source } = draft;
     const nodes = nodesIn(source, source.ast);
     const change = nextStep(context, draft, nodes, between);
-    if (change) draft = edited(context, draft, change);
-    else if (hasLeftover(context, draft, nodes)) break;
-    else return changeOf(draft, [head, source.text.length - tail], unit);
+    if (change) {
+      draft = edited(context, draft, change);
+    } else if (hasLeftover(context, draft, nodes) || (between.length > 0 && reversesTest(context, draft))) {
+      break;
+    } else {
+      return changeOf(draft, [head, source.text.length - tail], unit);
+    }
   }
   return undefined;
 }

@@ -13,7 +13,7 @@ import {
   LOSES_RECOVERY,
   MAY_RESUME,
   NEEDS_REVIEW,
-  ONLY_LOGGED,
+  MAY_GO_UNREPORTED,
   SAFE,
   STAYS_UP,
   STILL_OPEN,
@@ -149,7 +149,7 @@ function safetyOfOutcomes(finding: Finding, outcomes: readonly ErrorOutcome[]): 
     );
     return worse.some(({ fate }) => fate === 'exits') ? LOSES_RECOVERY : worse.length > 0 ? MAY_RESUME : SAFE;
   }
-  const visibility = outcomes.every(({ isSurfaced }) => isSurfaced) ? SAFE : ONLY_LOGGED;
+  const visibility = outcomes.every(({ isSurfaced }) => isSurfaced) ? SAFE : MAY_GO_UNREPORTED;
   if (kind !== 'resend') return kind === 'commit-after-failed-send' ? visibility : SAFE;
   if (outcomes.some((one) => !one.isSurfaced && !one.isAborted && !RECOVERED.includes(one.fate))) {
     return UNRESOLVED;

@@ -5,7 +5,7 @@ import { calledMethod } from './static-name.js';
 import { unwrapped } from './unwrapped.js';
 
 /** Whether a statement never completes normally: every path throws, returns, jumps or exits the process. */
-export function alwaysLeaves(node: TSESTree.Statement): boolean {
+export function alwaysLeaves(node: TSESTree.Node): boolean {
   switch (node.type) {
     case T.ThrowStatement:
     case T.ReturnStatement:

@@ -8,7 +8,14 @@ import { AST_NODE_TYPES as T, type TSESTree } from '../../../support/syntax/estr
 import { alwaysLeaves, exitsOf } from '../../../support/syntax/exits.js';
 import { chainEnd, discardOf, rejectionHandlerOf } from '../../../support/syntax/promise-chain.js';
 import { lastNameOf } from '../../../support/syntax/static-name.js';
-import { ASSUMES_ABORT, LOGS_ABORT_ERROR, SAFE } from '../../applicability.js';
+import {
+  ASSUMES_ABORT,
+  LOGS_ABORT_ERROR,
+  SAFE,
+  SKIPS_HANDLER,
+  weakest,
+  type Applicability,
+} from '../../applicability.js';
 import { limited, type Candidate, type FixContext, type Source } from '../../candidate.js';
 import { guarded } from '../../editing/abort-guard.js';
 import { replaced, type Change } from '../../editing/change.js';
@@ -24,9 +31,9 @@ import {
   statementsAfter,
   type StatementList,
 } from '../../editing/statements.js';
-import { isResponse, restAfter, suitsFailedCommit } from '../../preconditions/after-abort.js';
+import { isResponse, restAfter, safetyAfterCommit } from '../../preconditions/after-abort.js';
 import { reaches } from '../../calls.js';
-import { doesOnly, PASSIVE } from '../../effects.js';
+import { doesOnly, mayDo, PASSIVE } from '../../effects.js';
 import { isUnguarded } from '../../preconditions/handlers.js';
 import { mentionsRollback } from '../../preconditions/prose.js';
 import { abortConditionOf, type AbortCondition } from './abort-condition.js';
@@ -131,22 +138,21 @@ export function conditionalAbort(
   if (isCommitAlone && !resumes) return [];
   const endsHandler = handler && abort.mayThrow;
   const rest = [...new Set([abort.statement, finding.node].flatMap(restAfter))];
-  // If the handler sends a response after the abort, an early rethrow would leave the request unanswered.
-  const responds = rest.some((one) => isResponse(sourceCode, one, lastNameOf(handler?.param ?? one) ?? ''));
-  if (endsHandler && !reportsFailure(context, handler, rest)) {
-    return limited(throwing(context, abort, handler), responds ? ASSUMES_ABORT : SAFE);
-  }
   const assumesAbort = abort.mayThrow && mentionsRollback(sourceCode, rest);
+  const ofRest = endsHandler ? safetyOfRunning(context, handler, rest) : assumesAbort ? ASSUMES_ABORT : SAFE;
+  if (endsHandler && ofRest.tier === 'none') {
+    return limited(throwing(context, abort, handler), safetyOfSkipping(context, handler, rest));
+  }
   // The abort's failure must not hide the error being handled.
   const needsGuard = endsHandler && isUnguarded(finding.node);
-  const applicability = assumesAbort ? ASSUMES_ABORT : needsGuard ? LOGS_ABORT_ERROR : SAFE;
+  const applicability = weakest(ofRest, needsGuard ? LOGS_ABORT_ERROR : SAFE);
   const change = skipping(sourceCode, abort, needsGuard ? guarded(context, finding.node) : []);
   return [{ change, applicability, messageId: resumes ? 'resumeCommit' : 'checkActive', data: { test } }];
 }
 
 /**
- * Adds `if (!tx.isActive()) throw error` before the abort. The abort would have thrown there, so the same
- * statements run as before.
+ * Adds `if (!tx.isActive()) throw error` before the abort, for a handler whose rest must not follow a failed
+ * commit. The abort would have thrown there, so the same statements run as before.
  */
 function throwing(
   { sourceCode: source }: FixContext,
@@ -167,23 +173,33 @@ function throwing(
 }
 
 /**
- * Whether the rest of a handler suits a failed commit, and always ends by throwing, by returning a result, or
- * by responding.
+ * The tier of a fix that lets the rest of a handler follow a failed commit. The handler must still report
+ * that failure: by throwing, by returning a result, or by responding.
  */
-function reportsFailure(
+function safetyOfRunning(
   context: FixContext,
   { param, body }: TSESTree.CatchClause,
   rest: StatementList,
-): boolean {
-  const error = param?.type === T.Identifier ? param.name : '';
-  if (!suitsFailedCommit(context, rest, error)) return false;
+): Applicability {
+  const error = lastNameOf(param ?? body) ?? '';
   if (alwaysLeaves(body)) {
-    return exitsOf(body.body).every((exit) => 'argument' in exit && exit.argument !== null);
+    const reportsFailure = exitsOf(body.body).every((exit) => 'argument' in exit && exit.argument !== null);
+    return reportsFailure ? safetyAfterCommit(context, rest, error) : ASSUMES_ABORT;
   }
-  const last = body.body.at(-1);
-  return (
-    last !== undefined &&
-    isResponse(context.sourceCode, last, error) &&
-    suitsFailedCommit(context, statementsAfter(body.parent), error)
-  );
+  return rest.some((statement) => isResponse(context.sourceCode, statement, error))
+    ? safetyAfterCommit(context, [...rest, ...statementsAfter(body.parent)], error)
+    : ASSUMES_ABORT;
+}
+
+/** The tier of a rethrow above the rest of a handler. It must not skip a log line, a metric or a response. */
+function safetyOfSkipping(
+  context: FixContext,
+  { param, body }: TSESTree.CatchClause,
+  rest: StatementList,
+): Applicability {
+  const reportsFailure = (statement: TSESTree.Node): boolean =>
+    mayDo(context, statement, 'log', 'record') ||
+    isResponse(context.sourceCode, statement, lastNameOf(param ?? body) ?? '');
+  if (rest.some(reportsFailure)) return ASSUMES_ABORT;
+  return rest.every((statement) => doesOnly(context, statement, 'compute', 'sleep')) ? SAFE : SKIPS_HANDLER;
 }

@@ -1,0 +1,123 @@
+/*
+ * A test before a retry selects the mild errors. If a fix puts a failure in the place of the retry, that test
+ * can end up treating them as worse than the fatal ones, which the handler still swallows:
+ *
+ *   catch (error) { if (error.retriable) await tx.abort(); }   // before
+ *   catch (error) { if (error.retriable) throw error; }        // reversed
+ */
+import { contains } from '../../support/syntax/enclosing.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
+import { alwaysLeaves, exitsOf } from '../../support/syntax/exits.js';
+import { isHandler } from '../../support/syntax/node-kinds.js';
+import { lastNameOf } from '../../support/syntax/static-name.js';
+import { globalPathOf } from '../../support/syntax/variables.js';
+import { nodesIn } from '../../support/syntax/walk.js';
+import type { FixContext } from '../candidate.js';
+import { doesOnly, mayDo, PASSIVE } from '../effects.js';
+import { isResponse } from '../preconditions/after-abort.js';
+import { errorOf } from '../preconditions/handlers.js';
+import { originalOf, sourceOf, type Draft } from './draft.js';
+
+/** The statements or expressions that run on one side of a test. */
+type Side = readonly TSESTree.Node[];
+
+function sidesOf(node: TSESTree.Node): Side[] | undefined {
+  switch (node.type) {
+    case T.IfStatement:
+    case T.ConditionalExpression:
+      return [[node.consequent], node.alternate ? [node.alternate] : []];
+    case T.LogicalExpression:
+      return [[node.right], []];
+    case T.SwitchStatement: {
+      const sides = node.cases.map((_, index): Side => {
+        const statements = node.cases.slice(index).flatMap(({ consequent }) => consequent);
+        const end = statements.findIndex(alwaysLeaves);
+        return statements
+          .slice(0, end < 0 ? undefined : end + 1)
+          .filter(({ type }) => type !== T.BreakStatement);
+      });
+      return node.cases.some(({ test }) => !test) ? sides : [...sides, []];
+    }
+    default:
+      return undefined;
+  }
+}
+
+/** For each side of a test in the linted text, whether it can lead to the retry. */
+function leadToRetry(sides: readonly Side[], retry: TSESTree.Node): boolean[] {
+  const holdRetry = sides.map(
+    (side) =>
+      side.some((node) => contains(node, retry)) ||
+      exitsOf(side).some(({ type }) => type === T.ContinueStatement),
+  );
+  return holdRetry.includes(true) ? holdRetry : sides.map((side) => !side.some(alwaysLeaves));
+}
+
+/**
+ * Whether every path through some code reaches a statement or expression that passes a test.
+ *
+ * @param sidesAt - The sides to follow where the code branches.
+ */
+function alwaysReaches(
+  code: Side,
+  test: (node: TSESTree.Node) => boolean,
+  sidesAt: typeof sidesOf,
+  isReachedLater = false,
+): boolean {
+  return code.reduceRight((isReached, node) => {
+    const follow = (side: Side): boolean => alwaysReaches(side, test, sidesAt, isReached);
+    if (node.type === T.BlockStatement) return follow(node.body);
+    if (node.type === T.ExpressionStatement) return follow([node.expression]);
+    if (node.type === T.AwaitExpression) return follow([node.argument]);
+    if (node.type === T.ReturnStatement) {
+      return !!node.argument && alwaysReaches([node.argument], test, sidesAt);
+    }
+    return sidesAt(node)?.every(follow) ?? (test(node) || (isReached && !alwaysLeaves(node)));
+  }, isReachedLater);
+}
+
+/** Whether, in a draft without the retry, the handler escalates the retried errors but not all others. */
+export function reversesTest(context: FixContext, draft: Draft): boolean {
+  const { finding, analysis } = context;
+  const { source } = draft;
+  const handler = nodesIn(source, source.ast)
+    .filter(isHandler)
+    .find(({ body }) => finding.handler && sourceOf(context, draft, body)?.parent === finding.handler);
+  // `if (isHarmless(error)) return;` before a retry of all other errors keeps its sense.
+  const retriesFatalErrors =
+    finding.rows.size > 0 &&
+    analysis.retriedErrorsOf(finding.call).some(({ row }) => row === 'ProducerFencedException');
+  if (!handler || retriesFatalErrors) return false;
+  const error = lastNameOf(errorOf(handler) ?? handler) ?? '';
+
+  // In an error-first callback, the other side of `if (error)` is the success.
+  const failureSides: typeof sidesOf = (node) => {
+    const test = node.type === T.IfStatement ? source.getText(node.test) : undefined;
+    return sidesOf(node)?.filter((_, index) => test !== (index === 0 ? `!${error}` : error));
+  };
+  const retrySides: typeof sidesOf = (node) => {
+    const sides = sidesOf(node);
+    const old = sides && originalOf(context, draft, node);
+    const oldSides = old && sidesOf(old);
+    if (!sides || oldSides?.length !== sides.length) return failureSides(node);
+    const leads = leadToRetry(oldSides, finding.node);
+    return leads.includes(true) ? sides.filter((_, index) => leads[index]) : sides;
+  };
+  const escalates = (node: TSESTree.Node): boolean => {
+    const old = originalOf(context, draft, node);
+    return (
+      node.type === T.ThrowStatement ||
+      (node.type === T.CallExpression && globalPathOf(source, node.callee) === 'Promise.reject') ||
+      isResponse(source, node, error) ||
+      (old !== undefined && mayDo(context, old, 'exit', 'abort'))
+    );
+  };
+  const reacts = (node: TSESTree.Node): boolean => {
+    const old = originalOf(context, draft, node);
+    return escalates(node) || (old !== undefined && !doesOnly(context, old, ...PASSIVE, 'assign'));
+  };
+  return [escalates, reacts].some(
+    (test) =>
+      alwaysReaches([handler.body], test, retrySides) && !alwaysReaches([handler.body], test, failureSides),
+  );
+}
