@@ -134,6 +134,31 @@ it.each(['await response.rollback();', 'response.pending.push(record);'])(
   },
 );
 
+it.each([
+  "try { await tx.abort(); } catch { return 'unknown'; } return 'not sent';",
+  'await tx.abort().catch(console.warn).finally(() => response.end()); throw error;',
+  "await Promise.all([tx.abort(), metrics.increment('failures')]); throw error;",
+])('does not skip an abort on which other code depends: %s', (handler) => {
+  const reports = messagesOf(kafkajs(publishing(handler, (code) => code)), 'program.js');
+
+  expect(
+    reports.filter(({ ruleId }) => ruleId?.endsWith('after-commit')).map(({ suggestions }) => suggestions),
+  ).toEqual([undefined]);
+});
+
+it('keeps calling a helper that counts the failure before it aborts', () => {
+  const helper = "async function undo(tx) { metrics.increment('failures'); await tx.abort(); }";
+  const [offer] = offersIn(kafkajs(`${helper}\n${publishing('await undo(tx); throw error;')}`));
+
+  expect(offer?.output).toContain("metrics.increment('failures'); if (tx.isActive())");
+});
+
+it('asks for a check if a failed commit then returns a result without its error', () => {
+  const [offer] = offersIn(kafkajs(publishing('await tx.abort(); return false;', (code) => code)));
+
+  expect(offer?.desc).toContain('now also runs after a failed commit');
+});
+
 it('gives each new setting a line where the others have one', () => {
   const code = kafkajs(MENDED).replace(/\{ transactionalId.*?\}/, "{\n  transactionalId: 'orders',\n}");
 

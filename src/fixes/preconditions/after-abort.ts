@@ -100,8 +100,10 @@ export function safetyAfterCommit(
   if (mentionsRollback(sourceCode, actions) || actions.some((action) => mayResend(context, action))) {
     return ASSUMES_ABORT;
   }
+  // The caller may take `return false` to mean that nothing was written.
+  const hidesError = exitsOf(statements).some((exit) => !namesIn(sourceCode, exit).has(error));
   return weakest(
-    suitsFailedCommit(context, statements, error) ? SAFE : FOLLOWS_COMMIT,
+    suitsFailedCommit(context, statements, error) && !hidesError ? SAFE : FOLLOWS_COMMIT,
     mentionsRollback(sourceCode, statements) ? MENTIONS_ABORT : SAFE,
   );
 }

@@ -6,7 +6,12 @@ import type { Finding } from '../../../analysis/result.js';
 import { contains, enclosingCatch, enclosingTry } from '../../../support/syntax/enclosing.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../../support/syntax/estree.js';
 import { alwaysLeaves, exitsOf } from '../../../support/syntax/exits.js';
-import { chainEnd, discardOf, rejectionHandlerOf } from '../../../support/syntax/promise-chain.js';
+import {
+  chainEnd,
+  discardOf,
+  nextInChain,
+  rejectionHandlerOf,
+} from '../../../support/syntax/promise-chain.js';
 import { lastNameOf } from '../../../support/syntax/static-name.js';
 import {
   ASSUMES_ABORT,
@@ -33,11 +38,11 @@ import {
 } from '../../editing/statements.js';
 import { isResponse, restAfter, safetyAfterCommit } from '../../preconditions/after-abort.js';
 import { reaches } from '../../calls.js';
-import { doesOnly, mayDo, PASSIVE } from '../../effects.js';
+import { doesOnly, LOG_LEVELS, mayDo, onlyRecords, PASSIVE } from '../../effects.js';
 import { isUnguarded } from '../../preconditions/handlers.js';
 import { mentionsRollback } from '../../preconditions/prose.js';
 import { abortConditionOf, type AbortCondition } from './abort-condition.js';
-import { hasType } from '../../../support/syntax/node-kinds.js';
+import { hasType, isFunction } from '../../../support/syntax/node-kinds.js';
 
 /** An abort that can be skipped without skipping anything else. */
 export interface LateAbort {
@@ -50,8 +55,22 @@ export interface LateAbort {
   readonly mayThrow: boolean;
 }
 
+/** Whether code records a metric or raises an alert, other than for the failure of one of its own calls. */
+const recordsMetric = (context: FixContext, code: TSESTree.Node): boolean =>
+  reaches(context, code, (node, root) => {
+    const handlesFailure = (outer: TSESTree.Node): boolean =>
+      contains(root, outer) &&
+      (outer.type === T.CatchClause || rejectionHandlerOf(outer.parent ?? outer) === outer);
+    return (
+      node.type === T.CallExpression &&
+      onlyRecords(context, node) &&
+      !LOG_LEVELS.test(lastNameOf(node.callee) ?? '') &&
+      !context.sourceCode.getAncestors(node).some(handlesFailure)
+    );
+  });
+
 export const onlyAbortsAndLogs = (context: FixContext, code: TSESTree.Node): boolean =>
-  doesOnly(context, code, ...PASSIVE, 'abort');
+  doesOnly(context, code, ...PASSIVE, 'abort') && !recordsMetric(context, code);
 
 export function lateAbortOf(context: FixContext): LateAbort | undefined {
   const { node, offender = node, call, related = call } = context.finding;
@@ -65,6 +84,18 @@ export function lateAbortOf(context: FixContext): LateAbort | undefined {
   // In the unchanged code the abort fails after a commit, and its own handler runs. Skipping that handler is
   // harmless only if it just logs.
   if (onFailure && !onlyAbortsAndLogs(context, onFailure)) return undefined;
+  // After `try { await tx.abort(); } catch { return; }`, a skipped abort would pass for a successful one.
+  if (guard?.handler && exitsOf([guard.handler.body]).some(({ type }) => type !== T.ThrowStatement))
+    {return undefined;}
+  // `tx.abort().finally(respond)` does more than abort.
+  for (let next = nextInChain(abort); next; next = nextInChain(next)) {
+    if (
+      next !== onFailure?.parent &&
+      !next.arguments.every((callback) => isFunction(callback) && onlyAbortsAndLogs(context, callback))
+    ) {
+      return undefined;
+    }
+  }
   const throws = (code: TSESTree.Node): boolean =>
     reaches(context, code, ({ type }) => type === T.ThrowStatement);
   const mayThrow = onFailure ? throws(onFailure) : isUnguarded(offender) && isUnguarded(node);
