@@ -1,6 +1,6 @@
 repos:
   - repo: REPOSITORY_URL
-    rev: afb817611eb42059469cc4afe5b4bc9e25349418
+    rev: ffe6e8f9c1bd31ed3a68a34d717b91385ffc8540
     hooks:
       - id: kafka-transactions
         args: [--fix]
