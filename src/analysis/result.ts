@@ -88,6 +88,14 @@ interface FindingFields {
   readonly isInConsumer: boolean;
   /** In a consumer: the handler also catches the errors of a record that cannot be parsed or is invalid. */
   readonly catchesBadRecords: boolean;
+  /** It is about the start-up of a producer that only consumers commit with. */
+  readonly startsConsumer: boolean;
+  /** Nothing would catch an error that its handler throws, as in the callback of a timer. */
+  readonly isLastHandler: boolean;
+  /** For an abort after a commit: its own error would replace the one that is being handled. */
+  readonly isAbortUnguarded: boolean;
+  /** The commits of its transaction, as keys from line-key.ts. */
+  readonly commits: () => readonly string[];
   /** Only the module's top level reaches the handler, and no transaction follows it there. */
   readonly endsScript: boolean;
   /** The first failure on its path, if there is one: an operation's, or an error of the application's own. */

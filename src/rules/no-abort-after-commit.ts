@@ -20,11 +20,18 @@ function messageIdOf({
   }
 }
 
+/** Anticipates `no-unguarded-abort`, which is silent about an abort while this rule reports it. */
+const andGuard = ({ isAbortUnguarded }: Finding): string =>
+  isAbortUnguarded ? ", and catch and log the abort's own error" : '';
+
+const guardSentence = ({ isAbortUnguarded }: Finding): string =>
+  isAbortUnguarded ? " Catch and log the abort's own error." : '';
+
 /** What to do about a commit that is in doubt. */
 function adviceFor(finding: Finding): string {
   const { client, isRecovered } = finding;
   const { recover } = wordsOf(finding);
-  const abortEarlier = 'Abort only for errors before the commit.';
+  const abortEarlier = `Abort only for errors before the commit${andGuard(finding)}.`;
   if (isRecovered) {
     return `${abortEarlier} Keep the recovery or exit for a failed commit, and do not resend the records.`;
   }
@@ -32,12 +39,13 @@ function adviceFor(finding: Finding): string {
     return `${abortEarlier} If the commit fails, ${recover}, and do not resend the records.`;
   }
   const repeat = `Repeat the commit a few times ${ifResumable(finding)}`;
+  const guard = guardSentence(finding);
   // Only these clients can tell an abortable error of a commit from the others.
   if (client === 'rdkafka') {
-    return `${repeat}, abort only if \`error.isTxnRequiresAbort\`, and otherwise ${recover}.`;
+    return `${repeat}, abort only if \`error.isTxnRequiresAbort\`, and otherwise ${recover}.${guard}`;
   }
   if (client === 'kip-1050') {
-    return `${repeat}, abort only after an abortable error, and otherwise ${recover}.`;
+    return `${repeat}, abort only after an abortable error, and otherwise ${recover}.${guard}`;
   }
   return `${abortEarlier} ${repeat}, and otherwise ${recover}.`;
 }
@@ -65,11 +73,11 @@ export const noAbortAfterCommit = createRule({
     },
     done: {
       problem: 'This abort can run after the commit {{at}} has succeeded, when there is nothing to abort.',
-      help: 'Abort only for errors before the commit.',
+      help: 'Abort only for errors before the commit{{andGuard}}.',
     },
     doneInConsumer: {
       problem: 'This abort can run after the commit {{at}} has succeeded.',
-      help: 'Move the code after the commit into its own `try`, and do not rethrow its errors: the consumer would process the record again.',
+      help: 'Move the code after the commit into its own `try`, and do not rethrow its errors: the consumer would process the record again.{{guard}}',
     },
   },
   fixes: {
@@ -80,6 +88,9 @@ export const noAbortAfterCommit = createRule({
     checkActive: 'Abort only if `{{test}}`.{{remaining}}',
   },
   kinds: ['abort-after-commit'],
-  message: (finding) => ({ messageId: messageIdOf(finding), data: { advice: adviceFor(finding) } }),
+  message: (finding) => ({
+    messageId: messageIdOf(finding),
+    data: { advice: adviceFor(finding), andGuard: andGuard(finding), guard: guardSentence(finding) },
+  }),
   candidates: withoutLateAbort,
 });

@@ -2,7 +2,7 @@ import type { Finding } from '../analysis/result.js';
 import { breaksOnFailedSend } from '../clients/possible-clients.js';
 import { surfacedSend } from '../fixes/rules/no-commit-after-failed-send.js';
 import { createRule } from './create-rule.js';
-import { restartAdvice, wordsOf } from './wording.js';
+import { restartAdvice, rethrowOrGiveUp, wordsOf } from './wording.js';
 
 const MESSAGE_IDS = { send: 'records', 'maybe-resent': 'lostOrDuplicated', offsets: 'offsets' } as const;
 
@@ -14,8 +14,8 @@ function adviceFor(finding: Finding): string {
   if (finding.isInConsumer) return `Abort instead of committing. ${restartAdvice(finding)}`;
   if (finding.producerOwner !== undefined) return 'Rethrow the error, so that the transaction is aborted.';
   return breaksOnFailedSend(finding.client)
-    ? 'Abort instead of committing, recreate the producer, and rethrow the error.'
-    : 'Abort instead of committing, and rethrow the error.';
+    ? `Abort instead of committing, recreate the producer, and ${rethrowOrGiveUp(finding)}.`
+    : `Abort instead of committing, and ${rethrowOrGiveUp(finding)}.`;
 }
 
 export const noCommitAfterFailedSend = createRule({

@@ -1,5 +1,5 @@
 import { createRule } from './create-rule.js';
-import { ifResumable, ownedProducerAdvice, restartAdvice, wordsOf } from './wording.js';
+import { ifResumable, OR_EXIT, ownedProducerAdvice, restartAdvice, wordsOf } from './wording.js';
 
 const MESSAGE_IDS = {
   reused: 'reused',
@@ -78,7 +78,7 @@ export const noDefunctProducerReuse = createRule({
       advice: finding.isInConsumer
         ? restartAdvice(finding)
         : (ownedProducerAdvice(finding) ??
-          'Discard it and let the next transaction create a new producer, or exit with a failure.'),
+          `Discard it and let the next transaction create a new producer, ${OR_EXIT}.`),
       // The message of a remote finding already ends with a place in that file.
       ...(finding.remote && finding.detail === 'next-call' && { call: wordsOf(finding).method }),
     },

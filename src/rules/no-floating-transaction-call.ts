@@ -1,6 +1,7 @@
 import { profileOf } from '../clients/index.js';
 import { awaited } from '../fixes/rules/no-floating-transaction-call.js';
 import { createRule } from './create-rule.js';
+import { wordsOf } from './wording.js';
 
 const MESSAGE_IDS = {
   'never-awaited': 'neverAwaited',
@@ -62,9 +63,7 @@ export const noFloatingTransactionCall = createRule({
     const { client, operation, hasRunner, detail } = finding;
     // The runner waits for the calls of its work before it commits.
     const id = hasRunner && detail === 'before-end' ? 'dropped' : MESSAGE_IDS[detail];
-    const advice = hasRunner
-      ? 'and act on its `outcome`.'
-      : 'then recreate the producer or exit with a failure.';
+    const advice = hasRunner ? 'and act on its `outcome`.' : `then ${wordsOf(finding).recover}.`;
     const givesHandle = operation === 'begin' && profileOf(client).behaviour.operationsOn === 'handle';
     return {
       messageId: id === 'neverAwaited' && givesHandle ? 'notYetBegun' : id,

@@ -1,18 +1,18 @@
 import type { Finding } from '../analysis/result.js';
 import { createRule } from './create-rule.js';
-import { ownedProducerAdvice, restartAdvice } from './wording.js';
+import { ownedProducerAdvice, restartAdvice, rethrowOrGiveUp } from './wording.js';
 
 const MESSAGE_IDS = { 'same-work': 'sameWork', endless: 'endless' } as const;
 
 function adviceFor(finding: Finding): string {
-  const { isInConsumer, operation, recreatesProducer } = finding;
-  if (isInConsumer) return restartAdvice(finding);
+  const { isInConsumer, operation } = finding;
+  if (isInConsumer || finding.startsConsumer) return restartAdvice(finding);
+  const owned = ownedProducerAdvice(finding);
   if (operation === 'commit') {
-    const recover =
-      ownedProducerAdvice(finding) ?? 'Recreate the producer and rethrow, or exit with a failure.';
+    const recover = owned ?? `Recreate the producer and ${rethrowOrGiveUp(finding, 'rethrow')}.`;
     return `${recover} Do not resend the records: the commit may have succeeded.`;
   }
-  return `${recreatesProducer ? 'Repeat' : 'Exit with a failure, or repeat'} the whole transaction with a new producer. Do not repeat it after a failed commit.`;
+  return owned ?? 'Repeat the whole transaction with a new producer. Do not repeat it after a failed commit.';
 }
 
 export const noFutileRetry = createRule({

@@ -1,5 +1,5 @@
 import { createRule } from './create-rule.js';
-import { restartAdvice } from './wording.js';
+import { restartAdvice, rethrowOrGiveUp, wordsOf } from './wording.js';
 
 const MESSAGE_IDS = { doubt: 'inDoubt', done: 'done', redelivered: 'redelivered' } as const;
 const RUNNER_MESSAGE_IDS = { doubt: 'runInDoubt', done: 'runDone', redelivered: 'runRedelivered' } as const;
@@ -16,7 +16,7 @@ export const noReplayAfterCommit = createRule({
   messages: {
     inDoubt: {
       problem: 'This can duplicate records: the commit {{at}} may have succeeded despite {{error}}.',
-      help: 'Repeat the transaction only if it failed before the commit. If the commit fails, rethrow its error.',
+      help: 'Repeat the transaction only if it failed before the commit. If the commit fails, {{stop}}.',
     },
     redelivered: {
       problem:
@@ -47,6 +47,10 @@ export const noReplayAfterCommit = createRule({
     const advice = recreatesProducer
       ? 'Recreate the consumer too, so that it restarts from the committed offsets.'
       : restartAdvice(finding);
-    return { messageId: (hasRunner ? RUNNER_MESSAGE_IDS : MESSAGE_IDS)[detail], data: { advice } };
+    // A consumer would deliver the input again after a rethrow.
+    const stop = finding.isInConsumer
+      ? wordsOf(finding).recover
+      : rethrowOrGiveUp(finding, 'rethrow its error');
+    return { messageId: (hasRunner ? RUNNER_MESSAGE_IDS : MESSAGE_IDS)[detail], data: { advice, stop } };
   },
 });

@@ -3,7 +3,7 @@ import { breaksOnFailedEnd, breaksOnFailedSend } from '../clients/possible-clien
 import { singleSend } from '../fixes/rules/no-transactional-send-retry.js';
 import { RESEND } from '../taxonomy/index.js';
 import { createRule } from './create-rule.js';
-import { ifResumable, restartAdvice, ownedProducerAdvice } from './wording.js';
+import { ifResumable, restartAdvice, ownedProducerAdvice, rethrowOrGiveUp } from './wording.js';
 
 function adviceFor(finding: Finding): string {
   const { client, operation, hasRunner, isInConsumer } = finding;
@@ -16,7 +16,7 @@ function adviceFor(finding: Finding): string {
   if (isInConsumer) return `Do not resend. ${restartAdvice(finding)}`;
   const owned = ownedProducerAdvice(finding);
   if (owned && (operation === 'commit' || breaksOnFailedSend(client))) return `Do not resend. ${owned}`;
-  if (operation === 'commit') return 'Do not resend. Recreate the producer and rethrow the error.';
+  if (operation === 'commit') return `Do not resend. Recreate the producer and ${rethrowOrGiveUp(finding)}.`;
   return breaksOnFailedSend(client)
     ? "Abort, then send all of the transaction's records again with a new producer. Do not resend after a failed commit."
     : "Abort, then send all of the transaction's records again, with a new producer after an unknown error or a failed abort. Do not resend after a failed commit.";

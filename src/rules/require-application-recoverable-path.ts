@@ -5,7 +5,7 @@ import { SKIPPED_RECOVERY } from '../taxonomy/index.js';
 import { createRule } from './create-rule.js';
 import { routeOfUnknownErrors } from './unknown-error-route.js';
 import { WHOLE_HANDLER_MESSAGES } from './whole-handler-messages.js';
-import { restartAdvice, ownedProducerAdvice } from './wording.js';
+import { OR_EXIT, ownedProducerAdvice, RESTART_RISK, restartAdvice, rethrowOrGiveUp } from './wording.js';
 
 const [CATEGORY] = SKIPPED_RECOVERY.categories;
 
@@ -29,15 +29,15 @@ function messageIdOf(
 
 function adviceFor(finding: Finding, isForUnknownErrors: boolean): string {
   const { isInConsumer, recreatesProducer, endsScript } = finding;
-  if (isInConsumer) return restartAdvice(finding);
-  if (endsScript) return 'Exit with a failure, for example with `process.exit(1)`.';
+  if (isInConsumer || finding.startsConsumer) return restartAdvice(finding);
+  if (endsScript) return `Exit with a failure, for example with \`process.exit(1)\` ${RESTART_RISK}.`;
   const owned = ownedProducerAdvice(finding);
   if (owned) return owned;
   const recreate = isForUnknownErrors ? 'After an unknown error, recreate' : 'Recreate';
   // What an error-first callback throws is an uncaught exception.
   const passOn =
     finding.client === 'rdkafka' && isFunction(finding.node) ? 'pass the error to your caller' : 'rethrow';
-  return `${recreate} the producer and ${passOn}${recreatesProducer ? '' : ', or exit with a failure'}.`;
+  return `${recreate} the producer and ${rethrowOrGiveUp(finding, passOn)}${recreatesProducer ? '' : `, ${OR_EXIT}`}.`;
 }
 
 export const requireApplicationRecoverablePath = createRule({

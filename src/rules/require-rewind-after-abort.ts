@@ -2,7 +2,7 @@ import type { Finding } from '../analysis/result.js';
 import { breaksOnFailedSend } from '../clients/possible-clients.js';
 import { redelivered } from '../fixes/rules/require-rewind-after-abort.js';
 import { createRule } from './create-rule.js';
-import { badRecordAdvice } from './wording.js';
+import { badRecordAdvice, restartAdvice } from './wording.js';
 
 const MESSAGE_IDS = {
   'next-record': 'skipped',
@@ -14,14 +14,14 @@ const MESSAGE_IDS = {
 const START_AT_COMMITTED =
   "Set `mode: 'committed'`, and `fallbackMode: 'earliest'` for partitions without a committed offset.";
 
-function adviceFor({ client, hasRunner, catchesBadRecords }: Finding): string {
+function adviceFor(finding: Finding): string {
+  const { client, hasRunner, catchesBadRecords } = finding;
+  if (breaksOnFailedSend(client) && !hasRunner) return restartAdvice(finding);
   if (catchesBadRecords) return badRecordAdvice('exit with a failure');
   if (hasRunner) {
     return 'Whatever the `outcome`, rewind the consumer to its committed offsets, or exit with a failure.';
   }
-  return breaksOnFailedSend(client)
-    ? 'Exit with a failure, so that a restart continues from the committed offsets.'
-    : 'Rewind the consumer to its committed offsets, or exit with a failure.';
+  return 'Rewind the consumer to its committed offsets, or exit with a failure.';
 }
 
 export const requireRewindAfterAbort = createRule({

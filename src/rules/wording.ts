@@ -79,11 +79,23 @@ const placeOf = (node: TSESTree.Node, remote: RemoteLocation | undefined): strin
   remote ? `${remote.file}:${remote.line}` : `line ${node.loc.start.line}`;
 
 /**
+ * Follows any advice to exit outside a consumer. A consumer commits its position with its records; other
+ * programs cannot tell after a restart whether their last commit has succeeded.
+ */
+export const RESTART_RISK = '(a restart may send a committed record again)';
+
+export const OR_EXIT = `or exit with a failure ${RESTART_RISK}`;
+
+/** The words for a rethrow, unless that would be an unhandled rejection. */
+export const rethrowOrGiveUp = ({ isLastHandler }: Finding, rethrow = 'rethrow the error'): string =>
+  isLastHandler ? 'give up this attempt' : rethrow;
+
+/**
  * What to do about a broken producer. A consumer must go back to the committed offsets, or it repeats a
  * commit that is in doubt.
  */
 function recoveryFor({ isInConsumer, recreatesProducer, producerOwner }: Finding): string {
-  if (producerOwner !== undefined) return 'exit with a failure';
+  if (producerOwner !== undefined && !isInConsumer) return `exit with a failure ${RESTART_RISK}`;
   if (!isInConsumer) return 'recreate the producer';
   return recreatesProducer ? 'recreate the producer and the consumer' : 'exit with a failure';
 }
@@ -111,7 +123,8 @@ export function restartAdvice(finding: Finding): string {
  * producer.
  */
 export const ownedProducerAdvice = ({ producerOwner }: Finding): string | undefined =>
-  producerOwner && `Exit with a failure, unless '${producerOwner}' offers a way to replace its producer.`;
+  producerOwner &&
+  `Exit with a failure ${RESTART_RISK}, unless '${producerOwner}' offers a way to replace its producer.`;
 
 /** The placeholders that all messages can use, besides those of {@link Finding.quoted}. */
 export interface Words extends Record<string, string> {

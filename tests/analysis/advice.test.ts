@@ -47,7 +47,7 @@ async function main() {
 main().catch(console.error);`;
 
   expect(messagesIn(script).map((message) => message.replace(/.*?\. /, ''))).toEqual([
-    'Exit with a failure, for example with `process.exit(1)`.',
+    'Exit with a failure, for example with `process.exit(1)` (a restart may send a committed record again).',
   ]);
 });
 

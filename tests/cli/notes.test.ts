@@ -94,7 +94,7 @@ describe('a producer that a failed commit can break', () => {
         {
           kind: 'kept-producer',
           line: 7,
-          recipeCommand: 'kafka-transactions recipe --client kafkajs --js',
+          recipeCommand: 'kafka-transactions recipe publisher --client kafkajs --js',
           message: expect.stringMatching(
             /`this\.producer`.*Recreate the producer after a failed begin/,
           ) as string,

@@ -248,7 +248,7 @@ describe('the help of check', () => {
     const code = recipeSource('kafkajs', 'consumer').replace('    exit(error);', 'console.error(error);');
 
     expect(await pointersIn({ 'a.ts': code })).toEqual([
-      ['require-application-recoverable-path', '--client kafkajs'],
+      ['require-application-recoverable-path', 'consumer --client kafkajs'],
     ]);
   });
 
@@ -284,6 +284,6 @@ describe('the help of check', () => {
   it('keeps the command on one line in a narrow terminal', async () => {
     const { out } = await invoked(['check'], project({ 'a.ts': KEEPING }), { columns: 40 });
 
-    expect(out).toContain(`run:\n        ${COMMAND}\n`);
+    expect(out).toContain(`run:\n  ${COMMAND}\n`);
   });
 });

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { checked, FLOATING, KAFKAJS } from './checked.js';
+import { checked, CORRECT, FLOATING, KAFKAJS } from './checked.js';
 import { invoked } from './invoked.js';
 import { project } from './project.js';
 
@@ -39,6 +39,37 @@ describe('the trace of a report', () => {
     expect(out).toMatch(
       /┌ a\.js:7:11\n[^]* 9 │ await tx\.abort.*\n {4}│ {7}\^{10} \d\. .+\n {2}help: Abort /,
     );
+  });
+
+  it.each([120, 50])('shows a line once with all of its labels, in %i columns', async (columns) => {
+    const text = CORRECT.replace(
+      'await tx.commit();',
+      'await tx.send(value).catch(() => tx.send(value));\n$&',
+    );
+    const { out } = await invoked(['check'], project({ 'a.js': text }), { columns });
+    const lines = out.split('\n').filter((line) => line.includes('│'));
+    const underlined = lines.flatMap((line) => {
+      const marks = /[-^]+/.exec(line);
+      return marks ? lines[0]?.slice(marks.index, marks.index + 7) : [];
+    });
+
+    expect(out.match(/\d │/g)).toEqual(['6 │']);
+    expect(lines.join().match(/\d\./g)).toEqual(['1.', '2.', '3.']);
+    expect(underlined).toEqual(['tx.send', '() => t', 'tx.send']);
+    expect(Math.max(...lines.map(({ length }) => length))).toBeLessThanOrEqual(columns);
+  });
+
+  it('underlines code once that the path reaches twice', async () => {
+    const text = CORRECT.replace(
+      'await tx.commit();',
+      'for (;;) try {\nawait tx.send(value);\nbreak; } catch {}\n$&',
+    );
+
+    expect((await invoked(['check'], project({ 'a.js': text }))).out).toContain(`
+  7 │ await tx.send(value);
+    │       -------------- 1. the send fails with REQUEST_TIMED_OUT
+    │                      4. the same records are sent again, without an abort
+`);
   });
 
   it('is a code flow in SARIF', async () => {

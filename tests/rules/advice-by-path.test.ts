@@ -93,7 +93,7 @@ it('does not advise repeating a transaction whose commit has failed', () => {
   const body = 'await tx.commit().catch(() => tx.commit());';
 
   expect(messagesFrom('no-futile-retry', kafkajs(publishing(body)))).toEqual([
-    'This retry cannot succeed on the same producer after an application-recoverable error such as INVALID_PRODUCER_EPOCH from `commit()` (line 1). Recreate the producer and rethrow, or exit with a failure. Do not resend the records: the commit may have succeeded.',
+    'This retry cannot succeed on the same producer after an application-recoverable error such as INVALID_PRODUCER_EPOCH from `commit()` (line 1). Recreate the producer and rethrow. Do not resend the records: the commit may have succeeded.',
   ]);
 });
 
@@ -295,4 +295,43 @@ it('a record that is too large is no example of an error that breaks a librdkafk
       "This reuses a producer left unusable by an application-recoverable error from \`produce()\` (line 5). Recreate the producer; an abort is not enough.",
     ]
   `);
+});
+
+it.each([
+  ['setInterval(() => flush().catch((error) => console.error(error)), 1000);', 'give up this attempt'],
+  ['setTimeout(() => { void flush().catch(console.error); }, 1000);', 'give up this attempt'],
+  ['setInterval(async () => { try { await flush(); } catch {} }, 1000);', 'give up this attempt'],
+  [
+    'function log(error) { console.error(error); } export function kick() { flush().catch(log); }',
+    'give up this attempt',
+  ],
+  [
+    'const tick = () => flush().catch(() => {}); setInterval(() => tick().catch(() => process.exit(1)), 1000);',
+    'rethrow',
+  ],
+  ['export const tick = () => flush().catch(console.error);', 'rethrow'],
+])('the handler in `%s` is told to %s', (caller, action) => {
+  const code = kafkajs(
+    `async function flush() { const tx = await producer.transaction(); await tx.commit(); } ${caller}`,
+  );
+
+  expect(messagesFrom('require-application-recoverable-path', code)).toEqual([
+    expect.stringContaining(
+      `Recreate the producer and ${action}, or exit with a failure (a restart may send a committed record again).`,
+    ),
+  ]);
+});
+
+it.each([
+  ['await tx.abort(); throw error;', true],
+  ['await tx.abort(); console.error(error);', true],
+  ['await tx.abort().catch(console.error); throw error;', false],
+  ['try { await tx.abort(); } catch {} console.error(error);', false],
+])('the help for an abort after a commit in `%s` asks for a guard: %s', (handler, isAsked) => {
+  const code = kafkajs(
+    publishing(`try { await tx.send(record); await tx.commit(); } catch (error) { ${handler} }`),
+  );
+  const [message] = messagesFrom('no-abort-after-commit', code);
+
+  expect(message?.includes("catch and log the abort's own error")).toBe(isAsked);
 });

@@ -178,7 +178,7 @@ export async function publish(messages) {
         {
           messageId: 'ended',
           message:
-            'kafkajs cannot abort after the commit on line 6 fails, even with a producer-retriable error such as REQUEST_TIMED_OUT. Abort only for errors before the commit. Keep the recovery or exit for a failed commit, and do not resend the records.',
+            "kafkajs cannot abort after the commit on line 6 fails, even with a producer-retriable error such as REQUEST_TIMED_OUT. Abort only for errors before the commit, and catch and log the abort's own error. Keep the recovery or exit for a failed commit, and do not resend the records.",
           line: 8,
           column: 11,
           endLine: 8,
@@ -252,7 +252,7 @@ export async function publish(messages) {
         {
           messageId: 'ended',
           message:
-            'kafkajs cannot abort after the commit on line 7 fails, even with a producer-retriable error such as REQUEST_TIMED_OUT. Abort only for errors before the commit. Keep the recovery or exit for a failed commit, and do not resend the records.',
+            "kafkajs cannot abort after the commit on line 7 fails, even with a producer-retriable error such as REQUEST_TIMED_OUT. Abort only for errors before the commit, and catch and log the abort's own error. Keep the recovery or exit for a failed commit, and do not resend the records.",
           line: 10,
           column: 22,
           endLine: 10,
@@ -297,7 +297,7 @@ export async function finish() {
         {
           messageId: 'inDoubt',
           message:
-            'The commit on line 4 may have succeeded despite a producer-retriable error such as ERR__TIMED_OUT, and this abort cannot undo it. Repeat the commit a few times if `error.isRetriable`, abort only if `error.isTxnRequiresAbort`, and otherwise recreate the producer.',
+            "The commit on line 4 may have succeeded despite a producer-retriable error such as ERR__TIMED_OUT, and this abort cannot undo it. Repeat the commit a few times if `error.isRetriable`, abort only if `error.isTxnRequiresAbort`, and otherwise recreate the producer. Catch and log the abort's own error.",
           line: 6,
           column: 62,
           endLine: 6,
@@ -388,7 +388,7 @@ export async function publish(messages) {
         {
           messageId: 'inDoubt',
           message:
-            'The commit on line 6 may have succeeded despite a producer-retriable error such as ERR__TIMED_OUT, and this abort cannot undo it. Abort only for errors before the commit. Repeat the commit a few times if `error.code === KafkaJS.ErrorCodes.ERR__TIMED_OUT`, and otherwise recreate the producer.',
+            "The commit on line 6 may have succeeded despite a producer-retriable error such as ERR__TIMED_OUT, and this abort cannot undo it. Abort only for errors before the commit, and catch and log the abort's own error. Repeat the commit a few times if `error.code === KafkaJS.ErrorCodes.ERR__TIMED_OUT`, and otherwise recreate the producer.",
           line: 8,
           column: 11,
           endLine: 8,
@@ -444,7 +444,7 @@ export async function publish(messages) {
         {
           messageId: 'done',
           message:
-            'This abort can run after the commit on line 6 has succeeded, when there is nothing to abort. Abort only for errors before the commit.',
+            "This abort can run after the commit on line 6 has succeeded, when there is nothing to abort. Abort only for errors before the commit, and catch and log the abort's own error.",
           line: 10,
           column: 11,
           endLine: 10,

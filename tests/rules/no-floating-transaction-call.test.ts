@@ -376,7 +376,7 @@ setInterval(async () => {
         {
           messageId: 'unhandled',
           message:
-            'Nothing awaits this callback, so an error from `transaction()` (line 3) becomes an unhandled rejection. Catch it in the callback, then recreate the producer or exit with a failure.',
+            'Nothing awaits this callback, so an error from `transaction()` (line 3) becomes an unhandled rejection. Catch it in the callback, then recreate the producer.',
           line: 6,
           column: 13,
           endLine: 6,

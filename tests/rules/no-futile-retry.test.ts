@@ -194,7 +194,7 @@ export async function open() {
         {
           messageId: 'sameWork',
           message:
-            'This retry cannot succeed on the same producer after an application-recoverable error such as INVALID_PRODUCER_EPOCH from `transaction()` (line 5). Exit with a failure, or repeat the whole transaction with a new producer. Do not repeat it after a failed commit.',
+            'This retry cannot succeed on the same producer after an application-recoverable error such as INVALID_PRODUCER_EPOCH from `transaction()` (line 5). Repeat the whole transaction with a new producer. Do not repeat it after a failed commit.',
           line: 3,
           column: 3,
           endLine: 3,
@@ -270,7 +270,7 @@ export const publish = (messages) =>
         {
           messageId: 'sameWork',
           message:
-            'This retry cannot succeed on the same producer after an application-recoverable error such as INVALID_PRODUCER_EPOCH from `transaction()` (line 5). Exit with a failure, or repeat the whole transaction with a new producer. Do not repeat it after a failed commit.',
+            'This retry cannot succeed on the same producer after an application-recoverable error such as INVALID_PRODUCER_EPOCH from `transaction()` (line 5). Repeat the whole transaction with a new producer. Do not repeat it after a failed commit.',
           line: 4,
           column: 3,
           endLine: 13,
@@ -299,7 +299,7 @@ export async function publish(messages) {
         {
           messageId: 'sameWork',
           message:
-            'This retry cannot succeed on the same producer after an application-recoverable error such as ERR__FENCED from `send()` (line 6). Exit with a failure, or repeat the whole transaction with a new producer. Do not repeat it after a failed commit.',
+            'This retry cannot succeed on the same producer after an application-recoverable error such as ERR__FENCED from `send()` (line 6). Repeat the whole transaction with a new producer. Do not repeat it after a failed commit.',
           line: 3,
           column: 3,
           endLine: 3,

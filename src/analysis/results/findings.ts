@@ -10,7 +10,7 @@ import type { Report } from '../checks/check.js';
 import type { KindAndDetail } from '../checks/finding-kind.js';
 import { assumedBranchOf } from '../checks/queries/never-true.js';
 import { callFrom, userSite } from '../checks/queries/places.js';
-import { joinChoices } from '../domain/errors.js';
+import { joinChoices, type OperationCall } from '../domain/errors.js';
 import { rootOf, type Site } from '../domain/sites.js';
 import { rowsIn, variantsIn } from '../domain/variants.js';
 import type { Location } from '../ir/instructions.js';
@@ -24,6 +24,8 @@ import { isRecovered, liveTestsBeside, recreatesProducer } from './existing-hand
 import { traceOf } from './finding-trace.js';
 import type { Analysis, Finding, RemoteLocation } from '../result.js';
 import { isMistakeOfPackage } from './package-mistakes.js';
+import { lineKeyOf } from './line-key.js';
+import { isAbortUnguarded, isLastHandler } from './rethrows.js';
 import type { Environment, Run } from './run-checks.js';
 import { mayBeWrapped } from './wrapped-producers.js';
 
@@ -88,6 +90,21 @@ function merged(reports: readonly Report[], nodes: Nodes): Report[] {
   return [...byKey.values()];
 }
 
+const commitsIn = ({ operations }: Run): OperationCall[] =>
+  [...operations.values()].filter(({ table }) => table.operation === 'commit');
+
+function commitLinesOf({ call }: Report, run: Run): string[] {
+  const ownBegin = run.operations.get(call)?.begin ?? call;
+  return commitsIn(run)
+    .filter(({ site, begin }) => site === call || begin === ownBegin)
+    .map(({ site }) => lineKeyOf(userSite(site).at));
+}
+
+function startsConsumer({ operation }: Report, run: Run): boolean {
+  const commits = operation === 'init' || operation === 'begin' ? commitsIn(run) : [];
+  return commits.length > 0 && commits.every(({ site }) => run.consumers.has(rootOf(site)));
+}
+
 function findingOf(report: Report, nodes: Nodes, run: Run): Finding | undefined {
   const { project, consumers, coverage } = run;
   const { kind, detail, site, client, operation, fault, quoted, producer } = report;
@@ -121,6 +138,10 @@ function findingOf(report: Report, nodes: Nodes, run: Run): Finding | undefined 
       hasRunner: [report.call, report.related, fault?.begin].some(isInRunner),
       isInConsumer,
       catchesBadRecords: isInConsumer && catchesBadRecords(firstHandler, nodes, run),
+      startsConsumer: startsConsumer(report, run),
+      isLastHandler: fault?.handler !== undefined && isLastHandler(fault.handler, nodes, run),
+      isAbortUnguarded: kind === 'abort-after-commit' && isAbortUnguarded(report, nodes, run),
+      commits: () => commitLinesOf(report, run),
       endsScript: report.endsScript ?? false,
       failure: failureOf(report),
       isRecovered: isRecovered(run, report),

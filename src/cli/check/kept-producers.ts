@@ -7,12 +7,13 @@ import { realPathOf } from '../../analysis/project/file-system.js';
 import { importersOf } from '../../analysis/project/package-index.js';
 import { projectRootOf } from '../../analysis/project/project-root.js';
 import { runnerCommentIn } from '../../analysis/project/runner-comment.js';
+import { appendTo } from '../../support/multimap.js';
 import { enclosingFunction } from '../../support/syntax/enclosing.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
 import { contextOf, type SourceFile } from '../source-file.js';
 import { recipePointer } from './recipe-pointer.js';
-import { producerApiOf } from './recreation-example.js';
-import { KEPT_PRODUCER, type Note } from './result.js';
+import { producerApiOf } from './recreation.js';
+import { KEPT_PRODUCER, type Note, type Report } from './result.js';
 
 /** A commit whose failure leaves its producer in use. */
 export interface KeptProducer {
@@ -22,6 +23,7 @@ export interface KeptProducer {
   readonly producer: string;
   readonly client: ClientId;
   readonly isInjected: boolean;
+  readonly isInConsumer: boolean;
 }
 
 /** The reports of `require-application-recoverable-path` that already say that the producer is kept. */
@@ -76,12 +78,22 @@ export function keptProducersIn(source: SourceFile, analysis: Analysis): KeptPro
   }
 
   const all = analysis.entryPoints.flatMap(({ outcomes }) => outcomes);
+  const ofConsumers = new Set(
+    analysis.entryPoints.flatMap(({ isConsumer, outcomes }) => (isConsumer ? outcomes : [])),
+  );
   return all.flatMap((outcome) => {
     const { call, client, isInjected } = outcome;
     const isImported = analysis.calleesAt(call).some((callee) => callee.kind === 'function');
     return isImported || !keepsBrokenProducer(outcome, all)
       ? []
-      : { source, line: call.loc.start.line, producer: producerAt(call), client, isInjected };
+      : {
+          source,
+          line: call.loc.start.line,
+          producer: producerAt(call),
+          client,
+          isInjected,
+          isInConsumer: ofConsumers.has(outcome),
+        };
   });
 }
 
@@ -104,6 +116,20 @@ function isRecoveredByCallers(
   return importersOf(file, root).every((importer) => checked.has(importer));
 }
 
+function noteOn({ source, line, producer, client, isInConsumer }: KeptProducer, invocation: string): Note {
+  const help = isInConsumer
+    ? 'Make sure that the process exits with a failure, so that a restart continues from the committed offsets.'
+    : 'Recreate the producer after a failed begin, send, commit or abort, unless every caller then exits.';
+  return {
+    kind: KEPT_PRODUCER,
+    file: source.name,
+    line,
+    message: `A failed commit can leave ${producer} unusable, and this code keeps it. ${help}`,
+    ...(!isInConsumer && { recreate: producerApiOf(client) }),
+    ...recipePointer(isInConsumer ? 'consumer' : 'publisher', client, source, invocation),
+  };
+}
+
 /**
  * One note for each producer of a file, at its first commit.
  *
@@ -116,19 +142,18 @@ export function keptProducerNotes(
   invocation: string,
 ): Note[] {
   const commits = footprints.flatMap((footprint) => footprint.commits);
-  const first = new Map<string, KeptProducer>();
-  for (const one of kept) {
-    const key = `${one.source.name} ${one.producer}`;
-    if (one.line < (first.get(key)?.line ?? Infinity) && !isRecoveredByCallers(one, commits, checked)) {
-      first.set(key, one);
-    }
+  const byProducer = new Map<string, KeptProducer[]>();
+  for (const commit of kept) {
+    if (isRecoveredByCallers(commit, commits, checked)) continue;
+    appendTo(byProducer, `${commit.source.name} ${commit.producer}`, commit);
   }
-  return Array.from(first.values(), ({ source, line, producer, client }) => ({
-    kind: KEPT_PRODUCER,
-    file: source.name,
-    line,
-    message: `A failed commit can leave ${producer} unusable, and this code keeps it. Recreate the producer after a failed begin, send, commit or abort, unless every caller then exits.`,
-    recreate: producerApiOf(client),
-    ...recipePointer('page', client, source, invocation),
-  }));
+  return Array.from(byProducer.values(), (own) => {
+    const first = own.reduce((a, b) => (b.line < a.line ? b : a));
+    const file = realPathOf(first.source.path);
+    return { ...noteOn(first, invocation), commitKeys: own.map(({ line }) => lineKeyOf({ file, line })) };
+  });
 }
+
+/** Whether each transaction of a note has a report that already asks for a new producer or an exit. */
+export const isCoveredBy = (reports: readonly Report[], { commitKeys }: Note): boolean =>
+  commitKeys?.every((commit) => reports.some((report) => report.commitKeys?.includes(commit))) ?? false;

@@ -7,6 +7,7 @@ import { wantsColor, widthOf, type Io } from '../terminal/io.js';
 import { painter } from '../terminal/paint.js';
 import { githubText } from './github.js';
 import { gitlabIssues } from './gitlab.js';
+import { isCoveredBy } from './kept-producers.js';
 import { printablePatch } from './patch.js';
 import type { CheckResult } from './result.js';
 import { sarifLog } from './sarif.js';
@@ -23,13 +24,17 @@ interface PrintOptions {
   readonly color?: boolean | undefined;
 }
 
+const withoutInternals = (key: string, value: unknown): unknown => (key === 'commitKeys' ? undefined : value);
+
 /** JSON.stringify escapes only the C0 controls; the \uXXXX form of the others parses to the same string. */
-const jsonText = (value: object): string => textOf(JSON.stringify(value, undefined, 2).split('\n'));
+const jsonText = (value: object): string => textOf(JSON.stringify(value, withoutInternals, 2).split('\n'));
 
 export function printResult(all: CheckResult, { format, patch, output, color }: PrintOptions, io: Io): void {
   // A note that repeats a report is kept only for the programs that read it.
   const notes = all.notes.filter(
-    (note) => !all.reports.some(({ file, message }) => file === note.file && message === note.message),
+    (note) =>
+      !all.reports.some(({ file, message }) => file === note.file && message === note.message) &&
+      !(format === 'terminal' && isCoveredBy(all.reports, note)),
   );
   const result = { ...all, notes };
   const root = repositoryOf(io.cwd) ?? io.cwd;

@@ -9,13 +9,13 @@ import type { ClientId } from '../../clients/index.js';
 import { clientsAt, type Client } from '../client-choice.js';
 import type { RecipeName } from '../recipes.js';
 import type { SourceFile } from '../source-file.js';
+import { asksForExit, asksForNewProducer } from './recreation.js';
 import type { RecipePointer } from './result.js';
 
-const DESCRIPTIONS: Readonly<Record<RecipeName | 'page', string>> = {
+const DESCRIPTIONS: Readonly<Record<RecipeName, string>> = {
   publisher: 'For a publisher that queues its calls and replaces its producer',
   retry: 'For a publisher that retries only errors from before the commit',
   consumer: 'For a consumer that exits and restarts without duplicates',
-  page: 'For a publisher and a consumer that recover',
 };
 
 /** The recipe for each mistake whose remedy is a queue, a new producer or a restart, which no fix writes. */
@@ -74,13 +74,25 @@ const RECIPES: ByDetail<RecipeName | undefined> = {
   'auto-commit': undefined,
 };
 
-function recipeFor(finding: Finding): RecipeName | 'page' | undefined {
-  const { kind, operation, isInConsumer, hasRunner } = finding;
+/** Whether a help text asks for what a recipe does. */
+function agreesWith(recipe: RecipeName, help: string): boolean {
+  switch (recipe) {
+    case 'consumer':
+      return asksForExit(help);
+    case 'publisher':
+      return asksForNewProducer(help) || /\bqueue\b/i.test(help);
+    case 'retry':
+      return /with a new producer|^Repeat the transaction|^Limit the attempts/.test(help);
+  }
+}
+
+function recipeFor(finding: Finding, help: string): RecipeName | undefined {
+  const { isInConsumer, startsConsumer, hasRunner, producerOwner } = finding;
+  if (hasRunner || producerOwner !== undefined) return undefined;
   const recipe = valueFor(RECIPES, finding);
-  if (hasRunner || finding.producerOwner !== undefined || recipe === undefined) return undefined;
-  if (isInConsumer) return 'consumer';
-  // A begin or an init outside the callback may still be the start-up of a consumer.
-  return kind === 'swallowed' && (operation === 'init' || operation === 'begin') ? 'page' : recipe;
+  if (isInConsumer || startsConsumer) return recipe && 'consumer';
+  if (recipe && agreesWith(recipe, help)) return recipe;
+  return asksForNewProducer(help) ? 'publisher' : recipe;
 }
 
 /**
@@ -106,16 +118,14 @@ function languageFlagOf({ path, text }: SourceFile): string[] {
  * @param invocation - The start of the command line.
  */
 export function recipePointer(
-  name: RecipeName | 'page',
+  name: RecipeName,
   id: ClientId,
   file: SourceFile,
   invocation: string,
 ): RecipePointer | undefined {
   if (id === 'kip-1050') return undefined;
   const client = clientOf(id, file);
-  const args = client
-    ? [...(name === 'page' ? [] : [name]), '--client', client, ...languageFlagOf(file)]
-    : ['--help'];
+  const args = client ? [name, '--client', client, ...languageFlagOf(file)] : ['--help'];
   const recipeCommand = [invocation, 'recipe', ...args].join(' ');
   const action = client ? 'run' : 'choose your client from';
   return { recipe: `${DESCRIPTIONS[name]}, ${action}: ${recipeCommand}`, recipeCommand };
@@ -123,9 +133,20 @@ export function recipePointer(
 
 export function recipePointerFor(
   finding: Finding,
+  help: string,
   file: SourceFile,
   invocation: string,
 ): RecipePointer | undefined {
-  const recipe = recipeFor(finding);
-  return recipe && recipePointer(recipe, finding.client, file, invocation);
+  const recipe = recipeFor(finding, help);
+  const pointer = recipe && recipePointer(recipe, finding.client, file, invocation);
+  if (!pointer || agreesWith(recipe, help)) return pointer;
+  return {
+    ...pointer,
+    recipe: pointer.recipe.replace(/^For/, 'Alternatively, for'),
+    recipeIsAlternative: true,
+  };
 }
+
+/** Whether a report or a note tells a consumer to exit, as its recipe does. */
+export const pointsToConsumer = ({ recipe = '' }: Partial<RecipePointer>): boolean =>
+  recipe.startsWith(DESCRIPTIONS.consumer);

@@ -7,7 +7,7 @@ import { rules, type RuleName } from '../../rules/index.js';
 import { relativePath } from '../../support/relative-path.js';
 import type { LintedFile, SourceFile } from '../source-file.js';
 import { recipePointerFor } from './recipe-pointer.js';
-import { apiToRecreate } from './recreation-example.js';
+import { apiToRecreate, asksForExit, asksForNewProducer } from './recreation.js';
 import type { Report, Step } from './result.js';
 import { nameInId } from '../rule-ids.js';
 
@@ -40,7 +40,8 @@ export function reportOf(
   });
   const finding = own && diagnostic?.finding;
   const { suggest = [], refusal } = (finding && own.offerFor?.(finding)) ?? {};
-  const recreate = finding && apiToRecreate(finding, diagnostic.help);
+  const help = diagnostic?.help ?? '';
+  const recreate = finding && apiToRecreate(finding, help);
   return {
     file: file.name,
     line,
@@ -51,12 +52,13 @@ export function reportOf(
     severity: message.severity === 2 ? 'error' : 'warning',
     message: message.message,
     problem: diagnostic?.problem ?? message.message,
-    help: diagnostic?.help ?? '',
+    help,
     ...(finding?.remote && { cause: `${finding.remote.file}:${finding.remote.line}` }),
     source: linted.sourceCode.lines[line - 1] ?? '',
     trace: finding ? traceOf(own, finding, file, linted) : [],
-    ...(finding && recipePointerFor(finding, file, invocation)),
+    ...(finding && recipePointerFor(finding, help, file, invocation)),
     ...(recreate && { recreate }),
+    ...(finding && (asksForNewProducer(help) || asksForExit(help)) && { commitKeys: finding.commits() }),
     ...(fix && { fix: { ...fix, description: (finding && own.fixText?.(finding)) ?? '' } }),
     suggestions: suggestions.map((suggestion, index) => ({
       description: suggestion.desc,

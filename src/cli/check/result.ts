@@ -22,6 +22,8 @@ export interface RecipePointer {
   /** A sentence that ends with the command. */
   readonly recipe: string;
   readonly recipeCommand: string;
+  /** The recipe solves the problem in another way than the help does. The terminal leaves it out. */
+  readonly recipeIsAlternative?: true;
 }
 
 /** A message followed by its pointer, for the formats that have one text. */
@@ -59,6 +61,8 @@ export interface Report extends Partial<RecipePointer> {
   readonly noFixReason?: string;
   /** Present if the help asks a publisher for a new producer: the API of that producer. */
   readonly recreate?: ProducerApi;
+  /** If the help asks for a new producer or an exit: the commits of the transaction. Not printed. */
+  readonly commitKeys?: readonly string[];
 }
 
 export const unsafeFixOf = ({ suggestions }: Report): Report['suggestions'][number] | undefined =>
@@ -102,6 +106,8 @@ export interface Note extends Partial<RecipePointer> {
   readonly setting?: 'modules' | 'types' | 'crossFile';
   /** See {@link Report.recreate}. */
   readonly recreate?: ProducerApi;
+  /** For a kept producer: the commits after which it is kept. Not printed. */
+  readonly commitKeys?: readonly string[];
 }
 
 export const notePlace = ({ file, line }: Note): string => (line === undefined ? file : `${file}:${line}`);

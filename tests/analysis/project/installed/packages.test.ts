@@ -165,7 +165,7 @@ describe('an installed package', () => {
     });
 
     expect(project.messages('held.ts')[0]?.message).toContain(
-      "Exit with a failure, unless '@acme/kafka' offers a way to replace its producer.",
+      "Exit with a failure (a restart may send a committed record again), unless '@acme/kafka' offers a way to replace its producer.",
     );
     expect(project.messages('passed.ts')[0]?.message).toContain('Recreate the producer');
   });

@@ -1,0 +1,35 @@
+/* What `check` says once for all reports that ask for a new producer. The recipes have the code. */
+import type { Finding } from '../../analysis/result.js';
+import type { ClientId } from '../../clients/index.js';
+import type { ProducerApi } from './result.js';
+
+export const HOW_TO_RECREATE =
+  'To recreate a producer, clear its variable in a `catch`, close it, and let the next call create a new one:';
+
+export const RECREATION_RULES: readonly string[] = [
+  'Create it, connect it and begin inside the `try` of that `catch`, because each of these can fail too.',
+  'Let calls wait for each other, because a producer has one transaction at a time.',
+  'On shutdown, refuse new calls, wait for the rest, and then close the producer.',
+];
+
+/** A helper's file is analysed without its callers, so its report cannot know that a consumer calls it. */
+export const EXIT_IN_CONSUMER =
+  'If a consumer that is told to exit uses the same producer, exit instead of recreating it.';
+
+export const asksForNewProducer = (help: string): boolean =>
+  /recreate the producer|a new producer/i.test(help);
+
+export const asksForExit = (help: string): boolean => /exit with a failure/i.test(help);
+
+export const producerApiOf = (client: ClientId): ProducerApi =>
+  client === 'confluent' || client === 'kafkajs-like' ? 'kafkajs' : client;
+
+/**
+ * The API of the producer that the help of a finding asks a publisher to recreate. The rules above are not
+ * for a consumer, which must also go back to its committed offsets, nor for a runner, which follows them.
+ */
+export const apiToRecreate = (
+  { client, isInConsumer, hasRunner }: Finding,
+  help: string,
+): ProducerApi | undefined =>
+  asksForNewProducer(help) && !isInConsumer && !hasRunner ? producerApiOf(client) : undefined;

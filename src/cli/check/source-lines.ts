@@ -1,0 +1,91 @@
+/* Draws the source lines of a report for the terminal: each line once, with all of its labels beneath it. */
+import { appendTo } from '../../support/multimap.js';
+import { withVisibleControls } from '../terminal/control-characters.js';
+import type { Paint } from '../terminal/paint.js';
+import { wrapped } from '../terminal/wrap.js';
+import type { Report, Step } from './result.js';
+
+export const STYLES = { error: 'wrong', warning: 'open' } as const;
+
+const shown = (text: string): string => withVisibleControls(text.replaceAll('\t', '  '));
+
+export const placeOf = ({ file, line, column }: Step): string =>
+  withVisibleControls(`${file}:${line}:${column}`);
+
+/** The offset of a column in its line, once that is shown without its indentation. */
+const offsetOf = (source: string, column: number): number =>
+  shown(source.slice(0, column - 1)).trimStart().length;
+
+interface Excerpt {
+  readonly code: string;
+  /** How far the code has moved to the left, because its start is cut off. */
+  readonly shift: number;
+}
+
+/** A line without its indentation. A long one is cut to show as many of the columns as possible. */
+function excerptOf(source: string, columns: readonly number[], width: number): Excerpt {
+  const whole = shown(source).trim();
+  if (whole.length <= width) return { code: whole, shift: 0 };
+  const offsets = columns.map((column) => offsetOf(source, column));
+  const shift = Math.max(0, Math.min(Math.min(...offsets), Math.max(...offsets) - Math.floor(width / 2)) - 1);
+  const rest = shift > 0 ? `…${whole.slice(shift + 1)}` : whole;
+  return { code: rest.length > width ? `${rest.slice(0, width - 1)}…` : rest, shift };
+}
+
+/** One underline with the texts of its steps. If their code is cut off, the ellipsis is underlined. */
+function labelLines(
+  step: Step,
+  texts: readonly string[],
+  { shift }: Excerpt,
+  mark: string,
+  width: number,
+): string[] {
+  const start = Math.min(offsetOf(step.source, step.column) - shift, width - 1);
+  const end = Math.min(offsetOf(step.source, step.endColumn) - shift, width);
+  const marks = ' '.repeat(start) + mark.repeat(Math.max(1, end - start));
+  const beside = texts.map((text, index) =>
+    `${index === 0 ? marks : ' '.repeat(marks.length)} ${withVisibleControls(text)}`.trimEnd(),
+  );
+  return beside.every(({ length }) => length <= width)
+    ? beside
+    : [marks, ...texts.flatMap((text) => wrapped(text, width))];
+}
+
+/** The steps with equal keys, in the order of each key's first step. */
+function groupsOf(steps: readonly Step[], keyOf: (step: Step) => string): [Step, ...Step[]][] {
+  const groups = new Map<string, [Step, ...Step[]]>();
+  for (const step of steps) appendTo(groups, keyOf(step), step);
+  return [...groups.values()];
+}
+
+/**
+ * The numbered steps of a report's trace, by line, in the order in which the path first reaches each line.
+ * The reported code is marked with `^`, and comes first if it is not one of the steps.
+ */
+export function sourceLines(report: Report, width: number, paint: Paint): string[] {
+  const trace = report.trace.map((step, index) => ({ ...step, message: `${index + 1}. ${step.message}` }));
+  const own = { ...report, message: '', ...(report.endLine > report.line && { endColumn: Infinity }) };
+  const primary = trace.findLast(({ file, line }) => file === report.file && line === report.line) ?? own;
+  const steps = primary === own ? [own, ...trace] : trace;
+  const digits = Math.max(...steps.map(({ line }) => String(line).length));
+  const gutter = (text: string): string => paint('faint', text.padStart(digits + 2));
+  const room = Math.max(10, width - digits - 3);
+  const lines: string[] = [];
+  let { file } = report;
+  for (const labels of groupsOf(steps, (step) => `${step.file}:${step.line}`)) {
+    const [first] = labels;
+    if (first.file !== file) lines.push(`${gutter('┌')} ${placeOf(first)}`);
+    ({ file } = first);
+    const columns = labels.map(({ column }) => column);
+    const excerpt = excerptOf(first.source, columns, room);
+    lines.push(`${gutter(`${first.line} │`)} ${excerpt.code}`);
+    for (const span of groupsOf(labels, ({ column, endColumn }) => `${column}-${endColumn}`)) {
+      const isPrimary = span.includes(primary);
+      const style = isPrimary ? STYLES[report.severity] : 'strong';
+      const texts = span.map(({ message }) => message);
+      const label = labelLines(span[0], texts, excerpt, isPrimary ? '^' : '-', room);
+      lines.push(...label.map((line) => `${gutter('│')} ${paint(style, line)}`));
+    }
+  }
+  return lines;
+}
