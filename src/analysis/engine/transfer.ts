@@ -16,22 +16,36 @@ import { noteAlternative } from './defaults.js';
 import { errorsIn, mark, onCatch } from './error-flow.js';
 import { keysOf, nameOf } from './keys.js';
 import { endPath } from './limits.js';
+import { callLogger, isUnobservedCall } from './logger-calls.js';
 import { isAfterFailure, type Frame, type Invocation, type Machine, type Position } from './machine.js';
 import { objectOf } from './object-literals.js';
 import { assignProperty, hasProperty, load } from './objects.js';
+import { isUnobserved } from './observers.js';
 import { evaluate, step } from './operators.js';
 import { awaitValue } from './promises.js';
 import { isClassified } from './results.js';
 import { lazyType, resolveType } from './shapes.js';
 import { assignCondition, isErrorCondition } from './stored-conditions.js';
 import { resolveTable } from './tables.js';
-import { escape } from './unknown-calls.js';
+import { escape, receivesTrackedValue } from './unknown-calls.js';
 import { newClosure, readVariable, writeVariable } from './variables.js';
 
 export const valueOf = (m: Machine, state: State, operand: Operand): Value =>
   typeof operand === 'number'
     ? (state.registers[operand] ?? m.values.undefined)
     : m.values.constant(operand.constant);
+
+/** Whether an assignment after an error can be left out, because only loggers read what it assigns. */
+const isOnlyLogged = (
+  m: Machine,
+  state: State,
+  code: InstructionOf<'write' | 'store'>,
+  position: Position,
+): boolean =>
+  state.errors.length > 0 &&
+  position.frame?.closure.fn.kind !== 'constructor' &&
+  !receivesTrackedValue(m, { state, args: [valueOf(m, state, code.from)] }) &&
+  isUnobserved(m, state, code, position);
 
 function write(
   m: Machine,
@@ -42,7 +56,9 @@ function write(
 ): Outcome[] | undefined {
   const { variable, isAssignment } = code;
   const value = valueOf(m, state, code.from);
-  if (isErrorCondition(value) && variable.depth < frame.closure.fn.depth) {
+  const isOuter = variable.depth < frame.closure.fn.depth;
+  if (isOuter && isOnlyLogged(m, state, code, at())) return undefined;
+  if (isOuter && isErrorCondition(value)) {
     return assignCondition(m, state, value, at().site, (path, truth): undefined => {
       writeVariable(m, path, frame, variable, truth, at().site);
     });
@@ -62,6 +78,7 @@ function storeProperty(
   code: InstructionOf<'store'>,
   position: Position,
 ): Outcome[] | undefined {
+  if (isOnlyLogged(m, state, code, position)) return undefined;
   const target = valueOf(m, state, code.object);
   const key = resolveTable(m, state, valueOf(m, state, code.key), position);
   const value = valueOf(m, state, code.from);
@@ -265,6 +282,7 @@ export function transfer(
     case 'call': {
       const call = invocationOf(m, state, code, at());
       const callee = get(code.callee);
+      if (code.isMethod && isUnobservedCall(m, call)) return callLogger(m, callee, call);
       return code.form === 'super'
         ? callBase(m, callee, call)
         : code.isMethod
