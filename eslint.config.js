@@ -88,5 +88,25 @@ export default defineConfig(
       'import-x/no-restricted-paths': ['error', { basePath: import.meta.dirname, zones }],
     },
   },
+  {
+    // What became of a producer is decided in one place, so that the checks cannot disagree about it.
+    files: ['src/analysis/checks/**/*.ts'],
+    ignores: ['src/analysis/checks/queries/**'],
+    rules: {
+      'no-restricted-imports': [
+        'error',
+        {
+          patterns: [
+            {
+              regex: '.',
+              importNamePattern: '^(reactionsTo|eventsAfter|mayEndProcess|recoveryOf|STOPPED\\w*)$',
+              message: 'Ask `context.fates`.',
+            },
+          ],
+        },
+      ],
+      'no-restricted-properties': ['error', { property: 'reactions', message: 'Ask `context.fates`.' }],
+    },
+  },
   { files: ['src/rules/**/*.ts'], extends: [eslintPlugin.configs.recommended] },
 );

@@ -2,6 +2,7 @@
  * What the analysis of one file gives to the rules, the fixes, the handling map and the oracle. Everything
  * here is read-only, and every node belongs to the linted file.
  */
+import type { Fate } from './checks/queries/fate.js';
 import type { UnreadableFile } from './project/installed-wrappers.js';
 import type { TSESTree } from '@typescript-eslint/utils';
 import type { FindingKind, KindAndDetail } from './checks/finding-kind.js';
@@ -177,19 +178,7 @@ export interface ReachedLimit {
   readonly remote: RemoteLocation | undefined;
 }
 
-/** What becomes of the producer on a path that has an operation's error. */
-export type Fate =
-  /** Later calls get another producer. */
-  | 'replaced'
-  /** It is closed, but later calls still get it. */
-  | 'closed'
-  /** The process ends. */
-  | 'exits'
-  /** It was made for this call alone. */
-  | 'discarded'
-  /** It belongs to an unknown caller, who gets the error. */
-  | 'returned'
-  | 'kept';
+export type { Fate };
 
 /** One way in which the errors of an operation can end. */
 export interface ErrorOutcome {

@@ -56,13 +56,12 @@ export const commitAfterFailedSend: Check = (context) => {
         // original one.
         else if (!has(error, Status.Surfaced)) {
           for (const fault of certainFaults(error, table.raised & maskOf(table, 'application-recoverable'))) {
-            if (fault.reactions.length === 0) {
-              reportFault(context, fault, {
-                kind: 'swallowed',
-                detail: 'untested',
-                site: fault.handler ?? site,
-              });
-            }
+            reportFault(context, fault, {
+              kind: 'swallowed',
+              detail: 'untested',
+              site: fault.handler ?? site,
+              unless: () => context.fates.isSignalled(fault),
+            });
           }
         }
       }

@@ -17,7 +17,6 @@ import { isWithin, rootOf, type Site } from '../domain/sites.js';
 import { newMark, type State } from '../domain/state.js';
 import { rootsOf, textOf, union, type Value } from '../domain/values.js';
 import { traitsOf } from '../engine/entry-kinds.js';
-import { STOPPED } from '../engine/second-call.js';
 import { idsOf } from '../kafka/creations.js';
 import type { ClientCall, OperationEvent } from '../kafka/events.js';
 import { isLibraryModel } from '../models/index.js';
@@ -69,15 +68,18 @@ class Consumers {
   /** The consumers that were started while another one was running. */
   readonly #later = new Set<Value>();
 
-  start({
-    receiver,
-    invocation: {
-      state,
-      args: [options],
-    },
-  }: ClientCall): void {
+  start(
+    {
+      receiver,
+      invocation: {
+        state,
+        args: [options],
+      },
+    }: ClientCall,
+    isAfterStop: boolean,
+  ): void {
     if (!options || !state.isRoutine) return;
-    if (state.marks & CONSUMING && !(state.marks & STOPPED)) this.#later.add(receiver);
+    if (state.marks & CONSUMING && !isAfterStop) this.#later.add(receiver);
     state.marks |= CONSUMING;
     for (const handler of state.get(options)?.fields.values() ?? []) {
       this.#ofHandler.set(handler, union(this.#ofHandler.get(handler) ?? [], [receiver]));
@@ -97,7 +99,7 @@ class Consumers {
   }
 }
 
-export const concurrent: Check = ({ m, report }) => {
+export const concurrent: Check = ({ m, report, fates }) => {
   const found = new Map<Site, Report>();
   const guarded = new Set<Site>();
   const producers = new Map<Site, Value>();
@@ -127,7 +129,7 @@ export const concurrent: Check = ({ m, report }) => {
       ids.set(created, !ids.has(created) || ids.get(created) === id ? id : undefined);
     },
     called(event) {
-      if (event.method.handlers) consumers.start(event);
+      if (event.method.handlers) consumers.start(event, fates.isStopping(event.invocation.state));
     },
     operation(event) {
       const { operation, state, site, producer, client } = event;

@@ -24,10 +24,10 @@ import { neverOccurs } from '../../clients/index.js';
 import { variantsOf, type ErrorRecord, type Fault } from '../domain/errors.js';
 import { contains, type Site } from '../domain/sites.js';
 import type { Fact, State } from '../domain/state.js';
-import { fieldNameOf, ownersOf, type Term } from '../domain/values.js';
+import { fieldNameOf, ownersOf, type Term, type Value } from '../domain/values.js';
 import { isHandledForFramework } from '../engine/error-handlers.js';
 import type { Entry, Machine } from '../engine/machine.js';
-import type { Location } from '../ir/instructions.js';
+import type { Block, Location } from '../ir/instructions.js';
 import { readsProperty } from '../ir/property-reads.js';
 import type { ErrorTests } from '../kafka/error-tests.js';
 import type { Observer } from '../kafka/events.js';
@@ -43,7 +43,7 @@ import {
   questionOf,
   type Question,
 } from './queries/questions.js';
-import { hasSecondAbort } from './queries/unreached-abort.js';
+import { hasSecondAbort, onlyThrows } from './queries/unreached-abort.js';
 
 export interface TestRecord extends Question {
   readonly site: Site;
@@ -117,6 +117,8 @@ interface AbortTests {
    * abortable ones.
    */
   readonly classifiers: Set<Site>;
+  /** The tests that only lead to a rethrow if they are true. */
+  readonly rethrowing: Set<Site>;
 }
 
 /**
@@ -127,14 +129,14 @@ function reportAbortableTests(
   { m, report }: CheckContext,
   abortable: AbortableTests,
   records: ReadonlyMap<Location, TestRecord>,
-  { beforeResume, classifiers }: AbortTests,
+  { beforeResume, classifiers, rethrowing }: AbortTests,
 ): void {
   for (const [site, { question, faults }] of abortable) {
     const fault = faults.get('abort');
     const isShared = [...(records.get(site.at)?.faults.values() ?? [])].some(
       ({ call }) => call?.table.operation !== 'abort',
     );
-    if (!fault?.call || faults.size > 1) continue;
+    if (!fault?.call || faults.size > 1 || (isShared && rethrowing.has(site))) continue;
     // A shared classifier is fine if there is no second abort, or if errors that really occur reach the
     // second abort, which then resumes the first.
     if (
@@ -253,9 +255,20 @@ export function errorChecks(context: CheckContext, records: Map<Location, TestRe
   const { m, tests } = context;
   const abortable: AbortableTests = new Map();
   const withEscapes = new Set<Entry | undefined>();
-  const ofAborts: AbortTests = { beforeResume: new Set(), classifiers: new Set() };
+  const ofAborts: AbortTests = { beforeResume: new Set(), classifiers: new Set(), rethrowing: new Set() };
   const abortsInLoops = new Set<Site | undefined>();
+  /** Where each comparison was last computed. */
+  const computedAt = new Map<Value, Site>();
+  const noteSides = (test: Value, yes: Block, no: Block): void => {
+    if (test.kind !== 'term' || test.taint === 0) return;
+    if (test.op === '!' && test.args[0]) noteSides(test.args[0], no, yes);
+    const site = test.site ?? computedAt.get(test);
+    if (site && onlyThrows(m, yes)) ofAborts.rethrowing.add(site);
+  };
   return {
+    branched(_state, test, { yes, no }) {
+      noteSides(test, yes, no);
+    },
     operation({ session, operation, state, invocation }) {
       if (operation === 'abort' && invocation.isInLoop) abortsInLoops.add(invocation.site);
       if (session.isEscaped) withEscapes.add(m.entry);
@@ -271,6 +284,7 @@ export function errorChecks(context: CheckContext, records: Map<Location, TestRe
       // A comparison is recorded where it is computed, and a flag where it is read.
       if (!question || isBranch !== isFlagTest) return;
       const site = isFlagTest ? (test.site ?? at) : at;
+      computedAt.set(test, site);
       const record = records.get(site.at) ?? newRecord(question, test, site);
       records.set(site.at, record);
       const error = state.errors.find(({ bit }) => bit === test.taint);

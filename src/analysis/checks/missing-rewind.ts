@@ -22,14 +22,13 @@ import { newMark, type State } from '../domain/state.js';
 import { shapeOf } from '../domain/values.js';
 import { traitsOf } from '../engine/entry-kinds.js';
 import { caughtErrors, mark } from '../engine/error-flow.js';
-import { reactionsTo } from '../engine/reactions.js';
-import { STOPPED } from '../engine/second-call.js';
 import { kindOf } from '../kafka/api.js';
 import { isBatchHandler } from '../kafka/batches.js';
 import type { ClientCall, OperationEvent } from '../kafka/events.js';
 import { hasAdvanced } from '../kafka/records.js';
 import { isInRunner } from '../kafka/runner.js';
 import { about, certainFaults, type Check } from './check.js';
+import type { Fates } from './queries/fates.js';
 
 /** The consumer may have been rewound since the error. */
 export const REWOUND = newStatus();
@@ -55,22 +54,22 @@ const READ_ONLY: ReadonlySet<string> = new Set([
 /**
  * The faults of an error that was followed by an abort, and by nothing that may rewind or stop the consumer.
  */
-function abortedFaults(state: State, error: ErrorRecord): Fault[] {
+function abortedFaults(fates: Fates, state: State, error: ErrorRecord): Fault[] {
   const { abort } = error;
   // Replacing the producer does not rewind the consumer. But a program that has only closed its producers is
   // shutting down.
   const isShutDown =
-    (state.marks & STOPPED) !== 0 ||
+    fates.isStopping(state) ||
     (has(error, Status.Recovered) && !isInRunner(abort) && state.sessions.every(({ isClosed }) => isClosed));
   return !abort || isShutDown || has(error, REWOUND | Status.Reused) || state.errors.length > 1
     ? []
     : certainFaults(error, error.table?.raised);
 }
 
-export const missingRewind: Check = ({ m, report }) => {
+export const missingRewind: Check = ({ m, report, fates }) => {
   /** The call that sends offsets in the transaction of each begin. */
   const offsets = new Map<Site | undefined, OperationEvent>();
-  const suspects: { readonly fault: Fault; readonly abort: Site }[] = [];
+  const suspects: { readonly fault: Fault; readonly abort: Site; readonly error?: ErrorRecord }[] = [];
   /**
    * The first call of `resolveOffset` in each transaction, keyed by its begin. A call outside any transaction
    * is keyed by its entry point.
@@ -110,13 +109,13 @@ export const missingRewind: Check = ({ m, report }) => {
   const judge = (state: State, error: ErrorRecord): void => {
     const { abort } = error;
     if (abort && has(error, Status.Caught) && !has(error, Status.Surfaced | STORED)) {
-      for (const fault of abortedFaults(state, error)) suspects.push({ fault, abort });
+      for (const fault of abortedFaults(fates, state, error)) suspects.push({ fault, abort, error });
     }
   };
   const isUnhandled = (fault: Fault): boolean =>
     (fault.mask & ~(rewound.get(fault.site) ?? 0n)) !== 0n &&
     !sending.has(fault.handler) &&
-    reactionsTo(m, fault).length === 0;
+    !fates.isSignalled(fault);
   const resolve = (call: ClientCall): void => {
     const { state, site } = call.invocation;
     // After an error, `resolveOffset` skips the record on purpose, which is as good as a rewind.
@@ -167,6 +166,10 @@ export const missingRewind: Check = ({ m, report }) => {
         rewind(state, site);
       }
     },
+    // The consumer of a wrapper is known only by the names of its methods.
+    calledUnknown(_callee, { state, site, code }) {
+      if (/^(?:seek|rewind)/.test(code?.path.at(-1) ?? '')) rewind(state, site, true);
+    },
     called(call) {
       const { method, name, receiver } = call;
       const { state, site } = call.invocation;
@@ -190,11 +193,11 @@ export const missingRewind: Check = ({ m, report }) => {
     },
     exit({ state, kind, entry }) {
       if ((kind === 'return' || kind === 'throw') && state.marks & RESOLVED) {
-        for (const error of state.errors) passed.push(...abortedFaults(state, error));
+        for (const error of state.errors) passed.push(...abortedFaults(fates, state, error));
       }
       if (kind !== 'return' || !traitsOf(entry).consumes) return;
       for (const error of state.errors) if (!error.loop) judge(state, error);
-      if (discarded && state.errors.length === 0 && (state.marks & (DISCARDED | STOPPED)) === DISCARDED) {
+      if (discarded && state.errors.length === 0 && state.marks & DISCARDED && !fates.isStopping(state)) {
         suspects.push(discarded);
       }
     },
@@ -203,9 +206,11 @@ export const missingRewind: Check = ({ m, report }) => {
         const { site } = call.invocation;
         report({ kind: 'early-resolve', site, client: call.client, operation: 'abort', call: site });
       }
-      for (const { fault, abort } of suspects) {
+      for (const { fault, abort, error } of suspects) {
         const sent = offsets.get(fault.begin);
         if (!sent || !fault.handler || !isUnhandled(fault)) continue;
+        // A restart continues from the committed offsets. A new producer does not.
+        if (error && fates.of(error, fault) === 'exits') continue;
         report({
           ...about(sent),
           kind: 'missing-rewind',

@@ -22,7 +22,7 @@ import { breaksOnFailedEnd } from '../../clients/possible-clients.js';
 import { RETRIABLE_CATEGORIES, type Operation } from '../../taxonomy/index.js';
 import { maskOf, type VariantTable } from '../domain/variants.js';
 import { about, certainFaults, reportFault, type Check } from './check.js';
-import { isKeptInCall } from './queries/fates.js';
+import { isKeptInCall } from './queries/fate.js';
 import { originOf } from './queries/places.js';
 import { afterUnfinishedCommits } from './queries/unfinished-commits.js';
 import { isEndUncertain } from './invalid-order.js';

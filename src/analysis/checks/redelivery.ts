@@ -17,16 +17,13 @@
  */
 import type { ErrorRecord, Fault } from '../domain/errors.js';
 import { rootOf, type Site } from '../domain/sites.js';
-import type { State } from '../domain/state.js';
-import { reactionsTo } from '../engine/reactions.js';
-import { STOPPED } from '../engine/second-call.js';
 import { instructionsOf } from '../ir/uses.js';
 import { isRedelivering } from '../kafka/consumers.js';
 import { retriableVariants } from '../kafka/effects.js';
 import { isInRunner } from '../kafka/runner.js';
 import { settingIn } from '../kafka/settings-reader.js';
 import { certainFaults, reportFault, type Check } from './check.js';
-import { recoveryOf } from './queries/exits.js';
+import type { Fate } from './queries/fate.js';
 
 /**
  * The methods and the class with which code reads the committed offsets, moves the consumer, or marks an
@@ -38,19 +35,18 @@ const PRECAUTIONS: readonly string[] = ['fetchOffsets', 'committed', 'seek', 'Ka
  * Whether the next delivery gets a new producer: this one was replaced, belongs to a runner, or was created
  * and closed by this call of the entry point.
  */
-function isFollowedByNewProducer(state: State, error: ErrorRecord, entry: Site): boolean {
+function isFollowedByNewProducer(fate: Fate, error: ErrorRecord, entry: Site): boolean {
   const { producer, faults } = error;
   const made = producer.kind === 'term' && producer.op === 'resource' ? producer.site : undefined;
-  const recovery = recoveryOf(state, error);
   return (
-    recovery === 'replaced' ||
+    fate === 'replaced' ||
     faults.some(({ site }) => isInRunner(site)) ||
-    (recovery === 'closed' && made !== undefined && rootOf(made) === rootOf(entry))
+    (fate === 'closed' && made !== undefined && rootOf(made) === rootOf(entry))
   );
 }
 
 export const redelivery: Check = (context) => {
-  const { m } = context;
+  const { m, fates } = context;
   const suspects: Fault[] = [];
   const withOffsets = new Set<Site | undefined>();
   let isCautious = false;
@@ -65,10 +61,14 @@ export const redelivery: Check = (context) => {
     operation({ operation, session }) {
       if (operation === 'sendOffsets') withOffsets.add(session.begin);
     },
-    exit({ state, kind, entry, site }) {
-      if (kind !== 'throw' || !isRedelivering(entry) || state.marks & STOPPED) return;
+    exit(exit) {
+      const { state, kind, entry, site } = exit;
+      if (kind !== 'throw' || !isRedelivering(entry) || fates.isStopping(state)) return;
       for (const error of state.errors) {
-        if (error.table?.operation === 'commit' && isFollowedByNewProducer(state, error, site)) {
+        if (
+          error.table?.operation === 'commit' &&
+          isFollowedByNewProducer(fates.at(exit, error), error, site)
+        ) {
           suspects.push(...certainFaults(error, retriableVariants(error.table)));
         }
       }
@@ -82,11 +82,7 @@ export const redelivery: Check = (context) => {
       const calls = instructionsOf(functions, 'call');
       if (calls.some(({ path }) => PRECAUTIONS.includes(path.at(-1) ?? ''))) return;
       for (const fault of suspects) {
-        if (
-          withOffsets.has(fault.begin) &&
-          fault.payloads.length > 0 &&
-          reactionsTo(m, fault).every(({ kind }) => kind !== 'call')
-        ) {
+        if (withOffsets.has(fault.begin) && fault.payloads.length > 0 && !fates.mayEndProcess(fault)) {
           reportFault(context, fault, {
             kind: 'replay',
             detail: 'redelivered',

@@ -20,10 +20,8 @@
 import type { Site } from '../domain/sites.js';
 import { newMark } from '../domain/state.js';
 import { Flag, hasFlag, type Value } from '../domain/values.js';
-import { STOPPED } from '../engine/second-call.js';
 import type { OperationEvent } from '../kafka/events.js';
 import { about, certainFaults, type Check } from './check.js';
-import { mayEndProcess } from './queries/exits.js';
 
 /** Since its abort, the path has passed an undecided test that may have detected that abort. */
 const GUARDED = newMark();
@@ -45,7 +43,7 @@ const mayDetectAbort = (test: Value): boolean =>
   test.taint === 0 &&
   (hasFlag(test, Flag.Local | Flag.Shared) || test.roots.at(-1)?.op === 'call');
 
-export const sendAfterAbort: Check = ({ m, report }) => {
+export const sendAfterAbort: Check = ({ fates, report }) => {
   /**
    * The aborts after which some path begins again. An undecided test, such as `count % 100 === 0`, may always
    * choose that path.
@@ -56,7 +54,8 @@ export const sendAfterAbort: Check = ({ m, report }) => {
     const { phase, end, isEscaped, isClosed } = session;
     if (phase !== 'aborted' || !end || isEscaped || isClosed) return;
     if (operation === 'begin') restarted.add(end);
-    if ((operation !== 'send' && operation !== 'sendOffsets') || state.marks & (GUARDED | STOPPED)) return;
+    if ((operation !== 'send' && operation !== 'sendOffsets') || state.marks & GUARDED) return;
+    if (fates.isStopping(state)) return;
     for (const error of state.errors) {
       for (const fault of error.abort === end && waitsFor(end, event) ? certainFaults(error) : []) {
         report({
@@ -65,7 +64,7 @@ export const sendAfterAbort: Check = ({ m, report }) => {
           detail: 'after-abort',
           related: end,
           fault,
-          unless: () => restarted.has(end) || mayEndProcess(m, fault),
+          unless: () => restarted.has(end) || fates.mayEndProcess(fault),
         });
       }
     }

@@ -94,3 +94,10 @@ export const rowsIn = (table: VariantTable, mask: bigint): ReadonlySet<RowId | '
 /** The variants of some categories. */
 export const maskOf = (table: VariantTable, ...categories: readonly Category[]): bigint =>
   categories.reduce((mask, category) => mask | (table.masks.get(category) ?? 0n), 0n);
+
+/** The variants of the first set that the second does not have. */
+export const without = (variants: bigint, excluded: bigint): bigint => variants & ~excluded;
+
+export const isSubset = (variants: bigint, all: bigint): boolean => without(variants, all) === 0n;
+
+export const overlap = (first: bigint, second: bigint): boolean => (first & second) !== 0n;

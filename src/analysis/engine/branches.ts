@@ -11,7 +11,14 @@ import { Flag, hasFlag, PROGRESS, rootsOf, type Value } from '../domain/values.j
 import type { Branch } from '../ir/instructions.js';
 import { isModelCode } from '../project/project.js';
 import { assume, type Split } from './conditions.js';
-import { caughtErrors, doubt, errorsWhere, hasIsolatedFailure, markBounded } from './error-flow.js';
+import {
+  caughtErrors,
+  doubt,
+  errorsWhere,
+  hasIsolatedFailure,
+  markBounded,
+  markBoundedBy,
+} from './error-flow.js';
 import { isAfterFailure, type Machine, type Position } from './machine.js';
 
 const isNumeric = (test: Value): boolean =>
@@ -104,6 +111,16 @@ function doubtTransactions(state: State, test: Value, side: boolean, site: Site)
   }
 }
 
+/**
+ * Makes a variable that holds the tested comparison a constant, as after `if (isLast) log(error)`. A join
+ * would otherwise forget which side each path took, and a second `if (isLast)` could contradict the first.
+ */
+function keepOutcome({ values }: Machine, state: State, test: Value, side: boolean): void {
+  if (!state.isBusy || test.kind !== 'term' || !['!', '===', '<'].includes(test.op)) return;
+  const outcome = values.constant(side, test.flags & (Flag.Counter | Flag.Numeric));
+  state.registers = state.registers.map((value) => (value === test ? outcome : value));
+}
+
 export function branch(m: Machine, state: State, code: Branch, test: Value, position: Position): Split {
   m.events.branched(state, test, code, position.site);
   const isOnError = test.taint !== 0;
@@ -125,8 +142,12 @@ export function branch(m: Machine, state: State, code: Branch, test: Value, posi
   // For a test on an error, `host.split` has already recorded the doubts.
   if (!yes || !no || isOnError) return [yes, no];
   for (const path of [yes, no]) {
-    markBounded(path);
-    if (code.loopExit) continue;
+    if (code.loopExit) {
+      markBounded(path);
+      continue;
+    }
+    markBoundedBy(path, position.site, path === yes);
+    keepOutcome(m, path, test, path === yes);
     doubtErrors(path, test, path === yes, position);
     doubtTransactions(path, test, path === yes, position.site);
   }

@@ -1,5 +1,5 @@
 /* Keeps the error records of a state up to date as errors are thrown, caught and passed on. */
-import { withDoubt, type Reason } from '../domain/doubts.js';
+import { withDoubt, Reason } from '../domain/doubts.js';
 import {
   has,
   newError,
@@ -72,13 +72,21 @@ export function updateFaults(state: State, taint: number, change: (fault: Fault)
   state.updateErrors((one) => (one.bit & taint ? { ...one, faults: one.faults.map(changed) } : one));
 }
 
+const mayBeRetried = (error: ErrorRecord): boolean =>
+  has(error, Status.Caught) && !has(error, Status.Restarted);
+
 /**
  * Records on the caught errors that the path has passed a test that may stop a retry. An error whose retry
  * has already begun is left unchanged.
  */
 export function markBounded(state: State, status: number = Status.Bounded): void {
+  state.updateErrors((error) => (mayBeRetried(error) ? withStatus(error, status) : error));
+}
+
+/** Like {@link markBounded}, but only until the sides of the branch meet again. */
+export function markBoundedBy(state: State, site: Site, side: boolean): void {
   state.updateErrors((error) =>
-    has(error, Status.Caught) && !has(error, Status.Restarted) ? withStatus(error, status) : error,
+    mayBeRetried(error) ? { ...error, bound: withDoubt(error.bound, site, Reason.Progress, side) } : error,
   );
 }
 

@@ -158,10 +158,19 @@ function exportNameOf(m: Machine, value: Value | undefined): string | undefined 
 
 export const isLazy = (m: Machine, value: Value): boolean => lazyFileOf(m, value) !== undefined;
 
-/** Whether a value is an unresolved reference into a module that reaches a client. */
+/** Whether the functions of a module assign a property, or a variable of its top level. */
+const hasState = ({ propertyWriters, variables }: IrModule): boolean =>
+  propertyWriters.size > 0 || [...variables.values()].some(({ writers }) => writers.length > 0);
+
+/**
+ * Whether a value is an unresolved reference into a module that reaches a client. A second call also reads the
+ * state that the failure may have changed, as `health.status` after `markDown()`.
+ */
 export function isEager(m: Machine, value: Value): boolean {
   const file = lazyFileOf(m, value);
-  return file !== undefined && m.project.reachesClient(file, exportNameOf(m, value));
+  if (file === undefined) return false;
+  const loaded = m.previous && m.project.moduleOf(file);
+  return (loaded !== undefined && hasState(loaded)) || m.project.reachesClient(file, exportNameOf(m, value));
 }
 
 const resolving = oncePer<Machine, [], Set<Value>>(() => new Set());

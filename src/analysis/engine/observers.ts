@@ -21,9 +21,9 @@ import {
   type Holder,
   type Node,
 } from '../project/references.js';
+import { isEmitterPackage } from '../project/scan.js';
 import type { Machine, Position } from './machine.js';
 
-const EMITTERS = /^(?:events|eventemitter3)$/;
 /** No other process can see that an object of these libraries is closed, as the peer of a socket can. */
 const LOCAL_RESOURCES = /^(?:fs|fs\/promises|stream|zlib|perf_hooks|AbortController)$/;
 const PURE_GLOBALS = /^(?:JSON|Math|Date|String|Number|Array)$/;
@@ -176,7 +176,12 @@ class Observers {
     const name = event ?? keyOf(code.args[0]?.value) ?? 'error';
     const isOverridden =
       made.code.op === 'object' && made.code.properties.some(({ key }) => keyOf(key) === 'emit');
-    if (nameOf(code) !== 'emit' || name === 'error' || isOverridden || !EMITTERS.test(this.libraryOf(made)))
+    if (
+      nameOf(code) !== 'emit' ||
+      name === 'error' ||
+      isOverridden ||
+      !isEmitterPackage(this.libraryOf(made))
+    )
       return true;
     return references.escapes(references.holdersOf(made, []), (...use) =>
       this.#followEmitter(...use, made, name),

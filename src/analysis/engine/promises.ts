@@ -6,7 +6,7 @@ import { Reason } from '../domain/doubts.js';
 import type { OperationCall } from '../domain/errors.js';
 import type { Site } from '../domain/sites.js';
 import { returning, throwing, type Outcome, type State } from '../domain/state.js';
-import { shapeOf, type Term, type Value } from '../domain/values.js';
+import { nameIn, shapeOf, type Term, type Value } from '../domain/values.js';
 import { isModelCode } from '../project/project.js';
 import { age, caughtErrors, doubt, throwOwnError } from './error-flow.js';
 import { isUnderContract } from './imported-calls.js';
@@ -75,7 +75,10 @@ export function mayThrow(m: Machine, state: State, { isInTry, isInLoop, frame, s
 }
 
 export const isCallResult = (value: Value | undefined): value is Term =>
-  value?.kind === 'term' && (value.op === 'call' || (value.op === 'typed' && isCallResult(value.args[0])));
+  value?.kind === 'term' &&
+  (value.op === 'call' ||
+    nameIn(value, 'deep') === 'call' ||
+    (value.op === 'typed' && isCallResult(value.args[0])));
 
 /** Awaits an unknown promise. It gives a fresh value, or rejects with an application error. */
 function awaitUnknown(

@@ -8,7 +8,7 @@ import { joinReactions, MAX_REACTIONS, type Fault, type Reaction } from '../doma
 import { digest } from '../domain/reachability.js';
 import type { Site } from '../domain/sites.js';
 import type { State } from '../domain/state.js';
-import type { Value } from '../domain/values.js';
+import { nameIn, type Value } from '../domain/values.js';
 import { caughtErrors, updateFaults } from './error-flow.js';
 import type { Machine } from './machine.js';
 
@@ -16,9 +16,10 @@ const STEPS = { call: 'unseen', store: 'stores', result: 'returns' } as const;
 
 const interned = oncePer<Machine, [], Map<string, Reaction>>(() => new Map());
 
-/** The constants in a value, as text. */
+/** The constants and errors in a value, as text. */
 function literalsOf(value: Value, depth: number): string {
   if (value.kind === 'constant') return String(value.value);
+  if (nameIn(value, 'error') !== undefined) return 'error';
   return value.kind === 'term' && value.op === 'data' && depth > 0
     ? `(${value.args.map((arg) => literalsOf(arg, depth - 1)).join()})`
     : '';
@@ -41,7 +42,7 @@ export function noteEffect(
   if (state.isRoutine) m.routine.add(key);
   if (state.errors.length === 0 || m.routine.has(key)) return;
   // A later path without an error may have the same effect, so `reactionsTo` decides at the end.
-  const reaction = interned(m).get(key) ?? { kind, site, key, callee };
+  const reaction = interned(m).get(key) ?? { kind, site, key, callee, value: parts[0] };
   interned(m).set(key, reaction);
   updateFaults(state, caughtErrors(state), ({ reactions }) => ({
     reactions: joinReactions(reactions, [reaction]),

@@ -163,10 +163,11 @@ function afterCall(error: ErrorRecord, before: State, after: State): ErrorRecord
   };
   const reactions = [...new Set(added(({ faults }) => faults.flatMap((fault) => fault.reactions)))];
   const aged = union(error.aged, [...new Set(added((one) => one.aged))]);
-  const { status = 0 } = after.errors.find((one) => has(one, Status.Caught)) ?? {};
+  const { status = 0, bound } = after.errors.find((one) => has(one, Status.Caught)) ?? {};
   if (!has(error, Status.Caught)) return { ...error, aged };
   return {
     ...withStatus(error, status & INCIDENTAL),
+    bound: error.bound ?? (before.errors.some((known) => known.bound === bound) ? undefined : bound),
     aged,
     faults: error.faults.map((fault) => ({ ...fault, reactions: joinReactions(fault.reactions, reactions) })),
   };

@@ -2,7 +2,7 @@
 import { Status } from '../domain/errors.js';
 import { heapObject } from '../domain/heap.js';
 import type { Outcome, State } from '../domain/state.js';
-import { isNullish, libraryNameOf, shapeOf, type Value } from '../domain/values.js';
+import { isNullish, libraryNameOf, nameIn, shapeOf, type Value } from '../domain/values.js';
 import {
   EXCEPTION,
   type Call,
@@ -98,8 +98,17 @@ function invocationOf(m: Machine, state: State, code: Call, position: Position):
     const given = valueOf(m, state, operand);
     const value = isSpread ? resolveTable(m, state, given, position) : given;
     const elements = isSpread ? elementsOf(m, state, value) : undefined;
-    if (elements && !elements.isExact) rest ??= value;
-    else args.push(...(elements?.items ?? [value]));
+    const last = elements?.items.at(-1);
+    const source = last?.kind === 'term' && last.op === 'element' ? last.args[0] : undefined;
+    if (!elements || elements.isExact) {
+      args.push(...(elements?.items ?? [value]));
+    } else if (!rest && nameIn(source, 'arguments') !== undefined) {
+      // `(...args) => handler(...args)` passes on the arguments of its entry point, the known ones first.
+      args.push(...elements.items.slice(0, -1));
+      rest = source;
+    } else {
+      rest ??= value;
+    }
   }
   const { site, frame, round, isInTry, isInLoop } = position;
   const receiver = valueOf(m, state, code.receiver);

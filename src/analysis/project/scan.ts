@@ -131,3 +131,6 @@ export function mayCall(code: string, name: string): boolean {
   });
   return isCalled;
 }
+
+/** Whether a package's emitters have the methods of Node.js's `EventEmitter`, and no others. */
+export const isEmitterPackage = (name: string): boolean => /^(?:(?:node:)?events|eventemitter3)$/.test(name);

@@ -77,7 +77,7 @@ function contractFrom(run: Run): Contract {
   return {
     hasTransaction: hasTransaction(run),
     transactions: new Set(begins),
-    mistakes: new Set(reports.filter(({ needsOwner }) => !needsOwner).flatMap(keysOf)),
+    mistakes: new Set(reports.flatMap(keysOf)),
     unknownSettings: new Set(Array.from(run.unknownSettings.keys(), ({ start }) => start)),
     settingMistakes: reports.flatMap(({ kind, detail, client, quoted = {}, site: { at } }) =>
       kind === 'invalid-producer'

@@ -179,7 +179,7 @@ export function findingsOf(
   const findings = (some: readonly Report[]): Finding[] =>
     merged(some, nodes).flatMap((report) => findingOf(report, nodes, run) ?? []);
   return {
-    allFindings: findings(placed.filter((report) => !inherited.has(report) && !report.needsOwner)),
+    allFindings: findings(placed.filter((report) => !inherited.has(report))),
     inherited: findings([...inherited]),
   };
 }

@@ -1,7 +1,8 @@
 /* The files whose change can change the findings of others. */
 import { scanFile } from '../project/file-scan.js';
 import { readSource } from '../project/file-system.js';
-import { errorHandlerFilesNear } from '../project/package-index.js';
+import { allImportersOf, errorHandlerFilesNear } from '../project/package-index.js';
+import { isEmitterPackage } from '../project/scan.js';
 import { barrelsBehind, importedFiles } from '../project/source-files.js';
 import { reachability, reachableFrom } from '../../support/work-list.js';
 import { dependenciesOf, reachesCandidate, reachesExposure, reachesKafka } from './roots.js';
@@ -16,16 +17,29 @@ export const filesUsedBy = (file: string, root: string): string[] => [
   ...dependenciesOf(file, root),
 ];
 
+/** The files that may add a listener to an emitter of this file, or of one that it imports. */
+const listenerFilesOf = (file: string, root: string): string[] =>
+  [file, ...importedFiles(file, root)]
+    .filter((source) => scanFile(source).imports.some(({ specifier }) => isEmitterPackage(specifier)))
+    .flatMap((source) => allImportersOf(source, root) ?? []);
+
 /**
- * The files that may inject dependencies into a file or handle its routes' errors, and the files that it
- * imports. Empty if the file cannot be involved in a transaction.
+ * The files that may inject dependencies into a file, handle its routes' errors or listen to its events, and
+ * the files that it imports. Empty if the file cannot be involved in a transaction.
  */
 function directInputsOf(file: string, root: string): string[] {
   const { importers } = surroundingsOf(file, readSource(file) ?? '', root);
   const { usesTransaction, operates } = scanFile(file).spelling;
   const mayTransact =
     importers.length > 0 || usesTransaction || (operates ? reachesExposure : reachesCandidate)(file, root);
-  return mayTransact ? [...importers, ...errorHandlerFilesNear(file, root), ...filesUsedBy(file, root)] : [];
+  return mayTransact
+    ? [
+        ...importers,
+        ...errorHandlerFilesNear(file, root),
+        ...listenerFilesOf(file, root),
+        ...filesUsedBy(file, root),
+      ]
+    : [];
 }
 
 /**
@@ -39,7 +53,8 @@ export const inputsOf = (files: readonly string[], root: string): Set<string> =>
 
 /**
  * Returns a test of whether a file depends on one of the `changed` files: it imports one, directly or
- * indirectly, is injected with a value from one, or may have its error handler there. `wiring` lists the
+ * indirectly, is injected with a value from one, or may have its error handler or a
+ * listener there. `wiring` lists the
  * files that inject into it; without that, any importer is assumed to.
  */
 export function dependenceOn(
@@ -56,7 +71,10 @@ export function dependenceOn(
     dependenciesOf(file, root).some((one) => reachesKafka(one, root) && importsChanged(one));
   return (file, wiring) =>
     importsChanged(file) ||
-    (reachesKafka(file, root) && errorHandlerFilesNear(file, root).some((one) => changed.has(one))) ||
+    (reachesKafka(file, root) &&
+      [...errorHandlerFilesNear(file, root), ...listenerFilesOf(file, root)].some((one) =>
+        changed.has(one),
+      )) ||
     (surroundingsOf(file, readSource(file) ?? '', root).importers.some(mayInjectChanged) &&
       (wiring?.().some(mayInjectChanged) ?? true));
 }

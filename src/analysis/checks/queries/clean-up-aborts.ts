@@ -3,9 +3,10 @@
  * producer.disconnect(); throw error; }`. Such an abort is not reported.
  */
 import { profileOf } from '../../../clients/index.js';
-import { has, Status, variantsOf, type ErrorRecord } from '../../domain/errors.js';
+import { has, Status, variantsOf, type ErrorRecord, type Reaction } from '../../domain/errors.js';
 import { isWithin, type Site } from '../../domain/sites.js';
 import type { Exit, Machine } from '../../engine/machine.js';
+import { reactionsTo } from '../../engine/reactions.js';
 import { timeOuts } from '../../kafka/effects.js';
 import { surfacedAtExit } from './exits.js';
 
@@ -34,6 +35,24 @@ function isReplacedByAbortError({ state, site }: Exit, error: ErrorRecord): bool
   return staysInOwnHandler || isWithin(site, ofAbort);
 }
 
+/**
+ * `producer = undefined` is a part of the recovery and reports nothing. `return false` claims that nothing was
+ * written, although the commit may have succeeded.
+ */
+const isStatus = ({ kind, value }: Reaction): boolean =>
+  kind === 'call' || value?.kind !== 'constant' || Boolean(value.value);
+
+/** Whether a path gets past its abort and reports the failure, as `process.exitCode = 1` does. */
+function reportsStatus(m: Machine, exit: Exit, error: ErrorRecord): boolean {
+  if (exit.kind !== 'return' || isReplacedByAbortError(exit, error)) return false;
+  return error.faults.every((fault) => {
+    const reactions = reactionsTo(m, fault);
+    const isReturnedToKnownCaller =
+      has(error, Status.Returned) && reactions.every(({ kind }) => kind !== 'result');
+    return isReturnedToKnownCaller || reactions.some(isStatus);
+  });
+}
+
 export class CleanUpAborts {
   readonly #verdicts = new Map<Site, boolean>();
 
@@ -51,7 +70,7 @@ export class CleanUpAborts {
         (exit.kind === 'exit' && !isReplacedByAbortError(exit, error)) ||
         (surfacedAtExit(m, exit) & error.bit
           ? isRecovered || needsAbort(error)
-          : isRecovered && error.sink !== undefined);
+          : isRecovered && (error.sink !== undefined || reportsStatus(m, exit, error)));
       this.#verdicts.set(error.abort, isHandled && this.#verdicts.get(error.abort) !== false);
     }
   }

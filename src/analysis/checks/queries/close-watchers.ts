@@ -16,7 +16,7 @@ import { isRelevant } from '../../engine/unknown-calls.js';
 import type { Observer } from '../../kafka/events.js';
 import { isExportedOrReturned } from './exits.js';
 import { originOf } from './places.js';
-import { addTo } from '../../../support/multimap.js';
+import { overlap } from '../../domain/variants.js';
 
 /** The clients' members that tell whether a producer is connected. */
 const STATUS_MEMBERS: readonly string[] = ['isConnected', 'closed', 'DISCONNECT'];
@@ -35,8 +35,8 @@ const isPassive = (m: Machine, listener: Value): boolean =>
 export class CloseWatchers {
   /** The origins of the producers that have a listener for their connection. */
   readonly #listenedTo = new Set<string>();
-  /** For each failed operation, the library calls and shared stores on its paths. */
-  readonly #effects = new Map<Site, Set<Site>>();
+  /** For each failed operation, the library calls and shared stores on its paths, with their variants. */
+  readonly #effects = new Map<Site, Map<Site, bigint>>();
   /**
    * The calls and stores that cannot be a signal: a success has them too, or they only answer a request or
    * compute an argument.
@@ -50,7 +50,10 @@ export class CloseWatchers {
   #addEffect({ isRoutine, errors: [error] }: State, effect: Site): void {
     if (isRoutine) this.#ordinary.add(effect);
     if (!error || this.#ordinary.has(effect)) return;
-    for (const { site } of error.faults) addTo(this.#effects, site, effect);
+    for (const { site, mask } of error.faults) {
+      const effects = this.#effects.get(site) ?? new Map<Site, bigint>();
+      this.#effects.set(site, effects.set(effect, mask | (effects.get(effect) ?? 0n)));
+    }
   }
 
   readonly observer = {
@@ -89,7 +92,9 @@ export class CloseWatchers {
       STATUS_MEMBERS.some((name) => m.project.moduleOf(file)?.main.names.has(name));
     const leavesSignal =
       reactionsTo(m, fault).some(({ kind }) => kind === 'store') ||
-      [...(this.#effects.get(fault.site) ?? [])].some((effect) => !this.#ordinary.has(effect));
+      [...(this.#effects.get(fault.site) ?? [])].some(
+        ([effect, mask]) => overlap(mask, fault.mask) && !this.#ordinary.has(effect),
+      );
     return (
       leavesSignal ||
       this.#hasHeartbeat ||

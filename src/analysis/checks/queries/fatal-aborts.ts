@@ -19,15 +19,18 @@ export class FatalAborts implements Observer {
     for (const error of errors) {
       const { table } = error;
       if (table?.operation !== 'abort' || !profileOf(table.client).behaviour.refusesAbortWhenFatal) continue;
-      // A path that continues counts only if it is certain. One behind an undecided test, such as
-      // `if (isShuttingDown) return`, may be infeasible.
-      for (const { site } of isOver ? error.faults : certainFaults(error)) {
-        this.#isFatal.set(site, isOver && this.#isFatal.get(site) !== false);
-      }
-      const isRecovered = isOver || has(error, Status.Replaced);
-      for (const { site } of isRecovered ? error.faults : certainFaults(error)) {
-        this.#isRecovered.set(site, isRecovered && this.#isRecovered.get(site) !== false);
-      }
+      const record = (verdicts: Map<Site, boolean>, holds: boolean): void => {
+        // A path that continues counts only if it is certain. One behind an undecided test, such as
+        // `if (isShuttingDown) return`, may be infeasible.
+        for (const { site } of holds ? error.faults : certainFaults(error)) {
+          // If the abort was repeated, its last failure decides for the first attempt too.
+          for (const abort of [site, errors[0]?.abort ?? site]) {
+            verdicts.set(abort, holds && verdicts.get(abort) !== false);
+          }
+        }
+      };
+      record(this.#isFatal, isOver);
+      record(this.#isRecovered, isOver || has(error, Status.Replaced));
     }
   }
 

@@ -14,6 +14,7 @@ import { STOPPED } from '../../engine/second-call.js';
 import type { Observer } from '../../kafka/events.js';
 import { isOnProducer } from '../../kafka/transitions.js';
 import { outliving } from './exits.js';
+import type { Fates } from './fates.js';
 import { Pools } from './pools.js';
 import { soleError } from './recoveries.js';
 
@@ -32,16 +33,20 @@ const isInMap = ({ heap }: State, producer: Value): boolean =>
   [...heap.values()].some((object) => object.kind === 'map' && contentsOf(object).includes(producer));
 
 /**
- * Whether the program may continue after this exit with the same producer. A producer that was passed as an
- * argument is the caller's responsibility, and does not count.
+ * Whether the entry point may run again after this exit. A producer that was passed as an argument is the
+ * caller's responsibility, and does not count.
  */
-function keepsProducer(m: Machine, exit: Exit, { producer, table }: ErrorRecord): boolean {
-  const { kind, entry, state, site } = exit;
+function mayRunAgain({ kind, entry, state, site }: Exit, { producer }: ErrorRecord): boolean {
   const { isDetached, repeats } = traitsOf(entry);
   if (kind === 'exit' || kind === 'side' || entry.kind === 'module' || state.marks & STOPPED) return false;
-  if ((kind === 'throw' && (isDetached ?? repeats === 'after-return')) || isArgument(producer, site)) {
-    return false;
-  }
+  const isCrash = kind === 'throw' && (isDetached ?? repeats === 'after-return');
+  return !isCrash && !isArgument(producer, site);
+}
+
+/** Whether the state at an exit is enough to show that the next call gets the same producer. */
+function keepsProducer(m: Machine, exit: Exit, { producer, table }: ErrorRecord): boolean {
+  const { entry, state, site } = exit;
+  const { repeats } = traitsOf(entry);
   const made = producer.kind === 'term' ? producer.site : undefined;
   if (!made || rootOf(made) !== rootOf(site)) return true;
   // A function that creates its producer creates another one on its next call, unless it looks in a cache
@@ -52,6 +57,8 @@ function keepsProducer(m: Machine, exit: Exit, { producer, table }: ErrorRecord)
 
 export class KeptErrors {
   readonly #kept = new Map<ErrorRecord, Kept>();
+  /** The errors that count only if a second call finds their producer, as it may find a closed one. */
+  readonly #unconfirmed = new Set<ErrorRecord>();
   readonly #pools: Pools;
   /** The collection to which each error's producer was added. */
   readonly #collections = new Map<ErrorRecord, Value>();
@@ -61,7 +68,10 @@ export class KeptErrors {
   }
 
   #noteReuse(error: ErrorRecord): void {
-    this.#kept.set(error, { error, isReused: true, isThrown: false });
+    // Closing and throwing may stop even a caller that is known to call again.
+    const isThrown = has(error, Status.Recovered) && this.#kept.get(error)?.isThrown === true;
+    this.#kept.set(error, { error, isReused: true, isThrown });
+    this.#unconfirmed.delete(error);
   }
 
   readonly observer = {
@@ -79,10 +89,11 @@ export class KeptErrors {
     },
     exit: (exit) => {
       const error = soleError(exit.state);
-      if (!error || has(error, Status.Recovered) || this.#kept.has(error) || exit.entry.isInTransaction) {
+      if (!error || has(error, Status.Replaced) || this.#kept.has(error) || exit.entry.isInTransaction) {
         return;
       }
-      if (keepsProducer(this.m, exit, error)) {
+      if (mayRunAgain(exit, error)) {
+        if (has(error, Status.Recovered) || !keepsProducer(this.m, exit, error)) this.#unconfirmed.add(error);
         this.#kept.set(error, { error, isReused: false, isThrown: exit.kind === 'throw' });
       }
     },
@@ -99,12 +110,19 @@ export class KeptErrors {
   } satisfies Observer;
 
   /** Call it once all entry points have run. */
-  all(): Kept[] {
+  all(fates: Fates): Kept[] {
     for (const [error, collection] of this.#collections) {
       if (this.#pools.has(collection)) {
         this.#noteReuse(error);
       }
     }
-    return [...this.#kept.values()];
+    const isCached = (error: ErrorRecord): boolean =>
+      error.faults.every((fault) => fates.isCached(error, fault));
+    // A flag that makes the next call replace its producer shows that the call would keep it otherwise.
+    const isFlagged = (error: ErrorRecord): boolean =>
+      error.faults.some((fault) => fates.isReplacedLater(error, fault));
+    return [...this.#kept.values()].filter(
+      ({ error }) => !this.#unconfirmed.has(error) || isCached(error) || isFlagged(error),
+    );
   }
 }

@@ -2,10 +2,8 @@
  * Records where handlers recover, by replacing or closing the producer or stopping the program, and which
  * errors of each operation get there.
  */
-import { profileOf } from '../../../clients/index.js';
 import {
   has,
-  variantsOf,
   joinChoices,
   Status,
   type Choice,
@@ -15,10 +13,12 @@ import {
 } from '../../domain/errors.js';
 import { isWithin, type Site } from '../../domain/sites.js';
 import type { State } from '../../domain/state.js';
+import { isOnRequest } from '../../engine/invoke.js';
+import type { Machine } from '../../engine/machine.js';
+import { reactionsTo } from '../../engine/reactions.js';
 import { STOPPED } from '../../engine/second-call.js';
-import { unknownVariants } from '../../kafka/effects.js';
 import type { Observer } from '../../kafka/events.js';
-import { recoveryOf } from './exits.js';
+import { eventsAfter, recoveryOf } from './exits.js';
 import { isModelCode } from '../../project/project.js';
 
 export interface Recovery {
@@ -32,7 +32,10 @@ export interface Recovery {
 
 /** The recoveries from the errors of one operation. */
 export interface Recovered {
+  /** The first step of each recovery. */
   readonly bySite: Map<Site, Recovery>;
+  /** The steps that give up the producer, also after a close. */
+  readonly replacements: Map<Site, Recovery>;
   /** The variants after which some path replaces the producer. */
   replaced: bigint;
   /**
@@ -67,14 +70,10 @@ export function soleError({ errors }: State): ErrorRecord | undefined {
 
 export class Recoveries {
   readonly byOperation = new Map<Site, Recovered>();
-  /**
-   * The aborts that serve as a test for a fatal error: the client refuses them after one, and the program
-   * replaces the producer when they fail.
-   */
-  readonly probingAborts = new Set<Site | undefined>();
-
   /** The owner of each transaction's recovery, by its begin. */
   readonly owners = new Map<Site | undefined, Owner>();
+
+  constructor(private readonly m: Machine) {}
 
   /** Of several handlers, one that holds the replacement itself is preferred. */
   #addOwner(error: ErrorRecord, fault: Fault, site: Site): void {
@@ -98,14 +97,24 @@ export class Recoveries {
   }
 
   #of({ site }: Fault): Recovered {
-    const known = this.byOperation.get(site) ?? { bySite: new Map(), replaced: 0n, incidental: new Set() };
+    const known = this.byOperation.get(site) ?? {
+      bySite: new Map(),
+      replacements: new Map(),
+      replaced: 0n,
+      incidental: new Set(),
+    };
     this.byOperation.set(site, known);
     return known;
   }
 
-  #add(fault: Fault, site: Site, handler: Site | undefined): void {
+  #add(
+    fault: Fault,
+    site: Site,
+    handler: Site | undefined,
+    steps: 'bySite' | 'replacements' = 'bySite',
+  ): void {
     if (!handler) return;
-    const { bySite } = this.#of(fault);
+    const bySite = this.#of(fault)[steps];
     const { mask = 0n, choices = [] } = bySite.get(site) ?? {};
     bySite.set(site, {
       handler,
@@ -134,17 +143,13 @@ export class Recoveries {
   readonly observer = {
     replacing: (state, site) => {
       this.#start(state, site);
+      const error = soleError(state);
+      for (const fault of error && !has(error, Status.Replaced) ? error.faults : []) {
+        this.#add(fault, site, fault.handler, 'replacements');
+      }
       const last = state.errors.findLast((error) => error.table && has(error, Status.Caught));
       if (last?.faults[0] && !has(last, Status.Replaced)) {
         this.#addOwner(last, last.faults[0], site);
-      }
-      const [first, second] = state.errors;
-      if (!first?.abort || !first.table || second?.table?.operation !== 'abort') return;
-      if (
-        profileOf(first.table.client).behaviour.refusesAbortWhenFatal &&
-        variantsOf(first) & unknownVariants(first.table)
-      ) {
-        this.probingAborts.add(first.abort);
       }
     },
     operation: ({ operation, state, site, producer }) => {
@@ -179,15 +184,41 @@ export class Recoveries {
     const stores = fault.reactions.filter(({ kind }) => kind === 'store');
     const choice = fault.choices.at(-1);
     this.#of(fault).replaced |= fault.mask;
-    this.addReactions(fault, stores);
+    this.#addReactions(fault, stores);
+    for (const { site } of stores) this.#add(fault, site, choice?.handler, 'replacements');
     // A counter or a time is no reaction, so the test that leads to it stands for the recovery.
     if (stores.length === 0 && choice) {
       this.#add(fault, choice.site, choice.handler);
     }
   }
 
+  /** `if (isFenced(error)) this.emit('fatal')` leaves the recovery to a listener. */
+  addEvents(fault: Fault): void {
+    this.#addReactions(fault, eventsAfter(this.m, fault));
+  }
+
+  /** The recoveries that a path could have reached. If it has closed its producer, only a new one is left. */
+  openTo(error: ErrorRecord, { site }: Fault): Recovered | undefined {
+    const all = this.byOperation.get(site);
+    return all && has(error, Status.Recovered) ? { ...all, bySite: all.replacements } : all;
+  }
+
+  /**
+   * Whether a path has an effect that may be another kind of recovery: it calls unknown code, or sets a flag,
+   * and the paths that are seen to recover do not. `isBroken = isFenced(error)` is on both.
+   *
+   * @param isReused - The next call is seen to get the producer, whatever flags are set.
+   */
+  mayRecoverOtherwise(fault: Fault, seen: Recovered | undefined, isReused: boolean): boolean {
+    return reactionsTo(this.m, fault)
+      .filter(({ key }) => !seen?.incidental.has(key))
+      .some(({ kind, callee, site }) =>
+        kind === 'call' ? !isOnRequest(callee) : kind === 'store' && !isReused && !seen?.bySite.has(site),
+      );
+  }
+
   /** Records reactions as recoveries, if they are in a handler that has tested the error. */
-  addReactions(fault: Fault, reactions: readonly Reaction[]): void {
+  #addReactions(fault: Fault, reactions: readonly Reaction[]): void {
     for (const { site } of reactions) {
       this.#add(
         fault,

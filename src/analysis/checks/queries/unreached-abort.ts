@@ -5,7 +5,7 @@
 import type { Fault } from '../../domain/errors.js';
 import { contains, type Site } from '../../domain/sites.js';
 import type { Machine } from '../../engine/machine.js';
-import type { Location } from '../../ir/instructions.js';
+import type { Block, Location } from '../../ir/instructions.js';
 import { allInstructionsOf } from '../../ir/uses.js';
 
 const ABORTS: readonly string[] = ['abort', 'abortTransaction'];
@@ -42,5 +42,15 @@ export function hasSecondAbort(
         leadsTo(abort, one.at) &&
         !leadsTo(begin, one.at),
     )
+  );
+}
+
+/** Whether a branch throws, and at most logs or creates an error before. */
+export function onlyThrows(m: Machine, { instructions, terminator }: Block): boolean {
+  const isQuiet = instructions.every(
+    (code) => code.op !== 'call' || code.isThrown === true || m.models.isLogger(code.path, undefined),
+  );
+  return (
+    isQuiet && (terminator.op === 'throw' || (terminator.op === 'jump' && onlyThrows(m, terminator.target)))
   );
 }

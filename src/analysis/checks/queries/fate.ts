@@ -1,0 +1,34 @@
+/** What becomes of the producer after an error. fates.ts computes it. */
+export type Fate =
+  /** The process ends, or begins no further transaction. */
+  | 'exits'
+  /** Later transactions get another producer. */
+  | 'replaced'
+  /** It was made for this call alone. */
+  | 'discarded'
+  /** It belongs to an unknown caller, who gets the error. */
+  | 'returned'
+  /** Later calls still get it, but it is closed, and a supervisor or a caller may notice that. */
+  | 'closed'
+  /** Code that the path does not execute, such as a listener, may exit or replace it. */
+  | 'unknown'
+  /** It is kept only if its abort has succeeded, which with librdkafka shows that it still works. */
+  | 'usable'
+  /** It is kept, but the failure stops what would make the next call, as `server.close()` does. */
+  | 'stopped'
+  /** It is kept, unless a function of the project that cannot be seen ends the process. */
+  | 'kept-unless-exit'
+  /** Nothing recovers it. */
+  | 'kept';
+
+/** Whether a later call can get a broken producer. */
+export const isKeptAfterCall = (fate: Fate): boolean => fate === 'kept' || fate === 'kept-unless-exit';
+
+/**
+ * Whether a use of the producer before the failed call returns, as in its handler or its loop, gets a broken
+ * producer.
+ */
+export const isKeptInCall = (fate: Fate): boolean => fate === 'stopped' || isKeptAfterCall(fate);
+
+/** Whether the program may have reacted to the error by stopping or by replacing the producer. */
+export const mayBeRecovered = (fate: Fate): boolean => fate !== 'usable' && !isKeptInCall(fate);
