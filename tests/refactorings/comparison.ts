@@ -7,6 +7,7 @@ import { analysisOf, type FileContext } from '../../src/analysis/index.js';
 import { sourceOf } from '../harness/source-of.js';
 import { IS_EXHAUSTIVE } from '../harness/thoroughness.js';
 import { NAMED } from './links.js';
+import { NOISE } from './noise.js';
 import { REFACTORINGS } from './refactorings.js';
 import { rename } from './renaming.js';
 import { Rewriter, type Refactoring } from './rewriter.js';
@@ -65,6 +66,10 @@ export const splitting =
 
 export const REWRITES: Record<string, Change> = Object.fromEntries(
   Object.entries(REFACTORINGS).map(([name, refactoring]) => [name, rewriting(refactoring)]),
+);
+
+export const ADDITIONS: Record<string, Change> = Object.fromEntries(
+  Object.entries(NOISE).map(([name, addition]) => [name, rewriting(addition)]),
 );
 
 export const MOVES: Record<string, Change> = Object.fromEntries(

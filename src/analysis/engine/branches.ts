@@ -9,6 +9,7 @@ import { isWithin, type Site } from '../domain/sites.js';
 import type { State } from '../domain/state.js';
 import { Flag, hasFlag, PROGRESS, rootsOf, type Value } from '../domain/values.js';
 import type { Branch } from '../ir/instructions.js';
+import { onlyGuards } from '../ir/uses.js';
 import { isModelCode } from '../project/project.js';
 import { assume, type Split } from './conditions.js';
 import {
@@ -124,7 +125,8 @@ function keepOutcome({ values }: Machine, state: State, test: Value, side: boole
 export function branch(m: Machine, state: State, code: Branch, test: Value, position: Position): Split {
   m.events.branched(state, test, code, position.site);
   const isOnError = test.taint !== 0;
-  if (isNumeric(test) && !isOnError) {
+  const onlyLogs = (): boolean => onlyGuards(code, ({ path }) => m.models.isLogger(path, undefined));
+  if (state.errors.length > 0 && isNumeric(test) && !isOnError && !onlyLogs()) {
     markBounded(state);
     if (!code.loopExit && mayCountAttempts(state, test, position)) markBounded(state, Status.Counted);
   }

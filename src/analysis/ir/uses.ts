@@ -1,6 +1,8 @@
 /* Where the result of an instruction goes within its function, whatever the path. */
 import { oncePer } from '../../support/memoize.js';
 import type {
+  Block,
+  Branch,
   Call,
   Instruction,
   InstructionOf,
@@ -74,6 +76,29 @@ export const isReturnedAtOnce = oncePer(
 export function onlyReaches(call: Call, fn: IrFunction, test: (receiver: Call) => boolean): boolean {
   const isAccepted = (code: Code): boolean => code !== call && code.op === 'call' && test(code);
   return endsOf(call, fn, (code) => COMPUTATIONS.has(code.op) && !isAccepted(code)).every(isAccepted);
+}
+
+const READS: ReadonlySet<Code['op']> = new Set([
+  'read',
+  'global',
+  'import',
+  'load',
+  'prim',
+  'object',
+  'list',
+]);
+
+/**
+ * Whether the sides of a branch meet again after nothing but calls that pass a test, as in
+ * `if (failures % 10 === 0) console.warn(failures)`.
+ */
+export function onlyGuards({ yes, no }: Branch, test: (call: Call) => boolean): boolean {
+  const endOf = (block: Block): Block => {
+    const { instructions, terminator } = block;
+    const isPassed = instructions.every((code) => (code.op === 'call' ? test(code) : READS.has(code.op)));
+    return isPassed && terminator.op === 'jump' ? endOf(terminator.target) : block;
+  };
+  return endOf(yes) === endOf(no);
 }
 
 const isCalculation = ({ op }: Code): boolean => op === 'prim' || op === 'step' || COPIES.has(op);

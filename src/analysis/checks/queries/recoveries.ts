@@ -38,6 +38,8 @@ export interface Recovered {
   readonly replacements: Map<Site, Recovery>;
   /** The variants after which some path replaces the producer. */
   replaced: bigint;
+  /** Such a path then throws out of its entry point. */
+  throwsAfterReplacing: boolean;
   /**
    * The keys of the reactions (unknown calls and shared stores) on paths that also replace the producer or
    * exit. Since those paths recover by other means, these reactions are not the recovery.
@@ -88,8 +90,9 @@ export class Recoveries {
   }
 
   #noteThrow({ faults }: ErrorRecord): void {
-    for (const { begin } of faults) {
-      const owner = this.owners.get(begin);
+    for (const fault of faults) {
+      this.#of(fault).throwsAfterReplacing = true;
+      const owner = this.owners.get(fault.begin);
       if (owner) {
         owner.throws = true;
       }
@@ -101,6 +104,7 @@ export class Recoveries {
       bySite: new Map(),
       replacements: new Map(),
       replaced: 0n,
+      throwsAfterReplacing: false,
       incidental: new Set(),
     };
     this.byOperation.set(site, known);
@@ -180,10 +184,11 @@ export class Recoveries {
    * Records a delayed recovery: the handler only left a record, such as a flag, and the next call of the
    * entry point created a new producer.
    */
-  addDeferred(fault: Fault): void {
+  addDeferred(fault: Fault, isThrown: boolean): void {
     const stores = fault.reactions.filter(({ kind }) => kind === 'store');
     const choice = fault.choices.at(-1);
     this.#of(fault).replaced |= fault.mask;
+    this.#of(fault).throwsAfterReplacing ||= isThrown;
     this.#addReactions(fault, stores);
     for (const { site } of stores) this.#add(fault, site, choice?.handler, 'replacements');
     // A counter or a time is no reaction, so the test that leads to it stands for the recovery.
