@@ -67,7 +67,7 @@ describe('where the emitter lives', () => {
   );
 
   const files = (main: string) => ({
-    'bus.js': `const { EventEmitter } = require('events'); exports.events = new EventEmitter();`,
+    'bus.js': `const { EventEmitter } = require('events'); module.exports = { events: new EventEmitter() };`,
     'worker.js': worker("import { events } from './bus.js';", EMIT),
     'main.js': `import { events } from './bus.js'; import './worker.js'; ${main}`,
   });

@@ -125,7 +125,9 @@ class Observers {
     const { code, sources } = user;
     if (code.op === 'store') {
       const isReplaced = (keyOf(code.key) ?? keys[0]) === (keys[0] ?? 'emit');
-      return isReplaced && this.#references.definitionOf(sources.get(code.from)) !== emitter ? undefined : [];
+      const stored = this.#references.definitionOf(sources.get(code.from));
+      const isOwn = keys.length > 1 ? stored?.code.op === 'object' : stored === emitter;
+      return isReplaced && !isOwn ? undefined : [];
     }
     if (code.op === 'load') return LISTENING.test(keyOf(code.key) ?? 'on') ? undefined : [];
     if (code.op !== 'call')
