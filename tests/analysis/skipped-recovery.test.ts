@@ -106,8 +106,14 @@ describe('an unknown error that skips the recovery', () => {
         `${LISTED} else await audit(error);`,
       ),
       twins(
+        'a flag that nothing reads',
+        (reader) => publisher(`${LISTED} else isBroken = true;`) + reader,
+        '',
+        'export { isBroken };',
+      ),
+      twins(
         'a flag that all errors set',
-        publisher,
+        (handler) => `${publisher(handler)} export { isBroken };`,
         `isBroken = true; ${LISTED}`,
         `${LISTED} else isBroken = true;`,
       ),
@@ -292,7 +298,7 @@ describe('a skipped recovery in an imported file', () => {
     expect(reportsOn(publisher('if (isFenced(error)) process.exit(1);'))).toEqual([[], [RULE]]);
   });
 
-  it('is left to the rule on reuse if a failed abort of librdkafka replaces the producer', () => {
+  it('is not reported if a failed abort of librdkafka replaces the producer', () => {
     const aborting = (onFailure: string): string => `import { KafkaJS } from '@confluentinc/kafka-javascript';
       const make = () => new KafkaJS.Kafka().producer({ 'transactional.id': 't' });
       let producer = make();
@@ -309,7 +315,7 @@ describe('a skipped recovery in an imported file', () => {
       }`;
 
     expect(reportsOn(aborting('console.error'))).toEqual([[RULE], []]);
-    expect(reportsOn(aborting('renew'))).toEqual([[], ['no-defunct-producer-reuse']]);
+    expect(reportsOn(aborting('renew'))).toEqual([[], []]);
   });
 });
 

@@ -27,7 +27,13 @@ const errorWith = (parts: Partial<Fault>): ErrorRecord => ({
   ...RAISED,
   faults: RAISED.faults.map((fault) => ({ ...fault, ...parts })),
 });
-const reaction = (key: string): Reaction => ({ kind: 'call', site, key, callee: undefined });
+const reaction = (key: string): Reaction => ({
+  kind: 'call',
+  site,
+  key,
+  callee: undefined,
+  value: undefined,
+});
 
 /** The variants of an error under each doubt. */
 const masksOf = ({ faults }: ErrorRecord): [unknown, bigint][] =>
