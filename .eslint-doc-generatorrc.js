@@ -16,6 +16,8 @@ export default {
     'strict-legacy',
     'recommended-type-checked-legacy',
   ],
+  // Without `description`: the first paragraph of each page says the same in more detail.
+  ruleDocNotices: ['configs', 'fixableAndHasSuggestions'],
   postprocess: async (content, path) =>
     format(withErrorTable(withRecipeLinks(content), path), {
       ...(await resolveConfig(path)),

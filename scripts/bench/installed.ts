@@ -60,13 +60,21 @@ function compare(title: string, files: Files, builds: readonly string[], rounds:
     }
     const linted = readdirSync(cwd).filter((name) => name.endsWith('.ts'));
     const jobs = builds.map((build) => ({ setup: 'this plugin', cwd, files: linted, build }));
+    const [reference] = measure('lint-process.js', [{ setup: 'no rules', cwd, files: linted }], rounds);
     const rows = Object.entries({ ESLint: 'lint-process.js', check: 'check-process.js' }).map(
       ([host, script]) => {
         const [time = NaN, before] = measure(script, jobs, rounds).map((usage) => usage.time);
-        return [host, time.toFixed(0), before?.toFixed(0) ?? '', before ? (time / before).toFixed(2) : ''];
+        const multiple = (time / (reference?.time ?? NaN)).toFixed(2);
+        return [
+          host,
+          time.toFixed(0),
+          multiple,
+          before?.toFixed(0) ?? '',
+          before ? (time / before).toFixed(2) : '',
+        ];
       },
     );
-    return table([title, 'CPU ms', 'Other build', 'Ratio'], rows);
+    return table([title, 'CPU ms', 'Times ESLint without rules', 'Other build', 'Ratio'], rows);
   });
 }
 

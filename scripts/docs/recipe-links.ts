@@ -18,7 +18,4 @@ const links = Object.entries(LABELS).map(
 export const withRecipeLinks = (page: string): string =>
   page
     .replace(/^📖 .*\n+/mu, '')
-    .replace(
-      HEADER_END,
-      `📖 Correct programs to copy, which \`kafka-transactions recipe\` prints: ${links.join(', ')}.\n\n${HEADER_END}`,
-    );
+    .replace(HEADER_END, `📖 Recipes (\`kafka-transactions recipe\`): ${links.join(', ')}.\n\n${HEADER_END}`);

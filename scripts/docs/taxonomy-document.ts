@@ -65,12 +65,14 @@ const ROW_HEAD = [
   'Platformatic: `apiId`, class',
 ];
 
+const TRANSACTIONAL_OPERATIONS = 'init, begin, send, sendOffsets, commit, abort';
+
 function kafkaCells(row: Row): string[] {
   return [
     code(row.id),
     row.protocolName === null ? '–' : `${code(row.protocolName)} (${row.protocolCode ?? ''})`,
     row.extends === null ? '–' : code(row.extends),
-    list([...row.raisedBy]),
+    list([...row.raisedBy]).replace(TRANSACTIONAL_OPERATIONS, 'init–abort'),
   ];
 }
 
@@ -110,18 +112,16 @@ To look up one error by any of its names, run [\`npx --no -- kafka-transactions 
 ## Categories
 
 ${table(
-  ['Category', 'Base exception', 'What the application does', 'The producer afterwards'],
+  ['Category', 'Base exception', 'The producer afterwards'],
   CATEGORIES.map((category) => {
-    const { baseException, duty, producerAfter } = categoryDoc(category);
-    return [category, code(baseException), duty, producerAfter];
+    const { baseException, producerAfter } = categoryDoc(category);
+    return [category, code(baseException), producerAfter];
   }),
 )}
 
 An error that is not listed is application-recoverable.
 
-The last column is what KIP-1050 specifies. Two clients differ from it: whatever the category,
-[recreate the producer](clients.md#what-the-broker-showed) after a failed send with kafkajs or Platformatic, and after a failed commit or
-abort with kafkajs.
+The README says [what to do](../../README.md#what-to-do-after-an-error) for each category. The last column is what KIP-1050 specifies; [kafkajs and Platformatic differ](../getting-started.md#what-to-do-after-an-error).
 
 ## The exceptions of KIP-1050
 
@@ -160,6 +160,8 @@ ${table(['Client', 'Errors', 'Category', 'Reason'], CATEGORY_OVERRIDES.map(overr
 - Platformatic wraps a broker's \`ProtocolError\` in a \`ResponseError\` or \`MultipleErrors\`. Use \`findBy\` to find it.
 
 ## Protocol codes and superclasses
+
+"init–abort" stands for ${TRANSACTIONAL_OPERATIONS}.
 
 ${table(['Error', 'In the protocol', 'Extends', 'Raised by'], rows.map(kafkaCells))}
 

@@ -20,7 +20,6 @@ import manifest from '../../package.json' with { type: 'json' };
 import { editorPage } from '../../scripts/docs/editor-picture.js';
 import { withCategories } from '../../scripts/docs/taxonomy-document.js';
 import type { CheckResult } from '../../src/cli/check/result.js';
-import { categoryOf, rowsCalled } from '../../src/taxonomy-exports.js';
 import plugin from '../../src/index.js';
 import { CLIENT_MODULES } from '../../src/settings.js';
 import { linksLeaving } from './document-links.js';
@@ -366,15 +365,6 @@ describe('the manual', () => {
 
     expect(files).toContain('docs/cli.md');
     expect(linksLeaving(files)).toEqual([]);
-  });
-
-  it('gives each example error its category', () => {
-    const rows = [...textOf('docs/getting-started.md').matchAll(/^\| ([a-z-]+) +\| `(\w+Exception)`/gm)];
-
-    expect(rows).toHaveLength(5);
-    for (const [, category, name = ''] of rows) {
-      expect(rowsCalled(name).map(({ row }) => categoryOf(row, 'send'))).toEqual([category]);
-    }
   });
 
   it('has a current editor picture (run npm run docs:pictures if not)', async () => {

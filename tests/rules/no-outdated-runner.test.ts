@@ -61,8 +61,12 @@ describe('no-outdated-runner', () => {
   });
 
   it('has the table of faults on its page', () => {
-    const rows = documentOf('no-outdated-runner').matchAll(/^\| `(\w+)` +\| (\S+) +\| (.*?) +\|$/gm);
+    const rows = documentOf('no-outdated-runner').matchAll(/^\| `(\w+)` +\| (.*?) +\| (.*?) +\|$/gm);
 
-    expect(Array.from(rows, (row) => row.slice(1))).toEqual(RUNNER_FAULTS);
+    expect(
+      [...rows].flatMap(([, client, versions = '', fault]) =>
+        versions.split(', ').map((version) => [client, version, fault]),
+      ),
+    ).toEqual(RUNNER_FAULTS);
   });
 });
