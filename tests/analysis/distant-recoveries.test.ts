@@ -47,6 +47,12 @@ export class Publisher {
       `if (${FENCED})`,
       '',
     ),
+    twins(
+      'the same result on both paths',
+      (end) => field(`${CLOSE} if (${FENCED}) { ${CLEAR} ${end} } return 500;`),
+      '',
+      'return 503;',
+    ),
     twins('a flag that is assigned a test', (value) => flag(`this.isStale = ${value};`), FENCED, 'true'),
     twins(
       'a flag after a close',

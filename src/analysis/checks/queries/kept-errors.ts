@@ -116,13 +116,15 @@ export class KeptErrors {
         this.#noteReuse(error);
       }
     }
-    const isCached = (error: ErrorRecord): boolean =>
-      error.faults.every((fault) => fates.isCached(error, fault));
-    // A flag that makes the next call replace its producer shows that the call would keep it otherwise.
+    const cached = [...this.#unconfirmed].filter((error) =>
+      error.faults.every((fault) => fates.isCached(error, fault)),
+    );
+    // If one error of an operation leaves the producer cached, another that gets a new one has set a flag.
+    const caching = new Set(cached.flatMap(({ faults }) => faults.map(({ site }) => site)));
     const isFlagged = (error: ErrorRecord): boolean =>
-      error.faults.some((fault) => fates.isReplacedLater(error, fault));
+      error.faults.some((fault) => caching.has(fault.site) && fates.isReplacedLater(error, fault));
     return [...this.#kept.values()].filter(
-      ({ error }) => !this.#unconfirmed.has(error) || isCached(error) || isFlagged(error),
+      ({ error }) => !this.#unconfirmed.has(error) || cached.includes(error) || isFlagged(error),
     );
   }
 }

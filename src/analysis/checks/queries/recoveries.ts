@@ -208,6 +208,11 @@ export class Recoveries {
     return all && has(error, Status.Recovered) ? { ...all, bySite: all.replacements } : all;
   }
 
+  /** Whether a path has no result or other effect that the paths which are seen to recover lack. */
+  looksAlike(fault: Fault, seen: Recovered | undefined): boolean {
+    return reactionsTo(this.m, fault).every(({ key }) => seen?.incidental.has(key));
+  }
+
   /**
    * Whether a path has an effect that may be another kind of recovery: it calls unknown code, or sets a flag,
    * and the paths that are seen to recover do not. `isBroken = isFenced(error)` is on both.
