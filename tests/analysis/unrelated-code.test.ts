@@ -1,6 +1,7 @@
 /* Ways to write a program that once changed its verdict, although they have nothing to do with Kafka. */
 import { describe, expect, it } from 'vitest';
 import { lint } from '../harness/lint.js';
+import { TestProject } from './project/project.js';
 import { ABORT, KAFKAJS, transaction } from './twins.js';
 
 const rulesFor = (code: string) =>
@@ -36,25 +37,56 @@ describe('the limit of a retry', () => {
   });
 });
 
-it('remembers a comparison in a variable after a branch on it', () => {
-  const code = `export async function publish(messages, mode) {
-    const tx = await producer.transaction();
-    try { await tx.send({ topic: 't', messages }); } catch (error) { ${ABORT} throw error; }
-    const isDry = mode === 'dry';
-    if (isDry) console.info('dry run');
-    if (isDry) await tx.abort();
-    if (!isDry) await tx.commit();
+it('remembers which comparison has made a stored condition false', () => {
+  const code = `export async function start(producer, mode, region) {
+    for (let attempt = 0; attempt < 3; attempt++) {
+      try { return await producer.initTransactions(); } catch (error) {
+        const retries = mode === 'patient' && error.name === 'TimeoutException' && region === 'eu';
+        if (!retries || attempt === 2) throw error;
+      }
+    }
   }`;
 
-  expect(rulesFor(code)).toEqual([]);
+  expect(lint(code, 'program.ts')).toEqual([]);
 });
 
-it('knows that a long chain of calls gives new rows each time', () => {
-  const code = `import knex from 'knex';
+describe('callers that the analysis has not seen', () => {
+  it.each([
+    ['', ['no-dead-error-check']],
+    ['export const load = (query) => logged(query);', []],
+  ])('may bring other errors to a helper: %s', (other, rules) => {
+    const code = `async function logged(call) {
+      try { return await call(); } catch (error) { if (error.code === 'ER_LOCK_DEADLOCK') console.warn(error); throw error; }
+    }
+    export const publish = (messages) => logged(async () => { ${transaction()} });
+    ${other}`;
+
+    expect(rulesFor(code)).toEqual(rules);
+  });
+
+  it.each([
+    ['tick', false],
+    ['publish', true],
+  ])('may need the error that a failed abort replaces: %s', (method, isReported) => {
+    const project = new TestProject({
+      'publisher.js': `${KAFKAJS} export class Publisher {
+        async publish(messages) { const producer = make(); await producer.connect(); ${transaction().replace(ABORT, 'await tx.abort();')} }
+        async tick() { try { await this.publish([]); } catch { process.exitCode = 1; } }
+      }`,
+      'main.js': `import { Publisher } from './publisher.js'; await new Publisher().${method}([]);`,
+    });
+
+    expect(project.lint('publisher.js').includes('no-unguarded-abort')).toBe(isReported);
+  });
+});
+
+it.each([1, 2, 3, 4, 5, 6])('knows that a chain of %i calls gives new rows each time', (length) => {
+  const code = `const knex = require('knex')({ connection: process.env.DATABASE });
     async function poll() {
       try {
-        const messages = await knex(settings)('outbox')${'.where(1)'.repeat(6)};
-        if (!messages.length) return;
+        const rows = await knex('outbox')${'.where(1)'.repeat(length)};
+        if (!rows.length) return;
+        const messages = rows.map(({ value }) => ({ value }));
         ${transaction()}
       } catch (error) { console.error(error); }
       setTimeout(poll, 9);

@@ -33,6 +33,7 @@ import type { ErrorTests } from '../kafka/error-tests.js';
 import type { Observer } from '../kafka/events.js';
 import { isCanonicalName, REPEATED_ABORT } from '../../taxonomy/index.js';
 import type { CheckContext } from './check.js';
+import { callsParameter, hasUnseenCallers, namedFunctionAround } from './queries/callers.js';
 import { callFrom, userSite } from './queries/places.js';
 import {
   asksForAbortable,
@@ -47,6 +48,8 @@ import { hasSecondAbort, onlyThrows } from './queries/unreached-abort.js';
 
 export interface TestRecord extends Question {
   readonly site: Site;
+  /** The test in each chain of calls that has reached it. */
+  readonly contexts: Set<Site>;
   readonly faults: Map<Site, Fault>;
   readonly entries: Set<Entry | undefined>;
   /** Set if the test reads the error that the transaction runner throws (`error`), or its `cause`. */
@@ -86,14 +89,13 @@ function isDead(record: TestRecord, seesAll: boolean): boolean {
   );
 }
 
-/** Whether the function around a test may also be called by code that has nothing to do with transactions. */
-function mayHaveOtherCallers({ project }: Machine, { at }: Site): boolean {
-  const module = project.moduleOf(at.file);
-  const name = module?.functions.findLast((fn) => fn.name !== undefined && contains(fn.at, at))?.name;
-  if (module !== project.linted || name === undefined || module.exports.has(name)) return true;
-  return module.functions.some(
-    (fn) => fn.depth === 1 && fn.names.has(name) && fn.kind !== 'constructor' && !project.isRelevant(fn),
-  );
+/** Whether a caller that has nothing to do with transactions may bring its own errors to a test. */
+function mayGetOtherErrors(m: Machine, { site, contexts, faults }: TestRecord): boolean {
+  const fn = namedFunctionAround(m, site);
+  const isInHandler = [...faults.values()].every(({ handler }) => handler && contains(handler.at, site.at));
+  // The errors of a `catch` depend on the callers only if these supply the code that fails.
+  if (isInHandler && !(fn && callsParameter(fn))) return false;
+  return !fn || hasUnseenCallers(m, fn, contexts);
 }
 
 const quote = ({ property, expected, names }: Question): Record<string, string> => ({
@@ -182,9 +184,9 @@ function reportDeadTests(
         // The analysis does not follow a search through nested errors (`error.errors`) to its end.
         !readsProperty(m.project.linted.functions, 'errors') &&
         ![...record.entries].some((entry) => withEscapes.has(entry)));
-    record.seesOtherErrors ||= [...record.faults.values()].some(
-      ({ handler }) => handler && m.ownErrorHandlers.has(handler),
-    );
+    record.seesOtherErrors ||=
+      mayGetOtherErrors(m, record) ||
+      [...record.faults.values()].some(({ handler }) => handler && m.ownErrorHandlers.has(handler));
     if (
       !fault?.call ||
       isOwnField(m, record) ||
@@ -221,6 +223,7 @@ function newRecord(question: Question, test: Term, site: Site): TestRecord {
     ...question,
     site,
     path,
+    contexts: new Set(),
     faults: new Map(),
     entries: new Set(),
     ofRunner: isWrapped ? part : undefined,
@@ -289,10 +292,8 @@ export function errorChecks(context: CheckContext, records: Map<Location, TestRe
       records.set(site.at, record);
       const error = state.errors.find(({ bit }) => bit === test.taint);
       const [first] = error?.faults ?? [];
-      record.seesOtherErrors ||=
-        !error?.table ||
-        !first?.handler ||
-        (!contains(first.handler.at, site.at) && mayHaveOtherCallers(m, site));
+      record.seesOtherErrors ||= !error?.table || !first?.handler;
+      record.contexts.add(site);
       if (!error?.table || !first) return;
       record.canBeTrue ||= question.names !== 'missing' && canHold(tests, state, test, error);
       if (isHandledForFramework(error, site)) {

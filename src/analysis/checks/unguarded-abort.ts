@@ -9,10 +9,12 @@
  * Accepted:
  *   try { await tx.send(record); } catch (error) { await tx.abort().catch(console.error); throw error; }
  */
+import { addTo } from '../../support/multimap.js';
 import { has, Status, type ErrorRecord, type Fault } from '../domain/errors.js';
-import { isWithin, type Site } from '../domain/sites.js';
+import { contains, isWithin, type Site } from '../domain/sites.js';
 import { errorsIn } from '../engine/error-flow.js';
 import { certainFaults, reportFault, type Check } from './check.js';
+import { hasUnseenCallers, namedFunctionAround } from './queries/callers.js';
 import { callFrom } from './queries/places.js';
 
 /** Where an error ends up: a handler, an unknown call, or `caller` for the caller of the entry point. */
@@ -28,6 +30,15 @@ export const unguardedAbort: Check = ({ m, report }) => {
     readonly fault: Fault;
     readonly original: Fault;
   }[] = [];
+  /** For each abort, the handlers that drop the original error in the end. */
+  const dropping = new Map<Site, Set<Sink>>();
+  /** A caller that drops the error does not speak for other callers, which may need it. */
+  function mayReachOtherCaller(abort: Site, sink: Sink): boolean {
+    const handler = handlers.get(abort);
+    const fn = handler?.at.file === m.project.linted.file ? namedFunctionAround(m, handler) : undefined;
+    if (!fn || sink === 'caller' || !dropping.get(abort)?.has(sink)) return false;
+    return !sink.chain.some(({ at }) => contains(fn.at, at)) && hasUnseenCallers(m, fn, handlers.keys());
+  }
   return {
     operation({ operation, state, site }) {
       if (operation === 'abort' && !handlers.get(site)) {
@@ -44,9 +55,8 @@ export const unguardedAbort: Check = ({ m, report }) => {
         // An error from before the transaction has not led to its abort.
         if (!abort || !original || error === failure || has(error, Status.Restarted)) continue;
         const own = sinkOf(error);
-        if (!failure && own && (kind !== 'return' || own === 'caller' || has(error, Status.Surfaced))) {
-          destinations.set(abort, (destinations.get(abort) ?? new Set<Sink>()).add(own));
-        }
+        const isPassedOn = kind !== 'return' || own === 'caller' || has(error, Status.Surfaced);
+        if (!failure && own) addTo(isPassedOn ? destinations : dropping, abort, own);
         const sink = failure && sinkOf(failure);
         if (!sink || sink === own || (own && has(error, Status.Surfaced))) continue;
         for (const fault of certainFaults(failure)) {
@@ -56,7 +66,7 @@ export const unguardedAbort: Check = ({ m, report }) => {
     },
     finish() {
       for (const { abort, sink, fault, original } of suspects) {
-        if (!destinations.get(abort)?.has(sink)) continue;
+        if (!destinations.get(abort)?.has(sink) && !mayReachOtherCaller(abort, sink)) continue;
         // If the abort's own callback passes on the wrong error, report the abort call, since that callback
         // has to change.
         const site =

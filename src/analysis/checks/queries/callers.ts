@@ -1,0 +1,35 @@
+/*
+ * Tells whether the calls of a function that a check has seen are all of them. A retry helper may also serve a
+ * database, and a method that its own class calls may have other callers in the files that import it.
+ */
+import { oncePer } from '../../../support/memoize.js';
+import { contains, type Site } from '../../domain/sites.js';
+import type { Machine } from '../../engine/machine.js';
+import type { IrFunction, IrModule, Location } from '../../ir/instructions.js';
+import { instructionsOf } from '../../ir/uses.js';
+
+/** The places that call a function of this name, or pass it on. */
+const mentionsOf = oncePer(({ name }: IrFunction, { functions }: IrModule): Location[] =>
+  [
+    ...instructionsOf(functions, 'read').filter(({ variable }) => variable.name === name),
+    ...instructionsOf(functions, 'call').filter(({ isMethod, path }) => isMethod && path.at(-1) === name),
+  ].map(({ at }) => at),
+);
+
+export const namedFunctionAround = ({ project }: Machine, { at }: Site): IrFunction | undefined =>
+  project.moduleOf(at.file)?.functions.findLast((fn) => fn.name !== undefined && contains(fn.at, at));
+
+/** Whether a function runs code that its caller supplies, as `retry(() => publish())` does. */
+export const callsParameter = (fn: IrFunction): boolean =>
+  instructionsOf([fn], 'call').some(({ path }) => path.length === 1 && fn.parameterNames.includes(path[0]));
+
+/** @param seen - Sites in the function. Their call chains have the callers that are known. */
+export function hasUnseenCallers({ project }: Machine, fn: IrFunction, seen: Iterable<Site>): boolean {
+  const { linted } = project;
+  const { name = '', at, isPrivate } = fn;
+  if (at.file !== linted.file || linted.exports.has(name)) return true;
+  const calls = [...seen].flatMap(({ chain }) => chain.map((site) => site.at));
+  const isSeen = (mention: Location): boolean =>
+    contains(at, mention) || calls.some((call) => contains(call, mention));
+  return !mentionsOf(fn, linted).every(isSeen) || (!isPrivate && project.isCalledByImporter(name));
+}
