@@ -86,7 +86,7 @@ function analyseTree(
   const callees = new Map([...run.resolutions].map(([at, resolutions]) => [nodes.get(at), resolutions]));
   const retried = retriedErrorsByCall(run, nodes);
   const findings = reportedAmong(allFindings, inherited);
-  let callers: Analysis['entryPoints'] | undefined;
+  let callers: ReturnType<Analysis['callers']> | undefined;
   return {
     findings,
     allFindings,

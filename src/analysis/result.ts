@@ -197,10 +197,27 @@ export interface ErrorOutcome {
   /** An abort has followed the error. */
   readonly isAborted: boolean;
   /**
-   * It is not only logged: it is thrown, returned, answered or passed to unknown code, or its consumer is
-   * rewound.
+   * It is not only logged: it is thrown, returned, answered or passed to unknown code, its consumer is
+   * rewound, or its records are sent again.
    */
   readonly isSurfaced: boolean;
+  /**
+   * The work is not lost: its caller gets the error, a result or a response, the process exits, its consumer
+   * is rewound, or a new transaction repeats it. An unhandled rejection and `reporter.notify(error)` do not
+   * count.
+   */
+  readonly isPassedOn: boolean;
+}
+
+/** A file that imports the linted one, directly or through other files. */
+export interface Caller {
+  readonly file: string;
+  /** Its entry points, without those that only other such files call. */
+  readonly entryPoints: readonly EntryPoint[];
+  /** The end offsets of its calls that were followed to a function of the project, or to an operation. */
+  readonly followed: ReadonlySet<number>;
+  /** The kinds of the mistakes on its paths. */
+  readonly kinds: ReadonlySet<FindingKind>;
 }
 
 /** The module's top level, or a function that code outside of the analysis can call. */
@@ -302,8 +319,8 @@ export interface Analysis {
   readonly errorTests: ReadonlyMap<TSESTree.Node, ErrorTest>;
   readonly entryPoints: readonly EntryPoint[];
   readonly footprint: Footprint;
-  /** The entry points of the files that call this one. The first call analyses those files. */
-  callers(): readonly EntryPoint[];
+  /** The files that call this one. The first call analyses them. */
+  callers(): readonly Caller[];
   /** The operations that a call performs, itself or through the functions that it runs. */
   operationsAt(call: TSESTree.Node): ReadonlySet<Operation>;
   /** The errors after which the operation of a call is tried again. */

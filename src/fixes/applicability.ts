@@ -194,6 +194,10 @@ export const LOSES_RECORD = of(
   'none',
   'The producer is not known to be replaced after a failed send. Removing only the retry could make it lose its next record.',
 );
+export const REPLAYS_COMMIT = of(
+  'none',
+  'The records of a failed commit are sent again, so a new producer could write them twice.',
+);
 export const DOUBLES_RECORD = of(
   'none',
   'An error after the commit would make the consumer repeat its output.',

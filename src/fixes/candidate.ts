@@ -34,6 +34,11 @@ export interface Candidate<MessageIds extends string> {
    * after an error.
    */
   readonly raisesAt?: TSESTree.Node | undefined;
+  /**
+   * It runs the user's recovery for more errors. With `'replaces'`, its tier also assumes that unknown errors
+   * then get a new producer, which verification must confirm.
+   */
+  readonly recovery?: 'any' | 'replaces' | undefined;
   /** It fixes one of the three main mistakes, so its verification gets a larger budget. */
   readonly isRepair?: boolean;
   /**
@@ -69,8 +74,10 @@ export const limited = <One extends Pick<Candidate<string>, 'applicability'>>(
 ): One[] => candidates.map((one) => ({ ...one, applicability: weakest(limit, one.applicability ?? SAFE) }));
 
 /** A change, and the findings that it is meant to remove. */
-export interface Proposal extends Pick<Candidate<string>, 'change' | 'rebinds'> {
+export interface Proposal extends Pick<Candidate<string>, 'change' | 'rebinds' | 'recovery'> {
   readonly resolves: readonly Finding[];
+  /** Those of the findings whose callers in other files are left to verification. */
+  readonly exposed?: readonly FixContext[];
 }
 
 /** What a fix generator works from: a finding and its file. */
@@ -85,6 +92,8 @@ export interface FixContext {
   readonly parse: (text: string) => Source | undefined;
   /** Whether another file of the project may import this one. */
   readonly isImported: () => boolean;
+  /** Whether some of those files cannot be listed, as in another package. */
+  readonly hasUnknownImporters: () => boolean;
 }
 
 /** The client that a change is written for. */

@@ -42,7 +42,7 @@ import { outdatesComment } from './preconditions/comments.js';
 import { safetyOfDeadBranch } from './preconditions/dead-branches.js';
 import { attemptOf } from './preconditions/handlers.js';
 import { propagationFrom } from './preconditions/rejection.js';
-import { isImportedFile, compileTargetOf } from './target.js';
+import { hasUnknownImporters, isImportedFile, compileTargetOf } from './target.js';
 import { hasTrait } from './kind-traits.js';
 import { reparsed } from './verification/reparsed.js';
 import { bareVerdict, expectedCost, verify, type Verdict } from './verification/verify.js';
@@ -96,8 +96,8 @@ const stateOf = oncePer<Analysis, [], FileState>(() => ({
 const isSafe = ({ applicability }: Pick<Verdict, 'applicability'>): boolean =>
   applicability.tier === 'autofix';
 
-const keyOf = ({ change, resolves }: Proposal): string =>
-  JSON.stringify([change, resolves.map(({ kind, node }) => [kind, node.range])]);
+const keyOf = ({ change, resolves, recovery, exposed = [] }: Proposal): string =>
+  JSON.stringify([change, recovery, exposed.length, resolves.map(({ kind, node }) => [kind, node.range])]);
 
 /**
  * If building a fix throws, the report is still made, without a fix. In the project's tests the exception is
@@ -122,6 +122,8 @@ function verdictOn(
   const proposal = {
     change: batch.flatMap(({ change }) => change),
     resolves: batch.flatMap(({ resolves }) => resolves),
+    exposed: batch.flatMap(({ exposed = [] }) => exposed),
+    recovery: batch.find(({ recovery }) => recovery)?.recovery,
     rebinds: batch.every(({ rebinds }) => rebinds),
   };
   const known = state.verdicts.get(keyOf(proposal));
@@ -169,11 +171,12 @@ function optionOf<Ids extends string>(candidate: Candidate<Ids>, of: FixContext)
   );
   const needsCheck =
     altersErrors && applicability.tier !== 'none' && !hasReason(applicability, UNKNOWN_CALLERS);
-  return {
-    ...option,
-    applicability: weakest(applicability, needsCheck ? safetyForOtherFiles(of) : SAFE),
-    cleanUp,
-  };
+  const forCallers = needsCheck ? safetyForOtherFiles(of) : SAFE;
+  // Analysing the callers is costly, so it is not done for what is an editor fix anyway.
+  const removesRetry = of.finding.kind === 'resend' || of.finding.kind === 'abort-loop';
+  return forCallers !== SAFE && removesRetry && !raisesAt && applicability.tier !== 'partial'
+    ? { ...option, applicability, cleanUp, exposed: [of] }
+    : { ...option, applicability: weakest(applicability, forCallers), cleanUp };
 }
 
 /**
@@ -195,6 +198,7 @@ export function offersFor<Ids extends string>(
     target: compileTargetOf(context),
     parse: (text: string) => reparsed(text, context),
     isImported: lazy(() => isImportedFile(context)),
+    hasUnknownImporters: lazy(() => hasUnknownImporters(context)),
   };
   const options = new Map<Finding, Option<Ids>[]>();
   const offers = new Map<Finding, Offer<Ids>>();
@@ -220,7 +224,10 @@ export function offersFor<Ids extends string>(
   }
 
   const isUntried = (option: Option<Ids>): boolean =>
-    !isSafe(option) && !option.rebinds && !stateOf(analysis).verdicts.has(keyOf(option));
+    !isSafe(option) &&
+    !option.rebinds &&
+    option.recovery !== 'replaces' &&
+    !stateOf(analysis).verdicts.has(keyOf(option));
   const firsts = [...options].flatMap(([finding, all]) =>
     offers.has(finding) ? [] : (all.find(({ applicability }) => applicability.tier !== 'none') ?? []),
   );

@@ -87,6 +87,7 @@ export const requireApplicationRecoverablePath = createRule({
   },
   fixes: {
     makeDefault: `Use the branch for ${CATEGORY} errors as the default.{{remaining}}`,
+    recoverByDefault: 'Run the code that replaces the producer for unknown errors too.{{remaining}}',
     addAwait: 'Add `await`.{{remaining}}',
     rethrow: 'Rethrow `{{name}}`.{{remaining}}',
     removeCatch: 'Remove the handler so that the error propagates.{{remaining}}',

@@ -9,20 +9,13 @@ import type { Scope } from '../selection/scope.js';
 import { withinStack } from '../../support/syntax/within-stack.js';
 import { entryPointsOf } from './entry-points.js';
 import type { Nodes } from './findings.js';
-import type { EntryPoint } from '../result.js';
+import type { Caller } from '../result.js';
 import { runChecks } from './run-checks.js';
 
 const MAX_CALLERS = 6;
 
-/**
- * The entry points of the outermost importers that reach an operation of a module. Empty if there are too
- * many importers.
- */
-export function callersOf(
-  changed: IrModule,
-  nodes: Nodes,
-  { settings, cwd, root, parser }: Scope,
-): EntryPoint[] {
+/** Analyses the importers of a module. Empty if there are too many, or if one cannot be analysed fully. */
+export function callersOf(changed: IrModule, nodes: Nodes, { settings, cwd, root, parser }: Scope): Caller[] {
   if (root === undefined) return [];
   const files = new Set(importersOf(changed.file, root));
   for (const file of files) for (const other of importersOf(file, root)) files.add(other);
@@ -32,15 +25,31 @@ export function callersOf(
     return module && withinStack(() => runChecks(module, { settings, cwd, root, parser, changed }));
   });
   if (!runs.every((run) => run !== undefined) || runs.some(({ limits }) => limits.length > 0)) return [];
-  return runs.flatMap((run) => {
+  const followed = runs.flatMap(({ operations, resolutions }) => [
+    ...[...operations.keys()].flatMap(({ chain }) => chain.map(({ at }) => at)),
+    ...[...resolutions].flatMap(([at, callees]) =>
+      callees.every(({ kind }) => kind === 'function') ? at : [],
+    ),
+  ]);
+  return runs.map((run) => {
+    const { file, main } = run.project.linted;
     const called = runs
       .filter((other) => other !== run)
       .flatMap(({ coverage }) =>
         [...coverage.entries].flatMap(([fn, { calls }]) => [...calls].filter((one) => one !== fn)),
       );
     const functions = [...run.coverage.entries.keys()];
-    return entryPointsOf(run, nodes).filter(
-      (_, index) => !called.some((fn) => fn === functions[index] && fn !== run.project.linted.main),
+    // A function that another file calls may also be a timer's callback, whose rejection nobody handles.
+    const entryPoints = entryPointsOf(run, nodes).filter(
+      ({ outcomes }, index) =>
+        !called.some((fn) => fn === functions[index] && fn !== main) ||
+        outcomes.some(({ isFailure, isPassedOn }) => isFailure && !isPassedOn),
     );
+    return {
+      file,
+      entryPoints,
+      followed: new Set(followed.filter((at) => at.file === file).map(({ end }) => end)),
+      kinds: new Set(run.reports.map(({ kind }) => kind)),
+    };
   });
 }

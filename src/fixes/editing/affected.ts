@@ -37,7 +37,7 @@ export const nodesTouchedBy = (
 export const statementsDeletedBy = (source: Source, change: Change): TSESTree.Node[] =>
   nodesTouchedBy(source, change).filter(
     (node) =>
-      [T.ExpressionStatement, T.ReturnStatement, T.ThrowStatement].includes(node.type) &&
+      [T.ExpressionStatement, T.ReturnStatement, T.ThrowStatement, T.BreakStatement, T.ContinueStatement].includes(node.type) &&
       !source.getTokens(node).some((token) => isKept(token, change)),
   );
 

@@ -78,7 +78,7 @@ function suitsFailedCommit(context: FixContext, statements: StatementList, error
 }
 
 /** Whether code sends records, or adds to a list from which they may be sent again. */
-const mayResend = (context: FixContext, code: TSESTree.Node): boolean =>
+export const mayResend = (context: FixContext, code: TSESTree.Node): boolean =>
   mayDo(context, code, 'send') ||
   exitsOf([code]).some(({ type }) => type === T.ContinueStatement) ||
   (mayDo(context, code, 'unknown', 'write', 'assign') &&

@@ -72,14 +72,20 @@ export function safetyOfReaching(context: FixContext, code: readonly TSESTree.No
 /**
  * Whether a handler gives data other than its error to unknown code, a collection or a send, or calls a
  * method of a parameter.
+ *
+ * @param code - The part of the handler to search.
  */
-export function passesWorkOn(context: FixContext, handler: Handler): boolean {
+export function passesWorkOn(
+  context: FixContext,
+  handler: Handler,
+  code: TSESTree.Node = handler.body,
+): boolean {
   const { sourceCode } = context;
   const isOuterVariable = (node: TSESTree.Node): boolean => {
     const name = variableOf(sourceCode, node)?.defs[0]?.name;
     return name !== undefined && !contains(handler, name) && enclosingFunction(name) !== undefined;
   };
-  return someNode(handler.body, sourceCode.visitorKeys, (call) => {
+  return someNode(code, sourceCode.visitorKeys, (call) => {
     if (call.type !== T.CallExpression) return false;
     const operations = context.analysis.operationsAt(call);
     if (operations.size > 0) return operations.has('send');

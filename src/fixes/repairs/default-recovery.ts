@@ -1,12 +1,9 @@
-/* Sends unknown errors to the recovery that a handler has for other application-recoverable errors. */
-import type { Finding } from '../../analysis/result.js';
+/* Sends unknown errors to the recovery that a handler has for other errors. */
 import { breaksOnFailedEnd } from '../../clients/possible-clients.js';
-import { contains, enclosingCatch, enclosingFunction } from '../../support/syntax/enclosing.js';
+import { contains, enclosingFunction } from '../../support/syntax/enclosing.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
-import { alwaysLeaves, exitsOf } from '../../support/syntax/exits.js';
-import { isHandler, isText, type Handler } from '../../support/syntax/node-kinds.js';
-import { lastNameOf } from '../../support/syntax/static-name.js';
-import { wrapped } from '../../support/syntax/unwrapped.js';
+import { alwaysLeaves, exitsOf, isJump } from '../../support/syntax/exits.js';
+import { isFunction, isHandler, isLoop, isText, type Handler } from '../../support/syntax/node-kinds.js';
 import { isMutated } from '../../support/syntax/usage.js';
 import { resolved, usesOf } from '../../support/syntax/variables.js';
 import { nodesIn } from '../../support/syntax/walk.js';
@@ -27,99 +24,69 @@ import {
   type Applicability,
 } from '../applicability.js';
 import type { FixContext, Source, Unnamed } from '../candidate.js';
-import { replaced, textOf, type Change } from '../editing/change.js';
+import { inserted, replaced, textOf, type Change } from '../editing/change.js';
 import { defaultOf } from '../editing/default-of.js';
-import { moved } from '../editing/layout.js';
+import { indentAt, layoutOf, moved } from '../editing/layout.js';
 import {
-  bodyOf,
+  endOfLineComments,
   isSameCode,
   listOf,
+  ownerEndedBy,
+  rangeWithComments,
+  removedWithLine,
   siblingsAfter,
   statementsBefore,
   type StatementList,
 } from '../editing/statements.js';
-import { operationsIn, performs, reaches } from '../calls.js';
-import { doesOnly, mayDo, onlyRecords, PASSIVE } from '../effects.js';
+import { operationsIn, performs } from '../calls.js';
+import { doesOnly, onlyRecords, PASSIVE } from '../effects.js';
+import { mayResend } from '../preconditions/after-abort.js';
 import { hasOtherFailures } from '../preconditions/failures.js';
-import {
-  attemptOf,
-  errorOf,
-  passesWorkOn,
-  safetyOfReaching,
-  testsOnlyError,
-} from '../preconditions/handlers.js';
+import { attemptOf, errorOf, passesWorkOn, safetyOfReaching } from '../preconditions/handlers.js';
 import { fatesIn, outcomesOf } from '../verification/recovery.js';
 import { forced } from './forced-test.js';
+import {
+  findingsOfHandler,
+  guardedRecoveriesOf,
+  type Branch,
+  type GuardedRecovery,
+} from './guarded-recoveries.js';
 import { canForce, finished, type Repair } from './repair.js';
 
-type Branch = TSESTree.IfStatement | TSESTree.SwitchCase;
+/** The most candidates to verify for branches that are not known to be the recovery. */
+const MAX_GUESSES = 4;
 
 /**
- * Extends an error test to the largest enclosing condition that reads only the error, as from `isFenced(e)`
- * to `isFenced(e) || isFatal(e)`. Returns it with its value for the errors that get the recovery.
+ * The first choice is the branch for other application-recoverable errors, whatever it does. Any other branch
+ * must be shown to replace the producer.
  */
-function widened(
-  context: FixContext,
-  test: TSESTree.Node,
-  value: boolean,
-  name: string,
-): readonly [TSESTree.Node, boolean] {
-  const { parent } = wrapped(test);
-  if (parent?.type === T.UnaryExpression && parent.operator === '!') {
-    return widened(context, parent, !value, name);
-  }
-  const isOnError = parent?.type === T.LogicalExpression && testsOnlyError(context, parent, name);
-  // In an error-first callback, `error && isFenced(error)` must keep `error &&`, or the branch would also run
-  // after a success.
-  const seesSuccess =
-    isOnError &&
-    [parent.left, parent.right].some(
-      (one) => lastNameOf(one.type === T.UnaryExpression ? one.argument : one) === name,
-    ) &&
-    !enclosingCatch(test);
-  return isOnError && !seesSuccess ? widened(context, parent, value, name) : [wrapped(test), value];
-}
-
-/** The `if` or `case` that a condition belongs to. */
-function branchOf({ parent }: TSESTree.Node): Branch | undefined {
-  if (parent?.type === T.LogicalExpression) return branchOf(parent);
-  return parent?.type === T.IfStatement || parent?.type === T.SwitchCase ? parent : undefined;
-}
-
-function statementsOf(branch: Branch, value: boolean): StatementList {
-  if (branch.type === T.SwitchCase) {
-    const { consequent = [] } =
-      branch.parent.cases.find((one) => one.range[0] >= branch.range[0] && one.consequent.length > 0) ?? {};
-    return value ? consequent.flatMap(bodyOf).filter(({ type }) => type !== T.BreakStatement) : [];
-  }
-  const side = value ? branch.consequent : branch.alternate;
-  return side ? bodyOf(side) : alwaysLeaves(branch.consequent) ? siblingsAfter(branch) : [];
-}
-
 export function defaultRecovery(context: FixContext): Unnamed[] {
-  const { finding, analysis, sourceCode } = context;
-  const { node: handler } = finding;
+  const { node: handler, detail } = context.finding;
   if (!isHandler(handler)) return [];
-  const alike = analysis.allFindings.filter(({ kind, node }) => kind === finding.kind && node === handler);
-  const found = alike
-    .flatMap((one) => one.decisions())
-    .flatMap(({ test, side, divertsRecoverable }) => {
-      const owner = sourceCode.getAncestors(test).findLast(isHandler);
-      if (!divertsRecoverable || !owner || !reaches(context, handler, (node) => contains(test, node))) {
-        return [];
-      }
-      const [condition, value] = widened(context, test, !side, lastNameOf(errorOf(owner) ?? owner) ?? '');
-      const branch = branchOf(condition);
-      const code = branch ? statementsOf(branch, value) : [];
-      const recovers = code.some((one) => !doesOnly(context, one, ...PASSIVE, 'abort', 'exit'));
-      return branch && (recovers || code.some((one) => mayDo(context, one, 'exit')))
-        ? { owner, branch, condition, value, code, recovers }
-        : [];
-    });
-  const best = found.findLast(({ recovers }) => recovers) ?? found.at(-1);
-  if (!best) return [];
-  const { owner, branch, condition, value, code } = best;
+  const all = guardedRecoveriesOf(context, handler);
+  const listed =
+    detail === 'other-operation' ? [] : all.filter(({ divertsRecoverable }) => divertsRecoverable);
+  const best = listed.findLast(({ mayReplace }) => mayReplace) ?? listed.at(-1);
+  const passesWork = ({ owner, code }: GuardedRecovery): boolean =>
+    code.some((statement) => mayResend(context, statement) || passesWorkOn(context, owner, statement));
+  const guesses = [...new Map(all.map((found) => [found.condition, found])).values()]
+    .filter((found) => found.mayReplace && !passesWork(found))
+    .reverse()
+    .flatMap((found) => asDefault(context, handler, found, 'replaces'));
+  return [
+    ...(best ? asDefault(context, handler, best, 'any').slice(0, 1) : []),
+    ...guesses.slice(0, MAX_GUESSES),
+  ];
+}
 
+function asDefault(
+  context: FixContext,
+  handler: Handler,
+  found: GuardedRecovery,
+  recovery: Unnamed['recovery'],
+): Unnamed[] {
+  const { finding, sourceCode } = context;
+  const { owner, branch, condition, value, code } = found;
   // Log lines at the start of the branch, such as `console.error('fenced')`, describe the listed errors and
   // stay in the branch.
   const own = code.slice(
@@ -148,11 +115,14 @@ export function defaultRecovery(context: FixContext): Unnamed[] {
   const onlyLogs = (one: TSESTree.Node): boolean =>
     onlyRecords(context, one) && doesOnly(context, one, 'log');
   const common = {
-    applicability: safetyAsDefault(context, handler, own, alike),
+    applicability: safetyAsDefault(context, handler, own, recovery),
+    recovery,
     raisesAt: throws && finding.detail !== 'skipped' ? handler.parent : undefined,
-    // The fix may delete only duplicates of the recovery and, if that throws, the old default's `return`.
+    // The fix may delete only duplicates of the recovery, and an early exit that skips nothing else.
     mayDrop: (statement: TSESTree.Node) =>
-      (throws && statement.type === T.ReturnStatement && !statement.argument) ||
+      (throws && (isJump(statement) || (statement.type === T.ReturnStatement && !statement.argument))) ||
+(statement.type === T.BreakStatement && branch.type === T.SwitchCase) ||
+      skipsOnlyRecovery(statement, code) ||
       code.some((twin) => isSameCode(sourceCode, [twin], [statement])),
   };
   const autofix = { is: 'make-default', branch } as const;
@@ -165,6 +135,8 @@ export function defaultRecovery(context: FixContext): Unnamed[] {
   const copy = value && condition === branch.test && copied(sourceCode, branch, own);
   const repairs: Repair[] = [];
   if (direct) repairs.push({ ...common, change: direct, autofix });
+  const postponed = recovery === 'replaces' && withExitAfterRecovery(context, found);
+  if (postponed) repairs.push({ ...common, change: postponed, raisesAt: undefined });
   if (copy) {
     // A line such as `console.warn('skipped')` may be false once a throw follows it.
     const { statements } = defaultOf(sourceCode, branch);
@@ -184,7 +156,43 @@ export function defaultRecovery(context: FixContext): Unnamed[] {
       mayDrop: (statement) => common.mayDrop(statement) || onlyLogs(statement),
     });
   }
-  return finished(context, repairs).slice(0, 1);
+  return finished(context, repairs);
+}
+
+/** Whether a statement is a `return` or `continue` that goes where the recovery ends anyway. */
+function skipsOnlyRecovery(exit: TSESTree.Node, code: StatementList): boolean {
+  const last = code.at(-1);
+  const ended = last && ownerEndedBy(last);
+  if (!ended || exitsOf(code).length > 0) return false;
+  if (exit.type === T.ContinueStatement) return !exit.label && isLoop(ended);
+  return exit.type === T.ReturnStatement && !exit.argument && isFunction(ended);
+}
+
+/**
+ * Moves an early exit below the recovery, so that its errors still end as they did:
+ *
+ *     await reconnect();
+ *     if (!error.isFatal) return 'failed'; // moved
+ *     throw error;
+ */
+function withExitAfterRecovery(
+  context: FixContext,
+  { branch, condition, code }: GuardedRecovery,
+): Change | undefined {
+  const { sourceCode } = context;
+  const end = code.findIndex((statement) => exitsOf([statement]).length > 0);
+  const last = code
+    .slice(0, end < 0 ? undefined : end)
+    .findLast((statement) => !doesOnly(context, statement, ...PASSIVE));
+  // `if (isStopping || !error.isFatal) return;` must still skip the recovery, and an abort must precede it.
+  const canMove = condition === branch.test && doesOnly(context, branch, ...PASSIVE);
+  if (!last || !canMove || !siblingsAfter(branch).includes(last)) return undefined;
+  const range = rangeWithComments(sourceCode, branch);
+  const start = layoutOf(sourceCode).newline + indentAt(sourceCode, branch.range[0]);
+  return [
+    removedWithLine(sourceCode, range),
+    inserted(endOfLineComments(sourceCode, last.range[1]), start, range),
+  ];
 }
 
 /** Whether removing the test of a branch would make a later `if` unreachable. */
@@ -227,13 +235,17 @@ function safetyAsDefault(
   context: FixContext,
   handler: Handler,
   code: StatementList,
-  findings: readonly Finding[],
+  recovery: Unnamed['recovery'],
 ): Applicability {
+  const findings = findingsOfHandler(context);
   const { analysis, finding } = context;
   const reaching = safetyOfReaching(context, code);
   const attempt = attemptOf(handler);
-  const isInDoubt = operationsIn(context, attempt).includes('commit') && reaching === RUNS_RECOVERY;
+  const isInDoubt =
+    operationsIn(context, attempt).includes('commit') &&
+    (reaching === RUNS_RECOVERY || recovery === 'replaces');
   if (
+    recovery === 'any' &&
     isInDoubt &&
     code.some((one) => nodesIn(context.sourceCode, one).some(isMutated) && passesWorkOn(context, handler))
   ) {
@@ -246,6 +258,9 @@ function safetyAsDefault(
   const begins = finding.client !== 'kip-1050' && operationsIn(context, attempt).includes('begin');
   if (begins && closes && analysis.allFindings.some(({ kind }) => kind === 'concurrent')) {
     return CLOSES_IN_USE;
+  }
+  if (recovery === 'replaces') {
+    return weakest(RECONNECTS, reaching === NEEDS_RESTART ? reaching : SAFE, isInDoubt ? IN_DOUBT : SAFE);
   }
   if (reaching === RUNS_RECOVERY && !onlyCloses) {
     return weakest(closes ? RECONNECTS : reaching, isInDoubt ? IN_DOUBT : SAFE);

@@ -13,7 +13,14 @@ import { inserted } from '../editing/change.js';
 import { passesWorkOn } from '../preconditions/handlers.js';
 
 type MessageIds =
-  'addAwait' | 'rethrow' | 'removeCatch' | 'makeDefault' | 'exitCode' | 'callBack' | WholeHandlerIds;
+  | 'addAwait'
+  | 'rethrow'
+  | 'removeCatch'
+  | 'makeDefault'
+  | 'recoverByDefault'
+  | 'exitCode'
+  | 'callBack'
+  | WholeHandlerIds;
 
 /**
  * Runs the handler's recovery for an error that it swallows, or surfaces the error by a throw, a callback or
@@ -22,12 +29,16 @@ type MessageIds =
 export function surfaced(context: FixContext): Candidate<MessageIds>[] {
   const { node, detail, error } = context.finding;
   // A rethrow would remove the report, and the next call would still connect the broken producer.
-  if (detail === 'reconnected' || detail === 'other-operation') return [];
+  if (detail === 'reconnected') return [];
   if (detail === 'unawaited') return withAwait(context, node);
   // The default branch keeps its own statements, so it would both release and destroy a pool's producer.
   const isPooled = context.analysis.allFindings.some((one) => one.detail === 'pooled' && one.error === error);
-  const defaults = isPooled ? [] : named('makeDefault', defaultRecovery(context));
-  if (detail === 'skipped') return defaults;
+  const defaults = isPooled
+    ? []
+    : defaultRecovery(context).flatMap((fix) =>
+        named(fix.recovery === 'replaces' ? 'recoverByDefault' : 'makeDefault', [fix]),
+      );
+  if (detail === 'skipped' || detail === 'other-operation') return defaults;
   const others = isFunction(node) ? fromFunction(context, node) : rethrown(context, node);
   return [...wholeHandler(context), ...defaults, ...others];
 }

@@ -4,7 +4,8 @@ import { oncePer } from '../../support/memoize.js';
 import { profileOf } from '../../clients/index.js';
 import { breaksOnFailedEnd, breaksOnFailedSend } from '../../clients/possible-clients.js';
 import { firstIndexWhere } from '../../support/first-index.js';
-import type { TSESTree } from '../../support/syntax/estree.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
+import { alwaysLeaves, exitsOf, isProcessExit } from '../../support/syntax/exits.js';
 import { categoryOf, isCanonicalName } from '../../taxonomy/index.js';
 import {
   CALLERS_PRODUCER,
@@ -22,6 +23,7 @@ import {
   type Applicability,
 } from '../applicability.js';
 import type { ToOld } from '../editing/change.js';
+import { enclosingStatement, statementsAfter } from '../editing/statements.js';
 import { appendTo } from '../../support/multimap.js';
 
 /** Errors of one call that break the producer, and what one path does with that producer. */
@@ -115,7 +117,7 @@ export function outcomesIn(
 
 /**
  * What becomes of the errors of a finding. Its call may have been that of a retry helper, which a change has
- * removed.
+ * removed. A finding behind an undecided test names no errors, and stands for all.
  */
 export const outcomesOf = (
   { call, operation, rows }: Finding,
@@ -123,7 +125,7 @@ export const outcomesOf = (
   toOld?: ToOld,
 ): ErrorOutcome[] =>
   outcomesIn(analysis, call, toOld).filter(
-    (one) => one.operation === operation && [...one.rows].some((row) => rows.has(row)),
+    (one) => one.operation === operation && (rows.size === 0 || [...one.rows].some((row) => rows.has(row))),
   );
 
 /**
@@ -138,10 +140,19 @@ export const mayNeedSecondAbort = ({ kind, client, deadTest, quoted = {} }: Find
       !profileOf(client).behaviour.alwaysFalse.includes(quoted['property'] ?? '') &&
       !isCanonicalName(quoted['spelling'] ?? '');
 
+/** Whether `process.exit()` follows even an abort that succeeds, so that a second attempt saves nothing. */
+function exitsAfter(abort: TSESTree.Node): boolean {
+  const end = [enclosingStatement(abort) ?? abort, ...statementsAfter(abort)].find(
+    (statement) => alwaysLeaves(statement) || exitsOf([statement]).length > 0,
+  );
+  return end?.type === T.ExpressionStatement && isProcessExit(end.expression);
+}
+
 /** Judges what follows a failure that the program used to retry or ignore. */
-function safetyOfOutcomes(finding: Finding, outcomes: readonly ErrorOutcome[]): Applicability {
+export function safetyOfOutcomes(finding: Finding, outcomes: readonly ErrorOutcome[]): Applicability {
   const { kind, client } = finding;
   if (mayNeedSecondAbort(finding)) {
+    if (kind === 'abort-loop' && exitsAfter(finding.call)) return NEEDS_REVIEW;
     // A second abort recovers from a timeout of the first. Without it, the program recovers only if it
     // replaces the producer.
     const worse = outcomes.filter(({ fate }) =>
@@ -176,16 +187,27 @@ function safetyOfOutcomes(finding: Finding, outcomes: readonly ErrorOutcome[]): 
 export function safetyOfFailure(finding: Finding, after: Analysis, toOld: ToOld): Applicability {
   // No error has reached a retry behind a dead test, so none goes another way without it.
   if (finding.deadTest) return SAFE;
-  const own = outcomesOf(finding, after, toOld);
-  const local = safetyOfOutcomes(finding, own);
+  const local = safetyOfOutcomes(finding, outcomesOf(finding, after, toOld));
   if (!hasReason(local, LOSES_RECORD, CALLERS_PRODUCER, MAY_RESUME, STILL_OPEN)) return local;
-  const callers = after.callers();
+  const outer = outcomesInCallers(finding, after, toOld);
+  return outer ? weakest(NEEDS_REVIEW, safetyOfOutcomes(finding, outer)) : local;
+}
+
+/**
+ * What the callers in other files do with the errors of a finding. Undefined unless they reach each entry
+ * point that has those errors.
+ */
+export function outcomesInCallers(
+  finding: Finding,
+  after: Analysis,
+  toOld: ToOld,
+): ErrorOutcome[] | undefined {
+  const own = outcomesOf(finding, after, toOld);
+  const callers = after.callers().flatMap(({ entryPoints }) => entryPoints);
   const outer = outcomesOf(finding, { entryPoints: callers }, toOld);
   const isFollowed = ({ node, outcomes }: EntryPoint): boolean =>
     !outcomes.some((one) => own.includes(one)) || callers.some(({ calls }) => !node || calls.has(node));
-  return outer.length > 0 && after.entryPoints.every(isFollowed)
-    ? weakest(NEEDS_REVIEW, safetyOfOutcomes(finding, outer))
-    : local;
+  return outer.length > 0 && after.entryPoints.every(isFollowed) ? outer : undefined;
 }
 
 /** What becomes of the producer after any error of the calls in some code. */

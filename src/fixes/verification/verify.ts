@@ -8,6 +8,7 @@ import { oncePer } from '../../support/memoize.js';
 import type { FindingKind } from '../../analysis/checks/finding-kind.js';
 import {
   NEEDS_REVIEW,
+  SAFE,
   safeIf,
   TOO_COSTLY,
   UNRESOLVED,
@@ -19,11 +20,13 @@ import type { Context, Proposal, Source } from '../candidate.js';
 import { ChangedText, isConsistent } from '../editing/change.js';
 import { compareFindings } from './compare-findings.js';
 import { safetyOfKeptProducer } from './dead-producers.js';
+import { safetyForCallers } from './other-files.js';
 import { breakagesOf, outcomesOf, safetyOfBreakages, safetyOfFailure, unrecoveredCalls } from './recovery.js';
 import { redeliveriesOf, safetyOfRedeliveries } from './redelivery.js';
 import { hasPrivateParser, reparsed } from './reparsed.js';
 import { concernedBy, mayExcuse, scopeOf, wholeFile, type Scope } from './scope.js';
 import { keepsBindings, SYNTAX_FAULTS } from './syntax-checks.js';
+import { safetyOfWiderRecovery } from './wider-recovery.js';
 
 /** The result of checking a proposal. */
 export interface Verdict {
@@ -71,7 +74,7 @@ const stepsOf = oncePer((entryPoints: readonly EntryPoint[]) =>
 
 function verifyIn(scope: Scope, proposal: Proposal, baseline: Baseline, context: Context): Verdict {
   const { sourceCode } = context;
-  const { change, resolves, rebinds } = proposal;
+  const { change, resolves, rebinds, recovery, exposed = [] } = proposal;
   const changed = new ChangedText(sourceCode.text, change);
   const source = reparsed(changed.text, context);
   let cost = (source ?? sourceCode).ast.tokens.length;
@@ -95,7 +98,7 @@ function verifyIn(scope: Scope, proposal: Proposal, baseline: Baseline, context:
   const was = breakagesOf(scope.entryPoints, (offset) => offset);
   const now = breakagesOf(after.entryPoints, toOld);
   const redelivered = redeliveriesOf(scope.entryPoints, baseline.source, (offset) => offset);
-  const applicability = weakest(
+  const inFile = weakest(
     isResolved ? safeIf(!isWorse && wasSeen && baseline.analysis.complete) : UNRESOLVED,
     safetyOfBreakages(was, now),
     ...resolves.map((finding) => safetyOfFailure(finding, after, toOld)),
@@ -103,6 +106,14 @@ function verifyIn(scope: Scope, proposal: Proposal, baseline: Baseline, context:
     safetyOfRedeliveries(resolves, redelivered, redeliveriesOf(after.entryPoints, source, toOld)),
     safetyOfKeptProducer(resolves, after, source),
   );
+  const applicability =
+    inFile.tier === 'none'
+      ? inFile
+      : weakest(
+          inFile,
+          recovery ? safetyOfWiderRecovery(proposal, after, toOld) : SAFE,
+          ...exposed.map((fix) => safetyForCallers(fix, after, toOld)),
+        );
   return { applicability, newKinds, unrecovered: unrecoveredCalls(now), cost };
 }
 

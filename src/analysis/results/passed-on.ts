@@ -1,0 +1,23 @@
+/* Whether the code that asked an entry point for some work learns that it has failed. */
+import { REWOUND } from '../checks/missing-rewind.js';
+import { has, type ErrorRecord, type Reaction } from '../domain/errors.js';
+import { fieldNameOf, isNullish } from '../domain/values.js';
+import { traitsOf } from '../engine/entry-kinds.js';
+import { isOnRequest } from '../engine/invoke.js';
+import type { Exit, Machine } from '../engine/machine.js';
+import { reactionsTo } from '../engine/reactions.js';
+
+/** The methods that set the status of a response. A parameter such as `next` has a position, or no name. */
+const ANSWERS = /^(?:status|sendStatus|code|writeHead|\d*)$/;
+
+export function passesFailureOn(m: Machine, { kind, entry, value }: Exit, error: ErrorRecord): boolean {
+  if (kind === 'exit' || has(error, REWOUND)) return true;
+  const { repeats, overlap, consumes } = traitsOf(entry);
+  const isExported = entry.kind === 'exported';
+  // A timer or a listener leaves its rejection unhandled, and so may the unknown code that got a callback.
+  if (kind === 'throw') return isExported || entry.kind === 'module' || repeats === 'always';
+  const isResultUsed = (isExported || overlap === 'requests') && !isNullish(value);
+  const isAnswer = ({ kind: effect, callee }: Reaction): boolean =>
+    effect === 'result' ? isResultUsed : !!callee && isOnRequest(callee) && ANSWERS.test(fieldNameOf(callee) ?? '');
+  return !consumes && error.faults.every((fault) => reactionsTo(m, fault).some(isAnswer));
+}

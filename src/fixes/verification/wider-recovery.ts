@@ -1,0 +1,37 @@
+/* Judges a fix that runs the user's recovery for more errors. */
+import type { Analysis, ErrorOutcome } from '../../analysis/result.js';
+import { breaksOnFailedSend } from '../../clients/possible-clients.js';
+import { REPLAYS_COMMIT, SAFE, UNRESOLVED, type Applicability } from '../applicability.js';
+import type { Proposal } from '../candidate.js';
+import type { ToOld } from '../editing/change.js';
+import { outcomesOf } from './recovery.js';
+
+/**
+ * Whether unknown errors lead to a new producer. The recovery may exit on some paths, as when it cannot
+ * connect. With librdkafka, an abort that succeeds shows that the old producer still works.
+ */
+function getsNewProducer(outcomes: readonly ErrorOutcome[]): boolean {
+  const fates = outcomes
+    .filter(({ rows }) => rows.has('unknown'))
+    .filter(({ fate, isAborted, client }) => fate !== 'kept' || !isAborted || breaksOnFailedSend(client))
+    .map(({ fate }) => fate);
+  return fates.includes('replaced') && fates.every((fate) => fate === 'replaced' || fate === 'exits');
+}
+
+export function safetyOfWiderRecovery(
+  { resolves, recovery }: Proposal,
+  after: Analysis,
+  toOld: ToOld,
+): Applicability {
+  if (
+    recovery === 'replaces' &&
+    !resolves.every((finding) => getsNewProducer(outcomesOf(finding, after, toOld)))
+  ) {
+    return UNRESOLVED;
+  }
+  // The broken producer refused to repeat a failed commit's records. A new one writes them again.
+  const replays =
+    after.allFindings.some(({ kind }) => kind === 'replay') ||
+    after.callers().some(({ kinds }) => kinds.has('replay'));
+  return replays ? REPLAYS_COMMIT : SAFE;
+}
