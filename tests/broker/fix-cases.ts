@@ -191,6 +191,7 @@ const MANUAL_CONSUMER = pipeline('')
 export const FIX_CASES: readonly FixCase[] = [
   ...casesOf('no-transactional-send-retry', [
     ['a loop, and a new producer', 'kafkajs', kafkajs.replacing(kafkajs.transaction(kafkajs.retryLoop))],
+    ['a do-while', 'kafkajs', kafkajs.replacing(kafkajs.transaction(`let failure;\nlet left = 3;\ndo {\nfailure = ${kafkajs.send.slice(0, -1)}.then(() => null, (error) => error);\n} while (failure && --left > 0);\nif (failure) throw failure;`))],
     ['a resend, and an exit', 'platformatic', platformatic.exiting(platformatic.transaction(platformatic.resend))],
     ['a loop', 'confluent', confluent.keeping(confluent.transaction(confluent.retryLoop))],
     ['a resend that cannot run, beside other work', 'confluent', confluent.exiting(confluent.transaction(`try {\nstructuredClone(value);\n${confluent.send}\n} catch (error) {\nif (!error.retriable) throw error;\n${confluent.send}\n}`))],
@@ -206,6 +207,9 @@ export const FIX_CASES: readonly FixCase[] = [
     ['a check', 'rdkafka', rdkafka(`try {\n${RDKAFKA_SEND}\n${rdkafkaCall('commitTransaction')}\n} catch (error) {\nif (!error.isTxnRequiresAbort) throw error;\n${abortableCheck('abortError.abortable').replace('await transaction.abort();', rdkafkaCall('abortTransaction'))}\nthrow error;\n}`)],
     ['a second abort', 'kafkajs', kafkajs.replacing(aborting(kafkajs, `try {\nawait transaction.abort();\n} catch {\nawait transaction.abort();\n}`))],
     ['a second abort with a comment', 'kafkajs', kafkajs.replacing(aborting(kafkajs, `try {\nawait transaction.abort();\n} catch {\n// KIP-890\nawait transaction.abort();\n}`))],
+    ['a loop until the transaction has ended', 'platformatic', platformatic.replacing(aborting(platformatic, `for (let left = 3; left > 0 && !transaction.completed; left -= 1) ${ABORT}`))],
+    ['a second abort after a wait', 'kafkajs', kafkajs.replacing(aborting(kafkajs, 'await transaction.abort().catch(() => new Promise((resolve) => setTimeout(resolve, 10)).then(() => transaction.abort())).catch(console.error);'))],
+    ['a second abort before an exit', 'platformatic', platformatic.exporting(aborting(platformatic, 'await transaction.abort().catch(() => transaction.abort()).catch(console.error);\nprocess.exit(1);'))],
     ['a loop in a handler', 'kafkajs', kafkajs.keeping(aborting(kafkajs, abortLoop))],
     ["a loop on the caller's transaction", 'kafkajs', {
       code: `/** @param {import('kafkajs').Transaction} transaction */\nexport async function rollBack(transaction) {\n${abortLoop}\n}`,
@@ -224,6 +228,7 @@ export const FIX_CASES: readonly FixCase[] = [
     ['a whole handler, for unknown callers', 'kafkajs', kafkajs.relaying(commitInTry(LOG_AND_ABORT))],
     ['a whole handler', 'confluent', confluent.relaying(commitInTry(LOG_AND_ABORT, confluent), '')],
     ['eachMessage', 'kafkajs', pipeline('')],
+    ['a branch for connection errors', 'kafkajs', kafkajs.relaying(kafkajs.transaction(kafkajs.send), `if (error.name === 'KafkaJSConnectionError') {\n${kafkajs.replace}\n}`)],
     ['a branch for fencing', 'kafkajs', kafkajs.exporting(fencing(''))],
     ['a branch for fencing, around other code', 'kafkajs', kafkajs.exporting(fencing('globalThis.validate?.(value);\n'))],
     ['a promise that is returned without await', 'kafkajs', kafkajs.relaying(kafkajs.transaction(kafkajs.send)).replace('await write(value);', 'return write(value);')],

@@ -9,17 +9,17 @@ import { CLIENTS, clientsOf, IS_EXTRA, STANDARD_CLIENTS } from './clients/index.
 import { IN_TURN_CASES, RETRY_ON_KEPT_PRODUCER } from './fix-cases.js';
 import { OFFERS, offersFor, programOf, type Offer } from './fix-offers.js';
 import { damageUnder } from './harness/damage.js';
-import { ALL_FAULTS, FAULTS } from './harness/faults.js';
+import { ALL_FAULTS, FAILED_ABORT, FAULTS } from './harness/faults.js';
 import { isPipeline } from './harness/program.js';
 
 const clientsFor = ({ kind }: Offer): readonly TestClient[] =>
   kind === 'autofix' ? CLIENTS : IS_EXTRA ? [...STANDARD_CLIENTS, ...CLIENTS] : [];
 
 /** In the sample, successive offers take turns with the faults. */
-const faultsFor = ({ before }: Offer, turn: number) =>
-  ALL_FAULTS.filter(({ needsOffsets }) => isPipeline(before) || !needsOffsets).filter(
-    (_, index) => IS_EXHAUSTIVE || IS_EXTRA || (index + turn) % 2 === 0,
-  );
+const faultsFor = ({ before, kind }: Offer, turn: number) =>
+  [...ALL_FAULTS, ...(kind === 'abortOnce' ? [FAILED_ABORT] : [])]
+    .filter(({ needsOffsets }) => isPipeline(before) || !needsOffsets)
+    .filter((_, index) => IS_EXHAUSTIVE || IS_EXTRA || (index + turn) % 2 === 0);
 
 const RUNS = OFFERS.filter((offer) => clientsFor(offer).length > 0).flatMap((offer, turn) =>
   clientsFor(offer)

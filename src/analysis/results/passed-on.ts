@@ -1,14 +1,22 @@
 /* Whether the code that asked an entry point for some work learns that it has failed. */
 import { REWOUND } from '../checks/missing-rewind.js';
 import { has, type ErrorRecord, type Reaction } from '../domain/errors.js';
-import { fieldNameOf, isNullish } from '../domain/values.js';
+import { fieldNameOf, isNullish, type Value } from '../domain/values.js';
 import { traitsOf } from '../engine/entry-kinds.js';
 import { isOnRequest } from '../engine/invoke.js';
 import type { Exit, Machine } from '../engine/machine.js';
 import { reactionsTo } from '../engine/reactions.js';
 
-/** The methods that set the status of a response. A parameter such as `next` has a position, or no name. */
-const ANSWERS = /^(?:status|sendStatus|code|writeHead|\d*)$/;
+const STATUS_METHODS = /^(?:status|sendStatus|code|writeHead)$/;
+
+/** Whether a callee is a parameter such as `next`, or sets a status, as `res.status(503).end` does. */
+const isResponder = (callee: Value): boolean =>
+  isOnRequest(callee) &&
+  // A parameter is named by its position, if at all.
+  (/^\d*$/.test(fieldNameOf(callee) ?? '') || setsStatus(callee));
+
+const setsStatus = (value: Value | undefined): boolean =>
+  value?.kind === 'term' && (STATUS_METHODS.test(fieldNameOf(value) ?? '') || setsStatus(value.args[0]));
 
 export function passesFailureOn(m: Machine, { kind, entry, value }: Exit, error: ErrorRecord): boolean {
   if (kind === 'exit' || has(error, REWOUND)) return true;
@@ -18,6 +26,6 @@ export function passesFailureOn(m: Machine, { kind, entry, value }: Exit, error:
   if (kind === 'throw') return isExported || entry.kind === 'module' || repeats === 'always';
   const isResultUsed = (isExported || overlap === 'requests') && !isNullish(value);
   const isAnswer = ({ kind: effect, callee }: Reaction): boolean =>
-    effect === 'result' ? isResultUsed : !!callee && isOnRequest(callee) && ANSWERS.test(fieldNameOf(callee) ?? '');
+    effect === 'result' ? isResultUsed : !!callee && isResponder(callee);
   return !consumes && error.faults.every((fault) => reactionsTo(m, fault).some(isAnswer));
 }

@@ -37,8 +37,13 @@ export const nodesTouchedBy = (
 export const statementsDeletedBy = (source: Source, change: Change): TSESTree.Node[] =>
   nodesTouchedBy(source, change).filter(
     (node) =>
-      [T.ExpressionStatement, T.ReturnStatement, T.ThrowStatement, T.BreakStatement, T.ContinueStatement].includes(node.type) &&
-      !source.getTokens(node).some((token) => isKept(token, change)),
+      [
+        T.ExpressionStatement,
+        T.ReturnStatement,
+        T.ThrowStatement,
+        T.BreakStatement,
+        T.ContinueStatement,
+      ].includes(node.type) && !source.getTokens(node).some((token) => isKept(token, change)),
   );
 
 /** A variable, an import, a type or a private member. */

@@ -57,7 +57,11 @@ export function decided(
       const [kept, other] = truth
         ? [parent.consequent, parent.alternate]
         : [parent.alternate, parent.consequent];
-      return { change: [replaced(parent.range, withParentheses(source, kept))], dropped: [other] };
+      // `() => (test ? a() : b())` needs its parentheses no longer.
+      const isBody =
+        parent.parent.type === T.ArrowFunctionExpression && source.getFirstToken(kept)?.value !== '{';
+      const range = isBody ? withParentheses(source, parent) : parent.range;
+      return { change: [replaced(range, withParentheses(source, kept))], dropped: [other] };
     }
     default:
       return undefined;

@@ -7,14 +7,20 @@ import { contains } from '../../support/syntax/enclosing.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
 import { alwaysLeaves, exitsOf } from '../../support/syntax/exits.js';
 import { isBoolean, type LoopNode } from '../../support/syntax/node-kinds.js';
-import { calledMethod } from '../../support/syntax/static-name.js';
 import { isWritten } from '../../support/syntax/usage.js';
 import { resolved, usesOf, variableOf } from '../../support/syntax/variables.js';
 import { nodesIn } from '../../support/syntax/walk.js';
 import type { Source } from '../candidate.js';
 import { inserted, replaced, type Change } from './change.js';
+import { flagFalsifying } from './flags.js';
 import { indentAt, layoutOf } from './layout.js';
-import { endOfLineComments, listOf, separatorBefore } from './statements.js';
+import {
+  endOfLineComments,
+  listOf,
+  separatorBefore,
+  statementsAfter,
+  withParentheses,
+} from './statements.js';
 
 const operandsOf = (test: TSESTree.Node | null): TSESTree.Node[] =>
   test?.type === T.LogicalExpression && test.operator === '&&'
@@ -36,33 +42,37 @@ export const isSinglePass = (node: TSESTree.Node | undefined): boolean =>
   node?.type === T.DoWhileStatement && isBoolean(node.test) && !node.test.value;
 
 /**
- * Whether a statement makes a test of a flag false: `sent = true` or `result = await send()`, for `!sent` or
- * `!result`.
- */
-export function falsifies(source: Source, statement: TSESTree.Node, test: TSESTree.Node): boolean {
-  if (statement.type !== T.ExpressionStatement || statement.expression.type !== T.AssignmentExpression) {
-    return false;
-  }
-  const { left, right } = statement.expression;
-  const isNegated = test.type === T.UnaryExpression && test.operator === '!';
-  const isSend = right.type === T.AwaitExpression && calledMethod(right.argument)?.name === 'send';
-  return (
-    usesOf(source, left).includes(isNegated ? test.argument : test) &&
-    (isSend || constantOf(source, right)) === isNegated
-  );
-}
-
-/**
  * Whether the loop always ends after a statement of its body, because it exits or sets the flag that the loop
  * tests.
+ *
+ * @param handlers - Error handlers that are assumed not to run.
  */
-export function alwaysEnds(source: Source, loop: LoopNode, code: TSESTree.Statement): boolean {
-  const ends = (one: TSESTree.Statement): boolean => {
-    if (one.type === T.TryStatement) return ends(one.block) && (!one.handler || ends(one.handler.body));
-    if (one.type === T.BlockStatement) return one.body.some(ends);
-    return alwaysLeaves(one) || conditionsOf(loop).some((test) => falsifies(source, one, test));
+export function alwaysEnds(
+  source: Source,
+  loop: LoopNode,
+  code: TSESTree.Statement,
+  handlers: readonly TSESTree.Node[] = [],
+): boolean {
+  const runs = (node: TSESTree.Node): boolean => !handlers.some((handler) => contains(handler, node));
+  const setsFlag = (statement: TSESTree.Node, test: TSESTree.Node): boolean => {
+    const flag = flagFalsifying(
+      source,
+      statement,
+      test,
+      handlers.some((handler) => contains(statement, handler)),
+    );
+    const later = statementsAfter(statement).filter((next) => contains(code, next));
+    const overwrites = (use: TSESTree.Node): boolean =>
+      isWritten(use) && runs(use) && later.some((next) => contains(next, use));
+    return flag !== undefined && !usesOf(source, flag).some(overwrites);
   };
-  return ends(code) && !exitsOf([code]).some(({ type }) => type === T.ContinueStatement);
+  const ends = (node: TSESTree.Statement): boolean => {
+    if (node.type === T.TryStatement)
+      {return ends(node.block) && (!node.handler || !runs(node.handler) || ends(node.handler.body));}
+    if (node.type === T.BlockStatement) return node.body.some(ends);
+    return alwaysLeaves(node) || conditionsOf(loop).some((test) => setsFlag(node, test));
+  };
+  return ends(code) && !exitsOf([code]).some((exit) => exit.type === T.ContinueStatement && runs(exit));
 }
 
 /**
@@ -79,11 +89,8 @@ export function isControl(source: Source, loop: LoopNode, name: TSESTree.Node): 
   );
 }
 
-/**
- * Turns a retry loop into `do … while (false)`. Undefined if other code controls it, as in
- * `while (!isStopping)`.
- */
-export function singlePass(source: Source, loop: LoopNode): Change | undefined {
+/** The conditions that other code controls, and that may skip the first pass: `while (tx.isActive())`. */
+export function entryConditionsOf(source: Source, loop: LoopNode): TSESTree.Node[] {
   const isOwn = (test: TSESTree.Node): boolean =>
     test.type === T.Literal ||
     nodesIn(source, test).some(
@@ -91,8 +98,17 @@ export function singlePass(source: Source, loop: LoopNode): Change | undefined {
         isControl(source, loop, one) &&
         (usesOf(source, one).some(isWritten) || constantOf(source, one) !== undefined),
     );
-  const isOverDelays = 'right' in loop && resolved(source, loop.right).type === T.ArrayExpression;
-  if (!listOf(loop) || !('right' in loop ? isOverDelays : conditionsOf(loop).every(isOwn))) return undefined;
+  return loop.type === T.DoWhileStatement ? [] : conditionsOf(loop).filter((test) => !isOwn(test));
+}
+
+/** Turns a retry loop into `do … while (false)`, under an `if` with its entry conditions. */
+export function singlePass(source: Source, loop: LoopNode): Change | undefined {
+  if (!listOf(loop) || ('right' in loop && resolved(source, loop.right).type !== T.ArrayExpression))
+    {return undefined;}
+  const guard = entryConditionsOf(source, loop).flatMap((test, index) => [
+    index === 0 ? 'if (' : ' && ',
+    test.parent === loop ? test.range : withParentheses(source, test),
+  ]);
   const { newline, semicolon } = layoutOf(source);
   const start = newline + indentAt(source, loop.range[0]);
   // The counter is declared inside the block, so that it cannot clash with another variable of the same name.
@@ -106,10 +122,16 @@ export function singlePass(source: Source, loop: LoopNode): Change | undefined {
         ]
       : [];
   const [open, close] = loop.body.range;
-  const hasBraces = loop.body.type === T.BlockStatement;
+  const isDelimited =
+    loop.body.type === T.BlockStatement ||
+    (init.length === 0 && loop.body.type === T.ExpressionStatement && semicolon !== '');
   return [
-    replaced([loop.range[0], open], 'do ', hasBraces ? '' : '{'),
-    inserted(hasBraces ? endOfLineComments(source, open + 1) : open, ...init, hasBraces ? '' : start),
-    replaced([close, loop.range[1]], hasBraces ? '' : '}', ' while (false);'),
+    replaced([loop.range[0], open], ...guard, guard.length > 0 ? ') do ' : 'do ', isDelimited ? '' : '{'),
+    inserted(
+      loop.body.type === T.BlockStatement ? endOfLineComments(source, open + 1) : open,
+      ...init,
+      isDelimited ? '' : start,
+    ),
+    replaced([close, loop.range[1]], isDelimited ? '' : '}', ' while (false);'),
   ];
 }

@@ -53,7 +53,7 @@ function isFreeOfNames(source: Source, block: TSESTree.BlockStatement, place: TS
   return !disposes && !others.some((node) => node.type === T.Identifier && names.includes(node.name));
 }
 
-/** Removes a `.catch()`, or a `catch` clause together with a `try` that has no `finally`. */
+/** Removes a promise's rejection handler, or a `catch` clause together with a `try` that has no `finally`. */
 export function withoutHandler(source: Source, { parent, range }: Handler): Change | undefined {
   if (parent.type === T.TryStatement) {
     return [
@@ -61,6 +61,10 @@ export function withoutHandler(source: Source, { parent, range }: Handler): Chan
     ];
   }
   const method = calledMethod(parent);
+  const [onSuccess, onFailure] = parent.type === T.CallExpression ? parent.arguments : [];
+  if (method?.name === 'then' && onSuccess && onFailure?.range[0] === range[0]) {
+    return [removed([onSuccess.range[1], range[1]])];
+  }
   return method?.name === 'catch'
     ? [removed([withParentheses(source, method.receiver)[1], parent.range[1]])]
     : undefined;

@@ -15,6 +15,7 @@ import {
 } from '../applicability.js';
 import { definitionOf } from '../calls.js';
 import type { FixContext, Source } from '../candidate.js';
+import { isKept, type Change } from '../editing/change.js';
 import { isRising, limitsIn, stepsIn } from '../editing/counters.js';
 import { fieldOf } from '../editing/fields.js';
 import { conditionsOf, isControl } from '../editing/loops.js';
@@ -57,8 +58,8 @@ function initialValueOf(
   return constantOf(source, expression, valueOfName);
 }
 
-/** The tier of a fix that runs the body of a loop without testing its condition first. */
-export function safetyOfEntering(context: FixContext, loop: LoopNode): Applicability {
+/** The tier of a fix that runs the body of a loop without testing all its conditions first. */
+export function safetyOfEntering(context: FixContext, loop: LoopNode, change: Change): Applicability {
   const { sourceCode: source } = context;
   if (loop.type === T.DoWhileStatement) return SAFE;
   if ('right' in loop) return lengthOf(source, loop.right) ? SAFE : ENTERS_LOOP;
@@ -72,7 +73,11 @@ export function safetyOfEntering(context: FixContext, loop: LoopNode): Applicabi
     const allowsZero = test.type === T.BinaryExpression && test.operator === '<=' && valueOf(test.left) === 0;
     return allowsZero ? NEEDS_REVIEW : MAY_SKIP_LOOP;
   };
-  return weakest(...conditionsOf(loop).map(safetyOf));
+  return weakest(
+    ...conditionsOf(loop)
+      .filter((test) => !isKept(test, change))
+      .map(safetyOf),
+  );
 }
 
 /**

@@ -121,7 +121,7 @@ function asDefault(
     // The fix may delete only duplicates of the recovery, and an early exit that skips nothing else.
     mayDrop: (statement: TSESTree.Node) =>
       (throws && (isJump(statement) || (statement.type === T.ReturnStatement && !statement.argument))) ||
-(statement.type === T.BreakStatement && branch.type === T.SwitchCase) ||
+      (statement.type === T.BreakStatement && branch.type === T.SwitchCase) ||
       skipsOnlyRecovery(statement, code) ||
       code.some((twin) => isSameCode(sourceCode, [twin], [statement])),
   };

@@ -12,8 +12,9 @@ import {
   nextInChain,
   rejectionHandlerOf,
 } from '../../support/syntax/promise-chain.js';
+import { calledMethod } from '../../support/syntax/static-name.js';
 import { assigneeOf, isCalled, isWritten } from '../../support/syntax/usage.js';
-import { globalPathOf, isParameter, usesOf, variableOf } from '../../support/syntax/variables.js';
+import { globalPathOf, isParameter, usesOf } from '../../support/syntax/variables.js';
 import { nodesIn } from '../../support/syntax/walk.js';
 import type { FixContext } from '../candidate.js';
 import { replaced, type Edit } from '../editing/change.js';
@@ -27,6 +28,7 @@ import {
   awaitingStatement,
   enclosingStatement,
   isSameCode,
+  onlyExpression,
   statementsBefore,
 } from '../editing/statements.js';
 import { directOperationsAt, localCallee, operationsIn } from '../calls.js';
@@ -34,7 +36,7 @@ import { doesOnly, mayDo, onlyRecords, PASSIVE } from '../effects.js';
 import { hasOtherFailures } from '../preconditions/failures.js';
 import { alwaysThrows, attemptOf, errorOf, styleOf } from '../preconditions/handlers.js';
 import { forced, forcedGuard, isPreferred } from './forced-test.js';
-import { canForce, newExitOf, type Repair } from './repair.js';
+import { canForce, isLocal, newExitOf, type Repair } from './repair.js';
 
 /**
  * Replaces the second call with the body of its own error handler, which now gets the first error. If that
@@ -116,12 +118,34 @@ function thrown(context: FixContext, call: TSESTree.Node, name: string): Edit | 
   return discardOf(call) ? undefined : replaced(value.range, `Promise.reject(${name})`);
 }
 
+/** For the call in `sleep(100).then(() => tx.abort())` or for that chain, returns both. */
+function withWait(
+  context: FixContext,
+  node: TSESTree.CallExpression,
+): readonly [call: TSESTree.CallExpression, chain: TSESTree.CallExpression] {
+  for (const chain of [node, enclosingFunction(node)?.parent]) {
+    if (chain?.type !== T.CallExpression || chain.arguments.length !== 1) continue;
+    const [method, [callback]] = [calledMethod(chain), chain.arguments];
+    const call = callback && isFunction(callback) ? onlyExpression(callback) : undefined;
+    if (
+      method?.name === 'then' &&
+      call?.type === T.CallExpression &&
+      [call, chain].includes(node) &&
+      doesOnly(context, method.receiver, 'sleep')
+    ) {
+      return [call, chain];
+    }
+  }
+  return [node, node];
+}
+
 /** The repairs for a call in a handler that performs the failed operation again, best first. */
 export function withoutSecondCall(
   context: FixContext,
   handler: Handler,
-  call: TSESTree.CallExpression,
+  repetition: TSESTree.CallExpression,
 ): Repair[] {
+  const [repeated, call] = withWait(context, repetition);
   const { sourceCode, finding } = context;
   const attempt = attemptOf(handler);
   const base = { between: [handler], autofix: { is: 'remove-repeat', attempt } } as const;
@@ -130,10 +154,8 @@ export function withoutSecondCall(
     .filter((one) => one.type === T.CallExpression)
     .find((one) => contains(localCallee(context, one) ?? one.callee, handler));
   const isRecursive = recursion !== undefined;
-  const isLocal = (name: TSESTree.Node): boolean =>
-    !!enclosingFunction(variableOf(sourceCode, name)?.identifiers[0] ?? sourceCode.ast);
   const updates = nodesIn(sourceCode, handler).flatMap((one) =>
-    isWritten(one) && isLocal(one) ? (one.parent ?? []) : [],
+    isWritten(one) && isLocal(sourceCode, one) ? (one.parent ?? []) : [],
   );
   const steps = [...(recursion?.arguments ?? []), ...updates];
   const limits = isRecursive ? [...limitsIn(sourceCode, [handler], steps)] : [];
@@ -143,14 +165,16 @@ export function withoutSecondCall(
   // Offer nothing if the handler calls a different function, which may do more than repeat the operation, or
   // if its abort also cleans up after other errors.
   const isSameCall =
-    directOperationsAt(context, call).size > 0 ||
-    nodesIn(sourceCode, attempt).some((one) => isCalled(one) && isSameCode(sourceCode, [one], [call.callee]));
+    directOperationsAt(context, repeated).size > 0 ||
+    nodesIn(sourceCode, attempt).some(
+      (one) => isCalled(one) && isSameCode(sourceCode, [one], [repeated.callee]),
+    );
   const servesOthers =
     finding.operation === 'abort' &&
     (operationsIn(context, attempt).some((one) => one !== 'abort') || hasOtherFailures(context, attempt));
   const error = errorNameOf(sourceCode, handler);
   // The second call is deleted with its arguments, so these must not assign or record anything.
-  const losesEffects = call.arguments.some(
+  const losesEffects = repeated.arguments.some(
     (one) => !isFunction(one) && mayDo(context, one, 'write', 'record'),
   );
   if (!error || losesEffects || servesOthers || !(isRecursive || isSameCall)) return [];

@@ -10,43 +10,85 @@ import { lastNameOf } from '../../support/syntax/static-name.js';
 import { usesOf } from '../../support/syntax/variables.js';
 import { RUNS_RECOVERY, SAFE, weakest } from '../applicability.js';
 import type { FixContext } from '../candidate.js';
-import { replaced, type Edit } from '../editing/change.js';
+import { replaced, spanOf, type Change, type Edit } from '../editing/change.js';
 import { decided, withoutTest } from '../editing/dead-branch.js';
-import { bodyOf, isRethrow, statementsAfter, statementsBefore } from '../editing/statements.js';
+import { deleted } from '../editing/removal.js';
+import { isRethrow, removedWithLine, statementsAfter, statementsBefore } from '../editing/statements.js';
 import { isResponse } from '../preconditions/after-abort.js';
 import { operationsIn } from '../calls.js';
 import { doesOnly, PASSIVE } from '../effects.js';
 import { attemptOf, errorOf, safetyOfReaching } from '../preconditions/handlers.js';
+import { statementsOfDefault } from '../simplifier/switches.js';
 import { canForce, newExitOf, type Repair } from './repair.js';
 
 export const forced = (test: TSESTree.Node, value: boolean): Edit => replaced(test.range, String(value));
+
+/** An edit that keeps every error from a retry, and the code that the retried errors then reach. */
+interface Bypass {
+  readonly change: Change;
+  readonly code: readonly TSESTree.Node[];
+}
+
+function bypassAt(context: FixContext, guard: TSESTree.Node, repetition: TSESTree.Node): Bypass | undefined {
+  if (guard.type === T.SwitchCase) {
+    // Without their labels, the errors of this case take the default.
+    const { cases } = guard.parent;
+    const start = cases.findLastIndex(
+      (other) => other.range[0] < guard.range[0] && other.consequent.length > 0,
+    );
+    const labels = cases.slice(start + 1, cases.indexOf(guard) + 1);
+    if (labels.some(({ test }) => !test) || cases[start]?.consequent.some(alwaysLeaves) === false)
+      {return undefined;}
+    const { sourceCode } = context;
+    const edit =
+      labels.length < cases.length
+        ? removedWithLine(sourceCode, spanOf(labels))
+        : deleted(sourceCode, guard.parent);
+    return canForce(context, guard.parent.discriminant)
+      ? { change: [edit], code: statementsOfDefault(guard.parent) }
+      : undefined;
+  }
+  if (!isConditional(guard) || !canForce(context, guard.test)) return undefined;
+  const value =
+    guard === repetition ? alwaysLeaves(guard.consequent) : !contains(guard.consequent, repetition);
+  const side = value ? guard.consequent : guard.alternate;
+  return {
+    change: [forced(guard.test, value)],
+    code: side?.type === T.BlockStatement ? side.body : side ? [side] : [],
+  };
+}
+
+const isConditional = (node: TSESTree.Node): node is TSESTree.IfStatement | TSESTree.ConditionalExpression =>
+  node.type === T.IfStatement || node.type === T.ConditionalExpression;
 
 /** Makes the last test before a retry constant, so that the retried errors are handled like all others. */
 export function forcedGuard(context: FixContext, handler: Handler, repetition: TSESTree.Node): Repair[] {
   const { sourceCode, finding } = context;
   const decisions = finding.decisions();
+  const decides = (node: TSESTree.Node): boolean =>
+    isConditional(node)
+      ? decisions.some(({ test }) => contains(node.test, test)) &&
+        (contains(node, repetition) || alwaysLeaves(node.consequent))
+      : node.type === T.SwitchCase && node.test !== null;
   const guard = [
     repetition,
     ...sourceCode.getAncestors(repetition),
     ...statementsBefore(repetition, handler.range[0]),
   ]
-    .filter((one) => one.type === T.IfStatement)
-    .filter((one) => contains(handler, one) && decisions.some(({ test }) => contains(one.test, test)))
     .sort((a, b) => b.range[0] - a.range[0])
-    .find((one) => contains(one, repetition) || alwaysLeaves(one.consequent));
-  if (!guard || !canForce(context, guard.test)) return [];
-  const value =
-    guard === repetition ? alwaysLeaves(guard.consequent) : !contains(guard.consequent, repetition);
-  const side = value ? guard.consequent : guard.alternate;
-  const rest =
-    side && alwaysLeaves(side) ? [] : statementsAfter(guard).filter((one) => contains(handler, one));
-  const code = [...(side ? bodyOf(side) : []), ...rest];
+    .find((node) => contains(handler, node) && decides(node));
+  const bypass = guard && bypassAt(context, guard, repetition);
+  if (!bypass) return [];
+  const rest = bypass.code.some(alwaysLeaves)
+    ? []
+    : statementsAfter(guard).filter((one) => contains(handler, one));
+  const code = [...bypass.code, ...rest];
   const rethrows = isRethrow(exitsOf(code), errorOf(handler)) && code.some(alwaysLeaves);
   const isSameFailure = rethrows && code.every((one) => doesOnly(context, one, ...PASSIVE));
   const closes = code.some((one) => operationsIn(context, one).includes('close'));
   return [
     {
-      change: [forced(guard.test, value)],
+      change: bypass.change,
       autofix: isSameFailure ? { is: 'remove-repeat', attempt: attemptOf(handler) } : undefined,
       applicability: weakest(
         safetyOfReaching(

@@ -1,8 +1,11 @@
 import { enclosingTry } from '../../support/syntax/enclosing.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
 import { exitsOf } from '../../support/syntax/exits.js';
-import { isLoop, type Handler } from '../../support/syntax/node-kinds.js';
-import { usesOf } from '../../support/syntax/variables.js';
+import { hasType, isHandler, isLoop, type Handler } from '../../support/syntax/node-kinds.js';
+import { calledMethod, lastNameOf } from '../../support/syntax/static-name.js';
+import { unwrapped } from '../../support/syntax/unwrapped.js';
+import { usesOf, variableOf } from '../../support/syntax/variables.js';
+import { childrenOf } from '../../support/syntax/walk.js';
 import {
   KEEPS_COMMENT,
   MENTIONS_RETRY,
@@ -12,13 +15,18 @@ import {
   weakest,
   type Applicability,
 } from '../applicability.js';
+import { meetsConditions } from '../autofixes.js';
+import { isSafeDeletion } from '../deletion-gate.js';
 import type { FixContext, Source, Unnamed } from '../candidate.js';
 import { nodesTouchedBy, statementsDeletedBy } from '../editing/affected.js';
 import { ChangedText, isKept, type Change } from '../editing/change.js';
 import { enclosingStatement, siblingsAfter } from '../editing/statements.js';
 import { doesOnly } from '../effects.js';
 import { orphansComment } from '../preconditions/comments.js';
+import { errorOf } from '../preconditions/handlers.js';
 import { announcesRetry, isProse } from '../preconditions/prose.js';
+import { inlineCounter } from '../simplifier/constants.js';
+import { DELETIONS, REWRITES } from '../simplifier/rewrites.js';
 import { simplified } from '../simplifier/simplified.js';
 import { fatesIn } from '../verification/recovery.js';
 import { safetyOfEntering } from './attempt-count.js';
@@ -32,12 +40,33 @@ export interface Repair extends Unnamed {
   readonly mayDrop?: (statement: TSESTree.Node) => boolean;
 }
 
+/** Simplifies a repair fully, unless that would add text to what is otherwise an autofix. */
+function simplifiedRepair(
+  context: FixContext,
+  { change, autofix }: Unnamed,
+  between: Repair['between'],
+): Change | undefined {
+  const deadCode = autofix?.is === 'remove-branch' ? autofix.deadCode : [];
+  // A counter that has lost its `++attempts > 3` would be replaced with the wrong number.
+  const isCountOff = losesCount(context.sourceCode, change, []);
+  const full = simplified(
+    context,
+    change,
+    between,
+    REWRITES.filter((rewrite) => !isCountOff || rewrite !== inlineCounter),
+  );
+  if (!full || !autofix || isSafeDeletion(context, full, deadCode) || !meetsConditions(context, autofix))
+    {return full;}
+  const plain = simplified(context, change, between, DELETIONS);
+  return plain && isSafeDeletion(context, plain, deadCode) ? plain : full;
+}
+
 /** Simplifies each repair, and drops those that give the same text as an earlier one. */
 export function finished(context: FixContext, repairs: readonly Repair[]): Unnamed[] {
   const { sourceCode } = context;
   const byText = new Map<string, Unnamed>();
   for (const { between, mayDrop, ...repair } of repairs) {
-    const edits = simplified(context, repair.change, between);
+    const edits = simplifiedRepair(context, repair, between);
     if (!edits?.length || (mayDrop && !statementsDeletedBy(sourceCode, edits).every(mayDrop))) continue;
     if (losesCount(sourceCode, repair.change, edits)) continue;
     const { text } = new ChangedText(sourceCode.text, edits);
@@ -63,7 +92,7 @@ function safetyOfRemovedLoops(context: FixContext, change: Change): Applicabilit
     .filter(
       (loop) => !isKept(loop, change) && sourceCode.getTokens(loop.body).some((one) => isKept(one, change)),
     );
-  return weakest(...loops.map((loop) => safetyOfEntering(context, loop)));
+  return weakest(...loops.map((loop) => safetyOfEntering(context, loop, change)));
 }
 
 /**
@@ -99,9 +128,35 @@ function leavesRetryProse({ sourceCode, finding: { node, handler } }: FixContext
     .some((token) => isProse(token) && isKept(token, change) && announcesRetry(token.value));
 }
 
-/** Whether a condition can be replaced by a constant. It may count the attempts, but must do nothing else. */
-export const canForce = (context: FixContext, test: TSESTree.Node): boolean =>
-  doesOnly(context, test, 'assign', 'compute');
+/**
+ * Whether a condition can be replaced by a constant. It may count the attempts, or ask an unknown function
+ * about the error, as `isRetriable(error)` does, but must do nothing else.
+ */
+export function canForce(context: FixContext, test: TSESTree.Node): boolean {
+  const { sourceCode, finding } = context;
+  if (doesOnly(context, test, 'assign', 'compute')) return true;
+  if (test.type === T.UpdateExpression) return isLocal(sourceCode, test.argument);
+  const uses = isHandler(finding.handler) ? usesOf(sourceCode, errorOf(finding.handler)) : [];
+  if (
+    test.type === T.CallExpression &&
+    test.arguments.length === 1 &&
+    test.arguments.every((argument) => uses.includes(unwrapped(argument)))
+  ) {
+    return CLASSIFIER.test(lastNameOf(test.callee) ?? '') && doesOnly(context, test, 'compute', 'unknown');
+  }
+  const combines =
+    hasType(test, [T.LogicalExpression, T.BinaryExpression]) ||
+    ('operator' in test && test.operator === '!') ||
+    calledMethod(test)?.name === 'includes';
+  return combines && childrenOf(test, sourceCode.visitorKeys).every((operand) => canForce(context, operand));
+}
+
+/** The names of functions that only answer a question about an error. */
+const CLASSIFIER = /^(?:(?:is|has|can|should)[A-Z]|classify|categor)/;
+
+/** Whether a variable belongs to a function or a block, and not to the module. */
+export const isLocal = (source: Source, name: TSESTree.Node): boolean =>
+  (variableOf(source, name)?.scope.block ?? source.ast) !== source.ast;
 
 /**
  * Lowers the tier if the attempt also awaits other work, such as a database call, which would lose its retry

@@ -12,7 +12,8 @@ import { usesOf } from '../../support/syntax/variables.js';
 import { nodesIn } from '../../support/syntax/walk.js';
 import type { Source } from '../candidate.js';
 import { limitsIn, stepsIn } from '../editing/counters.js';
-import { alwaysEnds, conditionsOf, falsifies, headOf } from '../editing/loops.js';
+import { alwaysEnds, conditionsOf, entryConditionsOf, headOf } from '../editing/loops.js';
+import { flagFalsifying } from '../editing/flags.js';
 import { bodyOf, siblingsAfter, statementsAfter, type StatementList } from '../editing/statements.js';
 
 /** The code after a loop that runs only if every attempt has failed, such as `if (!sent) throw lastError`. */
@@ -49,8 +50,11 @@ export function retryLoopOf(
 ): RetryLoop | undefined {
   const { parent: attempt } = handler;
   const rest = siblingsAfter(attempt);
-  const endsOnSuccess = [attempt.block, ...rest].some((one) => alwaysEnds(source, loop, one));
-  if (!bodyOf(loop.body).includes(attempt) || !endsOnSuccess) return undefined;
+  const endsOnSuccess =
+    [attempt.block, ...rest].some((one) => alwaysEnds(source, loop, one)) ||
+    alwaysEnds(source, loop, loop.body, [handler]);
+  if (!bodyOf(loop.body).includes(attempt) || !endsOnSuccess || entryConditionsOf(source, loop).length > 0)
+    {return undefined;}
   const steps = stepsIn(source, loop);
   const afterFailure = alwaysLeaves(attempt.block) ? rest : [];
   const headLimits = [...limitsIn(source, conditionsOf(loop), steps).keys()];
@@ -82,7 +86,7 @@ function endingOf(
   }
   if (next?.type !== T.IfStatement || next.alternate || !alwaysLeaves(next.consequent)) return undefined;
   const isFailure =
-    block.body.some((one) => falsifies(source, one, next.test)) ||
+    block.body.some((one) => flagFalsifying(source, one, next.test)) ||
     copiesOf(source, param).includes(next.test) ||
     limitsIn(source, [next.test], steps).get(next.test);
   return isFailure ? { statements: bodyOf(next.consequent), holders: [next] } : undefined;

@@ -14,6 +14,7 @@ import { doesOnly } from '../effects.js';
 import { testsOnlyError } from '../preconditions/handlers.js';
 import { hasConstantAttempts } from './attempt-count.js';
 import { forced, forcedGuard, isPreferred } from './forced-test.js';
+import { asLastPass } from './last-pass.js';
 import { canForce, newExitOf, type Repair } from './repair.js';
 import {
   copiesOf,
@@ -36,7 +37,7 @@ export function withoutLoop(context: FixContext, handler: TSESTree.CatchClause, 
   const repetition = continuesIn(handler)[0] ?? handler.body.body.at(-1) ?? handler.body;
   const guards = forcedGuard(context, handler, repetition).map((one) => ({ ...one, autofix: undefined }));
   const once = retry && asLastAttempt(context, retry);
-  if (!once) return guards;
+  if (!once) return [...(retry ? [] : asLastPass(context, loop)), ...guards];
   if (retry.ending) {
     return [
       { ...once, change: [...once.change, ...endingInHandler(context, retry, retry.ending, error.name)] },

@@ -5,9 +5,10 @@ import { exitsOf } from '../../support/syntax/exits.js';
 import { declaredFunction } from '../../support/syntax/function-references.js';
 import { isFunction, type FunctionNode } from '../../support/syntax/node-kinds.js';
 import { chainEnd, discardOf, isChainCall, rejectionHandlerOf } from '../../support/syntax/promise-chain.js';
+import { calledMethod } from '../../support/syntax/static-name.js';
 import { unwrapped } from '../../support/syntax/unwrapped.js';
 import { isCalled, isWritten } from '../../support/syntax/usage.js';
-import { isParameter, resolved, usesOf, variableOf } from '../../support/syntax/variables.js';
+import { globalPathOf, isParameter, resolved, usesOf, variableOf } from '../../support/syntax/variables.js';
 import { nodesIn } from '../../support/syntax/walk.js';
 import { HELPER_DOES_MORE, OTHER_SHAPE, SAFE, weakest, type Applicability } from '../applicability.js';
 import type { FixContext, Source } from '../candidate.js';
@@ -34,14 +35,7 @@ export function withoutHelper(context: FixContext, call: TSESTree.CallExpression
   if (!failures.every((one) => one !== undefined)) return [];
   const edit = fn === work ? inlined(sourceCode, call, fn, failures) : replaced(call.range, work.range, '()');
   const helper = safetyOfHelper(context, call, work);
-  // A helper that does more than retry may return something else than its callback does, so its result must
-  // be unused.
-  if (
-    !edit ||
-    (helper === HELPER_DOES_MORE && awaitingStatement(chainEnd(call))?.type !== T.ExpressionStatement)
-  ) {
-    return [];
-  }
+  if (!edit) return [];
   const applicability = weakest(helper, safetyOfSingleAttempt(context, fn.body));
   return [{ change: [edit], applicability, between: [] }];
 }
@@ -82,12 +76,15 @@ function safetyOfHelper(
   // The helper's arguments are evaluated on every call, also without a fault, so they must have no effects.
   const evaluated = [call.callee, ...call.arguments.filter((one) => !isFunction(one))];
   if (!evaluated.every((one) => doesOnly(context, one, 'compute'))) return OTHER_SHAPE;
+  // A helper that does more than retry may return something else than its callback does.
+  const isResultUsed = awaitingStatement(chainEnd(call))?.type !== T.ExpressionStatement;
+  const mayChangeResult = isResultUsed ? OTHER_SHAPE : HELPER_DOES_MORE;
   // p-retry throws the error inside an `AbortError`. Without the helper, the caller would get the wrapper.
   const ofOptions =
     options.some(doesMore) || namesIn(sourceCode, work).has('AbortError') ? HELPER_DOES_MORE : SAFE;
   const [callee] = analysis.calleesAt(call);
   // A policy object, such as cockatiel's, may combine the retry with other policies.
-  if (callee?.kind !== 'function') return call.callee.type === T.Identifier ? ofOptions : HELPER_DOES_MORE;
+  if (callee?.kind !== 'function') return call.callee.type === T.Identifier ? ofOptions : mayChangeResult;
   const source = callee.node ? sourceCode : callee.at && parsedFiles(analysis, parse)(callee.at.file);
   const helper =
     source &&
@@ -99,6 +96,9 @@ function safetyOfHelper(
   const handlers = nodes.flatMap((node) =>
     node.type === T.CatchClause ? node : (rejectionHandlerOf(node) ?? []),
   );
+  const isOwnCall = (node: TSESTree.Node): boolean =>
+    node.type === T.CallExpression &&
+    (isParameter(source, node.callee) || declaredFunction(source, node.callee) === helper);
   // The calls and outer assignments in the helper, except calls of its callback and of itself.
   const steps = nodes.flatMap((node) => {
     if (isWritten(node)) {
@@ -107,8 +107,7 @@ function safetyOfHelper(
         : (node.parent ?? []);
     }
     if (node.type !== T.CallExpression && node.type !== T.NewExpression) return [];
-    const isOwn = isParameter(source, node.callee) || declaredFunction(source, node.callee) === helper;
-    return isOwn || isChainCall(node) ? [] : node;
+    return isOwnCall(node) || isChainCall(node) ? [] : node;
   });
   const afterFailure = (node: TSESTree.Node): boolean =>
     handlers.some((handler) => contains(handler, node)) || node.parent?.type === T.ThrowStatement;
@@ -117,27 +116,53 @@ function safetyOfHelper(
       (effect) => !['compute', 'sleep', ...allowed].includes(effect),
     );
   if (steps.some((one) => !afterFailure(one) && exceeds(one))) return OTHER_SHAPE;
-  return passesOutcomeOn(source, helper) && !steps.some((one) => exceeds(one, 'log'))
-    ? ofOptions
-    : HELPER_DOES_MORE;
+  const { results, errors } = outcomesOfHelper(source, helper);
+  if (!results.every(isOwnCall) || (isResultUsed && results.length === 0)) return mayChangeResult;
+  const rethrows =
+    (handlers.length === 0 || errors.length > 0) && errors.every((error) => isCaught(source, error));
+  return rethrows && !steps.some((step) => exceeds(step, 'log')) ? ofOptions : HELPER_DOES_MORE;
 }
 
-/** Whether a function returns the result of a call, and throws only errors that it has caught. */
-function passesOutcomeOn(source: Source, { body }: FunctionNode): boolean {
-  const isCaught = (value: TSESTree.Node | null | undefined): boolean =>
-    !!value && variableOf(source, unwrapped(value))?.defs[0]?.node.type === T.CatchClause;
-  const exits = exitsOf([body]).filter((exit) => 'argument' in exit);
-  const catches = nodesIn(source, body).some((one) => one.type === T.CatchClause || rejectionHandlerOf(one));
-  return (
-    (!catches || exits.some(({ type }) => type === T.ThrowStatement)) &&
-    exits.every(({ type, argument }) => {
-      if (type === T.ReturnStatement) {
-        return !!argument && [T.AwaitExpression, T.CallExpression].includes(resolved(source, argument).type);
-      }
-      return (
-        isCaught(argument) ||
-        variableOf(source, unwrapped(argument))?.references.some(({ writeExpr }) => isCaught(writeExpr))
-      );
-    })
-  );
+/** The expressions that a function resolves with, and those that it throws or rejects with. */
+function outcomesOfHelper(
+  source: Source,
+  helper: FunctionNode,
+): Record<'results' | 'errors', TSESTree.Node[]> {
+  const results: TSESTree.Node[] = [];
+  const errors: TSESTree.Node[] = [];
+  const visited = new Set<TSESTree.Node>();
+  const enter = ({ body }: FunctionNode): void => {
+    if (body.type !== T.BlockStatement) visit(body);
+    for (const exit of exitsOf([body])) {
+      if (exit.type === T.ThrowStatement) errors.push(exit.argument);
+      if (exit.type === T.ReturnStatement) visit(exit.argument ?? exit);
+    }
+  };
+  const visit = (expression: TSESTree.Node): void => {
+    const node = resolved(source, expression);
+    if (visited.has(node)) return;
+    visited.add(node);
+    const { name, receiver = node } = calledMethod(node) ?? {};
+    const args = node.type === T.CallExpression ? node.arguments : [];
+    if (node.type === T.AwaitExpression) {visit(node.argument);}
+    else if (node.type === T.ConditionalExpression) {[node.consequent, node.alternate].forEach(visit);}
+    else if (name === 'reject' && globalPathOf(source, receiver) === 'Promise') {errors.push(...args);}
+    else if ((name === 'then' || name === 'catch') && args.every(isFunction)) {
+      if (name === 'catch') visit(receiver);
+      for (const callback of args) if (isFunction(callback)) enter(callback);
+    } else {results.push(node);}
+  };
+  enter(helper);
+  return { results, errors };
+}
+
+/** Whether an expression is a caught error, or a variable to which one is assigned. */
+function isCaught(source: Source, expression: TSESTree.Node): boolean {
+  const isErrorParameter = (value: TSESTree.Node | null | undefined): boolean => {
+    const owner = value && variableOf(source, unwrapped(value))?.defs[0]?.node;
+    return !!owner && (owner.type === T.CatchClause || rejectionHandlerOf(owner.parent) === owner);
+  };
+  const writes =
+    variableOf(source, unwrapped(expression))?.references.map(({ writeExpr }) => writeExpr) ?? [];
+  return [expression, ...writes].some(isErrorParameter);
 }

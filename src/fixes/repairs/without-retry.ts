@@ -1,34 +1,47 @@
-import { contains } from '../../support/syntax/enclosing.js';
+import { contains, enclosingFunction } from '../../support/syntax/enclosing.js';
 import { AST_NODE_TYPES as T } from '../../support/syntax/estree.js';
 import { isHandler, isLoop } from '../../support/syntax/node-kinds.js';
 import { isParameter } from '../../support/syntax/variables.js';
 import { nodesIn } from '../../support/syntax/walk.js';
+import { OTHER_WORK, SAFE, weakest } from '../applicability.js';
+import { performs } from '../calls.js';
 import { limited, type FixContext, type Unnamed } from '../candidate.js';
 import { attemptOf } from '../preconditions/handlers.js';
 import { withoutSecondCall } from './failed-call.js';
+import { asLastPass } from './last-pass.js';
+import { withoutNeedlessCall } from './needless-call.js';
 import { finished, safetyOfSingleAttempt } from './repair.js';
 import { withoutLoop } from './single-attempt.js';
 import { withoutHelper } from './single-call.js';
 
 /** Removes what repeats a send or an abort: a loop, a call in the handler, or a retry helper. */
 export function withoutRetry(context: FixContext): Unnamed[] {
-  const { node, handler } = context.finding;
-  const isInHandler = isHandler(handler) && contains(handler, node) && !contains(node, context.finding.call);
-  if (node.type === T.CallExpression && !isInHandler) return finished(context, withoutHelper(context, node));
-  if (!isHandler(handler)) return [];
-  const attempt = attemptOf(handler);
-  // The retry is in a generic helper that runs a callback. Other callers may rely on it for other operations.
-  const isGeneric = nodesIn(context.sourceCode, attempt).some(
-    (one) =>
-      one.type === T.CallExpression &&
-      isParameter(context.sourceCode, one.callee) &&
-      context.analysis.operationsAt(one).size > 0,
+  const { node, handler, call } = context.finding;
+  const isInHandler = isHandler(handler) && contains(handler, node) && !contains(node, call);
+  const ofHelper = node.type === T.CallExpression && !isInHandler ? withoutHelper(context, node) : [];
+  if (ofHelper.length > 0) return finished(context, ofHelper);
+
+  const isCaughtInLoop = handler?.type === T.CatchClause && contains(node, handler);
+  const attempt = isInHandler || isCaughtInLoop ? attemptOf(handler) : node;
+  const runsCallback = nodesIn(context.sourceCode, attempt).some(
+    (part) =>
+      part.type === T.CallExpression &&
+      isParameter(context.sourceCode, part.callee) &&
+      context.analysis.operationsAt(part).size > 0,
   );
-  const repairs =
-    node.type === T.CallExpression
-      ? withoutSecondCall(context, handler, node)
-      : isLoop(node) && handler.type === T.CatchClause && contains(node, handler)
+  // A helper that retries a callback and begins no transaction is generic. Other callers may rely on it.
+  const isGeneric = runsCallback && !performs(context, enclosingFunction(attempt) ?? attempt, 'begin');
+  const repairs = isGeneric
+    ? []
+    : isLoop(node)
+      ? isCaughtInLoop
         ? withoutLoop(context, handler, node)
+        : asLastPass(context, node)
+      : isInHandler && node.type === T.CallExpression
+        ? withoutSecondCall(context, handler, node)
         : [];
-  return isGeneric ? [] : limited(finished(context, repairs), safetyOfSingleAttempt(context, attempt));
+  return limited(
+    finished(context, repairs.length > 0 ? repairs : withoutNeedlessCall(context)),
+    weakest(safetyOfSingleAttempt(context, attempt), runsCallback ? OTHER_WORK : SAFE),
+  );
 }

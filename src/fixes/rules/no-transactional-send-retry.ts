@@ -1,17 +1,22 @@
 import { profileOf } from '../../clients/index.js';
 import { contains } from '../../support/syntax/enclosing.js';
+import { AST_NODE_TYPES as T } from '../../support/syntax/estree.js';
 import { isHandler } from '../../support/syntax/node-kinds.js';
 import {
   CONFLUENT_QUEUE_MAY_FILL,
   LOSES_RECOVERY,
+  OTHER_WORK,
   QUEUE_MAY_FILL,
   SAFE,
+  weakest,
   type Applicability,
 } from '../applicability.js';
 import { clientOf, limited, named, type Candidate, type FixContext } from '../candidate.js';
 import { attemptOf } from '../preconditions/handlers.js';
 import { branchRemovals, type RemovalIds } from '../repairs/branch-removals.js';
 import { withoutDeadRetry } from '../repairs/dead-retry.js';
+import { finished } from '../repairs/repair.js';
+import { withoutHelper } from '../repairs/single-call.js';
 import { withoutRetry } from '../repairs/without-retry.js';
 
 /** Removes the retry of a transactional send, so that the first error goes where the last one did. */
@@ -21,8 +26,12 @@ const withoutResend = (context: FixContext): Candidate<'sendOnce'>[] =>
     .map((one) => ({ ...one, followUps: { 'dead-test': 'sendOnce' } }));
 
 export function singleSend(context: FixContext): Candidate<'sendOnce' | RemovalIds>[] {
-  // The repairs below remove a second attempt at the call that failed, but a flush may be repeated.
-  if (context.finding.detail === 'flush') return [];
+  // A flush may be repeated, so only a retry helper around both it and the sends is removed, in the editor.
+  const { detail, node } = context.finding;
+  if (detail === 'flush') {
+    const repairs = node.type === T.CallExpression ? finished(context, withoutHelper(context, node)) : [];
+    return named('sendOnce', limited(repairs, weakest(OTHER_WORK, safetyForFullQueue(context))));
+  }
   const removals = branchRemovals(context, withoutDeadRetry(context));
   return removals.length > 0 ? removals : withoutResend(context);
 }

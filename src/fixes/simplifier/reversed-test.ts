@@ -17,6 +17,7 @@ import { doesOnly, mayDo, PASSIVE } from '../effects.js';
 import { isResponse } from '../preconditions/after-abort.js';
 import { errorOf } from '../preconditions/handlers.js';
 import { originalOf, sourceOf, type Draft } from './draft.js';
+import { statementsOfCase } from './switches.js';
 
 /** The statements or expressions that run on one side of a test. */
 type Side = readonly TSESTree.Node[];
@@ -29,13 +30,7 @@ function sidesOf(node: TSESTree.Node): Side[] | undefined {
     case T.LogicalExpression:
       return [[node.right], []];
     case T.SwitchStatement: {
-      const sides = node.cases.map((_, index): Side => {
-        const statements = node.cases.slice(index).flatMap(({ consequent }) => consequent);
-        const end = statements.findIndex(alwaysLeaves);
-        return statements
-          .slice(0, end < 0 ? undefined : end + 1)
-          .filter(({ type }) => type !== T.BreakStatement);
-      });
+      const sides = node.cases.map(statementsOfCase);
       return node.cases.some(({ test }) => !test) ? sides : [...sides, []];
     }
     default:

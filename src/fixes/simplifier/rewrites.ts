@@ -9,9 +9,8 @@ import { isWritten } from '../../support/syntax/usage.js';
 import { globalPathOf, usesOf } from '../../support/syntax/variables.js';
 import { nodesIn } from '../../support/syntax/walk.js';
 import type { Source } from '../candidate.js';
-import { replaced, spanOf, type Change } from '../editing/change.js';
-import { decided, isTested, withoutItem, withoutTest, type IsPure } from '../editing/dead-branch.js';
-import { indentAt, moved } from '../editing/layout.js';
+import { removed, replaced, type Edit } from '../editing/change.js';
+import { decided, isTested, withoutItem } from '../editing/dead-branch.js';
 import { alwaysEnds, headOf, isSinglePass, singlePass } from '../editing/loops.js';
 import { sharesVariables } from '../editing/names.js';
 import { deleted, hoisted, withoutHandler } from '../editing/removal.js';
@@ -29,15 +28,9 @@ import {
   siblingsAfter,
 } from '../editing/statements.js';
 import { attemptOf, errorOf } from '../preconditions/handlers.js';
-import type { Target } from '../target.js';
-
-/** What a rewrite may know besides the tree. */
-interface Facts {
-  readonly target: Target;
-  readonly isPure: IsPure;
-}
-
-type Rewrite = (source: Source, node: TSESTree.Node, facts: Facts) => Change | false | undefined;
+import { foldFlag, inlineCounter } from './constants.js';
+import type { Rewrite } from './rewrite.js';
+import { removeCase, removeSwitch, switchToIf } from './switches.js';
 
 /** Decides a constant condition, such as `attempt > 1` once the counter no longer counts. */
 const foldConstant: Rewrite = (source, node, { isPure }) => {
@@ -84,31 +77,6 @@ const mergeExits: Rewrite = (source, node) => {
   return forms.some((one) => isSameCode(source, [one], following)) && [deleted(source, exit)];
 };
 
-/** Removes a case that does what the default does, and a `switch` that has nothing else. */
-const mergeCases: Rewrite = (source, node, { isPure }) => {
-  if (node.type !== T.SwitchCase) return undefined;
-  const { parent, test, consequent } = node;
-  const fallback = parent.cases.find((one) => !one.test)?.consequent ?? [];
-  if (test) {
-    return (
-      consequent.some(alwaysLeaves) &&
-      isSameCode(source, consequent, fallback) &&
-      withoutTest(source, test, isPure)?.change
-    );
-  }
-  const isAlone =
-    parent.cases.length === 1 &&
-    isPure(parent.discriminant) &&
-    consequent.length > 0 &&
-    listOf(parent) &&
-    !exitsOf(consequent).some(isJump);
-  return (
-    isAlone && [
-      replaced(parent.range, ...moved(source, spanOf(consequent), indentAt(source, parent.range[0]))),
-    ]
-  );
-};
-
 /** Removes a handler that only rethrows, or whose `try` is empty. */
 const removeHandler: Rewrite = (source, node) => {
   if (!isHandler(node)) return undefined;
@@ -150,17 +118,22 @@ const removeStores: Rewrite = (source, node, { isPure }) => {
   if (!listOf(node.parent) || !stores.every((one) => one !== undefined) || !isLocal(source, node)) {
     return undefined;
   }
-  const values = [
-    node,
-    ...uses.map(({ parent }) => (parent?.type === T.AssignmentExpression ? parent.right : null)),
+  // `isSent = await send()` becomes `await send()`.
+  const withoutStore = (statement: TSESTree.Node, value: TSESTree.Node | null): Edit | undefined => {
+    if (!value || isPure(value)) return deleted(source, statement);
+    const isAwaited = value.type === T.AwaitExpression && source.getTokenBefore(value)?.value === '=';
+    return isAwaited ? removed([statement.range[0], value.range[0]]) : undefined;
+  };
+  const item = withoutItem(node.parent.declarations, node)?.change;
+  if (!isPure(item ? node : node.id)) return undefined;
+  const edits = [
+    ...(item ?? [withoutStore(node.parent, node.init)]),
+    ...stores.map((store, index) => {
+      const assignment = uses[index]?.parent;
+      return withoutStore(store, assignment?.type === T.AssignmentExpression ? assignment.right : null);
+    }),
   ];
-  const declaration = withoutItem(node.parent.declarations, node)?.change ?? [deleted(source, node.parent)];
-  return (
-    values.every((one) => !one || isPure(one)) && [
-      ...declaration,
-      ...stores.map((one) => deleted(source, one)),
-    ]
-  );
+  return edits.every((edit) => edit !== undefined) && edits;
 };
 
 /** Whether a draft has all the uses of a variable. */
@@ -198,12 +171,15 @@ const removeAsync: Rewrite = (source, node) =>
     removedWithLine(source, [node.range[0], node.range[0] + 'async'.length]),
   ];
 
-export const REWRITES = [
+/** The rewrites that an autofix may use. */
+export const DELETIONS = [
   foldConstant,
+  foldFlag,
   removeDeadCode,
   mergeBranches,
   mergeExits,
-  mergeCases,
+  removeCase,
+  removeSwitch,
   removeHandler,
   removeJump,
   removeLoop,
@@ -212,3 +188,5 @@ export const REWRITES = [
   removeMember,
   removeAsync,
 ];
+
+export const REWRITES = [...DELETIONS, inlineCounter, switchToIf];

@@ -9,8 +9,11 @@ import {
   hasType,
   isBoolean,
   isEmptyBlock,
+  isFunction,
   isLoop,
 } from '../../support/syntax/node-kinds.js';
+import { referencesTo } from '../../support/syntax/function-references.js';
+import { parametersOf } from '../../support/syntax/parameters.js';
 import { nodesIn } from '../../support/syntax/walk.js';
 import type { FixContext } from '../candidate.js';
 import { removed, spanOf, type Change } from '../editing/change.js';
@@ -21,6 +24,7 @@ import { doesOnly } from '../effects.js';
 import { isBackoff } from './backoff.js';
 import { changeOf, edited, originalOf, sourceOf, type Draft } from './draft.js';
 import { reversesTest } from './reversed-test.js';
+import type { Rewrite } from './rewrite.js';
 import { REWRITES } from './rewrites.js';
 
 const MAX_STEPS = 40;
@@ -35,6 +39,7 @@ export function simplified(
   context: FixContext,
   edit: Change,
   between: readonly TSESTree.Node[] = [],
+  rewrites: readonly Rewrite[] = REWRITES,
 ): Change | undefined {
   const { sourceCode } = context;
   const { text, ast } = sourceCode;
@@ -60,7 +65,7 @@ export function simplified(
   for (let step = 0; draft && step < MAX_STEPS; step++) {
     const { source } = draft;
     const nodes = nodesIn(source, source.ast);
-    const change = nextStep(context, draft, nodes, between);
+    const change = nextStep(context, draft, nodes, between, rewrites);
     if (change) {
       draft = edited(context, draft, change);
     } else if (hasLeftover(context, draft, nodes) || (between.length > 0 && reversesTest(context, draft))) {
@@ -77,6 +82,7 @@ function nextStep(
   draft: Draft,
   nodes: readonly TSESTree.Node[],
   between: readonly TSESTree.Node[],
+  rewrites: readonly Rewrite[],
 ): Change | undefined {
   for (const node of between.length > 0 ? nodes.filter(({ type }) => type === T.ExpressionStatement) : []) {
     const old = originalOf(context, draft, node);
@@ -85,9 +91,13 @@ function nextStep(
     }
   }
   const wasPure = (old: TSESTree.Node | undefined): boolean => !old || doesOnly(context, old, 'compute');
-  const before = { target: context.target, isPure: wasPure };
-  const now = { ...before, isPure: (node: TSESTree.Node) => wasPure(sourceOf(context, draft, node)) };
-  for (const rewrite of REWRITES) {
+  const before = { target: context.target, isPure: wasPure, isNeverPassed: () => false };
+  const now = {
+    ...before,
+    isPure: (node: TSESTree.Node) => wasPure(sourceOf(context, draft, node)),
+    isNeverPassed: (node: TSESTree.Node) => hasLostArguments(context, draft, node),
+  };
+  for (const rewrite of rewrites) {
     for (const node of nodes) {
       const change = rewrite(draft.source, node, now);
       const old = change && originalOf(context, draft, node);
@@ -95,6 +105,22 @@ function nextStep(
     }
   }
   return undefined;
+}
+
+/** Whether only recursive calls passed a value for a parameter, and the draft no longer has them. */
+function hasLostArguments(context: FixContext, draft: Draft, parameter: TSESTree.Node): boolean {
+  const old = originalOf(context, draft, parameter);
+  const fn = old?.parent;
+  if (!fn || !isFunction(fn)) return false;
+  const position = parametersOf(fn).findIndex((other) => other === old);
+  const omitsIt = (use: TSESTree.Node): boolean =>
+    use.parent?.type === T.CallExpression &&
+    use.parent.callee === use &&
+    use.parent.arguments.every(({ type }, index) => index < position && type !== T.SpreadElement);
+  const passing = referencesTo(context.sourceCode, fn)?.filter((use) => !omitsIt(use)) ?? [];
+  return (
+    passing.length > 0 && passing.every((use) => contains(fn, use) && !draft.origins.includes(use.range[0]))
+  );
 }
 
 const hasLeftover = (context: FixContext, draft: Draft, nodes: readonly TSESTree.Node[]): boolean =>

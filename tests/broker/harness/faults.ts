@@ -184,6 +184,17 @@ export const FENCED_BEFORE_ABORT: Fault = {
   },
 };
 
+/** The send fails, and the response to the abort that follows is lost. */
+export const FAILED_ABORT: Fault = {
+  ...FAULTS.recordTooLarge,
+  name: 'Record too large, and the abort fails',
+  arm(scenario, strike) {
+    scenario.once('before abort', async () => {
+      await FAULTS.endTxnLost.arm(scenario, strike);
+    });
+  },
+};
+
 /**
  * The proxy answers every EndTxn with a code that a healthy broker never returns. This fault is never
  * repaired.

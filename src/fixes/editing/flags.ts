@@ -1,0 +1,69 @@
+/* The flags that end a retry loop, such as `isSent` in `while (!isSent)`. */
+import { constantOf } from '../../support/syntax/constants.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
+import { isAbsentValue, isFunction } from '../../support/syntax/node-kinds.js';
+import { calledMethod } from '../../support/syntax/static-name.js';
+import { unwrapped } from '../../support/syntax/unwrapped.js';
+import { usesOf } from '../../support/syntax/variables.js';
+import type { Source } from '../candidate.js';
+
+/** What is known of a value: it is the result of a send, or the constant of that name. */
+type Known = 'result' | 'true' | 'false' | 'null' | 'undefined' | undefined;
+
+function valueOf(source: Source, node: TSESTree.Node, succeeds = false): Known {
+  if (node.type === T.AwaitExpression) return resultOf(source, node.argument, succeeds);
+  if (isAbsentValue(node)) return node.type === T.Literal ? 'null' : 'undefined';
+  const value = constantOf(source, node);
+  return typeof value === 'boolean' ? (value ? 'true' : 'false') : undefined;
+}
+
+function resultOf(source: Source, promise: TSESTree.Node, succeeds: boolean): Known {
+  const method = calledMethod(promise);
+  if (method?.name === 'send' || method?.name === 'sendBatch') return 'result';
+  if (!method || !succeeds || promise.type !== T.CallExpression) return undefined;
+  if (method.name === 'catch') return resultOf(source, method.receiver, succeeds);
+  const [callback] = method.name === 'then' ? promise.arguments : [];
+  return callback && isFunction(callback) ? valueOf(source, callback.body) : undefined;
+}
+
+function truthOf(
+  source: Source,
+  test: TSESTree.Node,
+  uses: readonly TSESTree.Node[],
+  value: Known,
+): boolean | undefined {
+  const node = unwrapped(test);
+  const isFlag = (operand: TSESTree.Node): boolean => uses.includes(unwrapped(operand));
+  const isAbsent = (known: Known): boolean => known === 'null' || known === 'undefined';
+  if (isFlag(node)) return value === 'true' || value === 'result';
+  if (node.type === T.MemberExpression && node.optional && isFlag(node.object) && isAbsent(value))
+    {return false;}
+  if (node.type === T.UnaryExpression && node.operator === '!') {
+    const operand = truthOf(source, node.argument, uses, value);
+    return operand === undefined ? undefined : !operand;
+  }
+  if (node.type !== T.BinaryExpression || !/^[=!]==?$/.test(node.operator) || !isFlag(node.left))
+    {return undefined;}
+  const other = valueOf(source, node.right);
+  const isEqual = value === other || (node.operator.length === 2 && isAbsent(value) && isAbsent(other));
+  return other && isEqual === node.operator.startsWith('=');
+}
+
+/**
+ * If a statement makes a test false, as `error = undefined` does for `error?.retriable`, returns the variable
+ * that it assigns.
+ *
+ * @param succeeds - Assumes that no promise rejects, so that `await send().then(() => true, …)` is true.
+ */
+export function flagFalsifying(
+  source: Source,
+  statement: TSESTree.Node,
+  test: TSESTree.Node,
+  succeeds = false,
+): TSESTree.Node | undefined {
+  if (statement.type !== T.ExpressionStatement || statement.expression.type !== T.AssignmentExpression)
+    {return undefined;}
+  const { left, right, operator } = statement.expression;
+  const value = operator === '=' ? valueOf(source, right, succeeds) : undefined;
+  return value && truthOf(source, test, usesOf(source, left), value) === false ? left : undefined;
+}

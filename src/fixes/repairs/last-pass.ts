@@ -1,0 +1,64 @@
+/*
+ * Runs the body of any retry loop once, as its last pass would run. The body stays as it is, so it does not
+ * matter how the loop learns of a failure:
+ *
+ *   do error = await tx.send(record).then(() => null, (e) => e); while (error && ++attempts < 3);
+ *   while (tx.isActive()) await tx.abort().catch(log);
+ */
+import { contains } from '../../support/syntax/enclosing.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
+import type { LoopNode } from '../../support/syntax/node-kinds.js';
+import { rejectionHandlerOf } from '../../support/syntax/promise-chain.js';
+import { isMutated, isWritten } from '../../support/syntax/usage.js';
+import { usesOf, variableOf } from '../../support/syntax/variables.js';
+import { nodesIn } from '../../support/syntax/walk.js';
+import type { FixContext } from '../candidate.js';
+import { limitsIn, stepsIn } from '../editing/counters.js';
+import { alwaysEnds, entryConditionsOf, headOf, singlePass } from '../editing/loops.js';
+import { statementsAfter } from '../editing/statements.js';
+import { doesOnly, PASSIVE } from '../effects.js';
+import { forced } from './forced-test.js';
+import { canForce, type Repair } from './repair.js';
+
+/** Whether a loop does nothing but abort, and always the same transaction. */
+function onlyAborts(context: FixContext, loop: LoopNode): boolean {
+  const { sourceCode, finding } = context;
+  const changesInLoop = (name: TSESTree.Node): boolean =>
+    [
+      ...(variableOf(sourceCode, name)?.identifiers ?? []),
+      ...usesOf(sourceCode, name).filter((use) => isWritten(use) || isMutated(use)),
+    ].some((write) => contains(loop, write));
+  return (
+    doesOnly(context, loop.body, ...PASSIVE, 'abort', 'assign') &&
+    contains(loop, finding.call) &&
+    !nodesIn(sourceCode, finding.call).some(changesInLoop)
+  );
+}
+
+export function asLastPass(context: FixContext, loop: LoopNode): Repair[] {
+  const { sourceCode: source, finding } = context;
+  const handlers = nodesIn(source, loop.body).flatMap((node) =>
+    node.type === T.CatchClause ? node : (rejectionHandlerOf(node) ?? []),
+  );
+  // A loop that can go on after a successful send iterates over records, and must stay.
+  const isRetry =
+    (finding.operation === 'abort' && onlyAborts(context, loop)) ||
+    (alwaysEnds(source, loop, loop.body, handlers) && entryConditionsOf(source, loop).length === 0);
+  const pass = isRetry && singlePass(source, loop);
+  if (!pass) return [];
+
+  const steps = stepsIn(source, loop);
+  const limits = limitsIn(source, handlers, steps);
+  // A test of the counter that a success reaches has no single value. Neither has a counter that the head
+  // advances, once the head is gone.
+  const needsCount =
+    limitsIn(source, [loop.body, ...statementsAfter(loop)], steps).size > limits.size ||
+    headOf(loop)
+      .flatMap((part) => nodesIn(source, part).filter(isWritten))
+      .flatMap((counter) => usesOf(source, counter))
+      .some((use) => ![...headOf(loop), ...handlers].some((part) => contains(part, use)));
+  if (needsCount || ![...headOf(loop), ...limits.keys()].every((test) => canForce(context, test))) return [];
+  return [
+    { change: [...pass, ...Array.from(limits, ([test, value]) => forced(test, value))], between: handlers },
+  ];
+}

@@ -1,0 +1,54 @@
+/* Deletes a repeated call whose outcome the program does not need, so that nothing takes its place. */
+import { contains } from '../../support/syntax/enclosing.js';
+import { AST_NODE_TYPES as T } from '../../support/syntax/estree.js';
+import { declaredFunction } from '../../support/syntax/function-references.js';
+import { rejectionHandlerOf } from '../../support/syntax/promise-chain.js';
+import { calledMethod } from '../../support/syntax/static-name.js';
+import { nodesIn } from '../../support/syntax/walk.js';
+import type { FixContext } from '../candidate.js';
+import { removed } from '../editing/change.js';
+import { deleted } from '../editing/removal.js';
+import { enclosingStatement, isSameCode, statementsBefore } from '../editing/statements.js';
+import { doesOnly } from '../effects.js';
+import type { Repair } from './repair.js';
+
+/**
+ * Deletes an abort that a test of the first one's result leads to:
+ *
+ *     const [first] = await Promise.allSettled([tx.abort()]);
+ *     if (first.status === 'rejected') await Promise.allSettled([tx.abort()]);
+ */
+function withoutLaterAbort(context: FixContext): Repair[] {
+  const { sourceCode, finding } = context;
+  const { node, call, kind } = finding;
+  const first = enclosingStatement(call);
+  const second = sourceCode.getAncestors(node).findLast((outer) => outer.type === T.ExpressionStatement);
+  if (kind !== 'abort-loop' || first?.type !== T.VariableDeclaration || !second) return [];
+  // The same expression as the first does not throw either, and aborts nothing that the first has skipped.
+  const isSame = first.declarations.some(({ init }) => init && isSameCode(sourceCode, [init], [second]));
+  return isSame &&
+    statementsBefore(second, first.range[0]).includes(first) &&
+    doesOnly(context, second, 'abort')
+    ? [{ change: [deleted(sourceCode, second)], between: [] }]
+    : [];
+}
+
+/** `send().catch(send)` becomes `send()`. */
+function withoutOwnHandler({ sourceCode, finding: { node, handler } }: FixContext): Repair[] {
+  return nodesIn(sourceCode, enclosingStatement(handler ?? node)?.parent ?? sourceCode.ast).flatMap(
+    (chain) => {
+      const [name, method] = [rejectionHandlerOf(chain), calledMethod(chain)];
+      const fn = name && declaredFunction(sourceCode, name);
+      if (!fn || method?.name !== 'catch' || ![fn, chain].some((code) => contains(code, node))) return [];
+      const { receiver } = method;
+      return receiver.type === T.CallExpression && declaredFunction(sourceCode, receiver.callee) === fn
+        ? { change: [removed([receiver.range[1], chain.range[1]])], between: [] }
+        : [];
+    },
+  );
+}
+
+export const withoutNeedlessCall = (context: FixContext): Repair[] => [
+  ...withoutLaterAbort(context),
+  ...withoutOwnHandler(context),
+];

@@ -1,0 +1,105 @@
+/* Replaces the counters and flags of a removed retry with their values. */
+import { constantOf } from '../../support/syntax/constants.js';
+import { contains } from '../../support/syntax/enclosing.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
+import { isBoolean, isFunction, isLoop } from '../../support/syntax/node-kinds.js';
+import { discardOf } from '../../support/syntax/promise-chain.js';
+import { isWritten } from '../../support/syntax/usage.js';
+import { usesOf } from '../../support/syntax/variables.js';
+import type { Source } from '../candidate.js';
+import { replaced, type Edit } from '../editing/change.js';
+import { isTested } from '../editing/dead-branch.js';
+import { substituted } from '../editing/names.js';
+import { enclosingStatement, listOf, siblingsAfter } from '../editing/statements.js';
+import type { Rewrite } from './rewrite.js';
+
+/** `canRetry = error.retriable && false; if (!canRetry) …` tests a constant. */
+export const foldFlag: Rewrite = (source, node, { isPure }) => {
+  const isAssignment = node.type === T.AssignmentExpression && node.operator === '=' && discardOf(node);
+  const [flag, value] =
+    node.type === T.VariableDeclarator ? [node.id, node.init] : isAssignment ? [node.left, node.right] : [];
+  if (!value || !node.parent || !listOf(node.parent)) return undefined;
+  const deciding =
+    value.type === T.LogicalExpression && value.operator !== '??'
+      ? [value.left, value.right]
+          .filter(isBoolean)
+          .find((operand) => operand.value === (value.operator === '||'))
+      : value;
+  if (!deciding || !isBoolean(deciding)) return undefined;
+  if (value.type === T.LogicalExpression) {
+    return (value.left === deciding || isPure(value.left)) && [replaced(value.range, deciding.range)];
+  }
+  const uses = usesOf(source, flag);
+  const [next] = siblingsAfter(node.parent);
+  const isConstant = !uses.some(isWritten);
+  const isKnown = (use: TSESTree.Node): boolean =>
+    isConstant ||
+    (next?.type === T.IfStatement &&
+      enclosingStatement(use) === next &&
+      contains(next.test, use) &&
+      isPure(next.test));
+  const tests = uses.filter((use) => isTested(use) && isKnown(use));
+  return tests.length > 0 && tests.map(({ range }) => replaced(range, String(deciding.value)));
+};
+
+/** How much `n++` or `n -= 1` adds. */
+function incrementOf(source: Source, step: TSESTree.Node): number {
+  if (step.type === T.UpdateExpression) return step.operator === '++' ? 1 : -1;
+  const isStep = step.type === T.AssignmentExpression && /^[+-]=$/.test(step.operator);
+  return isStep ? Number(constantOf(source, step.right)) * (step.operator === '+=' ? 1 : -1) : NaN;
+}
+
+/** What a counter's assignment has added when a read is reached. NaN if that depends on the path. */
+function addedBefore(
+  source: Source,
+  counter: TSESTree.Node,
+  write: TSESTree.Node,
+  read: TSESTree.Node,
+): number {
+  const { parent: step = write } = write;
+  const mayRepeat = [step, read]
+    .flatMap((node) => source.getAncestors(node))
+    .some((outer) => (isLoop(outer) || isFunction(outer)) && !contains(outer, counter));
+  const statement = discardOf(step);
+  if (mayRepeat || !statement) return NaN;
+  if (read.range[1] <= step.range[0]) return 0;
+  return siblingsAfter(statement).some((next) => contains(next, read)) ? incrementOf(source, step) : NaN;
+}
+
+/** Writes a number in the place of a read. `try ${attempt + 1}` becomes `try 1`, which prints the same. */
+function withNumber(source: Source, read: TSESTree.Node, value: number): Edit | undefined {
+  const { parent } = read;
+  if (!parent || !Number.isInteger(value) || value < 0) return undefined;
+  if (parent.type === T.MemberExpression && parent.object === read) return undefined;
+  const sum =
+    parent.type === T.BinaryExpression &&
+    constantOf(source, parent, (name) => (name === read ? value : undefined));
+  if (typeof sum === 'number') return withNumber(source, parent, sum);
+  const [start, end] = read.range;
+  const isPlaceholder =
+    parent.type === T.TemplateLiteral &&
+    parent.parent.type !== T.TaggedTemplateExpression &&
+    source.text.slice(start - 2, end + 1) === `\${${source.getText(read)}}`;
+  return isPlaceholder ? replaced([start - 2, end + 1], String(value)) : substituted(read, String(value));
+}
+
+/** Replaces the reads of a counter that no longer counts. Its declaration is then unused, and goes too. */
+export const inlineCounter: Rewrite = (source, node, { isNeverPassed }) => {
+  const isLocal = node.type === T.VariableDeclarator && listOf(node.parent) && node.parent.kind !== 'const';
+  const isParameter = node.type === T.AssignmentPattern && isNeverPassed(node);
+  const [counter, start] = isLocal ? [node.id, node.init] : isParameter ? [node.left, node.right] : [];
+  if (!counter || start?.type !== T.Literal || typeof start.value !== 'number') return undefined;
+  const initial = start.value;
+  const uses = usesOf(source, counter);
+  const writes = uses.filter(isWritten);
+  const edits = uses
+    .filter((use) => !isWritten(use))
+    .map((read) =>
+      withNumber(
+        source,
+        read,
+        writes.reduce((sum, write) => sum + addedBefore(source, counter, write, read), initial),
+      ),
+    );
+  return edits.length > 0 && edits.every((edit) => edit !== undefined) && edits;
+};

@@ -1,0 +1,16 @@
+import type { TSESTree } from '../../support/syntax/estree.js';
+import type { Source } from '../candidate.js';
+import type { Change } from '../editing/change.js';
+import type { IsPure } from '../editing/dead-branch.js';
+import type { Target } from '../target.js';
+
+/** What a rewrite may know besides the tree. */
+export interface Facts {
+  readonly target: Target;
+  readonly isPure: IsPure;
+  /** Whether no call passes a value for a parameter. */
+  readonly isNeverPassed: (parameter: TSESTree.Node) => boolean;
+}
+
+/** A step of the simplifier. It keeps the meaning of the program. */
+export type Rewrite = (source: Source, node: TSESTree.Node, facts: Facts) => Change | false | undefined;
