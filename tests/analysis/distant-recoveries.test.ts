@@ -169,7 +169,8 @@ describe('a retry helper for the commit and the abort', () => {
         (action) => `async function again(call) {
   for (let left = 3; ; left--) {
     try { return await call(); } catch (error) {
-      if (error.name === 'TransactionAbortableException') ${action}; ${HERE}
+      const isOver = error.name === 'TransactionAbortableException' || left < 0; ${HERE}
+      if (isOver) ${action};
       if (error.name !== 'TimeoutException' || left === 0) throw error;
     }
   }

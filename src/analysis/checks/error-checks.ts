@@ -21,6 +21,7 @@
  *   await tx.abort();
  */
 import { neverOccurs } from '../../clients/index.js';
+import { addTo } from '../../support/multimap.js';
 import { variantsOf, type ErrorRecord, type Fault } from '../domain/errors.js';
 import { contains, type Site } from '../domain/sites.js';
 import type { Fact, State } from '../domain/state.js';
@@ -119,8 +120,8 @@ interface AbortTests {
    * abortable ones.
    */
   readonly classifiers: Set<Site>;
-  /** The tests that only lead to a rethrow if they are true. */
-  readonly rethrowing: Set<Site>;
+  /** For each test, the handlers in which it only leads to a rethrow if it is true. */
+  readonly rethrowing: Map<Location, Set<Location | undefined>>;
 }
 
 /**
@@ -138,7 +139,8 @@ function reportAbortableTests(
     const isShared = [...(records.get(site.at)?.faults.values() ?? [])].some(
       ({ call }) => call?.table.operation !== 'abort',
     );
-    if (!fault?.call || faults.size > 1 || (isShared && rethrowing.has(site))) continue;
+    if (!fault?.call || faults.size > 1 || (isShared && rethrowing.get(site.at)?.has(fault.handler?.at)))
+      continue;
     // A shared classifier is fine if there is no second abort, or if errors that really occur reach the
     // second abort, which then resumes the first.
     if (
@@ -258,19 +260,20 @@ export function errorChecks(context: CheckContext, records: Map<Location, TestRe
   const { m, tests } = context;
   const abortable: AbortableTests = new Map();
   const withEscapes = new Set<Entry | undefined>();
-  const ofAborts: AbortTests = { beforeResume: new Set(), classifiers: new Set(), rethrowing: new Set() };
+  const ofAborts: AbortTests = { beforeResume: new Set(), classifiers: new Set(), rethrowing: new Map() };
   const abortsInLoops = new Set<Site | undefined>();
   /** Where each comparison was last computed. */
   const computedAt = new Map<Value, Site>();
-  const noteSides = (test: Value, yes: Block, no: Block): void => {
+  const noteSides = (state: State, test: Value, yes: Block, no: Block): void => {
     if (test.kind !== 'term' || test.taint === 0) return;
-    if (test.op === '!' && test.args[0]) noteSides(test.args[0], no, yes);
+    if (test.op === '!' && test.args[0]) noteSides(state, test.args[0], no, yes);
     const site = test.site ?? computedAt.get(test);
-    if (site && onlyThrows(m, yes)) ofAborts.rethrowing.add(site);
+    const handler = state.errors.find(({ bit }) => bit === test.taint)?.faults[0]?.handler;
+    if (site && onlyThrows(m, yes)) addTo(ofAborts.rethrowing, site.at, handler?.at);
   };
   return {
-    branched(_state, test, { yes, no }) {
-      noteSides(test, yes, no);
+    branched(state, test, { yes, no }) {
+      noteSides(state, test, yes, no);
     },
     operation({ session, operation, state, invocation }) {
       if (operation === 'abort' && invocation.isInLoop) abortsInLoops.add(invocation.site);
