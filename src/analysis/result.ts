@@ -167,7 +167,7 @@ export type Callee =
 
 /** A limit that stopped the analysis of a transaction. */
 export interface ReachedLimit {
-  readonly kind: 'states' | 'depth' | 'steps' | 'rows' | 'nesting' | 'files' | 'size';
+  readonly kind: 'states' | 'depth' | 'steps' | 'rows' | 'recursion' | 'nesting' | 'files' | 'size';
   /** The limit, if it is a fixed number. */
   readonly maximum?: number | undefined;
   /**

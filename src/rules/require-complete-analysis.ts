@@ -28,6 +28,11 @@ const MESSAGES: Record<ReachedLimit['kind'], Wording> = {
       'The error table that is searched {{place}} has more than {{maximum}} rows or takes too many steps to evaluate, so a wrong default may go unreported.',
     help: 'List only the errors that need no new producer, and recover from all others.',
   },
+  recursion: {
+    problem:
+      'The analysis stopped following an error at the recursive call {{place}}, so mistakes in its handling may go unreported.',
+    help: 'Handle the error before this call, or use a loop instead of recursion.',
+  },
   nesting: {
     problem: 'The code nests deeper than the stack of the analysis allows, so this file was not checked.',
     help: 'Move the deeply nested code to another file.',

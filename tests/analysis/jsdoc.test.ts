@@ -3,9 +3,10 @@ import { expect, it } from 'vitest';
 import { checked } from '../cli/checked.js';
 import { project } from '../cli/project.js';
 
+/** A send with spread arguments is no evidence of a client, so only the comment identifies it. */
 const BODY = `{
   const tx = await source.transaction();
-  try { await tx.send(record); } catch { await tx.send(record); }
+  try { await tx.send(...record); } catch { await tx.send(...record); }
   await tx.commit();
 }`;
 

@@ -55,7 +55,7 @@ it('a loop whose bound can be 1 is not taken to run again', () => {
       const attempts = ${bound};
       ${Array.from({ length: 9 }, (_, index) => `const v${index} = record.v${index} ? 'a' : 'b';`).join(' ')}
       for (let attempt = 1; attempt <= attempts; attempt++)
-        if (isOnce) await atomically((tx) => tx.send(record)).catch(console.warn);
+        if (isOnce) try { await atomically((tx) => tx.send(record)); break; } catch (error) { console.warn(error); }
       return [v0, v1, v2, v3, v4, v5, v6, v7, v8];
     }`;
 
@@ -208,7 +208,7 @@ it('a librdkafka program that exits when its abort fails keeps no fenced produce
     export async function run(ticks) { for await (const tick of ticks) await beat().catch(console.warn); }`;
 
   expect(lint(text('stop'))).toEqual([]);
-  expect(lint(text('console.warn'))).toEqual(['no-futile-retry']);
+  expect(lint(text('console.warn'))).toEqual(['require-application-recoverable-path']);
 });
 
 it('an abort loop with two calls gets one report', () => {

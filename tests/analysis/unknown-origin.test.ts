@@ -83,10 +83,14 @@ describe('a transaction whose record is in a variable', () => {
   await tx.send(${args}).catch(() => tx.send(${args}));
   await tx.${end};
 }`;
+  const PLATFORMATIC = { '@platformatic/kafka': '2' };
+  const BEGUN = resend('link').replace('transaction', 'beginTransaction');
 
   it.each([
     ['no dependencies', NONE, resend('link')],
     ['a client, on a producer', CLIENT, resend('this.orderProducer')],
+    ['a client, on any receiver', CLIENT, resend('session')],
+    ['Platformatic', PLATFORMATIC, BEGUN],
     ['two clients, on a producer', { ...CLIENT, 'node-rdkafka': '3' }, resend('producer')],
   ])('is checked in a package with %s', (_, dependencies, code) => {
     expect(rulesWith(dependencies, code)).toContain('no-transactional-send-retry');
@@ -94,7 +98,9 @@ describe('a transaction whose record is in a variable', () => {
 
   it.each([
     ['the package has only other dependencies', OTHER, resend('producer')],
-    ['its receiver is not called a producer', CLIENT, resend('session')],
+    ['it sends a STOMP frame', CLIENT, resend('session', "{ destination: '/queue/a' }")],
+    ['it sends from an account', CLIENT, resend('contract.methods', '{ from: record }')],
+    ['Platformatic is not the only client', { ...CLIENT, ...PLATFORMATIC }, BEGUN],
     ['it sends to a destination', NONE, resend('producer', "'/queue/a', record")],
     ['it is rolled back', CLIENT, resend('producer', 'record', 'commit().catch(() => tx.rollback())')],
     ['it never ends', NONE, resend('link', 'record', 'wait()')],

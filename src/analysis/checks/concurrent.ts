@@ -105,7 +105,7 @@ export const concurrent: Check = ({ m, report, fates }) => {
   const producers = new Map<Site, Value>();
   /** The transactional id of each producer whose id is a constant. */
   const ids = new Map<Value, string | undefined>();
-  const guards = new Guards(m.project);
+  const guards = new Guards(m);
   const consumers = new Consumers();
   const overlapOf = (event: OperationEvent): DetailOf<'concurrent'> | undefined => {
     const { producer, state, site, runner } = event;
@@ -138,7 +138,7 @@ export const concurrent: Check = ({ m, report, fates }) => {
       const detail = overlapOf(event);
       if (detail === undefined) return;
       const isChosen = (producers.get(site) ?? producer) !== producer || isPooled(m, state, producer);
-      if (isChosen) guarded.add(site);
+      if (isChosen || (!guarded.has(site) && guards.awaitsLockingHelper(rootOf(site)))) guarded.add(site);
       producers.set(site, producer);
       found.set(site, { kind: 'concurrent', detail, site, client, operation, call: site });
     },

@@ -16,6 +16,7 @@
 import { profileOf } from '../../clients/index.js';
 import { has, Status } from '../domain/errors.js';
 import { inDoubtVariants } from '../kafka/effects.js';
+import { isPeriodic } from '../kafka/periodic-sends.js';
 import { isSamePayload } from '../kafka/records.js';
 import { isOnProducer, relationOf } from '../kafka/transitions.js';
 import { certainFaults, reportFault, type Check } from './check.js';
@@ -38,6 +39,7 @@ export const replay: Check = (context) => ({
           kind: 'replay',
           site: repetitionOf(context.m, error, fault, site),
           offender: site,
+          unless: () => isPeriodic(error, event),
         } as const;
         if (table) {
           reportFault(context, fault, { ...parts, detail: 'doubt', related: fault.site });

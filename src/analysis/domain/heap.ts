@@ -83,3 +83,7 @@ export const opened = (object: HeapObject): HeapObject => ({
   isOpen: true,
   isNonEmpty: false,
 });
+
+/** A list whose elements have all been removed. The code that has added unknown ones may add more. */
+export const emptied = ({ shape, isOpen }: HeapObject): HeapObject =>
+  heapObject('list', { shape, isOpen, isExact: !isOpen });

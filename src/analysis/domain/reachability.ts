@@ -156,7 +156,8 @@ export function digest(values: Values, state: State, value: Value, depth = DIGES
   const object = value.kind === 'object' && depth > 0 ? state.get(value) : undefined;
   if (!object || object.prototype) return value;
   // The elements of an open collection are those of no other.
-  const parts: Value[] = object.isOpen && object.kind !== 'record' ? [value] : [];
+  const parts: Value[] =
+    object.isOpen && (object.kind !== 'record' || object.fields.size === 0) ? [value] : [];
   for (const part of [...object.fields.values(), ...object.items]) {
     parts.push(digest(values, state, part, depth - 1));
   }

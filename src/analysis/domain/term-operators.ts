@@ -32,7 +32,17 @@ type Source = 'unknown' | 'unread' | 'arguments' | 'this' | 'volatile' | 'module
 type CallResult = 'call' | 'new' | 'result' | 'logged' | 'await' | 'resolved';
 
 type CollectionPart =
-  'element' | 'index' | 'entry' | 'key' | 'part' | 'taken' | 'size' | 'position' | 'advanced' | 'filled';
+  | 'element'
+  | 'index'
+  | 'entry'
+  | 'key'
+  | 'part'
+  | 'taken'
+  | 'size'
+  | 'position'
+  | 'advanced'
+  | 'filled'
+  | 'removed';
 
 /**
  * `missing`, `absent` and `throws` stand for a constant that a client lacks, a table that it lacks, and an

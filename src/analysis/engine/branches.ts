@@ -21,6 +21,7 @@ import {
   markBoundedBy,
 } from './error-flow.js';
 import { isAfterFailure, type Machine, type Position } from './machine.js';
+import { isTestOfBuffer } from './queues.js';
 
 const isNumeric = (test: Value): boolean =>
   hasFlag(test, Flag.Counter | Flag.Numeric) || (test.kind === 'constant' && typeof test.value === 'number');
@@ -150,7 +151,9 @@ export function branch(m: Machine, state: State, code: Branch, test: Value, posi
     }
     markBoundedBy(path, position.site, path === yes);
     keepOutcome(m, path, test, path === yes);
-    doubtErrors(path, test, path === yes, position);
+    if (path.errors.length > 0 && !isTestOfBuffer(m, path, test)) {
+      doubtErrors(path, test, path === yes, position);
+    }
     doubtTransactions(path, test, path === yes, position.site);
   }
   return code.loopExit ? atLoopTest(code, test, [yes, no], position.site) : [yes, no];

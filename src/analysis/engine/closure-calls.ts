@@ -5,6 +5,7 @@ import { isActive } from '../domain/sessions.js';
 import { returning, type Outcome } from '../domain/state.js';
 import type { Closure } from '../domain/values.js';
 import { isModelCode } from '../project/project.js';
+import { withinAllowance } from './allowances.js';
 import { allocate, UNROLLING } from './collections.js';
 import { notePassedDependencies } from './dependencies.js';
 import { caughtErrors, errorsIn, setHandler } from './error-flow.js';
@@ -193,7 +194,7 @@ export function callClosure(m: Machine, closure: Closure, written: Invocation): 
   return (
     m.host.call(closure, call) ??
     outcomesIfSkipped(m, closure, call, unrelatedDepth) ??
-    enter(m, closure, call, unrelatedDepth)
+    withinAllowance(m, closure, call, () => enter(m, closure, call, unrelatedDepth))
   );
 }
 

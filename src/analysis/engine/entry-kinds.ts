@@ -32,6 +32,8 @@ const KINDS = {
   message: { repeats: 'always' },
   /** A scheduled job or a listener whose errors a library catches. No error handler of a server gets them. */
   job: { repeats: 'always' },
+  /** A consumer's handler that resolves its own offsets, and gets several partitions at once. */
+  'parallel-job': { repeats: 'always', overlap: 'partitions' },
   /** The function that runs the tasks of a queue. */
   worker: { repeats: 'always', passesErrorsOn: true },
   consumer: { repeats: 'always', consumes: true },

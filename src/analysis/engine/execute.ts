@@ -287,6 +287,7 @@ class Execution {
         if (this.frame.closure.fn.kind === 'module' && state.errors.length === 0) {
           m.moduleStates.set(this.frame.site, state.fork());
         }
+        m.events.repeated(state, this.#position(block, code).site);
         onBackEdge(state, this.#position(block, code).site);
         this.#goTo(code.target, state);
         break;
@@ -335,6 +336,7 @@ export function execute(m: Machine, closure: Closure, call: Invocation, unrelate
     depth: (parent?.depth ?? 0) + 1,
     unrelatedDepth,
     origin: originOf(m, closure, call),
+    buildsException: call.code?.isThrown === true || parent?.buildsException === true,
     round: call.round,
     isInTry,
     isInLoop,

@@ -104,6 +104,30 @@ function nestHandlersOf(m: Machine, entry: Entry): Handler[] {
   ];
 }
 
+/** The layers around a route, with the functions of the route itself as the nearest. */
+function layersFor(
+  m: Machine,
+  { route, middleware = [], followers = [] }: Entry,
+): ReturnType<typeof layersAround> {
+  if (!route) {
+    return [];
+  }
+  const layer = { application: route.application, prefix: '', isErrorHandler: false, isRemote: false };
+  return [
+    ...followers.map((value) => ({ ...layer, value, isBefore: false })),
+    ...middleware.map((value) => ({ ...layer, value, isBefore: true })),
+    ...layersAround(m, route),
+  ];
+}
+
+/** Koa's middleware gets an error in the reverse of the order in which it has run. */
+function unwindingOrderOf<T extends Layer>(layers: readonly T[], { middleware = [] }: Entry): T[] {
+  const applications = [...new Set(layers.map(({ application }) => application))];
+  const distanceOf = ({ application, value }: Layer): number =>
+    middleware.includes(value) ? -1 : applications.indexOf(application);
+  return layers.toReversed().sort((a, b) => distanceOf(a) - distanceOf(b));
+}
+
 /** The handlers that get the errors of an entry point, in order. */
 export function handlersOf(m: Machine, entry: Entry, needsRecovery: boolean): Handler[] {
   const { route, hooks = [] } = entry;
@@ -111,7 +135,7 @@ export function handlersOf(m: Machine, entry: Entry, needsRecovery: boolean): Ha
   if (entry.kind === 'message') {
     return ofNest;
   }
-  const layers = route ? layersAround(m, route) : [];
+  const layers = layersFor(m, entry);
   const handlersIn = (chosen: typeof layers): Handler[] =>
     chosen.flatMap((layer) => handlerIn(m, layer, layer.isBefore));
   // A handler whose place is unknown may be nearer than one that the route inherits.
@@ -121,7 +145,7 @@ export function handlersOf(m: Machine, entry: Entry, needsRecovery: boolean): Ha
   const own = handlersIn(layers.filter((layer) => !inherited.includes(layer)));
   return [
     ...[...addedHooksOf(m), ...hooks].flatMap((hook) => handlerInHook(m, hook)),
-    ...own.filter(({ style }) => style === 'koa').reverse(),
+    ...handlersIn(unwindingOrderOf(layers, entry)).filter(({ style }) => style === 'koa'),
     ...own.filter(({ style }) => style !== 'koa'),
     ...(needsRecovery ? handlersElsewhere(m, entry) : []),
     ...handlersIn(inherited),

@@ -6,6 +6,7 @@ import { oncePer } from '../../support/memoize.js';
 import { muted } from './invoke.js';
 import type { Machine } from './machine.js';
 import { nestHandlersIn, type NestHandler } from './nest-handlers.js';
+import { runErrorPlugins } from './plugins.js';
 import { Wiring } from './wiring.js';
 
 /**
@@ -17,6 +18,7 @@ export const searchOtherFiles = oncePer((m: Machine): NestHandler[] => {
   const files = project.errorHandlerFiles();
   const others = files.filter((file) => file !== project.linted.file);
   const handlers = muted(m, () => {
+    runErrorPlugins(m);
     if (others.length > 0) {
       new Wiring(m, others, 'error-handlers').run();
     }

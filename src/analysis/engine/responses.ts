@@ -26,7 +26,7 @@ export function isErrorObject(state: State, value: Value): boolean {
 /**
  * Whether a route is Fastify's. If its application is a parameter, the package must not use Express instead.
  */
-function isFastifyRoute({ application }: Route, { at: { file } }: Site): boolean {
+export function isFastifyRoute({ application }: Route, { at: { file } }: Site): boolean {
   return (
     libraryNameOf(application)?.startsWith('fastify') ??
     (declaredRange(file, 'fastify') !== undefined || declaredRange(file, 'express') === undefined)

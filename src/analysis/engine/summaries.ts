@@ -42,6 +42,7 @@ interface Summary {
   readonly before: State;
   readonly exits: readonly Outcome[];
   readonly usesClient: boolean;
+  readonly isTransactional: boolean;
 }
 
 /** The summaries of one run. */
@@ -254,10 +255,13 @@ export function summarised(m: Machine, closure: Closure, call: Invocation, run: 
     summaries.applied++;
     m.fuel -= summary.exits.length;
     if (summary.usesClient) m.host.uses++;
+    if (summary.isTransactional) m.host.transactionalUses++;
     return summary.exits.map((exit) => applyExit(call, summary.before, exit, inputs.taint));
   }
   const [before, fuel, uses] = [state.fork(), m.fuel, m.host.uses];
+  const { transactionalUses } = m.host;
   const exits = run();
+  const isTransactional = m.host.transactionalUses !== transactionalUses;
   const usesClient = m.host.uses !== uses;
   if (fuel - m.fuel < summaries.minSteps || m.fuel <= 0 || !isClosed(before, exits, usesClient)) return exits;
   const { key, taint } = inputs ?? inputsOf(m, closure, call, before);
@@ -266,7 +270,7 @@ export function summarised(m: Machine, closure: Closure, call: Invocation, run: 
   const copies = exits.map((exit) => ({ ...exit, state: exit.state.fork() }));
   summaries.bySite.set(
     site,
-    (known ?? new Map<string, Summary>()).set(key, { before, exits: copies, usesClient }),
+    (known ?? new Map<string, Summary>()).set(key, { before, exits: copies, usesClient, isTransactional }),
   );
   return exits;
 }

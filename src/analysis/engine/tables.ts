@@ -42,7 +42,7 @@ export function holdsError(m: Machine, state: State, { frame, site }: Position):
  */
 export function isSetUp(m: Machine, state: State, { frame }: Position): boolean {
   const fn = frame?.closure.fn;
-  if (!fn || state.isBusy) return false;
+  if (!fn || state.isBusy || frame.buildsException) return false;
   return fn.kind === 'module' || fn.kind === 'constructor' || (!fn.isAsync && !m.project.isRelevant(fn));
 }
 

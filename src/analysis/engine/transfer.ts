@@ -23,12 +23,13 @@ import { assignProperty, hasProperty, load } from './objects.js';
 import { isUnobserved } from './observers.js';
 import { evaluate, step } from './operators.js';
 import { awaitValue } from './promises.js';
+import { valueToStore } from './queues.js';
 import { isClassified } from './results.js';
 import { lazyType, resolveType } from './shapes.js';
 import { assignCondition, isErrorCondition } from './stored-conditions.js';
 import { resolveTable } from './tables.js';
 import { escape, receivesTrackedValue } from './unknown-calls.js';
-import { newClosure, readVariable, writeVariable } from './variables.js';
+import { cellOf, newClosure, readVariable, writeVariable } from './variables.js';
 
 export const valueOf = (m: Machine, state: State, operand: Operand): Value =>
   typeof operand === 'number'
@@ -67,8 +68,14 @@ function write(
     mark(state, errorsIn(m, state, [value]), Status.Assigned);
     m.events.wrote(state, value);
   }
-  if (variable.isCaptured) writeVariable(m, state, frame, variable, value, at().site);
-  else state.registers[variable.register] = value;
+  if (variable.isCaptured) {
+    const position = at();
+    const address = cellOf(m, frame.scopes[variable.depth] ?? frame.site, variable);
+    const stored = valueToStore(m, state, { address, key: variable, isNew: !isAssignment }, value, position);
+    writeVariable(m, state, frame, variable, stored, position.site);
+  } else {
+    state.registers[variable.register] = value;
+  }
   return undefined;
 }
 
@@ -81,10 +88,15 @@ function storeProperty(
   if (isOnlyLogged(m, state, code, position)) return undefined;
   const target = valueOf(m, state, code.object);
   const key = resolveTable(m, state, valueOf(m, state, code.key), position);
-  const value = valueOf(m, state, code.from);
-  return isErrorCondition(value) &&
-    target.kind === 'object' &&
-    position.frame?.closure.fn.kind !== 'constructor'
+  const isNew = position.frame?.closure.fn.kind === 'constructor';
+  const value = valueToStore(
+    m,
+    state,
+    { address: target, key: nameOf(key), isNew },
+    valueOf(m, state, code.from),
+    position,
+  );
+  return isErrorCondition(value) && target.kind === 'object' && !isNew
     ? assignCondition(m, state, value, position.site, (path, truth) =>
         assignProperty(m, path, target, key, truth, position),
       )
@@ -194,9 +206,14 @@ function withType(m: Machine, state: State, value: Value, code: InstructionOf<'h
 
 function newObject(m: Machine, state: State, code: InstructionOf<'object'>, position: Position): Value {
   const { site } = position;
+  const initial = (key: string, value: Value): Value =>
+    valueToStore(m, state, { address: m.values.ref(site), key, isNew: true }, value, position);
   const properties = code.properties.map(({ key, value, at }) => ({
     key: key === undefined ? undefined : resolveTable(m, state, valueOf(m, state, key), position),
-    value: valueOf(m, state, value),
+    value:
+      typeof key === 'object'
+        ? initial(String(key.constant), valueOf(m, state, value))
+        : valueOf(m, state, value),
     at,
   }));
   const object = objectOf(state, properties);

@@ -18,11 +18,8 @@ export function consumerKind(m: Machine, state: State, options: Value, name: str
   const advances =
     name === 'eachMessage' || ['absent', true].includes(read('eachBatchAutoResolve') as string);
   const partitions = read('partitionsConsumedConcurrently');
-  return !advances
-    ? 'job'
-    : typeof partitions === 'number' && partitions > 1
-      ? 'parallel-consumer'
-      : 'consumer';
+  const kind = advances ? 'consumer' : 'job';
+  return typeof partitions === 'number' && partitions > 1 ? `parallel-${kind}` : kind;
 }
 
 /** Whether a consumer calls an entry point again with the same records if it throws. */

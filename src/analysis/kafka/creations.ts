@@ -66,6 +66,7 @@ export class Creations {
     } else if (ids.every((id) => id === 'absent') && !this.#hasId.has(producer)) {
       this.#hasId.set(producer, false);
     }
+    if (this.hasId(producer) !== false) this.m.host.transactionalUses++;
     // Nothing more is to be learned from the producers that it replaces.
     state.sessions = state.sessions.filter(({ isClosed }) => !isClosed);
     state.putSession({

@@ -18,7 +18,7 @@ export interface Usage {
   readonly calls: Set<Location>;
   /** The code calls it `producer`, or something like it. */
   isCalledProducer?: boolean;
-  /** Those of the package in which it gets `transaction()` without arguments. */
+  /** Those of the package in which it begins a transaction without arguments. */
   dependencies?: Dependencies;
   /** The result of its `transaction()` gets an argument, or has a type, that only kafkajs's API has. */
   hasKafkajsTransaction?: boolean;
@@ -49,17 +49,19 @@ export function clientOfProducer(usage: Usage): ClientId | undefined {
 }
 
 /**
- * Whether a receiver is a transaction of kafkajs's API, although its records do not show it, as in
- * `tx.send(record)`.
+ * Whether a receiver is a transaction of kafkajs's or Platformatic's API, although its records do not show
+ * it, as in `tx.send(record)`.
  *
- * @param owner - The value whose `transaction()` has returned the receiver, if that call was seen.
+ * @param owner - The value whose `transaction()` or `beginTransaction()` has returned the receiver, if that
+ * call was seen.
  */
 export function isKafkaTransaction(usage: Usage, owner: Usage | undefined): boolean {
   const isDatabase = [usage, owner].some((part) => part && countOf(part, DATABASE_METHODS) > 0);
   if (isDatabase || usage.hasForeignSend) return false;
   if (usage.abortsKafkaTransaction) return true;
   if (countOf(usage, ['commit', 'abort']) === 0) return false;
-  // In a package with dependencies, `transaction()`, `send()` and `commit()` may be those of any of them.
+  // In a package with other dependencies and no client, `transaction()`, `send()` and `commit()` may be those
+  // of any of them.
   if (owner?.dependencies === 'none') return usage.hasSend === true;
-  return owner?.dependencies === 'client' && owner.isCalledProducer === true;
+  return owner?.dependencies === 'client' && (usage.hasSend === true || owner.isCalledProducer === true);
 }

@@ -57,6 +57,7 @@ export class KafkaHost implements Host {
   readonly resolved: Host['resolved'];
   readonly events: EngineEvents;
   uses = 0;
+  transactionalUses = 0;
 
   constructor(
     private readonly m: Machine,
@@ -214,7 +215,16 @@ export class KafkaHost implements Host {
         ? createRunner(this.m, callee, invocation)
         : (callRunner(this.m, this.#calls, callee, invocation) ?? this.#call(callee, invocation));
     if (outcomes) this.uses++;
+    if (outcomes && this.#mayBeTransactional(callee)) this.transactionalUses++;
     return outcomes;
+  }
+
+  #mayBeTransactional(callee: Term | Closure): boolean {
+    const receiver = callee.kind === 'term' ? callee.args[0] : undefined;
+    const member = memberOf(shapeOf(callee));
+    if (receiver?.kind !== 'term' || !member) return true;
+    if (kindOf(receiver) === 'producer') return this.#creations.hasId(receiver) !== false;
+    return 'operation' in member && member.operation !== 'create';
   }
 
   #call(callee: Term, invocation: Invocation): Outcome[] | undefined {
@@ -270,6 +280,7 @@ export class KafkaHost implements Host {
     const held = reachable(this.m.values, state, [value], 'data');
     const isHeld = ({ producer }: ErrorRecord): boolean =>
       held.has(producer) || ownersOf(producer).includes(value);
+    if (state.errors.some(isHeld)) this.transactionalUses++;
     markReplaced(this.m, state, errorsWhere(state, isHeld), site);
   }
 
@@ -282,6 +293,7 @@ export class KafkaHost implements Host {
 
   exit(exit: Exit): void {
     this.uses++;
+    this.transactionalUses++;
     exposeWaitingListeners(this.m, exit.state);
     this.options.observer.exit(exit);
   }

@@ -9,9 +9,19 @@ import { digest } from '../domain/reachability.js';
 import { isWithin } from '../domain/sites.js';
 import type { State } from '../domain/state.js';
 import type { TermOperator } from '../domain/term-operators.js';
-import { Flag, hasFlag, rootsOf, union, type Term, type Value, type Values } from '../domain/values.js';
+import {
+  Flag,
+  hasFlag,
+  partsOf,
+  rootsOf,
+  union,
+  type Term,
+  type Value,
+  type Values,
+} from '../domain/values.js';
 import { caughtErrors, mark } from '../engine/error-flow.js';
 import type { Machine } from '../engine/machine.js';
+import { PUT_BACK } from '../engine/queues.js';
 import { isModelCode } from '../project/project.js';
 import type { ClientCall, Observer, OperationEvent } from './events.js';
 
@@ -112,11 +122,12 @@ export const requeues: Observer = {
   },
 };
 
-/** The objects of unknown contents that a value derives from. */
-const objectsIn = oncePer((value: Value): readonly Value[] => {
-  if (value.kind === 'object') return [value];
-  return value.kind === 'term' ? value.args.map(objectsIn).reduce(union, []) : [];
-});
+/** Whether the records come from a queue or a buffer that the path has taken from since the error. */
+const isRemoved = (payload: Term, error: ErrorRecord): boolean =>
+  !has(error, PUT_BACK) &&
+  error.aged.some(
+    ({ op, args: [source] }) => op === 'removed' && source && partsOf(payload).includes(source),
+  );
 
 /**
  * Whether the records come from a list that a callback has filled anew since the error. A counted attempt
@@ -124,7 +135,7 @@ const objectsIn = oncePer((value: Value): readonly Value[] => {
  */
 const isRefilled = (payload: Term, error: ErrorRecord): boolean =>
   !has(error, Status.Counted) &&
-  error.aged.some(({ op, args: [list] }) => op === 'filled' && list && objectsIn(payload).includes(list));
+  error.aged.some(({ op, args: [list] }) => op === 'filled' && list && partsOf(payload).includes(list));
 
 /**
  * What a retry library awaits again is taken to be the same, and so is what a handler has put back into its
@@ -139,7 +150,8 @@ function isAged(payload: Term, error: ErrorRecord): boolean {
   const isLibraryRetry = error.loop && isModelCode(error.loop.at) && has(error, Status.Counted);
   return (
     !has(error, REQUEUED) &&
-    payload.roots.some((root) => hasAged(error, root) && !(isLibraryRetry && root.op === 'await'))
+    (isRemoved(payload, error) ||
+      payload.roots.some((root) => hasAged(error, root) && !(isLibraryRetry && root.op === 'await')))
   );
 }
 
@@ -148,6 +160,7 @@ export const isRefetched = (payload: Term | undefined, error: ErrorRecord): bool
   payload !== undefined &&
   has(error, Status.Counted) &&
   isAged(payload, error) &&
+  !isRemoved(payload, error) &&
   payload.roots.every((root) => root.op === 'await' || !hasAged(error, root));
 
 /**

@@ -21,6 +21,7 @@ import type { Value, Values } from '../domain/values.js';
 import { endPath } from '../engine/limits.js';
 import type { Operation } from '../../taxonomy/index.js';
 import type { OperationEvent } from './events.js';
+import { isNextTick, isPeriodic } from './periodic-sends.js';
 import { isRefetched, isResent, isSameWork } from './records.js';
 
 /**
@@ -75,10 +76,16 @@ const isBeginRepeated = (error: ErrorRecord, site: Site, sends: ReadonlySet<Site
 export const isNextRound = ({ loop, faults }: ErrorRecord, site: Site): boolean =>
   loop !== undefined || faults.some((fault) => isRecursion(fault.site, site));
 
+/**
+ * Whether an operation's transaction is that of an error, begun again by a function that has called itself.
+ */
+const isRecursiveTransaction = ({ faults }: ErrorRecord, { session }: OperationEvent): boolean =>
+  faults.some(({ begin }) => begin && session.begin && isRecursion(begin, session.begin));
+
 /** Whether an operation is a second attempt at the start or the send that has failed on its producer. */
 function isSecondAttempt(error: ErrorRecord, event: OperationEvent): boolean {
   const { operation, site, sends } = event;
-  if (operation === 'begin') return isBeginRepeated(error, site, sends);
+  if (operation === 'begin') return isBeginRepeated(error, site, sends) && !isNextTick(event.m, error, site);
   if (operation === 'send') {
     return !has(error, Status.Restarted) && error.faults.some((fault) => isResent(event, error, fault));
   }
@@ -86,14 +93,12 @@ function isSecondAttempt(error: ErrorRecord, event: OperationEvent): boolean {
 }
 
 /** The purpose of a transaction that began after an error, judged by its first send. */
-function purposeOf(
-  error: ErrorRecord,
-  { operation, session, payload, site, isRoutine }: OperationEvent,
-): Relation {
+function purposeOf(error: ErrorRecord, event: OperationEvent): Relation {
+  const { operation, session, payload, site, isRoutine } = event;
   const isFirst = operation === 'send' || (operation === 'commit' && session.payloads.length === 0);
   if (has(error, Status.Reused) || !isFirst) return 'unrelated';
   // A second call that also follows a success is no retry.
-  if (isRoutine && !isNextRound(error, site)) return 'other-work';
+  if ((isRoutine && !isNextRound(error, site)) || isPeriodic(error, event)) return 'other-work';
   return error.faults.some((fault) => isSameWork(payload, error, fault)) ? 'same-work' : 'other-work';
 }
 
@@ -133,7 +138,9 @@ export function advanceErrors(event: OperationEvent): ErrorRecord[] {
     const relation = relationOf(error, event);
     if (relation === 'retry' || relation === 'same-work' || relation === 'undecided') return undefined;
     if (relation === 'other-work') {
-      if (!isNextRound(error, site) && !isRoutine) return withStatus(error, Status.Reused);
+      if (!isNextRound(error, site) && !isRecursiveTransaction(error, event) && !isRoutine) {
+        return withStatus(error, Status.Reused);
+      }
       abandoned.push(error);
       return undefined;
     }

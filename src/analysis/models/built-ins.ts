@@ -10,6 +10,7 @@ import { store, withOwnStores } from '../engine/objects.js';
 import { negate } from '../engine/operators.js';
 import { mayThrow } from '../engine/promises.js';
 import { forgetFields } from '../engine/skipped-effects.js';
+import { asCopyOf } from '../engine/queues.js';
 import { isSetUp, isTable, resolveTable } from '../engine/tables.js';
 import { callUnknown, uninterpreted } from '../engine/unknown-calls.js';
 import type { IrFunction } from '../ir/instructions.js';
@@ -184,7 +185,7 @@ const defineProperty: Native = (m, call) => {
 const objectValues = ofTable((m, call, source) => {
   const object = withOwnStores(call.state, source);
   return object?.kind === 'record'
-    ? allocate(m, call.state, call.site, valuesOf(object))
+    ? asCopyOf(m, source, allocate(m, call.state, call.site, valuesOf(object)))
     : uninterpreted(m, source, call, 'part', {
         shape: source.kind === 'term' && source.shape?.is === 'list' ? source.shape : undefined,
       });
@@ -193,7 +194,14 @@ const objectValues = ofTable((m, call, source) => {
 const objectEntries = ofTable((m, call, source) => {
   const object = withOwnStores(call.state, source);
   return object?.kind === 'record' && source.kind === 'object'
-    ? allocate(m, call.state, call.site, entriesOf(m, call.state, source, object))
+    ? asCopyOf(
+        m,
+        source,
+        allocate(m, call.state, call.site, {
+          ...entriesOf(m, call.state, source, object),
+          isOpen: object.isOpen && object.fields.size === 0,
+        }),
+      )
     : uninterpreted(m, source, call, 'built-in', { name: 'Object.entries' });
 });
 

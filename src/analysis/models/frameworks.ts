@@ -5,17 +5,18 @@ import { majorReleaseOf } from '../project/releases.js';
 
 const VERB = '(?:get|post|put|patch|delete|all)';
 
-/** The other methods that return the application or a route. */
-const CHAINED = 'route|use|set|enable|disable|register|basePath|withTypeProvider';
+/** An application or a router, after any calls that set it up. */
+const APPLICATION = String.raw`^(?:express|express-promise-router|fastify|koa|@koa/router|koa-router|hono):\w*\(\)\.(?:\w+\(\)\.)*`;
+
+const SET_UP = new RegExp(`${APPLICATION}(?:use|(?:set|add|on)[A-Z]\\w*|enable|disable|register|notFound)$`);
+/** With one argument, these read a setting or start a route: `app.get('env')`, `app.route('/orders')`. */
+const SET_UP_WITH_KEY = new RegExp(`${APPLICATION}(?:${VERB}|route|set|engine|param)$`);
+
+export const returnsApplication = (name: string, argumentCount: number): boolean =>
+  SET_UP.test(name) || (argumentCount > 1 && SET_UP_WITH_KEY.test(name));
 
 const REGISTRATIONS: readonly (readonly [RegExp, EntryKind])[] = [
-  [
-    new RegExp(
-      `^(?:express|express-promise-router|fastify|@koa/router|koa-router|hono):\\w*\\(\\)\\.(?:(?:${VERB}|${CHAINED})\\(\\)\\.)*(?:${VERB}|route)$`,
-    ),
-    'request',
-  ],
-  [/^koa:\w*\(\)\.(?:use\(\)\.)*use$/, 'request'],
+  [new RegExp(`${APPLICATION}(?:${VERB}|route|use)$`), 'request'],
   [new RegExp(`^@nestjs/common:${VERB}$`, 'i'), 'request'],
   [/^(?:https?:createServer|http2:create(?:Secure)?Server)$/, 'bare-request'],
   [/^@nestjs\/microservices:(?:Event|Message)Pattern$/, 'message'],
@@ -43,7 +44,7 @@ export const routeKindOf = (method: string, file: string): EntryKind | undefined
 
 /** The packages whose middleware parses, logs, authenticates, rejects or sets headers. */
 const PLAIN_MIDDLEWARE =
-  /^(?:express|body-parser|cookie-parser|cookie-session|compression|cors|helmet|hpp|morgan|multer|passport|pino-http|response-time|serve-(?:favicon|static)|swagger-ui-express|express-(?:fileupload|jwt|pino-logger|prom-bundle|rate-limit|session|validator|winston)|koa-(?:body|bodyparser|compress|helmet|json|jwt|logger|pino-logger|router|static)|hono\/[^:]+|@(?:hono|koa|nestjs|sentry)\/[^:]+):/;
+  /^(?:express|body-parser|cookie-parser|cookie-session|compression|cors|helmet|hpp|morgan|multer|passport|pino-http|response-time|serve-(?:favicon|static)|swagger-ui-express|express-(?:async-handler|fileupload|jwt|pino-logger|prom-bundle|rate-limit|session|validator|winston)|koa-(?:body|bodyparser|compress|helmet|json|jwt|logger|pino-logger|router|static)|hono\/[^:]+|@(?:hono|koa|nestjs|sentry)\/[^:]+):/;
 
 /** Whether a library's middleware or decorator never makes a request wait for another. */
 export const isNonBlockingMiddleware = (name: string): boolean =>

@@ -18,7 +18,7 @@ import { COLLECTION_METHODS } from './collections.js';
 import { findContainerMethod } from './containers.js';
 import { decorateMethod } from './decorators.js';
 import { EVENT_NATIVES } from './events.js';
-import { entryKindOf, isNonBlockingMiddleware, routeKindOf } from './frameworks.js';
+import { entryKindOf, isNonBlockingMiddleware, returnsApplication, routeKindOf } from './frameworks.js';
 import { INTRINSICS } from './intrinsics.js';
 import { TS_PATTERN } from './libraries/ts-pattern.js';
 import { isLogger } from './loggers.js';
@@ -83,6 +83,7 @@ export const modelsFor = (settings: Settings): Models => ({
   resolveServices,
   entryKindOf,
   routeKindOf,
+  returnsApplication,
   isNonBlockingMiddleware,
   isLibraryModel,
   isLogger: (path, library) => isLogger(path, library, settings),

@@ -16,6 +16,7 @@ const MAXIMA = {
   depth: MAX_CALL_DEPTH,
   steps: undefined,
   rows: MAX_ROWS,
+  recursion: undefined,
   files: MAX_FILES,
   size: MAX_FILE_BYTES,
 };
@@ -28,15 +29,16 @@ export function limitsOf(run: Run, nodes: Nodes, ast: TSESTree.Program): Reached
   const found = new Map<string, ReachedLimit>();
   for (const { kind, site, mayHideMistake } of run.limits) {
     const entry = rootOf(site);
-    const { at } = kind === 'rows' ? userSite(site) : entry;
-    const key = `${at.file} ${kind === 'rows' ? kind : at.start}`;
+    const isOncePerFile = kind === 'rows' || kind === 'recursion';
+    const { at } = isOncePerFile ? userSite(site) : entry;
+    const key = `${at.file} ${isOncePerFile ? kind : at.start}`;
     if (found.has(key)) continue;
     // Where the work runs out depends on all the code before, so the entry point is reported, or else its
     // first operation.
     const first = transactional.find((call) => rootOf(call.site) === entry)?.site;
     if (!mayHideMistake && !(kind === 'steps' && first)) continue;
     const isFunction = nodes.has(entry.at) && nodes.get(entry.at) !== ast;
-    const isAtSite = kind === 'depth' || kind === 'rows';
+    const isAtSite = kind !== 'states' && kind !== 'steps';
     const place = isAtSite ? site : isFunction ? entry : first;
     const remote = isAtSite ? remoteLocationOf(linted, userSite(site).at) : undefined;
     const node = nodeOf(nodes, place) ?? ast;

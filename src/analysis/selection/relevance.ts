@@ -32,9 +32,13 @@ export const TRANSACTION_METHODS: readonly string[] = methodNames([
   'commit',
   'abort',
 ]);
-export const CLIENT_METHODS: readonly string[] = [
+export const MANAGING_METHODS: readonly string[] = [
   ...TRANSACTION_METHODS,
-  ...methodNames(['create', 'init', 'send', 'close']),
+  ...methodNames(['create', 'init']),
+];
+export const CLIENT_METHODS: readonly string[] = [
+  ...MANAGING_METHODS,
+  ...methodNames(['send', 'close']),
   'transaction',
   'startTransaction',
   'rollback',

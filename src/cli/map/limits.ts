@@ -8,6 +8,7 @@ const LIMITS: Readonly<Record<ReachedLimit['kind'], string>> = {
   depth: 'the depth of calls',
   steps: 'the number of steps in one entry point',
   rows: 'the rows of an error table',
+  recursion: 'the depth of recursion',
   nesting: 'the nesting of code',
   files: 'the number of imported files',
   size: 'the bytes in an imported file',

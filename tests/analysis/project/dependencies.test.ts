@@ -112,7 +112,7 @@ describe('a file is not read', () => {
 it('a class of the project is not taken for a client that has the same API', () => {
   const service = mistake("import type { Outbox } from './outbox.js';")
     .replace('(record)', '(producer: Outbox, record)')
-    .replace('send(record)', "send({ topic: 'orders', messages: [record] })");
+    .replace('send(...record)', "send({ topic: 'orders', messages: [record] })");
   const project = new TestProject({ 'orders.ts': service });
   expect(project.lint('orders.ts')).not.toEqual([]);
 

@@ -66,13 +66,13 @@ export const producer = ${NEW_PRODUCER};`;
 
 /**
  * A function that aborts after a failed commit. Its text alone does not show that the producer is Kafka's,
- * because neither the record nor the name `source` is evidence.
+ * because neither spread arguments nor the name `source` are evidence.
  */
 export const mistake = (imports: string, producer = 'producer'): string => `${imports}
 async function place(record) {
   const source = ${producer}, tx = await source.transaction();
   try {
-    await tx.send(record);
+    await tx.send(...record);
     await tx.commit();
   } catch (error) {
     await tx.abort().catch(() => {});

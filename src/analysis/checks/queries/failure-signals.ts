@@ -28,7 +28,7 @@ const canSignal = (value: Value): boolean =>
 /** Each `[]` in the code is another object, but other code cannot tell them apart. */
 function contentKeyOf(state: State, value: Value): string {
   const object = value.kind === 'object' ? state.get(value) : undefined;
-  return object && !object.isOpen && isEmptyCollection(object) ? 'empty' : String(value.id);
+  return object && isEmptyCollection(object) ? 'empty' : String(value.id);
 }
 
 /** One key for each location with its value. Compare them with the keys after a success. */
@@ -78,8 +78,9 @@ export class FailureSignals implements Observer {
   readonly exit = (exit: Exit): void => {
     if (exit.kind === 'return') this.#noteReturn(exit);
     const [error, other] = exit.state.errors;
-    if (!error || other || !(has(error, Status.Recovered) || surfacedAtExit(this.m, exit) & error.bit))
+    if (!error || other || !(has(error, Status.Recovered) || surfacedAtExit(this.m, exit) & error.bit)) {
       return;
+    }
     for (const fault of error.faults) {
       if (has(error, Status.Surfaced) || isGuardedByCounterOrFlag(exit.state, fault)) {
         this.#handled.set(fault.site, (this.#handled.get(fault.site) ?? 0n) | fault.mask);

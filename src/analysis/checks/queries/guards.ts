@@ -4,15 +4,30 @@
  */
 import { isWithin, rootOf, type Site } from '../../domain/sites.js';
 import { newMark, type State } from '../../domain/state.js';
+import type { TermOperator } from '../../domain/term-operators.js';
 import { Flag, hasFlag, libraryNameOf, shapeOf, type Value } from '../../domain/values.js';
+import type { Machine } from '../../engine/machine.js';
 import { mayBeTested } from '../../ir/uses.js';
 import type { Observer } from '../../kafka/events.js';
 import { isRequestBody } from '../../models/request-bodies.js';
-import type { Project } from '../../selection/project.js';
+import { SkippedHelpers } from './skipped-helpers.js';
 import { divergence, isBefore } from './places.js';
 
 /** A mark on a path that has passed something that may serialise invocations. */
 export const GUARDED = newMark();
+
+/**
+ * The terms that cannot be a promise, such as the result of `JSON.parse()` that an async function returns.
+ */
+const NO_PROMISES: ReadonlySet<TermOperator> = new Set([
+  'resource',
+  'await',
+  'built-in',
+  'method',
+  'part',
+  'template',
+  '+',
+]);
 
 /**
  * Whether awaiting a value may wait for a lock: it is a promise that other code settles, or an unknown value
@@ -22,7 +37,7 @@ export const GUARDED = newMark();
 const isUnknownWait = (state: State, value: Value): boolean =>
   !isRequestBody(value) &&
   (value.kind === 'term'
-    ? libraryNameOf(value) === undefined && shapeOf(value)?.is !== 'promise' && value.op !== 'resource'
+    ? libraryNameOf(value) === undefined && shapeOf(value)?.is !== 'promise' && !NO_PROMISES.has(value.op)
     : state.get(value)?.kind === 'deferred' && !state.hasCaught);
 
 /**
@@ -58,6 +73,9 @@ const ownerOf = (name: string): string => name.replace(/[^.:]*$/, '');
 const mayRelease = (later: string, earlier: string): boolean =>
   later.startsWith(`${earlier}()`) || (later !== earlier && ownerOf(later) === ownerOf(earlier));
 
+/** The library functions that only read, and so neither take nor release a lock. */
+const READING = /[.:](?:read(?:dir|File)|stat|find(?:Many|All|One|First|Unique)?|select)$/;
+
 export class Guards {
   /**
    * The values read from shared locations that are reassigned. Awaiting one may be a promise queue, as in
@@ -68,7 +86,11 @@ export class Guards {
   readonly #calls = new Map<Site, Record<'before' | 'after', Set<string>>>();
   readonly #awaited = new Set<string | undefined>();
 
-  constructor(private readonly project: Project) {}
+  readonly #helpers: SkippedHelpers;
+
+  constructor(private readonly m: Machine) {
+    this.#helpers = new SkippedHelpers(m, GUARDED);
+  }
 
   readonly observer: Observer = {
     branched(state, test, { loopExit }) {
@@ -79,24 +101,32 @@ export class Guards {
     },
     storedShared: (state, value, { at }) => {
       const isTestedCounter =
-        hasFlag(value, Flag.Counter) && mayBeTested(at, this.project.moduleOf(at.file)?.functions ?? []);
+        hasFlag(value, Flag.Counter) && mayBeTested(at, this.m.project.moduleOf(at.file)?.functions ?? []);
       if (isTestedCounter || isLockLike(state, value)) state.marks |= GUARDED;
     },
     awaited: (state, value, { site }) => {
-      if (this.#replaced.has(value) || (isUnknownWait(state, value) && !isAfterOwnBegin(state, site))) {
+      const mayWait = isUnknownWait(state, value) && !isAfterOwnBegin(state, site);
+      if (this.#replaced.has(value) || (mayWait && !this.#helpers.defer(value, site))) {
         state.marks |= GUARDED;
       }
       this.#awaited.add(libraryNameOf(value));
     },
-    calledUnknown: (callee, { state, site }, isWrapper) => {
+    calledUnknown: (callee, call, isWrapper) => {
+      const { state, site } = call;
+      this.#helpers.noteCall(callee, call);
       if (isWrapper) state.marks |= GUARDED;
       const name = libraryNameOf(callee);
-      if (name === undefined) return;
+      if (name === undefined || READING.test(name)) return;
       const calls = this.#calls.get(rootOf(site)) ?? { before: new Set(), after: new Set() };
       this.#calls.set(rootOf(site), calls);
       calls[state.sessions.some(({ end }) => end) ? 'after' : 'before'].add(name);
     },
   };
+
+  /** Whether a function of the project that an entry point has awaited so far may be a lock. */
+  awaitsLockingHelper(entry: Site): boolean {
+    return this.#helpers.mayLock(entry);
+  }
 
   /**
    * Whether an entry point seems to hold a library's lock: it awaits a library function before its

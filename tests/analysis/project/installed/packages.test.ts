@@ -130,7 +130,9 @@ describe('an installed package', () => {
     const head = `import { Kafka } from 'kafkajs'; import { write } from '@acme/kafka'; export const producer = ${NEW_PRODUCER};`;
 
     expect(
-      projectWith(wrapper, { 'app.ts': mistake(head).replace('await tx.send(record)', use) }).lint('app.ts'),
+      projectWith(wrapper, { 'app.ts': mistake(head).replace('await tx.send(...record)', use) }).lint(
+        'app.ts',
+      ),
     ).toEqual([...rules, ...MISTAKE]);
   });
 
@@ -241,7 +243,7 @@ describe('a package whose client is optional', () => {
 
 describe('a wrapper that cannot be read', () => {
   const inferred = mistake("import { shared } from '@acme/kafka';", 'shared').replace(
-    'send(record)',
+    'send(...record)',
     "send({ topic: 'orders', messages: [record] })",
   );
 

@@ -1,0 +1,57 @@
+/*
+ * A shared promise that clears its own variable or field when it settles:
+ *
+ *   this.flushing ??= this.send().finally(() => { this.flushing = undefined; });
+ *
+ * Asynchronous calls run at once here, so the engine executes the two assignments in the wrong order. The
+ * next call must find the field cleared.
+ */
+import { oncePer } from '../../support/memoize.js';
+import { cell, withField } from '../domain/heap.js';
+import { isWithin, type Site } from '../domain/sites.js';
+import type { State } from '../domain/state.js';
+import { isNullish, type Value } from '../domain/values.js';
+import type { Machine } from './machine.js';
+
+interface Slot {
+  readonly address: Value;
+  /** Empty for a variable. */
+  readonly field: string;
+  /** The `null` or `undefined` that a path without a failure has assigned, and where. */
+  readonly empty: Value;
+  readonly site: Site;
+  /** A path with a failure has assigned it too, as in `finally()` but not in `then()`. */
+  isClearedAfterFailure?: boolean;
+}
+
+const clearedSlots = oncePer<Machine, [], Map<string, Slot>>(() => new Map());
+const slotsByPromise = oncePer<Machine, [], Map<Value, Slot>>(() => new Map());
+
+/** Records an assignment to a shared variable or field. */
+export function noteSharedAssignment(
+  m: Machine,
+  state: State,
+  address: Value,
+  field: string,
+  value: Value,
+  site: Site,
+): void {
+  const key = `${address.id}.${field}`;
+  if (isNullish(value) && state.isRoutine) {
+    clearedSlots(m).set(key, { ...clearedSlots(m).get(key), address, field, empty: value, site });
+  }
+  const slot = clearedSlots(m).get(key);
+  if (slot && isNullish(value) && !state.isRoutine) slot.isClearedAfterFailure = true;
+  const call = state.pending.find(({ promise }) => promise === value)?.site;
+  if (slot?.isClearedAfterFailure && call && isWithin(slot.site, call)) {
+    slotsByPromise(m).set(value, slot);
+  }
+}
+
+export function clearSettledPromises(m: Machine, state: State): void {
+  for (const [promise, { address, field, empty }] of slotsByPromise(m)) {
+    const object = state.heap.get(address);
+    if (object?.kind === 'cell' && object.items[0] === promise) state.set(address, cell(empty));
+    else if (object?.fields.get(field) === promise) state.set(address, withField(object, field, empty));
+  }
+}

@@ -1,0 +1,106 @@
+/*
+ * Which functions of a module change a variable or a field, and who calls them. Fields and callees are
+ * matched by name.
+ */
+import { oncePer } from '../../support/memoize.js';
+import { appendTo } from '../../support/multimap.js';
+import { reachableFrom } from '../../support/work-list.js';
+import type { Call, Instruction, IrFunction, IrModule, Operand, Variable } from './instructions.js';
+
+export interface Change {
+  readonly fn: IrFunction;
+  /** Assigning a falsy constant or `[]` counts as `removes`. */
+  readonly kind: 'adds' | 'assigns' | 'removes';
+}
+
+/** Calls `visit` with each instruction of a function, and the instructions that last set its registers. */
+function forEachInstruction(
+  fn: IrFunction,
+  visit: (code: Instruction, sources: ReadonlyMap<Operand, Instruction>) => void,
+): void {
+  const sources = new Map<Operand, Instruction>();
+  for (const code of fn.blocks.flatMap(({ instructions }) => instructions)) {
+    visit(code, sources);
+    if ('to' in code) sources.set(code.to, code.op === 'hasType' ? (sources.get(code.from) ?? code) : code);
+  }
+}
+
+/** The variable, or the name of the field, that an instruction reads or assigns. */
+function locationOf(code: Instruction | undefined): Variable | string | undefined {
+  if (code?.op === 'read' || code?.op === 'write') return code.variable;
+  return (code?.op === 'load' || code?.op === 'store') && typeof code.key === 'object'
+    ? String(code.key.constant)
+    : undefined;
+}
+
+const ADDING = /^(?:push|unshift|add|set)$/;
+const REMOVING = /^(?:pop|shift|splice|delete|clear)$/;
+
+export const changesIn = oncePer(
+  ({ functions }: IrModule): ReadonlyMap<Variable | string | undefined, readonly Change[]> => {
+    const changes = new Map<Variable | string | undefined, Change[]>();
+    for (const fn of functions) {
+      forEachInstruction(fn, (code, sources) => {
+        if (code.op === 'call' && code.isMethod) {
+          const method = code.path.at(-1) ?? '';
+          const kind = ADDING.test(method) ? 'adds' : REMOVING.test(method) && 'removes';
+          if (kind) appendTo(changes, locationOf(sources.get(code.receiver)), { fn, kind });
+        } else if (code.op === 'store' && typeof code.key === 'number') {
+          appendTo(changes, locationOf(sources.get(code.object)), { fn, kind: 'adds' });
+        } else if (code.op === 'store' || (code.op === 'write' && code.variable.isCaptured)) {
+          const source = sources.get(code.from);
+          const isEmpty =
+            typeof code.from === 'object'
+              ? !code.from.constant
+              : source?.op === 'list' && source.items.length === 0;
+          appendTo(changes, locationOf(code), { fn, kind: isEmpty ? 'removes' : 'assigns' });
+        }
+      });
+    }
+    return changes;
+  },
+);
+
+const REGISTERING =
+  /^(?:on\w*|add\w*Listener|get|post|put|patch|delete|all|use|createServer|setInterval|schedule|subscribe|consume|watch)$/;
+
+/** Whether a call keeps its callbacks for later, unlike `rows.map(…)`, `new Promise(…)` and `retry(…)`. */
+const registersCallbacks = ({ path }: Call): boolean => REGISTERING.test(path.at(-1) ?? '');
+
+/** For each function, the functions that call it or pass it to a call that runs it. */
+const callersIn = oncePer(
+  ({ functions }: IrModule): ReadonlyMap<IrFunction | string | undefined, readonly IrFunction[]> => {
+    const callers = new Map<IrFunction | string | undefined, IrFunction[]>();
+    for (const fn of functions) {
+      forEachInstruction(fn, (code, sources) => {
+        if (code.op !== 'call') return;
+        // `pending.add(item)` inside a method `add` is no call of that method.
+        if (code.path.at(-1) !== fn.name) appendTo(callers, code.path.at(-1) ?? '', fn);
+        for (const operand of [
+          code.callee,
+          ...(registersCallbacks(code) ? [] : code.args.map(({ value }) => value)),
+        ]) {
+          const source = sources.get(operand);
+          if (source?.op === 'closure') appendTo(callers, source.fn, fn);
+          if (source?.op === 'read') appendTo(callers, source.variable.name, fn);
+        }
+      });
+    }
+    return callers;
+  },
+);
+
+/**
+ * The functions that lead to `fn` and that outside code calls: the top level, exports, methods and listeners.
+ */
+export const outermostCallersOf = oncePer((fn: IrFunction, module: IrModule): readonly IrFunction[] => {
+  const callers = callersIn(module);
+  const callersOf = (callee: IrFunction): readonly IrFunction[] =>
+    callers.get(callee) ?? callers.get(callee.name) ?? [];
+  const all = [...reachableFrom([fn], callersOf)];
+  const outermost = all.filter(
+    (caller) => callersOf(caller).length === 0 || module.exports.has(caller.name ?? ''),
+  );
+  // A function that only its own timer calls in this file is started from another.
+  return outermost.length > 0 ? outermost : [fn];
+});
