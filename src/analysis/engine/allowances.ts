@@ -23,6 +23,22 @@ interface Account {
 
 const accounts = oncePer<Machine, [], Map<IrFunction, Account>>(() => new Map());
 
+/** A function is costly if its paths make this many calls of a client together. */
+const COSTLY_USES = 500;
+
+/**
+ * The costly functions without parameters that the top level calls, as in `if (require.main === module)
+ * main()`. Running one again as an export would repeat that work.
+ */
+export const costlyMainsOf = oncePer<Machine, [], Set<IrFunction>>(() => new Set());
+
+function executeMain(m: Machine, fn: IrFunction, execute: () => Outcome[]): Outcome[] {
+  const { uses } = m.host;
+  const outcomes = execute();
+  if (m.host.uses - uses > COSTLY_USES) costlyMainsOf(m).add(fn);
+  return outcomes;
+}
+
 /** Calls `execute`, unless the function has spent its allowance. */
 export function withinAllowance(
   m: Machine,
@@ -31,7 +47,11 @@ export function withinAllowance(
   execute: () => Outcome[],
 ): Outcome[] {
   const { fn } = closure;
-  const { state, site, code } = call;
+  const { state, site, code, frame } = call;
+  const isCalledByTopLevel = frame?.closure.fn === m.project.linted.main && !m.isMuted && !code?.isMethod;
+  if (isCalledByTopLevel && fn.parameters.length === 0 && m.project.mayTransact(fn)) {
+    return executeMain(m, fn, execute);
+  }
   if (
     fn.kind === 'constructor' ||
     call.round ||
