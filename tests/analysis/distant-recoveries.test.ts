@@ -1,5 +1,6 @@
 /* Recoveries whose parts are in different statements, calls or files. */
 import { describe, expect, it } from 'vitest';
+import { lint } from '../harness/lint.js';
 import { TestProject } from './project/project.js';
 import { ABORT, HERE, itTellsApart, KAFKAJS, transaction, twins } from './twins.js';
 
@@ -226,4 +227,19 @@ export async function publish(messages) {
 
     expect(reuses({ 'health.js': health, 'app.js': app })).toBe(isReported);
   });
+});
+
+it.each([
+  ["error.name === 'KafkaJSProtocolError'", ['require-application-recoverable-path']],
+  ["error.name !== 'KafkaJSProtocolError'", []],
+])('knows that a closed producer raises no protocol error: %s', (test, rules) => {
+  const code = `${KAFKAJS} let cached;
+export async function handler(messages) {
+  if (!cached) { cached = make(); await cached.connect(); }
+  const producer = cached;
+  try { ${transaction()} return { status: 202 }; }
+  catch (error) { if (${test}) cached = undefined; await producer.disconnect(); return { status: 503 }; }
+}`;
+
+  expect(lint(code, 'handler.js').map(({ rule }) => rule)).toEqual(rules);
 });

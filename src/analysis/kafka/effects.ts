@@ -20,6 +20,13 @@ export const unknownVariants = oncePer(
     variantsWhere(table, ({ row }) => row === 'unknown') & maskOf(table, 'application-recoverable'),
 );
 
+/** The unknown errors that a client can raise by itself. A protocol error comes from a broker. */
+export const unknownLocalVariants = oncePer(
+  (table: VariantTable): bigint =>
+    unknownVariants(table) &
+    variantsWhere(table, ({ layers }) => !layers[0].classes[0]?.endsWith('ProtocolError')),
+);
+
 /** The errors that a program cannot tell from its own. */
 export const shapelessVariants = oncePer((table: VariantTable): bigint =>
   variantsWhere(table, ({ layers }) => isShapeless(layers[0])),

@@ -5,7 +5,7 @@ import { isWithin } from '../../domain/sites.js';
 import type { State } from '../../domain/state.js';
 import type { Exit } from '../../engine/machine.js';
 import { STOPPED } from '../../engine/second-call.js';
-import { unknownVariants } from '../../kafka/effects.js';
+import { unknownLocalVariants } from '../../kafka/effects.js';
 import type { OperationEvent } from '../../kafka/events.js';
 import { isRenewal } from '../../kafka/transitions.js';
 
@@ -50,7 +50,7 @@ export function mayBeRefusal(error: ErrorRecord): boolean {
   const { table } = error;
   if (!table) return false;
   const refused = profileOf(table.client).behaviour.needsConnect === 'send' ? 'send' : 'begin';
-  return table.operation === refused && (variantsOf(error) & unknownVariants(table)) !== 0n;
+  return table.operation === refused && (variantsOf(error) & unknownLocalVariants(table)) !== 0n;
 }
 
 /** Whether an operation after a close or a replacement gets a producer that works, or will never run. */
