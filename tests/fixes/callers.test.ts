@@ -49,6 +49,7 @@ describe('the removal of a resend', () => {
       'returns a result',
       'export async function place(r) { try { await publish(r); return true; } catch { return false; } }',
     ],
+    ['fails its script', 'await publish({}).catch(() => { process.exitCode = 1; });'],
     ['repeats the work', 'export const place = (record) => publish(record).catch(() => publish(record));'],
   ])('is an unsafe fix if the caller %s', (_, caller) => {
     expect(offerFor({ send }, caller)).toBe('complete: Remove the retry, and send once.');
@@ -56,6 +57,10 @@ describe('the removal of a resend', () => {
 
   it.each([
     ['only logs', LOGS],
+    [
+      'sets the exit code in a timer',
+      'setInterval(() => publish({}).catch(() => { process.exitCode = 1; }), 10);',
+    ],
     ['is a timer', 'setInterval(() => publish({}), 10);'],
     ['passes the function to a library', 'queue.subscribe(publish);'],
     ["is a library's callback", 'queue.subscribe((job) => publish(job));'],

@@ -1,7 +1,7 @@
 /* Whether the code that asked an entry point for some work learns that it has failed. */
 import { REWOUND } from '../checks/missing-rewind.js';
 import { has, type ErrorRecord, type Reaction } from '../domain/errors.js';
-import { fieldNameOf, isNullish, type Value } from '../domain/values.js';
+import { fieldNameOf, isNullish, libraryNameOf, type Value } from '../domain/values.js';
 import { traitsOf } from '../engine/entry-kinds.js';
 import { isOnRequest } from '../engine/invoke.js';
 import type { Exit, Machine } from '../engine/machine.js';
@@ -17,6 +17,10 @@ const isResponder = (callee: Value): boolean =>
 
 const setsStatus = (value: Value | undefined): boolean =>
   value?.kind === 'term' && (STATUS_METHODS.test(fieldNameOf(value) ?? '') || setsStatus(value.args[0]));
+
+/** Whether a value that is stored in an object makes the process fail: `process.exitCode = 1`. */
+export const setsExitCode = (target: Value, value: Value): boolean =>
+  /^process:?$/.test(libraryNameOf(target) ?? '') && !(value.kind === 'constant' && !value.value);
 
 export function passesFailureOn(m: Machine, { kind, entry, value }: Exit, error: ErrorRecord): boolean {
   if (kind === 'exit' || has(error, REWOUND)) return true;

@@ -14,7 +14,6 @@ import { has, Status, STORED, type ErrorRecord, type Fault, type MapStep } from 
 import type { Session } from '../domain/sessions.js';
 import type { Site } from '../domain/sites.js';
 import type { State } from '../domain/state.js';
-import { libraryNameOf } from '../domain/values.js';
 import { errorsIn } from '../engine/error-flow.js';
 import type { Exit } from '../engine/machine.js';
 import { callbackOf } from '../kafka/client-calls.js';
@@ -23,6 +22,7 @@ import { isOnProducer, relationOf } from '../kafka/transitions.js';
 import { isModelCode } from '../project/project.js';
 import type { Operation } from '../../taxonomy/index.js';
 import type { StepKind, UnseenReason } from '../timeline-result.js';
+import { setsExitCode } from './passed-on.js';
 
 /** `throws` only gives a later `surfaces` its place. */
 type Kind = StepKind | 'throws';
@@ -148,8 +148,7 @@ export class TimelineRecorder {
       }
     },
     retained: (state, value, target, site) => {
-      // `process.exitCode = 1`
-      if (/^process:?$/.test(libraryNameOf(target) ?? '') && !(value.kind === 'constant' && !value.value)) {
+      if (setsExitCode(target, value)) {
         this.#step(state, site, (error) => (has(error, Status.Caught) ? 'exits' : undefined));
       }
     },

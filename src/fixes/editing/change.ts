@@ -96,12 +96,14 @@ export function isKept({ range: [start] }: { readonly range: TSESTree.Range }, c
   return !change.some(({ range }) => covers(range)) || change.some(({ pieces }) => pieces.some(covers));
 }
 
-/** The words in the new text of a change. */
+/** The words in the new text of a change, without the keys of properties. */
 export const namesWrittenBy = (change: Change): ReadonlySet<string> =>
   new Set(
     change
       .flatMap(({ pieces }) => pieces)
-      .flatMap((piece) => (typeof piece === 'string' ? (piece.match(/[\p{ID_Continue}$]+/gu) ?? []) : [])),
+      .flatMap((piece) =>
+        typeof piece === 'string' ? (piece.match(/[\p{ID_Continue}$]+(?![:\p{ID_Continue}$])/gu) ?? []) : [],
+      ),
   );
 
 /** The range from the first to the last of some edits or nodes. */

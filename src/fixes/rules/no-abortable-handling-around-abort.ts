@@ -1,12 +1,28 @@
-import { named, type Candidate, type FixContext } from '../candidate.js';
+import { AST_NODE_TYPES as T } from '../../support/syntax/estree.js';
+import { unwrapped } from '../../support/syntax/unwrapped.js';
+import { limited, named, type Candidate, type FixContext } from '../candidate.js';
+import { conditionsOf } from '../editing/loops.js';
+import { enclosingStatement } from '../editing/statements.js';
+import { safetyOfDeadBranch } from '../preconditions/dead-branches.js';
 import { branchRemovals, type RemovalIds } from '../repairs/branch-removals.js';
 import { withoutDeadRetry } from '../repairs/dead-retry.js';
 import { forcedDeadTest } from '../repairs/forced-test.js';
+import { asLastPass } from '../repairs/last-pass.js';
+import { finished } from '../repairs/repair.js';
 import { withoutRetry } from '../repairs/without-retry.js';
 
 /** Removes a test for abortable errors from the handler of an abort, or a second abort. */
 export function abortHandling(context: FixContext): Candidate<RemovalIds | 'abortOnce'>[] {
-  if (context.finding.kind === 'abortable-test') return branchRemovals(context, forcedDeadTest(context));
+  if (context.finding.kind === 'abortable-test') {
+    // In `do … while (error?.isAbortable)`, the test's branch is the next pass.
+    const { node } = context.finding;
+    const loop = enclosingStatement(node);
+    const isNextPass =
+      loop?.type === T.DoWhileStatement && conditionsOf(loop).some((test) => unwrapped(test) === node);
+    return isNextPass
+      ? named('abortOnce', limited(finished(context, asLastPass(context, loop)), safetyOfDeadBranch(context)))
+      : branchRemovals(context, forcedDeadTest(context));
+  }
   // The commit still needs the test and the loop.
   if (context.finding.detail === 'abortable') return [];
   const removals = branchRemovals(context, withoutDeadRetry(context));

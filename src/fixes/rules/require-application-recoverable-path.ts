@@ -6,6 +6,7 @@ import { named, type Candidate, type FixContext } from '../candidate.js';
 import { endingWith, rethrown } from '../editing/rethrow.js';
 import { defaultRecovery } from '../repairs/default-recovery.js';
 import { errorToCallback } from '../repairs/error-to-callback.js';
+import { withRecoveryFlag } from '../repairs/recovery-flag.js';
 import { wholeHandler, type WholeHandlerIds } from './no-abort-after-commit/whole-handler.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
 import { IN_DOUBT, PASSES_WORK_ON, RECONNECTS, weakest } from '../applicability.js';
@@ -33,11 +34,9 @@ export function surfaced(context: FixContext): Candidate<MessageIds>[] {
   if (detail === 'unawaited') return withAwait(context, node);
   // The default branch keeps its own statements, so it would both release and destroy a pool's producer.
   const isPooled = context.analysis.allFindings.some((one) => one.detail === 'pooled' && one.error === error);
-  const defaults = isPooled
-    ? []
-    : defaultRecovery(context).flatMap((fix) =>
-        named(fix.recovery === 'replaces' ? 'recoverByDefault' : 'makeDefault', [fix]),
-      );
+  const defaults = [...(isPooled ? [] : defaultRecovery(context)), ...withRecoveryFlag(context)].flatMap(
+    (fix) => named(fix.recovery === 'replaces' ? 'recoverByDefault' : 'makeDefault', [fix]),
+  );
   if (detail === 'skipped' || detail === 'other-operation') return defaults;
   const others = isFunction(node) ? fromFunction(context, node) : rethrown(context, node);
   return [...wholeHandler(context), ...defaults, ...others];

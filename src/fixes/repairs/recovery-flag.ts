@@ -1,0 +1,50 @@
+/*
+ * Makes a recovery the default if a flag leads to it. Verification tells which of the two values does:
+ *
+ *   catch (error) { isBroken = isFenced(error); throw error; }
+ *   finally { await (isBroken ? pool.destroy(producer) : pool.release(producer)); }
+ */
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
+import { isHandler } from '../../support/syntax/node-kinds.js';
+import { lastNameOf } from '../../support/syntax/static-name.js';
+import { isWritten } from '../../support/syntax/usage.js';
+import { usesOf } from '../../support/syntax/variables.js';
+import { nodesIn } from '../../support/syntax/walk.js';
+import { IN_DOUBT, RECONNECTS, weakest } from '../applicability.js';
+import type { FixContext, Unnamed } from '../candidate.js';
+import { isTested } from '../editing/dead-branch.js';
+import { enclosingStatement } from '../editing/statements.js';
+import { doesOnly } from '../effects.js';
+import { mayResend } from '../preconditions/after-abort.js';
+import { errorOf, testsOnlyError } from '../preconditions/handlers.js';
+import { forced } from './forced-test.js';
+import { finished, isLocal } from './repair.js';
+
+export function withRecoveryFlag(context: FixContext): Unnamed[] {
+  const { sourceCode, finding } = context;
+  const { node: handler } = finding;
+  if (!isHandler(handler)) return [];
+  const error = lastNameOf(errorOf(handler) ?? handler) ?? '';
+  // A flag that is also read elsewhere may mean more, such as "the work can be repeated".
+  const onlyGuardsRecovery = (flag: TSESTree.Node): boolean => {
+    const [read, ...others] = usesOf(sourceCode, flag).filter((use) => !isWritten(use));
+    return (
+      !!read && others.length === 0 && isTested(read) && !mayResend(context, enclosingStatement(read) ?? read)
+    );
+  };
+  const test = nodesIn(sourceCode, handler)
+    .filter((node) => node.type === T.AssignmentExpression)
+    .filter(({ left }) => isLocal(sourceCode, left) && onlyGuardsRecovery(left))
+    .find(({ right }) => testsOnlyError(context, right, error) && doesOnly(context, right, 'compute'))?.right;
+  const common = {
+    recovery: 'replaces',
+    applicability: weakest(RECONNECTS, IN_DOUBT),
+    mayDrop: () => false,
+  } as const;
+  return test
+    ? finished(
+        context,
+        [true, false].map((value) => ({ ...common, change: [forced(test, value)] })),
+      )
+    : [];
+}
