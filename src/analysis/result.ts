@@ -216,6 +216,8 @@ export interface Caller {
   readonly entryPoints: readonly EntryPoint[];
   /** The end offsets of its calls that were followed to a function of the project, or to an operation. */
   readonly followed: ReadonlySet<number>;
+  /** The end offsets of those that lead to an operation. */
+  readonly operating: ReadonlySet<number>;
   /** The kinds of the mistakes on its paths. */
   readonly kinds: ReadonlySet<FindingKind>;
 }

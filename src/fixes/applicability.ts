@@ -56,6 +56,14 @@ export const CALLERS_PRODUCER = of(
   'partial',
   'Check that every caller replaces the producer after a failed send.',
 );
+export const REUSES_AFTER_ABORT = of(
+  'partial',
+  'Check that the producer is not reused after a failed send: once aborted, it can lose its next record.',
+);
+export const SKIPS_ALERT = of(
+  'partial',
+  'Check that a failed commit is still noticed: it no longer reaches the metric or alert for a failed abort.',
+);
 export const KEPT_PRODUCER = of(
   'partial',
   'The fix does not replace a broken producer, so check that the process exits after the error.',

@@ -61,6 +61,7 @@ describe('the removal of a resend', () => {
       'sets the exit code in a timer',
       'setInterval(() => publish({}).catch(() => { process.exitCode = 1; }), 10);',
     ],
+    ['answers before it publishes', route('res.sendStatus(202); await publish(req.body).catch(next);')],
     ['is a timer', 'setInterval(() => publish({}), 10);'],
     ['passes the function to a library', 'queue.subscribe(publish);'],
     ["is a library's callback", 'queue.subscribe((job) => publish(job));'],

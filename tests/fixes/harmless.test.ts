@@ -7,9 +7,10 @@ import { messagesOf } from '../harness/lint.js';
 import { logged, CONSUMER, KAFKAJS, supervised } from './preludes.js';
 
 /**
- * Every rethrow in a consumer asks to check that no record always fails, so that check tells no twins apart.
+ * Every rethrow in a consumer asks to check that no record always fails, and every abort on a kept producer
+ * that it is not reused. Those checks tell no twins apart.
  */
-const ASKS_FOR_CHECK = /[Cc]heck that (?!no record always fails)/;
+const ASKS_FOR_CHECK = /[Cc]heck that (?!no record always fails|the producer is not reused)/;
 
 /**
  * The texts that the reports of a rule offer to write. A partial suggestion, which asks for a check, is left

@@ -65,7 +65,7 @@ new RuleTester().run('fixes of require-transaction-end', requireTransactionEnd, 
           suggestions: [
             {
               messageId: 'wrap',
-              desc: 'Abort the transaction if anything fails before the commit. The process must still exit if the producer breaks.',
+              desc: 'Abort the transaction if anything fails before the commit. Check that the producer is not reused after a failed send: once aborted, it can lose its next record. The process must still exit if the producer breaks.',
             },
           ],
         },

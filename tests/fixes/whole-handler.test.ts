@@ -159,6 +159,12 @@ it('asks for a check if a failed commit then returns a result without its error'
   expect(offer?.desc).toContain('now also runs after a failed commit');
 });
 
+it('says that a failed commit no longer reaches the alert for a failed abort', () => {
+  const handler = "await tx.abort().catch(() => metrics.increment('pages')); throw error;";
+
+  expect(offersIn(kafkajs(publishing(handler, (code) => code)))[0]?.desc).toContain('metric or alert');
+});
+
 it('gives each new setting a line where the others have one', () => {
   const code = kafkajs(MENDED).replace(/\{ transactionalId.*?\}/, "{\n  transactionalId: 'orders',\n}");
 

@@ -141,7 +141,7 @@ export async function publish(messages) {
           suggestions: [
             {
               messageId: 'wrap',
-              desc: 'Abort the transaction if anything fails before the commit. A broken producer must still be recreated.',
+              desc: 'Abort the transaction if anything fails before the commit. Check that the producer is not reused after a failed send: once aborted, it can lose its next record. A broken producer must still be recreated.',
               output: kafkajs(`
 export async function publish(messages) {
   const transaction = await producer.transaction();
@@ -240,7 +240,7 @@ export async function publish(batches) {
           suggestions: [
             {
               messageId: 'abortBefore',
-              desc: 'Abort the transaction before leaving. A broken producer must still be recreated.',
+              desc: 'Abort the transaction before leaving. Check that the producer is not reused after a failed send: once aborted, it can lose its next record. A broken producer must still be recreated.',
               output: platformatic(`
 export async function publish(batches) {
   for (const messages of batches) {

@@ -2,7 +2,7 @@
  * Follows the errors that leave a module into the files that call it, to see whether those replace the
  * producer or exit.
  */
-import type { IrModule } from '../ir/instructions.js';
+import type { IrModule, Location } from '../ir/instructions.js';
 import { importersOf } from '../project/package-index.js';
 import { loadModule } from '../project/parse.js';
 import type { Scope } from '../selection/scope.js';
@@ -13,6 +13,9 @@ import type { Caller } from '../result.js';
 import { runChecks } from './run-checks.js';
 
 const MAX_CALLERS = 6;
+
+const endsIn = (file: string, locations: readonly Location[]): Set<number> =>
+  new Set(locations.filter((at) => at.file === file).map(({ end }) => end));
 
 /** Analyses the importers of a module. Empty if there are too many, or if one cannot be analysed fully. */
 export function callersOf(changed: IrModule, nodes: Nodes, { settings, cwd, root, parser }: Scope): Caller[] {
@@ -25,12 +28,12 @@ export function callersOf(changed: IrModule, nodes: Nodes, { settings, cwd, root
     return module && withinStack(() => runChecks(module, { settings, cwd, root, parser, changed }));
   });
   if (!runs.every((run) => run !== undefined) || runs.some(({ limits }) => limits.length > 0)) return [];
-  const followed = runs.flatMap(({ operations, resolutions }) => [
-    ...[...operations.keys()].flatMap(({ chain }) => chain.map(({ at }) => at)),
-    ...[...resolutions].flatMap(([at, callees]) =>
-      callees.every(({ kind }) => kind === 'function') ? at : [],
-    ),
-  ]);
+  const operating = runs.flatMap(({ operations }) =>
+    [...operations.keys()].flatMap(({ chain }) => chain.map(({ at }) => at)),
+  );
+  const resolved = runs
+    .flatMap(({ resolutions }) => [...resolutions])
+    .flatMap(([at, callees]) => (callees.every(({ kind }) => kind === 'function') ? at : []));
   return runs.map((run) => {
     const { file, main } = run.project.linted;
     const called = runs
@@ -48,7 +51,8 @@ export function callersOf(changed: IrModule, nodes: Nodes, { settings, cwd, root
     return {
       file,
       entryPoints,
-      followed: new Set(followed.filter((at) => at.file === file).map(({ end }) => end)),
+      followed: endsIn(file, [...operating, ...resolved]),
+      operating: endsIn(file, operating),
       kinds: new Set(run.reports.map(({ kind }) => kind)),
     };
   });

@@ -84,11 +84,12 @@ function withNumber(source: Source, read: TSESTree.Node, value: number): Edit | 
 }
 
 /** Replaces the reads of a counter that no longer counts. Its declaration is then unused, and goes too. */
-export const inlineCounter: Rewrite = (source, node, { isNeverPassed }) => {
+export const inlineCounter: Rewrite = (source, node, { onlyArgumentOf }) => {
   const isLocal = node.type === T.VariableDeclarator && listOf(node.parent) && node.parent.kind !== 'const';
-  const isParameter = node.type === T.AssignmentPattern && isNeverPassed(node);
-  const [counter, start] = isLocal ? [node.id, node.init] : isParameter ? [node.left, node.right] : [];
-  if (!counter || start?.type !== T.Literal || typeof start.value !== 'number') return undefined;
+  const [counter, start] = isLocal
+    ? [node.id, node.init]
+    : [node.type === T.AssignmentPattern ? node.left : node, onlyArgumentOf(node)];
+  if (start?.type !== T.Literal || typeof start.value !== 'number') return undefined;
   const initial = start.value;
   const uses = usesOf(source, counter);
   const writes = uses.filter(isWritten);

@@ -98,13 +98,17 @@ export function reversesTest(context: FixContext, draft: Draft): boolean {
     const leads = leadToRetry(oldSides, finding.node);
     return leads.includes(true) ? sides.filter((_, index) => leads[index]) : sides;
   };
+  // Beside a branch that throws, one that only aborts is for abortable errors. Otherwise it gets fatal ones.
+  const hadThrow =
+    isHandler(finding.handler) &&
+    exitsOf([finding.handler.body]).some(({ type }) => type === T.ThrowStatement);
   const escalates = (node: TSESTree.Node): boolean => {
     const old = originalOf(context, draft, node);
     return (
       node.type === T.ThrowStatement ||
       (node.type === T.CallExpression && globalPathOf(source, node.callee) === 'Promise.reject') ||
       isResponse(source, node, error) ||
-      (old !== undefined && mayDo(context, old, 'exit', 'abort'))
+      (old !== undefined && (mayDo(context, old, 'exit') || (hadThrow && mayDo(context, old, 'abort'))))
     );
   };
   const reacts = (node: TSESTree.Node): boolean => {

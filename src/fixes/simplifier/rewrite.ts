@@ -8,8 +8,8 @@ import type { Target } from '../target.js';
 export interface Facts {
   readonly target: Target;
   readonly isPure: IsPure;
-  /** Whether no call passes a value for a parameter. */
-  readonly isNeverPassed: (parameter: TSESTree.Node) => boolean;
+  /** The expression that a parameter always gets, now that no recursive call passes another. */
+  readonly onlyArgumentOf: (parameter: TSESTree.Node) => TSESTree.Node | undefined;
 }
 
 /** A step of the simplifier. It keeps the meaning of the program. */

@@ -20,6 +20,7 @@ import { removed, spanOf, type Change } from '../editing/change.js';
 import { isTested } from '../editing/dead-branch.js';
 import { alwaysEnds } from '../editing/loops.js';
 import { deleted } from '../editing/removal.js';
+import { isSameCode } from '../editing/statements.js';
 import { doesOnly } from '../effects.js';
 import { isBackoff } from './backoff.js';
 import { changeOf, edited, originalOf, sourceOf, type Draft } from './draft.js';
@@ -91,11 +92,11 @@ function nextStep(
     }
   }
   const wasPure = (old: TSESTree.Node | undefined): boolean => !old || doesOnly(context, old, 'compute');
-  const before = { target: context.target, isPure: wasPure, isNeverPassed: () => false };
+  const before = { target: context.target, isPure: wasPure, onlyArgumentOf: () => undefined };
   const now = {
     ...before,
     isPure: (node: TSESTree.Node) => wasPure(sourceOf(context, draft, node)),
-    isNeverPassed: (node: TSESTree.Node) => hasLostArguments(context, draft, node),
+    onlyArgumentOf: (node: TSESTree.Node) => onlyArgumentOf(context, draft, node),
   };
   for (const rewrite of rewrites) {
     for (const node of nodes) {
@@ -107,20 +108,26 @@ function nextStep(
   return undefined;
 }
 
-/** Whether only recursive calls passed a value for a parameter, and the draft no longer has them. */
-function hasLostArguments(context: FixContext, draft: Draft, parameter: TSESTree.Node): boolean {
-  const old = originalOf(context, draft, parameter);
+/** If a draft has lost a function's recursive calls, the argument or default that all other calls use. */
+function onlyArgumentOf(
+  context: FixContext,
+  draft: Draft,
+  parameter: TSESTree.Node,
+): TSESTree.Node | undefined {
+  const { sourceCode } = context;
+  const old = isFunction(parameter.parent ?? parameter) ? originalOf(context, draft, parameter) : undefined;
   const fn = old?.parent;
-  if (!fn || !isFunction(fn)) return false;
+  if (!fn || !isFunction(fn)) return undefined;
   const position = parametersOf(fn).findIndex((other) => other === old);
-  const omitsIt = (use: TSESTree.Node): boolean =>
-    use.parent?.type === T.CallExpression &&
-    use.parent.callee === use &&
-    use.parent.arguments.every(({ type }, index) => index < position && type !== T.SpreadElement);
-  const passing = referencesTo(context.sourceCode, fn)?.filter((use) => !omitsIt(use)) ?? [];
-  return (
-    passing.length > 0 && passing.every((use) => contains(fn, use) && !draft.origins.includes(use.range[0]))
-  );
+  const all = position < 0 ? [] : (referencesTo(sourceCode, fn) ?? []);
+  const kept = all.filter((use) => !contains(fn, use) || draft.origins.includes(use.range[0]));
+  const [first, ...others] = kept.map((use) => {
+    const call = use.parent?.type === T.CallExpression && use.parent.callee === use ? use.parent : undefined;
+    if (!call || call.arguments.some(({ type }) => type === T.SpreadElement)) return undefined;
+    return call.arguments[position] ?? (old.type === T.AssignmentPattern ? old.right : undefined);
+  });
+  const isOnlyOne = first && others.every((other) => other && isSameCode(sourceCode, [first], [other]));
+  return isOnlyOne && kept.length < all.length ? first : undefined;
 }
 
 const hasLeftover = (context: FixContext, draft: Draft, nodes: readonly TSESTree.Node[]): boolean =>

@@ -1,7 +1,7 @@
 /* Judges a repair in a function that other files call, by what those callers can see of it. */
 import type { Analysis, Caller, EntryPoint, ErrorOutcome } from '../../analysis/result.js';
 import { breaksOnFailedEnd } from '../../clients/possible-clients.js';
-import { contains } from '../../support/syntax/enclosing.js';
+import { contains, enclosingFunction } from '../../support/syntax/enclosing.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
 import { lastNameOf } from '../../support/syntax/static-name.js';
 import { nodesIn } from '../../support/syntax/walk.js';
@@ -9,6 +9,8 @@ import { NEEDS_REVIEW, OTHER_FILES_CALL, SAFE, weakest, type Applicability } fro
 import { parsedFiles } from '../calls.js';
 import type { FixContext } from '../candidate.js';
 import type { ToOld } from '../editing/change.js';
+import { statementsBefore } from '../editing/statements.js';
+import { isResponse } from '../preconditions/after-abort.js';
 import { bound } from '../preconditions/consumers.js';
 import { hasOneClient } from '../preconditions/callers.js';
 import { isErrorDiscarded } from '../preconditions/discarded-error.js';
@@ -77,7 +79,7 @@ function endsAsBefore(context: FixContext, after: Analysis, toOld: ToOld): boole
 
 /**
  * What the callers do with the errors of a finding. Undefined if a call was not followed, or if a caller
- * mishandles the transaction after a failure.
+ * has answered already or mishandles the transaction after a failure.
  */
 function outcomesInAllCallers(
   context: FixContext,
@@ -94,10 +96,32 @@ function outcomesInAllCallers(
   const isUnderstood = (caller: Caller): boolean =>
     !caller.kinds.has('commit-after-failed-send') &&
     !caller.kinds.has('left-open') &&
+    !answersFirst(context, caller) &&
     entries.every((entry) => followsAllUses(context, caller, entry));
   // The changed file may also call the function itself, as from a timer.
   const unhandled = own.filter(({ isFailure, isPassedOn }) => isFailure && !isPassedOn);
   return after.callers().every(isUnderstood) ? [...outer, ...unhandled] : undefined;
+}
+
+/** After `res.sendStatus(202)` or `channel.ack(message)`, an error no longer reaches the sender. */
+function answersFirst({ analysis, parse }: FixContext, { file, operating }: Caller): boolean {
+  const source = parsedFiles(analysis, parse)(file);
+  if (!source) return true;
+  const answers = (statement: TSESTree.Node): boolean =>
+    statement.type === T.ExpressionStatement &&
+    nodesIn(source, statement).some(
+      (node) =>
+        node.type === T.CallExpression &&
+        enclosingFunction(node) === enclosingFunction(statement) &&
+        !operating.has(node.range[1]) &&
+        (isResponse(source, node, '') || /^(?:ack|resolveOffset)$/.test(lastNameOf(node.callee) ?? '')),
+    );
+  return nodesIn(source, source.ast).some(
+    (node) =>
+      node.type === T.CallExpression &&
+      operating.has(node.range[1]) &&
+      statementsBefore(node, 0).some(answers),
+  );
 }
 
 function nameOf(fn: TSESTree.Node): string | undefined {

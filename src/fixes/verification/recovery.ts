@@ -15,6 +15,7 @@ import {
   MAY_RESUME,
   NEEDS_REVIEW,
   MAY_GO_UNREPORTED,
+  REUSES_AFTER_ABORT,
   SAFE,
   STAYS_UP,
   STILL_OPEN,
@@ -27,7 +28,10 @@ import { enclosingStatement, statementsAfter } from '../editing/statements.js';
 import { appendTo } from '../../support/multimap.js';
 
 /** Errors of one call that break the producer, and what one path does with that producer. */
-export interface Breakage extends Pick<ErrorOutcome, 'operation' | 'fate' | 'isFailure'> {
+export interface Breakage extends Pick<
+  ErrorOutcome,
+  'operation' | 'fate' | 'isFailure' | 'isAborted' | 'client'
+> {
   readonly mayRecoverLater: boolean;
   /** The offset of the failed call in the old text; undefined for a call that the change adds. */
   readonly at: number | undefined;
@@ -37,17 +41,19 @@ export interface Breakage extends Pick<ErrorOutcome, 'operation' | 'fate' | 'isF
 export const breakagesOf = (entryPoints: readonly EntryPoint[], toOld: ToOld): Breakage[] =>
   entryPoints
     .flatMap(({ outcomes }) => outcomes)
-    .flatMap(({ call, client, operation, rows: all, fate, isFailure, mayRecoverLater = false }) => {
-      const isEnd = operation === 'commit' || operation === 'abort';
-      const breaksAlways =
-        operation === 'send' ? breaksOnFailedSend(client) : isEnd && breaksOnFailedEnd(client);
-      const rows = [...all].filter(
-        (row) => breaksAlways || categoryOf(row, operation) === 'application-recoverable',
-      );
-      return rows.length > 0
-        ? { at: toOld(call.range[0]), operation, rows, fate, isFailure, mayRecoverLater }
-        : [];
-    });
+    .flatMap(
+      ({ call, client, operation, rows: all, fate, isFailure, isAborted, mayRecoverLater = false }) => {
+        const isEnd = operation === 'commit' || operation === 'abort';
+        const breaksAlways =
+          operation === 'send' ? breaksOnFailedSend(client) : isEnd && breaksOnFailedEnd(client);
+        const rows = [...all].filter(
+          (row) => breaksAlways || categoryOf(row, operation) === 'application-recoverable',
+        );
+        return rows.length > 0
+          ? { at: toOld(call.range[0]), operation, rows, fate, isFailure, isAborted, client, mayRecoverLater }
+          : [];
+      },
+    );
 
 export const RECOVERED: readonly Fate[] = ['replaced', 'closed', 'exits'];
 const CARRIED_ON: readonly Fate[] = ['kept', 'returned'];
@@ -81,6 +87,18 @@ export function safetyOfBreakages(before: readonly Breakage[], after: readonly B
     !one.isFailure &&
     one.rows.some((row) => hasEscaped(one, row) && !wasSurvived(one, row));
   return after.some(staysUp) ? STAYS_UP : SAFE;
+}
+
+/**
+ * Judges an added abort. An open transaction made the next call fail. After an abort that call succeeds, but
+ * with the failed send's sequence numbers, so the broker may drop its records as duplicates.
+ */
+export function safetyOfNewAbort(before: readonly Breakage[], after: readonly Breakage[]): Applicability {
+  const isReused = ({ operation, client, isAborted, fate }: Breakage): boolean =>
+    operation === 'send' && breaksOnFailedSend(client) && isAborted && CARRIED_ON.includes(fate);
+  const wasReused = lookUp(before, isReused);
+  const isNew = (breakage: Breakage): boolean => breakage.rows.some((row) => !wasReused(breakage, row));
+  return after.filter(isReused).some(isNew) ? REUSES_AFTER_ABORT : SAFE;
 }
 
 /** The offsets of the calls after whose error a broken producer stays in use, with no code to replace it. */

@@ -21,7 +21,14 @@ import { ChangedText, isConsistent } from '../editing/change.js';
 import { compareFindings } from './compare-findings.js';
 import { safetyOfKeptProducer } from './dead-producers.js';
 import { safetyForCallers } from './other-files.js';
-import { breakagesOf, outcomesOf, safetyOfBreakages, safetyOfFailure, unrecoveredCalls } from './recovery.js';
+import {
+  breakagesOf,
+  outcomesOf,
+  safetyOfBreakages,
+  safetyOfFailure,
+  safetyOfNewAbort,
+  unrecoveredCalls,
+} from './recovery.js';
 import { redeliveriesOf, safetyOfRedeliveries } from './redelivery.js';
 import { hasPrivateParser, reparsed } from './reparsed.js';
 import { concernedBy, mayExcuse, scopeOf, wholeFile, type Scope } from './scope.js';
@@ -101,6 +108,7 @@ function verifyIn(scope: Scope, proposal: Proposal, baseline: Baseline, context:
   const inFile = weakest(
     isResolved ? safeIf(!isWorse && wasSeen && baseline.analysis.complete) : UNRESOLVED,
     safetyOfBreakages(was, now),
+    resolves.some(({ kind }) => kind === 'left-open') ? safetyOfNewAbort(was, now) : SAFE,
     ...resolves.map((finding) => safetyOfFailure(finding, after, toOld)),
     safeIf(resolves.every((one) => endsAsAutofix(one, outcomesOf(one, after, toOld)))),
     safetyOfRedeliveries(resolves, redelivered, redeliveriesOf(after.entryPoints, source, toOld)),

@@ -17,6 +17,7 @@ import {
   ASSUMES_ABORT,
   LOGS_ABORT_ERROR,
   SAFE,
+  SKIPS_ALERT,
   SKIPS_HANDLER,
   weakest,
   type Applicability,
@@ -42,7 +43,7 @@ import { doesOnly, LOG_LEVELS, mayDo, onlyRecords, PASSIVE } from '../../effects
 import { isUnguarded } from '../../preconditions/handlers.js';
 import { mentionsRollback } from '../../preconditions/prose.js';
 import { abortConditionOf, type AbortCondition } from './abort-condition.js';
-import { hasType, isFunction } from '../../../support/syntax/node-kinds.js';
+import { hasType, isFunction, isHandler } from '../../../support/syntax/node-kinds.js';
 
 /** An abort that can be skipped without skipping anything else. */
 export interface LateAbort {
@@ -53,6 +54,8 @@ export interface LateAbort {
    * commit.
    */
   readonly mayThrow: boolean;
+  /** The tier for no longer running the abort's own error handler after a failed commit. */
+  readonly applicability: Applicability;
 }
 
 /** Whether code records a metric or raises an alert, other than for the failure of one of its own calls. */
@@ -85,8 +88,9 @@ export function lateAbortOf(context: FixContext): LateAbort | undefined {
   // harmless only if it just logs.
   if (onFailure && !onlyAbortsAndLogs(context, onFailure)) return undefined;
   // After `try { await tx.abort(); } catch { return; }`, a skipped abort would pass for a successful one.
-  if (guard?.handler && exitsOf([guard.handler.body]).some(({ type }) => type !== T.ThrowStatement))
-    {return undefined;}
+  if (guard?.handler && exitsOf([guard.handler.body]).some(({ type }) => type !== T.ThrowStatement)) {
+    return undefined;
+  }
   // `tx.abort().finally(respond)` does more than abort.
   for (let next = nextInChain(abort); next; next = nextInChain(next)) {
     if (
@@ -99,14 +103,15 @@ export function lateAbortOf(context: FixContext): LateAbort | undefined {
   const throws = (code: TSESTree.Node): boolean =>
     reaches(context, code, ({ type }) => type === T.ThrowStatement);
   const mayThrow = onFailure ? throws(onFailure) : isUnguarded(offender) && isUnguarded(node);
+  const applicability = isHandler(onFailure) && recordsMetric(context, onFailure.body) ? SKIPS_ALERT : SAFE;
   const condition = abortConditionOf(context, abort);
   if (!guard?.handler || !statementsAfter(statement).some((next) => contains(guard.block, next))) {
-    return condition && { statement, condition, mayThrow };
+    return condition && { statement, condition, mayThrow, applicability };
   }
   // A line such as `log('aborted')` is skipped with the abort.
   const isGuardSkippable =
     guard.block.body[0] === statement && !guard.finalizer && exitsOf([guard]).length === 0;
-  return condition && isGuardSkippable ? { statement: guard, condition, mayThrow } : undefined;
+  return condition && isGuardSkippable ? { statement: guard, condition, mayThrow, applicability } : undefined;
 }
 
 /**
@@ -172,11 +177,14 @@ export function conditionalAbort(
   const assumesAbort = abort.mayThrow && mentionsRollback(sourceCode, rest);
   const ofRest = endsHandler ? safetyOfRunning(context, handler, rest) : assumesAbort ? ASSUMES_ABORT : SAFE;
   if (endsHandler && ofRest.tier === 'none') {
-    return limited(throwing(context, abort, handler), safetyOfSkipping(context, handler, rest));
+    return limited(
+      throwing(context, abort, handler),
+      weakest(abort.applicability, safetyOfSkipping(context, handler, rest)),
+    );
   }
   // The abort's failure must not hide the error being handled.
   const needsGuard = endsHandler && isUnguarded(finding.node);
-  const applicability = weakest(ofRest, needsGuard ? LOGS_ABORT_ERROR : SAFE);
+  const applicability = weakest(abort.applicability, ofRest, needsGuard ? LOGS_ABORT_ERROR : SAFE);
   const change = skipping(sourceCode, abort, needsGuard ? guarded(context, finding.node) : []);
   return [{ change, applicability, messageId: resumes ? 'resumeCommit' : 'checkActive', data: { test } }];
 }

@@ -28,7 +28,7 @@ import { doesOnly, PASSIVE } from '../../effects.js';
 import { hasOtherFailures } from '../../preconditions/failures.js';
 import { alwaysThrows, isUnguarded, safetyOfReaching } from '../../preconditions/handlers.js';
 import { abortIfRequired } from './commit-callback.js';
-import { conditionalAbort, onlyAbortsAndLogs } from './conditional-abort.js';
+import { conditionalAbort, lateAbortOf, onlyAbortsAndLogs } from './conditional-abort.js';
 import { wholeHandler, type WholeHandlerIds } from './whole-handler.js';
 
 type MessageIds = 'moveCommit' | 'checkActive' | 'rethrowEnded' | 'resumeCommit' | WholeHandlerIds;
@@ -116,7 +116,13 @@ function commitAfterTry(context: FixContext, commit: TSESTree.Node): Candidate<M
   if (block.body.some(isUsing) || sharesVariables(context.sourceCode, kept, block.body.slice(index))) {
     return [];
   }
-  return [{ change: movedAfter(context.sourceCode, attempt, statement), messageId: 'moveCommit' }];
+  return [
+    {
+      change: movedAfter(context.sourceCode, attempt, statement),
+      messageId: 'moveCommit',
+      applicability: lateAbortOf(context)?.applicability ?? SAFE,
+    },
+  ];
 }
 
 /** Moves the statements of a `try` block from `first` on, with their comments, to after the `try`. */

@@ -2,7 +2,7 @@
  * One fix for a handler with two mistakes: it aborts after a commit, and swallows the error. Both reports
  * offer it.
  */
-import { ASSUMES_ABORT, SAFE } from '../../applicability.js';
+import { ASSUMES_ABORT } from '../../applicability.js';
 import { limited, type Candidate, type FixContext } from '../../candidate.js';
 import { rethrown } from '../../editing/rethrow.js';
 import { restAfter } from '../../preconditions/after-abort.js';
@@ -22,12 +22,14 @@ export function wholeHandler(context: FixContext): Candidate<WholeHandlerIds>[] 
   if (!abort || (finding !== late && finding !== swallowed)) return [];
   const { test, resumes } = abort.condition;
   const assumesAbort = abort.mayThrow && mentionsRollback(sourceCode, restAfter(abort.statement));
-  return limited(rethrown(context, swallowed.node), assumesAbort ? ASSUMES_ABORT : SAFE).map((one) => ({
-    ...one,
-    change: skipping(sourceCode, abort, one.change),
-    resolves: [swallowed, late],
-    followUps: {},
-    messageId: resumes ? 'resumeAndRethrow' : 'checkActiveAndRethrow',
-    data: { ...one.data, test },
-  }));
+  return limited(rethrown(context, swallowed.node), assumesAbort ? ASSUMES_ABORT : abort.applicability).map(
+    (one) => ({
+      ...one,
+      change: skipping(sourceCode, abort, one.change),
+      resolves: [swallowed, late],
+      followUps: {},
+      messageId: resumes ? 'resumeAndRethrow' : 'checkActiveAndRethrow',
+      data: { ...one.data, test },
+    }),
+  );
 }
