@@ -50,6 +50,27 @@ it('remembers which comparison has made a stored condition false', () => {
   expect(lint(code, 'program.ts')).toEqual([]);
 });
 
+it('keeps a stored condition in an imported function, where fewer states are kept apart', () => {
+  const project = new TestProject({
+    'commit.js': `import { KafkaJS } from '@confluentinc/kafka-javascript';
+    const producer = new KafkaJS.Kafka().producer({ 'transactional.id': 't' });
+    await producer.connect();
+    const policyOf = (error) => (error.code === KafkaJS.ErrorCodes.ERR__TIMED_OUT ? { resumes: true } : { resumes: false });
+    export async function commit() {
+      await producer.transaction();
+      for (let attempt = 1; ; attempt++) {
+        try { return await producer.commit(); } catch (error) {
+          const isFinal = attempt === 3 || !policyOf(error).resumes;
+          if (isFinal) process.exit(1);
+        }
+      }
+    }`,
+    'main.js': "import { commit } from './commit.js'; await commit();",
+  });
+
+  expect(project.lint('main.js')).toEqual([]);
+});
+
 describe('callers that the analysis has not seen', () => {
   it.each([
     ['', ['no-dead-error-check']],

@@ -53,6 +53,8 @@ type Loss = (typeof Loss)[keyof typeof Loss];
 /** Whether a value stands for the different values of joined states. */
 export const isJoined = (value: Value): boolean => value.kind === 'term' && value.op === 'join';
 
+const isBoolean = (value: Value): boolean => value.kind === 'constant' && typeof value.value === 'boolean';
+
 const isSameStep = (a: Term, b: Term): boolean =>
   a.op === 'counter' && b.op === a.op && a.site === b.site && a.args[0] === b.args[0] && a.flags === b.flags;
 
@@ -291,6 +293,9 @@ class Join {
   #conflict(a: Value | undefined, b: Value | undefined): boolean {
     if (a === b || !a || !b) return false;
     if (a.kind === 'cursor' && b.kind === 'cursor') return a.index !== b.index;
+    // After `const isFinal = attempt === 3 || !canResume(error)`, the variable says which errors are retried.
+    if (this.loss === Loss.Constants && isBoolean(a) && isBoolean(b) && !haveSameFailures(this.a, this.b))
+      return true;
     return a.kind === 'closure' || (this.#isPrecise && a.kind !== 'term' && b.kind !== 'term');
   }
 
