@@ -304,7 +304,7 @@ export async function publish(messages) {
   await transaction.commit();
 }
 `),
-      errors: [{ messageId: 'lostOrDuplicated', suggestions: [] }],
+      errors: [{ messageId: 'records', suggestions: [] }],
     },
     {
       name: 'offers nothing where an unknown caller would have to abort',

@@ -136,11 +136,14 @@ function reportAbortableTests(
 ): void {
   for (const [site, { question, faults }] of abortable) {
     const fault = faults.get('abort');
-    const isShared = [...(records.get(site.at)?.faults.values() ?? [])].some(
+    if (!fault?.call || faults.size > 1) continue;
+    const ofOthers = [...(records.get(site.at)?.faults.values() ?? [])].filter(
       ({ call }) => call?.table.operation !== 'abort',
     );
-    if (!fault?.call || faults.size > 1 || (isShared && rethrowing.get(site.at)?.has(fault.handler?.at)))
-      continue;
+    const isShared = ofOthers.length > 0;
+    // A retry helper that also serves the commit may test for an abortable error in order to rethrow it.
+    const isInSharedHandler = ofOthers.some(({ handler }) => handler?.at === fault.handler?.at);
+    if (isInSharedHandler && rethrowing.get(site.at)?.has(fault.handler?.at)) continue;
     // A shared classifier is fine if there is no second abort, or if errors that really occur reach the
     // second abort, which then resumes the first.
     if (
