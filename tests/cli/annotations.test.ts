@@ -27,14 +27,14 @@ const CASES: readonly Case[] = [
     name: 'a producer of unknown origin',
     advice: "Give the producer the client's type",
     code: `export async function publish(channel#Producer, record) {
-  const tx = await channel.transaction(); await ${RESEND}; await tx.commit(); }`,
+  const tx = await channel.transaction(); await ${RESEND}; return tx; }`,
   },
   {
     name: "a producer from a client's unknown function",
     advice: "Give the producer the client's type",
     code: `import { connect } from 'kafkajs';
 const channel#Producer = connect();
-export async function publish(record) { const tx = await channel.transaction(); await ${RESEND}; await tx.commit(); }`,
+export async function publish(record) { const tx = await channel.transaction(); await ${RESEND}; return tx; }`,
   },
   {
     name: 'the only begin of a package with a transactional id',

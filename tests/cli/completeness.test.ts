@@ -8,10 +8,11 @@ const FORMATS = [[[]], [['--markdown']], [['--html']]];
 const KAFKA_PROJECT = JSON.stringify({ dependencies: { kafkajs: '2' } });
 
 describe('a call that looks like a transaction', () => {
+  // With a plain argument, the send would identify the client, and the transaction would be checked.
   const WRAPPED = `import { bus } from '@acme/bus';
 export async function publish(record) {
   const tx = await bus.transaction();
-  await tx.send(record);
+  await tx.send(...record);
   await tx.commit();
 }`;
 

@@ -5,10 +5,10 @@ import { invoked } from './invoked.js';
 import { project } from './project.js';
 
 const MANIFEST = { 'package.json': '{ "dependencies": { "kafkajs": "2" } }' };
-/** A receiver that is called `producer` would be recognised, and so checked. */
+/** A receiver that is called `producer`, or a send with one argument, would be recognised and checked. */
 const BEGIN = `export async function publish(record) {
   const tx = await channel.transaction();
-  await tx.send(record);
+  await tx.send(...record);
   await tx.commit();
 }`;
 

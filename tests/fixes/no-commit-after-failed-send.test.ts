@@ -307,6 +307,30 @@ export async function publish(messages) {
       errors: [{ messageId: 'records', suggestions: [] }],
     },
     {
+      name: 'offers nothing where the handler keeps what failed for later',
+      code: kafkajs(`
+export async function publish(messages) {
+  const transaction = await producer.transaction();
+  try {
+    const failed = [];
+    for (const message of messages) {
+      try {
+        await transaction.send({ topic: 'orders', messages: [message] });
+      } catch (error) {
+        failed.push(message);
+      }
+    }
+    await requeue(failed);
+  } catch (error) {
+    await transaction.abort().catch(() => {});
+    throw error;
+  }
+  await transaction.commit();
+}
+`),
+      errors: [{ messageId: 'lostOrDuplicated', suggestions: [] }],
+    },
+    {
       name: 'offers nothing where an unknown caller would have to abort',
       // No fix adds an abort to the handler of a send.
       code: confluent(`

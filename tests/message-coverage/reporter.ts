@@ -20,6 +20,7 @@ const MESSAGE_TESTS = [
   'tests/analysis/recovery.test.ts',
   'tests/analysis/recovery-owners.test.ts',
   'tests/analysis/pending-commits.test.ts',
+  'tests/analysis/queues.test.ts',
   'tests/analysis/repeats.test.ts',
   'tests/analysis/stale-offsets.test.ts',
   'tests/analysis/tables.test.ts',

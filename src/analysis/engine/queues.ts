@@ -16,7 +16,7 @@ import { isEmptyCollection, opened } from '../domain/heap.js';
 import { digest } from '../domain/reachability.js';
 import { isWithin, type Site } from '../domain/sites.js';
 import type { State } from '../domain/state.js';
-import { Flag, hasFlag, nameIn, partsOf, type Constant, type Value } from '../domain/values.js';
+import { Flag, hasFlag, nameIn, partsOf, shapeOf, type Constant, type Value } from '../domain/values.js';
 import type { IrFunction, IrModule, Location, Variable } from '../ir/instructions.js';
 import { changesIn, outermostCallersOf, type Change } from '../ir/changes.js';
 import { isModelCode } from '../project/project.js';
@@ -190,8 +190,10 @@ export function valueToStore(
   if (!target.isNew && state.errors.length > 0 && !(object && !object.isOpen && isEmptyCollection(object))) {
     notePutBack(m, state, currentValueOf(state, target), value, position.site);
   }
+  // A list of producers is a pool, and no queue of work.
+  const isPool = object?.items.some((item) => shapeOf(item)?.is === 'client') === true;
   const isCandidate = object
-    ? object.kind === 'list' || isEmptyCollection(object)
+    ? (object.kind === 'list' && !isPool) || isEmptyCollection(object)
     : value.kind === 'constant' && !value.value;
   const fn = position.frame?.closure.fn;
   if (

@@ -2,7 +2,11 @@ import { describe, expect, it } from 'vitest';
 import { mapOf } from './map-of.js';
 
 /** The verdict on an abortable error of `send`, for a handler inside the given loop. */
-function verdictOf(handler: string, loop = 'for (const messages of batches)'): string | undefined {
+function verdictOf(
+  handler: string,
+  loop = 'for (const messages of batches)',
+  isDone = 'batches.length === 1',
+): string | undefined {
   const code = `import { KafkaJS } from '@confluentinc/kafka-javascript';
     const producer = new KafkaJS.Kafka({}).producer({ kafkaJS: { transactionalId: 't' } });
     export const status = {};
@@ -16,7 +20,7 @@ function verdictOf(handler: string, loop = 'for (const messages of batches)'): s
           ${handler}
         }
         await tx.commit();
-        if (batches.length === 1) return;
+        if (${isDone}) return;
       }
       ${loop.includes('attempt') ? "throw new Error('gave up');" : ''}
     }`;
@@ -55,7 +59,11 @@ describe('a failed send that is aborted', () => {
   });
 
   it('is handled if the same records are retried', () => {
-    expect(verdictOf('continue;', 'for (let attempt = 0; attempt < 3; attempt++)')).toBe('right');
+    expect(verdictOf('continue;', 'for (let attempt = 0; attempt < 3; attempt++)', 'true')).toBe('right');
+  });
+
+  it('is open if the loop sends the same records after a success too', () => {
+    expect(verdictOf('continue;', 'for (let attempt = 0; attempt < 3; attempt++)')).toBe('open');
   });
 });
 
