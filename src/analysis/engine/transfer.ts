@@ -103,6 +103,11 @@ function storeProperty(
     : assignProperty(m, state, target, key, value, position);
 }
 
+/** Such a list is allocated at its function, and any other at its literal. */
+const isRestParameter = ({ project }: Machine, list: Value): boolean =>
+  list.kind === 'object' &&
+  project.moduleOf(list.site.at.file)?.functions.some(({ at }) => at === list.site.at) === true;
+
 function invocationOf(m: Machine, state: State, code: Call, position: Position): Invocation {
   const args: Value[] = [];
   let rest: Value | undefined;
@@ -114,7 +119,7 @@ function invocationOf(m: Machine, state: State, code: Call, position: Position):
     const source = last?.kind === 'term' && last.op === 'element' ? last.args[0] : undefined;
     if (!elements || elements.isExact) {
       args.push(...(elements?.items ?? [value]));
-    } else if (!rest && nameIn(source, 'arguments') !== undefined) {
+    } else if (!rest && nameIn(source, 'arguments') !== undefined && isRestParameter(m, value)) {
       // `(...args) => handler(...args)` passes on the arguments of its entry point, the known ones first.
       args.push(...elements.items.slice(0, -1));
       rest = source;
