@@ -77,19 +77,15 @@ export type KindAndDetail<Kind extends FindingKind = FindingKind> = {
     : { readonly kind: One; readonly detail: Details[One] };
 }[Kind];
 
-/** A table with a row for every kind. A row is one value, or has a value for every detail of the kind. */
-export type ByDetail<Value extends string | boolean | undefined> = {
-  readonly [Kind in FindingKind]:
-    Value | ([Details[Kind]] extends [string] ? Readonly<Record<Details[Kind], Value>> : never);
-};
+/** One value for a kind, or a value for each of its details. */
+export type PerDetail<Kind extends FindingKind, Value> =
+  Value | ([Details[Kind]] extends [string] ? Readonly<Record<Details[Kind], Value>> : never);
 
-export function valueFor<Value extends string | boolean | undefined>(
-  table: ByDetail<Value>,
-  { kind, detail }: KindAndDetail,
-): Value {
-  const row: unknown = table[kind];
-  return (typeof row === 'object' && detail ? (row as Record<typeof detail, Value>)[detail] : row) as Value;
-}
+/** Reads a {@link PerDetail} of a finding's kind. */
+export const valueFor = <Value extends string>(
+  entry: Value | Readonly<Record<string, Value | undefined>> | undefined,
+  { detail }: KindAndDetail,
+): Value | undefined => (typeof entry === 'object' ? entry[detail ?? ''] : entry);
 
 interface KindTraits {
   /** The first preset that has the kind's rule. A rule that names another preset does not compile. */

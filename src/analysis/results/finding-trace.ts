@@ -3,7 +3,7 @@
  * no further run.
  */
 import type { Report } from '../checks/check.js';
-import { valueFor, type ByDetail } from '../checks/finding-kind.js';
+import { valueFor } from '../checks/finding-kind.js';
 import { assumedBranchOf } from '../checks/queries/never-true.js';
 import { isBefore, userSite } from '../checks/queries/places.js';
 import type { Choice, Fault, OperationCall } from '../domain/errors.js';
@@ -13,91 +13,11 @@ import type { Location } from '../ir/instructions.js';
 import { isModelCode } from '../project/project.js';
 import type { Operation } from '../../taxonomy/index.js';
 import type { NamedError, TraceStep } from '../result.js';
+import { DESCRIPTORS } from './kind-descriptors.js';
 
 const CAUGHT = 'the error is caught here';
 
 type Step = readonly [site: Site | undefined, message: string];
-
-const RESENT = 'the same records are sent again, without an abort';
-const SWALLOWED = 'this handler neither passes the error on nor replaces the producer';
-const REPLAYED = 'the same records are sent again in a new transaction';
-const LEFT_OPEN = 'the transaction that began here stays open';
-
-/**
- * The last step of each trace, which is the wrong action. Undefined for a kind that is not about an error's
- * path.
- */
-const ACTIONS: ByDetail<string | undefined> = {
-  resend: {
-    loop: RESENT,
-    handler: RESENT,
-    offsets: RESENT,
-    commit: RESENT,
-    flush: RESENT,
-    race: RESENT,
-    'never-true': 'the same records would be sent again, if the test were corrected',
-  },
-  'abortable-test': 'this tests for an abortable error',
-  'abort-loop': {
-    repeated: 'the transaction is aborted again',
-    abortable: 'the transaction is aborted again',
-    'never-true': 'the transaction would be aborted again, if the test were corrected',
-  },
-  swallowed: {
-    untested: SWALLOWED,
-    listed: SWALLOWED,
-    skipped: 'this handler keeps the producer',
-    'other-operation': 'the path does not reach this replacement of the producer',
-    unawaited: 'this handler never gets the error',
-    reconnected: SWALLOWED,
-  },
-  'abort-after-commit': 'the abort follows the commit',
-  replay: {
-    doubt: REPLAYED,
-    done: REPLAYED,
-    redelivered: 'the error reaches the consumer, which delivers the same records again',
-  },
-  'commit-after-failed-send': 'the transaction is committed anyway',
-  'futile-retry': {
-    'same-work': 'the same producer is tried again',
-    endless: 'this is tried again without a limit',
-  },
-  'defunct-reuse': {
-    reused: 'the same producer is used again',
-    pooled: 'the producer is kept for reuse',
-    'next-call': 'the next call begins on the same producer',
-    'pending-commit': 'the next call begins while that commit is pending',
-    'failed-abort': 'the abort fails too, so the next call begins on the same producer',
-    closed: 'the next transaction begins on the closed producer',
-    reconnected: 'the next transaction begins on the same producer',
-    stale: 'the next transaction begins on the old producer',
-    unconnected: 'the next transaction begins on a producer that is not connected',
-    factory: 'the runner asks for a new producer, and gets the same one',
-  },
-  'unguarded-abort': 'the abort fails, and its error replaces the first',
-  'missing-rewind': 'this handler goes on without rewinding the consumer',
-  'left-open': {
-    throws: LEFT_OPEN,
-    returns: LEFT_OPEN,
-    stranded: LEFT_OPEN,
-    again: LEFT_OPEN,
-    'refused-commit': 'the next transaction begins without an abort',
-  },
-  floating: undefined,
-  outside: undefined,
-  'dead-test': undefined,
-  'invalid-call': undefined,
-  'invalid-producer': undefined,
-  'raw-offset': undefined,
-  'early-resolve': undefined,
-  'start-position': undefined,
-  'missing-offsets': undefined,
-  'unfinished-batch': undefined,
-  concurrent: undefined,
-  'parallel-sends': undefined,
-  'invalid-order': undefined,
-  'auto-commit': undefined,
-};
 
 const SUBJECTS: Partial<Record<Operation, string>> = {
   init: 'the initialisation',
@@ -202,7 +122,7 @@ function withOmission(steps: readonly Step[], { kind, site, offender }: Report, 
 
 function stepsOf(report: Report, error: NamedError | undefined): Step[] {
   const { kind, detail, related, site, offender = site, earlier } = report;
-  const action = valueFor(ACTIONS, report);
+  const action = valueFor(DESCRIPTORS[kind].lastStep, report);
   const fault = earlier ?? report.fault;
   if (action === undefined || (!fault && detail !== 'done')) return [];
   const failure = fault ? failureSteps(fault, earlier ? undefined : error) : [];

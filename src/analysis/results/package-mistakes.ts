@@ -4,52 +4,16 @@
  * miss mistakes, so the call chains decide.
  */
 import type { Report } from '../checks/check.js';
-import { valueFor, type ByDetail } from '../checks/finding-kind.js';
+import { valueFor } from '../checks/finding-kind.js';
 import { userSite } from '../checks/queries/places.js';
 import type { Site } from '../domain/sites.js';
 import { errorHookOf } from '../engine/error-hooks.js';
 import type { Machine } from '../engine/machine.js';
 import { projectCallOf } from '../engine/package-calls.js';
+import { DESCRIPTORS } from './kind-descriptors.js';
 import type { Run } from './run-checks.js';
 
-/**
- * Whose mistake a report inside a package is.
- *
- * - `package`: the reported code has to change, such as a handler that swallows an error.
- * - `project`: it depends on when and how the package is called, such as from overlapping requests.
- * - `combination`: the project's if another of its calls takes part, as with `writer.abort()` after
- *   `writer.commit()`, or a callback that commits the transaction of a helper.
- */
-const OWNERS: ByDetail<'package' | 'project' | 'combination'> = {
-  resend: 'package',
-  'abortable-test': 'package',
-  'abort-loop': 'combination',
-  swallowed: 'package',
-  'abort-after-commit': 'combination',
-  replay: { doubt: 'package', done: 'package', redelivered: 'project' },
-  'commit-after-failed-send': 'combination',
-  'left-open': 'combination',
-  'futile-retry': 'package',
-  'defunct-reuse': 'combination',
-  floating: 'package',
-  outside: 'combination',
-  'unguarded-abort': 'combination',
-  'dead-test': 'package',
-  'invalid-call': 'package',
-  'invalid-producer': 'package',
-  'raw-offset': 'package',
-  'missing-rewind': 'package',
-  'early-resolve': 'package',
-  'start-position': 'package',
-  'missing-offsets': 'project',
-  'unfinished-batch': 'package',
-  concurrent: 'project',
-  'parallel-sends': 'combination',
-  'invalid-order': 'combination',
-  'auto-commit': 'package',
-};
-
-/** The exceptions to that table: the project has left out a step that only it can take. */
+/** Whoever owns their kinds, the project has left out a step that only it can take. */
 const OMISSIONS: ReadonlySet<Report['detail']> = new Set([
   'next-call',
   'no-id',
@@ -112,7 +76,7 @@ export function isMistakeOfPackage(report: Report, { project, operations }: Run)
   ) {
     return !fault.site.chain.includes(call);
   }
-  const owner = valueFor(OWNERS, report);
+  const owner = valueFor(DESCRIPTORS[report.kind].owner, report);
   if (owner !== 'combination') return owner === 'package';
   if (kind === 'left-open') {
     return [...operations.values()].some((one) => one.table.operation === 'commit' && isUnderCall(one.site));

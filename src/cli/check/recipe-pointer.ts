@@ -3,12 +3,13 @@
  * `check` adds it.
  */
 import { dirname } from 'node:path';
-import { valueFor, type ByDetail } from '../../analysis/checks/finding-kind.js';
+import { valueFor } from '../../analysis/checks/finding-kind.js';
 import type { Finding } from '../../analysis/result.js';
 import type { ClientId } from '../../clients/index.js';
 import { clientsAt, type Client } from '../client-choice.js';
 import type { RecipeName } from '../recipes.js';
 import type { SourceFile } from '../source-file.js';
+import { DESCRIPTORS } from './kind-descriptors.js';
 import { asksForExit, asksForNewProducer } from './recreation.js';
 import type { RecipePointer } from './result.js';
 
@@ -16,62 +17,6 @@ const DESCRIPTIONS: Readonly<Record<RecipeName, string>> = {
   publisher: 'For a publisher that queues its calls and replaces its producer',
   retry: 'For a publisher that retries only errors from before the commit',
   consumer: 'For a consumer that exits and restarts without duplicates',
-};
-
-/** The recipe for each mistake whose remedy is a queue, a new producer or a restart, which no fix writes. */
-const RECIPES: ByDetail<RecipeName | undefined> = {
-  resend: 'retry',
-  'abort-loop': 'publisher',
-  swallowed: {
-    untested: 'publisher',
-    listed: 'publisher',
-    skipped: 'publisher',
-    'other-operation': 'publisher',
-    reconnected: 'publisher',
-    unawaited: undefined,
-  },
-  'abort-after-commit': { doubt: 'publisher', done: undefined },
-  replay: { doubt: 'retry', redelivered: 'retry', done: undefined },
-  'futile-retry': 'retry',
-  'defunct-reuse': {
-    reused: 'publisher',
-    pooled: 'publisher',
-    'next-call': 'publisher',
-    'failed-abort': 'publisher',
-    'pending-commit': 'publisher',
-    closed: 'publisher',
-    reconnected: 'publisher',
-    stale: 'publisher',
-    unconnected: 'publisher',
-    factory: undefined,
-  },
-  'missing-rewind': 'consumer',
-  concurrent: {
-    requests: 'publisher',
-    ticks: 'publisher',
-    'same-id': 'publisher',
-    partitions: undefined,
-    calls: undefined,
-    consumers: undefined,
-    'two-runners': undefined,
-  },
-  'abortable-test': undefined,
-  'commit-after-failed-send': undefined,
-  'left-open': undefined,
-  floating: undefined,
-  outside: undefined,
-  'unguarded-abort': undefined,
-  'dead-test': undefined,
-  'invalid-call': undefined,
-  'invalid-producer': undefined,
-  'raw-offset': undefined,
-  'early-resolve': undefined,
-  'start-position': undefined,
-  'missing-offsets': undefined,
-  'unfinished-batch': undefined,
-  'parallel-sends': undefined,
-  'invalid-order': undefined,
-  'auto-commit': undefined,
 };
 
 /** Whether a help text asks for what a recipe does. */
@@ -89,7 +34,7 @@ function agreesWith(recipe: RecipeName, help: string): boolean {
 function recipeFor(finding: Finding, help: string): RecipeName | undefined {
   const { isInConsumer, startsConsumer, hasRunner, producerOwner } = finding;
   if (hasRunner || producerOwner !== undefined) return undefined;
-  const recipe = valueFor(RECIPES, finding);
+  const recipe = valueFor(DESCRIPTORS[finding.kind].recipe, finding);
   if (isInConsumer || startsConsumer) return recipe && 'consumer';
   if (recipe && agreesWith(recipe, help)) return recipe;
   return asksForNewProducer(help) ? 'publisher' : recipe;

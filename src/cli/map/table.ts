@@ -34,6 +34,7 @@ import { isAboutHandling, reportOf } from './reports.js';
 import { worstOf } from './verdicts.js';
 import { stepWords } from './words.js';
 import type { FindingKind } from '../../analysis/checks/finding-kind.js';
+import { DESCRIPTORS } from '../check/kind-descriptors.js';
 
 export interface TableOptions {
   /** False if a limit was reached, so that paths may be missing. */
@@ -47,13 +48,6 @@ interface Context extends TableOptions {
 }
 
 type Covered = readonly Coverage<Finding>[];
-
-/** What a path without an error does, by the kind of its finding. */
-const STEPS_WITHOUT_ERROR: Readonly<Partial<Record<FindingKind, MapStep['kind']>>> = {
-  'left-open': 'left-open',
-  'abort-after-commit': 'aborts',
-  replay: 'replays',
-};
 
 const relevant = (coverage: Covered): Covered =>
   coverage.filter(
@@ -162,7 +156,7 @@ export function tableOf(transaction: RecordedTransaction<Finding>, options: Tabl
     lines.push({ of: 'own', ...assess(own, 1n, { operation: 'own' }, context) });
   }
   const mistakes = relevant(withoutError);
-  const ways = reportedPaths(mistakes, (mistake) => STEPS_WITHOUT_ERROR[mistake] ?? 'goes-on');
+  const ways = reportedPaths(mistakes, (mistake) => DESCRIPTORS[mistake].stepWithoutError ?? 'goes-on');
   if (ways.length > 0) {
     lines.push({ of: 'none', verdict: 'wrong', ways, reports: numbersOf(mistakes, context) });
   }
