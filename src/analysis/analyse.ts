@@ -1,4 +1,5 @@
 /* Analyses one file. */
+import { addTo } from '../support/multimap.js';
 import type { TSESLint, TSESTree } from '@typescript-eslint/utils';
 import type { ErrorVariant } from '../clients/index.js';
 import type { OperationCall } from './domain/errors.js';
@@ -42,7 +43,7 @@ function operationsByCall({ operations }: Run, nodes: Nodes): Map<TSESTree.Node,
   for (const { site, table } of operations.values()) {
     for (const { at } of site.chain) {
       const node = nodes.get(at);
-      if (node) byCall.set(node, (byCall.get(node) ?? new Set<Operation>()).add(table.operation));
+      if (node) addTo(byCall, node, table.operation);
     }
   }
   return byCall;

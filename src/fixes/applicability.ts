@@ -4,10 +4,10 @@
  */
 
 /**
- * From the safest down. The command line calls `complete` an unsafe fix (`--unsafe-fixes`), and `partial` an
+ * From the safest down. The command line calls `unsafe` an unsafe fix (`--unsafe-fixes`), and `editor` an
  * editor fix.
  */
-const TIERS = ['autofix', 'complete', 'partial', 'none'] as const;
+const TIERS = ['autofix', 'unsafe', 'editor', 'none'] as const;
 
 /** What a suggestion leaves to the user, or why there is no change. Reasons are compared by identity. */
 interface Reason {
@@ -25,135 +25,123 @@ const of = (tier: Applicability['tier'], text?: string): Applicability => ({
 });
 
 export const SAFE = of('autofix');
-export const NEEDS_REVIEW = of('complete');
-export const ENDS_SCRIPT = of('complete', 'An error then ends the script.');
-export const STILL_BROKEN = of('complete', 'A broken producer must still be recreated.');
-export const STILL_CONSUMING = of('complete', 'The process must still exit if the producer breaks.');
+export const NEEDS_REVIEW = of('unsafe');
+export const ENDS_SCRIPT = of('unsafe', 'An error then ends the script.');
+export const STILL_BROKEN = of('unsafe', 'A broken producer must still be recreated.');
+export const STILL_CONSUMING = of('unsafe', 'The process must still exit if the producer breaks.');
 
-export const MENTIONS_RETRY = of('complete', 'Update the messages and comments that still mention a retry.');
-export const MENTIONS_ABORT = of(
-  'complete',
-  'Update the messages and comments that still announce an abort.',
-);
-export const DROPS_LOG = of('complete', 'The log line of the old default is removed.');
-export const OUTDATES_LOG = of(
-  'complete',
-  'Check that what the default branch logs or records is still true.',
-);
-export const KEEPS_COMMENT = of('complete', 'Check the comment above the removed code.');
-export const LOGS_ABORT_ERROR = of('complete', 'A failure of the abort is then only logged.');
-export const LEAVES_LOGGER = of('complete', 'The logger of the class is then unused.');
+export const MENTIONS_RETRY = of('unsafe', 'Update the messages and comments that still mention a retry.');
+export const MENTIONS_ABORT = of('unsafe', 'Update the messages and comments that still announce an abort.');
+export const DROPS_LOG = of('unsafe', 'The log line of the old default is removed.');
+export const OUTDATES_LOG = of('unsafe', 'Check that what the default branch logs or records is still true.');
+export const KEEPS_COMMENT = of('unsafe', 'Check the comment above the removed code.');
+export const LOGS_ABORT_ERROR = of('unsafe', 'A failure of the abort is then only logged.');
+export const LEAVES_LOGGER = of('unsafe', 'The logger of the class is then unused.');
 
 export const UNKNOWN_CALLERS = of(
-  'partial',
+  'editor',
   'Check that every caller handles the rejection and still cleans up.',
 );
 export const CALLBACK_GETS_ERROR = of(
-  'partial',
+  'editor',
   'Check that the callback then still cleans up, does not throw, and does not resend after a failed commit.',
 );
 export const CALLERS_PRODUCER = of(
-  'partial',
+  'editor',
   'Check that every caller replaces the producer after a failed send.',
 );
 export const REUSES_AFTER_ABORT = of(
-  'partial',
+  'editor',
   'Check that the producer is not reused after a failed send: once aborted, it can lose its next record.',
 );
 export const SKIPS_ALERT = of(
-  'partial',
+  'editor',
   'Check that a failed commit is still noticed: it no longer reaches the metric or alert for a failed abort.',
 );
 export const KEPT_PRODUCER = of(
-  'partial',
+  'editor',
   'The fix does not replace a broken producer, so check that the process exits after the error.',
 );
-export const RECOVERS_ELSEWHERE = of(
-  'partial',
-  'Check that your recovery code also runs after these errors.',
-);
-export const NEEDS_RESTART = of('partial', 'Check that a supervisor restarts the process.');
-export const STILL_OPEN = of('partial', 'You still need to abort the transaction after a failed send.');
+export const RECOVERS_ELSEWHERE = of('editor', 'Check that your recovery code also runs after these errors.');
+export const NEEDS_RESTART = of('editor', 'Check that a supervisor restarts the process.');
+export const STILL_OPEN = of('editor', 'You still need to abort the transaction after a failed send.');
 export const OTHER_FILES_CALL = of(
-  'partial',
+  'editor',
   'Check that the callers in other files handle the error that they now get.',
 );
 export const STOPS_CONSUMER = of(
-  'partial',
+  'editor',
   'A record that always fails, such as an oversized one, will now stop the consumer.',
 );
 export const STAYS_UP = of(
-  'partial',
+  'editor',
   'The error no longer propagates, so check that a broken producer is recreated.',
 );
-export const MAY_BE_NEXT = of('partial', 'Check that this is always the offset of a processed record.');
+export const MAY_BE_NEXT = of('editor', 'Check that this is always the offset of a processed record.');
 export const RUNS_RECOVERY = of(
-  'partial',
+  'editor',
   'Check that your recovery code suits the errors that now reach it.',
 );
 export const RECONNECTS = of(
-  'partial',
+  'editor',
   'Check that your recovery code suits the errors that now reach it, and is safe while another call or a shutdown is in progress.',
 );
 export const IN_DOUBT = of(
-  'partial',
+  'editor',
   'A failed commit may have succeeded, so its records must not be sent again.',
 );
 export const FOLLOWS_COMMIT = of(
-  'partial',
+  'editor',
   'The rest of the handler now also runs after a failed commit, which may have succeeded: check that nothing then resends the records or undoes their work.',
 );
 export const SKIPS_HANDLER = of(
-  'partial',
+  'editor',
   'Check that a failed commit does not need the rest of the handler, which the rethrow skips.',
 );
 export const MAY_GO_UNREPORTED = of(
-  'partial',
+  'editor',
   'A failed send may then not reach the caller: check that all records of its transaction are sent again, in a new one.',
 );
-export const OTHER_WORK = of(
-  'partial',
-  'The retry also repeats other calls: check that they do not need it.',
-);
+export const OTHER_WORK = of('editor', 'The retry also repeats other calls: check that they do not need it.');
 export const HELPER_DOES_MORE = of(
-  'partial',
+  'editor',
   'The helper may do more than retry: check that you do not rely on its hooks, timeout or errors.',
 );
 export const MAY_RESUME = of(
-  'partial',
+  'editor',
   'Check that the producer is replaced after a failed abort, which the retry could sometimes have repaired.',
 );
-export const MAY_BE_WRAPPED = of('partial', 'Check that no wrapper around the producer changes its errors.');
+export const MAY_BE_WRAPPED = of('editor', 'Check that no wrapper around the producer changes its errors.');
 export const OTHER_ERRORS = of(
-  'partial',
+  'editor',
   'The handler also gets the errors of other calls: check that none of them needs this branch.',
 );
 export const ANY_CODE = of(
-  'partial',
+  'editor',
   'Platformatic passes on any error code from the broker, so check that you do not rely on this branch.',
 );
 export const MAY_SKIP_LOOP = of(
-  'partial',
+  'editor',
   'Check that the limit always allows a first attempt, which now runs unconditionally.',
 );
 export const ENDS_PENDING_COMMIT = of(
-  'partial',
+  'editor',
   'Check that no code repeats a failed commit later, because the producer is now closed.',
 );
 export const QUEUE_MAY_FILL = of(
-  'partial',
+  'editor',
   'Check that you do not need the retry to wait for a full local queue (`ERR__QUEUE_FULL`).',
 );
 export const CONFLUENT_QUEUE_MAY_FILL = of(
-  'partial',
+  'editor',
   "If the client is Confluent's, check that you do not need the retry to wait for a full local queue.",
 );
 export const EMPTIES_HANDLER = of(
-  'partial',
+  'editor',
   'The handler is then empty: check that every error can be ignored here.',
 );
 export const UNCOVERS_MISTAKE = of(
-  'partial',
+  'editor',
   'This uncovers another mistake: lint again and correct that too.',
 );
 

@@ -1,4 +1,5 @@
 /* Resolves a call to what it runs: an operation of the client, or a function of the project. */
+import { addTo } from '../support/multimap.js';
 import type { Analysis } from '../analysis/result.js';
 import { onceByKey, oncePer } from '../support/memoize.js';
 import { readSource } from '../analysis/project/file-system.js';
@@ -46,7 +47,7 @@ const operationsByCall = oncePer((analysis: Analysis) => {
   const byCall = new Map<TSESTree.Node, Set<Operation>>();
   for (const { node, operation } of analysis.sources) {
     if (!analysis.calleesAt(node).some(({ kind }) => kind === 'function')) {
-      byCall.set(node, (byCall.get(node) ?? new Set<Operation>()).add(operation));
+      addTo(byCall, node, operation);
     }
   }
   return byCall;

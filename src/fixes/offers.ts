@@ -137,9 +137,7 @@ function verdictOn(
   state.steps += verdict.cost;
   if (isSuggested) state.suggestionSteps += verdict.cost;
   const holdsForEach =
-    isSuggested &&
-    ['autofix', 'complete'].includes(verdict.applicability.tier) &&
-    verdict.newKinds.size === 0;
+    isSuggested && ['autofix', 'unsafe'].includes(verdict.applicability.tier) && verdict.newKinds.size === 0;
   for (const one of holdsForEach ? batch : [proposal]) state.verdicts.set(keyOf(one), verdict);
   return verdict;
 }
@@ -174,7 +172,7 @@ function optionOf<Ids extends string>(candidate: Candidate<Ids>, of: FixContext)
   const forCallers = needsCheck ? safetyForOtherFiles(of) : SAFE;
   // Analysing the callers is costly, so it is not done for what is an editor fix anyway.
   const removesRetry = of.finding.kind === 'resend' || of.finding.kind === 'abort-loop';
-  return forCallers !== SAFE && removesRetry && !raisesAt && applicability.tier !== 'partial'
+  return forCallers !== SAFE && removesRetry && !raisesAt && applicability.tier !== 'editor'
     ? { ...option, applicability, cleanUp, exposed: [of] }
     : { ...option, applicability: weakest(applicability, forCallers), cleanUp };
 }

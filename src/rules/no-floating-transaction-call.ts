@@ -1,5 +1,5 @@
 import { profileOf } from '../clients/index.js';
-import { awaited } from '../fixes/rules/no-floating-transaction-call.js';
+import { awaitFixes } from '../fixes/rules/no-floating-transaction-call.js';
 import { createRule } from './create-rule.js';
 import { wordsOf } from './wording.js';
 
@@ -70,5 +70,5 @@ export const noFloatingTransactionCall = createRule({
       data: { advice },
     };
   },
-  candidates: awaited,
+  candidates: awaitFixes,
 });

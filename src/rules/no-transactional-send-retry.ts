@@ -1,6 +1,6 @@
 import type { Finding } from '../analysis/result.js';
 import { breaksOnFailedEnd, breaksOnFailedSend } from '../clients/possible-clients.js';
-import { singleSend } from '../fixes/rules/no-transactional-send-retry.js';
+import { resendFixes } from '../fixes/rules/no-transactional-send-retry.js';
 import { RESEND } from '../taxonomy/index.js';
 import { createRule } from './create-rule.js';
 import { ifResumable, restartAdvice, ownedProducerAdvice, rethrowOrGiveUp } from './wording.js';
@@ -94,5 +94,5 @@ export const noTransactionalSendRetry = createRule({
     about: RESEND.categories,
     data: { advice: adviceFor(finding) },
   }),
-  candidates: singleSend,
+  candidates: resendFixes,
 });

@@ -1,5 +1,5 @@
 import type { Finding } from '../analysis/result.js';
-import { surfaced } from '../fixes/rules/require-application-recoverable-path.js';
+import { rethrowFixes } from '../fixes/rules/require-application-recoverable-path.js';
 import { isFunction } from '../support/syntax/node-kinds.js';
 import { SKIPPED_RECOVERY } from '../taxonomy/index.js';
 import { createRule } from './create-rule.js';
@@ -103,5 +103,5 @@ export const requireApplicationRecoverablePath = createRule({
       data: { advice: adviceFor(finding, messageId === 'noDefault' || messageId === 'wrongBranch') },
     };
   },
-  candidates: surfaced,
+  candidates: rethrowFixes,
 });

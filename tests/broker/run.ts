@@ -25,7 +25,7 @@ if (missing !== undefined) {
 }
 
 // Exit handlers stop the broker, and do not run when a signal ends the process.
-for (const name of ['SIGINT', 'SIGTERM']) process.once(name, () => process.exit(1));
+for (const name of ['SIGINT', 'SIGTERM']) process.on(name, () => process.exit(1));
 
 const args = process.argv.slice(2);
 if (args.some((arg) => FLAGS[arg]?.['KAFKA_TEST_CLIENTS']) && !('withResolvers' in Promise)) {

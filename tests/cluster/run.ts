@@ -29,7 +29,7 @@ if (missing !== undefined) {
 }
 
 // Exit handlers stop the brokers and the services, and do not run when a signal ends the process.
-for (const name of ['SIGINT', 'SIGTERM']) process.once(name, () => process.exit(1));
+for (const name of ['SIGINT', 'SIGTERM']) process.on(name, () => process.exit(1));
 // One for each broker and service.
 process.setMaxListeners(20);
 process.env['KAFKAJS_NO_PARTITIONER_WARNING'] = '1';

@@ -176,9 +176,7 @@ it('suggests removing a second abort of kafkajs from a handler, where both would
 
   expect(
     offersOf(program('try { await tx.abort(); } catch { await tx.abort(); }'), 'program.js', /around-abort/),
-  ).toEqual([
-    { summary: 'complete: Remove the retry, and abort once.', output: program('await tx.abort();') },
-  ]);
+  ).toEqual([{ summary: 'unsafe: Remove the retry, and abort once.', output: program('await tx.abort();') }]);
 });
 
 it('removes an import that two fixes leave unused, and no other name', () => {
@@ -245,7 +243,7 @@ describe('a resend whose last failure reaches the clean-up', () => {
     const code = publishing('try { await tx.send(record); } catch { await tx.send(record); }');
 
     expect(offersOf(code, 'program.js', /send-retry/)).toEqual([
-      { summary: 'complete: Remove the retry, and send once.', output: publishing('await tx.send(record);') },
+      { summary: 'unsafe: Remove the retry, and send once.', output: publishing('await tx.send(record);') },
     ]);
   });
 });

@@ -7,8 +7,8 @@ const producer = new Kafka.Producer({ 'transactional.id': 'a' });`;
 const COMMIT = 'producer.commitTransaction((error) => { if (error) console.error(error); done(); });';
 
 it.each([
-  ['app.js', `(done) { ${COMMIT} }`, /^partial: Pass.*still cleans up/],
-  ['app.ts', `(done: (error?: unknown) => void) { ${COMMIT} }`, /^partial: Pass.*still cleans up/],
+  ['app.js', `(done) { ${COMMIT} }`, /^editor: Pass.*still cleans up/],
+  ['app.ts', `(done: (error?: unknown) => void) { ${COMMIT} }`, /^editor: Pass.*still cleans up/],
   ['app.ts', `(done: () => void) { ${COMMIT} }`, /^none/],
   ['app.js', `() { return new Promise((done) => { ${COMMIT} }); }`, /^none/],
 ])('passes the error only to a callback that takes one: %s, %s', (file, fn, summary) => {
@@ -18,13 +18,13 @@ it.each([
 });
 
 it.each([
-  ['if (!error) return done(); producer.abortTransaction(() => done(error));', /^complete: Abort only if/],
+  ['if (!error) return done(); producer.abortTransaction(() => done(error));', /^unsafe: Abort only if/],
   ['if (!error) return done(); producer.abortTransaction(() => done(error)); lock.release();', /^none/],
   ['if (!error) return done(); producer.abortTransaction(() => { lock.release(); done(error); });', /^none/],
   ['if (!error) return done(); producer.abortTransaction((other) => done(other ?? error));', /^none/],
   [
     "if (!error) return done(); console.error('commit failed, aborting'); producer.abortTransaction(() => done(error));",
-    /^complete: .*still announce an abort/,
+    /^unsafe: .*still announce an abort/,
   ],
   ['producer.abortTransaction(() => done(error));', /^none/],
 ])('skips the abort after a commit only if that skips nothing else: %s', (body, summary) => {
@@ -39,6 +39,6 @@ it.each(['', 'producer.poll();'])('leaves a retry that a full queue reaches to t
 export const end = (done) => producer.commitTransaction(done);`;
 
   expect(offersOf(code, 'app.js', /send-retry/)[0]?.summary).toBe(
-    'partial: Remove the retry, and send once. Check that you do not need the retry to wait for a full local queue (`ERR__QUEUE_FULL`). You still need to abort the transaction after a failed send.',
+    'editor: Remove the retry, and send once. Check that you do not need the retry to wait for a full local queue (`ERR__QUEUE_FULL`). You still need to abort the transaction after a failed send.',
   );
 });

@@ -52,7 +52,7 @@ describe('the removal of a resend', () => {
     ['fails its script', 'await publish({}).catch(() => { process.exitCode = 1; });'],
     ['repeats the work', 'export const place = (record) => publish(record).catch(() => publish(record));'],
   ])('is an unsafe fix if the caller %s', (_, caller) => {
-    expect(offerFor({ send }, caller)).toBe('complete: Remove the retry, and send once.');
+    expect(offerFor({ send }, caller)).toBe('unsafe: Remove the retry, and send once.');
   });
 
   it.each([
@@ -84,7 +84,7 @@ describe('the removal of a resend', () => {
       'export async function all(row) { await Promise.allSettled([publish(row)]); await db.done(row); }',
     ],
   ])('is an editor fix if one caller of two %s', (_, caller) => {
-    expect(offerFor({ send }, `${THROWS}\n${caller}`)).toMatch(/^partial: .*callers in other files/);
+    expect(offerFor({ send }, `${THROWS}\n${caller}`)).toMatch(/^editor: .*callers in other files/);
   });
 });
 
@@ -97,13 +97,13 @@ describe('the removal of a second abort', () => {
 
   it('is an editor fix if callers get another error from a producer that is kept', () => {
     expect(offerFor({ abort: 'await tx.abort().catch(() => tx.abort());', recovery: '' }, LOGS)).toMatch(
-      /^partial/,
+      /^editor/,
     );
   });
 });
 
 it.each([
-  [THROWS, /^partial: Run the code that replaces/],
+  [THROWS, /^editor: Run the code that replaces/],
   ['export const place = (record) => publish(record).catch(() => publish(record));', /^none: .*twice/],
 ])('makes a recovery the default unless a caller repeats a failed commit: %s', (caller, summary) => {
   const recovery = `if (error.name === 'KafkaJSConnectionError') ${PARTS.recovery}`;

@@ -18,7 +18,7 @@ const CONFLUENT = `import { KafkaJS } from '@confluentinc/kafka-javascript';
 const producer = new KafkaJS.Kafka().producer({ 'transactional.id': 'a' });`;
 
 describe('removing a branch', () => {
-  const WRAPPER = /^partial: .* no wrapper/;
+  const WRAPPER = /^editor: .* no wrapper/;
 
   it.each([
     ['private producer = create();', /^autofix$/],
@@ -84,8 +84,8 @@ export async function run(tx: Transaction, record) {
 
   it.each([
     [`error.name === 'TransactionAbortableException'`, /^autofix$/],
-    [`error.findBy('apiId', 'TRANSACTION_ABORTABLE')`, /^partial: .* any error code/],
-    [`error.findBy('apiCode', 120)`, /^partial: .* any error code/],
+    [`error.findBy('apiId', 'TRANSACTION_ABORTABLE')`, /^editor: .* any error code/],
+    [`error.findBy('apiCode', 120)`, /^editor: .* any error code/],
     [`error.errors?.[0]?.apiId === 'TRANSACTION_ABORTABLE'`, /^none/],
   ])('allows for any code from Platformatic: %s', (test, summary) => {
     const code = `import { Producer } from '@platformatic/kafka';
@@ -111,13 +111,10 @@ it.each([
     'for (let n = 0; n < 2; n++) { try { await tx.abort(); break; } catch (e) { console.error(e); } }',
     'autofix',
   ],
-  ['await tx.abort().catch(() => tx.abort());', 'complete'],
-  ['try { await tx.abort(); } catch (e) { await tx.abort(); }', 'complete'],
-  ['try { await tx.abort().catch(() => tx.abort()); } catch (e) { return e.message; }', 'complete'],
-  [
-    'for (let n = 0; ; n++) { try { await tx.abort(); break; } catch (e) { if (n > 1) throw e; } }',
-    'complete',
-  ],
+  ['await tx.abort().catch(() => tx.abort());', 'unsafe'],
+  ['try { await tx.abort(); } catch (e) { await tx.abort(); }', 'unsafe'],
+  ['try { await tx.abort().catch(() => tx.abort()); } catch (e) { return e.message; }', 'unsafe'],
+  ['for (let n = 0; ; n++) { try { await tx.abort(); break; } catch (e) { if (n > 1) throw e; } }', 'unsafe'],
 ])('removes a second abort by an autofix only if the function ends as before: %s', (abort, tier) => {
   const code = `${KAFKAJS}
 export async function save(producer: Producer, record) {
@@ -174,12 +171,12 @@ export class Store {
     [{ isLast: 'n >= this.limit' }, 'autofix'],
     [{ top: 'const DELAYS = [1, 2];', isLast: 'n > DELAYS.length' }, 'autofix'],
     [{ loop: 'for (let left = 2; ; left--)', isLast: 'left === 0' }, 'autofix'],
-    [{ top: 'const MAX = Infinity;', isLast: 'n >= MAX' }, 'complete'],
-    [{ top: 'const MAX = -1;', isLast: 'n === MAX' }, 'complete'],
-    [{ isLast: 'n >= job.limit' }, 'complete'],
-    [{ loop: 'for (let left = job.limit; ; left--)', isLast: 'left === 0' }, 'complete'],
-    [{ begin: 'if (job.isAtomic) await producer.beginTransaction();' }, 'complete'],
-    [{ begin: 'job.isAtomic && (await producer.beginTransaction());' }, 'complete'],
+    [{ top: 'const MAX = Infinity;', isLast: 'n >= MAX' }, 'unsafe'],
+    [{ top: 'const MAX = -1;', isLast: 'n === MAX' }, 'unsafe'],
+    [{ isLast: 'n >= job.limit' }, 'unsafe'],
+    [{ loop: 'for (let left = job.limit; ; left--)', isLast: 'left === 0' }, 'unsafe'],
+    [{ begin: 'if (job.isAtomic) await producer.beginTransaction();' }, 'unsafe'],
+    [{ begin: 'job.isAtomic && (await producer.beginTransaction());' }, 'unsafe'],
   ])('is an autofix only with constant attempts, in a certain transaction: %j', (parts, tier) => {
     expect(tierOf(program(parts), /send-retry/)).toBe(tier);
   });
@@ -187,8 +184,8 @@ export class Store {
   it.each([
     ['let done = false; for (let n = 1; !done; n++)', 'done = true;', /^autofix$/],
     ['let done; for (let n = 1; !done; n++)', 'done = true;', /^autofix$/],
-    ['for (let n = 0; n <= job.limit; n++)', 'break;', /^complete/],
-    ['for (let n = 0; n < job.limit; n++)', 'break;', /^partial: .* a first attempt/],
+    ['for (let n = 0; n <= job.limit; n++)', 'break;', /^unsafe/],
+    ['for (let n = 0; n < job.limit; n++)', 'break;', /^editor: .* a first attempt/],
     ['let done = job.isPreview; for (let n = 1; !done; n++)', 'done = true;', /^none/],
     ['let done = true; for (let n = 1; !done || job.force; n++)', 'done = true; break;', /^none/],
   ])('does not enter a loop that was skipped: %s', (loop, success, summary) => {
@@ -212,7 +209,7 @@ export class Store {
   });
 
   it.each([
-    [false, /^complete: .* is then unused/],
+    [false, /^unsafe: .* is then unused/],
     [true, /^none: .* unused/],
   ])('leaves an injected logger unused unless the tsconfig forbids it: %s', (noUnusedLocals, summary) => {
     const cwd = mkdtempSync(path.join(tmpdir(), 'leftover-'));
@@ -273,11 +270,11 @@ describe('making a branch the default', () => {
     ['exports.save = async function …', 'autofix'],
     ['async function save…\nmodule.exports = { save };', 'autofix'],
     ['export class Store { async save… }', 'autofix'],
-    ['export class Store extends Worker { async save… }', 'partial'],
-    ['export class Store { @Cron() async save… }', 'partial'],
-    ['export class Store { async save… }\nregister(new Store());', 'partial'],
-    ['register({ async save… });', 'partial'],
-    ['socket.onmessage = async function …', 'partial'],
+    ['export class Store extends Worker { async save… }', 'editor'],
+    ['export class Store { @Cron() async save… }', 'editor'],
+    ['export class Store { async save… }\nregister(new Store());', 'editor'],
+    ['register({ async save… });', 'editor'],
+    ['socket.onmessage = async function …', 'editor'],
     [`queue.on('job', async function save…);`, 'none'],
     ['async function save…\nexports.job = schedule(save);', 'none'],
   ])('is an autofix only if nothing can call the function: %s', (frame, tier) => {
@@ -285,9 +282,9 @@ describe('making a branch the default', () => {
   });
 
   it.each([
-    ['console.warn(error);', /^complete/],
-    ['console.warn(error); waiting.push(producer);', /^partial: .* repeats a failed commit/],
-    ['console.warn(error); waiting.push(() => producer.commit());', /^partial: .* repeats a failed commit/],
+    ['console.warn(error);', /^unsafe/],
+    ['console.warn(error); waiting.push(producer);', /^editor: .* repeats a failed commit/],
+    ['console.warn(error); waiting.push(() => producer.commit());', /^editor: .* repeats a failed commit/],
   ])('does not close a producer whose commit may be resumed: %s', (otherwise, summary) => {
     const code = `${CONFLUENT}
 export async function save() {

@@ -13,7 +13,7 @@ import { logged, CONSUMER, KAFKAJS, supervised } from './preludes.js';
 const ASKS_FOR_CHECK = /[Cc]heck that (?!no record always fails|the producer is not reused)/;
 
 /**
- * The texts that the reports of a rule offer to write. A partial suggestion, which asks for a check, is left
+ * The texts that the reports of a rule offer to write. An editor fix, which asks for a check, is left
  * out.
  */
 function offersOf(rule: string, code: string): string[] {
@@ -76,7 +76,7 @@ describe('without a fault, an offer changes no call', () => {
   );
 });
 
-describe('a rethrow is no complete suggestion', () => {
+describe('a rethrow is no unsafe fix', () => {
   const RULE = 'require-application-recoverable-path';
   const harmless = supervised(exported(SWALLOWS));
 
@@ -180,7 +180,7 @@ it('names an error that was called _', () => {
   ]);
 });
 
-describe('the last report about a producer that stays broken is removed only by a partial suggestion', () => {
+describe('the last report about a producer that stays broken is removed only by an editor fix', () => {
   const RULE = 'no-abort-after-commit';
   const late = exported(transaction(ABORTS));
   const service = `export class Orders {

@@ -5,7 +5,7 @@ import { project } from '../cli/project.js';
 import { offersOf } from './offered.js';
 
 it.each([
-  ['Kafka', /^complete: Remove the retry, and send once\.$/],
+  ['Kafka', /^unsafe: Remove the retry, and send once\.$/],
   ['any', /^none: The producer is not known to be replaced/],
 ])('knows that a producer lasts for one call only if its client is traced: %s', (type, summary) => {
   const code = `

@@ -84,7 +84,7 @@ it('points to a comment that stood above a removed test', () => {
 }`;
 
   expect(summaryOf(code)).toBe(
-    'complete: Remove the check and its branch. Check the comment above the removed code.',
+    'unsafe: Remove the check and its branch. Check the comment above the removed code.',
   );
 });
 
@@ -103,13 +103,13 @@ await kafka.consumer({ groupId: 'orders' }).run({
 });`;
 
   expect(offersOf(code, 'app.js', /next-offset/)[0]?.summary).toBe(
-    'partial: Add one to the offset. Check that this is always the offset of a processed record.',
+    'editor: Add one to the offset. Check that this is always the offset of a processed record.',
   );
 });
 
 it.each([
   ['Not stored', /^autofix$/],
-  ['Not stored after two attempts', /^complete: .*still mention a retry/],
+  ['Not stored after two attempts', /^unsafe: .*still mention a retry/],
 ])('points to a log line of the outer handler that mentions the retry: %s', (line, summary) => {
   const retry = `await producer.send(record).catch((error) => {
       if (error.name !== 'TimeoutException') throw error;
@@ -145,5 +145,5 @@ await kafka.consumer({ groupId: 'orders' }).run({
   eachMessage: ({ topic, partition, message }) => save(topic, partition, message.offset),
 });`;
 
-  expect(offersOf(code, 'app.js', /next-offset/)[0]?.summary).toMatch(/^partial/);
+  expect(offersOf(code, 'app.js', /next-offset/)[0]?.summary).toMatch(/^editor/);
 });

@@ -38,14 +38,14 @@ export async function save(record, offsets) {
     ['the errors of sendOffsets too', `${SEND} await tx.sendOffsets(offsets);`, 'n > 2'],
   ])('is an editor fix if it gets %s, and so a full queue', (_, attempt, rethrows) => {
     expect(offerOf(program(attempt, rethrows), /send-retry/)?.summary).toBe(
-      'partial: Remove the retry, and send once. Check that you do not need the retry to wait for a full local queue (`ERR__QUEUE_FULL`).',
+      'editor: Remove the retry, and send once. Check that you do not need the retry to wait for a full local queue (`ERR__QUEUE_FULL`).',
     );
   });
 
   it('is an unsafe fix if the handler rethrows a full queue', () => {
     const code = program(SEND, 'n > 2 || error.code === KafkaJS.ErrorCodes.ERR__QUEUE_FULL');
 
-    expect(offerOf(code, /send-retry/)?.summary).toBe('complete: Remove the retry, and send once.');
+    expect(offerOf(code, /send-retry/)?.summary).toBe('unsafe: Remove the retry, and send once.');
   });
 });
 
@@ -89,7 +89,7 @@ export const save = (record, isPreview) => attempt(record, isPreview).catch(() =
     }`;
 
     expect(offerOf(code, /around-abort/)?.summary).toBe(
-      'partial: Remove the check and its branch. The handler also gets the errors of other calls: check that none of them needs this branch.',
+      'editor: Remove the check and its branch. The handler also gets the errors of other calls: check that none of them needs this branch.',
     );
   });
 
@@ -99,7 +99,7 @@ export const save = (record, isPreview) => attempt(record, isPreview).catch(() =
       'try { await tx.send(record); } catch (second) { await tx.abort(); throw second; } await tx.commit();',
     );
 
-    expect(offerOf(code, /send-retry/)?.summary).toBe('complete: Remove the check and its branch.');
+    expect(offerOf(code, /send-retry/)?.summary).toBe('unsafe: Remove the check and its branch.');
   });
 });
 
@@ -118,7 +118,7 @@ describe('the only branch of a handler', () => {
   ])('goes together with the handler, by a suggestion: %s', (body) => {
     expect(offerOf(program(body), /around-abort/)).toEqual({
       summary:
-        'partial: Remove the handler so that the error propagates. Check that every caller handles the rejection and still cleans up.',
+        'editor: Remove the handler so that the error propagates. Check that every caller handles the rejection and still cleans up.',
       output: program(`await ${ABORT};`),
     });
   });
@@ -139,7 +139,7 @@ export const save = (record) => write(record);`;
     const resend = "catch (error) { if (error.type === 'REQUEST_TIMED_OUT') await tx.send(record); }";
 
     expect(offerOf(sending(`try { await tx.send(record); } ${resend}`), /send-retry/)).toEqual({
-      summary: 'complete: Remove the handler so that the error propagates.',
+      summary: 'unsafe: Remove the handler so that the error propagates.',
       output: sending('await tx.send(record);'),
     });
   });
@@ -151,7 +151,7 @@ export const save = (record) => write(record);`;
 
     expect(offerOf(code, /around-abort/)).toEqual({
       summary:
-        'partial: Remove the check and its branch. The handler is then empty: check that every error can be ignored here.',
+        'editor: Remove the check and its branch. The handler is then empty: check that every error can be ignored here.',
       output: program(body('{ }')),
     });
   });
@@ -176,27 +176,27 @@ export async function save(record) {
 
   expect(offerOf(program(''), /recoverable-path/)).toEqual({
     summary:
-      'partial: Use the branch for application-recoverable errors as the default. Check that what the default branch logs or records is still true. Check that every caller handles the rejection and still cleans up.',
+      'editor: Use the branch for application-recoverable errors as the default. Check that what the default branch logs or records is still true. Check that every caller handles the rejection and still cleans up.',
     output: program(`\n      ${RECOVERY}`),
   });
 });
 
 it.each([
-  ['the handler', 'producer = undefined;', 'complete: Abort only if `tx.isActive()`.'],
+  ['the handler', 'producer = undefined;', 'unsafe: Abort only if `tx.isActive()`.'],
   [
     'a flag',
     'isBroken = true;',
-    'partial: Abort only if `tx.isActive()`. Check that your recovery code also runs after these errors.',
+    'editor: Abort only if `tx.isActive()`. Check that your recovery code also runs after these errors.',
   ],
   [
     'a listener',
     "events.emit('broken');",
-    'partial: Abort only if `tx.isActive()`. Check that your recovery code also runs after these errors.',
+    'editor: Abort only if `tx.isActive()`. Check that your recovery code also runs after these errors.',
   ],
   [
     'nothing',
     '',
-    'partial: Abort only if `tx.isActive()`. The fix does not replace a broken producer, so check that the process exits after the error.',
+    'editor: Abort only if `tx.isActive()`. The fix does not replace a broken producer, so check that the process exits after the error.',
   ],
 ])('describes what is left to do if %s replaces the producer', (_, reaction, summary) => {
   const code = `${KAFKAJS}

@@ -21,7 +21,7 @@ export async function publish(record) {
 }
 
 it.each([
-  ['publish({}).catch(() => process.exit(1));', /^complete/],
+  ['publish({}).catch(() => process.exit(1));', /^unsafe/],
   [
     'setInterval(() => publish({}).catch(console.error), 10);',
     /^none: The producer is not known to be replaced/,
@@ -37,8 +37,8 @@ it.each([
 });
 
 it.each([
-  ['throw error', /^complete/],
-  ["throw new RangeError('unavailable')", /^partial: .*may do more than retry/],
+  ['throw error', /^unsafe/],
+  ["throw new RangeError('unavailable')", /^editor: .*may do more than retry/],
 ])('reads how an imported helper gives up: %s', (end, summary) => {
   const helper = `export async function again(work) { for (let n = 0; ; n++) try { return await work(); } catch (error) { if (n > 2) ${end}; } }`;
 
@@ -74,8 +74,8 @@ it('ranks a change no higher when a caller that retries moves to another file', 
   const main =
     "import { publish } from './publish.js';\nexport const place = (record) => publish(record).catch(() => publish(record));";
 
-  expect(offerIn({}, '', work)?.summary).toMatch(/^complete/);
-  expect(offerIn({ 'main.js': main }, '', work)?.summary).toMatch(/^complete/);
+  expect(offerIn({}, '', work)?.summary).toMatch(/^unsafe/);
+  expect(offerIn({ 'main.js': main }, '', work)?.summary).toMatch(/^unsafe/);
 });
 
 it('does not turn an import of a type into an import that loads its module', () => {

@@ -49,10 +49,10 @@ describe('a resend becomes an abort', () => {
       'the process ends, with Platformatic',
       `${PLATFORMATIC}\n${supervised(run).replace('.transaction(', '.beginTransaction(')}`,
     ],
-  ])('by a complete suggestion where %s', (_, code) => {
+  ])('by an unsafe fix where %s', (_, code) => {
     expect(offersOf(code, 'program.ts', /send-retry/)).toEqual([
       {
-        summary: 'complete: Remove the retry, and send once.',
+        summary: 'unsafe: Remove the retry, and send once.',
         output: code.replace(RETRY, 'await tx.send(m);'),
       },
     ]);
@@ -82,7 +82,7 @@ describe('a resend becomes an abort', () => {
     expect(offer(code)).toEqual([]);
   });
 
-  it("by a partial suggestion where the producer is the caller's", () => {
+  it("by an editor fix where the producer is the caller's", () => {
     const code = `${KAFKAJS}\n${inTransaction(RETRY, "producer: import('kafkajs').Producer, m")}`;
 
     expect(offer(code)).toEqual([
@@ -278,6 +278,6 @@ it("leaves it to the editor to give a commit's error to a caller that requeues s
     }`;
 
   expect(offersOf(code, 'a.js', /no-abort-after-commit/).map(({ summary }) => summary)).toEqual([
-    'partial: Move the commit after the `try`. Check that your recovery code suits the errors that now reach it. A failed commit may have succeeded, so its records must not be sent again.',
+    'editor: Move the commit after the `try`. Check that your recovery code suits the errors that now reach it. A failed commit may have succeeded, so its records must not be sent again.',
   ]);
 });

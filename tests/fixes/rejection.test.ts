@@ -3,7 +3,7 @@ import { CONFLUENT, consumed, CONSUMER, WRITE } from './preludes.js';
 import { messagesOf } from '../harness/lint.js';
 
 /** What the only report of a program offers. */
-function offerIn(code: string): 'autofix' | 'suggestion' | 'partial' | 'nothing' {
+function offerIn(code: string): 'autofix' | 'suggestion' | 'editor' | 'nothing' {
   const messages = messagesOf(`${CONFLUENT}\n${WRITE}\n${code}`, 'program.ts', 'recommended').filter(
     ({ severity }) => severity === 2,
   );
@@ -11,7 +11,7 @@ function offerIn(code: string): 'autofix' | 'suggestion' | 'partial' | 'nothing'
   const { fix, suggestions: [first] = [] } = messages[0] ?? {};
   if (fix || !first) return fix ? 'autofix' : 'nothing';
   return first.desc.includes('Check that every caller handles the rejection and still cleans up.')
-    ? 'partial'
+    ? 'editor'
     : 'suggestion';
 }
 
@@ -52,8 +52,8 @@ describe('a swallowed error is rethrown', () => {
     'module.exports = place;',
     'export async function run(m) { await place(m); }',
     `${CONSUMER}.run({ eachMessage: place }); export { place };`,
-  ])('by a partial suggestion when a caller is unknown: %s', (use) => {
-    expect(offerIn(program(use))).toBe('partial');
+  ])('by an editor fix when a caller is unknown: %s', (use) => {
+    expect(offerIn(program(use))).toBe('editor');
   });
 
   it('by a suggestion when the rejection ends a script', () => {
@@ -62,12 +62,12 @@ describe('a swallowed error is rethrown', () => {
     );
   });
 
-  it('by a partial suggestion even when unknown callers get such errors of the same operations already', () => {
+  it('by an editor fix even when unknown callers get such errors of the same operations already', () => {
     const code = `export async function place${SWALLOWS}`;
 
     expect(
       offerIn(code.replace('console.error(e);', 'if (e.code === ErrorCodes.ERR__FENCED) throw e; $&')),
-    ).toBe('partial');
+    ).toBe('editor');
   });
 
   const RETHROWS =
@@ -105,7 +105,7 @@ describe('a swallowed error is rethrown', () => {
 
   it.each([
     ['private', 'suggestion'],
-    ['public', 'partial'],
+    ['public', 'editor'],
   ])('in a %s method by: %s', (modifier, offer) => {
     const code = `export class Orders {
       start() { return ${CONSUMER}.run({ eachMessage: this.place.bind(this) }); }

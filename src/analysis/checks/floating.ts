@@ -146,7 +146,7 @@ export const floating: Check = ({ m, report }) => {
       const { state, kind, entry, value } = exit;
       const leaving = exit.isRejection && traitsOf(entry).isDetached ? errorsIn(m, state, [value]) : 0;
       for (const error of state.errors) {
-        if (leaving & error.bit && !has(error, Status.Surfaced | Status.Recovered)) {
+        if (leaving & error.bit && !has(error, Status.Surfaced | Status.ClosedOrReplaced)) {
           for (const { call } of certainFaults(error)) {
             if (call) note({ site: exit.site, call }, 'unhandled', call.site);
           }

@@ -60,7 +60,9 @@ function abortedFaults(fates: Fates, state: State, error: ErrorRecord): Fault[] 
   // shutting down.
   const isShutDown =
     fates.isStopping(state) ||
-    (has(error, Status.Recovered) && !isInRunner(abort) && state.sessions.every(({ isClosed }) => isClosed));
+    (has(error, Status.ClosedOrReplaced) &&
+      !isInRunner(abort) &&
+      state.sessions.every(({ isClosed }) => isClosed));
   return !abort || isShutDown || has(error, REWOUND | Status.Reused) || state.errors.length > 1
     ? []
     : certainFaults(error, error.table?.raised);

@@ -32,7 +32,7 @@ export const replay: Check = (context) => ({
         table &&
         profileOf(client).behaviour.stuckAfterFailedEnd &&
         isOnProducer(error, producer) &&
-        !has(error, Status.Recovered);
+        !has(error, Status.ClosedOrReplaced);
       for (const fault of isStuck ? [] : certainFaults(error, table ? inDoubtVariants(table) : -1n)) {
         if (!isSamePayload(payload, error, fault)) continue;
         const parts = {

@@ -12,6 +12,7 @@
  *   const orders = runnerWithId('orders-0');
  *   const payments = runnerWithId('payments-0');
  */
+import { appendTo } from '../../support/multimap.js';
 import { contentsOf } from '../domain/heap.js';
 import { digest } from '../domain/reachability.js';
 import { rootOf, type Site } from '../domain/sites.js';
@@ -65,7 +66,7 @@ export const rivalRunners: Check = ({ m, report }) => {
   const sequences: { readonly earlier: Value; readonly runner: Runner }[] = [];
   const firstRuns = new Map<Runner, Site>();
   /** The entry points that close each runner. */
-  const closers = new Map<Value, readonly Site[]>();
+  const closers = new Map<Value, Site[]>();
   /** Each runner that has a rival, with that rival. */
   const rivals = new Map<Runner, Runner>();
 
@@ -99,7 +100,7 @@ export const rivalRunners: Check = ({ m, report }) => {
     },
     calledUnknown(callee, { site }) {
       const [runner] = callee.kind === 'term' && fieldNameOf(callee) === 'close' ? callee.args : [];
-      if (isRunner(runner)) closers.set(runner, [...(closers.get(runner) ?? []), rootOf(site)]);
+      if (isRunner(runner)) appendTo(closers, runner, rootOf(site));
     },
     operation({ operation, runner, producer, site, state }) {
       if (operation !== 'begin' || !isRunner(runner)) return;

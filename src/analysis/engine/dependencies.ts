@@ -2,6 +2,7 @@
  * Follows dependency injection. A function that receives a publisher is executed whatever its file imports,
  * and so is every function of that file that mentions one of the publisher's methods.
  */
+import { appendTo } from '../../support/multimap.js';
 import { capturedCells } from '../domain/reachability.js';
 import type { State } from '../domain/state.js';
 import { shapeOf, textOf, type Closure, type Value } from '../domain/values.js';
@@ -70,7 +71,7 @@ export function transactingMembersOf(m: Machine, state: State, root: Value): str
     if (isTransacting || value.kind === 'term' || holders.size >= MAX_PARTS) return [];
     const parts = partsOf(m, state, value).filter(([, part]) => part.kind !== 'constant');
     for (const [name, part] of parts) {
-      holders.set(part, [...(holders.get(part) ?? []), { name, holder: value }]);
+      appendTo(holders, part, { name, holder: value });
     }
     return parts.map(([, part]) => part);
   });

@@ -64,7 +64,7 @@ export function forgetDeadAssignments(
 /** Records that the code at `site` discards or replaces the producer that raised these errors. */
 export function markReplaced(m: Machine, state: State, taint: number, site: Site): void {
   if (taint !== 0) m.events.replacing(state, site);
-  mark(state, taint, Status.Recovered | Status.Replaced);
+  mark(state, taint, Status.ClosedOrReplaced | Status.Replaced);
 }
 
 export function updateFaults(state: State, taint: number, change: (fault: Fault) => Partial<Fault>): void {
@@ -223,7 +223,7 @@ function isFromIteration({ loop, table, faults }: ErrorRecord, site: Site): bool
 export const hasIsolatedFailure = ({ errors }: State, site: Site, isOverCallbacks = false): boolean =>
   errors.some(
     (error) =>
-      (!has(error, Status.Caught) || (has(error, Status.Recovered) && isOverCallbacks)) &&
+      (!has(error, Status.Caught) || (has(error, Status.ClosedOrReplaced) && isOverCallbacks)) &&
       isFromIteration(error, site),
   );
 

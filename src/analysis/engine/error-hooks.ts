@@ -2,6 +2,7 @@
  * Records where an installed package passes an error that it has caught to a function of the project: a
  * callback such as `onError`, or an override. That function then decides whether the error is swallowed.
  */
+import { appendTo } from '../../support/multimap.js';
 import { oncePer } from '../../support/memoize.js';
 import type { Fault } from '../domain/errors.js';
 import { reachable } from '../domain/reachability.js';
@@ -50,7 +51,7 @@ export function noteErrorHook(m: Machine, callee: Value, call: Invocation): void
   const passed = errorsIn(m, state, args);
   for (const fault of state.errors.flatMap(({ bit, faults }) => (bit & passed ? faults : []))) {
     if (fault.handler && isWithin(site, fault.handler)) {
-      hookCalls(m).set(fault.handler, [...(hookCalls(m).get(fault.handler) ?? []), { fault, hook }]);
+      appendTo(hookCalls(m), fault.handler, { fault, hook });
     }
   }
 }

@@ -1,3 +1,4 @@
+import { addTo } from '../../support/multimap.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
 import type {
   Block,
@@ -79,7 +80,7 @@ export type Enclosure =
     };
 
 export function addAlias({ aliases }: ModuleContext, name: string, alias: string): void {
-  aliases.set(name, (aliases.get(name) ?? new Set<string>()).add(alias));
+  addTo(aliases, name, alias);
 }
 
 type WithoutTarget<I> = I extends { readonly to: Register } ? Omit<I, 'to'> : never;

@@ -286,7 +286,7 @@ export class KafkaHost implements Host {
 
   outlastsCall(state: State, error: ErrorRecord): boolean {
     if (!error.table || lastingVariants(error.table) === 0n) return false;
-    if (!has(error, Status.Recovered) || state.sessionOf(error.producer)?.isClosed) return true;
+    if (!has(error, Status.ClosedOrReplaced) || state.sessionOf(error.producer)?.isClosed) return true;
     // The next call shows whether the new producer has taken the place of the old one.
     return has(error, Status.Replaced) && state.errors.length === 1;
   }

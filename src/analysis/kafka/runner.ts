@@ -89,7 +89,9 @@ class Run {
     const { site } = this.#invocation('begin', state);
     return state.errors.find(
       (error) =>
-        error.table && !has(error, Status.Recovered) && error.faults.some(({ begin }) => begin === site),
+        error.table &&
+        !has(error, Status.ClosedOrReplaced) &&
+        error.faults.some(({ begin }) => begin === site),
     );
   }
 

@@ -145,7 +145,7 @@ export function advanceErrors(event: OperationEvent): ErrorRecord[] {
       return undefined;
     }
     if (operation === 'close') {
-      return error.producer === producer ? withStatus(error, Status.Recovered) : error;
+      return error.producer === producer ? withStatus(error, Status.ClosedOrReplaced) : error;
     }
     if (!has(error, Status.Caught)) return error;
     if (operation === 'begin') return withStatus(error, Status.Restarted);

@@ -136,7 +136,7 @@ const registerResolvers: Method = (m, { state, receiver, args: [first = receiver
 
 /** A container that drops its instances runs their disposers, and makes new ones when it is asked again. */
 const dispose: Method = (_, { state }) => {
-  mark(state, caughtErrors(state), Status.Recovered);
+  mark(state, caughtErrors(state), Status.ClosedOrReplaced);
   return undefined;
 };
 

@@ -23,7 +23,7 @@ export function cutErrors(m: Machine): Observer {
     ended({ errors }, site, reason) {
       // Any later error is that of the abort which cleans up.
       const [error] = errors;
-      if (reason !== 'recursion' || !error || has(error, Status.Recovered | Status.Surfaced)) return;
+      if (reason !== 'recursion' || !error || has(error, Status.ClosedOrReplaced | Status.Surfaced)) return;
       if (error.faults.some((fault) => reactionsTo(m, fault).length > 0)) return;
       for (const at of operationsOf(error)) cuts.set(at, site);
     },

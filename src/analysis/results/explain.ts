@@ -2,6 +2,7 @@
  * Runs a module with the recorder of stops, and groups what it has recorded by transaction. The recorder
  * changes no state, so that the run is the one that the rules see.
  */
+import { appendTo } from '../../support/multimap.js';
 import { AST_NODE_TYPES as T, type TSESLint, type TSESTree } from '../../support/syntax/estree.js';
 import { userSite } from '../checks/queries/places.js';
 import { isOfTransaction, type OperationCall } from '../domain/errors.js';
@@ -69,7 +70,7 @@ function transactionsOf(
   const groups = new Map<string, OperationCall[]>();
   for (const call of operations) {
     const key = keyOf(call.site, call.begin);
-    groups.set(key, [...(groups.get(key) ?? []), call]);
+    appendTo(groups, key, call);
   }
   const recorded = [...recording.stops.values()];
   return [...groups].flatMap(([key, group]): ExplainedTransaction[] => {

@@ -5,6 +5,7 @@
  * so the findings are those of the first run, the one that the rules see. Sites of the two runs are matched
  * by their locations.
  */
+import { appendTo } from '../../support/multimap.js';
 import type { TSESLint } from '@typescript-eslint/utils';
 import { onceByKey } from '../../support/memoize.js';
 import type { Report } from '../checks/check.js';
@@ -109,7 +110,7 @@ class Transactions {
     );
     for (const call of recorder.operations) {
       const key = siteKey(call.site);
-      this.#calls.set(key, [...(this.#calls.get(key) ?? []), call]);
+      appendTo(this.#calls, key, call);
     }
     const roots = new Map<Handling, TimelineNode[]>();
     for (const { fault, client, root } of recorder.origins) {

@@ -62,7 +62,7 @@ export function reportOf(
     ...(fix && { fix: { ...fix, description: (finding && own.fixText?.(finding)) ?? '' } }),
     suggestions: suggestions.map((suggestion, index) => ({
       description: suggestion.desc,
-      tier: suggest[index]?.tier === 'partial' ? 'partial' : 'complete',
+      tier: suggest[index]?.tier === 'editor' ? 'partial' : 'complete',
       ...suggestion.fix,
     })),
     ...(refusal !== undefined && { noFixReason: refusal }),

@@ -18,7 +18,7 @@ import { skipsCleanup } from '../preconditions/skipped-work.js';
 type MessageIds = 'await' | 'loop' | 'makeAsync' | 'waitThenAbort';
 
 /** Awaits the promise of an operation where it is discarded. */
-export const awaited = (context: FixContext): Candidate<MessageIds>[] =>
+export const awaitFixes = (context: FixContext): Candidate<MessageIds>[] =>
   awaitCandidates(context).map((candidate) => ({
     ...candidate,
     followUps: { 'left-open': 'waitThenAbort' },

@@ -25,7 +25,7 @@ const withoutResend = (context: FixContext): Candidate<'sendOnce'>[] =>
     // Without the retry, a test in a shared helper may become dead. That is no reason to withhold this fix.
     .map((one) => ({ ...one, followUps: { 'dead-test': 'sendOnce' } }));
 
-export function singleSend(context: FixContext): Candidate<'sendOnce' | RemovalIds>[] {
+export function resendFixes(context: FixContext): Candidate<'sendOnce' | RemovalIds>[] {
   // A flush may be repeated, so only a retry helper around both it and the sends is removed, in the editor.
   const { detail, node } = context.finding;
   if (detail === 'flush') {

@@ -27,7 +27,7 @@ type MessageIds =
  * Runs the handler's recovery for an error that it swallows, or surfaces the error by a throw, a callback or
  * the exit code.
  */
-export function surfaced(context: FixContext): Candidate<MessageIds>[] {
+export function rethrowFixes(context: FixContext): Candidate<MessageIds>[] {
   const { node, detail, error } = context.finding;
   // A rethrow would remove the report, and the next call would still connect the broken producer.
   if (detail === 'reconnected') return [];

@@ -25,7 +25,9 @@ export interface Bypass {
 function keptVariantsIn(states: readonly State[], { bit, producer }: ErrorRecord): bigint {
   return states
     .filter((state) => !(state.marks & STOPPED) && !state.sessionOf(producer)?.isClosed)
-    .flatMap(({ errors }) => errors.filter((error) => error.bit === bit && !has(error, Status.Recovered)))
+    .flatMap(({ errors }) =>
+      errors.filter((error) => error.bit === bit && !has(error, Status.ClosedOrReplaced)),
+    )
     .flatMap(({ faults }) => faults)
     .reduce((variants, { mask }) => variants | mask, 0n);
 }
@@ -41,7 +43,7 @@ export class BypassedHandlers {
 
   readonly bypassed: Required<Observer>['bypassed'] = (state, call, handler, runHandler) => {
     const error = soleError(state);
-    if (!error?.table || !isInTransaction(error) || has(error, Status.Recovered)) {
+    if (!error?.table || !isInTransaction(error) || has(error, Status.ClosedOrReplaced)) {
       return;
     }
     const faults = error.faults.filter(({ site }) => !this.byOperation.has(site));

@@ -63,7 +63,7 @@ export class CleanUpAborts {
   note(m: Machine, exit: Exit, errors: readonly ErrorRecord[]): void {
     for (const error of errors) {
       if (!error.abort) continue;
-      const isRecovered = has(error, Status.Recovered);
+      const isRecovered = has(error, Status.ClosedOrReplaced);
       // Once the producer is closed or replaced, it is enough that the error has reached a handler or unknown
       // code, even if it goes no further.
       const isHandled =

@@ -1,6 +1,6 @@
 /*
- * Records what each failure writes, and tells whether a later test reads it. In this code, `wanted` is such a
- * record:
+ * Records what each failure writes, and tells whether a later test reads it. In this code, `wanted` is such
+ * failure state:
  *
  *   if (built !== wanted) await renew();
  *   try { await transact(record); } catch { wanted++; }
@@ -13,7 +13,7 @@ import { Flag, hasFlag, isFunction, nameIn, type Term, type Value } from '../../
 import type { Machine } from '../../engine/machine.js';
 import { minimumOf } from '../../engine/operators.js';
 
-/** What one side of a test says about a failure's records. */
+/** What one side of a test says about the state that a failure wrote. */
 export type Reading = 'unrelated' | 'reads' | 'within-limit' | 'limit-reached';
 
 /** Whether a value stays the same from call to call, as a constant or a setting does. */
@@ -38,7 +38,7 @@ function isOpaque(m: Machine, value: Value): boolean {
   return isFunction(callee) || nameIn(callee, 'function') !== undefined || m.isLazy(callee);
 }
 
-export class FailureRecords {
+export class FailureState {
   /**
    * For each failed operation, the values that its paths have stored or changed, each with the variants of
    * those paths.
@@ -49,13 +49,13 @@ export class FailureRecords {
 
   add(errors: readonly ErrorRecord[], value: Value): void {
     for (const { site, mask } of errors.flatMap(({ faults }) => faults)) {
-      const records = this.#byOperation.get(site) ?? new Map<Value, bigint>();
-      this.#byOperation.set(site, records.set(value, mask | (records.get(value) ?? 0n)));
+      const written = this.#byOperation.get(site) ?? new Map<Value, bigint>();
+      this.#byOperation.set(site, written.set(value, mask | (written.get(value) ?? 0n)));
     }
   }
 
-  /** A test of whether a value is a record of these errors. Undefined if their operations have none. */
-  #recordTestFor(errors: readonly ErrorRecord[]): ((value: Value) => boolean) | undefined {
+  /** A test of whether a value was written after these errors. Undefined if nothing was. */
+  #writtenBy(errors: readonly ErrorRecord[]): ((value: Value) => boolean) | undefined {
     const faults = errors.flatMap((error) => error.faults).filter(({ site }) => this.#byOperation.has(site));
     if (faults.length === 0) {
       return undefined;
@@ -81,26 +81,26 @@ export class FailureRecords {
     return [...reachableFrom([value], operandsOf)];
   }
 
-  /** Whether one of the operands is computed from a record, other than a constant. */
+  /** Whether one of the operands is computed from failure state, other than a constant. */
   areRead(errors: readonly ErrorRecord[], operands: readonly Value[]): boolean {
-    const isRecord = this.#recordTestFor(errors);
-    const terms = isRecord ? operands.filter(({ kind }) => kind !== 'constant') : [];
+    const isWritten = this.#writtenBy(errors);
+    const terms = isWritten ? operands.filter(({ kind }) => kind !== 'constant') : [];
     return terms
       .flatMap((term) => this.#partsOf(term))
-      .some((part) => part.kind !== 'constant' && isRecord?.(part));
+      .some((part) => part.kind !== 'constant' && isWritten?.(part));
   }
 
   /**
    * What it means that a path has taken one side of an undecided test. `failures >= 5` and
-   * `Date.now() - firstFailure > LIMIT` compare a record with a fixed limit, which the first failure does not
+   * `Date.now() - firstFailure > LIMIT` compare it with a fixed limit, which the first failure does not
    * reach.
    */
   readingOf(errors: readonly ErrorRecord[], test: Value, side: boolean): Reading {
     if (test.kind === 'term' && test.op === '!' && test.args[0]) {
       return this.readingOf(errors, test.args[0], !side);
     }
-    const isRecord = this.#recordTestFor(errors);
-    if (!isRecord || !this.#partsOf(test).some((part) => isRecord(part) || isOpaque(this.m, part))) {
+    const isWritten = this.#writtenBy(errors);
+    if (!isWritten || !this.#partsOf(test).some((part) => isWritten(part) || isOpaque(this.m, part))) {
       return 'unrelated';
     }
     const [left, right] = test.kind === 'term' && (test.op === '<' || test.op === '===') ? test.args : [];
@@ -110,7 +110,7 @@ export class FailureRecords {
       return 'reads';
     }
     const quantity = this.#partsOf(measured).find(
-      (part) => isQuantity(part) && (isRecord(part) || hasFlag(part, Flag.Local)),
+      (part) => isQuantity(part) && (isWritten(part) || hasFlag(part, Flag.Local)),
     );
     if (!quantity || (quantity === measured && isReachedAtOnce(test, quantity, limit))) {
       return 'reads';

@@ -78,7 +78,11 @@ export class FailureSignals implements Observer {
   readonly exit = (exit: Exit): void => {
     if (exit.kind === 'return') this.#noteReturn(exit);
     const [error, other] = exit.state.errors;
-    if (!error || other || !(has(error, Status.Recovered) || surfacedAtExit(this.m, exit) & error.bit)) {
+    if (
+      !error ||
+      other ||
+      !(has(error, Status.ClosedOrReplaced) || surfacedAtExit(this.m, exit) & error.bit)
+    ) {
       return;
     }
     for (const fault of error.faults) {

@@ -27,7 +27,7 @@ export interface Kept {
 }
 
 const isKeptByHandler = (error: ErrorRecord): boolean =>
-  has(error, Status.Caught) && !has(error, Status.Recovered);
+  has(error, Status.Caught) && !has(error, Status.ClosedOrReplaced);
 
 const isInMap = ({ heap }: State, producer: Value): boolean =>
   [...heap.values()].some((object) => object.kind === 'map' && contentsOf(object).includes(producer));
@@ -69,7 +69,7 @@ export class KeptErrors {
 
   #noteReuse(error: ErrorRecord): void {
     // Closing and throwing may stop even a caller that is known to call again.
-    const isThrown = has(error, Status.Recovered) && this.#kept.get(error)?.isThrown === true;
+    const isThrown = has(error, Status.ClosedOrReplaced) && this.#kept.get(error)?.isThrown === true;
     this.#kept.set(error, { error, isReused: true, isThrown });
     this.#unconfirmed.delete(error);
   }
@@ -93,7 +93,8 @@ export class KeptErrors {
         return;
       }
       if (mayRunAgain(exit, error)) {
-        if (has(error, Status.Recovered) || !keepsProducer(this.m, exit, error)) this.#unconfirmed.add(error);
+        if (has(error, Status.ClosedOrReplaced) || !keepsProducer(this.m, exit, error))
+          this.#unconfirmed.add(error);
         this.#kept.set(error, { error, isReused: false, isThrown: exit.kind === 'throw' });
       }
     },

@@ -68,14 +68,14 @@ export function recoversBeforeReuse(
     return certainReuses.every((reuse) => isExcused(reuse, fault, uses)) ? 'may' : 'no';
   }
   // A call that creates its own producer anyway has not recovered: the failure must be the cause.
-  const isDueToFailure = ({ kind, time, hasReadRecord, branches }: Use): boolean =>
-    hasReadRecord || hasStored || branches.length > 0 || (kind === 'stops' && time === 'next-iteration');
+  const isDueToFailure = ({ kind, time, readsFailureState, branches }: Use): boolean =>
+    readsFailureState || hasStored || branches.length > 0 || (kind === 'stops' && time === 'next-iteration');
   const recovered = variantsWhere(next, (use) => isRecovery(use) && isDueToFailure(use));
   // `if (failures > 0) return` refuses the next call. But if other paths of that call do use the producer,
   // one that ends without it just has nothing to send.
   const isUsedInNextCall = afterHandler.some((use) => isReuse(use) && use.time === 'next-call');
   const refused = isUsedInNextCall
     ? 0n
-    : variantsWhere(next, (use) => use.kind === 'ends' && use.time === 'next-call' && use.hasReadRecord);
+    : variantsWhere(next, (use) => use.kind === 'ends' && use.time === 'next-call' && use.readsFailureState);
   return isSubset(fault.mask, recovered | refused) ? 'yes' : 'no';
 }

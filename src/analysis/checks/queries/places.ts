@@ -1,4 +1,5 @@
 /* Where a finding is reported: at the code that has to change. */
+import { addTo } from '../../../support/multimap.js';
 import type { ErrorRecord, Fault, OperationCall } from '../../domain/errors.js';
 import { contains, isWithin, type Site } from '../../domain/sites.js';
 import type { Machine } from '../../engine/machine.js';
@@ -96,7 +97,7 @@ export class Transactions {
   readonly #operations = new Map<Site | undefined, Set<Site>>();
 
   note({ begin, site }: OperationCall): void {
-    this.#operations.set(begin, (this.#operations.get(begin) ?? new Set<Site>()).add(site));
+    addTo(this.#operations, begin, site);
   }
 
   /**

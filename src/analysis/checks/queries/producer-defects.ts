@@ -55,7 +55,7 @@ export function mayBeRefusal(error: ErrorRecord): boolean {
 
 /** Whether an operation after a close or a replacement gets a producer that works, or will never run. */
 export function completesRecovery(event: OperationEvent, error: ErrorRecord): boolean {
-  if (event.runner || !has(error, Status.Recovered)) return false;
+  if (event.runner || !has(error, Status.ClosedOrReplaced)) return false;
   if (event.operation !== 'begin') return isRenewal(event);
   return !defectAt(event, error) || hasAskedToStop(event.state, error);
 }

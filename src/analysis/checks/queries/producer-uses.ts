@@ -12,17 +12,17 @@ import { Flag, hasFlag, type Value } from '../../domain/values.js';
 import { overlap } from '../../domain/variants.js';
 import { isOnRequest } from '../../engine/invoke.js';
 import type { Exit, Machine } from '../../engine/machine.js';
-import { LEFT_RECORD, STOPPED, STOPPED_BY_FAILURE } from '../../engine/second-call.js';
+import { WROTE_FAILURE_STATE, STOPPED, STOPPED_BY_FAILURE } from '../../engine/second-call.js';
 import { mayReact } from '../../engine/unknown-calls.js';
 import type { Observer, OperationEvent } from '../../kafka/events.js';
 import { isRenewal } from '../../kafka/transitions.js';
 import { isModelCode } from '../../project/project.js';
-import { FailureRecords } from './failure-records.js';
+import { FailureState } from './failure-records.js';
 import { completesRecovery, isGivingUp, mayBeRefusal } from './producer-defects.js';
 import { originOf } from './places.js';
 
 /** Something that the failure wrote has decided a test, as `failures > 0` is decided after `failures++`. */
-const HAS_READ_RECORD = newMark();
+const READS_FAILURE_STATE = newMark();
 
 /**
  * The second call has created the failed producer again, or has reconnected it with a client for which that
@@ -43,12 +43,12 @@ export interface Use {
   readonly branches: readonly RecoveryBranch[];
   /** Where it happens: before the failed call or iteration is over, or in the next one. */
   readonly time: 'at-once' | 'next-iteration' | 'next-call';
-  readonly hasReadRecord: boolean;
+  readonly readsFailureState: boolean;
 }
 
 /** Its answers are final once all entry points have run. */
 export class ProducerUses {
-  readonly #records: FailureRecords;
+  readonly #failureState: FailureState;
   readonly #byOperation = new Map<Site, Use[]>();
   readonly #hasStopped = new Map<ErrorRecord, boolean>();
   readonly #recoveredFromRefusal = new Set<string>();
@@ -56,7 +56,7 @@ export class ProducerUses {
   #previous: readonly ErrorRecord[] = [];
 
   constructor(private readonly m: Machine) {
-    this.#records = new FailureRecords(m);
+    this.#failureState = new FailureState(m);
   }
 
   /** The errors that a path follows, until another transaction begins. */
@@ -66,24 +66,24 @@ export class ProducerUses {
 
   #add(state: State, error: ErrorRecord, kind: Use['kind']): void {
     const time = this.m.previous ? 'next-call' : error.loop ? 'next-iteration' : 'at-once';
-    const hasReadRecord = (state.marks & HAS_READ_RECORD) !== 0;
+    const readsFailureState = (state.marks & READS_FAILURE_STATE) !== 0;
     for (const fault of error.faults) {
-      const use = { kind, error, fault, branches: state.recoveryBranches, time, hasReadRecord } as const;
+      const use = { kind, error, fault, branches: state.recoveryBranches, time, readsFailureState } as const;
       appendTo(this.#byOperation, fault.site, use);
     }
   }
 
-  #record(state: State, value: Value): void {
+  #noteWrite(state: State, value: Value): void {
     const errors = this.m.previous ? [] : this.#errorsOf(state);
     for (const part of errors.length > 0 ? reachable(this.m.values, state, [value], 'local') : []) {
-      this.#records.add(errors, part);
+      this.#failureState.add(errors, part);
     }
   }
 
-  #recordShared(state: State, value: Value): void {
+  #noteSharedWrite(state: State, value: Value): void {
     if (state.errors.length > 0) {
-      state.marks |= LEFT_RECORD;
-      this.#record(state, value);
+      state.marks |= WROTE_FAILURE_STATE;
+      this.#noteWrite(state, value);
     }
   }
 
@@ -124,7 +124,7 @@ export class ProducerUses {
     }
     // A close changes what `producer.closed` or `producer.isConnected()` gives.
     if (operation === 'close') {
-      this.#record(state, producer);
+      this.#noteWrite(state, producer);
     }
     if (this.m.previous && isRenewal(event)) {
       state.marks |= IS_RENEWED;
@@ -154,26 +154,26 @@ export class ProducerUses {
 
   readonly observer = {
     wrote: (state, value) => {
-      this.#record(state, value);
+      this.#noteWrite(state, value);
     },
     storedShared: (state, value) => {
-      this.#recordShared(state, value);
+      this.#noteSharedWrite(state, value);
     },
     retained: (state, value, target, { at }) => {
       if (state.errors.length > 0 && !isModelCode(at)) {
         const kind = state.get(target)?.kind;
-        this.#record(state, kind === 'list' || kind === 'map' ? target : value);
+        this.#noteWrite(state, kind === 'list' || kind === 'map' ? target : value);
       }
     },
     // A method such as `controller.abort()` or `breaker.open()` may change its object.
     calledUnknown: (callee, call) => {
       if (mayReact(this.m, call) && !isOnRequest(callee)) {
-        this.#recordShared(call.state, call.receiver.kind === 'constant' ? callee : call.receiver);
+        this.#noteSharedWrite(call.state, call.receiver.kind === 'constant' ? callee : call.receiver);
       }
     },
     decided: (state, operands) => {
-      if (this.#records.areRead(this.#errorsOf(state), operands)) {
-        state.marks |= HAS_READ_RECORD;
+      if (this.#failureState.areRead(this.#errorsOf(state), operands)) {
+        state.marks |= READS_FAILURE_STATE;
       }
     },
     tookSide: (state, test, side, { loopExit }, site) => {
@@ -181,7 +181,7 @@ export class ProducerUses {
       if (loopExit && hasFlag(test, Flag.Counter)) {
         return;
       }
-      const reading = this.#records.readingOf(this.#errorsOf(state), test, side);
+      const reading = this.#failureState.readingOf(this.#errorsOf(state), test, side);
       if (reading === 'reads' || reading === 'limit-reached') {
         const kind = reading === 'reads' ? 'test' : 'limit';
         state.recoveryBranches = withBranch(state.recoveryBranches, { kind, site, side });

@@ -39,10 +39,10 @@ export class Reconnects {
 
   /** The error as it will be after the next call's `connect()`. */
   afterNextConnect(error: ErrorRecord): ErrorRecord {
-    const isOnlyClosed = has(error, Status.Recovered) && !has(error, Status.Replaced);
+    const isOnlyClosed = has(error, Status.ClosedOrReplaced) && !has(error, Status.Replaced);
     return isOnlyClosed &&
       error.faults.some(({ site }) => this.#producers.get(rootOf(site))?.has(error.producer))
-      ? { ...error, status: (error.status & ~Status.Recovered) | Status.Reconnected }
+      ? { ...error, status: (error.status & ~Status.ClosedOrReplaced) | Status.Reconnected }
       : error;
   }
 }

@@ -131,7 +131,7 @@ export class Recoveries {
   /** Only the first step of a recovery is recorded. */
   #start(state: State, site: Site): void {
     const error = soleError(state);
-    if (error && !has(error, Status.Recovered)) {
+    if (error && !has(error, Status.ClosedOrReplaced)) {
       for (const fault of error.faults) this.#add(fault, site, fault.handler);
     }
   }
@@ -171,7 +171,7 @@ export class Recoveries {
       if (kind === 'exit') this.#start(state, site);
       if (kind === 'exit' || recoveryOf(state, error) === 'replaced') {
         this.#complete(error, kind !== 'exit');
-      } else if (state.marks & STOPPED && !has(error, Status.Recovered)) {
+      } else if (state.marks & STOPPED && !has(error, Status.ClosedOrReplaced)) {
         for (const fault of error.faults) {
           const choice = fault.choices.at(-1);
           if (choice) this.#add(fault, choice.site, choice.handler);
@@ -181,7 +181,7 @@ export class Recoveries {
   } satisfies Observer;
 
   /**
-   * Records a delayed recovery: the handler only left a record, such as a flag, and the next call of the
+   * Records a delayed recovery: the handler only wrote shared state, such as a flag, and the next call of the
    * entry point created a new producer.
    */
   addDeferred(fault: Fault, isThrown: boolean): void {
@@ -205,7 +205,7 @@ export class Recoveries {
   /** The recoveries that a path could have reached. If it has closed its producer, only a new one is left. */
   openTo(error: ErrorRecord, { site }: Fault): Recovered | undefined {
     const all = this.byOperation.get(site);
-    return all && has(error, Status.Recovered) ? { ...all, bySite: all.replacements } : all;
+    return all && has(error, Status.ClosedOrReplaced) ? { ...all, bySite: all.replacements } : all;
   }
 
   /** Whether a path has no result or other effect that the paths which are seen to recover lack. */
