@@ -8,16 +8,16 @@ import type { Location } from './ir/instructions.js';
 import { lowerModule, type Source } from './ir/lower.js';
 import { withinStack } from '../support/syntax/within-stack.js';
 import type { Operation } from '../taxonomy/index.js';
-import { callersOf } from './results/callers.js';
-import { runInProject, sharedRun } from './results/contracts.js';
+import { callersOf } from './results/runs/callers.js';
+import { runInProject, sharedRun } from './results/runs/contracts.js';
 import { entryPointsOf } from './results/entry-points.js';
-import { errorIdOf, findingsOf, nodeOf, type Nodes } from './results/findings.js';
+import { errorIdOf, findingsOf, nodeOf, type Nodes } from './results/findings/findings.js';
 import { footprintOf } from './results/footprint.js';
 import { limitsOf } from './results/limits.js';
-import { reportedAmong } from './results/precedence.js';
+import { reportedAmong } from './results/findings/precedence.js';
 import type { Analysis, Callee, ErrorSource, ErrorTest } from './result.js';
-import type { Environment, Resolution, Run } from './results/run-checks.js';
-import { timelinesOf } from './results/transactions.js';
+import type { Environment, Resolution, Run } from './results/runs/run-checks.js';
+import { timelinesOf } from './results/map/transactions.js';
 
 function sourceOf(nodes: Nodes, { site, table: { client, operation, style } }: OperationCall): ErrorSource[] {
   const node = nodeOf(nodes, site);

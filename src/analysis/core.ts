@@ -2,7 +2,7 @@
  * The parts of the analysis that parse and execute code. The build makes this a file of its own; see
  * load-core.ts.
  */
-export { reportedUnder } from './results/precedence.js';
+export { reportedUnder } from './results/findings/precedence.js';
 
 export { mayUse, reachOf } from './selection/reach.js';
 export { hasClientType, mayOperateOnImport } from './selection/receivers.js';
@@ -10,6 +10,6 @@ export { subjectOf } from './selection/subject.js';
 export { mayUseRecipient } from './selection/recipients.js';
 export { checkedTypesOf } from './project/type-checker.js';
 export { analyseSource } from './analyse.js';
-export { reachesRoot } from './results/contracts.js';
-export { wiringOf } from './results/wiring.js';
-export { explainSource } from './results/explain.js';
+export { reachesRoot } from './results/runs/contracts.js';
+export { wiringOf } from './results/runs/wiring.js';
+export { explainSource } from './results/map/explain.js';

@@ -7,14 +7,14 @@ import type { FindingKind } from './checks/finding-kind.js';
 import { noteLint } from './project/epoch.js';
 import { realPathOf } from './project/file-system.js';
 import type { Parser } from './project/parse.js';
-import { projectRootOf } from './project/project-root.js';
+import { projectRootOf } from './project/resolution/project-root.js';
 import { dependenceOn } from './selection/inputs.js';
 import { reasonToSkip, type SkipReason } from './selection/plan.js';
 import { isInProject } from './selection/scope.js';
 import { SETTINGS_KEY, settingsOf, type Settings } from '../settings.js';
 import type { Explanation } from './explanation.js';
 import type { Analysis, Finding } from './result.js';
-import type { Environment } from './results/run-checks.js';
+import type { Environment } from './results/runs/run-checks.js';
 
 type Source = Readonly<TSESLint.SourceCode>;
 

@@ -2,8 +2,8 @@
  * What the analysis of one file gives to the rules, the fixes, the handling map and the oracle. Everything
  * here is read-only, and every node belongs to the linted file.
  */
-import type { Fate } from './checks/queries/fate.js';
-import type { UnreadableFile } from './project/installed-wrappers.js';
+import type { Fate } from './checks/queries/fates/fate.js';
+import type { UnreadableFile } from './project/installed/installed-wrappers.js';
 import type { TSESTree } from '@typescript-eslint/utils';
 import type { FindingKind, KindAndDetail } from './checks/finding-kind.js';
 import type { CallStyle, ClientId, ErrorVariant } from '../clients/index.js';

@@ -5,7 +5,7 @@
 import path from 'node:path';
 import { forksOf } from '../clients/forks.js';
 import { foldersUpTo, isFile } from '../analysis/project/file-system.js';
-import { dependenciesIn, manifestIn, manifestProblemIn } from '../analysis/project/manifest.js';
+import { dependenciesIn, manifestIn, manifestProblemIn } from '../analysis/project/resolution/manifest.js';
 import { repositoryOf } from './paths.js';
 import { UsageError } from './usage-error.js';
 

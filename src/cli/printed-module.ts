@@ -4,7 +4,7 @@
  */
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
-import { mayHaveRelease } from '../analysis/project/releases.js';
+import { mayHaveRelease } from '../analysis/project/installed/releases.js';
 import { chooseClient, javaScriptFlagAt, type ClientChoice } from './client-choice.js';
 import { packageFolder } from './invocation.js';
 import { writeMessages } from './output.js';

@@ -1,7 +1,7 @@
 import manifest from '../../package.json' with { type: 'json' };
 import { asOneRun } from '../analysis/project/epoch.js';
 import { checkCommand } from './check/command.js';
-import { explainCommand } from './explain-command.js';
+import { explainCommand } from './explain/explain-command.js';
 import { HELP } from './help.js';
 import { mapCommand } from './map-command.js';
 import { HelpRequest, parsed } from './options.js';

@@ -3,9 +3,9 @@ import { profileOf, type ClientId } from '../clients/index.js';
 import { declaredClientPackage } from '../analysis/project/declared-client.js';
 import { realPathOf } from '../analysis/project/file-system.js';
 import { mayBeImported, mayHaveUnknownImporters } from '../analysis/project/package-index.js';
-import { declaredRange, projectRootOf } from '../analysis/project/project-root.js';
-import { hasRelease } from '../analysis/project/releases.js';
-import { tsconfigOf } from '../analysis/project/tsconfig.js';
+import { declaredRange, projectRootOf } from '../analysis/project/resolution/project-root.js';
+import { hasRelease } from '../analysis/project/installed/releases.js';
+import { tsconfigOf } from '../analysis/project/resolution/tsconfig.js';
 import type { Context } from './candidate.js';
 
 /** What the code that a fix writes may use. */

@@ -6,8 +6,15 @@ import { documentationUrl } from '../documentation-url.js';
 import type { Candidate, FixContext } from '../fixes/candidate.js';
 import { offersFor, type Offer } from '../fixes/offers.js';
 import type { Category } from '../taxonomy/index.js';
-import { filledIn, joined, recordDiagnostic, templatesOf, wordingWith, type Wording } from './diagnostics.js';
-import { exampleOf, wordsOf } from './wording.js';
+import {
+  filledIn,
+  joined,
+  recordDiagnostic,
+  templatesOf,
+  wordingWith,
+  type Wording,
+} from './messages/diagnostics.js';
+import { exampleOf, wordsOf } from './messages/wording.js';
 
 /** What a rule says of itself in its documentation. */
 export interface RuleDocs {

@@ -3,8 +3,8 @@ import { profileOf } from '../clients/index.js';
 import { breaksOnFailedEnd } from '../clients/possible-clients.js';
 import { withoutLateAbort } from '../fixes/rules/no-abort-after-commit/index.js';
 import { createRule } from './create-rule.js';
-import { WHOLE_HANDLER_MESSAGES } from './whole-handler-messages.js';
-import { ifResumable, wordsOf } from './wording.js';
+import { WHOLE_HANDLER_MESSAGES } from './messages/whole-handler-messages.js';
+import { ifResumable, wordsOf } from './messages/wording.js';
 
 function messageIdOf({
   detail,

@@ -4,7 +4,7 @@ import { breaksOnFailedEnd, breaksOnFailedSend } from '../clients/possible-clien
 import { abortHandling } from '../fixes/rules/no-abortable-handling-around-abort.js';
 import { leavesProducerUsable, REPEATED_ABORT } from '../taxonomy/index.js';
 import { createRule } from './create-rule.js';
-import { ifResumable, wordsOf } from './wording.js';
+import { ifResumable, wordsOf } from './messages/wording.js';
 
 type MessageId =
   | 'abortableTest'

@@ -2,7 +2,7 @@ import type { Finding } from '../analysis/result.js';
 import { breaksOnFailedSend } from '../clients/possible-clients.js';
 import { surfacedSend } from '../fixes/rules/no-commit-after-failed-send.js';
 import { createRule } from './create-rule.js';
-import { restartAdvice, rethrowOrGiveUp, wordsOf } from './wording.js';
+import { restartAdvice, rethrowOrGiveUp, wordsOf } from './messages/wording.js';
 
 const MESSAGE_IDS = { send: 'records', 'maybe-resent': 'lostOrDuplicated', offsets: 'offsets' } as const;
 

@@ -1,7 +1,7 @@
 import type { Finding } from '../analysis/result.js';
 import { liveTest } from '../fixes/rules/no-dead-error-check.js';
 import { createRule, type Message } from './create-rule.js';
-import { branchAdvice, flagAdvice, tableAdvice, valueAdvice } from './dead-check-advice.js';
+import { branchAdvice, flagAdvice, tableAdvice, valueAdvice } from './messages/dead-check-advice.js';
 
 function messageOf(
   finding: Finding,

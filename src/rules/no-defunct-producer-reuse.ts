@@ -1,5 +1,5 @@
 import { createRule } from './create-rule.js';
-import { ifResumable, OR_EXIT, ownedProducerAdvice, restartAdvice, wordsOf } from './wording.js';
+import { ifResumable, OR_EXIT, ownedProducerAdvice, restartAdvice, wordsOf } from './messages/wording.js';
 
 const MESSAGE_IDS = {
   reused: 'reused',

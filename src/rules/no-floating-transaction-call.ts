@@ -1,7 +1,7 @@
 import { profileOf } from '../clients/index.js';
 import { awaitFixes } from '../fixes/rules/no-floating-transaction-call.js';
 import { createRule } from './create-rule.js';
-import { wordsOf } from './wording.js';
+import { wordsOf } from './messages/wording.js';
 
 const MESSAGE_IDS = {
   'never-awaited': 'neverAwaited',

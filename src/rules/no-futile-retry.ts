@@ -1,6 +1,6 @@
 import type { Finding } from '../analysis/result.js';
 import { createRule } from './create-rule.js';
-import { ownedProducerAdvice, restartAdvice, rethrowOrGiveUp } from './wording.js';
+import { ownedProducerAdvice, restartAdvice, rethrowOrGiveUp } from './messages/wording.js';
 
 const MESSAGE_IDS = { 'same-work': 'sameWork', endless: 'endless' } as const;
 

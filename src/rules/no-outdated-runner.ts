@@ -1,7 +1,7 @@
 import { documentationUrl } from '../documentation-url.js';
 import { runnerFaultIn } from '../analysis/project/runner-faults.js';
 import type { Rule } from './create-rule.js';
-import { joined, recordDiagnostic } from './diagnostics.js';
+import { joined, recordDiagnostic } from './messages/diagnostics.js';
 
 const name = 'no-outdated-runner';
 

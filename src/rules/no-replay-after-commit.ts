@@ -1,5 +1,5 @@
 import { createRule } from './create-rule.js';
-import { restartAdvice, rethrowOrGiveUp, wordsOf } from './wording.js';
+import { restartAdvice, rethrowOrGiveUp, wordsOf } from './messages/wording.js';
 
 const MESSAGE_IDS = { doubt: 'inDoubt', done: 'done', redelivered: 'redelivered' } as const;
 const RUNNER_MESSAGE_IDS = { doubt: 'runInDoubt', done: 'runDone', redelivered: 'runRedelivered' } as const;

@@ -3,7 +3,7 @@ import { breaksOnFailedEnd, breaksOnFailedSend } from '../clients/possible-clien
 import { resendFixes } from '../fixes/rules/no-transactional-send-retry.js';
 import { RESEND } from '../taxonomy/index.js';
 import { createRule } from './create-rule.js';
-import { ifResumable, restartAdvice, ownedProducerAdvice, rethrowOrGiveUp } from './wording.js';
+import { ifResumable, restartAdvice, ownedProducerAdvice, rethrowOrGiveUp } from './messages/wording.js';
 
 function adviceFor(finding: Finding): string {
   const { client, operation, hasRunner, isInConsumer } = finding;

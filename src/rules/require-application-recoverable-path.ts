@@ -3,9 +3,15 @@ import { rethrowFixes } from '../fixes/rules/require-application-recoverable-pat
 import { isFunction } from '../support/syntax/node-kinds.js';
 import { SKIPPED_RECOVERY } from '../taxonomy/index.js';
 import { createRule } from './create-rule.js';
-import { routeOfUnknownErrors } from './unknown-error-route.js';
-import { WHOLE_HANDLER_MESSAGES } from './whole-handler-messages.js';
-import { OR_EXIT, ownedProducerAdvice, RESTART_RISK, restartAdvice, rethrowOrGiveUp } from './wording.js';
+import { routeOfUnknownErrors } from './messages/unknown-error-route.js';
+import { WHOLE_HANDLER_MESSAGES } from './messages/whole-handler-messages.js';
+import {
+  OR_EXIT,
+  ownedProducerAdvice,
+  RESTART_RISK,
+  restartAdvice,
+  rethrowOrGiveUp,
+} from './messages/wording.js';
 
 const [CATEGORY] = SKIPPED_RECOVERY.categories;
 

@@ -3,7 +3,7 @@ import type { ReachedLimit } from '../analysis/result.js';
 import { documentationUrl } from '../documentation-url.js';
 import { AST_NODE_TYPES as T } from '../support/syntax/estree.js';
 import { headOf, type Rule } from './create-rule.js';
-import { joined, recordDiagnostic, templatesOf, wordingWith, type Wording } from './diagnostics.js';
+import { joined, recordDiagnostic, templatesOf, wordingWith, type Wording } from './messages/diagnostics.js';
 
 const name = 'require-complete-analysis';
 

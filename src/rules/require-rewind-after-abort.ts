@@ -2,7 +2,7 @@ import type { Finding } from '../analysis/result.js';
 import { breaksOnFailedSend } from '../clients/possible-clients.js';
 import { redelivered } from '../fixes/rules/require-rewind-after-abort.js';
 import { createRule } from './create-rule.js';
-import { badRecordAdvice, restartAdvice } from './wording.js';
+import { badRecordAdvice, restartAdvice } from './messages/wording.js';
 
 const MESSAGE_IDS = {
   'next-record': 'skipped',

@@ -3,7 +3,7 @@ import { breaksOnFailedSend } from '../clients/possible-clients.js';
 import { transactionEnd } from '../fixes/rules/require-transaction-end.js';
 import { enclosingFunction } from '../support/syntax/enclosing.js';
 import { createRule } from './create-rule.js';
-import { restartAdvice, wordsOf } from './wording.js';
+import { restartAdvice, wordsOf } from './messages/wording.js';
 
 const MESSAGE_IDS = {
   throws: 'throws',

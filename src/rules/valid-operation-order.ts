@@ -1,7 +1,7 @@
 import type { Finding } from '../analysis/result.js';
 import { breaksOnFailedSend } from '../clients/possible-clients.js';
 import { createRule } from './create-rule.js';
-import { ifResumable, restartAdvice } from './wording.js';
+import { ifResumable, restartAdvice } from './messages/wording.js';
 
 const MESSAGE_IDS = {
   'not-connected': 'notConnected',

@@ -1,5 +1,5 @@
 /* Finds advice that loses or duplicates records on the path that its own report shows. */
-import { diagnosticOf } from '../../src/rules/diagnostics.js';
+import { diagnosticOf } from '../../src/rules/messages/diagnostics.js';
 import { lastSource, type Report } from './lint.js';
 
 const COMMIT = /^(?:commit\b|go on to the commit|repeat (?:only )?the commit)/i;

@@ -1,6 +1,6 @@
 /* The same code shape needs different advice, depending on the errors that take the reported path. */
 import { describe, expect, it } from 'vitest';
-import { RESUMABLE_TESTS } from '../../src/rules/error-spelling.js';
+import { RESUMABLE_TESTS } from '../../src/rules/messages/error-spelling.js';
 import { harmfulAdviceIn, isHarmful } from '../harness/harmful-advice.js';
 import { lint } from '../harness/lint.js';
 import { confluent, kafkajs, platformatic, rdkafka } from './clients.js';

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { Finding } from '../../src/analysis/result.js';
 import { profileOf, profiles, type ClientId } from '../../src/clients/index.js';
 import { rules } from '../../src/rules/index.js';
-import { errorPhrase } from '../../src/rules/wording.js';
+import { errorPhrase } from '../../src/rules/messages/wording.js';
 import type { Category, Operation, RowId } from '../../src/taxonomy/index.js';
 
 describe('errorPhrase', () => {

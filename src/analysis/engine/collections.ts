@@ -11,7 +11,7 @@ import { age, hasIsolatedFailure, markBounded, undoAging } from './error-flow.js
 import { MAX_ROWS } from './limits.js';
 import { isAfterFailure, type Machine, type Position } from './machine.js';
 import { itemShape } from './shapes.js';
-import { isSetUp } from './tables.js';
+import { isSetUp } from './tables/tables.js';
 
 /**
  * A list keeps at most this many items that the analysis does not track. Further ones are represented by one

@@ -26,16 +26,16 @@ import { loopsOf } from '../ir/loop-shapes.js';
 import { isModelCode } from '../project/project.js';
 import { branch } from './branches.js';
 import { advance, allocate, listOf } from './collections.js';
-import { noteReturnedDefault } from './defaults.js';
+import { noteReturnedDefault } from './tables/defaults.js';
 import { forgetDeadAssignments, onBackEdge, onThrow } from './error-flow.js';
-import { applyContract, isUnderContract, originOf } from './imported-calls.js';
+import { applyContract, isUnderContract, originOf } from './calls/imported-calls.js';
 import { MAX_STATES, noteLimit } from './limits.js';
 import type { Frame, Invocation, Machine, Position, Round } from './machine.js';
-import { noteClassification, noteResult } from './results.js';
-import { TableLoops } from './table-loops.js';
+import { noteClassification, noteResult } from './calls/results.js';
+import { TableLoops } from './tables/table-loops.js';
 import { transfer, valueOf } from './transfer.js';
 import { isReturnedAtOnce } from '../ir/uses.js';
-import { muted } from './invoke.js';
+import { muted } from './entry-points/invoke.js';
 import { appendTo } from '../../support/multimap.js';
 
 /** In a function with more instructions, paths without an open transaction or an error are joined at once. */

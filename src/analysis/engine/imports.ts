@@ -9,11 +9,11 @@ import { State, type Outcome } from '../domain/state.js';
 import { fieldNameOf, isNullish, type Term, type Value } from '../domain/values.js';
 import type { Import, IrModule } from '../ir/instructions.js';
 import { isEsModule, type Export } from '../project/project.js';
-import { muted } from './invoke.js';
+import { muted } from './entry-points/invoke.js';
 import { outerCall, outermost, type Machine } from './machine.js';
 import { load, outcomesOf } from './objects.js';
 import { publish } from './shared-state.js';
-import { noteUnknownExport } from './unread-packages.js';
+import { noteUnknownExport } from './packages/unread-packages.js';
 import { readVariable } from './variables.js';
 
 const scopes = oncePer<Machine, [], Map<IrModule, Site>>(() => new Map());

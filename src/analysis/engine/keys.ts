@@ -6,7 +6,7 @@ import { allocate, elementsOf } from './collections.js';
 import { age } from './error-flow.js';
 import { MAX_ROWS } from './limits.js';
 import type { Machine, Position } from './machine.js';
-import { isTableCode, resolveTable } from './tables.js';
+import { isTableCode, resolveTable } from './tables/tables.js';
 import { forkOver } from './variables.js';
 
 /**

@@ -9,7 +9,7 @@ import { returning, throwing, type Outcome, type State } from '../domain/state.j
 import { nameIn, shapeOf, type Term, type Value } from '../domain/values.js';
 import { isModelCode } from '../project/project.js';
 import { age, caughtErrors, doubt, throwOwnError } from './error-flow.js';
-import { isUnderContract } from './imported-calls.js';
+import { isUnderContract } from './calls/imported-calls.js';
 import { followsFailure } from './later-failures.js';
 import type { Machine, Position } from './machine.js';
 import { awaitedShape } from './shapes.js';

@@ -2,14 +2,14 @@
 import { Site } from '../domain/sites.js';
 import { Values } from '../domain/values.js';
 import type { Budget } from './budget.js';
-import { callMethod, callValue } from './calls.js';
-import { EntryPoints } from './entry-points.js';
+import { callMethod, callValue } from './calls/calls.js';
+import { EntryPoints } from './entry-points/entry-points.js';
 import { force, importValue, isEager, isLazy, moduleVariable, scopeOf } from './imports.js';
-import { invoke, muted } from './invoke.js';
+import { invoke, muted } from './entry-points/invoke.js';
 import type { Host, Machine } from './machine.js';
-import { Summaries } from './summaries.js';
+import { Summaries } from './calls/summaries.js';
 import { closureIn } from './variables.js';
-import { Wiring } from './wiring.js';
+import { Wiring } from './entry-points/wiring.js';
 
 /**
  * Limits nested probes. A function that is run to learn a field's value may create an object whose own field

@@ -7,7 +7,7 @@ import { State } from '../domain/state.js';
 import type { LazyShape, Shape } from '../domain/values.js';
 import type { Import, IrModule } from '../ir/instructions.js';
 import type { TypeExpression } from '../ir/type-expression.js';
-import { isInstalledDeclaration } from '../project/installed-wrappers.js';
+import { isInstalledDeclaration } from '../project/installed/installed-wrappers.js';
 import type { Export } from '../project/project.js';
 import type { Machine } from './machine.js';
 

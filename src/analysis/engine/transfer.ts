@@ -12,23 +12,23 @@ import {
 } from '../ir/instructions.js';
 import { isModelCode } from '../project/project.js';
 import { allocate, elementsOf, listOf } from './collections.js';
-import { noteAlternative } from './defaults.js';
+import { noteAlternative } from './tables/defaults.js';
 import { errorsIn, mark, onCatch } from './error-flow.js';
 import { keysOf, nameOf } from './keys.js';
 import { endPath } from './limits.js';
-import { callLogger, isUnobservedCall } from './logger-calls.js';
+import { callLogger, isUnobservedCall } from './calls/logger-calls.js';
 import { isAfterFailure, type Frame, type Invocation, type Machine, type Position } from './machine.js';
 import { objectOf } from './object-literals.js';
 import { assignProperty, hasProperty, load } from './objects.js';
-import { isUnobserved } from './observers.js';
+import { isUnobserved } from './calls/observers.js';
 import { evaluate, step } from './operators.js';
 import { awaitValue } from './promises.js';
 import { valueToStore } from './queues.js';
-import { isClassified } from './results.js';
+import { isClassified } from './calls/results.js';
 import { lazyType, resolveType } from './shapes.js';
 import { assignCondition, isErrorCondition } from './stored-conditions.js';
-import { resolveTable } from './tables.js';
-import { escape, receivesTrackedValue } from './unknown-calls.js';
+import { resolveTable } from './tables/tables.js';
+import { escape, receivesTrackedValue } from './calls/unknown-calls.js';
 import { cellOf, newClosure, readVariable, writeVariable } from './variables.js';
 
 export const valueOf = (m: Machine, state: State, operand: Operand): Value =>

@@ -2,7 +2,7 @@
 import { typeOf } from '../../clients/index.js';
 import { reachable } from '../domain/reachability.js';
 import { fieldNameOf, shapeOf, untyped, type Value } from '../domain/values.js';
-import { traitsOf } from '../engine/entry-kinds.js';
+import { traitsOf } from '../engine/entry-points/entry-kinds.js';
 import type { Entry, Invocation, Machine } from '../engine/machine.js';
 import { reachableFrom } from '../../support/work-list.js';
 

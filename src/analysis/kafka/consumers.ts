@@ -2,7 +2,7 @@
 import type { ClientId } from '../../clients/index.js';
 import type { State } from '../domain/state.js';
 import type { Value } from '../domain/values.js';
-import { traitsOf, type EntryKind } from '../engine/entry-kinds.js';
+import { traitsOf, type EntryKind } from '../engine/entry-points/entry-kinds.js';
 import type { Entry, Machine } from '../engine/machine.js';
 import { isBatchHandler } from './batches.js';
 import { firstSetting, settingIn, type Setting } from './settings-reader.js';

@@ -19,7 +19,7 @@ import { errorsWhere, markReplaced } from '../engine/error-flow.js';
 import { endPath } from '../engine/limits.js';
 import type { EngineEvents, Exit, Host, Invocation, Machine } from '../engine/machine.js';
 import { awaitedShape } from '../engine/shapes.js';
-import { callUnknown } from '../engine/unknown-calls.js';
+import { callUnknown } from '../engine/calls/unknown-calls.js';
 import type { Settings } from '../../settings.js';
 import {
   clientShape,

@@ -7,7 +7,7 @@ import type { Outcome, State } from '../domain/state.js';
 import type { Value } from '../domain/values.js';
 import { innerCall, type Invocation, type Machine, type Native } from '../engine/machine.js';
 import { patch } from '../engine/objects.js';
-import { callThrough, callUnknown, escape, isTransparent } from '../engine/unknown-calls.js';
+import { callThrough, callUnknown, escape, isTransparent } from '../engine/calls/unknown-calls.js';
 import { computing } from './intrinsics.js';
 
 const STORE = '[store]';

@@ -9,10 +9,10 @@ import { innerCall, type Invocation, type Machine, type Native } from '../engine
 import { store, withOwnStores } from '../engine/objects.js';
 import { negate } from '../engine/operators.js';
 import { mayThrow } from '../engine/promises.js';
-import { forgetFields } from '../engine/skipped-effects.js';
+import { forgetFields } from '../engine/calls/skipped-effects.js';
 import { asCopyOf } from '../engine/queues.js';
-import { isSetUp, isTable, resolveTable } from '../engine/tables.js';
-import { callUnknown, uninterpreted } from '../engine/unknown-calls.js';
+import { isSetUp, isTable, resolveTable } from '../engine/tables/tables.js';
+import { callUnknown, uninterpreted } from '../engine/calls/unknown-calls.js';
 import type { IrFunction } from '../ir/instructions.js';
 import { instructionsOf } from '../ir/uses.js';
 import { valuesOf } from './collections.js';

@@ -9,7 +9,7 @@ import { returning } from '../domain/state.js';
 import { libraryNameOf, textOf, type Value } from '../domain/values.js';
 import { caughtErrors, mark } from '../engine/error-flow.js';
 import type { Invocation, Machine, Native } from '../engine/machine.js';
-import { callUnknown } from '../engine/unknown-calls.js';
+import { callUnknown } from '../engine/calls/unknown-calls.js';
 import { decoratedClasses, register, resolve, scopeCache, type Service } from './services.js';
 
 /** Gives the result of the call, unless that is the unknown `result`. */

@@ -8,9 +8,9 @@ import type { Site } from '../domain/sites.js';
 import { returning, type Outcome, type State } from '../domain/state.js';
 import { isNullish, textOf, type Closure, type Value } from '../domain/values.js';
 import { allocate } from '../engine/collections.js';
-import { muted } from '../engine/invoke.js';
+import { muted } from '../engine/entry-points/invoke.js';
 import { outerCall, type Invocation, type Machine, type Native } from '../engine/machine.js';
-import { isRelevant } from '../engine/unknown-calls.js';
+import { isRelevant } from '../engine/calls/unknown-calls.js';
 
 /** The first result of calling a function. It is executed whatever its size. */
 function resultOf(m: Machine, state: State, site: Site, callee: Closure, args: Value[]): Outcome | undefined {

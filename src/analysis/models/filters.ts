@@ -10,11 +10,11 @@ import { allocate } from '../engine/collections.js';
 import { assume } from '../engine/conditions.js';
 import { errorsIn } from '../engine/error-flow.js';
 import { MAX_ROWS } from '../engine/limits.js';
-import { noteChoice } from '../engine/look-ups.js';
+import { noteChoice } from '../engine/tables/look-ups.js';
 import { innerCall, type Invocation, type Machine, type Native } from '../engine/machine.js';
-import { hasWrites } from '../engine/skipped-effects.js';
-import { isTable, noteRows } from '../engine/tables.js';
-import { isRelevant } from '../engine/unknown-calls.js';
+import { hasWrites } from '../engine/calls/skipped-effects.js';
+import { isTable, noteRows } from '../engine/tables/tables.js';
+import { isRelevant } from '../engine/calls/unknown-calls.js';
 
 /**
  * The variants of an error for which a predicate accepts a row. Undefined if it may throw, or the error does

@@ -1,7 +1,7 @@
 /* The functions and decorators with which servers and schedulers register handlers. */
-import type { EntryKind } from '../engine/entry-kinds.js';
-import { declaredRange } from '../project/project-root.js';
-import { majorReleaseOf } from '../project/releases.js';
+import type { EntryKind } from '../engine/entry-points/entry-kinds.js';
+import { declaredRange } from '../project/resolution/project-root.js';
+import { majorReleaseOf } from '../project/installed/releases.js';
 
 const VERB = '(?:get|post|put|patch|delete|all)';
 

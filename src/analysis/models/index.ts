@@ -2,7 +2,7 @@
  * The knowledge about built-ins and libraries, keyed by module and export. A model is a native, or JavaScript
  * that is analysed like the user's.
  */
-import { decorate } from '../engine/attached.js';
+import { decorate } from '../engine/entry-points/attached.js';
 import type { Model, Models } from '../engine/machine.js';
 import { DECORATE_METHOD } from '../engine/operators.js';
 import type { Location } from '../ir/instructions.js';

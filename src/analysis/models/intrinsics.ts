@@ -9,11 +9,11 @@ import { endPath } from '../engine/limits.js';
 import type { Invocation, Machine, Native } from '../engine/machine.js';
 import { outcomesOf } from '../engine/objects.js';
 import { observe } from '../engine/promises.js';
-import { forgetWrites } from '../engine/skipped-effects.js';
-import { callUnknown, isRelevant } from '../engine/unknown-calls.js';
+import { forgetWrites } from '../engine/calls/skipped-effects.js';
+import { callUnknown, isRelevant } from '../engine/calls/unknown-calls.js';
 import { isModelCode } from '../project/project.js';
-import { majorReleaseOf } from '../project/releases.js';
-import { nextInSecondCall } from '../engine/middleware.js';
+import { majorReleaseOf } from '../project/installed/releases.js';
+import { nextInSecondCall } from '../engine/servers/middleware.js';
 
 /** A native that gets its first two arguments, and may give a value in place of its outcomes. */
 export const computing =

@@ -8,7 +8,7 @@ import { allocate } from '../engine/collections.js';
 import { doubt, errorsIn, onThrow } from '../engine/error-flow.js';
 import { innerCall, type Machine, type Native } from '../engine/machine.js';
 import { awaitValue, observe, ONLY_REJECTS, settleChains, toPromise } from '../engine/promises.js';
-import { escape } from '../engine/unknown-calls.js';
+import { escape } from '../engine/calls/unknown-calls.js';
 import { instructionsOf } from '../ir/uses.js';
 import { computing } from './intrinsics.js';
 import { RACE_NATIVES } from './races.js';

@@ -1,7 +1,7 @@
 /* Recognises the promise of a request's body. Waiting for it holds no other request back. */
 import { reachable } from '../domain/reachability.js';
 import { fieldNameOf, isFunction, ownersOf, textOf, type Value } from '../domain/values.js';
-import { isArgument } from '../engine/invoke.js';
+import { isArgument } from '../engine/entry-points/invoke.js';
 import type { Invocation, Machine } from '../engine/machine.js';
 
 const BODY_READER = /^(?:json|text|formData|parseBody|arrayBuffer|blob|bytes|file|toArray)$/;

@@ -9,8 +9,8 @@ import { allocate } from '../engine/collections.js';
 import { keysOf, nameOf } from '../engine/keys.js';
 import type { Invocation, Machine, Native } from '../engine/machine.js';
 import { hasProperty } from '../engine/objects.js';
-import { isSetUp, isTableCode } from '../engine/tables.js';
-import { uninterpreted } from '../engine/unknown-calls.js';
+import { isSetUp, isTableCode } from '../engine/tables/tables.js';
+import { uninterpreted } from '../engine/calls/unknown-calls.js';
 import { computing } from './intrinsics.js';
 
 type Compute = (m: Machine, call: Invocation, first: Value, second: Value) => Value | undefined;

@@ -9,10 +9,10 @@ import type { Outcome } from '../domain/state.js';
 import { fieldNameOf, type Value } from '../domain/values.js';
 import { caughtErrors } from '../engine/error-flow.js';
 import { endPath } from '../engine/limits.js';
-import { isErrorKey, lookUpByError } from '../engine/look-ups.js';
+import { isErrorKey, lookUpByError } from '../engine/tables/look-ups.js';
 import type { Invocation, Machine, Native } from '../engine/machine.js';
 import { equals } from '../engine/operators.js';
-import { uninterpreted } from '../engine/unknown-calls.js';
+import { uninterpreted } from '../engine/calls/unknown-calls.js';
 import type { Primitive } from '../ir/instructions.js';
 import { computing } from './intrinsics.js';
 

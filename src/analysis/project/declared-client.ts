@@ -1,7 +1,7 @@
 import { dirname } from 'node:path';
 import { CLIENT_PACKAGES } from '../../clients/packages.js';
 import { foldersUpTo } from './file-system.js';
-import { dependenciesIn, hasRunTimeDependencies } from './manifest.js';
+import { dependenciesIn, hasRunTimeDependencies } from './resolution/manifest.js';
 
 /** The clients in the nearest manifest that names any. NestJS's transport needs kafkajs beside it. */
 function declaredClients(file: string, root: string): readonly string[] {

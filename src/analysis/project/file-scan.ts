@@ -3,13 +3,13 @@
  * make an editor read all others again.
  */
 import type { ClientId } from '../../clients/index.js';
-import { installedPackageOf } from './installed-paths.js';
+import { installedPackageOf } from './installed/installed-paths.js';
 import { spellingOf, type Spelling } from './spelling.js';
 import { derivedClassesIn, type DerivedClass } from './derived-classes.js';
 import { perEpoch } from './epoch.js';
 import { readSource, versionOf } from './file-system.js';
 import { importsIn, type ScannedImports } from './import-scan.js';
-import { runnerIn } from './installed-runner.js';
+import { runnerIn } from './installed/installed-runner.js';
 import {
   withoutComments,
   declaredExportsIn,

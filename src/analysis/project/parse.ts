@@ -7,11 +7,11 @@ import { oncePer } from '../../support/memoize.js';
 import type { IrModule } from '../ir/instructions.js';
 import { lowerModule } from '../ir/lower.js';
 import { withinStack } from '../../support/syntax/within-stack.js';
-import { restoreSourceSyntax } from './build-output/restore.js';
+import { restoreSourceSyntax } from './installed/build-output/restore.js';
 import { MAX_FILE_BYTES, readSource, versionOf } from './file-system.js';
 import { generatedKindOf } from './generated-code.js';
-import { installedPackageOf } from './installed-paths.js';
-import { obstacleIn } from './installed-wrappers.js';
+import { installedPackageOf } from './installed/installed-paths.js';
+import { obstacleIn } from './installed/installed-wrappers.js';
 import { typescriptParser } from './typescript-parser.js';
 
 /** The part of an ESLint parser that gives a syntax tree. */

@@ -7,8 +7,8 @@ import { perProject } from './epoch.js';
 import { declaredExportsOf, scanFile } from './file-scan.js';
 import { readSource } from './file-system.js';
 import type { ScannedImport } from './import-scan.js';
-import { declarationsOf } from './installed-wrappers.js';
-import { resolveSpecifier } from './resolver.js';
+import { declarationsOf } from './installed/installed-wrappers.js';
+import { resolveSpecifier } from './resolution/resolver.js';
 import { mentions } from './scan.js';
 
 /** The project's files that some specifiers name. */

@@ -4,7 +4,7 @@
  */
 import { basename, dirname, relative, sep } from 'node:path';
 import { isInside } from './file-system.js';
-import { projectRootOf } from './project-root.js';
+import { projectRootOf } from './resolution/project-root.js';
 
 const TEST_NAME = /(?:(?:^|[._-])(?:test|spec)|\.(?:tests|e2e|cy))\.[cm]?[jt]sx?$/;
 const TEST_FOLDER = /^(?:tests?|spec|e2e|__(?:tests?|mocks|fixtures)__)$/;

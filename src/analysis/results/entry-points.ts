@@ -1,11 +1,11 @@
 /* Describes the entry points of a run in terms of the linted file's nodes. */
 import type { TSESTree } from '@typescript-eslint/utils';
 import { rowsIn } from '../domain/variants.js';
-import { isArgument } from '../engine/invoke.js';
+import { isArgument } from '../engine/entry-points/invoke.js';
 import type { IrFunction } from '../ir/instructions.js';
-import { nodeOf, type Nodes } from './findings.js';
+import { nodeOf, type Nodes } from './findings/findings.js';
 import type { EntryPoint, ErrorOutcome } from '../result.js';
-import type { Run } from './run-checks.js';
+import type { Run } from './runs/run-checks.js';
 import { appendTo } from '../../support/multimap.js';
 
 export function entryPointsOf({ coverage, fates, project, consumers }: Run, nodes: Nodes): EntryPoint[] {

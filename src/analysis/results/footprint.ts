@@ -10,7 +10,7 @@ import { unusableVariants } from '../kafka/effects.js';
 import type { Operation } from '../../taxonomy/index.js';
 import { lineKeyOf, locationKey } from './line-key.js';
 import type { Begin, Footprint } from '../result.js';
-import type { Run } from './run-checks.js';
+import type { Run } from './runs/run-checks.js';
 
 /**
  * Whether a call on the way to a begin is inside a general helper, which runs whatever it is given. In

@@ -7,9 +7,9 @@ import { MAX_FILE_BYTES } from '../project/file-system.js';
 import { MAX_FILES, type FileLimit } from '../project/project.js';
 import { namesBegin } from '../selection/relevance.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
-import { nodeOf, remoteLocationOf, type Nodes } from './findings.js';
+import { nodeOf, remoteLocationOf, type Nodes } from './findings/findings.js';
 import type { ReachedLimit } from '../result.js';
-import type { Run } from './run-checks.js';
+import type { Run } from './runs/run-checks.js';
 
 const MAXIMA = {
   states: MAX_STATES,

@@ -1,9 +1,9 @@
 /* Whether the code that asked an entry point for some work learns that it has failed. */
-import { REWOUND } from '../checks/missing-rewind.js';
+import { REWOUND } from '../checks/offsets/missing-rewind.js';
 import { has, type ErrorRecord, type Reaction } from '../domain/errors.js';
 import { fieldNameOf, isNullish, libraryNameOf, type Value } from '../domain/values.js';
-import { traitsOf } from '../engine/entry-kinds.js';
-import { isOnRequest } from '../engine/invoke.js';
+import { traitsOf } from '../engine/entry-points/entry-kinds.js';
+import { isOnRequest } from '../engine/entry-points/invoke.js';
 import type { Exit, Machine } from '../engine/machine.js';
 import { reactionsTo } from '../engine/reactions.js';
 

@@ -6,7 +6,7 @@ import { instructionsOf } from '../ir/uses.js';
 import { scanFile } from '../project/file-scan.js';
 import { importersOf } from '../project/package-index.js';
 import { loadModule } from '../project/parse.js';
-import { resolveSpecifier } from '../project/resolver.js';
+import { resolveSpecifier } from '../project/resolution/resolver.js';
 import { reachability } from '../../support/work-list.js';
 import { Flow, keyName, methodOf, STORING_METHODS } from './flow.js';
 import { DIRECT } from './access.js';

@@ -4,9 +4,9 @@ import { join, resolve } from 'node:path';
 import { relativePath } from '../../support/relative-path.js';
 import { refresh } from '../project/epoch.js';
 import { readSource, realPathOf, versionOf } from '../project/file-system.js';
-import { installedPackageOf } from '../project/installed-paths.js';
-import { manifestIn } from '../project/manifest.js';
-import { projectRootOf } from '../project/project-root.js';
+import { installedPackageOf } from '../project/installed/installed-paths.js';
+import { manifestIn } from '../project/resolution/manifest.js';
+import { projectRootOf } from '../project/resolution/project-root.js';
 import { filesUsedBy, inputsOf } from './inputs.js';
 import { appendTo } from '../../support/multimap.js';
 

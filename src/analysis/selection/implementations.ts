@@ -4,7 +4,7 @@
  */
 import { perProject } from '../project/epoch.js';
 import { scanFile } from '../project/file-scan.js';
-import { isInstalledDeclaration } from '../project/installed-wrappers.js';
+import { isInstalledDeclaration } from '../project/installed/installed-wrappers.js';
 import { importersOf } from '../project/package-index.js';
 import { importsClient, providersFor } from '../project/source-files.js';
 import { reachableFrom } from '../../support/work-list.js';

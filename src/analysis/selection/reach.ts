@@ -8,7 +8,7 @@ import type { Import, IrModule } from '../ir/instructions.js';
 import { scanFile } from '../project/file-scan.js';
 import { readSource } from '../project/file-system.js';
 import type { ScannedImport } from '../project/import-scan.js';
-import { isOwnPath } from '../project/packages.js';
+import { isOwnPath } from '../project/resolution/packages.js';
 import { loadModule } from '../project/parse.js';
 import { importsOf } from '../project/project.js';
 import { withoutComments, mayCall, mentions } from '../project/scan.js';

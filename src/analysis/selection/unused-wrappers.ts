@@ -7,13 +7,13 @@ import { reachableFrom } from '../../support/work-list.js';
 import { perProject } from '../project/epoch.js';
 import { scanFile } from '../project/file-scan.js';
 import { readSource } from '../project/file-system.js';
-import { packageFolderOf } from '../project/manifest.js';
+import { packageFolderOf } from '../project/resolution/manifest.js';
 import { sourcesWithWrappers } from '../project/package-index.js';
-import { isOwnPath } from '../project/packages.js';
+import { isOwnPath } from '../project/resolution/packages.js';
 import { mentions, withoutComments } from '../project/scan.js';
 import { importedFiles, providersFor } from '../project/source-files.js';
-import { isDeclaration } from '../project/source-paths.js';
-import { transactingNamesIn } from '../project/wrapper-outline.js';
+import { isDeclaration } from '../project/resolution/source-paths.js';
+import { transactingNamesIn } from '../project/installed/wrapper-outline.js';
 import { mayExpose } from './roots.js';
 
 /** A wrapper's class may call the methods of a subclass inside a transaction. */

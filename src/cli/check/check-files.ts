@@ -1,5 +1,5 @@
 /* Runs the rules on the files that the selection picks. Nothing is written. */
-import { invalidManifestsAbove } from '../../analysis/project/project-root.js';
+import { invalidManifestsAbove } from '../../analysis/project/resolution/project-root.js';
 import type { SkipReason } from '../../analysis/selection/plan.js';
 import { analysisOf, skipReasonOf } from '../../analysis/index.js';
 import plugin from '../../index.js';
@@ -7,7 +7,7 @@ import { realPathOf } from '../../analysis/project/file-system.js';
 import { runnerCommentIn } from '../../analysis/project/runner-comment.js';
 import { runnerFaultIn } from '../../analysis/project/runner-faults.js';
 import { isTestFile } from '../../analysis/project/test-files.js';
-import { joined } from '../../rules/diagnostics.js';
+import { joined } from '../../rules/messages/diagnostics.js';
 import { relativePath } from '../../support/relative-path.js';
 import { scriptsOf } from '../component-file.js';
 import type { Configuration } from '../configuration.js';
@@ -24,11 +24,11 @@ import {
 import { coverageOf, type AnalysedFile } from './coverage.js';
 import { dependentsOf } from './dependents.js';
 import { helperErrors } from './helper-errors.js';
-import { keptProducerNotes, keptProducersIn, type KeptProducer } from './kept-producers.js';
+import { keptProducerNotes, keptProducersIn, type KeptProducer } from './notes/kept-producers.js';
 import { reportOf } from './reports.js';
 import { unsafeFixOf, type CheckResult, type Note, type Report } from './result.js';
 import type { Severities } from './severities.js';
-import { UncheckedTransactions } from './unchecked.js';
+import { UncheckedTransactions } from './notes/unchecked.js';
 import { missingParserNote, unmatchedFileNotes } from './unmatched-files.js';
 import type { RuleIds } from '../rule-ids.js';
 

@@ -17,10 +17,10 @@ import { checkFiles, type CheckRun } from './check-files.js';
 import { baselineConflict, commentNotes } from './eslint-conflicts.js';
 import { eslintSetUpOf } from './eslint-set-up.js';
 import { fixFiles } from './fix-files.js';
-import { patchOf, patchRootOf } from './patch.js';
-import { FORMATS, printResult } from './print-result.js';
+import { patchOf, patchRootOf } from './formats/patch.js';
+import { FORMATS, printResult } from './formats/print-result.js';
 import { PRESETS, severitiesOf } from './severities.js';
-import { countOf, uncheckedIn } from './summary.js';
+import { countOf, uncheckedIn } from './formats/summary.js';
 
 const OPTIONS = {
   preset: { type: 'string', default: 'strict' },

@@ -1,6 +1,6 @@
 /* Parses an ESLint configuration of any format into one kind of syntax tree, without executing it. */
 import { extname } from 'node:path';
-import { readConfig } from '../../analysis/project/config-file.js';
+import { readConfig } from '../../analysis/project/resolution/config-file.js';
 import { readSource } from '../../analysis/project/file-system.js';
 import { parseJavaScript } from '../../analysis/project/parse.js';
 import { typescriptParser } from '../../analysis/project/typescript-parser.js';

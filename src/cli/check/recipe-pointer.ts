@@ -9,7 +9,7 @@ import type { ClientId } from '../../clients/index.js';
 import { clientsAt, type Client } from '../client-choice.js';
 import type { RecipeName } from '../recipes.js';
 import type { SourceFile } from '../source-file.js';
-import { DESCRIPTORS } from './kind-descriptors.js';
+import { DESCRIPTORS } from '../kind-descriptors.js';
 import { asksForExit, asksForNewProducer } from './recreation.js';
 import type { RecipePointer } from './result.js';
 

@@ -1,7 +1,7 @@
 import * as fs from 'node:fs';
 import { dirname, join } from 'node:path';
 import { isInside } from '../../analysis/project/file-system.js';
-import { projectRootOf } from '../../analysis/project/project-root.js';
+import { projectRootOf } from '../../analysis/project/resolution/project-root.js';
 
 /**
  * The file that a path leads to. A path outside of the working directory's project is judged by its own

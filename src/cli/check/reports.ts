@@ -2,7 +2,7 @@ import type { Linter } from 'eslint';
 import type { Finding } from '../../analysis/result.js';
 import { readSource, realPathOf } from '../../analysis/project/file-system.js';
 import type { Rule } from '../../rules/create-rule.js';
-import { diagnosticOf } from '../../rules/diagnostics.js';
+import { diagnosticOf } from '../../rules/messages/diagnostics.js';
 import { rules, type RuleName } from '../../rules/index.js';
 import { relativePath } from '../../support/relative-path.js';
 import type { LintedFile, SourceFile } from '../source-file.js';

@@ -34,7 +34,7 @@ import { isAboutHandling, reportOf } from './reports.js';
 import { worstOf } from './verdicts.js';
 import { stepWords } from './words.js';
 import type { FindingKind } from '../../analysis/checks/finding-kind.js';
-import { DESCRIPTORS } from '../check/kind-descriptors.js';
+import { DESCRIPTORS } from '../kind-descriptors.js';
 
 export interface TableOptions {
   /** False if a limit was reached, so that paths may be missing. */

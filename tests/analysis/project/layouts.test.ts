@@ -4,9 +4,9 @@ import ts from 'typescript';
 import { describe, expect, it } from 'vitest';
 import { lowerModule } from '../../../src/analysis/ir/lower.js';
 import { refresh } from '../../../src/analysis/project/epoch.js';
-import { projectRootOf } from '../../../src/analysis/project/project-root.js';
+import { projectRootOf } from '../../../src/analysis/project/resolution/project-root.js';
 import { unresolvedImportsOf } from '../../../src/analysis/project/project.js';
-import { resolveSpecifier } from '../../../src/analysis/project/resolver.js';
+import { resolveSpecifier } from '../../../src/analysis/project/resolution/resolver.js';
 import { sourceOf } from '../../harness/source-of.js';
 import { TestProject } from './project.js';
 

@@ -5,7 +5,7 @@ import { analysisOf, skipReasonOf } from '../../../src/analysis/index.js';
 import type { Analysis } from '../../../src/analysis/result.js';
 import { importersOf } from '../../../src/analysis/project/package-index.js';
 import type { Parser } from '../../../src/analysis/project/parse.js';
-import { projectRootOf } from '../../../src/analysis/project/project-root.js';
+import { projectRootOf } from '../../../src/analysis/project/resolution/project-root.js';
 import type { SkipReason } from '../../../src/analysis/selection/plan.js';
 import { reachesKafka } from '../../../src/analysis/selection/roots.js';
 import { NO_SETTINGS } from '../../../src/settings.js';

@@ -7,14 +7,14 @@ import { contentsOf } from '../../domain/heap.js';
 import { rootOf } from '../../domain/sites.js';
 import type { State } from '../../domain/state.js';
 import type { Value } from '../../domain/values.js';
-import { traitsOf } from '../../engine/entry-kinds.js';
-import { isArgument } from '../../engine/invoke.js';
+import { traitsOf } from '../../engine/entry-points/entry-kinds.js';
+import { isArgument } from '../../engine/entry-points/invoke.js';
 import type { Exit, Machine } from '../../engine/machine.js';
-import { STOPPED } from '../../engine/second-call.js';
+import { STOPPED } from '../../engine/entry-points/second-call.js';
 import type { Observer } from '../../kafka/events.js';
 import { isOnProducer } from '../../kafka/transitions.js';
 import { outliving } from './exits.js';
-import type { Fates } from './fates.js';
+import type { Fates } from './fates/fates.js';
 import { Pools } from './pools.js';
 import { soleError } from './recoveries.js';
 

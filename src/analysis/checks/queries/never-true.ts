@@ -13,7 +13,7 @@ import { variantsOf, type Fault } from '../../domain/errors.js';
 import { rootOf, type Site } from '../../domain/sites.js';
 import { fieldNameOf, type Term, type Value } from '../../domain/values.js';
 import { maskOf, type VariantTable } from '../../domain/variants.js';
-import { isHandledForFramework } from '../../engine/error-handlers.js';
+import { isHandledForFramework } from '../../engine/servers/error-handlers.js';
 import type { Machine } from '../../engine/machine.js';
 import type { Location } from '../../ir/instructions.js';
 import { unknownVariants } from '../../kafka/effects.js';

@@ -13,10 +13,10 @@ import {
 } from '../../domain/errors.js';
 import { isWithin, type Site } from '../../domain/sites.js';
 import type { State } from '../../domain/state.js';
-import { isOnRequest } from '../../engine/invoke.js';
+import { isOnRequest } from '../../engine/entry-points/invoke.js';
 import type { Machine } from '../../engine/machine.js';
 import { reactionsTo } from '../../engine/reactions.js';
-import { STOPPED } from '../../engine/second-call.js';
+import { STOPPED } from '../../engine/entry-points/second-call.js';
 import type { Observer } from '../../kafka/events.js';
 import { eventsAfter, recoveryOf } from './exits.js';
 import { isModelCode } from '../../project/project.js';

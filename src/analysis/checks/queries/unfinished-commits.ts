@@ -5,8 +5,8 @@
 import { profileOf } from '../../../clients/index.js';
 import { has, Status, type ErrorRecord } from '../../domain/errors.js';
 import type { State } from '../../domain/state.js';
-import { traitsOf } from '../../engine/entry-kinds.js';
-import { isArgument } from '../../engine/invoke.js';
+import { traitsOf } from '../../engine/entry-points/entry-kinds.js';
+import { isArgument } from '../../engine/entry-points/invoke.js';
 import type { Observer, OperationEvent } from '../../kafka/events.js';
 import { isOnProducer } from '../../kafka/transitions.js';
 

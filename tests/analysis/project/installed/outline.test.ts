@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { transactingNamesIn } from '../../../../src/analysis/project/wrapper-outline.js';
+import { transactingNamesIn } from '../../../../src/analysis/project/installed/wrapper-outline.js';
 import { TestProject } from '../project.js';
 import { compiledByTsc } from './wrapper.js';
 

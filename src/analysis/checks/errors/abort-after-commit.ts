@@ -1,0 +1,57 @@
+/*
+ * Rule: no-abort-after-commit
+ *
+ * Reports an abort after a commit that has succeeded or is in doubt. It is not reported if every path then
+ * exits, or rethrows the error and closes or replaces the producer.
+ *
+ * Reported:
+ *   try { await tx.send(record); await tx.commit(); } catch (error) { await tx.abort(); throw error; }
+ * Accepted:
+ *   try { await tx.send(record); } catch (error) { await tx.abort().catch(console.error); throw error; }
+ *   await tx.commit();
+ */
+import type { ErrorRecord } from '../../domain/errors.js';
+import { inDoubtVariants } from '../../kafka/effects.js';
+import { relationOf } from '../../kafka/transitions.js';
+import { certainFaults, type Check } from '../check.js';
+import { CleanUpAborts } from '../queries/clean-up-aborts.js';
+import { callFrom } from '../queries/places.js';
+
+const isAfterCommit = ({ table, faults }: ErrorRecord): boolean =>
+  table ? table.operation === 'commit' : faults.some(({ commit }) => commit);
+
+export const abortAfterCommit: Check = ({ m, report }) => {
+  const cleanUps = new CleanUpAborts();
+  return {
+    operation(event) {
+      const { state, site, operation, session, client } = event;
+      if (operation !== 'abort' || session.isEscaped || session.isClosed) return;
+      const earlier = state.errors.findLast(({ table }) => table?.operation !== 'abort')?.faults[0];
+      const parts = {
+        kind: 'abort-after-commit',
+        site: callFrom(earlier?.handler, site),
+        offender: site,
+        related: session.end,
+        client,
+        operation: 'commit',
+        call: session.end ?? site,
+        unless: () => cleanUps.has(site),
+      } as const;
+      if (
+        session.phase === 'committed' &&
+        state.errors.every((error) => certainFaults(error).length > 0 && error.table?.operation !== 'begin')
+      ) {
+        report({ ...parts, detail: 'done', earlier });
+      }
+      for (const error of session.phase === 'committing' ? state.errors : []) {
+        if (error.table?.operation !== 'commit' || relationOf(error, event) !== 'continuation') continue;
+        for (const fault of certainFaults(error, inDoubtVariants(error.table))) {
+          report({ ...parts, detail: 'doubt', call: fault.site, fault });
+        }
+      }
+    },
+    exit(exit) {
+      cleanUps.note(m, exit, exit.state.errors.filter(isAfterCommit));
+    },
+  };
+};

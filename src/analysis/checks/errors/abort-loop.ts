@@ -1,0 +1,55 @@
+/*
+ * Rule: no-abortable-handling-around-abort
+ *
+ * Reports an abort that is retried after an error from which it cannot resume. A second abort elsewhere that
+ * only cleans up is allowed.
+ *
+ * Reported:
+ *   await tx.abort().catch(() => tx.abort());
+ * Accepted:
+ *   await tx.abort().catch(() => process.exit(1));
+ */
+import { Reason } from '../../domain/doubts.js';
+import type { ErrorRecord, Fault } from '../../domain/errors.js';
+import type { Site } from '../../domain/sites.js';
+import { finalAbortVariants } from '../../kafka/effects.js';
+import { relationOf } from '../../kafka/transitions.js';
+import { certainOrAssumedFaults, reportFault, type Check } from '../check.js';
+import { CleanUpAborts } from '../queries/clean-up-aborts.js';
+import { repetitionOf } from '../queries/places.js';
+
+export const abortLoop: Check = (context) => {
+  const cleanUps = new CleanUpAborts();
+  const suspects: { readonly error: ErrorRecord; readonly fault: Fault; readonly abort: Site }[] = [];
+  return {
+    operation(event) {
+      if (event.operation !== 'abort') return;
+      for (const error of event.state.errors) {
+        if (!error.table || relationOf(error, event) !== 'retry') continue;
+        const final = finalAbortVariants(error.table);
+        // If no error of this abort can be resumed, a second abort is wrong whichever errors an undecided
+        // test lets through.
+        const ignoredDoubts = final === error.table.raised ? Reason.ErrorTest : 0;
+        for (const fault of certainOrAssumedFaults(error, final, ignoredDoubts)) {
+          suspects.push({ error, fault, abort: event.site });
+        }
+      }
+    },
+    exit(exit) {
+      cleanUps.note(context.m, exit, exit.state.errors);
+    },
+    finish() {
+      for (const { error, fault, abort } of suspects) {
+        if (fault.site === abort || !cleanUps.has(abort)) {
+          reportFault(context, fault, {
+            kind: 'abort-loop',
+            detail: 'repeated',
+            site: repetitionOf(context.m, error, fault, abort),
+            offender: abort,
+            related: abort,
+          });
+        }
+      }
+    },
+  };
+};

@@ -1,0 +1,89 @@
+/*
+ * Rule: no-defunct-producer-reuse
+ *
+ * Reports a producer that is used for other records, or returned to a pool, after an error has made it
+ * unusable.
+ *
+ * Reported:
+ *   await transact(record).catch(() => transact(deadLetter));
+ * Accepted:
+ *   await transact(record).catch(async () => {
+ *     producer = await connectProducer();
+ *     await transact(deadLetter);
+ *   });
+ */
+import { has, Status, type ErrorRecord, type Fault } from '../../domain/errors.js';
+import { isWithin, type Site } from '../../domain/sites.js';
+import { defunctVariants, sequenceBreakingVariants, unusableVariants } from '../../kafka/effects.js';
+import { isOnProducer, relationOf } from '../../kafka/transitions.js';
+import { certainFaults, reportFault, type Check } from '../check.js';
+import { isKeptInCall } from '../queries/fates/fate.js';
+import { Pools } from '../queries/pools.js';
+import type { Value } from '../../domain/values.js';
+import { callFrom } from '../queries/places.js';
+import type { DetailOf } from '../finding-kind.js';
+
+/**
+ * Where to report: the call that leads to the operation, in the handler or else in the loop that continued
+ * after the error.
+ */
+const placeOf = ({ loop }: ErrorRecord, { handler }: Fault, site: Site): Site =>
+  callFrom(handler && isWithin(site, handler) ? handler : loop, site);
+
+export const defunctReuse: Check = (context) => {
+  const pools = new Pools(context.m);
+  const report = (
+    error: ErrorRecord,
+    site: Site,
+    detail: DetailOf<'defunct-reuse'>,
+    effect = unusableVariants,
+    pool?: Value,
+  ): void => {
+    // Errors of an abort are skipped: the error that led to the abort is the one to report.
+    if (
+      !error.table ||
+      error.table.operation === 'abort' ||
+      has(error, Status.ClosedOrReplaced | Status.Reused) ||
+      !has(error, Status.Caught)
+    ) {
+      return;
+    }
+    for (const fault of certainFaults(error, effect(error.table))) {
+      reportFault(context, fault, {
+        kind: 'defunct-reuse',
+        detail: detail === 'reused' && has(error, Status.Reconnected) ? 'reconnected' : detail,
+        site: detail === 'pooled' ? callFrom(fault.handler, site) : placeOf(error, fault, site),
+        offender: site,
+        related: fault.site,
+        unless: () =>
+          (pool !== undefined && !pools.has(pool)) || !isKeptInCall(context.fates.of(error, fault)),
+      });
+    }
+  };
+  return {
+    operation(event) {
+      const { state, site, producer, operation, session } = event;
+      for (const error of state.errors) {
+        const relation = isOnProducer(error, producer) ? relationOf(error, event) : 'unrelated';
+        if (relation === 'other-work') {
+          report(error, session.begin ?? site, 'reused');
+        } else if (relation === 'same-work') {
+          report(error, session.begin ?? site, 'reused', sequenceBreakingVariants);
+        } else if (
+          relation === 'continuation' &&
+          operation === 'send' &&
+          error.faults.some(
+            ({ handler, site: failed }) => handler && isWithin(site, handler) && failed !== site,
+          )
+        ) {
+          report(error, site, 'reused', defunctVariants);
+        }
+      }
+    },
+    retained(state, value, target, site) {
+      for (const error of pools.add(state, value, target, site)) {
+        report(error, site, 'pooled', unusableVariants, target);
+      }
+    },
+  };
+};

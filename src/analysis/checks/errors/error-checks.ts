@@ -1,0 +1,337 @@
+/*
+ * Rules: no-dead-error-check and no-abortable-handling-around-abort
+ *
+ * Reports two mistakes in tests on errors: a test that is never true, and a test for abortable errors on the
+ * error of an abort.
+ *
+ * Reported:
+ *   await tx.send(record).catch((error) => {
+ *     if (error.type === 'PRODUCER_FENCED') console.error('fenced');
+ *     throw error;
+ *   });
+ *   await tx.abort().catch((error) => {
+ *     if (error.name === 'TransactionAbortableException') return tx.abort();
+ *     throw error;
+ *   });
+ * Accepted:
+ *   await tx.send(record).catch((error) => {
+ *     if (error.type === 'INVALID_PRODUCER_EPOCH') console.error('fenced');
+ *     throw error;
+ *   });
+ *   await tx.abort();
+ */
+import { neverOccurs } from '../../../clients/index.js';
+import { addTo } from '../../../support/multimap.js';
+import { variantsOf, type ErrorRecord, type Fault } from '../../domain/errors.js';
+import { contains, type Site } from '../../domain/sites.js';
+import type { Fact, State } from '../../domain/state.js';
+import { fieldNameOf, ownersOf, type Term, type Value } from '../../domain/values.js';
+import { isHandledForFramework } from '../../engine/servers/error-handlers.js';
+import type { Entry, Machine } from '../../engine/machine.js';
+import type { Block, Location } from '../../ir/instructions.js';
+import { readsProperty } from '../../ir/property-reads.js';
+import type { ErrorTests } from '../../kafka/error-tests.js';
+import type { Observer } from '../../kafka/events.js';
+import { isCanonicalName, REPEATED_ABORT } from '../../../taxonomy/index.js';
+import type { CheckContext } from '../check.js';
+import { callsParameter, hasUnseenCallers, namedFunctionAround } from '../queries/callers.js';
+import { callFrom, userSite } from '../queries/places.js';
+import {
+  asksForAbortable,
+  asksForFailedSend,
+  isAboutKafka,
+  isOwnField,
+  NAMING,
+  questionOf,
+  type Question,
+} from '../queries/questions.js';
+import { hasSecondAbort, onlyThrows } from '../queries/unreached-abort.js';
+
+export interface TestRecord extends Question {
+  readonly site: Site;
+  /** The test in each chain of calls that has reached it. */
+  readonly contexts: Set<Site>;
+  readonly faults: Map<Site, Fault>;
+  readonly entries: Set<Entry | undefined>;
+  /** Set if the test reads the error that the transaction runner throws (`error`), or its `cause`. */
+  readonly ofRunner: 'error' | 'cause' | undefined;
+  /**
+   * The fields that lead from the client's error to the object that is tested: `['cause']` for
+   * `error.cause.type`.
+   */
+  readonly path: readonly string[];
+  canBeTrue: boolean;
+  /** Some errors of the operation would pass it, whether or not they reach it. */
+  matchesSomeError: boolean;
+  seesOtherErrors: boolean;
+  /**
+   * It tests for abortable errors, after an abort in a loop and after another operation. See
+   * abortable-run.ts.
+   */
+  mayRepeatAbort: boolean;
+}
+
+/**
+ * Whether a test is false for every error that reaches it. If `seesAll` is false, errors that the analysis
+ * did not follow may reach it too, so it must be false for every error of the client.
+ */
+function isDead(record: TestRecord, seesAll: boolean): boolean {
+  const { property, expected, canBeTrue, seesOtherErrors, faults } = record;
+  if (canBeTrue || (typeof expected === 'string' && isCanonicalName(expected))) return false;
+  const isIdentityComparison = property !== 'instanceof' && expected !== undefined && NAMING.has(property);
+  if (!isAboutKafka(record) && (seesOtherErrors || !isIdentityComparison)) return false;
+
+  return (
+    seesAll ||
+    [...faults.values()].every(
+      ({ call }) =>
+        call && (record.names === 'missing' || neverOccurs(call.table.client, property, expected ?? true)),
+    )
+  );
+}
+
+/** Whether a caller that has nothing to do with transactions may bring its own errors to a test. */
+function mayGetOtherErrors(m: Machine, { site, contexts, faults }: TestRecord): boolean {
+  const fn = namedFunctionAround(m, site);
+  const isInHandler = [...faults.values()].every(({ handler }) => handler && contains(handler.at, site.at));
+  // The errors of a `catch` depend on the callers only if these supply the code that fails.
+  if (isInHandler && !(fn && callsParameter(fn))) return false;
+  return !fn || hasUnseenCallers(m, fn, contexts);
+}
+
+const quote = ({ property, expected, names }: Question): Record<string, string> => ({
+  property,
+  spelling: String(expected ?? property),
+  ...(names === 'missing' && property !== 'throws' && { missing: 'true' }),
+});
+
+/** The tests for abortable errors, in their calling contexts, and the operations whose errors reach each. */
+type AbortableTests = Map<Site, { readonly question: Question; readonly faults: Map<string, Fault> }>;
+
+/** What the handlers do with the errors of aborts, apart from testing for abortable ones. */
+interface AbortTests {
+  /**
+   * The calls of functions that tested an abort's error before the abort was retried. They are keyed by
+   * location, so all levels of a recursion count as one call.
+   */
+  readonly beforeResume: Set<Location | undefined>;
+  /**
+   * The calls from a handler to a classifier, that is, to code that also tests for Kafka errors other than
+   * abortable ones.
+   */
+  readonly classifiers: Set<Site>;
+  /** For each test, the handlers in which it only leads to a rethrow if it is true. */
+  readonly rethrowing: Map<Location, Set<Location | undefined>>;
+}
+
+/**
+ * Reports each test for abortable errors that only the errors of an abort reach. If the test is in a
+ * classifier that also serves other operations, it is reported only if it leads to a second abort.
+ */
+function reportAbortableTests(
+  { m, report }: CheckContext,
+  abortable: AbortableTests,
+  records: ReadonlyMap<Location, TestRecord>,
+  { beforeResume, classifiers, rethrowing }: AbortTests,
+): void {
+  for (const [site, { question, faults }] of abortable) {
+    const fault = faults.get('abort');
+    if (!fault?.call || faults.size > 1) continue;
+    const ofOthers = [...(records.get(site.at)?.faults.values() ?? [])].filter(
+      ({ call }) => call?.table.operation !== 'abort',
+    );
+    const isShared = ofOthers.length > 0;
+    // A retry helper that also serves the commit may test for an abortable error in order to rethrow it.
+    const isInSharedHandler = ofOthers.some(({ handler }) => handler?.at === fault.handler?.at);
+    if (isInSharedHandler && rethrowing.get(site.at)?.has(fault.handler?.at)) continue;
+    // A shared classifier is fine if there is no second abort, or if errors that really occur reach the
+    // second abort, which then resumes the first.
+    if (
+      isShared &&
+      classifiers.has(callFrom(fault.handler, site)) &&
+      (beforeResume.has(userSite(site).caller?.at) || !hasSecondAbort(m, fault, site))
+    ) {
+      continue;
+    }
+    const { client } = fault.call.table;
+    report({
+      kind: 'abortable-test',
+      detail: isShared ? 'shared' : 'own',
+      site: callFrom(fault.handler, site),
+      offender: site,
+      client,
+      operation: 'abort',
+      call: fault.site,
+      fault: { ...fault, choices: [] },
+      // `error.abortable === true` is a check for `abortable`.
+      quoted: quote(question.expected === true ? { ...question, expected: undefined } : question),
+    });
+  }
+}
+
+/**
+ * Reports each test that is never true. `withEscapes` are the entry points that pass a transaction to unknown
+ * code.
+ */
+function reportDeadTests(
+  { m, tests, report }: CheckContext,
+  records: ReadonlyMap<Location, TestRecord>,
+  withEscapes: ReadonlySet<Entry | undefined>,
+): void {
+  for (const record of records.values()) {
+    const [fault] = record.faults.values();
+    // Errors of other operations may reach the test unseen if it is in another file, or if unknown code gets
+    // the transaction.
+    const seesAll =
+      record.ofRunner === 'error' ||
+      (record.ofRunner !== 'cause' &&
+        record.site.at.file === m.project.linted.file &&
+        // The analysis does not follow a search through nested errors (`error.errors`) to its end.
+        !readsProperty(m.project.linted.functions, 'errors') &&
+        ![...record.entries].some((entry) => withEscapes.has(entry)));
+    record.seesOtherErrors ||=
+      mayGetOtherErrors(m, record) ||
+      [...record.faults.values()].some(({ handler }) => handler && m.ownErrorHandlers.has(handler));
+    if (
+      !fault?.call ||
+      isOwnField(m, record) ||
+      tests.declaredCategory(record.expected) ||
+      !isDead(record, seesAll)
+    ) {
+      continue;
+    }
+    const { client, operation } = fault.call.table;
+    report({
+      kind: 'dead-test',
+      detail: record.ofRunner === 'error' ? 'runner' : 'unmatched',
+      site: record.site,
+      client,
+      operation,
+      call: fault.site,
+      quoted: {
+        ...quote(record),
+        path: record.path.join('.'),
+        ...(record.matchesSomeError && { shadowed: 'true' }),
+      },
+    });
+  }
+}
+
+function newRecord(question: Question, test: Term, site: Site): TestRecord {
+  const owners = ownersOf(test);
+  const isWrapped = owners.some((owner) => owner.kind === 'term' && owner.op === 'wrapped');
+  const part = owners.some((owner) => fieldNameOf(owner) === 'cause') ? 'cause' : 'error';
+  const fields = owners.flatMap((owner) => fieldNameOf(owner) ?? []).reverse();
+  // The last field is the tested property. The runner's error has the client's in its `cause`.
+  const path = fields.slice(isWrapped ? 1 : 0, fields.at(-1) === question.property ? -1 : undefined);
+  return {
+    ...question,
+    site,
+    path,
+    contexts: new Set(),
+    faults: new Map(),
+    entries: new Set(),
+    ofRunner: isWrapped ? part : undefined,
+    canBeTrue: false,
+    matchesSomeError: false,
+    seesOtherErrors: false,
+    mayRepeatAbort: false,
+  };
+}
+
+/**
+ * Whether a test can be true for some variant that reaches it. Harmless redundant tests are judged against
+ * all variants of the operation instead: a test of a flag such as `error.retriable`, and one that repeats an
+ * earlier test through another field, such as `type` after `code`.
+ */
+function canHold(tests: ErrorTests, { facts }: State, test: Term, error: ErrorRecord): boolean {
+  const { yes, no } = tests.answers(test, error);
+  const isSynonym = ({ term }: Fact): boolean =>
+    yes !== 0n &&
+    questionOf(term)?.property !== questionOf(test)?.property &&
+    tests.answers(term, error).yes === yes;
+  const variants =
+    error.table && (test.op === 'field' || facts.some(isSynonym)) ? error.table.all : variantsOf(error);
+  return (variants & ~no) !== 0n;
+}
+
+/**
+ * Returns an observer that records every test of an operation's error in `records`, by location, and reports
+ * the wrong ones at the end.
+ */
+export function errorChecks(context: CheckContext, records: Map<Location, TestRecord>): Observer {
+  const { m, tests } = context;
+  const abortable: AbortableTests = new Map();
+  const withEscapes = new Set<Entry | undefined>();
+  const ofAborts: AbortTests = { beforeResume: new Set(), classifiers: new Set(), rethrowing: new Map() };
+  const abortsInLoops = new Set<Site | undefined>();
+  /** Where each comparison was last computed. */
+  const computedAt = new Map<Value, Site>();
+  const noteSides = (state: State, test: Value, yes: Block, no: Block): void => {
+    if (test.kind !== 'term' || test.taint === 0) return;
+    if (test.op === '!' && test.args[0]) noteSides(state, test.args[0], no, yes);
+    const site = test.site ?? computedAt.get(test);
+    const handler = state.errors.find(({ bit }) => bit === test.taint)?.faults[0]?.handler;
+    if (site && onlyThrows(m, yes)) addTo(ofAborts.rethrowing, site.at, handler?.at);
+  };
+  return {
+    branched(state, test, { yes, no }) {
+      noteSides(state, test, yes, no);
+    },
+    operation({ session, operation, state, invocation }) {
+      if (operation === 'abort' && invocation.isInLoop) abortsInLoops.add(invocation.site);
+      if (session.isEscaped) withEscapes.add(m.entry);
+      for (const { table, faults } of operation === 'abort' ? state.errors : []) {
+        for (const { choices } of table?.operation === 'abort' ? faults : []) {
+          for (const { site } of choices) ofAborts.beforeResume.add(userSite(site).caller?.at);
+        }
+      }
+    },
+    tested(state, test, at, isBranch) {
+      const question = questionOf(test);
+      const isFlagTest = fieldNameOf(test) !== undefined;
+      // A comparison is recorded where it is computed, and a flag where it is read.
+      if (!question || isBranch !== isFlagTest) return;
+      const site = isFlagTest ? (test.site ?? at) : at;
+      computedAt.set(test, site);
+      const record = records.get(site.at) ?? newRecord(question, test, site);
+      records.set(site.at, record);
+      const error = state.errors.find(({ bit }) => bit === test.taint);
+      const [first] = error?.faults ?? [];
+      record.seesOtherErrors ||= !error?.table || !first?.handler;
+      record.contexts.add(site);
+      if (!error?.table || !first) return;
+      record.canBeTrue ||= question.names !== 'missing' && canHold(tests, state, test, error);
+      if (isHandledForFramework(error, site)) {
+        record.seesOtherErrors = true;
+        return;
+      }
+      record.matchesSomeError ||= (error.table.raised & tests.answers(test, error).yes) !== 0n;
+      record.entries.add(m.entry);
+      for (const fault of error.faults) record.faults.set(fault.site, fault);
+      if (
+        !asksForAbortable(question) &&
+        tests.declaredCategory(question.expected) !== REPEATED_ABORT.neverRaised
+      ) {
+        if (
+          error.table.operation === 'abort' &&
+          isAboutKafka(question) &&
+          !asksForFailedSend(question, error.table) &&
+          (question.property !== 'instanceof' || isCanonicalName(String(question.expected)))
+        ) {
+          ofAborts.classifiers.add(callFrom(first.handler, site));
+        }
+        return;
+      }
+      const entry = abortable.get(site) ?? { question, faults: new Map<string, Fault>() };
+      abortable.set(site, entry);
+      entry.faults.set(error.table.operation, first);
+      record.mayRepeatAbort ||= entry.faults.size > 1 && abortsInLoops.has(entry.faults.get('abort')?.site);
+    },
+    finish() {
+      reportAbortableTests(context, abortable, records, ofAborts);
+      // If the analysis hit a limit, it may have missed the error that makes a test true.
+      if (m.limits.length === 0) reportDeadTests(context, records, withEscapes);
+    },
+  };
+}

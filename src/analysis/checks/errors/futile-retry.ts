@@ -1,0 +1,64 @@
+/*
+ * Rule: no-futile-retry
+ *
+ * Reports two kinds of retry on the same producer: of an error that a retry cannot fix, and without a limit
+ * of an error that may persist.
+ *
+ * Reported:
+ *   await transact(record).catch(() => transact(record));
+ * Accepted:
+ *   await transact(record).catch(() => process.exit(1));
+ */
+import { profileOf } from '../../../clients/index.js';
+import { has, Status, type ErrorRecord } from '../../domain/errors.js';
+import type { Site } from '../../domain/sites.js';
+import { maskOf, type VariantTable } from '../../domain/variants.js';
+import { defunctVariants } from '../../kafka/effects.js';
+import { isOnProducer, relationOf } from '../../kafka/transitions.js';
+import { certainFaults, reportFault, type Check } from '../check.js';
+import { repetitionOf } from '../queries/places.js';
+import { isKeptInCall } from '../queries/fates/fate.js';
+
+/** The errors after which the same producer refuses a second attempt. */
+function incurableVariants(error: ErrorRecord, table: VariantTable): bigint {
+  const isBlocked = table.operation === 'begin' && profileOf(table.client).behaviour.ongoingAfterFailedBegin;
+  return isBlocked && !has(error, Status.Cancelled) ? table.raised : defunctVariants(table);
+}
+
+/**
+ * The errors that may persist and are retried without a limit. After a send, commit or abort, none are
+ * returned if the retry is already reported as futile.
+ */
+function endlessVariants(error: ErrorRecord, table: VariantTable, site: Site): bigint {
+  const isRepeated = error.loop !== undefined || error.faults.some((fault) => fault.site.at === site.at);
+  if (!isRepeated || has(error, Status.Bounded) || error.bound) return 0n;
+  if (table.operation === 'init' || table.operation === 'begin') return table.raised;
+  return certainFaults(error, defunctVariants(table)).length > 0
+    ? 0n
+    : table.raised & maskOf(table, 'invalid-configuration');
+}
+
+export const futileRetry: Check = (context) => ({
+  operation(event) {
+    const { state, site, producer, operation } = event;
+    for (const error of state.errors) {
+      const { table } = error;
+      const relation = relationOf(error, event);
+      if (!table || operation === 'abort' || (relation !== 'retry' && relation !== 'same-work')) continue;
+      // If an abort failed while cleaning up after another error, report only that other error.
+      if (table.operation === 'abort' && state.errors.length > 1) continue;
+      if (has(error, Status.ClosedOrReplaced) || !isOnProducer(error, producer)) continue;
+      const endless = endlessVariants(error, table, site);
+      for (const fault of certainFaults(error, endless || incurableVariants(error, table))) {
+        reportFault(context, fault, {
+          kind: 'futile-retry',
+          detail: endless ? 'endless' : 'same-work',
+          site: repetitionOf(context.m, error, fault, site),
+          offender: site,
+          related: site,
+          unless: () => !endless && !isKeptInCall(context.fates.of(error, fault)),
+        });
+      }
+    }
+  },
+});

@@ -1,0 +1,75 @@
+/*
+ * Rule: no-defunct-producer-reuse
+ *
+ * A handler closes or replaces the producer, but the next call or iteration does not get a working one. A
+ * timer or a later failure may complete the recovery, so nothing is reported if any path from the failure
+ * gets a working producer or stops.
+ *
+ * Reported, in a route:
+ *   try { await transact(record); } catch (error) { await producer.disconnect(); throw error; }
+ * Accepted:
+ *   try { await transact(record); }
+ *   catch (error) {
+ *     await producer.disconnect();
+ *     producer = await connectProducer();
+ *     throw error;
+ *   }
+ */
+import { has, Status, type ErrorRecord, type Fault } from '../../domain/errors.js';
+import type { Site } from '../../domain/sites.js';
+import type { Value } from '../../domain/values.js';
+import { traitsOf } from '../../engine/entry-points/entry-kinds.js';
+import { lastingVariants } from '../../kafka/effects.js';
+import type { OperationEvent } from '../../kafka/events.js';
+import { certainFaults, reportFault, type Check } from '../check.js';
+import { isOneOfSeveral } from '../queries/keyed-producers.js';
+import { originOf } from '../queries/places.js';
+import { defectAt, type Defect } from '../queries/fates/producer-defects.js';
+
+const isCreatedProducer = (producer: Value): boolean =>
+  producer.kind === 'term' && producer.op === 'resource' && producer.site !== undefined;
+
+interface Suspect {
+  readonly error: ErrorRecord;
+  readonly fault: Fault;
+  readonly begin: Site;
+  readonly defect: Defect;
+}
+
+export const halfRecovery: Check = (context) => {
+  const { m, fates } = context;
+  const suspects: Suspect[] = [];
+
+  function inspect(event: OperationEvent, error: ErrorRecord): void {
+    const { operation, state, site, producer, runner } = event;
+    if (operation !== 'begin' || runner || !error.table || !has(error, Status.ClosedOrReplaced)) return;
+    const defect = defectAt(event, error);
+    if (!defect || state.errors.length > 1 || !isCreatedProducer(producer)) return;
+    const faults = certainFaults(error, lastingVariants(error.table));
+    if (faults.length === 0 || isOneOfSeveral(m, state, producer)) return;
+    for (const fault of faults) suspects.push({ error, fault, begin: site, defect });
+  }
+
+  return {
+    operation(event) {
+      for (const error of event.state.errors) if (has(error, Status.Caught)) inspect(event, error);
+    },
+    nextCall(event, errors) {
+      if (!traitsOf(m.entry).passesErrorsOn) for (const error of errors) inspect(event, error);
+    },
+    finish() {
+      for (const { error, fault, begin, defect } of suspects) {
+        const broken = { ...fault, mask: fates.variantsLeftWith(defect, error, fault) };
+        if (broken.mask !== 0n && fates.of(error, broken) === 'kept') {
+          reportFault(context, broken, {
+            kind: 'defunct-reuse',
+            detail: defect,
+            site: begin,
+            related: fault.site,
+            producer: originOf(error.producer),
+          });
+        }
+      }
+    },
+  };
+};

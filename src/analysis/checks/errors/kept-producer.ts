@@ -1,0 +1,108 @@
+/*
+ * Rule: no-defunct-producer-reuse
+ *
+ * Reports an entry point that runs repeatedly and keeps a producer that an error has made unusable, so that
+ * the next request, message or tick gets it. Reports nothing if the handler calls unknown code of the
+ * project, which may end the process. A failed begin is not detected.
+ *
+ * Reported, in a route:
+ *   await transact(record);
+ * Accepted:
+ *   await transact(record).catch(() => process.exit(1));
+ */
+import { has, Status, type ErrorRecord, type Fault } from '../../domain/errors.js';
+import type { Site } from '../../domain/sites.js';
+import type { Value } from '../../domain/values.js';
+import { isArgument } from '../../engine/entry-points/invoke.js';
+import { lastingVariants } from '../../kafka/effects.js';
+import { isInRunner } from '../../kafka/runner.js';
+import { certainFaults, reportFault, type Check } from '../check.js';
+import { originOf } from '../queries/places.js';
+
+interface Suspect {
+  readonly error: ErrorRecord;
+  readonly fault: Fault;
+  readonly begin: Site;
+}
+
+export const keptProducer: Check = (context) => {
+  const { m } = context;
+  const suspects: Suspect[] = [];
+  /**
+   * The producers that a runner's factory returns without creating them, as in `() => sharedProducer`, each
+   * with the place where that runner is created.
+   */
+  const runners = new Map<Value, Site>();
+  /**
+   * For each failed operation, whether every path on which nothing else fails replaces the producer or exits.
+   */
+  const isGivenUp = new Map<Site, boolean>();
+  return {
+    exit(exit) {
+      const { state, kind } = exit;
+      const [error, other] = state.errors;
+      if (error?.table && !other && kind !== 'side') {
+        for (const { site } of certainFaults(error, lastingVariants(error.table))) {
+          isGivenUp.set(
+            site,
+            isGivenUp.get(site) !== false && ['exits', 'replaced'].includes(context.fates.at(exit, error)),
+          );
+        }
+      }
+    },
+    operation({ runner, producer, site }) {
+      const made = producer.kind === 'term' && producer.op === 'resource' ? producer.site : undefined;
+      if (runner?.site && made && !made.chain.some(isInRunner)) {
+        runners.set(
+          producer,
+          runner.site.at.file === m.project.linted.file ? runner.site : site.beside(runner.site.at),
+        );
+      }
+    },
+    raised(_state, { producer, faults: [fault] }) {
+      const site = runners.get(producer);
+      if (site && fault) {
+        reportFault(context, fault, {
+          kind: 'defunct-reuse',
+          detail: 'factory',
+          site,
+          producer: originOf(producer),
+        });
+      }
+    },
+    nextCall({ operation, producer, runner, session, site }, errors) {
+      // Skip a runner, which replaces its own producer, and a producer that is an argument, since the next
+      // call may get another.
+      if (operation !== 'begin' || runner || isArgument(producer, errors[0]?.faults[0]?.site)) return;
+      // A producer that is still closed, or was replaced and not connected again, is left to
+      // half-recovery.ts.
+      if (session.isClosed) return;
+      for (const error of errors) {
+        const isStale = has(error, Status.Replaced) && session.phase === 'unknown';
+        if (!error.table || error.producer !== producer || isStale) continue;
+        for (const fault of certainFaults(error, lastingVariants(error.table))) {
+          suspects.push({ fault, begin: site, error });
+        }
+      }
+    },
+    finish() {
+      for (const { fault, begin, error } of suspects) {
+        if (context.fates.of(error, fault) === 'kept') {
+          reportFault(context, fault, {
+            kind: 'defunct-reuse',
+            ...(error.abort && isGivenUp.get(fault.site)
+              ? { detail: 'failed-abort', related: error.abort }
+              : {
+                  detail: has(error, Status.ClosedOrReplaced | Status.Reconnected)
+                    ? 'reconnected'
+                    : 'next-call',
+                  related: fault.site,
+                }),
+            site: begin,
+            producer: originOf(error.producer),
+          });
+        }
+      }
+    },
+  };
+};

@@ -1,0 +1,96 @@
+/*
+ * Rule: no-replay-after-commit
+ *
+ * Reports a consumer callback that throws after a commit has timed out, if the redelivered records then get a
+ * new producer. The consumer redelivers from its in-memory position, so the records are written twice if the
+ * commit did succeed. Reports nothing if the program may read the committed offsets again, or may tell the
+ * consumer not to retry.
+ *
+ * Reported, in eachMessage:
+ *   try { await transactWithOffsets({ message }); }
+ *   catch (error) {
+ *     producer = await connectProducer();
+ *     throw error;
+ *   }
+ * Accepted:
+ *   try { await transactWithOffsets({ message }); } catch { process.exit(1); }
+ */
+import type { ErrorRecord, Fault } from '../../domain/errors.js';
+import { rootOf, type Site } from '../../domain/sites.js';
+import { instructionsOf } from '../../ir/uses.js';
+import { isRedelivering } from '../../kafka/consumers.js';
+import { retriableVariants } from '../../kafka/effects.js';
+import { isInRunner } from '../../kafka/runner.js';
+import { settingIn } from '../../kafka/settings-reader.js';
+import { certainFaults, reportFault, type Check } from '../check.js';
+import type { Fate } from '../queries/fates/fate.js';
+
+/**
+ * The methods and the class with which code reads the committed offsets, moves the consumer, or marks an
+ * error as final.
+ */
+const PRECAUTIONS: readonly string[] = ['fetchOffsets', 'committed', 'seek', 'KafkaJSNonRetriableError'];
+
+/**
+ * Whether the next delivery gets a new producer: this one was replaced, belongs to a runner, or was created
+ * and closed by this call of the entry point.
+ */
+function isFollowedByNewProducer(fate: Fate, error: ErrorRecord, entry: Site): boolean {
+  const { producer, faults } = error;
+  const made = producer.kind === 'term' && producer.op === 'resource' ? producer.site : undefined;
+  return (
+    fate === 'replaced' ||
+    faults.some(({ site }) => isInRunner(site)) ||
+    (fate === 'closed' && made !== undefined && rootOf(made) === rootOf(entry))
+  );
+}
+
+export const redelivery: Check = (context) => {
+  const { m, fates } = context;
+  const suspects: Fault[] = [];
+  const withOffsets = new Set<Site | undefined>();
+  let isCautious = false;
+  return {
+    // Without retries, kafkajs restarts the consumer from the committed offsets.
+    createdConsumer({ state, settings }) {
+      isCautious ||= settings.some((one) => {
+        const retries = settingIn(m, state, one, ['retry', 'retries']);
+        return typeof retries === 'object' && retries.value === m.values.constant(0);
+      });
+    },
+    operation({ operation, session }) {
+      if (operation === 'sendOffsets') withOffsets.add(session.begin);
+    },
+    exit(exit) {
+      const { state, kind, entry, site } = exit;
+      if (kind !== 'throw' || !isRedelivering(entry) || fates.isStopping(state)) return;
+      for (const error of state.errors) {
+        if (
+          error.table?.operation === 'commit' &&
+          isFollowedByNewProducer(fates.at(exit, error), error, site)
+        ) {
+          suspects.push(...certainFaults(error, retriableVariants(error.table)));
+        }
+      }
+    },
+    finish() {
+      if (suspects.length === 0 || isCautious) return;
+      const functions = [
+        ...m.project.linted.functions,
+        ...[...m.coverage.entries.values()].flatMap(({ calls }) => [...calls]),
+      ];
+      const calls = instructionsOf(functions, 'call');
+      if (calls.some(({ path }) => PRECAUTIONS.includes(path.at(-1) ?? ''))) return;
+      for (const fault of suspects) {
+        if (withOffsets.has(fault.begin) && fault.payloads.length > 0 && !fates.mayEndProcess(fault)) {
+          reportFault(context, fault, {
+            kind: 'replay',
+            detail: 'redelivered',
+            site: fault.handler ?? fault.site,
+            related: fault.site,
+          });
+        }
+      }
+    },
+  };
+};

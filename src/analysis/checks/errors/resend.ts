@@ -1,0 +1,126 @@
+/*
+ * Rule: no-transactional-send-retry
+ *
+ * Reports records that are sent again in the same transaction, after a retriable error of a send, flush,
+ * sendOffsets or commit, or after a timer has won a race against a send. Resending only the failed part of a
+ * batch is not detected.
+ *
+ * Reported:
+ *   await tx.send(record).catch(() => tx.send(record));
+ * Accepted:
+ *   await tx.send(record).catch(() => process.exit(1));
+ */
+import { RESEND } from '../../../taxonomy/index.js';
+import { Reason } from '../../domain/doubts.js';
+import { has, newStatus, Status, variantsOf, type ErrorRecord, type Fault } from '../../domain/errors.js';
+import type { Site } from '../../domain/sites.js';
+import { Flag, hasFlag, PROGRESS } from '../../domain/values.js';
+import { type VariantTable } from '../../domain/variants.js';
+import { errorsWhere, mark } from '../../engine/error-flow.js';
+import { retriableStateVariants, variantsOfMistake } from '../../kafka/effects.js';
+import type { OperationEvent } from '../../kafka/events.js';
+import { hasAdvanced, isResent, repeatsOverdueSend } from '../../kafka/records.js';
+import { isNextRound, relationOf } from '../../kafka/transitions.js';
+import { about, certainOrAssumedFaults, reportFault, type Check } from '../check.js';
+import { divergence, outsideHelper, repetitionOf } from '../queries/places.js';
+
+/**
+ * An error status: the retry after a failed flush, sendOffsets or commit has tested a counter, flag or
+ * collection, and so may skip the records that were already sent.
+ */
+const MAY_RESUME = newStatus();
+
+const resentVariants = (table: VariantTable): bigint =>
+  variantsOfMistake(table, RESEND) | retriableStateVariants(table);
+
+/** The faults of a failed send whose records are sent again. */
+function failedSends(event: OperationEvent, error: ErrorRecord, table: VariantTable): Fault[] {
+  if (relationOf(error, event) !== 'retry') return [];
+  // A resend is wrong whichever errors an undecided test lets through, unless one of them may be a full local
+  // queue, where nothing was sent.
+  const mayBeFullQueue = (variantsOf(error) & table.beforeSend) !== 0n;
+  const ignoredDoubts = Reason.SharedFlag | Reason.Progress | (mayBeFullQueue ? 0 : Reason.ErrorTest);
+  return certainOrAssumedFaults(error, resentVariants(table), ignoredDoubts).filter((fault) =>
+    isResent(event, error, fault),
+  );
+}
+
+/**
+ * Whether a send goes on with the transaction of a failed call. One that also follows a successful flush is
+ * no retry.
+ */
+function continuesAfter(error: ErrorRecord, event: OperationEvent): boolean {
+  if (!has(error, Status.Queued)) return relationOf(error, event) === 'continuation';
+  return relationOf(error, event) === 'retry' && (!event.isRoutine || isNextRound(error, event.site));
+}
+
+/**
+ * The faults of a failed flush, sendOffsets or commit after which records that the transaction already has
+ * are sent again.
+ */
+function failedLaterCalls(event: OperationEvent, error: ErrorRecord, table: VariantTable): Fault[] {
+  const { payload } = event;
+  if (!payload || !continuesAfter(error, event)) return [];
+  // The records may be new: an index may continue where it stopped, or the next input may produce a record
+  // that looks the same.
+  const mayBeNew = hasFlag(payload, Flag.Counter) || (hasAdvanced(error) && payload.roots.length === 0);
+  if (mayBeNew || has(error, MAY_RESUME)) return [];
+  return certainOrAssumedFaults(error, resentVariants(table), Reason.ErrorTest).filter((fault) =>
+    isResent(event, error, fault),
+  );
+}
+
+/** The call that has failed, if it is one that follows the sends. */
+function laterCallOf(error: ErrorRecord): 'flush' | 'offsets' | 'commit' | undefined {
+  if (has(error, Status.Queued)) return 'flush';
+  const operation = RESEND.operations.find(
+    (listed) => listed !== 'send' && listed === error.table?.operation,
+  );
+  return operation && (operation === 'commit' ? 'commit' : 'offsets');
+}
+
+export const resend: Check = (context) => {
+  /** The sends that repeat a fixed record even if nothing fails, as a loop that produces ten pings does. */
+  const repeating = new Set<Site>();
+  return {
+    branched(state, test, { loopExit }) {
+      const testsProgress = test.kind !== 'constant' && hasFlag(test, PROGRESS | Flag.Shared);
+      if (loopExit || !testsProgress) return;
+      const retried = errorsWhere(state, (error) => !!error.loop && !!laterCallOf(error));
+      mark(state, retried, MAY_RESUME);
+    },
+    operation(event) {
+      const { state, site, operation, payload } = event;
+      if (operation !== 'send') return;
+      const { overdue, payloads } = event.session;
+      const repeatsFixedRecord = payload?.roots.length === 0 && payloads.includes(payload);
+      if (state.isRoutine && repeatsFixedRecord) repeating.add(site);
+      if (overdue && repeatsOverdueSend(event)) {
+        context.report({
+          ...about({ ...overdue.table, site: overdue.site }),
+          kind: 'resend',
+          detail: 'race',
+          site: outsideHelper(context.m, divergence(overdue.site, site), site),
+          offender: site,
+          related: overdue.site,
+        });
+      }
+      for (const error of state.errors) {
+        const { table } = error;
+        if (!table || error.abort) continue;
+        const later = laterCallOf(error);
+        const faults = later ? failedLaterCalls(event, error, table) : failedSends(event, error, table);
+        for (const fault of faults) {
+          reportFault(context, fault, {
+            kind: 'resend',
+            detail: later ?? (fault.site.at === site.at ? 'loop' : 'handler'),
+            site: repetitionOf(context.m, error, fault, site),
+            offender: site,
+            related: later ? site : fault.site,
+            unless: () => later === 'flush' && repeating.has(site),
+          });
+        }
+      }
+    },
+  };
+};

@@ -1,0 +1,343 @@
+/*
+ * Rule: require-application-recoverable-path
+ *
+ * Reports a function that recovers from some failures, but that an unknown error can leave with its producer
+ * in use. The two paths may differ by a test of the error, by the operation that failed, or by a missing
+ * `await` that bypasses the `catch`.
+ *
+ * A function that replaces its producer shows that the recovery is its job, so its callers need not be known.
+ * One that only closes the producer or exits for the errors that it lists is reported only when another
+ * transaction is seen to begin on that producer.
+ *
+ * Reported:
+ *   try { await transact(record); }
+ *   catch (error) {
+ *     if (error.type === 'INVALID_PRODUCER_EPOCH') producer = await connectProducer();
+ *     throw error;
+ *   }
+ * Accepted:
+ *   try { await transact(record); }
+ *   catch (error) { producer = await connectProducer(); throw error; }
+ */
+import { profileOf } from '../../../clients/index.js';
+import { SKIPPED_RECOVERY } from '../../../taxonomy/index.js';
+import { Reason } from '../../domain/doubts.js';
+import { has, Status, type Choice, type ErrorRecord, type Fault } from '../../domain/errors.js';
+import { contains, isWithin, type Site } from '../../domain/sites.js';
+import type { State } from '../../domain/state.js';
+import { union } from '../../domain/values.js';
+import { isSubset, overlap, without, type VariantTable } from '../../domain/variants.js';
+import type { Machine } from '../../engine/machine.js';
+import { shapelessVariants, unknownVariants, variantsOfMistake } from '../../kafka/effects.js';
+import { isModelCode } from '../../project/project.js';
+import { certainFaults, reportFault, type Check, type CheckContext } from '../check.js';
+import { isKeptInCall } from '../queries/fates/fate.js';
+import { callFrom, divergence, functionAround } from '../queries/places.js';
+import {
+  isInTransaction,
+  Recoveries,
+  soleError,
+  type Owner,
+  type Recovered,
+  type Recovery,
+} from '../queries/recoveries.js';
+import { StoredTests } from '../queries/stored-tests.js';
+import { addTo } from '../../../support/multimap.js';
+import { BypassedHandlers, type Bypass } from '../queries/bypassed-handlers.js';
+import { KeptErrors, type Kept } from '../queries/kept-errors.js';
+
+/** The unknown errors of an operation on a path that keeps their producer. */
+interface Suspect extends Kept {
+  readonly fault: Fault;
+  readonly table: VariantTable;
+  /** The variants of the operation after which some path keeps the producer. */
+  readonly keptVariants: bigint;
+  /** The recoveries from the other errors of the same operation. */
+  readonly recovered: Recovered | undefined;
+}
+
+/** A suspect, and a recovery that only the listed errors of its operation reach. */
+interface Skip extends Suspect {
+  readonly recovery: Recovery;
+}
+
+/** Whether a path has closed the producer that it keeps. */
+const isClosed = ({ error }: Suspect): boolean => has(error, Status.ClosedOrReplaced);
+
+/**
+ * A handler that recovers from every recognisable client error, and skips only what looks like the
+ * application's own, omits none.
+ */
+function keepsAfterClientError({ table, keptVariants }: Suspect): boolean {
+  const recognisable = without(variantsOfMistake(table, SKIPPED_RECOVERY), shapelessVariants(table));
+  return overlap(keptVariants, recognisable);
+}
+
+/** The recoveries that the suspect itself reaches on other paths. */
+const recoveriesOf = ({ fault, recovered }: Suspect): Recovery[] =>
+  [...(recovered?.bySite.values() ?? [])].filter(({ mask }) => isSubset(fault.mask, mask));
+
+/**
+ * The recoveries that the listed errors reach and the suspect does not. If the unknown error also reaches a
+ * recovery on some paths, the other paths count only if they compare a counter, as in `if (++failures > 3)`,
+ * which shows that they are feasible.
+ */
+function skippedBy(suspect: Suspect): Recovery[] {
+  const { error, fault, table, recovered, keptVariants } = suspect;
+  const own = recoveriesOf(suspect);
+  const isConditional = own.some(({ site, handler }) => fault.doubt !== undefined || isWithin(site, handler));
+  if (!recovered || (isConditional && !has(error, Status.Counted))) {
+    return [];
+  }
+  // Only errors that need a new producer, or get one, count as listed. Exiting on a configuration error is
+  // not a recovery.
+  const needingRecovery = variantsOfMistake(table, SKIPPED_RECOVERY) | recovered.replaced;
+  const otherErrors = without(table.raised, fault.mask);
+  const listed = otherErrors & needingRecovery;
+  const alwaysRecovered = without(listed, keptVariants);
+  return [...recovered.bySite.values()].filter((recovery) =>
+    own.includes(recovery)
+      ? recovery.handler === fault.handler && overlap(recovery.mask, alwaysRecovered)
+      : overlap(recovery.mask, isConditional ? alwaysRecovered : listed),
+  );
+}
+
+/**
+ * Whether the function replaces its producer when another operation fails, but not for the suspect:
+ *
+ *   try { await tx.send(record); } catch (error) { await renew(); throw error; }
+ *   await tx.commit();
+ */
+function isReplacedOnlyAfterOthers(suspect: Suspect, owner: Owner): boolean {
+  const { error, fault, table, isThrown } = suspect;
+  // With librdkafka, an abort is the documented answer to a failed send.
+  if (error.abort && profileOf(table.client).behaviour.refusesAbortWhenFatal) return false;
+  // An unknown caller may exit after a throw, unless the recovering path shows that it does not.
+  const mayEndInCaller = isThrown && !owner.throws;
+  const isCertain = fault.doubt === undefined && recoveriesOf(suspect).length === 0;
+  return isInTransaction(error) && owner.fault.site !== fault.site && isCertain && !mayEndInCaller;
+}
+
+/**
+ * The tests at which the unknown error took one side and the errors that reach the recovery took the other.
+ */
+const decidingChoices = (fault: Fault, { choices }: Recovery): Choice[] =>
+  fault.choices.filter(
+    ({ site, side, mask }) =>
+      side !== undefined &&
+      overlap(mask, fault.mask) &&
+      choices.some(
+        (other) => other.site === site && other.side === !side && !isSubset(fault.mask, other.mask),
+      ),
+  );
+
+/**
+ * Where to report: the handler, or, if it is a callback that passes its error on, the function that tests the
+ * error.
+ */
+function reportedSiteOf(m: Machine, handler: Site, call: Site): Site {
+  const isCallback = m.project.moduleOf(handler.at.file)?.functions.some(({ at }) => at === handler.at);
+  if (!isCallback || contains(handler.at, call.at) || !isWithin(call, handler)) return handler;
+  return call.caller?.beside(functionAround(m, call.at)) ?? handler;
+}
+
+function reportSkip(context: CheckContext, skip: Skip, storedTests: StoredTests): void {
+  const { error, fault, table, recovery } = skip;
+  const choices = decidingChoices(fault, recovery).map(storedTests.atOrigin);
+  // A `catch` may decide, and leave the recovery to its `finally` or to the next iteration.
+  const deciding = choices.at(-1)?.handler;
+  const isDecidedEarlier =
+    deciding && (deciding.caller === recovery.handler.caller || !isWithin(recovery.site, recovery.handler));
+  const handler = isDecidedEarlier ? deciding : recovery.handler;
+  const offender = divergence(choices.at(-1)?.site ?? handler, recovery.site);
+  // Add to the report the fatal errors that the handler's list omits, which take the same path as the unknown
+  // error.
+  const omitted = without(variantsOfMistake(table, SKIPPED_RECOVERY), recovery.mask);
+  const mask = certainFaults(error, omitted)
+    .filter((other) => other.site === fault.site)
+    .reduce((all, other) => all | other.mask, fault.mask);
+  reportFault(
+    context,
+    { ...fault, mask, handler, choices },
+    {
+      kind: 'swallowed',
+      detail: 'skipped',
+      site: reportedSiteOf(context.m, handler, offender),
+      offender,
+    },
+  );
+}
+
+function reportSkips(context: CheckContext, skips: readonly Skip[], storedTests: StoredTests): void {
+  const certain = skips.filter(
+    ({ table, isReused, recovered, recovery }) =>
+      table.operation !== 'init' && (isReused || overlap(recovery.mask, recovered?.replaced ?? 0n)),
+  );
+  // Once a handler is certain to be wrong, also report the less certain errors that it skips, as part of the
+  // same mistake.
+  for (const handler of new Set(certain.map(({ recovery }) => recovery.handler))) {
+    const isHere = ({ recovery }: Skip): boolean => recovery.handler === handler;
+    for (const skip of union(certain, skips).filter(isHere)) {
+      reportSkip(context, skip, storedTests);
+    }
+  }
+}
+
+/** @param isInOwner - The suspect gets to the owner's handler too, and takes another branch there. */
+function reportOtherOperation(
+  context: CheckContext,
+  suspect: Suspect,
+  owner: Owner,
+  isInOwner: boolean,
+): void {
+  const { error, fault, table, isReused } = suspect;
+  // If no handler deals with the error, the reuse that follows says more.
+  if (isReused && !isInOwner && !error.abort) {
+    return;
+  }
+  const ownHandler = fault.handler?.caller === owner.handler.caller ? fault.handler : undefined;
+  reportFault(context, fault, {
+    kind: 'swallowed',
+    detail: 'other-operation',
+    site: isInOwner ? owner.handler : (ownHandler ?? divergence(owner.handler, fault.site)),
+    offender: callFrom(owner.handler, owner.site),
+    related: owner.fault.site,
+    quoted: { recovered: owner.fault.call?.table.operation ?? '', kept: table.operation },
+  });
+}
+
+function reportBypass(context: CheckContext, { fault }: Suspect, { call, handler }: Bypass): void {
+  reportFault(context, fault, { kind: 'swallowed', detail: 'unawaited', site: call, related: handler });
+}
+
+/**
+ * The unknown errors of the paths that keep their producer. A recovery that a listener or the next call
+ * completes is added first.
+ */
+function suspectsAmong({ fates }: CheckContext, all: readonly Kept[], recoveries: Recoveries): Suspect[] {
+  const kept = all.filter(({ error, isThrown }) => {
+    const deferred = error.faults.filter((fault) => fates.isReplacedLater(error, fault));
+    for (const fault of deferred) {
+      recoveries.addDeferred(fault, isThrown);
+    }
+    return deferred.length === 0;
+  });
+  // A path that keeps its producer open is compared with those that close it, too.
+  const [keptOpen, keptClosed] = [new Map<Site, bigint>(), new Map<Site, bigint>()];
+  const keptLike = (error: ErrorRecord): Map<Site, bigint> =>
+    has(error, Status.ClosedOrReplaced) ? keptClosed : keptOpen;
+  for (const { error } of kept) {
+    for (const fault of error.faults) {
+      recoveries.addEvents(fault);
+    }
+    for (const { site, mask } of certainFaults(error, -1n, ~Reason.ErrorTest)) {
+      keptLike(error).set(site, mask | (keptLike(error).get(site) ?? 0n));
+    }
+  }
+  return kept.flatMap((path) => {
+    const { error } = path;
+    const { table } = error;
+    if (!table) {
+      return [];
+    }
+    return certainFaults(error, unknownVariants(table), Reason.SharedFlag | Reason.Progress)
+      .map((fault) => ({
+        ...path,
+        fault,
+        table,
+        keptVariants: keptLike(error).get(fault.site) ?? 0n,
+        recovered: recoveries.openTo(error, fault),
+      }))
+      .filter(keepsAfterClientError);
+  });
+}
+
+export const skippedRecovery: Check = (context) => {
+  const { m, fates } = context;
+  const recoveries = new Recoveries(m);
+  const storedTests = new StoredTests();
+  const keptErrors = new KeptErrors(m);
+  const bypasses = new BypassedHandlers(m);
+  /** For each operation, the handlers that branch while they hold its unknown error. */
+  const branching = new Map<Site, Set<Site | undefined>>();
+
+  function noteBranch(state: State): void {
+    const error = soleError(state);
+    const unknown = error?.table ? unknownVariants(error.table) : 0n;
+    for (const { site, mask, handler } of error?.faults ?? []) {
+      if (overlap(mask, unknown)) {
+        addTo(branching, site, handler);
+      }
+    }
+  }
+
+  /**
+   * Whether nothing else recovers on a suspect's path. `recovering` are the paths with which it is compared.
+   */
+  function isLeftBroken(suspect: Suspect, recovering: Recovered | undefined): boolean {
+    const { error, fault, isReused, isThrown } = suspect;
+    if (recoveries.mayRecoverOtherwise(fault, recovering, isReused && !isClosed(suspect))) return false;
+    const fate = fates.of(error, fault);
+    if (!isClosed(suspect)) return isKeptInCall(fate);
+    // Closing may be a way to give up. But a function that also throws after it has replaced its producer
+    // expects to be called again after a throw.
+    const throwsAfterReplacing = recovering?.throwsAfterReplacing === true;
+    if (isThrown) return throwsAfterReplacing && (fate === 'closed' || fate === 'kept');
+    // Nor can a caller know that it should give up, if both paths return the same result.
+    const isCalledAgain = isReused || (!throwsAfterReplacing && recoveries.looksAlike(fault, recovering));
+    return isCalledAgain && fate === 'kept' && fates.variantsLeftWith('closed', error, fault) !== 0n;
+  }
+
+  function skipsOf(suspect: Suspect): Skip[] {
+    const isTested = ({ handler }: Recovery): boolean =>
+      branching.get(suspect.fault.site)?.has(handler) === true && !isModelCode(handler.at);
+    const skipped = skippedBy(suspect).filter(isTested);
+    return skipped.length > 0 && isLeftBroken(suspect, suspect.recovered)
+      ? skipped.map((recovery) => ({ ...suspect, recovery }))
+      : [];
+  }
+
+  return {
+    ...keptErrors.observer,
+    replacing: recoveries.observer.replacing,
+    bypassed: bypasses.bypassed,
+    tested(state, test, site, isBranch) {
+      storedTests.tested(state, test, site, isBranch);
+      if (isBranch) {
+        noteBranch(state);
+      }
+    },
+    branched: noteBranch,
+    operation(event) {
+      recoveries.observer.operation(event);
+      keptErrors.observer.operation(event);
+    },
+    exit(exit) {
+      recoveries.observer.exit(exit);
+      keptErrors.observer.exit(exit);
+    },
+    finish() {
+      const suspects = suspectsAmong(context, keptErrors.all(fates), recoveries);
+      const skips = suspects.flatMap(skipsOf);
+      reportSkips(context, skips, storedTests);
+      // A handler that recovers only from listed errors is no model for the other operations, and is reported
+      // itself.
+      const listing = new Set(skips.map(({ recovery }) => recovery.handler));
+      for (const suspect of suspects.filter((kept) => !isClosed(kept))) {
+        const bypass = bypasses.byOperation.get(suspect.fault.site);
+        const owner = recoveries.owners.get(suspect.fault.begin);
+        if (bypass && isLeftBroken(suspect, suspect.recovered)) {
+          reportBypass(context, suspect, bypass);
+        } else if (
+          owner &&
+          !listing.has(owner.handler) &&
+          isReplacedOnlyAfterOthers(suspect, owner) &&
+          isLeftBroken(suspect, recoveries.byOperation.get(owner.fault.site))
+        ) {
+          const isInOwner = branching.get(suspect.fault.site)?.has(owner.handler) === true;
+          reportOtherOperation(context, suspect, owner, isInOwner);
+        }
+      }
+    },
+  };
+};

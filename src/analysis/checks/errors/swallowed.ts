@@ -1,0 +1,171 @@
+/*
+ * Rule: require-application-recoverable-path
+ *
+ * Reports a handler that catches an application-recoverable error and continues as if nothing had happened.
+ * This is decided when the path leaves its entry point or starts on other records. If an abort fails while
+ * cleaning up after another error, it is enough to log that failure, unless the same producer is then used
+ * for other records.
+ *
+ * Reported:
+ *   try { await transact(record); } catch (error) { console.error(error); }
+ * Accepted:
+ *   try { await transact(record); } catch (error) { console.error(error); throw error; }
+ */
+import { SKIPPED_RECOVERY } from '../../../taxonomy/index.js';
+import { Reason } from '../../domain/doubts.js';
+import { has, Status, STORED, variantsOf, type ErrorRecord, type Fault } from '../../domain/errors.js';
+import { contentsOf } from '../../domain/heap.js';
+import { contains, isWithin, rootOf } from '../../domain/sites.js';
+import type { State } from '../../domain/state.js';
+import type { Frame } from '../../engine/machine.js';
+import type { Location } from '../../ir/instructions.js';
+import { lastingVariants, variantsOfMistake } from '../../kafka/effects.js';
+import { certainFaults, reportFault, type Check } from '../check.js';
+import { surfacedAtExit } from '../queries/exits.js';
+import type { DetailOf } from '../finding-kind.js';
+import { divergence, userSite } from '../queries/places.js';
+import { mayBeRecovered } from '../queries/fates/fate.js';
+
+const fatalFaults = (error: ErrorRecord): Fault[] =>
+  error.table
+    ? certainFaults(error, variantsOfMistake(error.table, SKIPPED_RECOVERY), Reason.SharedFlag)
+    : [];
+
+const isDropped = (error: ErrorRecord): boolean =>
+  has(error, Status.Caught) &&
+  !has(error, Status.Surfaced | Status.ClosedOrReplaced | Status.Returned | Status.Reused);
+
+/**
+ * Whether a producer failed to connect or initialise in the function that created it, and the error left that
+ * function before the producer was stored anywhere.
+ */
+function wasNeverKept({ heap }: State, { producer, table }: ErrorRecord, { site, handler }: Fault): boolean {
+  const made = producer.kind === 'term' && producer.op === 'resource' ? producer.site : undefined;
+  if (table?.operation !== 'init' || !made || !handler) return false;
+  return (
+    divergence(made, site).chain.length > divergence(handler, site).chain.length &&
+    ![...heap.values()].some((object) => contentsOf(object).includes(producer))
+  );
+}
+
+/**
+ * Blames the right function in callback code. If the handler passes its error to a function that tests it and
+ * starts the next iteration, that function becomes the fault's handler.
+ */
+function withDecidingHandler(fault: Fault, frame: Frame | undefined): Fault {
+  const { handler, choices } = fault;
+  const test = choices.at(-1)?.site;
+  const isTestedByCallee = handler && test && isWithin(test, handler) && !contains(handler.at, test.at);
+  if (!isTestedByCallee) return fault;
+  for (let at = frame; at; at = at.parent) {
+    if (at.site === test.caller) return { ...fault, handler: at.site.beside(at.closure.fn.at) };
+  }
+  return fault;
+}
+
+interface Suspect {
+  readonly fault: Fault;
+  readonly error: ErrorRecord;
+  /** The path has returned from its entry point. Otherwise it has gone on to other records. */
+  readonly hasReturned: boolean;
+  /**
+   * Whether this is the failure of a clean-up abort and the earlier errors left the producer usable, so that
+   * only this error makes it wrong to continue.
+   */
+  readonly isOnlyFatal: boolean;
+  readonly isReconnected: boolean;
+}
+
+/** Whether an error that was caught and forgotten has left its producer usable. */
+const isHarmless = (error: ErrorRecord): boolean =>
+  error.table !== undefined &&
+  isDropped(error) &&
+  !has(error, STORED) &&
+  !(variantsOf(error) & lastingVariants(error.table));
+
+function detailOf({ fault: { choices, handler }, isReconnected }: Suspect): DetailOf<'swallowed'> {
+  if (isReconnected) return 'reconnected';
+  return choices.some((choice) => choice.handler === handler) ? 'listed' : 'untested';
+}
+
+export const swallowed: Check = (context) => {
+  const { fates } = context;
+  const cleanUps = new Set<Location>();
+  const suspects: Suspect[] = [];
+  /** The call frame in which the last operation ran. */
+  let frame: Frame | undefined;
+  const judge = (
+    state: State,
+    errors: readonly ErrorRecord[],
+    error: ErrorRecord,
+    hasReturned: boolean,
+  ): void => {
+    // This entry point was passed an open transaction by a known caller. The analysis of that caller decides
+    // whether the error is swallowed.
+    if (context.m.entry?.isInTransaction) return;
+    const others = errors.filter((other) => other !== error);
+    const next = fates.afterNextConnect(error);
+    // If the abort failed too, report only the abort's error.
+    if (!isDropped(next) || others.some(({ table }) => table?.operation === 'abort')) return;
+    const isOnlyFatal = !hasReturned && others.length > 0 && others.every(isHarmless);
+    const faults = fatalFaults(error).filter((fault) => !wasNeverKept(state, error, fault));
+    for (const fault of faults) {
+      suspects.push({
+        error,
+        fault: hasReturned ? fault : withDecidingHandler(fault, frame),
+        hasReturned,
+        isOnlyFatal,
+        isReconnected: has(next, Status.Reconnected),
+      });
+    }
+  };
+  const isExcused = ({ fault, error, isOnlyFatal }: Suspect): boolean => {
+    const isFromCleanUp = fault.call?.table.operation === 'abort' && cleanUps.has(userSite(fault.site).at);
+    return (
+      mayBeRecovered(fates.of(error, fault)) ||
+      fates.isSignalled(fault, error) ||
+      fates.isHandledOnSomePath(fault) ||
+      (isFromCleanUp && !isOnlyFatal)
+    );
+  };
+  return {
+    operation({ operation, state, site, session, invocation }) {
+      ({ frame } = invocation);
+      const followsFailure = state.errors.some(({ table }) => table?.operation !== 'abort');
+      const isKnownOpen = session.phase === 'open' && session.begin !== undefined;
+      if (operation === 'abort' && (followsFailure || !isKnownOpen)) cleanUps.add(userSite(site).at);
+    },
+    abandoned(state, error, errors) {
+      if (!has(error, STORED)) judge(state, errors, error, false);
+    },
+    exit(exit) {
+      if (exit.kind !== 'return') return;
+      const surfaced = surfacedAtExit(context.m, exit);
+      for (const error of exit.state.errors) {
+        const isCollectedInLoop = error.loop && has(error, STORED);
+        if (!(surfaced & error.bit) && !isCollectedInLoop) {
+          judge(exit.state, exit.state.errors, error, true);
+        }
+      }
+    },
+    finish() {
+      const { main } = context.m.project.linted;
+      const continuing = new Set(
+        suspects
+          .filter(({ fault, hasReturned }) => !hasReturned || rootOf(fault.site).at !== main.at)
+          .map(({ fault }) => fault.handler?.at),
+      );
+      for (const suspect of suspects) {
+        const { fault } = suspect;
+        if (fault.handler && !isExcused(suspect)) {
+          reportFault(context, fault, {
+            kind: 'swallowed',
+            detail: detailOf(suspect),
+            site: fault.handler,
+            endsScript: !continuing.has(fault.handler.at),
+          });
+        }
+      }
+    },
+  };
+};

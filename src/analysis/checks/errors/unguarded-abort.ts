@@ -1,0 +1,85 @@
+/*
+ * Rule: no-unguarded-abort
+ *
+ * Reports an abort whose failure hides the error that led to it.
+ * The code that would have received the original error receives the abort's error instead.
+ *
+ * Reported:
+ *   try { await tx.send(record); } catch (error) { await tx.abort(); throw error; }
+ * Accepted:
+ *   try { await tx.send(record); } catch (error) { await tx.abort().catch(console.error); throw error; }
+ */
+import { addTo } from '../../../support/multimap.js';
+import { has, Status, type ErrorRecord, type Fault } from '../../domain/errors.js';
+import { contains, isWithin, type Site } from '../../domain/sites.js';
+import { errorsIn } from '../../engine/error-flow.js';
+import { certainFaults, reportFault, type Check } from '../check.js';
+import { hasUnseenCallers, namedFunctionAround } from '../queries/callers.js';
+import { callFrom } from '../queries/places.js';
+
+/** Where an error ends up: a handler, an unknown call, or `caller` for the caller of the entry point. */
+type Sink = Site | 'caller';
+
+export const unguardedAbort: Check = ({ m, report }) => {
+  /** For each abort, where the original error ends up if the abort succeeds. */
+  const destinations = new Map<Site, Set<Sink>>();
+  const handlers = new Map<Site, Site | undefined>();
+  const suspects: {
+    readonly abort: Site;
+    readonly sink: Sink;
+    readonly fault: Fault;
+    readonly original: Fault;
+  }[] = [];
+  /** For each abort, the handlers that drop the original error in the end. */
+  const dropping = new Map<Site, Set<Sink>>();
+  /** A caller that drops the error does not speak for other callers, which may need it. */
+  function mayReachOtherCaller(abort: Site, sink: Sink): boolean {
+    const handler = handlers.get(abort);
+    const fn = handler?.at.file === m.project.linted.file ? namedFunctionAround(m, handler) : undefined;
+    if (!fn || sink === 'caller' || !dropping.get(abort)?.has(sink)) return false;
+    return !sink.chain.some(({ at }) => contains(fn.at, at)) && hasUnseenCallers(m, fn, handlers.keys());
+  }
+  return {
+    operation({ operation, state, site }) {
+      if (operation === 'abort' && !handlers.get(site)) {
+        handlers.set(site, state.errors[0]?.faults[0]?.handler);
+      }
+    },
+    exit({ state, value, kind }) {
+      const leaving = errorsIn(m, state, [value], 'all');
+      const sinkOf = (error: ErrorRecord): Sink | undefined => (leaving & error.bit ? 'caller' : error.sink);
+      const failure = state.errors.find(({ table }) => table?.operation === 'abort');
+      for (const error of state.errors) {
+        const { abort } = error;
+        const [original] = certainFaults(error);
+        // An error from before the transaction has not led to its abort.
+        if (!abort || !original || error === failure || has(error, Status.Restarted)) continue;
+        const own = sinkOf(error);
+        const isPassedOn = kind !== 'return' || own === 'caller' || has(error, Status.Surfaced);
+        if (!failure && own) addTo(isPassedOn ? destinations : dropping, abort, own);
+        const sink = failure && sinkOf(failure);
+        if (!sink || sink === own || (own && has(error, Status.Surfaced))) continue;
+        for (const fault of certainFaults(failure)) {
+          if (fault.site === abort) suspects.push({ abort, sink, fault, original });
+        }
+      }
+    },
+    finish() {
+      for (const { abort, sink, fault, original } of suspects) {
+        if (!destinations.get(abort)?.has(sink) && !mayReachOtherCaller(abort, sink)) continue;
+        // If the abort's own callback passes on the wrong error, report the abort call, since that callback
+        // has to change.
+        const site =
+          sink !== 'caller' && isWithin(sink, abort) ? abort : callFrom(handlers.get(abort), abort);
+        const earlier = { ...original, handler: handlers.get(abort), choices: [] };
+        reportFault({ report }, fault, {
+          kind: 'unguarded-abort',
+          site,
+          offender: abort,
+          related: original.site,
+          earlier,
+        });
+      }
+    },
+  };
+};

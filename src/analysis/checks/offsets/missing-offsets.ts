@@ -1,0 +1,97 @@
+/*
+ * Rule: require-matching-offsets
+ *
+ * Reports a transaction that sends data derived from a consumed record, and is committed without any offsets.
+ * Reports nothing if some path sends offsets in it, if unknown code gets the transaction, or if the consumers
+ * use other brokers. A send that only happens after an error is assumed to be a dead letter.
+ *
+ * Reported, in eachMessage:
+ *   await tx.send({ topic: 'out', messages: [{ value: message.value }] });
+ *   await tx.commit();
+ * Accepted:
+ *   await tx.send({ topic: 'out', messages: [{ value: message.value }] });
+ *   await tx.sendOffsets(nextOffsets);
+ *   await tx.commit();
+ */
+import { reachable } from '../../domain/reachability.js';
+import type { Site } from '../../domain/sites.js';
+import type { Value } from '../../domain/values.js';
+import { derivesFrom, isDelivered } from '../../kafka/batches.js';
+import { clusterOf } from '../../kafka/creations.js';
+import type { Creation, OperationEvent } from '../../kafka/events.js';
+import type { Check } from '../check.js';
+
+export const missingOffsets: Check = ({ m, report }) => {
+  /** For each begin, its first send of a consumed record. */
+  const sends = new Map<Site, OperationEvent>();
+  const committed = new Set<Site>();
+  /**
+   * The begins whose transactions may get offsets, and the producers that get some in a transaction whose
+   * begin was not seen.
+   */
+  const withOffsets = new Set<Site | Value>();
+  const producers = new Map<Value, Creation>();
+  const consumers = new Map<Value, Creation>();
+  /**
+   * Whether all consumers read from another cluster than the producer writes to. A transaction cannot commit
+   * their offsets then.
+   */
+  const isMirror = (producer: Creation | undefined): boolean => {
+    const target = producer && clusterOf(m, producer);
+    const sources = [...consumers.values()].map((consumer) => clusterOf(m, consumer));
+    return (
+      target !== undefined && sources.length > 0 && sources.every((source) => source && source !== target)
+    );
+  };
+  return {
+    created: (creation) => producers.set(creation.created, { ...creation, state: creation.state.fork() }),
+    createdConsumer: (creation) =>
+      consumers.set(creation.created, { ...creation, state: creation.state.fork() }),
+    // A callback passed to unknown code is not executed. If it captures the transaction, it may send the
+    // offsets.
+    calledUnknown(_, { state, args }) {
+      if (!state.isBusy || !args.some(({ kind }) => kind === 'closure')) return;
+      const given = reachable(m.values, state, args, 'all');
+      for (const { begin, handle } of state.sessions) if (begin && given.has(handle)) withOffsets.add(begin);
+    },
+    operation(event) {
+      const { operation, state, invocation, producer } = event;
+      const { begin, isEscaped } = event.session;
+      if (operation === 'begin') return;
+      if (operation === 'sendOffsets' || (operation === 'commit' && isEscaped)) {
+        withOffsets.add(begin ?? producer);
+      }
+      if (!begin || !state.isRoutine) return;
+      if (operation === 'commit') committed.add(begin);
+      if (
+        operation === 'send' &&
+        !sends.has(begin) &&
+        derivesFrom(m, invocation, (source) => isDelivered(m, source))
+      ) {
+        sends.set(begin, event);
+      }
+    },
+    finish() {
+      // If the analysis hit a limit, it may have missed the path that sends the offsets.
+      if (m.limits.length > 0) return;
+      for (const [begin, { site, client, producer }] of sends) {
+        if (
+          committed.has(begin) &&
+          !withOffsets.has(begin) &&
+          !withOffsets.has(producer) &&
+          !isMirror(producers.get(producer))
+        ) {
+          report({
+            kind: 'missing-offsets',
+            detail: 'missing',
+            site,
+            client,
+            operation: 'begin',
+            call: begin,
+            related: begin,
+          });
+        }
+      }
+    },
+  };
+};

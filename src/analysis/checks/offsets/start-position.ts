@@ -1,0 +1,71 @@
+/*
+ * Rule: require-rewind-after-abort
+ *
+ * A Platformatic consumer stops after a failed transaction, but its next stream does not start at the
+ * committed offsets. The client reads `mode` only in `consume()`, and the default is 'latest'
+ * (dist/clients/consumer/messages-stream.js).
+ *
+ * Reported, with Platformatic:
+ *   const stream = await consumer.consume({ topics, autocommit: false });
+ *   for await (const message of stream) await transact(message).catch(() => process.exit(1));
+ * Accepted:
+ *   const stream = await consumer.consume({ topics, autocommit: false, mode: 'committed' });
+ *   for await (const message of stream) await transact(message).catch(() => process.exit(1));
+ */
+import type { Site } from '../../domain/sites.js';
+import { fieldNameOf, textOf, type Value } from '../../domain/values.js';
+import type { OperationEvent } from '../../kafka/events.js';
+import { settingIn, type Setting } from '../../kafka/settings-reader.js';
+import { about, type Check } from '../check.js';
+import type { DetailOf } from '../finding-kind.js';
+
+type WrongMode = DetailOf<'start-position'>;
+
+/** `'latest'` for `MessagesStreamModes.LATEST`. */
+const constantNameOf = (mode: Value): string | undefined =>
+  /^[A-Z]+$/.exec(fieldNameOf(mode) ?? '')?.[0].toLowerCase();
+
+/**
+ * Undefined if the stream may start at the committed offsets. With 'manual', the program may have read them
+ * itself.
+ */
+function wrongModeOf(mode: Setting): WrongMode | undefined {
+  if (mode === 'unknown') return undefined;
+  const name = mode === 'absent' ? 'latest' : (textOf(mode.value) ?? constantNameOf(mode.value));
+  return name === 'latest' || name === 'earliest' ? name : undefined;
+}
+
+export const startPosition: Check = ({ m, report }) => {
+  /** For each consumer, its stream with a wrong mode. Undefined once any of its streams may be right. */
+  const streams = new Map<Value, { readonly site: Site; readonly mode: WrongMode } | undefined>();
+  /** The call that adds each consumer to a transaction. */
+  const added = new Map<Value | undefined, OperationEvent>();
+  /** The begins of the transactions whose failure ends the process. */
+  const stopping = new Set<Site | undefined>();
+  return {
+    called({ client, name, receiver, invocation: { state, site, args } }) {
+      if (client !== 'platformatic' || name !== 'consume' || !args[0]) return;
+      const mode = wrongModeOf(settingIn(m, state, args[0], ['mode']));
+      if (!streams.has(receiver) || !mode) streams.set(receiver, mode && { site, mode });
+    },
+    operation(event) {
+      if (event.name === 'addConsumer') added.set(event.invocation.args[0], event);
+    },
+    exit({ kind, entry, state }) {
+      // What an exported function throws is left to its callers, which need not restart it.
+      const endsProcess = kind === 'exit' || (entry.kind === 'module' && kind !== 'side');
+      if (streams.size === 0 || !endsProcess) return;
+      for (const { begin } of state.errors.flatMap(({ faults, loop }) => (loop ? [] : faults))) {
+        stopping.add(begin);
+      }
+    },
+    finish() {
+      for (const [consumer, stream] of streams) {
+        const event = added.get(consumer);
+        if (stream && event && stopping.has(event.session.begin)) {
+          report({ ...about(event), kind: 'start-position', detail: stream.mode, site: stream.site });
+        }
+      }
+    },
+  };
+};

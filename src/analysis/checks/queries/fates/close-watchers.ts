@@ -1,0 +1,105 @@
+/*
+ * Decides whether other code could notice that a producer was closed. A service may close its producer on
+ * purpose, fail its health check, and wait to be restarted:
+ *
+ *   catch (error) { await producer.disconnect(); isHealthy = false; }
+ */
+import type { Fault } from '../../../domain/errors.js';
+import type { Site } from '../../../domain/sites.js';
+import type { State } from '../../../domain/state.js';
+import { fieldNameOf, Flag, hasFlag, textOf, type Value } from '../../../domain/values.js';
+import { isArgument } from '../../../engine/entry-points/invoke.js';
+import type { Machine } from '../../../engine/machine.js';
+import { reactionsTo } from '../../../engine/reactions.js';
+import { hasWrites } from '../../../engine/calls/skipped-effects.js';
+import { isRelevant } from '../../../engine/calls/unknown-calls.js';
+import type { Observer } from '../../../kafka/events.js';
+import { isExportedOrReturned } from '../exits.js';
+import { originOf } from '../places.js';
+import { overlap } from '../../../domain/variants.js';
+
+/** The clients' members that tell whether a producer is connected. */
+const STATUS_MEMBERS: readonly string[] = ['isConnected', 'closed', 'DISCONNECT'];
+
+const isConnectionEvent = (event: Value): boolean =>
+  /connect|close|ready/i.test(textOf(event) ?? fieldNameOf(event) ?? '');
+
+/** Whether a listener is known not to use a client, write shared state or end the process. */
+const isPassive = (m: Machine, listener: Value): boolean =>
+  listener.kind === 'closure' &&
+  !listener.fn.names.has('process') &&
+  !isRelevant(m, listener) &&
+  !hasWrites(m, listener);
+
+/** Its answers are final once all entry points have run. */
+export class CloseWatchers {
+  /** The origins of the producers that have a listener for their connection. */
+  readonly #listenedTo = new Set<string>();
+  /** For each failed operation, the library calls and shared stores on its paths, with their variants. */
+  readonly #effects = new Map<Site, Map<Site, bigint>>();
+  /**
+   * The calls and stores that cannot be a signal: a success has them too, or they only answer a request or
+   * compute an argument.
+   */
+  readonly #ordinary = new Set<Site>();
+  /** The time is stored after a commit, so a watchdog can see that the commits have stopped. */
+  #hasHeartbeat = false;
+
+  constructor(private readonly m: Machine) {}
+
+  #addEffect({ isRoutine, errors: [error] }: State, effect: Site): void {
+    if (isRoutine) this.#ordinary.add(effect);
+    if (!error || this.#ordinary.has(effect)) return;
+    for (const { site, mask } of error.faults) {
+      const effects = this.#effects.get(site) ?? new Map<Site, bigint>();
+      this.#effects.set(site, effects.set(effect, mask | (effects.get(effect) ?? 0n)));
+    }
+  }
+
+  readonly observer = {
+    called: ({
+      name,
+      producer,
+      invocation: {
+        args: [event, listener],
+      },
+    }) => {
+      if ((name !== 'on' && name !== 'once') || !event || !listener) return;
+      if (isConnectionEvent(event) && !isPassive(this.m, listener)) this.#listenedTo.add(originOf(producer));
+    },
+    calledUnknown: (callee, { site, code }) => {
+      if (code?.isOperand === true || isArgument(callee)) this.#ordinary.add(site);
+    },
+    escaped: (state, _values, site) => {
+      this.#addEffect(state, site);
+    },
+    storedShared: (state, value, site) => {
+      this.#addEffect(state, site);
+      if (hasFlag(value, Flag.Volatile) && state.sessions.some(({ phase }) => phase === 'committed')) {
+        this.#hasHeartbeat = true;
+      }
+    },
+  } satisfies Observer;
+
+  /** Whether a listener may complete a recovery when the producer connects or disconnects. */
+  hasListener(producer: Value): boolean {
+    return this.#listenedTo.has(originOf(producer));
+  }
+
+  mayNoticeClose(producer: Value, fault: Fault): boolean {
+    const { m } = this;
+    const readsStatus = (file: string): boolean =>
+      STATUS_MEMBERS.some((name) => m.project.moduleOf(file)?.main.names.has(name));
+    const leavesSignal =
+      reactionsTo(m, fault).some(({ kind }) => kind === 'store') ||
+      [...(this.#effects.get(fault.site) ?? [])].some(
+        ([effect, mask]) => overlap(mask, fault.mask) && !this.#ordinary.has(effect),
+      );
+    return (
+      leavesSignal ||
+      this.#hasHeartbeat ||
+      isExportedOrReturned(m, producer) ||
+      m.project.files.some(readsStatus)
+    );
+  }
+}

@@ -1,0 +1,105 @@
+/*
+ * Records how a call tells other code about a failure: by passing its error on, or through shared state.
+ * `this.hasFailed = true` can; `this.batch = []`, `failures++` and `lastRun = Date.now()` do not say that the
+ * producer is broken.
+ */
+import { appendTo } from '../../../../support/multimap.js';
+import { has, Status, type ErrorRecord, type Fault } from '../../../domain/errors.js';
+import { isEmptyCollection } from '../../../domain/heap.js';
+import { sharedAddresses } from '../../../domain/reachability.js';
+import { isWithin, rootOf, type Site } from '../../../domain/sites.js';
+import type { State } from '../../../domain/state.js';
+import { Flag, hasFlag, PROGRESS, shapeOf, type Value } from '../../../domain/values.js';
+import { isSubset } from '../../../domain/variants.js';
+import type { Exit, Machine } from '../../../engine/machine.js';
+import type { Observer } from '../../../kafka/events.js';
+import { surfacedAtExit } from '../exits.js';
+
+/** Whether a value is what the call has read from this same variable or field. A variable's name is empty. */
+function isRestored(value: Value | undefined, address: Value, name: string): boolean {
+  if (value?.kind !== 'term') return false;
+  if (value.op === 'typed') return isRestored(value.args[0], address, name);
+  return value.op === 'shared' && value.args[0] === address && value.name === name;
+}
+
+const canSignal = (value: Value): boolean =>
+  !hasFlag(value, Flag.Counter | Flag.Volatile) && shapeOf(value)?.is !== 'client';
+
+/** Each `[]` in the code is another object, but other code cannot tell them apart. */
+function contentKeyOf(state: State, value: Value): string {
+  const object = value.kind === 'object' ? state.get(value) : undefined;
+  return object && isEmptyCollection(object) ? 'empty' : String(value.id);
+}
+
+/** One key for each location with its value. Compare them with the keys after a success. */
+function signalsIn(state: State): string[] {
+  const signals: string[] = [];
+  for (const address of sharedAddresses(state)) {
+    const { kind, fields = [], items = [] } = state.heap.get(address) ?? {};
+    for (const [key, value] of [...fields, ...items.entries()]) {
+      if (canSignal(value) && !isRestored(value, address, kind === 'cell' ? '' : String(key))) {
+        signals.push(`${address.id}.${key}=${contentKeyOf(state, value)}`);
+      }
+    }
+  }
+  return signals;
+}
+
+/**
+ * Whether a path depends on a test that may go this way after every failure, so that its other side may never
+ * run: `if (attempts === 0) throw error`, or `if (!isStopping) throw error` in the handler.
+ */
+const isGuardedByCounterOrFlag = ({ facts }: State, { handler }: Fault): boolean =>
+  facts.some(
+    ({ term, site }) =>
+      hasFlag(term, PROGRESS) || (hasFlag(term, Flag.Shared) && handler && isWithin(site, handler)),
+  );
+
+/** Its answers are final once all entry points have run. */
+export class FailureSignals implements Observer {
+  /** For each entry point, what all its paths leave that commit and return without an error. */
+  readonly #afterSuccess = new Map<Site, readonly string[]>();
+  /** What each path leaves that returns with an error. */
+  readonly #afterError = new Map<ErrorRecord, (readonly string[])[]>();
+  /** For each operation, the variants that are handled on a path which may be the only feasible one. */
+  readonly #handled = new Map<Site, bigint>();
+
+  constructor(private readonly m: Machine) {}
+
+  #noteReturn({ state, site }: Exit): void {
+    const isSuccess = state.errors.length === 0 && state.sessions.some(({ phase }) => phase === 'committed');
+    const left = isSuccess || state.errors.length > 0 ? signalsIn(state) : [];
+    for (const error of state.errors) appendTo(this.#afterError, error, left);
+    if (!isSuccess) return;
+    const common = this.#afterSuccess.get(rootOf(site))?.filter((signal) => left.includes(signal));
+    this.#afterSuccess.set(rootOf(site), common ?? left);
+  }
+
+  readonly exit = (exit: Exit): void => {
+    if (exit.kind === 'return') this.#noteReturn(exit);
+    const [error, other] = exit.state.errors;
+    if (
+      !error ||
+      other ||
+      !(has(error, Status.ClosedOrReplaced) || surfacedAtExit(this.m, exit) & error.bit)
+    ) {
+      return;
+    }
+    for (const fault of error.faults) {
+      if (has(error, Status.Surfaced) || isGuardedByCounterOrFlag(exit.state, fault)) {
+        this.#handled.set(fault.site, (this.#handled.get(fault.site) ?? 0n) | fault.mask);
+      }
+    }
+  };
+
+  /** Whether a call can return with this error and leave only what a success leaves too. */
+  returnsLikeSuccess(error: ErrorRecord, { site }: Fault): boolean {
+    const afterSuccess = this.#afterSuccess.get(rootOf(site)) ?? [];
+    const paths = this.#afterError.get(error) ?? [];
+    return paths.some((left) => left.every((signal) => afterSuccess.includes(signal)));
+  }
+
+  isHandledOnSomePath({ site, mask }: Fault): boolean {
+    return isSubset(mask, this.#handled.get(site) ?? 0n);
+  }
+}

@@ -1,0 +1,134 @@
+/*
+ * Records what each failure writes, and tells whether a later test reads it. In this code, `wanted` is such
+ * failure state:
+ *
+ *   if (built !== wanted) await renew();
+ *   try { await transact(record); } catch { wanted++; }
+ */
+import { reachableFrom } from '../../../../support/work-list.js';
+import type { ErrorRecord } from '../../../domain/errors.js';
+import { isJoined } from '../../../domain/join.js';
+import type { Site } from '../../../domain/sites.js';
+import { Flag, hasFlag, isFunction, nameIn, type Term, type Value } from '../../../domain/values.js';
+import type { Machine } from '../../../engine/machine.js';
+import { minimumOf } from '../../../engine/operators.js';
+
+/** What one side of a test says about the state that a failure wrote. */
+export type Reading = 'unrelated' | 'reads' | 'within-limit' | 'limit-reached';
+
+/** Whether a value stays the same from call to call, as a constant or a setting does. */
+const isFixed = (value: Value): boolean => !hasFlag(value, Flag.Shared | Flag.Counter | Flag.Volatile);
+
+/** Whether a term is a count, as `failures++` and `failures + 1` give, or the time. */
+const isQuantity = (value: Value): value is Term =>
+  value.kind === 'term' && (value.op === 'counter' || value.op === '+' || value.op === 'volatile');
+
+const isCountdown = (value: Value): boolean =>
+  value.kind === 'term' && value.op === 'counter' && minimumOf(value) === undefined;
+
+/**
+ * Whether a value may depend on any state: it is joined from several, or a function of the project that was
+ * skipped has returned it.
+ */
+function isOpaque(m: Machine, value: Value): boolean {
+  const callee = value.kind === 'term' && value.op === 'call' ? value.args[0] : undefined;
+  if (!callee) {
+    return isJoined(value);
+  }
+  return isFunction(callee) || nameIn(callee, 'function') !== undefined || m.isLazy(callee);
+}
+
+export class FailureState {
+  /**
+   * For each failed operation, the values that its paths have stored or changed, each with the variants of
+   * those paths.
+   */
+  readonly #byOperation = new Map<Site, Map<Value, bigint>>();
+
+  constructor(private readonly m: Machine) {}
+
+  add(errors: readonly ErrorRecord[], value: Value): void {
+    for (const { site, mask } of errors.flatMap(({ faults }) => faults)) {
+      const written = this.#byOperation.get(site) ?? new Map<Value, bigint>();
+      this.#byOperation.set(site, written.set(value, mask | (written.get(value) ?? 0n)));
+    }
+  }
+
+  /** A test of whether a value was written after these errors. Undefined if nothing was. */
+  #writtenBy(errors: readonly ErrorRecord[]): ((value: Value) => boolean) | undefined {
+    const faults = errors.flatMap((error) => error.faults).filter(({ site }) => this.#byOperation.has(site));
+    if (faults.length === 0) {
+      return undefined;
+    }
+    return (value) => faults.some(({ site, mask }) => mask & (this.#byOperation.get(site)?.get(value) ?? 0n));
+  }
+
+  /** A value and all that it is computed from. */
+  #partsOf(value: Value): Value[] {
+    const { awaited, values } = this.m;
+    const operandsOf = (part: Value): Value[] => {
+      if (part.kind !== 'term') {
+        return [];
+      }
+      // The size of a list that is not empty is a counter at the list's address.
+      if (part.op === 'counter') {
+        return part.site && hasFlag(part, Flag.Local) ? [values.ref(part.site)] : [];
+      }
+      // `x === null` has lost its constant.
+      const implied = part.op === 'nullish' ? [values.undefined, values.constant(null)] : [];
+      return [...part.args, ...implied, awaited.get(part) ?? part];
+    };
+    return [...reachableFrom([value], operandsOf)];
+  }
+
+  /** Whether one of the operands is computed from failure state, other than a constant. */
+  areRead(errors: readonly ErrorRecord[], operands: readonly Value[]): boolean {
+    const isWritten = this.#writtenBy(errors);
+    const terms = isWritten ? operands.filter(({ kind }) => kind !== 'constant') : [];
+    return terms
+      .flatMap((term) => this.#partsOf(term))
+      .some((part) => part.kind !== 'constant' && isWritten?.(part));
+  }
+
+  /**
+   * What it means that a path has taken one side of an undecided test. `failures >= 5` and
+   * `Date.now() - firstFailure > LIMIT` compare it with a fixed limit, which the first failure does not
+   * reach.
+   */
+  readingOf(errors: readonly ErrorRecord[], test: Value, side: boolean): Reading {
+    if (test.kind === 'term' && test.op === '!' && test.args[0]) {
+      return this.readingOf(errors, test.args[0], !side);
+    }
+    const isWritten = this.#writtenBy(errors);
+    if (!isWritten || !this.#partsOf(test).some((part) => isWritten(part) || isOpaque(this.m, part))) {
+      return 'unrelated';
+    }
+    const [left, right] = test.kind === 'term' && (test.op === '<' || test.op === '===') ? test.args : [];
+    const [measured, limit] =
+      left && isFixed(left) && !hasFlag(left, Flag.Local) ? [right, left] : [left, right];
+    if (test.kind !== 'term' || !measured || !limit || !isFixed(limit)) {
+      return 'reads';
+    }
+    const quantity = this.#partsOf(measured).find(
+      (part) => isQuantity(part) && (isWritten(part) || hasFlag(part, Flag.Local)),
+    );
+    if (!quantity || (quantity === measured && isReachedAtOnce(test, quantity, limit))) {
+      return 'reads';
+    }
+    const growsPastLimit = measured === right ? side : !side;
+    const isReached = test.op === '===' ? side : growsPastLimit !== isCountdown(quantity);
+    return isReached ? 'limit-reached' : 'within-limit';
+  }
+}
+
+/** Whether the first failure reaches a limit, as with `failures > 0`, `failures === 1` and `failedAt > 0`. */
+function isReachedAtOnce(test: Term, quantity: Value, limit: Value): boolean {
+  if (limit.kind !== 'constant' || isCountdown(quantity)) {
+    return false;
+  }
+  if (hasFlag(quantity, Flag.Volatile)) {
+    return true;
+  }
+  const isStrict = test.op === '<' && test.args[0] === limit;
+  return typeof limit.value !== 'number' || limit.value <= (isStrict ? 0 : 1);
+}

@@ -1,0 +1,60 @@
+/*
+ * Finds the aborts whose failure always ends the program. librdkafka refuses to abort after a fatal error, so
+ * a program that exits or stops whenever its abort fails never continues with an unusable producer.
+ */
+import { profileOf } from '../../../../clients/index.js';
+import { has, Status, type ErrorRecord } from '../../../domain/errors.js';
+import type { Site } from '../../../domain/sites.js';
+import { STOPPED } from '../../../engine/entry-points/second-call.js';
+import type { Observer } from '../../../kafka/events.js';
+import { certainFaults } from '../../check.js';
+
+export class FatalAborts implements Observer {
+  /** For each abort that has failed, whether every path from its failure has ended the program. */
+  readonly #isFatal = new Map<Site, boolean>();
+  /** The same, where a path may also have replaced the producer. */
+  readonly #isRecovered = new Map<Site, boolean>();
+
+  #note(errors: readonly ErrorRecord[], isOver: boolean): void {
+    for (const error of errors) {
+      const { table } = error;
+      if (table?.operation !== 'abort' || !profileOf(table.client).behaviour.refusesAbortWhenFatal) continue;
+      const record = (verdicts: Map<Site, boolean>, holds: boolean): void => {
+        // A path that continues counts only if it is certain. One behind an undecided test, such as
+        // `if (isShuttingDown) return`, may be infeasible.
+        for (const { site } of holds ? error.faults : certainFaults(error)) {
+          // If the abort was repeated, its last failure decides for the first attempt too.
+          for (const abort of [site, errors[0]?.abort ?? site]) {
+            verdicts.set(abort, holds && verdicts.get(abort) !== false);
+          }
+        }
+      };
+      record(this.#isFatal, isOver);
+      record(this.#isRecovered, isOver || has(error, Status.Replaced));
+    }
+  }
+
+  readonly exit: Required<Observer>['exit'] = ({ state, kind }) => {
+    this.#note(state.errors, kind === 'exit' || (state.marks & STOPPED) !== 0);
+  };
+
+  readonly operation: Required<Observer>['operation'] = ({ state, operation }) => {
+    if (operation === 'begin') this.#note(state.errors, false);
+  };
+
+  /**
+   * Whether every failure of this abort ends the program, so that a path which gets past it has a usable
+   * producer. The answer is final once all entry points have run.
+   */
+  endsProgram(abort: Site | undefined): boolean {
+    return abort !== undefined && this.#isFatal.get(abort) === true;
+  }
+
+  /**
+   * Whether every failure of this abort ends the program or replaces the producer. That rules out a reuse,
+   * but not a swallowed error.
+   */
+  preventsReuse(abort: Site | undefined): boolean {
+    return abort !== undefined && this.#isRecovered.get(abort) === true;
+  }
+}

@@ -1,0 +1,68 @@
+/* Tells whether the producer that follows a close or a replacement works. */
+import { profileOf } from '../../../../clients/index.js';
+import { has, Status, variantsOf, type ErrorRecord } from '../../../domain/errors.js';
+import { isWithin } from '../../../domain/sites.js';
+import type { State } from '../../../domain/state.js';
+import type { Exit } from '../../../engine/machine.js';
+import { STOPPED } from '../../../engine/entry-points/second-call.js';
+import { unknownLocalVariants } from '../../../kafka/effects.js';
+import type { OperationEvent } from '../../../kafka/events.js';
+import { isRenewal } from '../../../kafka/transitions.js';
+
+export type Defect = 'closed' | 'reconnected' | 'stale' | 'unconnected';
+
+/** Why the producer of a begin does not work after the recovery from an error. Undefined if it may work. */
+export function defectAt(
+  { producer, session, client }: OperationEvent,
+  error: ErrorRecord,
+): Defect | undefined {
+  if (producer !== error.producer) {
+    return session.setup === 'new' && !session.isEscaped && profileOf(client).behaviour.needsConnect
+      ? 'unconnected'
+      : undefined;
+  }
+  if (has(error, Status.Replaced)) return 'stale';
+  return has(error, Status.Reconnected) || !session.isClosed ? 'reconnected' : 'closed';
+}
+
+/**
+ * Whether a path has asked the program to stop: it has closed a server, or settled a promise that was created
+ * outside the failed loop.
+ */
+function hasAskedToStop({ marks, heap }: State, { loop }: ErrorRecord): boolean {
+  if (marks & STOPPED) return true;
+  if (!loop) return false;
+  for (const [address, { kind, items }] of heap) {
+    if (
+      kind === 'deferred' &&
+      items.length > 0 &&
+      address.kind === 'object' &&
+      !isWithin(address.site, loop)
+    ) {
+      return true;
+    }
+  }
+  return false;
+}
+
+/** Whether this may be the error with which a closed producer refuses its next transaction. */
+export function mayBeRefusal(error: ErrorRecord): boolean {
+  const { table } = error;
+  if (!table) return false;
+  const refused = profileOf(table.client).behaviour.needsConnect === 'send' ? 'send' : 'begin';
+  return table.operation === refused && (variantsOf(error) & unknownLocalVariants(table)) !== 0n;
+}
+
+/** Whether an operation after a close or a replacement gets a producer that works, or will never run. */
+export function completesRecovery(event: OperationEvent, error: ErrorRecord): boolean {
+  if (event.runner || !has(error, Status.ClosedOrReplaced)) return false;
+  if (event.operation !== 'begin') return isRenewal(event);
+  return !defectAt(event, error) || hasAskedToStop(event.state, error);
+}
+
+/**
+ * Whether a path ends so that it needs no other producer. Closing and throwing is a way to stop a consumer or
+ * a job, whose crash listener may exit. A server just answers the request.
+ */
+export const isGivingUp = ({ kind, entry }: Exit, error: ErrorRecord): boolean =>
+  kind === 'throw' ? entry.kind !== 'request' && !has(error, Status.Replaced) : kind !== 'return';

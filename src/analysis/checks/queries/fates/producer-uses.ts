@@ -1,0 +1,237 @@
+/*
+ * Records what happens to a failed producer on each path: in its handler, in the next iteration and in the
+ * next call. next-uses.ts compares those paths.
+ */
+import { appendTo } from '../../../../support/multimap.js';
+import { has, Status, type ErrorRecord, type Fault } from '../../../domain/errors.js';
+import { withBranch, type RecoveryBranch } from '../../../domain/recovery-branches.js';
+import { reachable } from '../../../domain/reachability.js';
+import type { Site } from '../../../domain/sites.js';
+import { newMark, type State } from '../../../domain/state.js';
+import { Flag, hasFlag, type Value } from '../../../domain/values.js';
+import { overlap } from '../../../domain/variants.js';
+import { isOnRequest } from '../../../engine/entry-points/invoke.js';
+import type { Exit, Machine } from '../../../engine/machine.js';
+import {
+  WROTE_FAILURE_STATE,
+  STOPPED,
+  STOPPED_BY_FAILURE,
+} from '../../../engine/entry-points/second-call.js';
+import { mayReact } from '../../../engine/calls/unknown-calls.js';
+import type { Observer, OperationEvent } from '../../../kafka/events.js';
+import { isRenewal } from '../../../kafka/transitions.js';
+import { isModelCode } from '../../../project/project.js';
+import { FailureState } from './failure-state.js';
+import { completesRecovery, isGivingUp, mayBeRefusal } from './producer-defects.js';
+import { originOf } from '../places.js';
+
+/** Something that the failure wrote has decided a test, as `failures > 0` is decided after `failures++`. */
+const READS_FAILURE_STATE = newMark();
+
+/**
+ * The second call has created the failed producer again, or has reconnected it with a client for which that
+ * is as good.
+ */
+const IS_RENEWED = newMark();
+
+export interface Use {
+  /**
+   * - `reuses`, `reconnects`, `closes`, `replaces`: what the path does with the failed producer.
+   * - `stops`: it exits, or stops the server, timer or consumer.
+   * - `ends`: a loop or a second call ends without another transaction.
+   * - `completes`: after a close or a replacement, it gets a producer that works, or needs none.
+   */
+  readonly kind: 'reuses' | 'reconnects' | 'closes' | 'replaces' | 'stops' | 'ends' | 'completes';
+  readonly error: ErrorRecord;
+  readonly fault: Fault;
+  readonly branches: readonly RecoveryBranch[];
+  /** Where it happens: before the failed call or iteration is over, or in the next one. */
+  readonly time: 'at-once' | 'next-iteration' | 'next-call';
+  readonly readsFailureState: boolean;
+}
+
+/** Its answers are final once all entry points have run. */
+export class ProducerUses {
+  readonly #failureState: FailureState;
+  readonly #byOperation = new Map<Site, Use[]>();
+  readonly #hasStopped = new Map<ErrorRecord, boolean>();
+  readonly #recoveredFromRefusal = new Set<string>();
+  /** The errors that the running second call follows. */
+  #previous: readonly ErrorRecord[] = [];
+
+  constructor(private readonly m: Machine) {
+    this.#failureState = new FailureState(m);
+  }
+
+  /** The errors that a path follows, until another transaction begins. */
+  #errorsOf({ errors }: State): readonly ErrorRecord[] {
+    return this.m.previous ? this.#previous : errors.filter((error) => !has(error, Status.Restarted));
+  }
+
+  #add(state: State, error: ErrorRecord, kind: Use['kind']): void {
+    const time = this.m.previous ? 'next-call' : error.loop ? 'next-iteration' : 'at-once';
+    const readsFailureState = (state.marks & READS_FAILURE_STATE) !== 0;
+    for (const fault of error.faults) {
+      const use = { kind, error, fault, branches: state.recoveryBranches, time, readsFailureState } as const;
+      appendTo(this.#byOperation, fault.site, use);
+    }
+  }
+
+  #noteWrite(state: State, value: Value): void {
+    const errors = this.m.previous ? [] : this.#errorsOf(state);
+    for (const part of errors.length > 0 ? reachable(this.m.values, state, [value], 'local') : []) {
+      this.#failureState.add(errors, part);
+    }
+  }
+
+  #noteSharedWrite(state: State, value: Value): void {
+    if (state.errors.length > 0) {
+      state.marks |= WROTE_FAILURE_STATE;
+      this.#noteWrite(state, value);
+    }
+  }
+
+  #useBy(event: OperationEvent, error: ErrorRecord): Use['kind'] | undefined {
+    const { operation, producer, state } = event;
+    if (producer !== error.producer) {
+      return operation === 'begin' && this.m.previous ? 'replaces' : undefined;
+    }
+    if (isRenewal(event)) {
+      return 'replaces';
+    }
+    if (operation === 'close') {
+      // A close after a loop is the shutdown, which follows the reuse.
+      return error.loop && !this.m.previous ? undefined : 'closes';
+    }
+    const isConnect = operation === 'init' && error.table?.operation !== 'init';
+    // A new producer is the same value as the old one if the same line has created both.
+    const isNew = this.m.previous ? (state.marks & IS_RENEWED) !== 0 : has(error, Status.Replaced);
+    if (operation === 'abort' || isConnect) {
+      return undefined;
+    }
+    if (isNew) {
+      return 'replaces';
+    }
+    return error.loop && state.marks & STOPPED_BY_FAILURE ? 'stops' : 'reuses';
+  }
+
+  readonly #noteOperation = (event: OperationEvent): void => {
+    const { state, operation, producer } = event;
+    for (const error of this.#errorsOf(state)) {
+      const kind = this.#useBy(event, error);
+      if (kind) {
+        this.#add(state, error, kind);
+      }
+    }
+    for (const error of this.m.previous ?? state.errors.filter((caught) => has(caught, Status.Caught))) {
+      if (completesRecovery(event, error)) this.#add(state, error, 'completes');
+    }
+    // A close changes what `producer.closed` or `producer.isConnected()` gives.
+    if (operation === 'close') {
+      this.#noteWrite(state, producer);
+    }
+    if (this.m.previous && isRenewal(event)) {
+      state.marks |= IS_RENEWED;
+    }
+  };
+
+  #noteRecovery({ errors: [error, other] }: State): void {
+    if (error && !other && mayBeRefusal(error)) this.#recoveredFromRefusal.add(originOf(error.producer));
+  }
+
+  readonly #noteExit = (exit: Exit): void => {
+    const { state, kind } = exit;
+    const [first, other] = state.errors;
+    if (kind === 'exit') this.#noteRecovery(state);
+    if (first && !other && isGivingUp(exit, first)) this.#add(state, first, 'completes');
+    const isStopped = kind === 'exit' || (state.marks & STOPPED) !== 0;
+    for (const error of this.#errorsOf(state)) {
+      if (!this.m.previous) {
+        const isDueToFailure = (state.marks & STOPPED_BY_FAILURE) !== 0;
+        this.#hasStopped.set(error, isDueToFailure && this.#hasStopped.get(error) !== false);
+      }
+      if (isStopped || error.loop || this.m.previous) {
+        this.#add(state, error, isStopped ? 'stops' : 'ends');
+      }
+    }
+  };
+
+  readonly observer = {
+    wrote: (state, value) => {
+      this.#noteWrite(state, value);
+    },
+    storedShared: (state, value) => {
+      this.#noteSharedWrite(state, value);
+    },
+    retained: (state, value, target, { at }) => {
+      if (state.errors.length > 0 && !isModelCode(at)) {
+        const kind = state.get(target)?.kind;
+        this.#noteWrite(state, kind === 'list' || kind === 'map' ? target : value);
+      }
+    },
+    // A method such as `controller.abort()` or `breaker.open()` may change its object.
+    calledUnknown: (callee, call) => {
+      if (mayReact(this.m, call) && !isOnRequest(callee)) {
+        this.#noteSharedWrite(call.state, call.receiver.kind === 'constant' ? callee : call.receiver);
+      }
+    },
+    decided: (state, operands) => {
+      if (this.#failureState.areRead(this.#errorsOf(state), operands)) {
+        state.marks |= READS_FAILURE_STATE;
+      }
+    },
+    tookSide: (state, test, side, { loopExit }, site) => {
+      // The counter of a loop is increased after a failure too, but it does not record the failure.
+      if (loopExit && hasFlag(test, Flag.Counter)) {
+        return;
+      }
+      const reading = this.#failureState.readingOf(this.#errorsOf(state), test, side);
+      if (reading === 'reads' || reading === 'limit-reached') {
+        const kind = reading === 'reads' ? 'test' : 'limit';
+        state.recoveryBranches = withBranch(state.recoveryBranches, { kind, site, side });
+      }
+    },
+    replacing: (state) => {
+      for (const error of this.#errorsOf(state)) {
+        this.#add(state, error, 'replaces');
+      }
+      this.#noteRecovery(state);
+    },
+    created: ({ state, created }) => {
+      // The same line has created the failed producer, so the analysis cannot tell the two apart.
+      for (const error of state.errors) if (error.producer === created) this.#add(state, error, 'completes');
+      if (this.m.previous && this.#previous.some(({ producer }) => producer === created)) {
+        state.marks |= IS_RENEWED;
+      }
+    },
+    called: ({ name, producer, invocation }) => {
+      for (const error of this.m.previous && name === 'connect' ? this.#previous : []) {
+        if (error.producer === producer) this.#add(invocation.state, error, 'reconnects');
+      }
+    },
+    operation: this.#noteOperation,
+    nextCall: this.#noteOperation,
+    callingAgain: (errors) => {
+      this.#previous = errors;
+    },
+    exit: this.#noteExit,
+  } satisfies Observer;
+
+  /** The uses on all paths from a fault's operation that share a variant with it. */
+  after({ site, mask }: Fault): Use[] {
+    return (this.#byOperation.get(site) ?? []).filter((use) => overlap(use.fault.mask, mask));
+  }
+
+  /**
+   * Whether every path of an error has stopped the server, the timer or the consumer that would make the next
+   * call.
+   */
+  hasStopped(error: ErrorRecord): boolean {
+    return this.#hasStopped.get(error) === true;
+  }
+
+  /** Whether the program exits, or replaces a closed producer, when that refuses its next transaction. */
+  recoversFromRefusal(producer: Value): boolean {
+    return this.#recoveredFromRefusal.has(originOf(producer));
+  }
+}

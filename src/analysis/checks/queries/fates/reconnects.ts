@@ -1,0 +1,48 @@
+/*
+ * Finds the exported functions that connect the same producer on every call. Their `disconnect()` is routine,
+ * and no recovery:
+ *
+ *   export async function publish(record) {
+ *     await producer.connect();
+ *     try { await transact(record); } catch { ... } finally { await producer.disconnect(); }
+ *   }
+ */
+import { profileOf } from '../../../../clients/index.js';
+import { has, Status, type ErrorRecord } from '../../../domain/errors.js';
+import { rootOf, type Site } from '../../../domain/sites.js';
+import type { Value } from '../../../domain/values.js';
+import type { Machine } from '../../../engine/machine.js';
+import type { Location } from '../../../ir/instructions.js';
+import type { ClientCall } from '../../../kafka/events.js';
+import { addTo } from '../../../../support/multimap.js';
+
+export class Reconnects {
+  /** For each exported entry point, the producers that it connects and has not created. */
+  readonly #producers = new Map<Site, Set<Value>>();
+  /**
+   * The calls of `connect()` that the program is seen to reach. Those paths show whether there is a second
+   * call.
+   */
+  readonly #reached = new Set<Location>();
+
+  constructor(private readonly m: Machine) {}
+
+  readonly called = ({ name, client, producer, invocation: { site, state } }: ClientCall): void => {
+    // The other clients either refuse a second connect even after a success, or are renewed by it.
+    if (name !== 'connect' || profileOf(client).behaviour.initialisedBy !== 'begin') return;
+    if (this.m.entry?.kind !== 'exported') this.#reached.add(site.at);
+    const creation = producer.kind === 'term' && producer.op === 'resource' ? producer.site : undefined;
+    const entry = rootOf(site);
+    if (this.#reached.has(site.at) || !state.isRoutine || !creation || rootOf(creation) === entry) return;
+    addTo(this.#producers, entry, producer);
+  };
+
+  /** The error as it will be after the next call's `connect()`. */
+  afterNextConnect(error: ErrorRecord): ErrorRecord {
+    const isOnlyClosed = has(error, Status.ClosedOrReplaced) && !has(error, Status.Replaced);
+    return isOnlyClosed &&
+      error.faults.some(({ site }) => this.#producers.get(rootOf(site))?.has(error.producer))
+      ? { ...error, status: (error.status & ~Status.ClosedOrReplaced) | Status.Reconnected }
+      : error;
+  }
+}

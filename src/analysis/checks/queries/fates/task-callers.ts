@@ -1,0 +1,50 @@
+/*
+ * A task queue passes its worker's error to the code that added the task. The engine does not follow that
+ * path, so this file inspects the IR instead.
+ */
+import { oncePer } from '../../../../support/memoize.js';
+import { contains } from '../../../domain/sites.js';
+import type { Call, IrFunction, IrModule } from '../../../ir/instructions.js';
+import { allInstructionsOf, instructionsOf } from '../../../ir/uses.js';
+import { relevanceOf } from '../../../selection/relevance.js';
+import { STOPPING_METHODS } from '../../../domain/stopping-methods.js';
+
+const ADDING: readonly string[] = ['push', 'pushAsync', 'unshift', 'unshiftAsync'];
+
+/** The names of the calls that end the process or the queue, or that close or create a producer. */
+const RECOVERING: readonly string[] = [
+  ...STOPPING_METHODS,
+  'exit',
+  'kill',
+  'disconnect',
+  'producer',
+  'Producer',
+  'HighLevelProducer',
+];
+
+const nameOf = ({ path }: Call): string => path.at(-1) ?? '';
+
+/**
+ * Whether some function of the module may receive the error of a task and then close or replace a producer,
+ * or end the process.
+ */
+export const mayRecoverFromTask = oncePer((module: IrModule): boolean => {
+  const withCallers = (names: readonly string[]): Set<string> =>
+    new Set([...names, ...relevanceOf(module, names).names]);
+  const [adding, recovering] = [withCallers(ADDING), withCallers(RECOVERING)];
+  const calls = instructionsOf(module.functions, 'call');
+  const additions = calls.filter((call) => adding.has(nameOf(call)));
+  // The calls whose callbacks receive the error: `queue.push(task, callback)`,
+  // `queue.push(task).catch(callback)` and `queue.error(callback)`.
+  const listening = calls.filter(
+    (call) => nameOf(call) === 'error' || additions.some(({ at }) => at.start === call.at.start),
+  );
+  const getsError = (fn: IrFunction): boolean =>
+    listening.some(({ at }) => contains(at, fn.at)) ||
+    additions.some((call) => call.isAwaited && allInstructionsOf(fn).includes(call));
+  const recovers = (fn: IrFunction): boolean =>
+    instructionsOf([fn], 'call')
+      .map(nameOf)
+      .some((name) => recovering.has(name) && !adding.has(name));
+  return module.functions.some((fn) => getsError(fn) && recovers(fn));
+});

@@ -1,0 +1,149 @@
+/*
+ * Rule: no-concurrent-transactions
+ *
+ * Reports a transaction that begins on a producer shared by overlapping invocations: requests, timer ticks,
+ * partitions consumed in parallel, two consumers, or calls whose promises are not awaited in turn. Producers
+ * with the same transactional id count as one. Reports nothing if the path has passed anything that may
+ * serialise the invocations.
+ *
+ * Reported:
+ *   await Promise.all(records.map((record) => transact(record)));
+ * Accepted:
+ *   for (const record of records) await transact(record);
+ */
+import { contentsOf } from '../../domain/heap.js';
+import { reachable, sharedAddresses } from '../../domain/reachability.js';
+import { isWithin, rootOf, type Site } from '../../domain/sites.js';
+import { newMark, type State } from '../../domain/state.js';
+import { rootsOf, textOf, union, type Value } from '../../domain/values.js';
+import { traitsOf } from '../../engine/entry-points/entry-kinds.js';
+import { idsOf } from '../../kafka/creations.js';
+import type { ClientCall, OperationEvent } from '../../kafka/events.js';
+import { isLibraryModel } from '../../models/index.js';
+import type { Check, Report } from '../check.js';
+import { GUARDED, Guards } from '../queries/guards.js';
+import type { DetailOf } from '../finding-kind.js';
+import type { Machine } from '../../engine/machine.js';
+import { isOneOfSeveral } from '../queries/keyed-producers.js';
+
+/** Whether a producer is made by, or chosen for, the invocation that starts at `root`. */
+function isPerInvocation(value: Value, root: Site): boolean {
+  if (value.kind !== 'term') return value.kind === 'object' && rootOf(value.site) === root;
+  return (
+    value.op === 'entry' ||
+    value.op === 'index' ||
+    (value.site !== undefined && rootOf(value.site) === root) ||
+    value.args.some((arg) => isPerInvocation(arg, root))
+  );
+}
+
+/** Whether the path has started another transaction on the producer, and has not awaited it. */
+function hasUnawaitedTransaction({ producer, state: { pending } }: OperationEvent): boolean {
+  const made = producer.kind === 'term' ? producer.site : undefined;
+  if (rootsOf(producer).length > 0 || (made && pending.some(({ site }) => isWithin(made, site)))) {
+    return false;
+  }
+  return pending.some(
+    ({ call, site, promise }) =>
+      promise.kind === 'promise' &&
+      call.producer === producer &&
+      call.begin &&
+      site !== call.site &&
+      isWithin(call.begin, site),
+  );
+}
+
+/** Whether a producer is one of several that invocations choose from. */
+const isPooled = (m: Machine, state: State, producer: Value): boolean =>
+  isOneOfSeveral(m, state, producer) ||
+  [...m.shared.values()].some((object) => object.kind === 'map' && contentsOf(object).includes(producer));
+
+/** The path has started a consumer. */
+const CONSUMING = newMark();
+
+/** Finds the producers that the handlers of two running consumers use. */
+class Consumers {
+  readonly #ofHandler = new Map<Value | undefined, readonly Value[]>();
+  readonly #ofProducer = new Map<Value, readonly Value[]>();
+  /** The consumers that were started while another one was running. */
+  readonly #later = new Set<Value>();
+
+  start(
+    {
+      receiver,
+      invocation: {
+        state,
+        args: [options],
+      },
+    }: ClientCall,
+    isAfterStop: boolean,
+  ): void {
+    if (!options || !state.isRoutine) return;
+    if (state.marks & CONSUMING && !isAfterStop) this.#later.add(receiver);
+    state.marks |= CONSUMING;
+    for (const handler of state.get(options)?.fields.values() ?? []) {
+      this.#ofHandler.set(handler, union(this.#ofHandler.get(handler) ?? [], [receiver]));
+    }
+  }
+
+  /**
+   * Records that a handler uses a producer, and returns whether the handler of another running consumer uses
+   * it too.
+   */
+  share(handler: Value | undefined, producer: Value): boolean {
+    const own = this.#ofHandler.get(handler);
+    if (!own) return false;
+    const users = union(this.#ofProducer.get(producer) ?? [], own);
+    this.#ofProducer.set(producer, users);
+    return users.length > 1 && users.some((consumer) => this.#later.has(consumer));
+  }
+}
+
+export const concurrent: Check = ({ m, report, fates }) => {
+  const found = new Map<Site, Report>();
+  const guarded = new Set<Site>();
+  const producers = new Map<Site, Value>();
+  /** The transactional id of each producer whose id is a constant. */
+  const ids = new Map<Value, string | undefined>();
+  const guards = new Guards(m);
+  const consumers = new Consumers();
+  const overlapOf = (event: OperationEvent): DetailOf<'concurrent'> | undefined => {
+    const { producer, state, site, runner } = event;
+    const { overlap } = traitsOf(m.entry);
+    if (!runner && hasUnawaitedTransaction(event)) return 'calls';
+    if (!isPerInvocation(runner ?? producer, rootOf(site))) {
+      return runner
+        ? undefined
+        : (overlap ?? (consumers.share(m.entry?.callee, producer) ? 'consumers' : undefined));
+    }
+    if (overlap === undefined || ids.get(producer) === undefined) return undefined;
+    return reachable(m.values, state, sharedAddresses(state), 'all').has(runner ?? producer)
+      ? undefined
+      : 'same-id';
+  };
+  return {
+    ...guards.observer,
+    created(creation) {
+      const { created } = creation;
+      const id = textOf(idsOf(m, creation).find((setting) => typeof setting === 'object')?.value);
+      ids.set(created, !ids.has(created) || ids.get(created) === id ? id : undefined);
+    },
+    called(event) {
+      if (event.method.handlers) consumers.start(event, fates.isStopping(event.invocation.state));
+    },
+    operation(event) {
+      const { operation, state, site, producer, client } = event;
+      if (operation !== 'begin' || state.errors.length > 0) return;
+      if (state.marks & GUARDED || site.chain.some(({ at }) => isLibraryModel(at))) guarded.add(site);
+      const detail = overlapOf(event);
+      if (detail === undefined) return;
+      const isChosen = (producers.get(site) ?? producer) !== producer || isPooled(m, state, producer);
+      if (isChosen || (!guarded.has(site) && guards.awaitsLockingHelper(rootOf(site)))) guarded.add(site);
+      producers.set(site, producer);
+      found.set(site, { kind: 'concurrent', detail, site, client, operation, call: site });
+    },
+    finish() {
+      for (const [site, one] of found) if (!guarded.has(site) && !guards.hasLock(rootOf(site))) report(one);
+    },
+  };
+};

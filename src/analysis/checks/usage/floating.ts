@@ -1,0 +1,166 @@
+/*
+ * Rule: no-floating-transaction-call
+ *
+ * Reports the promise of an operation that is not awaited before its transaction ends, or is never awaited.
+ *
+ * Reported:
+ *   tx.send(record);
+ *   await tx.commit();
+ * Accepted:
+ *   await tx.send(record);
+ *   await tx.commit();
+ */
+import { profileOf } from '../../../clients/index.js';
+import { has, Status } from '../../domain/errors.js';
+import { contains, isWithin, type Site } from '../../domain/sites.js';
+import type { Pending } from '../../domain/state.js';
+import { fieldNameOf, type Value } from '../../domain/values.js';
+import { traitsOf } from '../../engine/entry-points/entry-kinds.js';
+import { errorsIn } from '../../engine/error-flow.js';
+import type { Exit, Machine } from '../../engine/machine.js';
+import { allInstructionsOf, instructionsOf } from '../../ir/uses.js';
+import { firstSetting } from '../../kafka/settings-reader.js';
+import { CLIENT_METHODS } from '../../selection/relevance.js';
+import { about, certainFaults, type Check } from '../check.js';
+import { outliving } from '../queries/exits.js';
+import { divergence, userSite } from '../queries/places.js';
+import type { DetailOf } from '../finding-kind.js';
+
+const isDirect = ({ site, call }: Pending): boolean => site === call.site;
+
+/** Whether the promise covers a whole transaction, from its begin on. */
+const isWholeTransaction = (pending: Pending): boolean =>
+  !isDirect(pending) &&
+  (!pending.call.begin ||
+    isWithin(pending.call.begin, pending.site) ||
+    pending.call.table.operation === 'init');
+
+/**
+ * Whether a callback of the promise decrements a counter, as in `send(record).then(() => pending--)`. The
+ * program may then wait for the counter instead of the promise.
+ */
+function isCountedDown({ project }: Machine, { site }: Pending): boolean {
+  const { at } = userSite(site);
+  return (project.moduleOf(at.file)?.functions ?? []).some(
+    (fn) =>
+      contains(at, fn.at) &&
+      allInstructionsOf(fn).some((code) => code.op === 'step' && code.operator === '-'),
+  );
+}
+
+/** Whether a promise that is pending at an exit is rejected with an error that is never surfaced. */
+function isDropped(m: Machine, { state, kind, entry }: Exit, pending: Pending): boolean {
+  const { promise, call, site } = pending;
+  const held = promise.kind === 'promise' && promise.isRejected ? errorsIn(m, state, [promise]) : 0;
+  // An unhandled rejection of a program's main function ends the process.
+  const isMain = entry.kind === 'module' && site.chain.length === 1;
+  // A whole transaction that is run by another module's function may be fire-and-forget on purpose.
+  if (isWholeTransaction(pending) && (isMain || userSite(call.site).at.file !== userSite(site).at.file)) {
+    return false;
+  }
+  // A path that throws because of another error need not wait for its sends.
+  if (kind === 'throw' && call.table.operation !== 'abort' && state.errors.some(({ bit }) => !(bit & held))) {
+    return false;
+  }
+  return state.errors.some(
+    (error) =>
+      error.bit & held && error.table && !has(error, Status.Surfaced) && certainFaults(error).length > 0,
+  );
+}
+
+/**
+ * Whether a commit is pending while its function runs a `finally` block or a disposer, as after
+ * `return transaction.commit()`.
+ */
+function isCommitBeforeFinally({ project }: Machine, { call, site }: Pending, close: Site): boolean {
+  const step = divergence(site, close);
+  return (
+    call.table.operation === 'commit' &&
+    step.caller === site.caller &&
+    instructionsOf(project.moduleOf(step.at.file)?.functions ?? [], 'catch').some(
+      ({ isFinally, at }) => isFinally && contains(at, step.at) && !contains(at, site.at),
+    )
+  );
+}
+
+export const floating: Check = ({ m, report }) => {
+  const note = (
+    { site, call }: Pick<Pending, 'site' | 'call'>,
+    detail: DetailOf<'floating'>,
+    related: Site,
+  ): void => {
+    report({
+      ...about({ ...call.table, site: call.site }),
+      kind: 'floating',
+      detail,
+      site,
+      offender: call.site,
+      related,
+    });
+  };
+
+  /**
+   * The producers with a setting that delays their sends. Their commit does not wait for pending sends,
+   * although that client's commit normally does.
+   */
+  const delaying = new Set<Value>();
+  const overtaken = new Map<Site, { readonly pending: Pending; readonly close: Site }>();
+  return {
+    created({ client, state, settings, created }) {
+      const { delaysSends = [] } = profileOf(client).behaviour;
+      if (delaysSends.some((key) => typeof firstSetting(m, state, settings, [key]) === 'object')) {
+        delaying.add(created);
+      }
+    },
+    calledUnknown(callee, { state, receiver }) {
+      // A missing `await`: the promise is used as the transaction, as in
+      // `producer.transaction().send(record)`.
+      const pending = state.pending.find(({ promise }) => promise === receiver);
+      if (pending?.call.table.operation === 'begin' && CLIENT_METHODS.includes(fieldNameOf(callee) ?? '')) {
+        note(pending, 'never-awaited', pending.call.site);
+      }
+    },
+    operation({ state, site, operation, producer, client, session: { overdue } }) {
+      if (operation === 'close' && state.errors.length === 0) {
+        for (const pending of state.pending) {
+          if (pending.call.producer === producer && isCommitBeforeFinally(m, pending, site)) {
+            overtaken.set(pending.site, { pending, close: site });
+          }
+        }
+      }
+      if (operation === 'commit' && overdue) note({ site: overdue.site, call: overdue }, 'race', site);
+      if (operation !== 'commit' || state.errors.length > 0) return;
+      if (profileOf(client).behaviour.commitFlushes && !delaying.has(producer)) return;
+      for (const pending of state.pending) {
+        if (
+          pending.call.producer === producer &&
+          pending.promise.kind === 'promise' &&
+          !isWholeTransaction(pending) &&
+          !isCountedDown(m, pending)
+        ) {
+          note(pending, 'before-end', site);
+        }
+      }
+    },
+    exit(exit) {
+      const { state, kind, entry, value } = exit;
+      const leaving = exit.isRejection && traitsOf(entry).isDetached ? errorsIn(m, state, [value]) : 0;
+      for (const error of state.errors) {
+        if (leaving & error.bit && !has(error, Status.Surfaced | Status.ClosedOrReplaced)) {
+          for (const { call } of certainFaults(error)) {
+            if (call) note({ site: exit.site, call }, 'unhandled', call.site);
+          }
+        }
+      }
+      for (const pending of kind === 'exit' ? [] : state.pending) {
+        if (isDropped(m, exit, pending) && !outliving(m, exit).has(pending.promise)) {
+          note(pending, isDirect(pending) ? 'never-awaited' : 'dropped', pending.call.site);
+        }
+      }
+    },
+    // These are reported last, so that a commit that is also never awaited gets that message instead.
+    finish() {
+      for (const { pending, close } of overtaken.values()) note(pending, 'before-close', close);
+    },
+  };
+};

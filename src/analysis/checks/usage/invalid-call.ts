@@ -1,0 +1,199 @@
+/*
+ * Rule: valid-transaction-call
+ *
+ * Reports a call of a method that the client does not have, or with arguments or a calling style that it does
+ * not support.
+ *
+ * Reported:
+ *   await tx.commitTransaction();
+ * Accepted:
+ *   await tx.commit();
+ */
+import { oncePer } from '../../../support/memoize.js';
+import {
+  methodsOf,
+  profileOf,
+  typeOf,
+  type ApiType,
+  type ArgumentShape,
+  type ClientId,
+} from '../../../clients/index.js';
+import type { State } from '../../domain/state.js';
+import { fieldNameOf, isFunction, isNullish, textOf, type Value } from '../../domain/values.js';
+import type { Location } from '../../ir/instructions.js';
+import { kindOf } from '../../kafka/api.js';
+import { callbackOf } from '../../kafka/client-calls.js';
+import type { ClientCall } from '../../kafka/events.js';
+import { isModelCode } from '../../project/project.js';
+import type { Operation } from '../../../taxonomy/index.js';
+import { about, type Check, type Report } from '../check.js';
+import type { DetailOf } from '../finding-kind.js';
+
+/**
+ * Whether an argument certainly does not have the shape that a method expects. An unknown value is assumed to
+ * be correct.
+ */
+function isMismatch(state: State, value: Value, shape: ArgumentShape): boolean {
+  if (value.kind === 'term') {
+    const kind = kindOf(value);
+    if (value.op === 'absent') return true;
+    return (
+      kind !== undefined &&
+      shape.is !== 'any' &&
+      (shape.is === 'consumer' ? kind !== 'consumer' && kind !== 'other' : kind !== 'other')
+    );
+  }
+  if (shape.is === 'any' || isNullish(value)) return false;
+  const object = value.kind === 'object' ? state.get(value) : undefined;
+  if (!object) return value.kind !== 'object' && value.kind !== 'promise';
+  if (object.kind === 'list') {
+    return (
+      shape.is !== 'list' || object.items.some((item) => shape.item && isMismatch(state, item, shape.item))
+    );
+  }
+  if (shape.is !== 'object') {
+    return shape.is === 'list' || (shape.is === 'consumer' && !object.isOpen && !object.prototype);
+  }
+  if (
+    shape.refused?.some((name) => !isNullish(object.fields.get(name) ?? value) && object.fields.has(name))
+  ) {
+    return true;
+  }
+  return Object.entries(shape.fields).some(([name, wanted]) => {
+    const field = object.fields.get(name);
+    return field
+      ? isMismatch(state, field, wanted)
+      : !object.isOpen && !object.prototype && !state.shared.has(value);
+  });
+}
+
+/**
+ * A shape as a program would write it: `{ consumer, topics: [{ topic, partitions: [{ partition, offset }] }]
+ * }`.
+ */
+function spell(shape: ArgumentShape | undefined): string {
+  if (shape?.is === 'list') return `[${spell(shape.item)}]`;
+  if (shape?.is !== 'object') return '';
+  return `{ ${Object.entries(shape.fields)
+    .map(([name, field]) => (spell(field) === '' ? name : `${name}: ${spell(field)}`))
+    .join(', ')} }`;
+}
+
+const describe = (shape: ArgumentShape): string =>
+  shape.is === 'consumer'
+    ? 'the consumer'
+    : shape.is === 'options'
+      ? 'its options first, and a callback after them'
+      : `\`${spell(shape)}\``;
+
+function wrongArgument({
+  method: { takes = [], record },
+  invocation: { state, args, rest, code, site },
+}: ClientCall): Pick<Report, 'site' | 'quoted'> | undefined {
+  const index = takes.findIndex((shape, position) => {
+    const arg = args[position];
+    return arg ? isMismatch(state, arg, shape) : args.length === 0 && shape.is !== 'options';
+  });
+  const wrong = args[index];
+  const offset = record === 'taken' && args[0] ? state.get(args[0])?.fields.get('offset') : undefined;
+  if (rest || (index < 0 && !(offset?.kind === 'term' && offset.op === '+'))) return undefined;
+  const absent = [wrong, ...((wrong && state.get(wrong)?.fields.values()) ?? [])].find(
+    (part) => part?.kind === 'term' && part.op === 'absent',
+  );
+
+  const advice =
+    record === 'taken'
+      ? 'It takes the consumed record as it is, and adds one to the offset itself.'
+      : `It takes ${takes.map(describe).join(', then ')}.`;
+  return {
+    site: site.beside(code?.args[Math.max(index, 0)]?.at),
+    quoted: { advice, ...(absent?.kind === 'term' && { absent: textOf(absent.args[0]) ?? '' }) },
+  };
+}
+
+/** The sentence that tells the user what to call in this client instead of another client's method. */
+function adviceFor(client: ClientId, type: string, operation: Operation): string {
+  const all = methodsOf(client, operation);
+  const own = all.filter(({ on }) => on === typeOf(client, type).kind);
+  const methods = own.length > 0 ? own : all;
+  const names = [...new Set(methods.map(({ name }) => `\`${name}()\``))];
+  if (!methods[0]) return operation === 'init' ? 'It initialises the producer by itself.' : '';
+  return `Use ${(operation === 'sendOffsets' ? names : names.slice(0, 1)).join(' and ')}${own.length > 0 ? '' : ` of the ${methods[0].on}`}.`;
+}
+
+const mentions = (value: Value, name: string): boolean =>
+  value.kind === 'term' && (fieldNameOf(value) === name || value.args.some((arg) => mentions(arg, name)));
+
+function detailOf(event: ClientCall, usesGetter: boolean): DetailOf<'invalid-call'> | undefined {
+  const { method, client, invocation } = event;
+  const { operation, style } = method;
+  const { args, rest, code } = invocation;
+  if (style === 'promise' && args.some(isFunction)) {
+    return operation === 'begin' ? 'useless-callback' : 'ignored-callback';
+  }
+  if (style === 'callback' && operation !== 'send' && operation !== 'close' && !rest && !callbackOf(event)) {
+    return 'no-promise';
+  }
+  const givesHandle =
+    operation === 'begin' && profileOf(client).behaviour.operationsOn === 'handle' && !callbackOf(event);
+  return givesHandle && code?.isDiscarded && code.isAwaited && !usesGetter ? 'discarded-handle' : undefined;
+}
+
+const transactionGettersOf = oncePer(({ members }: ApiType): string[] =>
+  Object.entries(members).flatMap(([name, member]) =>
+    member.is === 'value' && member.type === 'transaction' ? [name] : [],
+  ),
+);
+
+/**
+ * Reports a `consumerGroupId` that is given, but is null or undefined on every path. If that is so only on
+ * some paths, those may be infeasible.
+ */
+export const undefinedGroup: Check = ({ report }) => {
+  const withGroup = new Set<Location>();
+  return {
+    operation(event) {
+      const { operation, client, state, site, invocation } = event;
+      const [options] = operation === 'sendOffsets' && client === 'kafkajs' ? invocation.args : [];
+      const offsets = options && state.heap.get(options);
+      if (!offsets) return;
+      const group = offsets.fields.get('consumerGroupId');
+      const place = site.beside(offsets.written?.get('consumerGroupId'));
+      const unless = (): boolean => withGroup.has(site.at);
+      if (!group || !isNullish(group) || offsets.isOpen) withGroup.add(site.at);
+      else report({ ...about(event), kind: 'invalid-call', detail: 'no-group', site: place, unless });
+    },
+  };
+};
+
+export const invalidCall: Check = ({ m, report }) => ({
+  called(event) {
+    const {
+      method: { operation },
+      client,
+      type,
+      invocation: { site },
+    } = event;
+    if (operation === undefined || operation === 'create') return;
+    const { names } = m.project.linted.main;
+    const usesGetter = transactionGettersOf(typeOf(client, type)).some((name) => names.has(name));
+    const detail = detailOf(event, usesGetter);
+    const wrong = detail === undefined ? wrongArgument(event) : undefined;
+    // Skip this inside a library model, such as that of `promisify`, which calls the method on the user's
+    // behalf.
+    if (detail !== undefined && !(detail === 'no-promise' && isModelCode(site.at))) {
+      report({ kind: 'invalid-call', detail, site, client, operation, call: site });
+    } else if (wrong) {
+      report({ kind: 'invalid-call', detail: 'arguments', client, operation, call: site, ...wrong });
+    }
+  },
+  calledForeign({ client, type, name, invocation: { state, site, code } }, operation) {
+    const isGuarded =
+      code?.isOptional === true ||
+      state.facts.some(({ term }) => mentions(term, name)) ||
+      m.project.propertyWriters(name).length > 0;
+    if (isGuarded) return;
+    const quoted = { method: name, advice: adviceFor(client, type, operation) };
+    report({ ...about({ client, operation, site }), kind: 'invalid-call', detail: 'foreign-method', quoted });
+  },
+});

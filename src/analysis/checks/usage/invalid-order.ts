@@ -1,0 +1,124 @@
+/*
+ * Rule: valid-operation-order
+ *
+ * Reports an operation that the client rejects in the producer's current state. Either every error-free path
+ * must reach it in such a state, or one path must use a transaction after its end with no undecided branch in
+ * between.
+ *
+ * Reported:
+ *   await tx.commit();
+ *   await tx.send(record);
+ * Accepted:
+ *   await tx.send(record);
+ *   await tx.commit();
+ */
+import { profileOf } from '../../../clients/index.js';
+import { hasEnded } from '../../domain/sessions.js';
+import type { Site } from '../../domain/sites.js';
+import { newMark, type State } from '../../domain/state.js';
+import { Flag, hasFlag, PROGRESS } from '../../domain/values.js';
+import type { OperationEvent } from '../../kafka/events.js';
+import { relationOf } from '../../kafka/transitions.js';
+import { about, certainFaults, type Check, type Report } from '../check.js';
+import type { DetailOf } from '../finding-kind.js';
+
+type Refusal = DetailOf<'invalid-order'>;
+
+/** Why an operation fails, if the producer is not connected, not initialised, or initialised twice. */
+function setupRefusal({ operation, session: { setup }, client }: OperationEvent): Refusal | undefined {
+  const { initialisedBy, needsConnect } = profileOf(client).behaviour;
+  if (setup === 'new' && operation === needsConnect) return 'not-connected';
+  if (setup === 'initialised') return operation === 'init' ? 'second-init' : undefined;
+  return setup && operation === 'begin' && initialisedBy === 'init' ? 'not-initialised' : undefined;
+}
+
+/**
+ * Why an operation fails, if an earlier connect, init or begin that takes a callback has not completed yet.
+ */
+function unfinishedRefusal({
+  operation,
+  state: { unfinished },
+  producer,
+}: OperationEvent): Refusal | undefined {
+  if (unfinished?.producer !== producer) return undefined;
+  if (unfinished.step === 'connect') return 'not-connected';
+  if (operation === 'begin') return unfinished.step === 'init' ? 'not-initialised' : undefined;
+  return unfinished.step === 'begin' ? 'not-begun' : undefined;
+}
+
+/**
+ * Why an operation fails, if no transaction is open. Aborts are left out: one after a commit has its own
+ * rule, and a second abort is harmless clean-up.
+ */
+function phaseRefusal({ operation, session, client }: OperationEvent): Refusal | undefined {
+  if (operation !== 'send' && operation !== 'sendOffsets' && operation !== 'commit') return undefined;
+  if (hasEnded(session)) {
+    return profileOf(client).behaviour.operationsOn === 'handle' ? 'ended' : 'no-transaction';
+  }
+  return session.phase === 'unknown' && session.setup === 'initialised' ? 'no-transaction' : undefined;
+}
+
+function refusalOf(event: OperationEvent): Refusal | undefined {
+  if (event.session.isEscaped || event.session.isClosed || event.operation === 'close') return undefined;
+  return unfinishedRefusal(event) ?? setupRefusal(event) ?? phaseRefusal(event);
+}
+
+/**
+ * A mark on a path that may be infeasible: it has passed an undecided test since its transaction ended, or it
+ * ended the transaction depending on a counter, a flag or a loop.
+ */
+const UNCERTAIN = newMark();
+
+/**
+ * Whether the transaction may have ended only after its last send, as with `if (--pending === 0) commit()`.
+ */
+export const isEndUncertain = ({ marks }: State): boolean => (marks & UNCERTAIN) !== 0;
+
+const dependsOnProgress = ({ facts }: State): boolean =>
+  facts.some(
+    ({ term }) =>
+      hasFlag(term, PROGRESS | Flag.Numeric | Flag.Countdown | Flag.Shared) ||
+      term.roots.some(({ op }) => op !== 'await'),
+  );
+
+/** Whether a failed commit is tried again although its handler has aborted the transaction. */
+const isCommitAfterAbort = (event: OperationEvent): boolean =>
+  event.operation === 'commit' &&
+  event.session.phase === 'aborted' &&
+  !event.session.isEscaped &&
+  event.state.errors.some((error) => relationOf(error, event) === 'retry' && certainFaults(error).length > 0);
+
+export const invalidOrder: Check = ({ report }) => {
+  const verdicts = new Map<Site, Report | undefined>();
+  const reportOf = (event: OperationEvent, detail: Refusal): Report => ({
+    ...about(event),
+    kind: 'invalid-order',
+    detail,
+    related: event.session.end,
+  });
+  return {
+    branched(state, test) {
+      if (test.kind === 'term' && state.sessions.some(hasEnded)) state.marks |= UNCERTAIN;
+    },
+    operation(event) {
+      const { state, site, operation, session } = event;
+      if (isCommitAfterAbort(event)) {
+        report(reportOf(event, session.handle === event.producer ? 'no-transaction' : 'ended'));
+      }
+      if (state.errors.length > 0) return;
+      const detail = refusalOf(event);
+      if (detail && hasEnded(session) && !isEndUncertain(state)) report(reportOf(event, detail));
+      if (!verdicts.has(site) || verdicts.get(site)) verdicts.set(site, detail && reportOf(event, detail));
+      if (operation === 'commit' || operation === 'abort') {
+        state.marks = dependsOnProgress(state) ? state.marks | UNCERTAIN : state.marks & ~UNCERTAIN;
+      }
+    },
+    nextCall(event) {
+      const isUnconditional = event.state.facts.every(({ term }) => !hasFlag(term, Flag.Shared));
+      if (refusalOf(event) === 'ended' && isUnconditional) report(reportOf(event, 'ended-before'));
+    },
+    finish() {
+      for (const verdict of verdicts.values()) if (verdict) report(verdict);
+    },
+  };
+};

@@ -1,0 +1,202 @@
+/*
+ * Rule: valid-transactional-producer
+ *
+ * Reports a producer that begins transactions but was created without a stable transactional id, or without
+ * the settings that transactions need.
+ *
+ * Reported:
+ *   await kafka.producer({ ...settings, transactionalId: `orders-${Math.random()}` }).transaction();
+ * Accepted:
+ *   await kafka.producer({ ...settings, transactionalId: `orders-${process.env.POD_NAME}` }).transaction();
+ */
+import { profileOf, profiles } from '../../../clients/index.js';
+import type { Site } from '../../domain/sites.js';
+import type { Value } from '../../domain/values.js';
+import type { Machine } from '../../engine/machine.js';
+import { differsPerProcess } from '../../engine/calls/skipped-results.js';
+import type { Location } from '../../ir/instructions.js';
+import type { Creation } from '../../kafka/events.js';
+import { firstSetting, settingIn, type Setting } from '../../kafka/settings-reader.js';
+import { durationOf, LONGEST_TRANSACTION } from '../../models/events.js';
+import { hasTestName } from '../../project/test-files.js';
+import type { Check } from '../check.js';
+import { isExportedOrReturned } from '../queries/exits.js';
+import type { DetailOf } from '../finding-kind.js';
+
+interface Problem {
+  readonly detail: DetailOf<'invalid-producer'>;
+  readonly at: Location | undefined;
+  readonly quoted?: Readonly<Record<string, string>>;
+}
+
+interface Verdict {
+  readonly hasId: boolean;
+  readonly problems: readonly Problem[];
+}
+
+function longTimeouts(
+  m: Machine,
+  { client, state, settings, topicSettings = settings, at }: Creation,
+): Problem[] {
+  const limits = profileOf(client).transactional.timeoutKeys?.map((key) =>
+    firstSetting(m, state, settings, key),
+  );
+  const given = limits?.find((setting) => setting !== 'absent');
+  if (!limits || given === 'unknown') return [];
+  const limit = given ? durationOf(given.value) : LONGEST_TRANSACTION;
+  return ['message.timeout.ms', 'delivery.timeout.ms'].flatMap((setting) => {
+    const timeout = firstSetting(m, state, topicSettings, [setting]);
+    return typeof timeout === 'object' && durationOf(timeout.value) > limit
+      ? { detail: 'long-timeout', at: timeout.written ?? at, quoted: { setting, limit: String(limit) } }
+      : [];
+  });
+}
+
+function verdictOf(m: Machine, creation: Creation): Verdict {
+  const { client, state, settings, path, at } = creation;
+  const {
+    idKeys,
+    refusedIdKeys = [],
+    required,
+    toReuseId = {},
+    randomByDefault,
+  } = profileOf(client).transactional;
+  const read = (key: readonly string[]): Setting => firstSetting(m, state, settings, [...path, ...key]);
+  const ids = idKeys.map(read);
+  const isAbsent = ids.every((id) => id === 'absent');
+  const strayKeys = isAbsent ? profiles.flatMap(({ transactional }) => transactional.idKeys) : [];
+  for (const key of [...refusedIdKeys, ...strayKeys]) {
+    const stray = settings[0] && settingIn(m, state, settings[0], [...path, ...key]);
+    if (typeof stray !== 'object') continue;
+    const quoted = { setting: key.join('.'), advice: `Name it \`${idKeys[0]?.join('.') ?? ''}\`.` };
+    return { hasId: true, problems: [{ detail: 'misplaced-id', at: stray.written ?? at, quoted }] };
+  }
+  if (isAbsent) {
+    return { hasId: false, problems: [{ detail: randomByDefault ? 'random-by-default' : 'no-id', at }] };
+  }
+  const problems = ids.flatMap((id): Problem[] =>
+    typeof id === 'object' && differsPerProcess(m, state, id.value)
+      ? [{ detail: 'random-id', at: id.written ?? at }]
+      : [],
+  );
+  const unset = Object.entries(toReuseId).filter(([key]) => read([key]) === 'absent');
+  // The settings for reusing an id are not needed with a random id, which has never been used before.
+  if (unset.length > 0 && problems.length === 0) {
+    const quoted = { settings: unset.map(([key, value]) => `${key}: ${value}`).join(', ') };
+    problems.push({ detail: 'fenced-on-restart', at, quoted });
+  }
+  const missing = required.filter(
+    (setting) => setting.whenAbsent === 'fault' && read(setting.path) === 'absent',
+  );
+  for (const { path: key, value } of required) {
+    const given = read(key);
+    if (typeof given === 'object' && given.value.kind === 'constant' && given.value.value !== value) {
+      problems.push({
+        detail: 'setting',
+        at: given.written ?? at,
+        quoted: { setting: key.join('.'), value: String(value) },
+      });
+    }
+  }
+  const last = missing.at(-1);
+  // The message shows `setting: value`. To list several, all but the last value go into `setting`, such as
+  // `a: 1, b`.
+  const setting = missing
+    .map((one) => (one === last ? one.path.join('.') : `${one.path.join('.')}: ${String(one.value)}`))
+    .join(', ');
+  if (last) problems.push({ detail: 'setting', at, quoted: { setting, value: String(last.value) } });
+  problems.push(...longTimeouts(m, creation));
+  return { hasId: ids.some((id) => typeof id === 'object'), problems };
+}
+
+/**
+ * Whether a setting that transactions need cannot be read, as in `new Producer({ ...options })` with unknown
+ * options.
+ */
+export function hasUnknownSettings(m: Machine, { client, state, settings, path }: Creation): boolean {
+  const { idKeys, required, toReuseId = {} } = profileOf(client).transactional;
+  const keys = [
+    ...idKeys,
+    ...required.map((setting) => setting.path),
+    ...Object.keys(toReuseId).map((key) => [key]),
+  ];
+  return keys.some((key) => firstSetting(m, state, settings, [...path, ...key]) === 'unknown');
+}
+
+export const invalidProducer: Check = ({ m, report }) => {
+  /** The verdict of each path on which a producer is made. */
+  const made = new Map<Value, { readonly creation: Creation; readonly verdicts: Verdict[] }>();
+  const begins = new Map<Value, Site>();
+  /**
+   * The producers whose init or begin call may be given the options for reusing an id, so that their settings
+   * need not have them.
+   */
+  const initialisedWithOptions = new Set<Value>();
+  return {
+    created(creation) {
+      const entry = made.get(creation.created) ?? { creation, verdicts: [] };
+      entry.verdicts.push(verdictOf(m, creation));
+      made.set(creation.created, entry);
+    },
+    called({ method, client, producer, invocation: { site, state, args } }) {
+      const [options] = args;
+      if (
+        (method.operation === 'begin' || method.operation === 'init') &&
+        options &&
+        options.kind !== 'closure' &&
+        Object.keys(profileOf(client).transactional.toReuseId ?? {}).some(
+          (key) => settingIn(m, state, options, [key]) !== 'absent',
+        )
+      ) {
+        initialisedWithOptions.add(producer);
+      }
+      const isStart =
+        method.operation === 'begin' ||
+        (method.operation === 'init' && profileOf(client).behaviour.initialisedBy === 'init');
+      if (isStart && !begins.has(producer)) begins.set(producer, site);
+    },
+    finish() {
+      // One class may wrap a transactional producer in one instance and a non-transactional one in another,
+      // so its begin proves nothing about either.
+      const isSharedBegin = (producer: Value, { at }: Site): boolean =>
+        [...begins].some(
+          ([other, site]) =>
+            made.get(other)?.creation.site.at !== made.get(producer)?.creation.site.at &&
+            site.at === at &&
+            site.chain.length === 1,
+        );
+      for (const [
+        producer,
+        {
+          creation: { client, site },
+          verdicts,
+        },
+      ] of made) {
+        const begin = begins.get(producer);
+        // A producer that has a transactional id and is exported or returned is meant for transactions, even
+        // if they begin in another file.
+        const isOffered = site.at.file === m.project.linted.file && isExportedOrReturned(m, producer);
+        const withId = verdicts.filter(({ hasId }) => hasId);
+        const relevant =
+          withId.length > 0 ? withId : begin && !isSharedBegin(producer, begin) ? verdicts : [];
+        for (const { detail, at, quoted = {} } of begin || isOffered ? (relevant[0]?.problems ?? []) : []) {
+          // In a test file, a new id for each run is intended.
+          if (detail === 'random-id' && hasTestName(site.at.file)) continue;
+          if (detail === 'fenced-on-restart' && initialisedWithOptions.has(producer)) continue;
+          if (!relevant.every(({ problems }) => problems.some((other) => other.detail === detail))) continue;
+          const isRemote = at && at.file !== m.project.linted.file && site.at.file !== m.project.linted.file;
+          report({
+            kind: 'invalid-producer',
+            detail,
+            site: (isRemote && begin ? begin : site).beside(at),
+            client,
+            operation: 'create',
+            call: site,
+            related: begin,
+            quoted,
+          });
+        }
+      }
+    },
+  };
+};

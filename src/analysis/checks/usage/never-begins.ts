@@ -1,0 +1,67 @@
+/*
+ * Rule: valid-operation-order
+ *
+ * A transactional librdkafka producer sends, although no code begins a transaction on it. Silent unless the
+ * producer is private to its file.
+ *
+ * Reported, with Confluent's client:
+ *   await producer.send(record);
+ * Accepted:
+ *   await producer.transaction();
+ *   await producer.send(record);
+ *   await producer.commit();
+ */
+import { profileOf } from '../../../clients/index.js';
+import type { Value } from '../../domain/values.js';
+import { idsOf } from '../../kafka/creations.js';
+import { about, type Check } from '../check.js';
+import { isExportedOrReturned } from '../queries/exits.js';
+
+/**
+ * Whether a value is certainly set, because it is a literal, a template or a concatenation. A variable such
+ * as `process.env.ID` may be undefined.
+ */
+const isCertainlySet = (value: Value): boolean =>
+  value.kind === 'constant' || (value.kind === 'term' && (value.op === 'template' || value.op === '+'));
+
+export const neverBegins: Check = ({ m, report }) => {
+  const { linted } = m.project;
+  /**
+   * The transactional producers on which no path has begun a transaction, and which have not escaped to
+   * unknown code.
+   */
+  const idle = new Set<Value>();
+  const isInPublicField = (producer: Value): boolean =>
+    [...m.shared.values()].some(
+      ({ fields, prototype }) =>
+        prototype &&
+        [...fields].some(([name, value]) => value === producer && !linted.privateFields.has(name)),
+    );
+  return {
+    created(creation) {
+      const { client, site, created } = creation;
+      if (profileOf(client).behaviour.operationsOn !== 'producer' || site.at.file !== linted.file) return;
+      if (idsOf(m, creation).some((id) => typeof id === 'object' && isCertainlySet(id.value))) {
+        idle.add(created);
+      }
+    },
+    operation(event) {
+      const { operation, producer } = event;
+      if (operation === 'begin') idle.delete(producer);
+      const unless = (): boolean =>
+        !idle.has(producer) ||
+        m.project.mayTransact(linted.main) ||
+        isExportedOrReturned(m, producer) ||
+        isInPublicField(producer);
+      if (operation === 'send' && idle.has(producer)) {
+        report({ ...about(event), kind: 'invalid-order', detail: 'no-transaction', unless });
+      }
+    },
+    escaped(_state, values) {
+      for (const producer of idle) if (values.has(producer)) idle.delete(producer);
+    },
+    retained(_state, value, target) {
+      if (target.kind === 'term') idle.delete(value);
+    },
+  };
+};

@@ -1,0 +1,92 @@
+/*
+ * Rule: no-parallel-sends
+ *
+ * A send starts while another of its transaction is pending, with a client that then mixes up their sequence
+ * numbers.
+ *
+ * Missed: sends through `p-limit` or `p-queue`, whose models do not read the concurrency.
+ *
+ * Reported:
+ *   await Promise.all(records.map((record) => tx.send(record)));
+ * Accepted:
+ *   for (const record of records) await tx.send(record);
+ */
+import { profileOf, type ClientId } from '../../../clients/index.js';
+import { isWithin, type Site } from '../../domain/sites.js';
+import type { Pending, State } from '../../domain/state.js';
+import type { Value } from '../../domain/values.js';
+import { isCallResult } from '../../engine/promises.js';
+import type { OperationEvent } from '../../kafka/events.js';
+import { isInRunner } from '../../kafka/runner.js';
+import { isLibraryModel } from '../../models/index.js';
+import { hasRelease } from '../../project/installed/releases.js';
+import type { Check } from '../check.js';
+import { userSite } from '../queries/places.js';
+
+function hasUnsafeParallelSends(client: ClientId, file: string): boolean {
+  const { parallelSends } = profileOf(client).behaviour;
+  if (typeof parallelSends === 'string') return parallelSends === 'unsafe';
+  return !hasRelease(file, parallelSends.package, parallelSends.safeSince);
+}
+
+/**
+ * Whether a pending promise is a send in the same transaction as `event`. A promise that also covers the
+ * begin belongs to another transaction.
+ */
+const isSendInSameTransaction = ({ promise, site, call }: Pending, event: OperationEvent): boolean =>
+  promise.kind === 'promise' &&
+  call.table.operation === 'send' &&
+  call.producer === event.producer &&
+  call.begin === event.call.begin &&
+  !(call.begin && isWithin(call.begin, site));
+
+/** Whether a value is the same in each iteration, as the name of a lock is. */
+const isInvariant = (value: Value): boolean =>
+  value.kind === 'term' ? value.roots.length === 0 : value.kind !== 'object';
+
+/**
+ * Whether an awaited value may be a queue, that is, a promise that settles when the sends of other calls are
+ * done.
+ */
+function mayBeQueue(state: State, value: Value, call: Site | undefined): boolean {
+  if (value.kind === 'term') return value.op !== 'resource' && !isCallResult(value);
+  if (value.kind === 'object') return state.get(value)?.kind === 'deferred';
+  return state.pending.some(({ promise, site }) => promise === value && site.caller !== call);
+}
+
+export const parallelSends: Check = ({ m, report }) => {
+  const reported = new Set<Site>();
+  /** The calls that may wait for their turn: for an earlier operation, a lock or an unknown wrapper. */
+  const queued = new Set<Site | undefined>();
+  return {
+    awaited(state, value, { site: { caller } }) {
+      if (mayBeQueue(state, value, caller)) queued.add(caller);
+    },
+    calledUnknown(_, { site, code, args }, isWrapper) {
+      if (isWrapper) queued.add(site);
+      else if (code?.isAwaited && args.every(isInvariant)) queued.add(site.caller);
+    },
+    operation(event) {
+      const { operation, state, site, client } = event;
+      if (operation !== 'send' || state.errors.length > 0 || reported.has(site)) return;
+      const earlier = state.pending.find((one) => isSendInSameTransaction(one, event));
+      if (!earlier || !hasUnsafeParallelSends(client, m.project.linted.file)) return;
+      // The runner starts each send after the one before.
+      if (isInRunner(event.call.begin)) return;
+      const start = userSite(earlier.site);
+      const calls = site.chain.filter((step) => !start.caller?.chain.includes(step));
+      reported.add(site);
+      report({
+        kind: 'parallel-sends',
+        site: calls[0] ?? site,
+        client,
+        operation,
+        call: earlier.call.site,
+        offender: site,
+        // Keyed by the earlier send, so that all sends that overlap with it give one report.
+        producer: `${start.at.file}:${start.at.start}`,
+        unless: () => calls.some((call) => queued.has(call) || isLibraryModel(call.at)),
+      });
+    },
+  };
+};

@@ -1,0 +1,135 @@
+/*
+ * Rule: no-concurrent-transactions
+ *
+ * Two runners exist together, and their producers have the same constant transactional id on the same
+ * brokers, so each fences the other. Silent if the first is closed before the second runs, or if one
+ * expression makes both for different entry points.
+ *
+ * Reported, with the runner:
+ *   const orders = runnerWithId('shop-0');
+ *   const payments = runnerWithId('shop-0');
+ * Accepted:
+ *   const orders = runnerWithId('orders-0');
+ *   const payments = runnerWithId('payments-0');
+ */
+import { appendTo } from '../../../support/multimap.js';
+import { contentsOf } from '../../domain/heap.js';
+import { digest } from '../../domain/reachability.js';
+import { rootOf, type Site } from '../../domain/sites.js';
+import { fieldNameOf, textOf, type Shape, type Term, type Value } from '../../domain/values.js';
+import type { Machine } from '../../engine/machine.js';
+import { clusterOf, idsOf } from '../../kafka/creations.js';
+import type { Creation } from '../../kafka/events.js';
+import { about, type Check } from '../check.js';
+
+type Runner = Term & { readonly site: Site; readonly shape: Extract<Shape, { is: 'runner' }> };
+
+const isRunner = (value: Value | undefined): value is Runner =>
+  value?.kind === 'term' &&
+  value.op === 'resource' &&
+  value.shape?.is === 'runner' &&
+  value.site !== undefined;
+
+/**
+ * A key made of the cluster and the transactional id, equal for producers that fence each other; undefined if
+ * either is unknown.
+ */
+function identityOf(m: Machine, creation: Creation): string | undefined {
+  const id = textOf(idsOf(m, creation).find((setting) => typeof setting === 'object')?.value);
+  const { state, settings, clientSettings = settings[0] } = creation;
+  const cluster = clusterOf(m, creation) ?? (clientSettings && digest(m.values, state, clientSettings));
+  return id === undefined || !cluster ? undefined : `${cluster.id} ${id}`;
+}
+
+/**
+ * Where to report: the outermost call that creates this runner but not its rival. One factory function may
+ * create both.
+ */
+const placeOf = ({ site }: Runner, rival: Runner): Site =>
+  site.chain.find(({ at }, index) => at !== rival.site.chain[index]?.at) ?? site;
+
+export const rivalRunners: Check = ({ m, report }) => {
+  /**
+   * The results of `identityOf`, keyed by producer, by runner, and by factory function if that was run as an
+   * entry point.
+   */
+  const identities = new Map<Value | undefined, string | undefined>();
+  /**
+   * The runner of each producer. Each call of `run` has its own abstract producer; the entry is undefined if
+   * different runners reach that call.
+   */
+  const runnerOf = new Map<Value, Runner | undefined>();
+  /**
+   * Each call of `run` that follows a run of another runner on the same path, with the producer of that
+   * earlier run.
+   */
+  const sequences: { readonly earlier: Value; readonly runner: Runner }[] = [];
+  const firstRuns = new Map<Runner, Site>();
+  /** The entry points that close each runner. */
+  const closers = new Map<Value, Site[]>();
+  /** Each runner that has a rival, with that rival. */
+  const rivals = new Map<Runner, Runner>();
+
+  const note = (key: Value | undefined, identity: string | undefined): void => {
+    identities.set(key, !identities.has(key) || identities.get(key) === identity ? identity : undefined);
+  };
+  const identityOfRunner = (runner: Runner): string | undefined =>
+    identities.get(identities.has(runner) ? runner : runner.args[0]);
+  const isClosedUnder = (runner: Runner, site: Site): boolean =>
+    closers.get(runner)?.includes(rootOf(site)) ?? false;
+  const isTopLevel = ({ site }: Runner): boolean =>
+    m.project.moduleOf(rootOf(site).at.file)?.main.at === rootOf(site).at;
+  const canCoexist = (a: Runner, b: Runner): boolean =>
+    a.site.at !== b.site.at || rootOf(a.site) === rootOf(b.site) || (isTopLevel(a) && isTopLevel(b));
+  const isOwn = ({ site }: Runner): boolean => rootOf(site).at.file === m.project.linted.file;
+
+  function compare(a: Runner, b: Runner): void {
+    const identity = identityOfRunner(a);
+    if (a === b || identity === undefined || identity !== identityOfRunner(b)) return;
+    // Two runners of one imported file are reported there.
+    if (!isOwn(a) && rootOf(a.site).at.file === rootOf(b.site).at.file) return;
+    const isFirst = isOwn(a) === isOwn(b) ? a.site.id < b.site.id : isOwn(b);
+    rivals.set(isFirst ? b : a, isFirst ? a : b);
+  }
+
+  return {
+    created(creation) {
+      const identity = identityOf(m, creation);
+      note(creation.created, identity);
+      if (m.entry?.callee.kind === 'closure') note(m.entry.callee, identity);
+    },
+    calledUnknown(callee, { site }) {
+      const [runner] = callee.kind === 'term' && fieldNameOf(callee) === 'close' ? callee.args : [];
+      if (isRunner(runner)) appendTo(closers, runner, rootOf(site));
+    },
+    operation({ operation, runner, producer, site, state }) {
+      if (operation !== 'begin' || !isRunner(runner)) return;
+      note(runner, identities.get(producer));
+      runnerOf.set(
+        producer,
+        !runnerOf.has(producer) || runnerOf.get(producer) === runner ? runner : undefined,
+      );
+      if (!firstRuns.has(runner)) firstRuns.set(runner, site);
+      for (const { producer: earlier } of state.sessions) {
+        const other = runnerOf.get(earlier);
+        if (other && other !== runner && !isClosedUnder(other, site)) sequences.push({ earlier, runner });
+      }
+    },
+    finish() {
+      if (identities.size === 0) return;
+      for (const { earlier, runner } of sequences) {
+        const other = runnerOf.get(earlier);
+        if (other) compare(other, runner);
+      }
+      const kept = [...new Set([...m.shared.values()].flatMap(contentsOf).filter(isRunner))].filter(
+        (runner) => !isClosedUnder(runner, runner.site),
+      );
+      for (const a of kept) for (const b of kept) if (canCoexist(a, b)) compare(a, b);
+      for (const [runner, rival] of rivals) {
+        const site = isOwn(runner) ? placeOf(runner, rival) : firstRuns.get(runner);
+        const call = about({ client: runner.shape.client, operation: 'begin', site: rival.site });
+        if (site) report({ ...call, kind: 'concurrent', detail: 'two-runners', site });
+      }
+    },
+  };
+};

@@ -1,0 +1,211 @@
+/* Decides whether a function with a known source is executed, and enters it. */
+import { heapObject } from '../../domain/heap.js';
+import { reachable } from '../../domain/reachability.js';
+import { isActive } from '../../domain/sessions.js';
+import { returning, type Outcome } from '../../domain/state.js';
+import type { Closure } from '../../domain/values.js';
+import { isModelCode } from '../../project/project.js';
+import { withinAllowance } from './allowances.js';
+import { allocate, UNROLLING } from '../collections.js';
+import { notePassedDependencies } from '../entry-points/dependencies.js';
+import { caughtErrors, errorsIn, setHandler } from '../error-flow.js';
+import { execute } from '../execute.js';
+import { isDetachedAgain } from './imported-calls.js';
+import { endPath, MAX_CALL_DEPTH, noteLimit } from '../limits.js';
+import { applySurfaceSetting, callLogger, writtenPath } from './logger-calls.js';
+import type { Invocation, Machine } from '../machine.js';
+import { load, outcomesOf } from '../objects.js';
+import { wrapsPackageFunction } from '../packages/package-calls.js';
+import { runAsync } from '../promises.js';
+import { isRecursive } from './recursion.js';
+import { summarised } from './summaries.js';
+import { isSetUp, writtenRowsOf } from '../tables/tables.js';
+import {
+  callUnknown,
+  receivesTrackedValue,
+  isRelevant,
+  mayReact,
+  wasSkipped,
+  wrapsOperation,
+} from './unknown-calls.js';
+import { checkEntered } from '../packages/unread-packages.js';
+
+/**
+ * A function that is unrelated to transactions is executed only if it has at most `size` instructions and is
+ * nested at most `depth` such calls deep. While an error is handled, only `depthInHandler` applies.
+ */
+const UNRELATED_LIMITS = { size: 120, depth: 2, depthInHandler: 4 };
+
+/**
+ * A longer function is executed too if it does little but write out a table, with at most this many
+ * instructions for each row.
+ */
+const INSTRUCTIONS_PER_ROW = 5;
+
+/**
+ * Whether a function of the project is a logger. One from another file is a logger whether or not its module
+ * has been loaded.
+ */
+function isProjectLogger(m: Machine, { fn }: Closure, call: Invocation, path: readonly string[]): boolean {
+  if (m.models.isDeclaredLogger(path)) return true;
+  const { at } = call.site;
+  const isImported = fn.at.file !== at.file && !isModelCode(at);
+  return (
+    isImported && !m.project.isRelevant(fn) && !wrapsOperation(m, call) && m.models.isLogger(path, undefined)
+  );
+}
+
+/**
+ * Whether a function that has nothing to do with transactions is executed. In a handler it may classify or
+ * report the error.
+ */
+function isWorthEntering(m: Machine, { fn }: Closure, call: Invocation, unrelatedDepth: number): boolean {
+  const { state } = call;
+  if (mayReact(m, call)) return unrelatedDepth <= UNRELATED_LIMITS.depthInHandler;
+  return (
+    unrelatedDepth <= UNRELATED_LIMITS.depth &&
+    (fn.instructionCount <= UNRELATED_LIMITS.size ||
+      (isSetUp(m, state, call) && fn.instructionCount <= INSTRUCTIONS_PER_ROW * writtenRowsOf(fn))) &&
+    (!fn.isAsync || state.sessions.some(isActive))
+  );
+}
+
+/** A function that a library calls with an error as its first argument is that error's handler. */
+function markAsHandler(m: Machine, { fn }: Closure, { state, site, args }: Invocation): void {
+  const given = args.slice(0, 1).filter((arg) => arg.kind === 'term' || state.get(arg)?.prototype);
+  setHandler(state, errorsIn(m, state, given) & caughtErrors(state), site.child(fn.blocks, fn.at));
+}
+
+/**
+ * The number of consecutive calls on the stack that are unrelated to transactions, including this one. Zero
+ * if this one is relevant.
+ */
+function unrelatedDepthOf(m: Machine, closure: Closure, call: Invocation): number {
+  const { fn } = closure;
+  const { frame } = call;
+  const isNeeded = fn.kind === 'constructor' || m.project.isRelevant(fn) || m.wiring?.has(fn) === true;
+  if (!frame || isNeeded || receivesTrackedValue(m, call) || wrapsPackageFunction(m, call.state, closure)) {
+    return 0;
+  }
+  // The callback of `TABLE.map()` is the body of a loop, and no deeper than its caller.
+  return call.round && isModelCode(call.site.at)
+    ? Math.max(1, frame.unrelatedDepth)
+    : frame.unrelatedDepth + 1;
+}
+
+/**
+ * Stops following a recursion. If it may reach an operation, the path ends, because the state after the call
+ * is unknown. Otherwise it is an unknown call.
+ */
+function cutRecursion(m: Machine, closure: Closure, call: Invocation): Outcome[] {
+  const reached = reachable(m.values, call.state, [closure, ...call.args], 'all');
+  return [...reached].some((value) => isRelevant(m, value))
+    ? endPath(m, call, 'recursion')
+    : callUnknown(m, closure, call, false);
+}
+
+/**
+ * Decides whether to skip a call of the project's own code. Returns the outcomes of the skipped call, or
+ * undefined if it must be executed.
+ */
+function outcomesIfSkipped(
+  m: Machine,
+  closure: Closure,
+  call: Invocation,
+  unrelatedDepth: number,
+): Outcome[] | undefined {
+  const { fn } = closure;
+  const { state, site, frame } = call;
+  const isFailing = state.errors.length > 0;
+  if (frame) {
+    const path = writtenPath(call) ?? [fn.name ?? ''];
+    if (isFailing) applySurfaceSetting(m, call, path);
+    if (isProjectLogger(m, closure, call, path)) return callLogger(m, closure, call);
+  }
+  m.host.resolved(site, closure, 'function');
+  if (unrelatedDepth > 0 && wasSkipped(m, closure, call)) return callUnknown(m, closure, call, false);
+  if (fn.isGenerator && frame) {
+    m.expose(state, m.values.bound(closure, call.receiver, call.args), { kind: 'exported' });
+    return callUnknown(m, closure, call, false);
+  }
+  if (unrelatedDepth > 0 && !isWorthEntering(m, closure, call, unrelatedDepth)) {
+    return callUnknown(m, closure, call, mayReact(m, call));
+  }
+  if (isDetachedAgain(m, closure, call)) return callUnknown(m, closure, call, false);
+  return isRecursive(m, closure, call) ? cutRecursion(m, closure, call) : undefined;
+}
+
+function enter(m: Machine, closure: Closure, call: Invocation, unrelatedDepth: number): Outcome[] {
+  const { fn } = closure;
+  const { state, site, frame } = call;
+  if ((frame?.depth ?? 0) >= MAX_CALL_DEPTH) {
+    noteLimit(m, 'depth', site, state, fn);
+    return callUnknown(m, closure, call, true);
+  }
+  if (!m.isMuted && !m.previous) m.entered.add(fn);
+  checkEntered(m, closure);
+  m.wiring?.entered(fn);
+  m.coverage.called(fn, m.isMuted);
+  const isCalledByLibrary = !isModelCode(fn.at) && isModelCode(site.at) && !m.models.isMatcher(site.at);
+  // The entry point is imported, and this is the error callback or the override for which it runs.
+  const isSuppliedHandler = m.entry?.at === fn.at;
+  if (isCalledByLibrary || isSuppliedHandler) markAsHandler(m, closure, call);
+  const run = (): Outcome[] => summarised(m, closure, call, () => execute(m, closure, call, unrelatedDepth));
+  if (fn.isAsync) return runAsync(m, state, site, run);
+  const outcomes = run();
+  for (const { state: after, value } of outcomes) {
+    if (after.pending.some(({ promise }) => promise === value)) {
+      after.pending = after.pending.map((one) => (one.promise === value ? { ...one, site } : one));
+    }
+  }
+  return outcomes;
+}
+
+/**
+ * Adds the decorator to the call chain of a decorated method, so that a mistake in the wrapper can be
+ * reported at the decorator.
+ */
+function throughDecorator(m: Machine, closure: Closure, call: Invocation): Invocation {
+  const decorator = m.decorated.get(closure);
+  return decorator ? { ...call, site: call.site.child(decorator, decorator.at) } : call;
+}
+
+/**
+ * In a loop over a known list, as in `[new Base(), new Sub()].map((worker) => worker.start())`, an inherited
+ * method gets an activation for each class. Otherwise the handlers that it registers would all have the first
+ * `this`.
+ */
+function perClass(closure: Closure, call: Invocation): Invocation {
+  const { state, site, receiver } = call;
+  if (!(state.marks & UNROLLING) || state.isBusy || !call.isInLoop || closure.fn.kind !== 'function') {
+    return call;
+  }
+  const prototype = state.get(receiver)?.prototype;
+  const methods = prototype && state.get(prototype)?.fields;
+  return methods && ![...methods.values()].includes(closure) && !isModelCode(closure.fn.at)
+    ? { ...call, site: site.child(prototype, site.at) }
+    : call;
+}
+
+export function callClosure(m: Machine, closure: Closure, written: Invocation): Outcome[] {
+  const call = perClass(closure, throughDecorator(m, closure, written));
+  if (isModelCode(closure.fn.at)) return enter(m, closure, call, call.frame?.unrelatedDepth ?? 0);
+  const unrelatedDepth = notePassedDependencies(m, closure, call) ? 0 : unrelatedDepthOf(m, closure, call);
+  return (
+    m.host.call(closure, call) ??
+    outcomesIfSkipped(m, closure, call, unrelatedDepth) ??
+    withinAllowance(m, closure, call, () => enter(m, closure, call, unrelatedDepth))
+  );
+}
+
+export function construct(m: Machine, closure: Closure, call: Invocation): Outcome[] {
+  const { site } = call;
+  return outcomesOf(call.state, load(m, call.state, closure, m.values.constant('prototype'), call)).flatMap(
+    ({ state, value: prototype }) => {
+      const receiver = allocate(m, state, site, heapObject('record', { prototype }));
+      return callClosure(m, closure, { ...call, state, receiver, isNew: false }).map((outcome) =>
+        outcome.isThrow || outcome.value.kind === 'object' ? outcome : returning(outcome.state, receiver),
+      );
+    },
+  );
+}

@@ -1,0 +1,66 @@
+/*
+ * Calls into other files. If an imported transaction has been analysed in its own file, the linted file
+ * follows only its success and the failures of its Kafka calls. Other problems, such as a failed abort, an
+ * application error or a dropped promise, are checked in that file.
+ */
+import { oncePer } from '../../../support/memoize.js';
+import { hasEnded, isActive } from '../../domain/sessions.js';
+import type { Site } from '../../domain/sites.js';
+import type { State } from '../../domain/state.js';
+import type { Closure } from '../../domain/values.js';
+import { isModelCode } from '../../project/project.js';
+import type { Frame, Invocation, Machine } from '../machine.js';
+
+/** Computes `Frame.origin` for a new call. */
+export function originOf(m: Machine, { fn }: Closure, { frame, state, code }: Invocation): Frame['origin'] {
+  if (fn.at.file === m.project.linted.file) return 'linted';
+  if (!frame || frame.origin === 'linted') {
+    return isModelCode(fn.at) || state.sessions.some(isActive) ? 'linted' : 'imported';
+  }
+  const isDropped = fn.isAsync && !isModelCode(fn.at) && code?.isDiscarded === true && !code.isAwaited;
+  return isDropped && !state.sessions.some(isActive) ? 'detached' : frame.origin;
+}
+
+/** The sites of the detached calls that a path without an error has executed. */
+const detachedCalls = oncePer<Machine, [], Set<Site>>(() => new Set());
+
+/**
+ * Whether imported code starts this async call without awaiting it, and a path without an error has already
+ * executed it. Executing it again would find nothing new.
+ */
+export function isDetachedAgain(m: Machine, closure: Closure, call: Invocation): boolean {
+  if (call.frame?.origin !== 'imported' || originOf(m, closure, call) !== 'detached') return false;
+  const isKnown = detachedCalls(m).has(call.site);
+  if (call.state.errors.length === 0) detachedCalls(m).add(call.site);
+  return isKnown;
+}
+
+/** Whether imported code is running, and all transactions of the path are checked in their own files. */
+export function isUnderContract(m: Machine, { sessions }: State, frame: Frame | undefined): boolean {
+  if (!frame || frame.origin === 'linted') return false;
+  const begun = sessions.filter(({ phase }) => phase !== 'unknown');
+  return begun.length > 0 && begun.every(({ begin }) => begin && m.hasContract(begin));
+}
+
+/**
+ * Simplifies a state that leaves an imported function to what the caller needs. Drops the application errors
+ * thrown inside it after a commit, and the ended transactions other than the last one and those with an
+ * error.
+ */
+export function applyContract(m: Machine, state: State, frame: Frame): void {
+  if (state.sessions.some(({ phase }) => phase === 'open') || !isUnderContract(m, state, frame)) return;
+  const isInside = (site: Site | undefined): boolean =>
+    site?.chain.includes(frame.site) === true && site.at.file !== m.project.linted.file;
+  state.updateErrors((error) =>
+    !error.table && error.faults.every(({ site, commit }) => commit && isInside(site)) ? undefined : error,
+  );
+  const last = state.sessions.findLast(({ begin }) => isInside(begin));
+  if (last && state.sessions.length > 1) {
+    state.sessions = state.sessions.filter(
+      (session) =>
+        session === last ||
+        !hasEnded(session) ||
+        state.errors.some(({ producer }) => producer === session.producer),
+    );
+  }
+}

@@ -1,0 +1,234 @@
+/*
+ * Decides whether anything but a logger can observe an event, a close or a write. An effect that nothing
+ * observes cannot be a recovery, so the engine treats it as a log line:
+ *
+ *   events.on('warning', (error) => console.warn(error));
+ *   try { await transact(record); } catch (error) { events.emit('warning', error); }
+ *
+ * Whatever is not understood counts as observed.
+ */
+import { oncePer } from '../../../support/memoize.js';
+import { isWithin, type Site } from '../../domain/sites.js';
+import type { State } from '../../domain/state.js';
+import { STOPPING_METHODS } from '../../domain/stopping-methods.js';
+import type { Call, Instruction } from '../../ir/instructions.js';
+import {
+  keyOf,
+  nodesOf,
+  References,
+  RESULT,
+  type Flow,
+  type Holder,
+  type Node,
+} from '../../project/references.js';
+import { isEmitterPackage } from '../../project/scan.js';
+import type { Machine, Position } from '../machine.js';
+
+/** No other process can see that an object of these libraries is closed, as the peer of a socket can. */
+const LOCAL_RESOURCES = /^(?:fs|fs\/promises|stream|zlib|perf_hooks|AbortController)$/;
+const PURE_GLOBALS = /^(?:JSON|Math|Date|String|Number|Array)$/;
+
+const LISTENING = /^(?:on|once|addListener|prepend(?:Once)?Listener)$/;
+const CLOSING: readonly string[] = [...STOPPING_METHODS, 'abort', 'end'];
+const CHANGING = /^(?:set|add|push|unshift|delete|clear)$/;
+const READING = /^(?:get|has|keys|values|entries|fromEntries|join|slice|at|toString|toFixed|toISOString)$/;
+
+const nameOf = ({ path }: Call): string => path.at(-1) ?? '';
+const isArgumentOf = ({ code, sources }: Node, value: Node): boolean =>
+  code.op === 'call' && code.args.some((arg) => sources.get(arg.value) === value);
+const isBranch = ({ code }: Node): boolean => code.op === 'branch';
+
+class Observers {
+  readonly #references: References;
+  /** The listeners and helpers that have been read, so that a recursion ends. */
+  readonly #visited = new Set<Node>();
+
+  /** @param isEvent - Only an event is followed into other files. */
+  constructor(
+    private readonly m: Machine,
+    isEvent: boolean,
+  ) {
+    this.#references = new References(m.project, isEvent);
+  }
+
+  /** The package or the global that a value comes from, such as `events` for an instance of a subclass. */
+  libraryOf(value: Node | undefined, depth = 0): string {
+    const { code, sources } = (depth < 4 ? this.#references.definitionOf(value) : undefined) ?? {};
+    if (code?.op === 'import') return code.specifier.replace(/^node:/, '');
+    if (code?.op === 'global') return code.name;
+    if (code?.op === 'object') return this.libraryOf(sources?.get(code.prototype), depth + 1);
+    if (code?.op !== 'call') return '';
+    return this.libraryOf(sources?.get(code.isMethod ? code.receiver : code.callee), depth + 1);
+  }
+
+  /** The definition of a call's receiver, if that is a new object. `registry.get('job')` is none. */
+  creationOf(call: Node): Node | undefined {
+    const made =
+      call.code.op === 'call' && this.#references.definitionOf(call.sources.get(call.code.receiver));
+    if (!made) return undefined;
+    const { code } = made;
+    if (code.op !== 'call') return code.op === 'object' || code.op === 'list' ? made : undefined;
+    return code.form === 'new' || /^(?:create|open|connect)/.test(nameOf(code)) ? made : undefined;
+  }
+
+  #isLogger(node: Node): boolean {
+    const { code, module } = node;
+    if (code.op !== 'call' || module.functions.some(({ name }) => name === nameOf(code))) return false;
+    // A health service has a `setStatus` too.
+    return nameOf(code) !== 'setStatus' && this.m.models.isLogger(code.path, `${this.libraryOf(node)}:`);
+  }
+
+  #isPure(node: Node): boolean {
+    if (node.code.op !== 'call') return ['prim', 'step', 'load', 'list'].includes(node.code.op);
+    const library = this.libraryOf(node);
+    const isReading = READING.test(nameOf(node.code));
+    return PURE_GLOBALS.test(library) || (isReading && (library === 'Object' || this.#isOnCollection(node)));
+  }
+
+  #isOnCollection(call: Node): boolean {
+    const made = this.creationOf(call);
+    return (
+      made?.code.op === 'list' || (made?.code.op === 'call' && /^(?:Map|Set)$/.test(this.libraryOf(made)))
+    );
+  }
+
+  /** Follows what is computed from written data, until it is logged. */
+  readonly #followData = (user: Node, { node, keys }: Holder): Flow => {
+    const { code } = user;
+    if (this.#isLogger(user) || (code.op === 'store' && user.sources.get(code.key) !== node)) return [];
+    if (this.#isPure(user)) return [{ node: user, keys: [] }];
+    if (code.op !== 'call') return undefined;
+    if (CHANGING.test(nameOf(code)) && this.#isOnCollection(user)) {
+      return this.#references.holdersOf(this.creationOf(user), [])?.concat({ node: user, keys: [] });
+    }
+    // An emitter ignores the result of a listener such as `() => failures++`.
+    return keys[0] === RESULT && LISTENING.test(nameOf(code)) ? [] : undefined;
+  };
+
+  /** Whether a function may do more than log or count. */
+  #mayAct(value: Node | undefined): boolean {
+    const listener = this.#references.definitionOf(value);
+    if (listener?.code.op !== 'closure') return this.libraryOf(value) !== 'console';
+    if (this.#visited.has(listener)) return false;
+    this.#visited.add(listener);
+    return nodesOf(listener.code.fn, listener.module).some((node) => {
+      const { code, fn, sources } = node;
+      if (code.op === 'closure') return this.#mayAct(node);
+      if (code.op === 'write') return code.variable.depth < fn.depth && this.observe(node);
+      if (code.op !== 'call') return code.op === 'throw' || (code.op === 'store' && this.observe(node));
+      if (this.#isLogger(node) || this.#isPure(node)) return false;
+      return code.isMethod ? this.observe(node) : this.#mayAct(sources.get(code.callee));
+    });
+  }
+
+  #followEmitter(user: Node, { node, keys }: Holder, emitter: Node, event: string): Flow {
+    const { code, sources } = user;
+    if (code.op === 'store') {
+      const isReplaced = (keyOf(code.key) ?? keys[0]) === (keys[0] ?? 'emit');
+      const stored = this.#references.definitionOf(sources.get(code.from));
+      const isOwn = keys.length > 1 ? stored?.code.op === 'object' : stored === emitter;
+      return isReplaced && !isOwn ? undefined : [];
+    }
+    if (code.op === 'load') return LISTENING.test(keyOf(code.key) ?? 'on') ? undefined : [];
+    if (code.op !== 'call')
+      return isBranch(user) || (code.op === 'prim' && user.users.some(isBranch)) ? [] : undefined;
+    if (code.form === 'super' || this.#isLogger(user)) return [];
+    const method = keyOf(code.callee);
+    if (method === undefined || keys.length > 0 || isArgumentOf(user, node)) return undefined;
+    const [name, listener] = code.args.map(({ value }) => value);
+    if (LISTENING.test(method) && (keyOf(name) ?? event) === event && this.#mayAct(sources.get(listener))) {
+      return undefined;
+    }
+    // These methods return the emitter, as in `events.on('sent', count).on('failed', exit)`.
+    return /^(?:on|once|off)$|Listeners?$/.test(method) ? [{ node: user, keys }] : [];
+  }
+
+  /** A resource may only get calls without a callback, whose results are not used. */
+  #isWatched(resource: Node): boolean {
+    const hasCallback = ({ code, sources }: Node): boolean =>
+      code.op !== 'call' ||
+      code.args.some(({ value }) => this.#references.definitionOf(sources.get(value))?.code.op === 'closure');
+    const isOutput = (user: Node, { node }: Holder): boolean =>
+      user.code.op === 'call' &&
+      user.code.isDiscarded === true &&
+      (CLOSING.includes(nameOf(user.code)) || (nameOf(user.code) === 'write' && !user.code.isAwaited)) &&
+      !isArgumentOf(user, node) &&
+      !hasCallback(user);
+    return (
+      hasCallback(resource) ||
+      this.#references.escapes([{ node: resource, keys: [] }], (...use) =>
+        isOutput(...use) ? [] : undefined,
+      )
+    );
+  }
+
+  /** @param event - The name of the event that an `emit()` has, if it is not written there. */
+  observe(effect: Node, event?: string): boolean {
+    const { code } = effect;
+    const references = this.#references;
+    if (code.op !== 'call') return references.escapes(references.readersOf(effect, []), this.#followData);
+    const made = this.creationOf(effect);
+    if (!made) return true;
+    if (CHANGING.test(nameOf(code)) && this.#isOnCollection(effect)) {
+      return references.escapes(references.holdersOf(made, []), this.#followData);
+    }
+    if (CLOSING.includes(nameOf(code)))
+      return !LOCAL_RESOURCES.test(this.libraryOf(made)) || this.#isWatched(made);
+    // An `error` event throws if it has no listener.
+    const name = event ?? keyOf(code.args[0]?.value) ?? 'error';
+    const isOverridden =
+      made.code.op === 'object' && made.code.properties.some(({ key }) => keyOf(key) === 'emit');
+    if (
+      nameOf(code) !== 'emit' ||
+      name === 'error' ||
+      isOverridden ||
+      !isEmitterPackage(this.libraryOf(made))
+    )
+      return true;
+    return references.escapes(references.holdersOf(made, []), (...use) =>
+      this.#followEmitter(...use, made, name),
+    );
+  }
+}
+
+/** Whether a handler of the path's errors has created an object. Closing it stops nothing that ran before. */
+export const isMadeByHandler = ({ errors }: State, creation: Site | undefined): boolean =>
+  errors.some(({ faults }) =>
+    faults.some(({ handler }) => handler && creation && isWithin(creation, handler)),
+  );
+
+const answers = oncePer<Machine, [], Map<Site, boolean>>(() => new Map());
+
+/**
+ * Whether an assignment or a method call after an error has no effect that could be a recovery.
+ *
+ * @param event - The first argument of a call, if it is a known string.
+ */
+export function isUnobserved(
+  m: Machine,
+  state: State,
+  code: Instruction,
+  { frame, site }: Position,
+  event?: string,
+): boolean {
+  const method = code.op === 'call' ? nameOf(code) : undefined;
+  const isClose = CLOSING.includes(method ?? '');
+  const isEffect = method === undefined || method === 'emit' || isClose || CHANGING.test(method);
+  const module = isEffect ? m.project.moduleOf(code.at.file) : undefined;
+  if (!module || !frame) return false;
+  const key = event === undefined ? site : site.child(m.values.constant(event), site.at);
+  let answer = answers(m).get(key);
+  if (answer === undefined) {
+    const observers = new Observers(m, method === 'emit');
+    const effect = nodesOf(frame.closure.fn, module).find((node) => node.code === code);
+    const made = isClose && effect ? observers.creationOf(effect) : undefined;
+    const isTemporary =
+      made?.code.op === 'call' &&
+      made.fn === effect?.fn &&
+      observers.libraryOf(made) !== '' &&
+      isMadeByHandler(state, frame.site.child(made.code, made.code.at));
+    answer = isTemporary || (effect !== undefined && !observers.observe(effect, event));
+    answers(m).set(key, answer);
+  }
+  return answer;
+}

@@ -1,0 +1,68 @@
+/*
+ * Distinguishes recursion from nested uses of one wrapper with different callbacks, as in
+ * `retry(() => retry(send))`.
+ */
+import { capturedCells } from '../../domain/reachability.js';
+import type { Heap } from '../../domain/state.js';
+import {
+  fieldNameOf,
+  isImportedConstant,
+  shapeOf,
+  textOf,
+  type Closure,
+  type Value,
+} from '../../domain/values.js';
+import type { Frame, Invocation, Machine } from '../machine.js';
+
+/** How many levels of captured callbacks are compared. */
+const DEPTH = 2;
+
+/**
+ * A key that is equal for values that run the same code. It identifies a function and the functions that it
+ * has captured.
+ */
+function functionKeyOf(m: Machine, heap: Heap, value: Value, depth: number): string {
+  if (value.kind === 'bound') {
+    return [value.target, ...value.args].map((part) => functionKeyOf(m, heap, part, depth)).join('');
+  }
+  if (value.kind !== 'closure') return shapeOf(value)?.is === 'member' ? `${fieldNameOf(value) ?? ''} ` : '';
+  const { fn } = value;
+  const variables = [...fn.captures];
+  const cells =
+    depth > 0 ? capturedCells(m.values, value).filter((_, index) => variables[index]?.depth !== 0) : [];
+  const inner = cells
+    .flatMap((address) => heap.get(address)?.items ?? [])
+    .map((item) => functionKeyOf(m, heap, item, depth - 1));
+  return `${fn.at.start}(${inner.join('')})`;
+}
+
+/** The most activations of a dispatcher that the path of an error may have. */
+const MAX_DISPATCHES = 5;
+
+/** The names by which an argument can select a branch: `'flush'`, or `{ kind: Kind.Failed }`. */
+function selectorsIn(heap: Heap, argument: Value): number[] {
+  const parts = heap.get(argument)?.fields.values() ?? [argument];
+  return [...parts]
+    .filter((part) => textOf(part) !== undefined || isImportedConstant(part))
+    .map(({ id }) => id);
+}
+
+/**
+ * Whether a function is already on the stack twice with the same callbacks. One recursive call is enough to
+ * show what is repeated: arithmetic is not folded, so the inner call takes every branch.
+ *
+ * A dispatcher is followed further after an error, because `receive('failed')` does not repeat
+ * `receive('flush')`.
+ */
+export function isRecursive(m: Machine, closure: Closure, { frame, state, args }: Invocation): boolean {
+  const running: Frame[] = [];
+  for (let at = frame; at; at = at.parent) if (at.closure.fn === closure.fn) running.push(at);
+  if (running.length < 2) return false;
+  const isDispatching = running.length < MAX_DISPATCHES && state.errors.some(({ table }) => table);
+  const callKeyOf = (heap: Heap, callee: Closure, given: readonly Value[]): string =>
+    functionKeyOf(m, heap, callee, DEPTH) +
+    given.map((arg) => functionKeyOf(m, heap, arg, DEPTH - 1)).join('') +
+    (isDispatching ? given.flatMap((arg) => selectorsIn(heap, arg)).join() : '');
+  const code = callKeyOf(state.heap, closure, args);
+  return running.filter((at) => callKeyOf(at.inherited, at.closure, at.args) === code).length >= 2;
+}

@@ -1,0 +1,81 @@
+/* What a function's `return` means for the errors that are being handled. */
+import { joinChoices, Status, type Fault } from '../../domain/errors.js';
+import { isWithin, type Site } from '../../domain/sites.js';
+import type { State } from '../../domain/state.js';
+import { Flag, isNullish, type Value } from '../../domain/values.js';
+import { instructionsOf } from '../../ir/uses.js';
+import { isModelCode } from '../../project/project.js';
+import { caughtErrors, errorsIn, errorsWhere, mark, setHandler, updateFaults } from '../error-flow.js';
+import type { Frame, Machine } from '../machine.js';
+import { noteEffect } from '../reactions.js';
+
+/**
+ * Flags a number as an error class, so that comparing it is not mistaken for a test of an attempt counter.
+ */
+export const asErrorClass = (m: Machine, value: Value): Value =>
+  value.kind === 'constant' && typeof value.value === 'number'
+    ? m.values.constant(value.value, Flag.ErrorClass)
+    : value;
+
+/** Whether the path has tested an error, so that a constant may name the class of that error. */
+export const isClassified = ({ errors }: State): boolean =>
+  errors.some(({ faults }) => faults.some(({ choices }) => choices.length > 0));
+
+/**
+ * Detects a classifier: a function that tests its caller's error and returns a constant, as in
+ * `return error.retriable ? RETRY : FAIL`. Records that choice on the error, and returns the result.
+ */
+export function noteClassification(m: Machine, state: State, result: Value, site: Site): Value {
+  if (state.errors.length === 0 || result.kind !== 'constant' || isNullish(result) || isModelCode(site.at)) {
+    return result;
+  }
+  const isClassifiedHere = ({ choices, handler }: Fault): boolean =>
+    choices.at(-1)?.site.chain.some(({ caller }) => caller === site.caller) === true &&
+    handler?.caller !== site.caller;
+  const errors = errorsWhere(state, ({ faults }) => faults.some(isClassifiedHere));
+  updateFaults(state, errors, ({ choices, mask, handler }) => ({
+    choices: joinChoices(choices, [{ site, side: undefined, mask, handler }]),
+  }));
+  return errors === 0 ? result : asErrorClass(m, result);
+}
+
+const handledBy = (state: State, test: (handler: Site) => boolean): number =>
+  errorsWhere(state, ({ faults }) => faults.some(({ handler }) => handler && test(handler)));
+
+const isFinally = ({ closure }: Frame, { at }: Site): boolean =>
+  instructionsOf([closure.fn], 'catch').some((one) => one.isFinally && one.at === at);
+
+/**
+ * Records what a `return` does with the caught errors. Returning a status such as `false` from a handler
+ * reports the failure to the caller. Returning the error itself makes the caller its handler.
+ */
+export function noteResult(m: Machine, state: State, frame: Frame, result: Value, site: Site): void {
+  const value = result.kind === 'promise' ? result.value : result;
+  if (value === m.values.undefined || (result.kind === 'promise' && result.isRejected)) return;
+  const held = errorsIn(m, state, [value]) & caughtErrors(state);
+  if (held !== 0 && frame.parent) {
+    // The error is returned in an object, as in `return { ok: false, error }`. The caller now decides what to
+    // do, so the earlier abort is no longer linked to the error.
+    if (value.kind === 'object' && !isModelCode(site.at) && !state.get(value)?.prototype) {
+      state.updateErrors((error) => (error.bit & held ? { ...error, abort: undefined } : error));
+    }
+    setHandler(state, held & handledBy(state, (handler) => handler.chain.includes(frame.site)), frame.site);
+  }
+  if (isModelCode(site.at) || (value.kind !== 'constant' && value.kind !== 'object')) return;
+  // A `return` in a `finally` block discards the error, so it does not report the failure. Nor does a
+  // `return` that paths without an error also reach.
+  if (handledBy(state, (handler) => isWithin(site, handler) && isFinally(frame, handler)) !== 0) return;
+  const key = `return ${site.id}`;
+  if (state.isRoutine) {
+    m.routine.add(key);
+  } else if (!m.routine.has(key)) {
+    mark(
+      state,
+      ~held & handledBy(state, (handler) => handler.caller === frame.site && isWithin(site, handler)),
+      Status.Returned,
+    );
+  }
+  if (!frame.parent && frame.closure.fn.kind !== 'module') {
+    noteEffect(m, state, 'result', frame.site, [value]);
+  }
+}

@@ -1,0 +1,164 @@
+/*
+ * A function that is not executed, such as a generator or a callback of unknown code, may still change what
+ * it can reach. What the path knows of those variables, fields and collections is forgotten. Clients, errors
+ * and functions stay, since they are tracked separately.
+ */
+import { oncePer } from '../../../support/memoize.js';
+import { contentsOf, isEmptyCollection, opened, withField, type HeapObject } from '../../domain/heap.js';
+import { capturedCells, isTracked, reachable } from '../../domain/reachability.js';
+import { contains } from '../../domain/sites.js';
+import type { State } from '../../domain/state.js';
+import { isFunction, type Closure, type Value } from '../../domain/values.js';
+import type { IrFunction, IrModule } from '../../ir/instructions.js';
+import { reachableFrom } from '../../../support/work-list.js';
+import { age } from '../error-flow.js';
+import { setterField } from '../keys.js';
+import type { Machine } from '../machine.js';
+import { forgotten } from '../shared-state.js';
+
+/** The methods that change the size of an array, a set or a map. */
+const RESIZING = ['push', 'unshift', 'pop', 'shift', 'splice', 'add', 'set', 'delete', 'clear'];
+
+/** What a function, or one inside of it, assigns. */
+interface Writes {
+  /** For each variable that it captures, whether it assigns it. */
+  readonly variables: readonly boolean[];
+  readonly fields: readonly string[];
+  readonly resizes: boolean;
+}
+
+const writesOf = oncePer((fn: IrFunction, module: IrModule | undefined): Writes => {
+  const isInside = (writer: { readonly fn: IrFunction }): boolean => contains(fn.at, writer.fn.at);
+  return {
+    variables: [...fn.captures].map(({ writers }) => writers.some(isInside)),
+    fields: [...(module?.propertyWriters ?? [])].flatMap(([name, all]) => (all.some(isInside) ? name : [])),
+    resizes: RESIZING.some((name) => fn.names.has(name)),
+  };
+});
+
+const writesIn = (m: Machine, { fn }: Closure): Writes => writesOf(fn, m.project.moduleOf(fn.at.file));
+
+/** Whether a function assigns a variable of another function, or a field. */
+export function hasWrites(m: Machine, closure: Closure): boolean {
+  const { variables, fields } = writesIn(m, closure);
+  return variables.includes(true) || fields.length > 0;
+}
+
+/**
+ * The functions that a closure may call: those that it has captured or is given, and the methods and setters
+ * that it mentions on such objects.
+ */
+function calleesOf(m: Machine, state: State, closure: Closure, given: readonly Value[]): Closure[] {
+  const captured = capturedCells(m.values, closure).flatMap((address) => state.get(address)?.items ?? []);
+  const setters = writesIn(m, closure).fields.map(setterField);
+  const found = [...captured, ...given];
+  for (const owner of [...captured, ...given]) {
+    for (let at = state.get(owner); at; at = at.prototype && state.get(at.prototype)) {
+      for (const [name, value] of at.fields) {
+        if (closure.fn.names.has(name) || setters.includes(name)) found.push(value);
+      }
+    }
+  }
+  return found.filter((value) => value.kind === 'closure');
+}
+
+/** Whether a value can safely be made unknown: a constant, or an object that holds no tracked value. */
+const isData = (m: Machine, state: State, value: Value | undefined): boolean =>
+  value?.kind === 'constant' ||
+  (value?.kind === 'object' &&
+    state.get(value)?.kind !== 'deferred' &&
+    ![...reachable(m.values, state, [value], 'data')].some(isTracked));
+
+/** Makes an object's fields unknown if their names pass `test` and they hold only untracked data. */
+export function forgetFields(
+  m: Machine,
+  state: State,
+  address: Value,
+  test: (name: string) => boolean,
+): void {
+  for (const [name, value] of state.heap.get(address)?.fields ?? []) {
+    const object = test(name) && isData(m, state, value) ? state.heap.get(address) : undefined;
+    if (object) state.set(address, withField(object, name, forgotten(m, value, address, name)));
+  }
+}
+
+/**
+ * Records that an object may have gained these fields. A literal is only marked as open, because adding a
+ * field would make it count as a different record.
+ */
+function allowFields(m: Machine, state: State, address: Value, names: Iterable<string>): void {
+  for (const name of names) {
+    const object = address.kind === 'object' ? state.heap.get(address) : undefined;
+    if (object?.kind !== 'record' || object.isOpen || object.fields.has(name)) continue;
+    if (!object.prototype) {
+      state.set(address, { ...object, isOpen: true });
+    } else if (!state.get(object.prototype)?.fields.has(name)) {
+      state.set(address, withField(object, name, forgotten(m, m.values.undefined, address, name)));
+    }
+  }
+}
+
+/** The functions in an object or array literal, such as `emit` in `work({ emit })`. */
+export function callbacksIn(state: State, value: Value, depth = 3): Value[] {
+  const object = value.kind === 'object' && depth > 0 ? state.heap.get(value) : undefined;
+  if (!object || object.prototype || (object.kind !== 'record' && object.kind !== 'list')) return [];
+  return contentsOf(object).flatMap((part) =>
+    isFunction(part) ? part : callbacksIn(state, part, depth - 1),
+  );
+}
+
+/**
+ * Makes the contents of a collection unknown. If it was empty, they are not those that it had when an earlier
+ * error was raised.
+ */
+function fill(m: Machine, state: State, address: Value, collection: HeapObject): void {
+  if (state.errors.length > 0 && !collection.isOpen && isEmptyCollection(collection)) {
+    age(state, m.values.term('filled', [address]));
+  }
+  state.set(address, opened(collection));
+}
+
+/**
+ * Forgets what a function may change if it is called without being executed. `given` are its receiver and its
+ * arguments, if they are known.
+ */
+export function forgetWrites(m: Machine, state: State, callee: Value, given: readonly Value[] = []): void {
+  if (callee.kind === 'bound') forgetWrites(m, state, callee.target, [callee.receiver, ...callee.args]);
+  if (callee.kind !== 'closure') return;
+  const closures = [...reachableFrom([callee], (one) => calleesOf(m, state, one, given))];
+  const roots = [...given];
+  const fields = new Set<string>();
+  let resizes = false;
+  for (const closure of closures) {
+    const writes = writesIn(m, closure);
+    for (const name of writes.fields) fields.add(name);
+    resizes ||= writes.resizes;
+    for (const [index, address] of capturedCells(m.values, closure).entries()) {
+      const cell = state.heap.get(address);
+      const value = cell?.items[0];
+      if (cell && writes.variables[index] && isData(m, state, value)) {
+        state.set(address, { ...cell, items: [forgotten(m, value, address)] });
+      } else if (value?.kind === 'object') {
+        roots.push(value);
+        // A captured empty collection may be filled in ways that `writesOf` does not detect, so its contents
+        // become unknown.
+        const object = state.heap.get(value);
+        if (object && !object.isOpen && isEmptyCollection(object)) fill(m, state, value, object);
+      }
+    }
+  }
+  if (fields.size === 0 && !resizes) return;
+  for (const root of roots) allowFields(m, state, root, fields);
+  for (const address of reachable(m.values, state, roots, 'local')) {
+    const object = state.heap.get(address);
+    if (object?.kind === 'record' || object?.kind === 'patch') {
+      forgetFields(m, state, address, (name) => fields.has(name));
+    } else if (
+      resizes &&
+      (object?.kind === 'list' || object?.kind === 'map') &&
+      !object.items.some(isTracked)
+    ) {
+      fill(m, state, address, object);
+    }
+  }
+}

@@ -1,0 +1,276 @@
+/*
+ * Summaries of closed calls. Many paths reach one call in states that differ only in what the callee cannot
+ * affect. The exits of a costly call are therefore recorded, and applied to the later paths that bring the
+ * same inputs. A call is closed if it uses no client, or if it starts without an open transaction or an
+ * error, and ends the transactions that it begins. A call that receives an error is recorded only if it does
+ * no more than test it, as a search through a table does.
+ */
+import {
+  has,
+  joinChoices,
+  joinReactions,
+  MAX_REACTIONS,
+  Status,
+  variantsOf,
+  withStatus,
+  type ErrorRecord,
+  type Fault,
+} from '../../domain/errors.js';
+import type { HeapObject } from '../../domain/heap.js';
+import { isTrackedIn, reachable, sharedAddresses, taintOf } from '../../domain/reachability.js';
+import { isActive } from '../../domain/sessions.js';
+import { isWithin, type Site } from '../../domain/sites.js';
+import type { Outcome, State } from '../../domain/state.js';
+import { union, type Closure, type Value } from '../../domain/values.js';
+import { errorsWhere } from '../error-flow.js';
+import type { Invocation, Machine } from '../machine.js';
+import { includesBranch, withBranch } from '../../domain/recovery-branches.js';
+
+/** The statuses that a call can set on an error even if it does not receive that error. */
+const INCIDENTAL = Status.Bounded | Status.Counted;
+
+/** A call that receives an error is executed each time if it takes fewer steps. */
+const MIN_SEARCH_STEPS = 500;
+
+interface Inputs {
+  readonly key: string;
+  /** The errors that the call can reach. */
+  readonly taint: number;
+}
+
+interface Summary {
+  readonly before: State;
+  readonly exits: readonly Outcome[];
+  readonly usesClient: boolean;
+  readonly isTransactional: boolean;
+}
+
+/** The summaries of one run. */
+export class Summaries {
+  /** The summaries of each call site, by their inputs. */
+  readonly bySite = new Map<Site, Map<string, Summary>>();
+  /** A call that takes fewer steps is executed each time. */
+  minSteps = 30;
+  /** How many calls were replaced by a summary. */
+  applied = 0;
+}
+
+/**
+ * The parts of an error that can affect a call which does not receive it, or that decide how the call changes
+ * it.
+ */
+const errorInputsOf = ({ status, faults, producer }: ErrorRecord): string =>
+  `${producer.id} ${status & (INCIDENTAL | Status.Caught | Status.Restarted | Status.Replaced)} ${[...new Set(faults.flatMap(({ reactions }) => reactions.map(({ key }) => key)))].sort().join()}`;
+
+const isDerivedFrom = (inputs: ReadonlySet<Value>, value: Value): boolean =>
+  inputs.has(value) ||
+  (value.kind === 'term' && value.args.some((arg) => arg.kind !== 'constant' && isDerivedFrom(inputs, arg)));
+
+/**
+ * The key of a summary. It is equal for calls at one site with the same arguments, the same reachable tracked
+ * values and constants, the same facts about them, and the same variants of the errors among them.
+ */
+function inputsOf(m: Machine, closure: Closure, { receiver, args }: Invocation, state: State): Inputs {
+  const given = [closure, receiver, ...args];
+  const found = reachable(m.values, state, [...given, ...sharedAddresses(state)], 'local');
+  const taint = taintOf(state, found) & errorsWhere(state, () => true);
+  const parts = state.facts.flatMap(({ term, holds }) =>
+    isDerivedFrom(found, term) ? `${term.id}=${holds}` : [],
+  );
+  // `forEach` is used for speed: V8 is slow to optimise nested loops over iterators, and does so again for
+  // each new kind of value.
+  found.forEach((value) => {
+    const isPending = state.pending.some(({ promise }) => promise === value);
+    if (isPending || (value.kind !== 'promise' && isTrackedIn(state, value))) parts.push(String(value.id));
+    const addConstant = (part: Value, name: string | number): unknown =>
+      part.kind === 'constant' && parts.push(`${value.id}.${name}=${part.id}`);
+    state.heap.get(value)?.fields.forEach(addConstant);
+    state.heap.get(value)?.items.forEach(addConstant);
+  });
+  const reachesSession = state.sessions.some(
+    ({ producer, handle }) => found.has(producer) || found.has(handle),
+  );
+  const typestate =
+    state.errors.length === 0 || reachesSession
+      ? `${state.key} ${state.marks} ${state.hasCaught} ${state.skipsKnownFailures}`
+      : '';
+  for (const { bit, status, faults } of state.errors) {
+    for (const { site, handler, mask } of bit & taint ? faults : []) {
+      parts.push(`${state.errors.length} ${status} ${site.id} ${handler?.id ?? ''} ${mask}`);
+    }
+  }
+  const key = [
+    given.map(({ id }) => id),
+    typestate,
+    [...new Set(state.errors.map(errorInputsOf))],
+    parts.sort(),
+  ].join(' ');
+  return { key, taint };
+}
+
+/** Whether a call has left an error unchanged, apart from the incidental statuses and new reactions. */
+function isUntouched(before: ErrorRecord, after: ErrorRecord | undefined): boolean {
+  const isKept = ({ site, handler, doubt, mask }: Fault): boolean =>
+    before.faults.some(
+      (one) =>
+        one.site === site && one.handler === handler && one.doubt === doubt && (mask & ~one.mask) === 0n,
+    );
+  return (
+    after !== undefined &&
+    (before.status | INCIDENTAL) === (after.status | INCIDENTAL) &&
+    before.carrier === after.carrier &&
+    before.sink === after.sink &&
+    before.faults.every(({ reactions }) => reactions.length < MAX_REACTIONS) &&
+    after.faults.every(isKept)
+  );
+}
+
+const hasSameSessions = ({ sessions }: State, other: State): boolean =>
+  sessions.length === other.sessions.length &&
+  sessions.every((session, index) => session === other.sessions[index]);
+
+function isClosed(before: State, exits: readonly Outcome[], usesClient: boolean): boolean {
+  if (usesClient) {
+    return (
+      !before.isBusy && exits.every(({ state }) => state.errors.length > 0 || !state.sessions.some(isActive))
+    );
+  }
+  return exits.every(
+    ({ state }) =>
+      hasSameSessions(before, state) &&
+      before.errors.every((error, index) => isUntouched(error, state.errors[index])),
+  );
+}
+
+/** Applies the changes between `before` and `after` to `object`. */
+function applyChanges(
+  object: HeapObject | undefined,
+  before: HeapObject | undefined,
+  after: HeapObject,
+): HeapObject {
+  if (!object || object === before || (!before && after.kind !== 'patch')) return after;
+  const written = [...after.fields].filter(([name, value]) => before?.fields.get(name) !== value);
+  return {
+    ...(after.items === before?.items ? object : after),
+    fields: new Map([...object.fields, ...written]),
+  };
+}
+
+/** Applies to an error the changes that the recorded call made to the errors of its own state. */
+function afterCall(error: ErrorRecord, before: State, after: State): ErrorRecord {
+  const added = <T>(read: (error: ErrorRecord) => readonly T[]): T[] => {
+    const known = before.errors.flatMap(read);
+    return after.errors.flatMap(read).filter((item) => !known.includes(item));
+  };
+  const reactions = [...new Set(added(({ faults }) => faults.flatMap((fault) => fault.reactions)))];
+  const aged = union(error.aged, [...new Set(added((one) => one.aged))]);
+  const { status = 0, bound } = after.errors.find((one) => has(one, Status.Caught)) ?? {};
+  if (!has(error, Status.Caught)) return { ...error, aged };
+  return {
+    ...withStatus(error, status & INCIDENTAL),
+    bound: error.bound ?? (before.errors.some((known) => known.bound === bound) ? undefined : bound),
+    aged,
+    faults: error.faults.map((fault) => ({ ...fault, reactions: joinReactions(fault.reactions, reactions) })),
+  };
+}
+
+/** Whether a call has added no error, doubt or step of the handling map. */
+const onlyTests = (before: State, { state }: Outcome): boolean =>
+  state.errors.length === before.errors.length &&
+  state.errors.every(({ faults }, index) =>
+    faults.every(
+      ({ doubt, timeline }) =>
+        !doubt && before.errors[index]?.faults.some((one) => one.timeline === timeline),
+    ),
+  );
+
+/**
+ * Keeps the variants of an error that took one exit of the recorded call at `site`, and adds the choices that
+ * they made in it.
+ */
+function afterTests(error: ErrorRecord, after: State, site: Site): ErrorRecord {
+  const tested = after.errors.find(({ bit }) => bit === error.bit) ?? error;
+  const mask = variantsOf(tested);
+  const made = tested.faults.flatMap(({ choices }) => choices.filter((one) => one.site.chain.includes(site)));
+  const faults = error.faults.flatMap((fault) =>
+    fault.mask & mask ? { ...fault, mask: fault.mask & mask, choices: joinChoices(fault.choices, made) } : [],
+  );
+  return { ...error, faults };
+}
+
+function applyExit(
+  { state: current, site }: Invocation,
+  before: State,
+  exit: Outcome,
+  taint: number,
+): Outcome {
+  const after = exit.state;
+  const state = current.fork();
+  for (const [address, object] of after.heap) {
+    if (object !== before.heap.get(address)) {
+      state.set(address, applyChanges(state.heap.get(address), before.heap.get(address), object));
+    }
+  }
+  // Drop the facts about the results of an earlier call at this site. They do not hold for this call.
+  state.facts = [
+    ...state.facts.filter(({ term }) => !term.roots.some((root) => root.site && isWithin(root.site, site))),
+    ...after.facts.filter((fact) => !before.facts.includes(fact)),
+  ];
+  state.errors =
+    before.errors.length > 0 ? state.errors.map((error) => afterCall(error, before, after)) : after.errors;
+  state.updateErrors((error) => (error.bit & taint ? afterTests(error, after, site) : error));
+  if (!hasSameSessions(before, after)) state.sessions = after.sessions;
+  const kept = state.pending.filter(({ promise }) => {
+    const [was, is] = [before, after].map(({ pending }) => pending.some((one) => one.promise === promise));
+    return !was && !is;
+  });
+  state.pending = [
+    ...kept,
+    ...after.pending.filter(
+      (one) => !before.pending.includes(one) || state.pending.some(({ promise }) => promise === one.promise),
+    ),
+  ];
+  state.recoveryBranches = after.recoveryBranches
+    .filter((branch) => !includesBranch(before.recoveryBranches, branch))
+    .reduce(withBranch, state.recoveryBranches);
+  if (after.last !== before.last) state.last = after.last;
+  if (after.unfinished !== before.unfinished) state.unfinished = after.unfinished;
+  state.lastReturn = after.lastReturn;
+  state.marks |= after.marks & ~before.marks;
+  state.hasCaught ||= after.hasCaught && !before.hasCaught;
+  return { ...exit, state };
+}
+
+/**
+ * The exits of a call. Uses a matching summary if there is one. Otherwise calls `run`, and records a summary
+ * if the call was costly and closed.
+ */
+export function summarised(m: Machine, closure: Closure, call: Invocation, run: () => Outcome[]): Outcome[] {
+  const { state, site } = call;
+  const { summaries } = m;
+  const known = summaries.bySite.get(site);
+  const inputs = known && inputsOf(m, closure, call, state);
+  const summary = inputs && known.get(inputs.key);
+  if (summary) {
+    summaries.applied++;
+    m.fuel -= summary.exits.length;
+    if (summary.usesClient) m.host.uses++;
+    if (summary.isTransactional) m.host.transactionalUses++;
+    return summary.exits.map((exit) => applyExit(call, summary.before, exit, inputs.taint));
+  }
+  const [before, fuel, uses] = [state.fork(), m.fuel, m.host.uses];
+  const { transactionalUses } = m.host;
+  const exits = run();
+  const isTransactional = m.host.transactionalUses !== transactionalUses;
+  const usesClient = m.host.uses !== uses;
+  if (fuel - m.fuel < summaries.minSteps || m.fuel <= 0 || !isClosed(before, exits, usesClient)) return exits;
+  const { key, taint } = inputs ?? inputsOf(m, closure, call, before);
+  const isSearch = fuel - m.fuel >= MIN_SEARCH_STEPS && !closure.fn.isAsync;
+  if (taint !== 0 && !(isSearch && exits.every((exit) => onlyTests(before, exit)))) return exits;
+  const copies = exits.map((exit) => ({ ...exit, state: exit.state.fork() }));
+  summaries.bySite.set(
+    site,
+    (known ?? new Map<string, Summary>()).set(key, { before, exits: copies, usesClient, isTransactional }),
+  );
+  return exits;
+}

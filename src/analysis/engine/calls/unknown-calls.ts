@@ -1,0 +1,328 @@
+/*
+ * The one policy for code that the analysis cannot see: a finding must hold whatever that code does with what
+ * it can reach. Errors that it receives are surfaced, promises are observed, and transactions may have ended.
+ * A function that it receives runs at most once.
+ */
+import { oncePer } from '../../../support/memoize.js';
+import { Reason } from '../../domain/doubts.js';
+import { opened } from '../../domain/heap.js';
+import { digest, isTrackedIn, reachable, taintOf } from '../../domain/reachability.js';
+import { isWithin, type Site } from '../../domain/sites.js';
+import { returning, type Outcome, type State } from '../../domain/state.js';
+import type { TermOperator } from '../../domain/term-operators.js';
+import {
+  fieldNameOf,
+  isFunction,
+  isNullish,
+  libraryNameOf,
+  ownersOf,
+  shapeOf,
+  union,
+  untyped,
+  type Shape,
+  type TermOptions,
+  type Value,
+} from '../../domain/values.js';
+import { instructionsOf, isPassedOn } from '../../ir/uses.js';
+import { noteLayers } from '../servers/applications.js';
+import { age, caughtErrors, doubt, errorsIn, errorsWhere, surface, throwOwnError } from '../error-flow.js';
+import { isArgument } from '../entry-points/invoke.js';
+import { innerCall, type Frame, type Invocation, type Machine } from '../machine.js';
+import { awaitValue, mayThrow, observe } from '../promises.js';
+import { noteEffect } from '../reactions.js';
+import { registeredBy, type Registered } from '../servers/registrations.js';
+import { STOPPED, STOPPED_BY_FAILURE } from '../entry-points/second-call.js';
+import { resultShape } from '../shapes.js';
+import { publish } from '../shared-state.js';
+import { callbacksIn, forgetWrites } from './skipped-effects.js';
+import { noteWrapper, unwrap } from '../servers/wrapped-handlers.js';
+import { STOPPING_METHODS } from '../../domain/stopping-methods.js';
+
+/** The shape of a logger's result and of a tracer's span. Calls on such a value count as logging. */
+export const LOGGER: Shape = { is: 'library', name: 'console()' };
+
+/**
+ * Marks everything that the values hold as having escaped to unknown code. Returns the bit set of the errors
+ * among it.
+ */
+export function escape(m: Machine, state: State, values: readonly Value[], site: Site): number {
+  const found = reachable(m.values, state, values, 'data');
+  for (const value of found) {
+    if (value.kind === 'promise') state.last = observe(state, value) ?? state.last;
+    const object = value.kind === 'object' ? state.heap.get(value) : undefined;
+    if (
+      (object?.kind === 'list' || (object?.kind === 'record' && !object.prototype)) &&
+      object.items.length + object.fields.size === 0
+    ) {
+      state.set(value, opened(object));
+    }
+  }
+  for (const session of state.sessions) {
+    const isGiven = found.has(session.handle);
+    if (isGiven && !session.isEscaped) state.putSession({ ...session, isEscaped: true });
+    const errors = errorsWhere(state, ({ producer }) => producer === session.producer);
+    if (isGiven || found.has(session.producer)) doubt(state, errors, site, Reason.Escape);
+  }
+  m.events.escaped(state, found, site);
+  const taint = taintOf(state, found);
+  surface(state, taint, site);
+  m.events.step(state, taint, 'passes-on', site);
+  return taint;
+}
+
+/**
+ * The producers of unknown origin that the arguments hold. A session has such a producer with its inferred
+ * type, while the program passes it around without one, as in `pool.destroy(producer)`.
+ */
+function inferredProducersIn(m: Machine, state: State, args: readonly Value[]): Value[] {
+  return state.sessions
+    .map(({ producer }) => producer)
+    .filter((producer) => untyped(producer) !== producer)
+    .filter((producer) => reachable(m.values, state, args, 'data').has(untyped(producer)));
+}
+
+/** A symbolic result for a call that is treated as a pure function: equal arguments give equal results. */
+export function uninterpreted(
+  m: Machine,
+  callee: Value,
+  { state, args, rest }: Invocation,
+  op: TermOperator,
+  options?: TermOptions,
+): Value {
+  const parts = [callee, ...args, ...(rest ? [rest] : [])].map((part) => digest(m.values, state, part));
+  return m.values.term(op, parts, options);
+}
+
+/** The symbolic results of the calls that were skipped on paths without an error. */
+const skippedCalls = oncePer<Machine, [], Set<Value>>(() => new Set());
+
+/**
+ * Whether a path with an error repeats a call that was skipped before. It must be skipped again: otherwise
+ * `encode(order)` would give different values in two attempts, and hide a resend.
+ */
+export const wasSkipped = (m: Machine, callee: Value, call: Invocation): boolean =>
+  call.state.errors.length > 0 &&
+  call.code?.isDiscarded === false &&
+  skippedCalls(m).has(
+    uninterpreted(m, callee, call, call.isNew ? 'new' : 'call', { shape: resultShape(m, shapeOf(callee)) }),
+  );
+
+/** Equal for the calls at one site that have the same constants as arguments. */
+const routineKey = ({ site, args }: Invocation): string =>
+  `call ${site.id} ${args.map(({ kind, id }) => (kind === 'constant' ? id : '')).join()}`;
+
+/**
+ * Whether a call may be a reaction to an error: the path has an error, and either the call receives it or no
+ * path without an error has skipped the same call.
+ */
+export const mayReact = (m: Machine, call: Invocation): boolean =>
+  call.state.errors.length > 0 &&
+  (!m.routine.has(routineKey(call)) || errorsIn(m, call.state, call.args, 'local') !== 0);
+
+/** Whether a function may perform an operation, or call one that does. */
+export function isRelevant(m: Machine, value: Value): boolean {
+  if (value.kind === 'bound') {
+    return isRelevant(m, value.target) || value.args.some((arg) => isRelevant(m, arg));
+  }
+  return value.kind === 'closure' ? m.project.isRelevant(value.fn) : shapeOf(value)?.is === 'member';
+}
+
+/**
+ * Whether the arguments of a call hold an error, a client's value, a promise, or a function that may lead to
+ * an operation.
+ */
+export function receivesTrackedValue(
+  m: Machine,
+  { state, args }: Pick<Invocation, 'state' | 'args'>,
+): boolean {
+  for (const value of reachable(m.values, state, args, 'local')) {
+    if (
+      value.kind === 'closure' ? state.errors.length > 0 || isRelevant(m, value) : isTrackedIn(state, value)
+    ) {
+      return true;
+    }
+  }
+  return false;
+}
+
+/**
+ * Whether a call receives a function that may perform an operation, or the pending promise of an operation.
+ */
+export const wrapsOperation = (m: Machine, { state, args }: Invocation): boolean =>
+  args.some((arg) => isRelevant(m, arg) || state.pending.some(({ promise }) => promise === arg));
+
+/** Whether a call stops an object of a library or a client, such as a server or a stream of records. */
+function isStopping(callee: Value, receiver: Value): boolean {
+  const name = shapeOf(receiver)?.is === 'client' ? `.${fieldNameOf(callee) ?? ''}` : libraryNameOf(callee);
+  return (
+    name === 'AbortController().abort' || STOPPING_METHODS.some((method) => name?.endsWith(`.${method}`))
+  );
+}
+
+function callbackInvocation(m: Machine, callback: Value, call: Invocation, shape?: Shape): Invocation {
+  const args = shape ? [m.values.term('unknown', [], { shape })] : [];
+  const rest = m.values.term('unknown', [], { site: call.site });
+  return { ...innerCall(m, call, call.site.child(callback, call.site.at), args), rest };
+}
+
+/**
+ * Whether a function's result is awaited by its caller, or returned to one that awaits it. An entry point's
+ * result is.
+ */
+function isAwaitedByCaller({ parent, site }: Frame): boolean {
+  const call = parent && instructionsOf([parent.closure.fn], 'call').find(({ at }) => at === site.at);
+  if (!call || call.isAwaited) return true;
+  const { fn } = parent.closure;
+  return !call.isDiscarded && fn.depth > 0 && isPassedOn(call, fn) && isAwaitedByCaller(parent);
+}
+
+/**
+ * Whether an unknown function is assumed to run its only callback once and pass on its outcome, as in
+ * `return withSpan(() => send())`. Unless it is a tracer, the caller must pass the result on, since a stored
+ * result may hold the failure as a value. Outside a transaction the call must also be awaited, here or by a
+ * caller, and the callback must have no parameters, since it could otherwise be a listener.
+ */
+export function isTransparent(m: Machine, callee: Value, call: Invocation, isTracer: boolean): boolean {
+  const { state, args, code, frame, isNew } = call;
+  const [callback, other] = args.filter(isFunction);
+  if (!callback || other || !isRelevant(m, callback) || !code || !frame || isNew) return false;
+  const isOutcome = isPassedOn(code, frame.closure.fn);
+  if (isTracer) return isOutcome || code.isAwaited || state.isBusy;
+  const takesNothing = callback.kind === 'closure' && callback.fn.parameters.length === 0;
+  const isAwaited = (): boolean =>
+    code.isAwaited ||
+    (!code.isDiscarded && isAwaitedByCaller(frame) && registeredBy(m, callee, call).length === 0);
+  return isOutcome && (state.isBusy || (takesNothing && isAwaited()));
+}
+
+/**
+ * Calls a function that `isTransparent` accepts, by running its callback. A tracer passes a span, which is
+ * treated as a logger.
+ */
+export function callThrough(m: Machine, callee: Value, call: Invocation, isTracer: boolean): Outcome[] {
+  const { state, args, site } = call;
+  const callback = args.find(isFunction) ?? m.values.undefined;
+  if (!isTracer) {
+    const others = args.filter((arg) => arg !== callback);
+    escape(m, state, others, site);
+    m.events.calledUnknown(callee, call, true);
+  }
+  // A function from the entry point's caller, as in `await work(emit)`, also has errors of its own.
+  const isSuppliedByCaller = call.code?.isAwaited && !call.code.isMethod && isArgument(callee);
+  const failure =
+    isSuppliedByCaller && mayThrow(m, state, call) ? [throwOwnError(m, state.fork(), site)] : [];
+  return [
+    ...m.call(callback, callbackInvocation(m, callback, call, isTracer ? LOGGER : undefined)),
+    ...failure,
+  ];
+}
+
+/**
+ * Runs the callbacks of an unknown call now if they can affect the current transaction or error. The others
+ * become entry points.
+ */
+function runCallbacks(m: Machine, call: Invocation, registered: readonly Registered[]): Outcome[] {
+  const { state, site } = call;
+  let outcomes = [returning(state, m.values.undefined)];
+  const isFailing = mayReact(m, call);
+  const { isBusy } = state;
+  const registrations = new Map(registered.map(({ handler, registration }) => [handler, registration]));
+  for (const arg of union(call.args, [...registrations.keys()])) {
+    const registration = registrations.get(arg);
+    const runsNow = isFunction(arg) && (isFailing || (isBusy && isRelevant(m, arg)));
+    if (!runsNow) forgetWrites(m, state, arg);
+    for (const callback of callbacksIn(state, arg)) forgetWrites(m, state, callback);
+    if (registration && !m.isMuted && !m.previous) {
+      const { middleware = [], followers = [], hooks = [] } = registration;
+      publish(
+        m,
+        state,
+        [...middleware, ...followers, ...hooks.map(({ value }) => value)].map((value) => unwrap(m, value)),
+      );
+    }
+    if (!runsNow || (registration && !isFailing)) {
+      m.expose(state, arg, registration ?? { kind: 'callback' });
+    }
+    if (!runsNow) continue;
+    const inner = callbackInvocation(m, arg, call);
+    outcomes = outcomes.flatMap((before) => {
+      if (before.isThrow) return [before];
+      const known = before.state.errors.reduce((bits, { bit }) => bits | bit, 0);
+      const results = m
+        .call(arg, { ...inner, state: before.state })
+        .flatMap((after) => (after.isThrow ? [after] : awaitValue(m, after.state, after.value, inner)));
+      // It is unknown how the callee handles a failure inside the callback.
+      for (const after of results) {
+        doubt(after.state, ~known, site, Reason.UnknownHandler);
+        // The callee may also call the callback later or never, so a commit or abort inside it is not
+        // certain.
+        for (const session of after.state.sessions) {
+          if (session.end && isWithin(session.end, inner.site)) {
+            after.state.putSession({ ...session, isEscaped: true });
+          }
+        }
+      }
+      return results;
+    });
+  }
+  return outcomes;
+}
+
+/**
+ * Calls unknown code. If `isOpaque` is set, it may be the project's own code and do anything, including
+ * recover from an error. Otherwise, as for an installed package, it affects only its arguments.
+ */
+export function callUnknown(m: Machine, callee: Value, call: Invocation, isOpaque: boolean): Outcome[] {
+  const { site, args, receiver, code } = call;
+  const shape = resultShape(m, shapeOf(callee));
+  const runsOperations = call.state.isBusy && wrapsOperation(m, call);
+  const computed = uninterpreted(m, callee, call, call.isNew ? 'new' : 'call', { shape });
+  // Repeating the call that returned a failed producer, such as `getProducer(id)`, may return a new one.
+  const mayRecreate = call.state.errors.some(({ producer }) => ownersOf(producer).includes(computed));
+  // A generator may read a queue or a cursor, so two calls need not yield the same values.
+  const isGenerator = callee.kind === 'closure' && callee.fn.isGenerator;
+  const isFresh =
+    !call.isNew && (mayRecreate || isGenerator || args.every(({ kind }) => kind === 'constant'));
+  if (callee.kind === 'closure') forgetWrites(m, call.state, callee, [receiver, ...args]);
+  if (call.state.errors.length === 0) skippedCalls(m).add(computed);
+  if (call.state.isRoutine) m.routine.add(routineKey(call));
+  m.events.calledUnknown(callee, call, false);
+  noteLayers(m, callee, call);
+  if (call.state.errors.length > 0 && isStopping(callee, receiver)) {
+    call.state.marks |= mayReact(m, call) ? STOPPED | STOPPED_BY_FAILURE : STOPPED;
+  }
+  return runCallbacks(m, call, registeredBy(m, callee, call)).flatMap(({ state, value, isThrow }) => {
+    const given = [...args, ...(call.rest ? [call.rest] : []), ...(isOpaque ? [receiver] : []), value];
+    const taint = escape(m, state, [...given, ...inferredProducersIn(m, state, args)], site);
+    // A call such as `callback(null, result)` signals success, so its arguments are ignored when effects are
+    // compared.
+    if (isOpaque && !code?.isOperand) {
+      noteEffect(m, state, 'call', site, args[0] && isNullish(args[0]) ? [] : args, callee);
+    }
+    // If a callback has thrown or an argument is a rejected promise, the callee may propagate that failure or
+    // swallow it.
+    const failure = isThrow
+      ? value
+      : [...reachable(m.values, state, given, 'local')].find(
+          (part) => part.kind === 'promise' && part.isRejected,
+        );
+    if (failure) {
+      doubt(state, ~caughtErrors(state), site, Reason.UnknownHandler);
+      return [returning(state, failure.kind === 'promise' ? failure : m.values.settled(site, true, failure))];
+    }
+    // The callee wraps an operation whose failures are already followed, so no separate path is forked on
+    // which it throws.
+    if (runsOperations) return [returning(state, m.values.term('result', [], { site, taint }))];
+    if (m.models.returnsApplication(libraryNameOf(callee) ?? '', args.length) && code?.isMethod) {
+      return [returning(state, receiver)];
+    }
+    const result =
+      isFresh || taint !== 0 || call.isNew
+        ? m.values.term(call.isNew ? 'new' : 'call', [computed], { site, shape, taint, isRoot: isFresh })
+        : computed;
+    if (isFresh && result.kind === 'term') age(state, result);
+    noteWrapper(m, state, result, call);
+    const throwsNow = code && !code.isAwaited && call.isInTry && mayThrow(m, state, call);
+    return [returning(state, result), ...(throwsNow ? [throwOwnError(m, state.fork(), site)] : [])];
+  });
+}

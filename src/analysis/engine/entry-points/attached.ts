@@ -1,0 +1,48 @@
+/*
+ * Values that an application stores on its framework and that its handlers read back from their arguments, as
+ * in `fastify.decorate('publisher', p)` or Express's `app.locals.publisher = p`.
+ */
+import { returning, type State } from '../../domain/state.js';
+import { fieldNameOf, libraryNameOf, textOf, type Term, type Value } from '../../domain/values.js';
+import { transactingMembersOf } from './dependencies.js';
+import type { Machine, Native } from '../machine.js';
+import { publish } from '../shared-state.js';
+
+/**
+ * If `value` reaches a client or a transaction, reading `owner[name]` gives it from now on, for every unknown
+ * owner that passes `isOwner`.
+ */
+export function attach(
+  m: Machine,
+  state: State,
+  name: string,
+  value: Value,
+  isOwner: (owner: Term) => boolean,
+): void {
+  // A value stored during a transaction or after an error holds only on this path, so it must not be visible
+  // to all handlers.
+  if (state.isBusy) m.attached.delete(name);
+  const members = state.isBusy ? undefined : transactingMembersOf(m, state, value);
+  if (!members) return;
+  publish(m, state, [value]);
+  m.attached.set(name, (owner) => (isOwner(owner) ? value : undefined));
+  m.project.receive(m.project.linted.file, [name, ...members]);
+}
+
+export const isLocals = (value: Value | undefined): boolean =>
+  value?.kind === 'term' &&
+  (value.op === 'typed' ? isLocals(value.args[0]) : fieldNameOf(value) === 'locals');
+
+/**
+ * Fastify passes its instance and the request as arguments, often without a type, so any untyped value that
+ * is not an error may be one.
+ */
+const mayBeFastify = (value: Term): boolean =>
+  value.shape ? libraryNameOf(value)?.startsWith('fastify') === true : value.taint === 0;
+
+export const decorate: Native = (m, { state, receiver, args: [key, given = m.values.undefined] }) => {
+  const name = textOf(key);
+  if (name !== undefined) attach(m, state, name, given, mayBeFastify);
+  m.expose(state, given, { kind: 'callback' });
+  return [returning(state, receiver)];
+};

@@ -1,0 +1,116 @@
+/*
+ * Follows dependency injection. A function that receives a publisher is executed whatever its file imports,
+ * and so is every function of that file that mentions one of the publisher's methods.
+ */
+import { appendTo } from '../../../support/multimap.js';
+import { capturedCells } from '../../domain/reachability.js';
+import type { State } from '../../domain/state.js';
+import { shapeOf, textOf, type Closure, type Value } from '../../domain/values.js';
+import { isModelCode } from '../../project/project.js';
+import { reachableFrom } from '../../../support/work-list.js';
+import type { Invocation, Machine } from '../machine.js';
+
+/** The most fields, items and captured variables that one search visits. */
+const MAX_PARTS = 200;
+
+const CLIENT_SHAPES: ReadonlySet<string | undefined> = new Set(['client', 'member', 'runner']);
+
+/**
+ * Whether a value may be called under its own name, as in `publish()`. An object or a client is used through
+ * the names of its methods instead.
+ */
+const mayBeCalledDirectly = (value: Value): boolean =>
+  value.kind !== 'object' && shapeOf(value)?.is !== 'client';
+
+/**
+ * The values that a value holds, each with its field name if it has one. A closure holds the variables that
+ * it captures from enclosing functions, but not those of its module.
+ */
+function partsOf(m: Machine, state: State, value: Value): (readonly [string | undefined, Value])[] {
+  const unnamed = (parts: readonly Value[]): (readonly [undefined, Value])[] =>
+    parts.map((part) => [undefined, part]);
+  if (value.kind === 'bound') return unnamed([value.target, value.receiver, ...value.args]);
+  if (value.kind === 'promise') return unnamed([value.value]);
+  const object = state.get(value);
+  const cells =
+    value.kind === 'closure' && value.fn.depth > 1
+      ? capturedCells(m.values, value).filter((cell) => cell.kind === 'object' && cell.site.caller?.caller)
+      : [];
+  return [
+    ...(object?.fields ?? []),
+    ...unnamed([...(object?.items ?? []), ...(object?.prototype ? [object.prototype] : []), ...cells]),
+  ];
+}
+
+/**
+ * If a value is a whole module, as in `import * as publisher`, the names of its exports that reach a
+ * transaction.
+ */
+function exportsOf(m: Machine, value: Value): readonly string[] {
+  const file = value.kind === 'term' && value.op === 'module' ? textOf(value.args[0]) : undefined;
+  return file === undefined ? [] : m.project.transactionalNamesOf(file);
+}
+
+/**
+ * The names of the methods through which a value reaches a client or a transaction; undefined if it reaches
+ * neither.
+ */
+export function transactingMembersOf(m: Machine, state: State, root: Value): string[] | undefined {
+  if (root.kind === 'constant') return undefined;
+  const holders = new Map<Value, { readonly name: string | undefined; readonly holder: Value }[]>();
+  const found: Value[] = [];
+  const names = new Set<string>();
+  reachableFrom<Value>([root], (value) => {
+    const exported = exportsOf(m, value);
+    for (const name of exported) names.add(name);
+    const isTransacting =
+      value.kind === 'closure'
+        ? m.project.isTransacting(value.fn)
+        : exported.length > 0 || CLIENT_SHAPES.has(shapeOf(value)?.is);
+    if (isTransacting) found.push(value);
+    if (isTransacting || value.kind === 'term' || holders.size >= MAX_PARTS) return [];
+    const parts = partsOf(m, state, value).filter(([, part]) => part.kind !== 'constant');
+    for (const [name, part] of parts) {
+      appendTo(holders, part, { name, holder: value });
+    }
+    return parts.map(([, part]) => part);
+  });
+  if (found.length === 0) return undefined;
+  for (const value of reachableFrom(found, (part) => holders.get(part)?.map(({ holder }) => holder) ?? [])) {
+    for (const { name } of holders.get(value) ?? []) {
+      if (name !== undefined && name !== 'constructor' && mayBeCalledDirectly(value)) names.add(name);
+    }
+  }
+  return [...names];
+}
+
+/**
+ * Whether an argument is an anonymous function from the caller's own file, as in
+ * `retry(() => publish(record))`. It is not an injected dependency: it is analysed as part of the caller.
+ */
+const isInlineCallback = (value: Value, { site, isNew }: Invocation): boolean =>
+  value.kind === 'closure' && value.fn.at.file === site.at.file && value.fn.name === undefined && !isNew;
+
+/** Whether a call passes something that reaches a transaction. */
+export const passesDependency = (m: Machine, call: Invocation): boolean =>
+  call.args.some((arg) => !isInlineCallback(arg, call) && transactingMembersOf(m, call.state, arg));
+
+/**
+ * If a call passes a producer or a publisher to another file, tells the project, so that the functions which
+ * use it become relevant. Returns true if the wiring files are running, since the callee must then be
+ * executed.
+ */
+export function notePassedDependencies(m: Machine, callee: Closure, call: Invocation): boolean {
+  const { fn } = callee;
+  const isAcrossFiles = call.frame && fn.at.file !== call.site.at.file && !isModelCode(call.site.at);
+  if (!isAcrossFiles && !call.isInjection) return false;
+  const dependencies = call.args.map((arg, index) => {
+    const members = isInlineCallback(arg, call) ? undefined : transactingMembersOf(m, call.state, arg);
+    const parameter = mayBeCalledDirectly(arg) ? fn.parameterNames[index] : undefined;
+    if (members) m.project.receive(fn.at.file, [...members, ...(parameter === undefined ? [] : [parameter])]);
+    return members && arg;
+  });
+  if (dependencies.every((value) => value === undefined)) return false;
+  m.wiring?.note(callee, call, dependencies);
+  return m.wiring !== undefined;
+}

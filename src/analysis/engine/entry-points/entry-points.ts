@@ -1,0 +1,386 @@
+/*
+ * Runs a module: its top level, then every function that code outside of the analysis can call. These are its
+ * exports, the methods of its classes, the functions that it gives to unknown code, and any other function
+ * that may perform an operation and was never reached.
+ */
+import { capturedCells, reachable } from '../../domain/reachability.js';
+import { contains, Site } from '../../domain/sites.js';
+import { State } from '../../domain/state.js';
+import type { Closure, Value } from '../../domain/values.js';
+import type { IrFunction, IrModule, Location } from '../../ir/instructions.js';
+import { isModelCode } from '../../project/project.js';
+import { namesBegin } from '../../selection/relevance.js';
+import { costlyMainsOf } from '../calls/allowances.js';
+import { STEPS_TO_TRANSACTION, type Budget } from '../budget.js';
+import { traitsOf, type EntryKind } from './entry-kinds.js';
+import { exportedValue, runModule, scopeOf } from '../imports.js';
+import { invoke, type Result } from './invoke.js';
+import type { Entry, Machine, Registration } from '../machine.js';
+import { afterErrorHandlers } from '../servers/error-handlers.js';
+import { initialState } from '../servers/middleware.js';
+import { callAgain } from './second-call.js';
+import { publish } from '../shared-state.js';
+import { isRelevant } from '../calls/unknown-calls.js';
+import { cellOf, closureIn } from '../variables.js';
+import type { Wiring } from './wiring.js';
+import { placeOfErrorCallback } from './error-callbacks.js';
+import { instructionsOf } from '../../ir/uses.js';
+
+/**
+ * The most times that one function is queued as an entry point, with different captured values or receivers.
+ */
+const MAX_ACTIVATIONS = 3;
+
+const closureOf = (value: Value): Closure | undefined =>
+  value.kind === 'bound' ? closureOf(value.target) : value.kind === 'closure' ? value : undefined;
+
+export class EntryPoints {
+  readonly #queue: Entry[] = [];
+  /** How each function was last queued. */
+  readonly #kinds = new Map<Value, EntryKind>();
+  readonly #activations = new Map<IrFunction, number>();
+  /** Methods that become entry points only if no analysed code calls them. */
+  readonly #reserve: Entry[] = [];
+  /**
+   * Template methods: functions of imported base classes that reach a transaction and call a method that this
+   * module overrides. They are treated as this module's functions.
+   */
+  readonly #templates = new Set<IrFunction>();
+
+  constructor(
+    private readonly m: Machine,
+    private readonly module: IrModule,
+    private readonly budget: Budget,
+    private readonly wiring: Wiring,
+  ) {}
+
+  /** The function of an entry point. That of a decorated method is the method, and not its wrapper. */
+  #functionOf({ callee }: Entry): IrFunction | undefined {
+    const closure = closureOf(callee);
+    return closure && (this.m.decorated.get(closure)?.method ?? closure.fn);
+  }
+
+  /** Runs `run` with one entry point's share of the step budget, and charges the steps that it takes. */
+  #withFuel(run: () => void): void {
+    const { m, budget } = this;
+    const { grant } = budget;
+    const isSearch = m.entry?.kind !== 'module' && !namesBegin(this.module.main);
+    m.fuel = isSearch ? Math.min(grant, STEPS_TO_TRANSACTION) : grant;
+    m.reserve = grant - m.fuel;
+    const { left } = budget;
+    run();
+    const spent = grant + (budget.left - left) - m.fuel - m.reserve;
+    budget.spent += spent;
+    m.coverage.spent(spent);
+    m.reserve = 0;
+    m.fuel = budget.grant;
+  }
+
+  /** See {@link Machine.refuel}. */
+  refuel(): void {
+    const { m, budget } = this;
+    [m.fuel, m.reserve] = [m.fuel + m.reserve, 0];
+    // Calls and tables measure their cost in fuel, so it is left alone while there is plenty.
+    if (m.fuel > budget.grant / 2) return;
+    for (const fn of m.entered) if (!isModelCode(fn.at)) m.fuel += budget.include(fn);
+  }
+
+  /** Whether a function is this module's and may perform an operation, or wraps one that is. */
+  #isOwn(state: State, value: Value, depth = 3): boolean {
+    const { m, module } = this;
+    if (value.kind === 'bound') {
+      return [value.target, ...value.args].some((part) => this.#isOwn(state, part, depth));
+    }
+    if (value.kind !== 'closure') return false;
+    if (value.fn.at.file === module.file ? isRelevant(m, value) : this.#templates.has(value.fn)) return true;
+    const cells = value.fn.depth > 1 && depth > 0 ? capturedCells(m.values, value) : [];
+    const local = cells.filter((_, index) => ([...value.fn.captures][index]?.depth ?? 0) > 0);
+    return local.some((address) =>
+      state.get(address)?.items.some((item) => this.#isOwn(state, item, depth - 1)),
+    );
+  }
+
+  /**
+   * Whether another method of the class mentions this one. It is then analysed through that caller, which may
+   * handle its errors.
+   */
+  #isCalledMethod({ receiver }: Entry, fn: IrFunction): boolean {
+    return (
+      receiver !== undefined &&
+      this.m.shared.get(receiver)?.prototype !== undefined &&
+      this.module.functions.some(
+        (other) => other !== fn && other.depth === fn.depth && other.names.has(fn.name ?? ''),
+      )
+    );
+  }
+
+  /**
+   * If a method has a framework's decorator, such as `@Post()`, the entry point as that framework calls it.
+   * An unknown decorator or an interceptor may run any code first, so it counts as unknown middleware.
+   */
+  #decorated(entry: Entry, { decorators, at }: IrFunction): Entry | undefined {
+    const { models, values } = this.m;
+    const [kind] = decorators.flatMap(
+      ({ specifier, name = '' }) => models.entryKindOf(`${specifier}:${name}`, at.file) ?? [],
+    );
+    const isWrapped = decorators.some(
+      ({ specifier, name = '' }) => !models.isNonBlockingMiddleware(`${specifier}:${name}`),
+    );
+    return kind && { ...entry, kind, middleware: isWrapped ? [values.term('unknown')] : [] };
+  }
+
+  #add(entry: Entry): void {
+    const fn = this.#functionOf(entry);
+    const key = entry.receiver ? this.m.values.bound(entry.callee, entry.receiver) : entry.callee;
+    if (fn) this.m.coverage.registered(fn);
+    if (!fn || ((this.#kinds.has(key) || this.wiring.argumentsOf(fn)) && entry.kind === 'exported')) return;
+    if (entry.kind === 'exported' && costlyMainsOf(this.m).has(fn)) return;
+    const decorated = entry.kind === 'exported' && this.#decorated(entry, fn);
+    if (decorated) {
+      this.#add(decorated);
+      return;
+    }
+    if (this.#kinds.get(key) === entry.kind) return;
+    this.#kinds.set(key, entry.kind);
+    // In `app.post(path, asyncHandler(route))`, the wrapper has already received the route as a callback.
+    const earlier = this.#queue.findIndex(
+      ({ callee, kind }) => callee === entry.callee && kind === 'callback',
+    );
+    if (entry.route && earlier >= 0) {
+      this.#queue[earlier] = entry;
+      return;
+    }
+
+    const count = this.#activations.get(fn) ?? 0;
+    this.#activations.set(fn, count + 1);
+    if (count < MAX_ACTIVATIONS) {
+      (entry.kind === 'exported' && (fn.isPrivate || this.#isCalledMethod(entry, fn))
+        ? this.#reserve
+        : this.#queue
+      ).push(entry);
+    }
+  }
+
+  /**
+   * A handler from another file is an entry point too if this file registers it, because only this file shows
+   * that it is called repeatedly, or if this file supplies its error callback. Returns the place for its
+   * reports.
+   */
+  #placeOfImportedHandler(state: State, handler: Value, registration: Site): Location | undefined {
+    if (!isRelevant(this.m, handler) || this.#isOwn(state, handler)) {
+      return undefined;
+    }
+    return registration.at.file === this.module.file
+      ? registration.at
+      : placeOfErrorCallback(this.m, state, handler, registration);
+  }
+
+  /** Queues the functions that a value holds, each with the object that holds it as its receiver. */
+  expose(state: State, value: Value, { site, ...registration }: Registration): void {
+    const { m } = this;
+    m.wiring?.exposed(state, value);
+    if (m.isMuted || m.previous || value.kind === 'constant' || value.kind === 'term') return;
+    const at =
+      site && traitsOf(registration).repeats ? this.#placeOfImportedHandler(state, value, site) : undefined;
+    if (at) {
+      publish(m, state, [value]);
+      this.#add({ callee: value, receiver: undefined, at, ...registration });
+      return;
+    }
+    const found = reachable(m.values, state, [value], 'data');
+    if (![...found].some((part) => this.#isOwn(state, part) || this.#isClass(state, part))) return;
+    publish(m, state, [value]);
+    const visited = new Set<Value>();
+    const visit = (part: Value, receiver: Value | undefined): void => {
+      if (this.#isClass(state, part)) {
+        this.#add({ callee: part, receiver: undefined, kind: 'exported' });
+      } else if (this.#isOwn(state, part) && closureOf(part)?.fn.kind !== 'constructor') {
+        this.#add({
+          callee: part,
+          receiver: part.kind === 'closure' && part.fn.kind !== 'arrow' ? receiver : undefined,
+          ...this.#overrideCalledBy(state, part, receiver),
+          ...registration,
+        });
+      }
+      if (visited.has(part)) return;
+      visited.add(part);
+      if (part.kind === 'promise') visit(part.value, undefined);
+      const names = new Set(['prototype', 'constructor']);
+      for (let object = state.get(part); object; object = object.prototype && state.get(object.prototype)) {
+        for (const item of object.items) visit(item, undefined);
+        for (const [name, field] of object.fields) {
+          if (!names.has(name)) visit(field, part);
+          names.add(name);
+        }
+      }
+    };
+    visit(value, undefined);
+  }
+
+  /**
+   * The location of the override that a template method calls. A mistake in the base class that arises only
+   * with that override is reported there.
+   */
+  #overrideCalledBy(state: State, template: Value, receiver: Value | undefined): Pick<Entry, 'at'> {
+    if (template.kind !== 'closure' || !this.#templates.has(template.fn)) return {};
+    for (let at = receiver && state.get(receiver); at; at = at.prototype && state.get(at.prototype)) {
+      for (const [name, method] of at.fields) {
+        if (
+          method.kind === 'closure' &&
+          method.fn.at.file === this.module.file &&
+          template.fn.names.has(name)
+        ) {
+          return { at: method.fn.at };
+        }
+      }
+    }
+    return {};
+  }
+
+  #addTemplates(state: State, prototype: Value): void {
+    const { project } = this.m;
+    const own = state.get(prototype);
+    const base = own?.prototype && state.get(own.prototype)?.fields.get('constructor');
+    if (base?.kind !== 'closure' || base.fn.at.file === this.module.file) return;
+    const hooks = [...(own?.fields.keys() ?? [])].filter((name) => name !== 'constructor');
+    for (const fn of project.moduleOf(base.fn.at.file)?.functions ?? []) {
+      if (hooks.some((name) => fn.names.has(name)) && project.isTransacting(fn)) this.#templates.add(fn);
+    }
+  }
+
+  /** Whether a value is a class of this module that has something to do with transactions. */
+  #isClass(state: State, value: Value): boolean {
+    if (value.kind !== 'closure' || value.fn.at.file !== this.module.file) return false;
+    const prototype = state.get(value)?.fields.get('prototype');
+    if (prototype) this.#addTemplates(state, prototype);
+    return (
+      prototype !== undefined &&
+      [...reachable(this.m.values, state, [prototype], 'data'), value].some((method) =>
+        this.#isOwn(state, method),
+      )
+    );
+  }
+
+  /**
+   * A framework may call the method of an object literal on another object, as with mixins. So `this.logger`
+   * may exist, although the literal has no such field.
+   */
+  #openReceiver(receiver: Value, method: IrFunction): void {
+    const object = this.m.shared.get(receiver);
+    if (object?.kind !== 'record' || object.prototype || object.isOpen) {
+      return;
+    }
+    const body = this.module.functions.filter(({ at }) => contains(method.at, at));
+    if (instructionsOf(body, 'read').some(({ variable }) => variable.name === 'this')) {
+      this.m.shared.set(receiver, { ...object, isOpen: true });
+    }
+  }
+
+  #enter(entry: Entry): void {
+    const { m } = this;
+    const fn = this.#functionOf(entry);
+    if (!fn || !m.coverage.begin(fn)) return;
+    const site = entry.at ? new Site(entry.at).child(fn, fn.at) : new Site(fn.at);
+    const isNew = fn.kind === 'constructor' || this.#isClass(new State(m.shared), entry.callee);
+    if (entry.receiver) this.#openReceiver(entry.receiver, fn);
+    m.entry = entry;
+    this.#withFuel(() => {
+      const state = initialState(m, entry, site);
+      const outcomes = afterErrorHandlers(m, entry, site, invoke(m, entry, site, { isNew, state }));
+      this.#finish(entry, site, isNew ? outcomes.filter(({ isThrow }) => !isThrow) : outcomes);
+      if (!isNew) callAgain(m, entry, site, outcomes);
+    });
+  }
+
+  #finish(entry: Entry, site: Site, outcomes: readonly Result[]): void {
+    const { m } = this;
+    for (const { state, value, isThrow, isRejection = false } of outcomes) {
+      m.host.exit({ state, kind: isThrow ? 'throw' : 'return', value, entry, site, isRejection });
+      for (const part of isThrow ? [] : reachable(m.values, state, [value], 'data')) {
+        if (!state.get(value)?.prototype) m.returned.add(part);
+      }
+      if (!isThrow && state.errors.length === 0 && entry.kind !== 'module') {
+        this.expose(state, value, { kind: 'exported' });
+      }
+    }
+  }
+
+  #drain(): void {
+    for (let entry = this.#queue.shift(); entry; entry = this.#queue.shift()) this.#enter(entry);
+  }
+
+  run(): void {
+    const { m, module } = this;
+    const entry: Entry = { callee: m.values.undefined, receiver: undefined, kind: 'module' };
+    m.entry = entry;
+    this.#withFuel(() => {
+      const { site, outcomes } = runModule(m, module);
+      this.#finish(entry, site, outcomes);
+    });
+    this.budget.spent += this.wiring.run();
+    m.fuel = this.budget.grant;
+    for (const wired of this.wiring.entries) {
+      m.coverage.registered(wired.callee.fn);
+      this.#queue.push(wired);
+    }
+    const site = scopeOf(m, module);
+    const state = new State(m.shared);
+    for (const name of module.exports.size > 0 ? module.exports.keys() : [undefined]) {
+      const isLocal = name === undefined || typeof module.exports.get(name) === 'string';
+      const value = isLocal ? exportedValue(m, state, module.file, name) : undefined;
+      if (value) this.expose(state, value, { kind: 'exported' });
+      if (value) m.exported.push(value);
+    }
+    this.#drain();
+    for (const variable of module.variables.values()) {
+      const value = m.shared.get(cellOf(m, site, variable))?.items[0];
+      const isUnused =
+        value &&
+        [...reachable(m.values, state, [value], 'data')].some(
+          (part) =>
+            part.kind === 'closure' &&
+            part.fn.kind !== 'constructor' &&
+            this.#isOwn(state, part) &&
+            !m.entered.has(part.fn) &&
+            !part.fn.isPrivate,
+        );
+      if (isUnused && (value.kind === 'object' || this.#isClass(state, value))) {
+        this.#exposeUnused(state, value);
+      }
+    }
+    for (const reserved of this.#reserve) {
+      if (!m.entered.has(this.#functionOf(reserved) ?? module.main)) this.#queue.push(reserved);
+      this.#drain();
+    }
+    this.#enterRest();
+  }
+
+  /** The methods of an object that is not exported are entered only if nothing has called them. */
+  #exposeUnused(state: State, value: Value): void {
+    this.expose(state, value, { kind: 'exported' });
+    for (let entry = this.#queue.shift(); entry; entry = this.#queue.shift()) {
+      const fn = this.#functionOf(entry);
+      if (fn && (fn.kind === 'constructor' || !this.m.entered.has(fn))) this.#enter(entry);
+    }
+  }
+
+  /** Runs the relevant top-level functions that no entry point has reached, callers before their callees. */
+  #enterRest(): void {
+    const { m, module } = this;
+    const rest = module.functions.filter(
+      (fn) => fn.depth === 1 && fn.kind !== 'constructor' && m.project.isRelevant(fn),
+    );
+    const isCalled = (fn: IrFunction): boolean =>
+      rest.some((other) => other !== fn && !m.entered.has(other) && other.names.has(fn.name ?? ''));
+    for (const callersOnly of [true, false]) {
+      for (const fn of rest) {
+        const callee =
+          m.entered.has(fn) || (callersOnly && isCalled(fn))
+            ? undefined
+            : closureIn(m, [scopeOf(m, module)], fn);
+        if (callee) this.#enter({ callee, receiver: undefined, kind: 'exported' });
+        this.#drain();
+      }
+    }
+  }
+}

@@ -1,0 +1,83 @@
+/*
+ * A class or a factory in another file may leave its errors to a callback:
+ *
+ *   setInterval(() => this.publish().catch((error) => this.onError(error)), 1000);
+ *
+ * That file alone cannot tell what `onError` does. The file that supplies it, as in
+ * `new Clock(console.error)`, can, so the timer's function is an entry point there too.
+ */
+import { oncePer } from '../../../support/memoize.js';
+import { capturedCells, reachable } from '../../domain/reachability.js';
+import { contains, type Site } from '../../domain/sites.js';
+import type { State } from '../../domain/state.js';
+import { isFunction, libraryNameOf, type Value } from '../../domain/values.js';
+import type { IrModule, Location } from '../../ir/instructions.js';
+import { instructionsOf } from '../../ir/uses.js';
+import type { Machine } from '../machine.js';
+
+/** The names of the functions that a module calls in a `catch` block or callback, or passes to `.catch()`. */
+const calledOnErrors = oncePer(({ functions }: IrModule): ReadonlySet<string> => {
+  const calls = instructionsOf(functions, 'call');
+  const catchArguments = calls.filter(({ path }) => path.at(-1) === 'catch').flatMap(({ args }) => args);
+  const handlers = [
+    ...instructionsOf(functions, 'catch').filter(({ isFinally }) => !isFinally),
+    ...catchArguments,
+  ];
+  const isInHandler = ({ at }: { readonly at: Location }): boolean =>
+    handlers.some((handler) => contains(handler.at, at));
+  const isPassed = ({ at }: { readonly at: Location }): boolean =>
+    catchArguments.some((argument) => argument.at.end === at.end);
+  return new Set([
+    ...calls
+      .filter((call) => call.args.length > 0 && isInHandler(call))
+      .flatMap(({ path }) => path.at(-1) ?? []),
+    ...instructionsOf(functions, 'read')
+      .filter(isPassed)
+      .map(({ variable }) => variable.name),
+    ...instructionsOf(functions, 'load')
+      .filter(isPassed)
+      .flatMap(({ key }) => (typeof key === 'object' ? String(key.constant) : [])),
+  ]);
+});
+
+/** The values that a function can reach in captured variables and in fields with these names. */
+function valuesNamed(m: Machine, state: State, handler: Value, names: ReadonlySet<string>): Value[] {
+  return [...reachable(m.values, state, [handler], 'all')].flatMap((value) => {
+    if (value.kind !== 'closure') {
+      const fields = [...(state.get(value)?.fields ?? [])];
+      return fields.flatMap(([name, field]) => (names.has(name) ? field : []));
+    }
+    const variables = [...value.fn.captures];
+    return capturedCells(m.values, value).flatMap((address, index) =>
+      names.has(variables[index]?.name ?? '') ? (state.heap.get(address)?.items ?? []) : [],
+    );
+  });
+}
+
+/**
+ * Where the linted file supplies the error callback of a handler that imported code registers at
+ * `registration`: the callback itself, or else the call that leads there. Undefined if it supplies none.
+ */
+export function placeOfErrorCallback(
+  m: Machine,
+  state: State,
+  handler: Value,
+  registration: Site,
+): Location | undefined {
+  const { linted } = m.project;
+  const call = registration.chain.findLast(({ at }) => at.file === linted.file);
+  const module = call && m.project.moduleOf(registration.at.file);
+  if (!module || module === linted) {
+    return undefined;
+  }
+  const callbacks = valuesNamed(m, state, handler, calledOnErrors(module));
+  const own = callbacks.find(
+    (callback) => callback.kind === 'closure' && callback.fn.at.file === linted.file,
+  );
+  if (own?.kind === 'closure') {
+    return own.fn.at;
+  }
+  const isLogger = (callback: Value): boolean =>
+    !isFunction(callback) && m.models.isLogger([], libraryNameOf(callback));
+  return callbacks.some((callback) => isLogger(callback) || m.isLazy(callback)) ? call.at : undefined;
+}

@@ -1,0 +1,69 @@
+/* Calls a function as code outside of the analysis does: with unknown arguments. */
+import { rootOf, type Site } from '../../domain/sites.js';
+import { State, type Outcome } from '../../domain/state.js';
+import { fieldNameOf, ownersOf, type Value } from '../../domain/values.js';
+import { outermost, type Entry, type Machine } from '../machine.js';
+import { awaitValue } from '../promises.js';
+
+export interface Result extends Outcome {
+  /** The function has returned a promise, and that is rejected. */
+  readonly isRejection?: boolean;
+}
+
+/**
+ * Whether a value is an argument of an entry point, or is derived from one. If `entry` is given, it must be
+ * the entry point that reaches that site.
+ */
+export const isArgument = (value: Value | undefined, entry?: Site): boolean =>
+  value?.kind === 'term' &&
+  value.op !== 'this' &&
+  (value.op === 'arguments'
+    ? !entry || (value.site !== undefined && rootOf(value.site) === rootOf(entry))
+    : isArgument(value.args[0], entry));
+
+/** The fields through which a request leads to its whole application, as in `request.server.close()`. */
+const APPLICATION_FIELDS: ReadonlySet<string | undefined> = new Set(['app', 'server']);
+
+/**
+ * Whether a function is an argument of the entry point or one of its methods, as `next` and `response.send`
+ * are.
+ */
+export const isOnRequest = (callee: Value | undefined, entry?: Site): boolean =>
+  isArgument(callee, entry) && !ownersOf(callee).some((owner) => APPLICATION_FIELDS.has(fieldNameOf(owner)));
+
+/** Calls a function with unknown arguments, and awaits its result. */
+export function invoke(
+  m: Machine,
+  { callee, receiver, shapes = [], args: given = [] }: Omit<Entry, 'kind'>,
+  site: Site,
+  { isNew = false, state = new State(m.shared), argumentsAt = site } = {},
+): Result[] {
+  const { values } = m;
+  const position = outermost(site);
+  const rest = values.term('arguments', [], { site: argumentsAt });
+  const names = callee.kind === 'closure' && given.length > 0 ? callee.fn.parameterNames : [];
+  const args = Array.from(
+    { length: Math.max(shapes.length, given.length) },
+    (_, index) =>
+      given[index] ??
+      values.term('parameter', [rest], { name: names[index] ?? String(index), shape: shapes[index] }),
+  );
+  const self = receiver ?? values.term('this', [rest]);
+  return m.call(callee, { ...position, state, receiver: self, args, rest, isNew }).flatMap((outcome) =>
+    outcome.isThrow || outcome.value.kind === 'term'
+      ? [outcome]
+      : awaitValue(m, outcome.state, outcome.value, position).map((one) => ({
+          ...one,
+          isRejection: one.isThrow,
+        })),
+  );
+}
+
+/** Runs code to compute its values only. No operation fails and nothing is reported. */
+export function muted<T>(m: Machine, run: () => T): T {
+  const { isMuted, previous } = m;
+  [m.isMuted, m.previous] = [true, undefined];
+  const result = run();
+  [m.isMuted, m.previous] = [isMuted, previous];
+  return result;
+}

@@ -1,0 +1,146 @@
+/*
+ * An entry point that is known to be called again runs once more from each shared state that a failure has
+ * left behind, with no further failure. The host ends each path at its first begin, and so learns which
+ * producer the next request, message or tick gets.
+ *
+ * Any other entry point runs again only if some failure writes shared state, as `failures++` and
+ * `producer = undefined` do. Nothing is reported in that call, since it may never happen, but it shows which
+ * failures lead to a new producer.
+ */
+import { has, Status, type ErrorRecord } from '../../domain/errors.js';
+import { sharedContents } from '../../domain/reachability.js';
+import type { Session } from '../../domain/sessions.js';
+import { Site } from '../../domain/sites.js';
+import { newMark, State, type Outcome } from '../../domain/state.js';
+import { traitsOf } from './entry-kinds.js';
+import { invoke } from './invoke.js';
+import type { Entry, Machine } from '../machine.js';
+import { afterMiddleware } from '../servers/middleware.js';
+import { searchOtherFiles } from '../servers/handler-search.js';
+import { clearSettledPromises } from '../self-clearing-promises.js';
+
+/** The path has stopped a timer, a server or a consumer, so that there may be no further call. */
+export const STOPPED = newMark();
+
+/** The path has done so because of an error, so that a loop around the failure may end too. */
+export const STOPPED_BY_FAILURE = newMark();
+
+/** After an error, the path has changed something that the next call can read. */
+export const WROTE_FAILURE_STATE = newMark();
+
+/**
+ * The most states from which one entry point runs again with its old producer. As many more may have a new
+ * one.
+ */
+const MAX_STATES = 6;
+
+/**
+ * No further call that may never happen is started once those of an entry point have taken this many steps.
+ */
+const MAX_OPTIONAL_STEPS = 1_500;
+
+/** Equal for states that the next call cannot tell apart. */
+function sharedKey(state: State): string {
+  const closed = state.sessions.filter(({ isClosed }) => isClosed).map(({ producer }) => producer.id);
+  const branches = state.recoveryBranches.map(({ site, side }) => `${site.id}/${String(side)}`);
+  return [...sharedContents(state).sort(), ...closed, ...branches].join(' ');
+}
+
+/**
+ * Whether a call has ended a transaction that began elsewhere. The next call may get the same, ended
+ * transaction object.
+ */
+const isSharedHandleEnded = ({ phase, begin, handle, producer }: Session): boolean =>
+  (phase === 'committed' || phase === 'aborted') &&
+  !begin &&
+  handle !== producer &&
+  handle.kind === 'term' &&
+  handle.op === 'resource';
+
+interface Start {
+  readonly state: State;
+  /** The errors that a next call is known to follow, and that can affect it. */
+  readonly lasting: ErrorRecord[];
+  /** Those, and the errors that would affect a next call if there were one. */
+  readonly errors: ErrorRecord[];
+}
+
+const isReplaced = (error: ErrorRecord): boolean => has(error, Status.Replaced);
+
+const hasReplaced = ({ errors }: Start): boolean => errors.some(isReplaced);
+
+function withinLimit(starts: readonly Start[]): Start[] {
+  const certain = starts.filter(({ lasting, errors }) => lasting.length > 0 || errors.length === 0);
+  return [
+    certain.filter((start) => !hasReplaced(start)),
+    certain.filter(hasReplaced),
+    starts.filter((start) => !certain.includes(start)),
+  ].flatMap((group) => group.slice(0, MAX_STATES));
+}
+
+/** The different states from which the entry point runs again. */
+function startsAfter(m: Machine, entry: Entry, outcomes: readonly Outcome[]): Start[] {
+  const { repeats, consumes } = traitsOf(entry);
+  const mayReplace = outcomes.some(
+    ({ state }) => state.marks & WROTE_FAILURE_STATE || state.errors.some(isReplaced),
+  );
+  const starts = new Map<string, Start>();
+  for (const { state, isThrow } of outcomes) {
+    const isCalledAgain =
+      !(state.marks & STOPPED) && (isThrow ? repeats === 'always' : repeats !== undefined);
+    const lasting = isCalledAgain ? state.errors.filter((error) => m.host.outlastsCall(state, error)) : [];
+    const mayRecoverLater = (state.marks & WROTE_FAILURE_STATE) !== 0 || state.recoveryBranches.length > 0;
+    // After an error of its own, a consumer may exit at the next record instead of rewinding.
+    const hasWrittenState = (error: ErrorRecord): boolean =>
+      mayRecoverLater && (error.table ?? consumes) !== undefined && !has(error, Status.ClosedOrReplaced);
+    const mayStayCached = (error: ErrorRecord): boolean =>
+      mayReplace && state.errors.length === 1 && !isReplaced(error) && m.host.outlastsCall(state, error);
+    const errors = state.errors.filter(
+      (error) => lasting.includes(error) || hasWrittenState(error) || mayStayCached(error),
+    );
+    const hasEndedShared =
+      isCalledAgain && state.errors.length === 0 && state.sessions.some(isSharedHandleEnded);
+    if (errors.length === 0 && !hasEndedShared) {
+      continue;
+    }
+    const key = `${hasEndedShared} ${sharedKey(state)}`;
+    const start = starts.get(key) ?? { state, lasting: [], errors: [] };
+    starts.set(key, start);
+    start.lasting.push(...lasting);
+    start.errors.push(...errors);
+  }
+  return withinLimit([...starts.values()]);
+}
+
+export function callAgain(m: Machine, entry: Entry, first: Site, outcomes: readonly Outcome[]): void {
+  let optionalSteps = 0;
+  for (const { state: before, lasting, errors } of startsAfter(m, entry, outcomes)) {
+    const isOptional = lasting.length === 0 && errors.length > 0;
+    if (isOptional && optionalSteps > MAX_OPTIONAL_STEPS) {
+      break;
+    }
+    const stepsLeft = m.fuel + m.reserve;
+    // Each start has its own site, because a summary of an earlier start would hide this one's events.
+    const site = first.caller ? new Site(first.caller.at).child(first, first.at) : new Site(first.at);
+    const start = new State(m.shared);
+    start.replaceHeap(new Map(before.heap));
+    clearSettledPromises(m, start);
+    start.sessions = before.sessions.filter(
+      (session) =>
+        session.isClosed || (errors.length > 0 ? session.setup === 'new' : isSharedHandleEnded(session)),
+    );
+    start.recoveryBranches = before.recoveryBranches;
+    if (entry.route && errors.length > 0) searchOtherFiles(m);
+    m.events.callingAgain(errors);
+    m.previous = lasting;
+    for (const state of afterMiddleware(m, entry, start, site)) {
+      // Reuse the first call's arguments, so that a look-up such as `producers.get(partition)` finds the same
+      // producer.
+      for (const outcome of invoke(m, entry, site, { state, argumentsAt: first })) {
+        m.host.exit({ ...outcome, kind: outcome.isThrow ? 'throw' : 'return', entry, site });
+      }
+    }
+    m.previous = undefined;
+    optionalSteps += isOptional ? stepsLeft - m.fuel - m.reserve : 0;
+  }
+}

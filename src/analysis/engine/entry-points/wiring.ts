@@ -1,0 +1,153 @@
+/*
+ * Follows dependency injection. Runs the files that construct a service (the wiring files), without failures
+ * or findings, to learn which values they pass to other files. A function of the linted file that receives a
+ * producer or a publisher becomes an entry point with that argument, so that its mistakes are reported in its
+ * own file.
+ */
+import { isActive } from '../../domain/sessions.js';
+import type { State } from '../../domain/state.js';
+import type { Closure, Value } from '../../domain/values.js';
+import type { IrFunction, IrModule } from '../../ir/instructions.js';
+import type { Handovers } from '../../selection/wiring.js';
+import { scopeOf } from '../imports.js';
+import type { Entry, Invocation, Machine } from '../machine.js';
+import { publish } from '../shared-state.js';
+import { closureIn } from '../variables.js';
+
+/** The steps that one wiring file may take. */
+const MAX_STEPS = 15_000;
+/** The further steps that all wiring files together may take to build tables. */
+const MAX_TABLE_STEPS = 40_000;
+/** The most sets of dependencies with which one function becomes an entry point. */
+const MAX_ENTRIES = 2;
+
+/** The names with which a function attaches something to a framework. */
+const FRAMEWORK_MEMBERS = {
+  dependencies: ['decorate', 'decorateRequest', 'locals'],
+  'error-handlers': ['use', 'addHook', 'setErrorHandler', 'onError'],
+};
+
+export class Wiring {
+  /** The calls into the linted file that pass it a dependency. */
+  readonly entries: (Entry & { readonly callee: Closure })[] = [];
+  readonly #recipients = new Map<string, Set<string>>();
+  readonly #entered = new Set<IrFunction>();
+  readonly #callbacks = new Set<Closure>();
+
+  #tableSteps = 0;
+
+  constructor(
+    private readonly m: Machine,
+    private readonly files: readonly string[],
+    /** The same kind of run finds the error handlers that other files register. */
+    readonly purpose: 'dependencies' | 'error-handlers' = 'dependencies',
+  ) {}
+
+  get handovers(): Handovers {
+    return { recipients: this.#recipients, decorations: [...this.m.attached.keys()] };
+  }
+
+  /** The dependencies that a function of the linted file is known to get. */
+  argumentsOf(fn: IrFunction): Entry['args'] {
+    return this.entries.find(({ callee }) => callee.fn === fn)?.args;
+  }
+
+  /** Whether a function is in one of the wiring files. */
+  has({ at }: IrFunction): boolean {
+    return this.files.includes(at.file);
+  }
+
+  entered(fn: IrFunction): void {
+    this.#entered.add(fn);
+  }
+
+  /** Unknown code has received a value, and may call the functions in it. */
+  exposed(state: State, value: Value): void {
+    if (value.kind !== 'closure' || !this.#mayWire(value.fn)) return;
+    publish(this.m, state, [value]);
+    this.#callbacks.add(value);
+  }
+
+  /**
+   * Records a call that passes dependencies to another file. In `args`, the arguments that reach no
+   * transaction are undefined.
+   */
+  note(
+    callee: Closure,
+    { state, site, receiver: self }: Invocation,
+    args: readonly (Value | undefined)[],
+  ): void {
+    const { m, entries } = this;
+    const { fn } = callee;
+    const calls = this.#recipients.get(fn.at.file) ?? new Set<string>();
+    this.#recipients.set(fn.at.file, calls.add(`${site.at.start} ${site.at.file}`));
+    if (fn.at.file !== m.project.linted.file) return;
+    const known = entries.filter((entry) => entry.callee.fn === fn);
+    if (
+      known.length >= MAX_ENTRIES ||
+      known.some((entry) => args.every((arg, at) => arg === entry.args?.[at]))
+    ) {
+      return;
+    }
+    const receiver = self.kind === 'object' && fn.kind !== 'constructor' ? self : undefined;
+    publish(
+      m,
+      state,
+      [callee, receiver, ...args].filter((value) => value !== undefined),
+    );
+    const isInTransaction = state.sessions.some((one) => isActive(one) && args.includes(one.handle));
+    entries.push({ callee, receiver, kind: 'exported', args, isInTransaction });
+  }
+
+  /** Whether a function of a wiring file uses an import, or attaches something to a framework. */
+  #mayWire(fn: IrFunction): boolean {
+    const imported = this.has(fn) ? this.m.project.moduleOf(fn.at.file)?.imports.keys() : undefined;
+    return (
+      imported !== undefined &&
+      [...FRAMEWORK_MEMBERS[this.purpose], ...imported].some((name) => fn.names.has(name))
+    );
+  }
+
+  /**
+   * Runs the top level of a file, then the functions that unknown code has received, and those that nothing
+   * has called.
+   */
+  #runFile(module: IrModule): void {
+    const { m } = this;
+    const scope = scopeOf(m, module);
+    const outermost = module.functions.filter((fn) => fn.depth === 1 && this.#mayWire(fn));
+    for (const closure of [undefined, ...outermost.map((fn) => closureIn(m, [scope], fn))]) {
+      if (closure?.kind === 'closure') this.#callbacks.add(closure);
+      // A probe may expose further callbacks.
+      for (const callback of this.#callbacks) {
+        if (m.fuel > 0 && !this.#entered.has(callback.fn)) {
+          m.probe(callback, undefined, callback.fn.kind === 'constructor');
+        }
+      }
+      this.#callbacks.clear();
+    }
+  }
+
+  /** Gives the running file more steps, for a table. */
+  extend(steps: number): void {
+    if (this.#tableSteps + steps > MAX_TABLE_STEPS) return;
+    this.#tableSteps += steps;
+    this.m.fuel += steps;
+  }
+
+  /** Runs all wiring files, and returns the number of steps taken. */
+  run(): number {
+    const { m } = this;
+    let steps = 0;
+    m.wiring = this;
+    for (const module of this.files.flatMap((file) => m.project.load(file) ?? [])) {
+      m.fuel = MAX_STEPS;
+      this.#runFile(module);
+      steps += MAX_STEPS - m.fuel;
+    }
+    m.fuel = MAX_STEPS;
+    if (!this.files.includes(m.project.linted.file)) m.models.resolveServices(m);
+    m.wiring = undefined;
+    return steps + this.#tableSteps + MAX_STEPS - m.fuel;
+  }
+}

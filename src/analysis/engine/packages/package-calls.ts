@@ -1,0 +1,67 @@
+/* Calls from the project into an installed package. */
+import { capturedCells } from '../../domain/reachability.js';
+import type { Site } from '../../domain/sites.js';
+import type { Outcome, State } from '../../domain/state.js';
+import type { Closure, Value } from '../../domain/values.js';
+import { packageNameOf } from '../../project/installed/installed-paths.js';
+import { isModelCode, type ProjectModules } from '../../project/project.js';
+import { typeErrorsOf } from '../limits.js';
+import type { Invocation, Machine } from '../machine.js';
+import { callUnknown, isRelevant } from '../calls/unknown-calls.js';
+
+/** The last site in the project's own code on the way to a site. */
+export const projectCallOf = (project: ProjectModules, site: Site | undefined): Site | undefined =>
+  site?.chain.findLast(({ at }) => !isModelCode(at) && !project.isInstalled(at.file));
+
+export const entersPackage = ({ project }: Machine, { fn }: Closure, { site }: Invocation): boolean =>
+  project.isInstalled(fn.at.file) && !project.isInstalled(site.at.file);
+
+/**
+ * Whether a package has made a function around one that may perform an operation, as in
+ * `exports.run = traced(run)`.
+ */
+export const wrapsPackageFunction = (m: Machine, state: State, closure: Closure): boolean =>
+  closure.fn.depth > 1 &&
+  m.project.isInstalled(closure.fn.at.file) &&
+  capturedCells(m.values, closure).some((cell) => state.get(cell)?.items.some((item) => isRelevant(m, item)));
+
+/**
+ * Executes a package's function. If it cannot succeed because of a TypeError, as in
+ * `this.serializer.encode(record)` with no serializer, the package has a bug or the analysis has missed its
+ * set-up. The project's code must still be checked, so the function runs again with the missing object as
+ * unknown code. If that does not help, the whole function is unknown code.
+ */
+export function callPackage(
+  m: Machine,
+  { fn }: Closure,
+  call: Invocation,
+  execute: (call: Invocation) => Outcome[],
+): Outcome[] {
+  const state = call.state.fork();
+  const typeErrors = typeErrorsOf(m);
+  const { count, areIgnored } = typeErrors;
+  const isSuccess = (one: Outcome): boolean => !one.isThrow && one.state.errors.length <= state.errors.length;
+  const outcomes = execute(call);
+  if (typeErrors.count === count || outcomes.some(isSuccess)) return outcomes;
+  typeErrors.areIgnored = true;
+  const again = execute({ ...call, state: state.fork() });
+  typeErrors.areIgnored = areIgnored;
+  const unknown = m.values.library(`${packageNameOf(fn.at.file)}:${fn.name ?? ''}`);
+  return again.length > 0 ? again : callUnknown(m, unknown, { ...call, state }, true);
+}
+
+/**
+ * The name of the package that makes a call on a producer, unless the project has passed that producer to it.
+ */
+export function packageHolding(
+  { project }: Machine,
+  producer: Value,
+  { frame, site }: Invocation,
+): string | undefined {
+  if (!project.isInstalled(site.at.file)) return undefined;
+  const call = projectCallOf(project, site);
+  for (let at = frame; at; at = at.parent) {
+    if (at.site === call && at.args.includes(producer)) return undefined;
+  }
+  return packageNameOf(site.at.file);
+}

@@ -1,0 +1,121 @@
+/*
+ * Records the middleware (`app.use()`) and the error handlers of a server's application or router, and finds
+ * those that apply to a route.
+ */
+import { oncePer } from '../../../support/memoize.js';
+import { reachable } from '../../domain/reachability.js';
+import { fieldNameOf, isFunction, libraryNameOf, ownersOf, textOf, type Value } from '../../domain/values.js';
+import { addHook, isRemoteCode } from './hooks.js';
+import type { Invocation, Machine } from '../machine.js';
+import { addPlugin, parentScopeOf } from './plugins.js';
+import { publish } from '../shared-state.js';
+import { unwrap } from './wrapped-handlers.js';
+
+/** An argument of `use()`, or an error handler. */
+export interface Layer {
+  readonly application: Value;
+  /** The path prefix to which it applies. Empty if it applies to all paths, or if the prefix is unknown. */
+  readonly prefix: string;
+  readonly value: Value;
+  /** It was registered with Fastify's `setErrorHandler()`, Hono's `onError()` or Koa's `on('error')`. */
+  readonly isErrorHandler: boolean;
+  /** It is registered in a file that ran only in the search for error handlers. */
+  readonly isRemote: boolean;
+}
+
+/** Where a route is registered. */
+export interface Route {
+  readonly application: Value;
+  readonly path: string | undefined;
+  /** How many layers were registered before it. */
+  readonly position: number;
+}
+
+export const layersOf = oncePer<Machine, [], Layer[]>(() => []);
+
+/** The application or router that a value is, or is a method of: `express()` for `express().use(a).post`. */
+function applicationOf(value: Value): Value | undefined {
+  const owners = ownersOf(value).filter((owner) => owner.kind !== 'term' || owner.op !== 'typed');
+  return owners.find((owner) => /^[^()]*\(\)$/.test(libraryNameOf(owner) ?? '')) ?? owners[1];
+}
+
+export function routeOf(m: Machine, callee: Value, { args }: Invocation): Route | undefined {
+  const application = applicationOf(callee);
+  return application && { application, path: textOf(args[0]), position: layersOf(m).length };
+}
+
+/**
+ * If an unknown call registers middleware, a hook or an error handler, as `app.use(auth)` does, records it.
+ */
+export function noteLayers(m: Machine, callee: Value, { state, args }: Invocation): void {
+  const method = fieldNameOf(callee);
+  if (method === 'addHook' && args[1] && !m.previous) addHook(m, state, textOf(args[0]) ?? '', args[1]);
+  const parent = method === 'register' ? applicationOf(callee) : undefined;
+  if (parent && args[0]) addPlugin(m, state, args[0], parent);
+  const isKoaListener =
+    method === 'on' &&
+    textOf(args[0]) === 'error' &&
+    libraryNameOf(applicationOf(callee))?.startsWith('koa:') === true;
+  const isErrorHandler = method === 'setErrorHandler' || method === 'onError' || isKoaListener;
+  // Hono mounts a router with `route('/orders', router)`.
+  const isLayer = isErrorHandler || method === 'use' || (method === 'route' && args.length === 2);
+  const application = isLayer && !m.previous ? applicationOf(callee) : undefined;
+  if (!application) return;
+  const layers = layersOf(m);
+  const prefix =
+    textOf(isErrorHandler ? undefined : args[0])
+      ?.replace(/[*:{].*/, '')
+      .replace(/\/$/, '') ?? '';
+  // An argument can be an array or an object of functions. Library values, such as a router, are recorded
+  // whole.
+  const values = args.flatMap((arg) =>
+    arg.kind === 'object' ? [...reachable(m.values, state, [arg], 'data')] : [arg],
+  );
+  for (const value of values) {
+    if (!isFunction(value) && (value.kind !== 'term' || value.op === 'template' || value.op === '+')) {
+      continue;
+    }
+    if (
+      layers.some((one) => one.application === application && one.value === value && one.prefix === prefix)
+    ) {
+      continue;
+    }
+    if (isFunction(unwrap(m, value))) publish(m, state, [unwrap(m, value)]);
+    layers.push({ application, prefix, value, isErrorHandler, isRemote: isRemoteCode(m) });
+  }
+}
+
+/** A route as its own application sees it, and as each application that mounts it does, innermost first. */
+export function mountsOf(m: Machine, route: Route): Route[] {
+  const routes = new Map([[route.application, route]]);
+  for (const { application, path } of routes.values()) {
+    for (const [position, { application: outer, value, prefix }] of layersOf(m).entries()) {
+      if (ownersOf(value).includes(application) && !routes.has(outer)) {
+        routes.set(outer, {
+          application: outer,
+          path: path === undefined ? undefined : prefix + path,
+          position,
+        });
+      }
+    }
+    const parent = parentScopeOf(m, application);
+    if (parent && !routes.has(parent)) {
+      routes.set(parent, { application: parent, path: undefined, position: 0 });
+    }
+  }
+  return [...routes.values()];
+}
+
+/**
+ * The layers of a route's application and of the applications that mount it, innermost first. `isBefore` says
+ * whether a layer was registered before the route.
+ */
+export function layersAround(m: Machine, route: Route): (Layer & { readonly isBefore: boolean })[] {
+  return mountsOf(m, route).flatMap(({ application, path, position }) =>
+    layersOf(m).flatMap((layer, index) =>
+      layer.application === application && (path?.startsWith(layer.prefix) ?? true)
+        ? { ...layer, isBefore: index < position }
+        : [],
+    ),
+  );
+}

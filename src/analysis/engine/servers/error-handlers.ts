@@ -1,0 +1,180 @@
+/*
+ * Runs a server's error handlers on the error of a route. They may replace the producer or exit the process.
+ */
+import { has, Status, type ErrorRecord } from '../../domain/errors.js';
+import { cell } from '../../domain/heap.js';
+import { withBranch } from '../../domain/recovery-branches.js';
+import type { Site } from '../../domain/sites.js';
+import type { Outcome, State } from '../../domain/state.js';
+import { nameIn, type Term, type Value } from '../../domain/values.js';
+import { mark, setHandler } from '../error-flow.js';
+import { functionOf, handlersOf, type Handler } from './handler-chain.js';
+import { isArgument, type Result } from '../entry-points/invoke.js';
+import { outerCall, type Entry, type Invocation, type Machine } from '../machine.js';
+import { splitByClass } from './nest-handlers.js';
+import { patch } from '../objects.js';
+import { awaitValue } from '../promises.js';
+import { isErrorObject, isFastifyRoute, sendsErrorToFastify } from './responses.js';
+
+/** The calls of error handlers. */
+const handlerCalls = new WeakSet<Site>();
+
+/** The call of the error handler in which a site is reached, if any. */
+const handlerCallAround = ({ chain }: Site): Site | undefined => chain.find((call) => handlerCalls.has(call));
+
+/**
+ * Whether the code at a site handles an error for a framework, and so also gets the errors of all other
+ * routes.
+ */
+export const isHandledForFramework = ({ faults }: ErrorRecord, site: Site): boolean =>
+  handlerCallAround(site) !== undefined && !faults.some((fault) => handlerCallAround(fault.site));
+
+/** Calls one handler and awaits its result. `next` is the value that it gets as its `next`. */
+function callHandler(
+  m: Machine,
+  { callee, style }: Handler,
+  call: Invocation,
+  error: Value,
+  next: Value,
+): Outcome[] {
+  const { values } = m;
+  const { state, site } = call;
+  const request = values.term('arguments', [], { site });
+  const failing = (name: string): Value => values.bound(values.library(name), values.undefined, [error]);
+  if (style === 'hono') {
+    patch(state, request, 'error', error);
+  } else if (style === 'intercept') {
+    patch(state, request, 'handle', failing('rxjs:throwError'));
+  }
+  const args = {
+    catch: [error],
+    filter: [error],
+    express: [error, request, request, next],
+    hook: [request, request, error],
+    koa: [request, failing('Promise.reject')],
+    hono: [request, next],
+    intercept: [request, request],
+  }[style];
+  const subscribe = (result: Outcome): Outcome[] =>
+    m.call(values.library('rxjs:lastValueFrom'), { ...call, state: result.state, args: [result.value] });
+  return m
+    .call(callee, { ...call, args, rest: request })
+    .flatMap((result) => (style === 'intercept' && !result.isThrow ? subscribe(result) : [result]))
+    .flatMap((result) => (result.isThrow ? [result] : awaitValue(m, result.state, result.value, call)));
+}
+
+/** The handlers that still run after one has ended with `outcome`. */
+function remainingHandlers(
+  { style, isInChain }: Handler,
+  later: readonly Handler[],
+  { state, value, isThrow }: Outcome,
+  hasCalledNext: boolean,
+): readonly Handler[] {
+  // Fastify sends what a handler returns. NestJS calls only one filter.
+  const isPassedOn =
+    style !== 'filter' && (isThrow || hasCalledNext || (style === 'catch' && isErrorObject(state, value)));
+  // Hono's middleware sees the error even if a handler has answered.
+  return isInChain && !isPassedOn ? later.filter((handler) => handler.style === 'hono') : later;
+}
+
+/** The states after the handlers have run in turn. Paths on which one exits the process are left out. */
+function statesAfter(
+  m: Machine,
+  handlers: readonly Handler[],
+  before: State,
+  error: Value,
+  route: Site,
+): State[] {
+  const [handler, ...later] = handlers;
+  if (!handler) {
+    return [before];
+  }
+  const { values } = m;
+  const { callee, style, classes = [] } = handler;
+  const site = route.child(callee, route.at);
+  handlerCalls.add(site);
+  const split = splitByClass(m, before, error, classes, site);
+  const [state, unmatched] = split ?? [before];
+  const skipping = unmatched ? statesAfter(m, later, unmatched, error, route) : [];
+  if (!state) {
+    return skipping;
+  }
+  mark(state, -1, Status.Caught | Status.Surfaced);
+  // Koa's middleware has a `catch` of its own.
+  if (style !== 'koa') {
+    setHandler(state, -1, site.beside(functionOf(callee)?.at));
+  }
+  const hasCalledNext = values.ref(site);
+  state.set(hasCalledNext, cell(values.constant(false)));
+  const next = values.bound(values.library('middlewareNext'), hasCalledNext);
+  const handled = callHandler(m, handler, outerCall(m, state, site), error, next).flatMap((outcome) => {
+    const isNextCalled = outcome.state.get(hasCalledNext)?.items[0] !== values.constant(false);
+    const remaining = split ? remainingHandlers(handler, later, outcome, isNextCalled) : later;
+    // An interceptor may or may not apply to this route. If it throws another error, any filter may match.
+    const isTranslated = style === 'intercept' && outcome.isThrow && outcome.value !== error;
+    const rest = isTranslated
+      ? remaining.map((other) => ({ ...other, classes: [], isInChain: false }))
+      : remaining;
+    return statesAfter(m, rest, outcome.state, error, route);
+  });
+  return [...handled, ...skipping];
+}
+
+function runHandlers<T extends Outcome>(m: Machine, entry: Entry, outcome: T, error: Value, site: Site): T[] {
+  const { state } = outcome;
+  const needsRecovery = state.errors.some((raised) => raised.table && !has(raised, Status.Replaced));
+  const handlers = handlersOf(m, entry, needsRecovery);
+  if (handlers.length > 0 && needsRecovery) {
+    state.recoveryBranches = withBranch(state.recoveryBranches, { kind: 'handler', site });
+  }
+  return statesAfter(m, handlers, state, error, site).map((after) => ({ ...outcome, state: after }));
+}
+
+/**
+ * Runs the error handlers for each outcome in which a route throws and its framework catches the error. The
+ * outcome remains a throw. Fastify treats an error that is returned alike.
+ */
+export function afterErrorHandlers(m: Machine, entry: Entry, site: Site, outcomes: Result[]): Result[] {
+  if (entry.kind !== 'request' && entry.kind !== 'message') {
+    return outcomes;
+  }
+  const returnsError = ({ state, value }: Outcome): boolean =>
+    entry.route !== undefined && isErrorObject(state, value) && isFastifyRoute(entry.route, site);
+  return outcomes.flatMap((result) =>
+    result.isThrow || returnsError(result) ? runHandlers(m, entry, result, result.value, site) : [result],
+  );
+}
+
+/**
+ * Passes the error to the error handlers if a call is `next(error)`, where `next` is the third argument of
+ * the running route, or Fastify's `reply.send(error)`. In a handler, the latter passes it to the next one.
+ */
+export function afterNext(
+  m: Machine,
+  callee: Term,
+  { args: [error], site }: Invocation,
+  outcomes: Outcome[],
+): Outcome[] {
+  const { entry } = m;
+  if (!entry?.route || !error || m.isMuted || !isArgument(callee)) {
+    return outcomes;
+  }
+  const handlerCall = handlerCallAround(site);
+  if (handlerCall) {
+    for (const { state } of outcomes) {
+      if (sendsErrorToFastify(state, callee, error, entry.route, site)) {
+        state.set(m.values.ref(handlerCall), cell(m.values.constant(true)));
+      }
+    }
+    return outcomes;
+  }
+  const { route } = entry;
+  const isNext = nameIn(callee, 'parameter') === (functionOf(entry.callee)?.parameterNames[2] ?? '2');
+  return outcomes.flatMap((result) =>
+    !result.isThrow &&
+    result.state.errors.length > 0 &&
+    (isNext || sendsErrorToFastify(result.state, callee, error, route, site))
+      ? runHandlers(m, entry, result, error, site)
+      : [result],
+  );
+}

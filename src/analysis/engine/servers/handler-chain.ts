@@ -1,0 +1,154 @@
+/*
+ * Lists the error handlers that can get the error of a route. A handler whose application is not seen to
+ * mount the route is assumed to cover it.
+ */
+import { libraryNameOf, type Value } from '../../domain/values.js';
+import type { IrFunction } from '../../ir/instructions.js';
+import { layersAround, layersOf, mountsOf, type Layer } from './applications.js';
+import { searchOtherFiles } from './handler-search.js';
+import { addedHooksOf, type Hook } from './hooks.js';
+import { isArgument } from '../entry-points/invoke.js';
+import type { Entry, Machine } from '../machine.js';
+import { parameterCountOf, resolverOf } from './middleware.js';
+import { boundFiltersOf } from './nest-handlers.js';
+import { parentScopeOf } from './plugins.js';
+
+/**
+ * How a handler gets the error:
+ *
+ *   catch      (error) => …                    Fastify, Hono and Koa's listener
+ *   filter     (error, host) => …              NestJS
+ *   express    (error, req, res, next) => …
+ *   hook       (request, reply, error) => …    Fastify's `onError`
+ *   koa        (context, next) => …            `next()` rejects
+ *   hono       (context, next) => …            `context.error` is set
+ *   intercept  (context, next) => …            NestJS: `next.handle()` gives a failing observable
+ */
+type Style = 'catch' | 'filter' | 'express' | 'hook' | 'koa' | 'hono' | 'intercept';
+
+export interface Handler {
+  readonly callee: Value;
+  readonly style: Style;
+  /** Its place in the route's chain is known, so the later handlers get the error only if it passes it on. */
+  readonly isInChain?: boolean;
+  /** If there are any, it gets only the instances of these classes. */
+  readonly classes?: readonly Value[];
+}
+
+export function functionOf(value: Value): IrFunction | undefined {
+  if (value.kind === 'bound') {
+    return functionOf(value.target);
+  }
+  return value.kind === 'closure' ? value.fn : undefined;
+}
+
+/** @param isBefore - Whether the layer was registered before the route. Undefined if its place is unknown. */
+function handlerIn(m: Machine, { application, value, isErrorHandler }: Layer, isBefore?: boolean): Handler[] {
+  const callee = resolverOf(m)(value);
+  const count = parameterCountOf(callee);
+  const isInChain = isBefore !== undefined;
+  if (isErrorHandler) {
+    // Koa calls every listener. If another application has several handlers, any of them may be in effect.
+    const isListener = libraryNameOf(application)?.startsWith('koa:') === true;
+    const last = layersOf(m).findLast((layer) => layer.isErrorHandler && layer.application === application);
+    return [{ callee, style: 'catch', isInChain: isInChain && !isListener && last?.value === value }];
+  }
+  if (count === 4) {
+    return isBefore === true ? [] : [{ callee, style: 'express', isInChain }];
+  }
+  const framework = libraryNameOf(application) ?? 'koa';
+  if (count !== 2 || isBefore === false || !/koa|hono/.test(framework)) {
+    return [];
+  }
+  return [framework.includes('hono') ? { callee, style: 'hono' } : { callee, style: 'koa', isInChain }];
+}
+
+function handlerInHook(m: Machine, { name, value }: Hook): Handler[] {
+  if (name !== 'onError' && name !== 'errorHandler') {
+    return [];
+  }
+  const callee = resolverOf(m)(value);
+  return [name === 'onError' ? { callee, style: 'hook' } : { callee, style: 'catch', isInChain: true }];
+}
+
+/** The handlers of the applications that are not seen to mount a route, each function once. */
+function handlersElsewhere(m: Machine, { route }: Entry): Handler[] {
+  const functionIn = ({ value }: Layer): IrFunction | undefined => functionOf(resolverOf(m)(value));
+  const seen = new Set(route ? layersAround(m, { ...route, path: undefined }).map(functionIn) : []);
+  const areScopesKnown =
+    route &&
+    mountsOf(m, route).some(
+      ({ application }) =>
+        /^fastify:\w*\(\)$/.test(libraryNameOf(application) ?? '') && !isArgument(application),
+    );
+  return layersOf(m).flatMap((layer) => {
+    // The handler of a Fastify plugin does not cover the routes outside of it.
+    if (areScopesKnown && parentScopeOf(m, layer.application)) {
+      return [];
+    }
+    const isNew = !seen.has(functionIn(layer));
+    seen.add(functionIn(layer));
+    return isNew ? handlerIn(m, layer) : [];
+  });
+}
+
+/** The interceptors, then the filters that a route or its controller names, and then all other filters. */
+function nestHandlersOf(m: Machine, entry: Entry): Handler[] {
+  const handlers = searchOtherFiles(m);
+  const filters = handlers.filter(({ style }) => style === 'filter');
+  const bound = boundFiltersOf(m, entry).flatMap((fn) => filters.filter(({ owner }) => owner === fn));
+  return [
+    ...handlers.filter(({ style }) => style === 'intercept'),
+    ...bound.map((filter) => ({ ...filter, isInChain: true })),
+    ...filters.filter((filter) => !bound.includes(filter)),
+  ];
+}
+
+/** The layers around a route, with the functions of the route itself as the nearest. */
+function layersFor(
+  m: Machine,
+  { route, middleware = [], followers = [] }: Entry,
+): ReturnType<typeof layersAround> {
+  if (!route) {
+    return [];
+  }
+  const layer = { application: route.application, prefix: '', isErrorHandler: false, isRemote: false };
+  return [
+    ...followers.map((value) => ({ ...layer, value, isBefore: false })),
+    ...middleware.map((value) => ({ ...layer, value, isBefore: true })),
+    ...layersAround(m, route),
+  ];
+}
+
+/** Koa's middleware gets an error in the reverse of the order in which it has run. */
+function unwindingOrderOf<T extends Layer>(layers: readonly T[], { middleware = [] }: Entry): T[] {
+  const applications = [...new Set(layers.map(({ application }) => application))];
+  const distanceOf = ({ application, value }: Layer): number =>
+    middleware.includes(value) ? -1 : applications.indexOf(application);
+  return layers.toReversed().sort((a, b) => distanceOf(a) - distanceOf(b));
+}
+
+/** The handlers that get the errors of an entry point, in order. */
+export function handlersOf(m: Machine, entry: Entry, needsRecovery: boolean): Handler[] {
+  const { route, hooks = [] } = entry;
+  const ofNest = needsRecovery ? nestHandlersOf(m, entry) : [];
+  if (entry.kind === 'message') {
+    return ofNest;
+  }
+  const layers = layersFor(m, entry);
+  const handlersIn = (chosen: typeof layers): Handler[] =>
+    chosen.flatMap((layer) => handlerIn(m, layer, layer.isBefore));
+  // A handler whose place is unknown may be nearer than one that the route inherits.
+  const inherited = layers.filter(
+    (layer) => layer.isErrorHandler && layer.application !== route?.application,
+  );
+  const own = handlersIn(layers.filter((layer) => !inherited.includes(layer)));
+  return [
+    ...[...addedHooksOf(m), ...hooks].flatMap((hook) => handlerInHook(m, hook)),
+    ...handlersIn(unwindingOrderOf(layers, entry)).filter(({ style }) => style === 'koa'),
+    ...own.filter(({ style }) => style !== 'koa'),
+    ...(needsRecovery ? handlersElsewhere(m, entry) : []),
+    ...handlersIn(inherited),
+    ...ofNest,
+  ].filter(({ callee }) => callee !== entry.callee && functionOf(callee) !== undefined);
+}

@@ -1,0 +1,95 @@
+/*
+ * Fastify's hooks, from `addHook()` or from the options of a route. They matter because a hook may take a
+ * lock, so that requests do not overlap:
+ *
+ *   app.addHook('preHandler', async () => { await mutex.acquire(); });
+ *   app.addHook('onResponse', async () => mutex.release());
+ */
+import { oncePer } from '../../../support/memoize.js';
+import { reachable } from '../../domain/reachability.js';
+import type { Site } from '../../domain/sites.js';
+import { State } from '../../domain/state.js';
+import { isFunction, libraryNameOf, type Value } from '../../domain/values.js';
+import { instructionsOf } from '../../ir/uses.js';
+import { outerCall, type Machine } from '../machine.js';
+import { awaitValue } from '../promises.js';
+import { publish } from '../shared-state.js';
+
+export interface Hook {
+  readonly name: string;
+  readonly value: Value;
+  /** It is added in a file that ran only in the search for error handlers. */
+  readonly isRemote?: boolean;
+  /** It runs before the route's handler, and not when the request ends. */
+  readonly isBefore: boolean;
+}
+
+const BEFORE_HANDLER = ['onRequest', 'preParsing', 'preValidation', 'preHandler'];
+const AT_END = [
+  'preSerialization',
+  'onSend',
+  'onResponse',
+  'onError',
+  'onTimeout',
+  'onRequestAbort',
+  'errorHandler',
+];
+
+/** The hooks from `addHook()`. Plugins inherit them, so they are assumed to apply to every route. */
+export const addedHooksOf = oncePer<Machine, [], Hook[]>(() => []);
+
+/** Whether the running code is a file that is searched for error handlers. */
+export const isRemoteCode = (m: Machine): boolean => m.wiring?.purpose === 'error-handlers';
+
+export function addHook(m: Machine, state: State, name: string, value: Value): void {
+  const isBefore = BEFORE_HANDLER.includes(name);
+  if (!isBefore && !AT_END.includes(name)) return;
+  publish(m, state, [value]);
+  const hooks = addedHooksOf(m);
+  if (!hooks.some((hook) => hook.value === value && hook.name === name)) {
+    hooks.push({ name, value, isBefore, isRemote: isRemoteCode(m) });
+  }
+}
+
+/** The hooks in a route's options, such as `{ preHandler: [authenticate, authorise] }`. */
+export function hooksIn(m: Machine, state: State, options: Value): Hook[] {
+  return [...BEFORE_HANDLER, ...AT_END].flatMap((name) => {
+    const field = state.get(options)?.fields.get(name);
+    return [...reachable(m.values, state, field ? [field] : [], 'data')]
+      .filter((value) => isFunction(value) || value.kind === 'term')
+      .map((value) => ({ name, value, isBefore: BEFORE_HANDLER.includes(name) }));
+  });
+}
+
+/** Whether Fastify waits for a hook's promise. The other kind of hook calls its third parameter, `done`. */
+export const isPromiseHook = (hook: Value): boolean =>
+  hook.kind === 'closure' && (hook.fn.isAsync || hook.fn.parameters.length < 3);
+
+const REPLY = 'fastify:reply';
+
+/**
+ * The state with the marks that a hook sets before its promise is fulfilled. Undefined if it may hold a lock.
+ *
+ * @param canRelease - Other code may release a lock when the request ends. Whatever the hook waits for may
+ *   then be that lock. Otherwise a call of a library or of the request, such as `await request.jwtVerify()`,
+ *   is no lock: the second request would wait for ever.
+ */
+export function stateAfterHook(m: Machine, hook: Value, site: Site, canRelease: boolean): State | undefined {
+  if (hook.kind !== 'closure') return undefined;
+  if (canRelease && instructionsOf([hook.fn], 'await').length > 0) return undefined;
+  const state = new State(m.shared);
+  const call = outerCall(m, state, site, [m.values.library('fastify:request'), m.values.library(REPLY)]);
+  const results = m.call(hook, call).filter(({ isThrow }) => !isThrow);
+  if (canRelease && results.some(({ value }) => mayBePending(value))) return undefined;
+  const passing = results
+    .flatMap((result) => awaitValue(m, result.state, result.value, call))
+    .filter(({ isThrow }) => !isThrow);
+  for (const outcome of passing) state.marks |= outcome.state.marks;
+  return passing.length > 0 ? state : undefined;
+}
+
+/** Whether a hook's result may be a promise of unknown code, as in `() => semaphore.acquire()`. */
+function mayBePending(result: Value): boolean {
+  if (result.kind === 'promise') return !result.isRejected && mayBePending(result.value);
+  return result.kind !== 'constant' && !libraryNameOf(result)?.startsWith(REPLY);
+}

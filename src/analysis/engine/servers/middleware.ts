@@ -1,0 +1,189 @@
+/*
+ * Runs a route's middleware. In the first call, only the marks that the state has when it calls `next` are
+ * kept. In the call that follows a failure, the whole state is.
+ */
+import { onceByKey, oncePer } from '../../../support/memoize.js';
+import { cell } from '../../domain/heap.js';
+import { Site } from '../../domain/sites.js';
+import { State } from '../../domain/state.js';
+import { isFunction, libraryNameOf, isNullish, type Value } from '../../domain/values.js';
+import type { IrFunction } from '../../ir/instructions.js';
+import { layersAround, type Layer } from './applications.js';
+import { addedHooksOf, isPromiseHook, stateAfterHook } from './hooks.js';
+import { outerCall, type Entry, type Machine, type Native } from '../machine.js';
+import { publish } from '../shared-state.js';
+import { unwrap, wrappersIn } from './wrapped-handlers.js';
+
+/**
+ * Resolves a middleware value to its function. In `app.use(createAuth())` the imported factory was not
+ * executed at the call, so it is executed now.
+ */
+function resolveMiddleware(m: Machine, state: State, value: Value): Value {
+  const imported = m.force(state, value);
+  const inner = m.force(state, unwrap(m, imported));
+  if (isFunction(inner)) return inner;
+  if (value.kind !== 'term' || value.op !== 'call' || !value.args[0]) return imported;
+  const factory = resolveMiddleware(m, state, value.args[0]);
+  // A call with constant arguments is wrapped in a second term.
+  if (value.site) return factory;
+  const made =
+    factory.kind === 'closure' ? m.probe(factory, undefined).find((one) => isFunction(one.value)) : undefined;
+  if (made) publish(m, made.state, [made.value]);
+  return made?.value ?? value;
+}
+
+/** The middleware of an application is resolved once for all of its routes. */
+export const resolverOf = oncePer((m: Machine) =>
+  onceByKey((value: Value) => resolveMiddleware(m, new State(m.shared), value)),
+);
+
+/**
+ * Whether a middleware may detect the end of the request, as it must to release a lock: it listens to an
+ * event, or has a `finally` block.
+ */
+const mayWaitForEnd = ({ names, blocks }: IrFunction): boolean =>
+  ['on', 'once', 'addListener', 'finally'].some((name) => names.has(name)) ||
+  blocks.some(({ terminator }) => terminator.op === 'resume');
+
+/**
+ * Whether a value is an Express or Hono router. One that is mounted before a route serves other routes, so it
+ * is ignored.
+ */
+const isRouter = (value: Value): boolean =>
+  /^(?:express[\w-]*|hono):\w*\(\)/.test(libraryNameOf(value) ?? '');
+
+/** The `length` of a function of the project, by which a framework tells its kinds of middleware apart. */
+export function parameterCountOf(value: Value): number | undefined {
+  if (value.kind !== 'bound') {
+    return value.kind === 'closure' ? value.fn.parameters.length : undefined;
+  }
+  const count = parameterCountOf(value.target);
+  return count === undefined ? undefined : count - value.args.length;
+}
+
+const isExpressErrorHandler = (value: Value): boolean => parameterCountOf(value) === 4;
+
+/** The middleware of a route's applications that runs before it. Koa's middleware is its own route. */
+const layersBefore = (m: Machine, { route, callee }: Entry): Layer[] =>
+  (route ? layersAround(m, route) : []).filter(
+    ({ isBefore, isErrorHandler, value }) => isBefore && !isErrorHandler && unwrap(m, value) !== callee,
+  );
+
+/**
+ * The state with the marks that a middleware sets before it calls `next`. Undefined if the analysis cannot
+ * follow it to that call, or if it may hold a lock.
+ */
+function stateAtNext(m: Machine, middleware: Value, site: Site): State | undefined {
+  const { values } = m;
+  const state = new State(m.shared);
+  const isNonBlocking = (value: Value): boolean =>
+    m.models.isNonBlockingMiddleware(libraryNameOf(value) ?? '');
+  if (isNonBlocking(middleware) && !isFunction(unwrap(m, middleware))) return state;
+  const callee = resolverOf(m)(middleware);
+  if (!wrappersIn(m, m.force(state, middleware)).every(isNonBlocking)) return undefined;
+  if (isRouter(callee) || isExpressErrorHandler(callee)) return state;
+  if (callee.kind !== 'closure' || mayWaitForEnd(callee.fn)) return undefined;
+  const called = values.ref(site);
+  const next = values.bound(values.library('middlewareNext'), called);
+  const request = values.term('arguments', [], { site });
+  // Koa and Hono pass one context where Express passes a request and a response.
+  const isContextual = callee.fn.parameters.length === 2;
+  const args = isContextual
+    ? [request, next]
+    : [request, values.term('parameter', [request], { name: '1' }), next];
+  state.set(called, cell(values.constant(false)));
+  const outcomes = m.call(callee, outerCall(m, state, site, args));
+  const passing = outcomes.filter(
+    (outcome) => outcome.state.get(called)?.items[0] !== values.constant(false),
+  );
+  for (const outcome of passing) state.marks |= outcome.state.marks;
+  return passing.length > 0 ? state : undefined;
+}
+
+/** Whether a hook or a handler may itself release a lock that a hook has taken. */
+const mayReleaseLock = (value: Value): boolean =>
+  value.kind === 'closure' &&
+  (mayWaitForEnd(value.fn) || [...value.fn.names].some((name) => /^(?:acquire|release|unlock)/.test(name)));
+
+/**
+ * The state in which an entry point starts. Middleware that cannot be followed to its call of `next` is an
+ * unknown wrapper.
+ */
+export function initialState(m: Machine, entry: Entry, site: Site): State {
+  const { middleware = [], route } = entry;
+  const state = new State(m.shared);
+  const layers = layersBefore(m, entry).filter(({ isRemote }) => !isRemote);
+  const pass = (value: Value, before: State | undefined): void => {
+    if (before) state.marks |= before.marks;
+    else m.events.calledUnknown(value, outerCall(m, state, site), true);
+  };
+  for (const value of [...layers.map((layer) => layer.value), ...middleware]) {
+    pass(value, stateAtNext(m, value, new Site(site.at)));
+  }
+  const hooks = route ? [...addedHooksOf(m), ...(entry.hooks ?? [])].filter(({ isRemote }) => !isRemote) : [];
+  const isReleasedLater = hooks.some(({ isBefore }) => !isBefore) || mayReleaseLock(entry.callee);
+  for (const { value } of hooks.filter(({ isBefore }) => isBefore)) {
+    const hook = resolverOf(m)(value);
+    const before = isPromiseHook(hook)
+      ? stateAfterHook(m, hook, new Site(site.at), isReleasedLater || mayReleaseLock(hook))
+      : stateAtNext(m, value, new Site(site.at));
+    pass(value, before);
+  }
+  return state;
+}
+
+/** The states in which the running middleware of a second call has called `next`. */
+const statesAtNext = oncePer<Machine, [], State[]>(() => []);
+
+/** The `next` of a second call. The path goes on in the next middleware, and does not return. */
+export const nextInSecondCall: Native = (m, { state, args: [error] }) => {
+  if (!error || isNullish(error)) {
+    statesAtNext(m).push(state);
+  }
+  return [];
+};
+
+/** The states in which one middleware or hook lets the next request pass. */
+function statesAfter(m: Machine, callee: Value, state: State, site: Site, isHook: boolean): State[] {
+  const count = parameterCountOf(callee);
+  if (count === undefined || count === 4) {
+    return [state];
+  }
+  const { values } = m;
+  const rest = values.term('arguments', [], { site });
+  const next = values.library('middlewareNextInSecondCall');
+  const isPromise = isHook && isPromiseHook(callee);
+  const args = isPromise ? [] : count === 2 ? [rest, next] : [rest, rest, next];
+  const outcomes = m.call(callee, { ...outerCall(m, state, site, args), rest });
+  const passing = statesAtNext(m).splice(0);
+  if (passing.length > 0) {
+    return passing;
+  }
+  // Middleware that gives `next` to unknown code is assumed to let the request pass.
+  const returned = outcomes.filter(
+    ({ isThrow, value }) => !isThrow && !(value.kind === 'promise' && value.isRejected),
+  );
+  return returned.map((outcome) => outcome.state);
+}
+
+/** The most states that the middleware of one second call may leave. */
+const MAX_PASSING_STATES = 4;
+
+/**
+ * Runs the middleware and hooks of the request that follows a failed one. They may connect or replace the
+ * producer.
+ */
+export function afterMiddleware(m: Machine, entry: Entry, start: State, site: Site): State[] {
+  const { route, middleware = [] } = entry;
+  const hooks = route ? [...addedHooksOf(m), ...(entry.hooks ?? [])].filter(({ isBefore }) => isBefore) : [];
+  const hookValues = hooks.map(({ value }) => value);
+  let states = [start];
+  for (const value of [...layersBefore(m, entry).map((layer) => layer.value), ...hookValues, ...middleware]) {
+    const callee = resolverOf(m)(value);
+    const call = site.child(callee, site.at);
+    states = states
+      .flatMap((state) => statesAfter(m, callee, state, call, hookValues.includes(value)))
+      .slice(0, MAX_PASSING_STATES);
+  }
+  return states;
+}

@@ -1,0 +1,115 @@
+/* Finds NestJS's exception filters and interceptors, and decides which errors a filter gets. */
+import { isShapeless } from '../../../clients/error-shapes.js';
+import { variantsOf, type ErrorRecord } from '../../domain/errors.js';
+import type { Site } from '../../domain/sites.js';
+import { State } from '../../domain/state.js';
+import { isErrorPath, libraryNameOf, shapeOf, type Value } from '../../domain/values.js';
+import type { IrFunction, IrModule } from '../../ir/instructions.js';
+import { assume, type Split } from '../conditions.js';
+import { valueAtPath } from '../imports.js';
+import type { Entry, Machine } from '../machine.js';
+import { resolveObject } from '../objects.js';
+import { evaluate } from '../operators.js';
+
+/** The `catch` method of an exception filter, or the `intercept` method of an interceptor. */
+export interface NestHandler {
+  readonly callee: Value;
+  readonly style: 'filter' | 'intercept';
+  /** The constructor of its class. */
+  readonly owner: IrFunction;
+  /** The classes that its `@Catch()` lists. Empty if it may get every error. */
+  readonly classes: readonly Value[];
+}
+
+const METHODS = [
+  ['catch', 'filter'],
+  ['intercept', 'intercept'],
+] as const;
+
+/** The arguments of one of a function's decorators. Those that cannot be resolved are undefined. */
+function decoratorArguments(m: Machine, fn: IrFunction, decorator: string): (Value | undefined)[] {
+  const module = m.project.moduleOf(fn.at.file);
+  return fn.decorators
+    .filter(({ name }) => name === decorator)
+    .flatMap(({ argumentPaths }) => argumentPaths.map((path) => module && valueAtPath(m, module, path)));
+}
+
+const isKnownClass = (value: Value | undefined): value is Value =>
+  value?.kind === 'closure' || shapeOf(value) !== undefined;
+
+export function nestHandlersIn(m: Machine, { file, functions }: IrModule): NestHandler[] {
+  if (!functions.some(({ name }) => METHODS.some(([method]) => method === name))) {
+    return [];
+  }
+  const state = new State(m.shared);
+  return functions.flatMap((owner) => {
+    const { kind, name } = owner;
+    if (kind !== 'constructor' || name === undefined) {
+      return [];
+    }
+    const instance = resolveObject(
+      m,
+      state,
+      m.values.term('unknown', [], { shape: { is: 'instance', file, name } }),
+    );
+    const methods = state.get(state.get(instance)?.prototype ?? instance)?.fields;
+    const listed = decoratorArguments(m, owner, 'Catch');
+    const classes = listed.every(isKnownClass) ? listed : [];
+    return METHODS.flatMap(([key, style]) => {
+      const method = methods?.get(key);
+      return method ? { callee: m.values.bound(method, instance), style, owner, classes } : [];
+    });
+  });
+}
+
+/**
+ * The classes in the `@UseFilters()` of a route and of its controller, in the order that NestJS tries them.
+ */
+export function boundFiltersOf(m: Machine, { callee, receiver }: Entry): IrFunction[] {
+  const prototype = receiver && m.shared.get(receiver)?.prototype;
+  const controller = prototype && m.shared.get(prototype)?.fields.get('constructor');
+  return [controller, callee]
+    .flatMap((value) => (value?.kind === 'closure' ? (m.decorated.get(value)?.method ?? value.fn) : []))
+    .flatMap((fn) => decoratorArguments(m, fn, 'UseFilters'))
+    .flatMap((filter) => (filter?.kind === 'closure' ? filter.fn : []))
+    .reverse();
+}
+
+const mayHaveClientClass = (error: ErrorRecord): boolean =>
+  !error.table ||
+  error.table.variants.some(
+    ({ layers }, index) => (variantsOf(error) >> BigInt(index)) & 1n && !isShapeless(layers[0]),
+  );
+
+/**
+ * The states in which an error is, and is not, an instance of one of the classes. Undefined if that is
+ * unknown.
+ */
+export function splitByClass(
+  m: Machine,
+  state: State,
+  error: Value,
+  classes: readonly Value[],
+  site: Site,
+): Split | undefined {
+  if (classes.length === 0) {
+    return [state, undefined];
+  }
+  const tests = classes
+    // What a library creates, such as `new BadGatewayException()`, has no class of the project.
+    .filter(({ kind }) => kind !== 'closure' || libraryNameOf(error) === undefined)
+    .map((listed) => evaluate(m, state, 'instanceof', [error, listed], site))
+    .filter((test) => test !== m.values.constant(false));
+  if (tests.length === 0) {
+    return [undefined, state];
+  }
+  if (tests.includes(m.values.constant(true))) {
+    return [state, undefined];
+  }
+  if (!isErrorPath(error)) {
+    return undefined;
+  }
+  const [matched, unmatched] = assume(m, state, m.values.term('any', tests), site);
+  // A filter for the client's base class, such as `KafkaJSError`, counts as getting all of its errors.
+  return [matched, !matched || unmatched?.errors.every(mayHaveClientClass) ? unmatched : undefined];
+}

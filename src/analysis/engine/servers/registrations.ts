@@ -1,0 +1,119 @@
+/* Recognises the calls that register a handler with a server, a scheduler or a queue. */
+import { reachable } from '../../domain/reachability.js';
+import type { State } from '../../domain/state.js';
+import { fieldNameOf, isFunction, libraryNameOf, ownersOf, textOf, type Value } from '../../domain/values.js';
+import { testsFirstParameter } from '../../ir/uses.js';
+import { routeOf } from './applications.js';
+import type { EntryKind } from '../entry-points/entry-kinds.js';
+import { hooksIn } from './hooks.js';
+import type { Invocation, Machine, Registration } from '../machine.js';
+import { parameterCountOf } from './middleware.js';
+import { unwrap, wrappersIn } from './wrapped-handlers.js';
+
+/** Whether a value is `'/orders'`, or is put together from such a text. */
+const isPath = (value: Value | undefined): boolean =>
+  value?.kind === 'term'
+    ? (value.op === 'template' || value.op === '+') && value.args.some(isPath)
+    : textOf(value)?.startsWith('/') === true;
+
+/** Whether a method is called on the result of `route('/orders')`. */
+const isOnRoute = (callee: Value): boolean =>
+  ownersOf(callee).some(
+    (owner) =>
+      owner.kind === 'term' &&
+      owner.op === 'call' &&
+      owner.args[0] &&
+      fieldNameOf(owner.args[0]) === 'route' &&
+      isPath(owner.args[1]),
+  );
+
+/**
+ * Recognises a route by its path, as in `app.post('/orders', handler)`, when the origin of `app` is unknown.
+ * An HTTP client's call has a path too, so a callback that tests its first parameter (an error) is excluded.
+ */
+function kindByShape(
+  m: Machine,
+  callee: Value,
+  handler: Value,
+  { state, site, args }: Invocation,
+): EntryKind | undefined {
+  const options = args[0] && state.get(args[0])?.fields;
+  if (!isPath(options?.get('url') ?? options?.get('path') ?? args[0]) && !isOnRoute(callee)) return undefined;
+  if (handler.kind === 'closure' && testsFirstParameter(handler.fn)) return undefined;
+  return m.models.routeKindOf(fieldNameOf(callee) ?? '', site.at.file);
+}
+
+export interface Registered {
+  readonly handler: Value;
+  readonly registration: Registration;
+}
+
+/** Whether a function, or one that it wraps, may begin or end a transaction. */
+const mayTransact = (m: Machine, state: State, handler: Value): boolean =>
+  [...reachable(m.values, state, [handler], 'local')].some(
+    (part) => part.kind === 'closure' && m.project.isTransacting(part.fn),
+  );
+
+/** The middleware and the handlers among a call's arguments, in the order in which they run. */
+function chainOf(m: Machine, { state, args }: Invocation): Value[] {
+  const last = args.at(-1);
+  const named = last && state.get(last)?.fields.get('handler');
+  const parts = args
+    .filter((arg, index) => index > 0 || arg === last || isFunction(unwrap(m, arg)))
+    .flatMap((arg) => (arg.kind === 'object' ? [...reachable(m.values, state, [arg], 'data')] : [arg]))
+    .filter((part) => part !== named && (isFunction(part) || part.kind === 'term'));
+  return named ? [...parts, named] : parts;
+}
+
+/** The arguments that a server calls: functions, the elements of arrays, and the `handler` of the options. */
+const candidatesIn = (m: Machine, { state, args }: Invocation): Value[] =>
+  args
+    .flatMap(
+      (arg) =>
+        state.get(arg)?.fields.get('handler') ?? (arg.kind === 'object' ? state.get(arg)?.items : arg) ?? [],
+    )
+    .filter((arg) => isFunction(unwrap(m, arg)) && parameterCountOf(unwrap(m, arg)) !== 4);
+
+/** The wrappers that pass a rejection to `next()`, which Express 4 does not do itself. */
+const CATCHING_WRAPPER = /async|catch|promise/i;
+
+/**
+ * The handlers that a call registers: its last function, and each middleware that runs a transaction. The
+ * functions before a handler are its middleware.
+ */
+export function registeredBy(m: Machine, callee: Value, call: Invocation): Registered[] {
+  const { state, site, args } = call;
+  const candidates = candidatesIn(m, call);
+  const last = candidates.at(-1);
+  if (!last) return [];
+  const library = libraryNameOf(callee);
+  const kind =
+    library === undefined ? kindByShape(m, callee, last, call) : m.models.entryKindOf(library, site.at.file);
+  if (!kind) return [];
+  const hooks = args.flatMap((arg) => hooksIn(m, state, arg));
+  const chain = chainOf(m, call).filter((part) => !hooks.some(({ value }) => value === part));
+  const isMiddleware = fieldNameOf(callee) === 'use' && !library?.startsWith('koa:');
+  return candidates
+    .filter((written) => (written === last && !isMiddleware) || mayTransact(m, state, unwrap(m, written)))
+    .map((written) => {
+      const wrappers = wrappersIn(m, written).map((wrapper) => libraryNameOf(wrapper) ?? '');
+      const index = chain.indexOf(written);
+      return {
+        handler: unwrap(m, written),
+        registration: {
+          kind:
+            kind === 'bare-request' && wrappers.some((name) => CATCHING_WRAPPER.test(name))
+              ? 'request'
+              : kind,
+          site,
+          middleware: [
+            ...chain.slice(0, Math.max(index, 0)),
+            ...wrappers.map((name) => m.values.library(name)),
+          ],
+          followers: chain.slice(index + 1),
+          hooks,
+          route: routeOf(m, callee, call),
+        },
+      };
+    });
+}

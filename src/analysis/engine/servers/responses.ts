@@ -1,0 +1,62 @@
+/* The methods of a request's context or reply that raise an error instead of answering. */
+import type { Site } from '../../domain/sites.js';
+import { throwing, type Outcome, type State } from '../../domain/state.js';
+import { fieldNameOf, libraryNameOf, type Term, type Value } from '../../domain/values.js';
+import { declaredRange } from '../../project/resolution/project-root.js';
+import type { Route } from './applications.js';
+import { errorsIn, onThrow } from '../error-flow.js';
+import { isArgument } from '../entry-points/invoke.js';
+import type { Invocation, Machine } from '../machine.js';
+
+/** Whether a value is an error, as opposed to a description of one such as `{ message: error.message }`. */
+export function isErrorObject(state: State, value: Value): boolean {
+  if (value.kind === 'object') {
+    const prototype = state.get(value)?.prototype;
+    return prototype !== undefined && isErrorObject(state, prototype);
+  }
+  return (
+    value.kind === 'term' &&
+    (value.op === 'error' ||
+      value.op === 'wrapped' ||
+      fieldNameOf(value) === 'cause' ||
+      /error|boom/i.test(libraryNameOf(value) ?? ''))
+  );
+}
+
+/**
+ * Whether a route is Fastify's. If its application is a parameter, the package must not use Express instead.
+ */
+export function isFastifyRoute({ application }: Route, { at: { file } }: Site): boolean {
+  return (
+    libraryNameOf(application)?.startsWith('fastify') ??
+    (declaredRange(file, 'fastify') !== undefined || declaredRange(file, 'express') === undefined)
+  );
+}
+
+/** Whether a call is Fastify's `reply.send(error)`, which calls the error handler. */
+export const sendsErrorToFastify = (
+  state: State,
+  callee: Term,
+  payload: Value,
+  route: Route,
+  site: Site,
+): boolean => fieldNameOf(callee) === 'send' && isErrorObject(state, payload) && isFastifyRoute(route, site);
+
+/** The outcome of Koa's `ctx.throw(503, error)`. Undefined for any other call. */
+export function throwFromContext(
+  m: Machine,
+  callee: Term,
+  { state, site, args }: Invocation,
+): Outcome[] | undefined {
+  if (fieldNameOf(callee) !== 'throw' || !isArgument(callee)) {
+    return undefined;
+  }
+  if (!m.entry?.route && declaredRange(site.at.file, 'koa') === undefined) {
+    return undefined;
+  }
+  const error =
+    args.find((arg) => isErrorObject(state, arg)) ??
+    m.values.term('new', [callee], { site, taint: errorsIn(m, state, args) });
+  onThrow(m, state, error, site);
+  return [throwing(state, error)];
+}

@@ -1,0 +1,72 @@
+/*
+ * Finds where a classifier supplies its default, such as the right side of
+ * `TABLE[error.code] ?? 'abortable'`. Only the trace uses it.
+ */
+import type { Fault } from '../../domain/errors.js';
+import { isWithin, type Site } from '../../domain/sites.js';
+import type { State } from '../../domain/state.js';
+import { isImportedConstant, isNullish, type Value } from '../../domain/values.js';
+import type { InstructionOf } from '../../ir/instructions.js';
+import { isModelCode } from '../../project/project.js';
+import { errorsWhere, updateFaults } from '../error-flow.js';
+import type { Frame, Machine } from '../machine.js';
+
+/**
+ * Records `site` for the errors that have failed their last test, if `isOwnTest` accepts that test and it has
+ * no default yet.
+ */
+function noteDefault(state: State, value: Value, site: Site, isOwnTest: (test: Site) => boolean): void {
+  if (isNullish(value) || (value.kind === 'term' && !isImportedConstant(value)) || isModelCode(site.at)) {
+    return;
+  }
+  const isUnmatched = ({ choices }: Fault): boolean => {
+    const last = choices.findLast(({ side }) => side !== undefined);
+    return last?.side === false && !last.fallback && isOwnTest(last.site);
+  };
+  const errors = errorsWhere(state, ({ faults }) => faults.some(isUnmatched));
+  updateFaults(state, errors, (fault) => {
+    if (!isUnmatched(fault)) return {};
+    const fallback = { site, mask: fault.mask };
+    return { choices: fault.choices.map((one) => (one.fallback ? one : { ...one, fallback })) };
+  });
+}
+
+/**
+ * Whether a test was made by a function that only computes, or by the one that has given it to a library, as
+ * to `otherwise`.
+ */
+function isInClassifier(m: Machine, frame: Frame, test: Site): boolean {
+  const { fn } = frame.closure;
+  if (fn.isAsync || fn.kind === 'module' || m.project.isRelevant(fn)) return false;
+  return (
+    test.chain.includes(frame.site) ||
+    (m.models.isMatcher(frame.site.at) && test.chain.some(({ at }) => m.models.isMatcher(at)))
+  );
+}
+
+export function noteReturnedDefault(m: Machine, state: State, frame: Frame, value: Value, site: Site): void {
+  // `return false` is the result of a predicate, whose caller supplies the default.
+  if (state.errors.length > 0 && !(value.kind === 'constant' && typeof value.value === 'boolean')) {
+    noteDefault(state, value, site, (test) => isInClassifier(m, frame, test));
+  }
+}
+
+/** For the right side of `??` or `||`, a default in a pattern, or one side of `?:`. */
+export function noteAlternative(
+  m: Machine,
+  state: State,
+  frame: Frame,
+  code: InstructionOf<'move'>,
+  value: Value,
+): void {
+  if (state.errors.length === 0 || !code.alternative) return;
+  const { at, isFallback } = code.alternative;
+  const replacesMiss = isFallback && state.registers[code.to] === m.values.undefined;
+  const expression = frame.site.child(code, code.at);
+  noteDefault(
+    state,
+    value,
+    frame.site.beside(at),
+    (test) => replacesMiss || isWithin(test, expression) || (!isFallback && isInClassifier(m, frame, test)),
+  );
+}

@@ -1,0 +1,178 @@
+/*
+ * Looks up a key that is made from an error, as in `TABLE[error.code]`. Each row becomes a test of the error.
+ */
+import { joinChoices } from '../../domain/errors.js';
+import { contentsOf } from '../../domain/heap.js';
+import type { Site } from '../../domain/sites.js';
+import { returning, type Outcome, type State } from '../../domain/state.js';
+import { Flag, hasFlag, isErrorPath, nameIn, type Value } from '../../domain/values.js';
+import { assume } from '../conditions.js';
+import { updateFaults } from '../error-flow.js';
+import { isComputed, isOversizedKey } from '../keys.js';
+import { noteOversizedTable } from '../limits.js';
+import type { Machine } from '../machine.js';
+import { equals, isMissing } from '../operators.js';
+import { asErrorClass } from '../calls/results.js';
+import { noteRows } from './tables.js';
+import { appendTo } from '../../../support/multimap.js';
+
+export interface Row {
+  /** Whether the error selects this row. */
+  readonly test: Value;
+  readonly value: Value;
+}
+
+const CONVERSIONS: ReadonlySet<string> = new Set(['template', '+', 'method', 'built-in']);
+
+/**
+ * Whether a value is a field of an error, or is computed from such fields and constants, as
+ * `send:${error.type}` is.
+ */
+export function isErrorKey(key: Value): boolean {
+  if (key.kind !== 'term' || key.taint === 0) return false;
+  const { op, args } = key;
+  return CONVERSIONS.has(op)
+    ? args.every((arg) => arg.kind === 'constant' || isErrorKey(arg))
+    : isErrorPath(key);
+}
+
+/** Whether a key, converted to a string, is `name`. */
+export function isNamed(m: Machine, key: Value, name: string): Value {
+  const { values } = m;
+  const subject = key.kind === 'term' && nameIn(key, 'built-in') === 'String' ? key.args[1] : key;
+  // The fields of errors are words or numbers. Comparing them directly also recognises the codes that the
+  // settings declare.
+  return isErrorPath(subject) && subject.op === 'field' && !/^(?:true|false|undefined|null)$/.test(name)
+    ? equals(m, subject, values.constant(/^-?\d+$/.test(name) ? Number(name) : name))
+    : equals(m, values.term('template', [key]), values.constant(name));
+}
+
+/**
+ * The properties of a record or a list, including those of imported records that are spread into it.
+ * Undefined unless all are known.
+ */
+function propertiesOf(
+  m: Machine,
+  state: State,
+  address: Value,
+  outer: readonly Value[] = [],
+): Map<string, Value> | undefined {
+  const table = outer.includes(address) ? undefined : state.get(address);
+  if (table?.kind === 'list' && table.isExact) {
+    return new Map(table.items.map((item, index) => [String(index), item]));
+  }
+  if (table?.kind !== 'record') return undefined;
+  const properties = new Map<string, Value>();
+  let hasSpread = false;
+  for (const [name, value] of table.fields) {
+    if (name.startsWith('[...')) {
+      const spread = propertiesOf(m, state, m.force(state, value), [...outer, address]);
+      if (!spread) return undefined;
+      for (const entry of spread) properties.set(...entry);
+      hasSpread = true;
+    } else if (isComputed(name)) {
+      return undefined;
+    } else {
+      properties.set(name, value);
+    }
+  }
+  return table.isOpen && !hasSpread ? undefined : properties;
+}
+
+function rowsOf(m: Machine, state: State, address: Value, key: Value): Row[] | undefined {
+  const table = state.get(address);
+  if (table?.kind !== 'map') {
+    const properties = propertiesOf(m, state, address);
+    return properties && [...properties].map(([name, value]) => ({ test: isNamed(m, key, name), value }));
+  }
+  const rows = [...table.fields].flatMap(([name, value]) => {
+    const own = table.keys?.get(name);
+    const isKnown = own && (own.kind !== 'term' || isMissing(own) || own.shape?.is === 'member');
+    return isKnown ? { test: equals(m, key, own), value } : [];
+  });
+  return table.isOpen || rows.length < table.fields.size ? undefined : rows;
+}
+
+/**
+ * The rows of a record, a list or a map. Undefined unless the key is made from an error and all the table's
+ * keys are known.
+ */
+export function rowsFor(m: Machine, state: State, address: Value, key: Value, site: Site): Row[] | undefined {
+  const table = isErrorKey(key) ? state.get(address) : undefined;
+  if (!table) return undefined;
+  if (
+    [...table.fields.keys()].some(isOversizedKey) ||
+    contentsOf(table).some((one) => hasFlag(one, Flag.Oversized))
+  ) {
+    noteOversizedTable(m, state, site);
+  }
+  return rowsOf(m, state, address, key);
+}
+
+/** Whether the error selects one of the rows. */
+export function selectsAny(m: Machine, rows: readonly Row[]): Value {
+  const tests = rows.map(({ test }) => test);
+  return tests.length > 1 ? m.values.term('any', tests) : (tests[0] ?? m.values.constant(false));
+}
+
+/** Replaces the choices of a look-up's single tests by one: whether the table has the error. */
+export function noteChoice(state: State, taint: number, site: Site, side?: boolean): void {
+  updateFaults(state, taint, ({ choices, mask, handler }) => ({
+    choices: joinChoices(
+      choices.filter((choice) => choice.site.caller !== site),
+      side === undefined ? [] : [{ site, side, mask, handler }],
+    ),
+  }));
+}
+
+/**
+ * Forks the path once for each distinct value of the rows, and once more, with `absent`, for the errors that
+ * select no row.
+ */
+export function lookUpByError(
+  m: Machine,
+  state: State,
+  rows: readonly Row[],
+  site: Site,
+  absent: Value = m.values.undefined,
+): Outcome[] {
+  const byValue = new Map<Value, Row[]>();
+  let taint = 0;
+  for (const row of rows) {
+    appendTo(byValue, row.value, row);
+    taint |= row.test.taint;
+  }
+  noteRows(m, [...byValue.keys()]);
+  const outcomes: Outcome[] = [];
+  const { facts } = state;
+  let rest = state;
+  for (const [value, group] of byValue) {
+    const [yes, no] = assume(m, rest, selectsAny(m, group), site.child(value, site.at));
+    if (yes) {
+      noteChoice(yes, taint, site, true);
+      outcomes.push(returning(yes, asErrorClass(m, value)));
+    }
+    if (!no) return outcomes;
+    // A path keeps only its latest facts and choices, and those about the rows would displace all others.
+    no.facts = facts;
+    noteChoice(no, taint, site);
+    rest = no;
+  }
+  noteChoice(rest, taint, site, false);
+  return [...outcomes, returning(rest, asErrorClass(m, absent))];
+}
+
+/** Reads `table[key]` or `table.get(key)`. Undefined where {@link rowsFor} is. */
+export function readByError(
+  m: Machine,
+  state: State,
+  table: Value,
+  key: Value,
+  site: Site,
+): Outcome[] | undefined {
+  const rows = rowsFor(m, state, table, key, site);
+  for (const { test } of rows ?? []) {
+    if (test.kind === 'term' && isErrorPath(test.args[0])) m.events.tested(state, test, site, false);
+  }
+  return rows && lookUpByError(m, state, rows, site);
+}

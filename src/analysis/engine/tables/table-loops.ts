@@ -1,0 +1,191 @@
+/*
+ * Runs a loop over a constant table row by row. Each iteration, called a round, keeps its own states and has
+ * its own sites, so that `CODES.map((code) => ({ code }))` gives a separate object for each code.
+ */
+import { isTracked } from '../../domain/reachability.js';
+import type { Site } from '../../domain/sites.js';
+import type { State } from '../../domain/state.js';
+import type { Cursor, Value } from '../../domain/values.js';
+import type { Block, Instruction } from '../../ir/instructions.js';
+import type { Loop } from '../../ir/loop-shapes.js';
+import { isModelCode } from '../../project/project.js';
+import { MAX_UNROLLED, oversized, pairsOf } from '../collections.js';
+import { MAX_ROWS } from '../limits.js';
+import type { Frame, Machine, Position, Round } from '../machine.js';
+import { holdsError, isTable, noteRows, resolveTable } from './tables.js';
+import { isRelevant } from '../calls/unknown-calls.js';
+import { cellOf } from '../variables.js';
+
+/** What a long loop and those inside it may spend: a number of steps, and a share of those that are left. */
+const ALLOWANCE = { steps: 20_000, share: 1 / 3 };
+
+const STEPS_PER_ROW = 30;
+
+/**
+ * Wiring files, and entry points that have reached no transaction yet, have too few steps to build a long
+ * table as well.
+ */
+function addFuel(m: Machine, steps: number): void {
+  if (m.wiring) m.wiring.extend(steps);
+  else if (m.reserve > steps) [m.fuel, m.reserve] = [m.fuel + steps, m.reserve - steps];
+}
+
+/** How one loop goes through one table. */
+interface Plan extends Omit<Round, 'key' | 'index'> {
+  /** Whether the loop stops being unrolled when its allowance is spent. */
+  readonly mayBeCut: boolean;
+}
+
+/** The loops over tables in one activation of a function. */
+export class TableLoops {
+  /** By loop and table. A loop with an index has one plan, under `undefined`. */
+  readonly #plans = new Map<Loop, Map<Value | undefined, Plan | undefined>>();
+
+  constructor(
+    private readonly m: Machine,
+    private readonly frame: Frame,
+    private readonly loops: ReadonlyMap<Block, readonly Loop[]>,
+  ) {}
+
+  /** Whether a loop neither waits nor may perform an operation. */
+  #onlyComputes({ instructions }: Loop): boolean {
+    const { m, frame } = this;
+    const { fn } = frame.closure;
+    if (instructions.some(({ op }) => op === 'await') || frame.args.some((arg) => isRelevant(m, arg))) {
+      return false;
+    }
+    return (
+      isModelCode(fn.at) ||
+      !instructions.some((code) =>
+        code.op === 'closure'
+          ? m.project.isRelevant(code.fn)
+          : code.op === 'call' && m.project.isRelevantName(fn, code.path.at(-1) ?? ''),
+      )
+    );
+  }
+
+  #plan(
+    loop: Loop,
+    state: State,
+    source: Value,
+    position: Position,
+    outer: Round | undefined,
+  ): Plan | undefined {
+    const { m } = this;
+    const list = state.get(source);
+    if (!list || !isTable(state, list)) return undefined;
+    const isSearch = holdsError(m, state, position);
+    const onlyComputes = this.#onlyComputes(loop);
+    if (!isSearch && !onlyComputes) return undefined;
+    noteRows(m, list.items);
+    const rows = list.items.length;
+    const extra = rows > MAX_UNROLLED && rows <= MAX_ROWS ? STEPS_PER_ROW * rows : 0;
+    const { fuel } = m;
+    addFuel(m, extra);
+    const allowance = Math.min(ALLOWANCE.steps, m.fuel - fuel + fuel * ALLOWANCE.share);
+    return {
+      isSearch,
+      minFuel: outer?.minFuel ?? m.fuel - allowance,
+      mayBeCut: (outer !== undefined || rows > MAX_UNROLLED) && !list.items.some(isTracked),
+    };
+  }
+
+  #enter(loop: Loop, state: State, source: Value, position: Position): void {
+    const outer = this.#roundIn(this.loops.get(loop.header)?.slice(0, -1) ?? [], state);
+    const plan = this.#plan(loop, state, source, position, outer);
+    const plans = this.#plans.get(loop) ?? new Map<Value | undefined, Plan | undefined>();
+    this.#plans.set(loop, plans.set(loop.indexing ? undefined : source, plan));
+  }
+
+  #isCut(plan: Plan, rows: number): boolean {
+    return plan.mayBeCut && (rows > MAX_ROWS || this.m.fuel < plan.minFuel);
+  }
+
+  /** The plan of a loop on this path, and the index of its current row. */
+  #progress(loop: Loop, state: State): readonly [Plan | undefined, number | undefined] {
+    const plans = this.#plans.get(loop);
+    const { terminator } = loop.header;
+    const cursor = terminator.op === 'next' ? state.registers[terminator.iterator] : undefined;
+    if (cursor?.kind === 'cursor') return [plans?.get(cursor.source), cursor.index - 1];
+    const variable = loop.indexing?.variable;
+    const index = variable?.isCaptured
+      ? state.get(cellOf(this.m, this.frame.site, variable))?.items[0]
+      : variable && state.registers[variable.register];
+    return [plans?.get(undefined), index?.kind === 'constant' ? Number(index.value) : undefined];
+  }
+
+  #roundIn(loops: readonly Loop[], state: State): Round | undefined {
+    let { round } = this.frame;
+    let key = '';
+    for (const loop of loops) {
+      const [plan, index] = this.#progress(loop, state);
+      round = plan && index !== undefined ? { ...plan, index, key: (key += ` ${index}`) } : undefined;
+    }
+    return round;
+  }
+
+  /**
+   * The round of the innermost loop around a block, or around the call of its function, if that loop is over
+   * a table.
+   */
+  roundAt(block: Block, state: State): Round | undefined {
+    const loops = this.loops.get(block);
+    return loops ? this.#roundIn(loops, state) : this.frame.round;
+  }
+
+  /**
+   * Equal for the states that may be joined at a loop's header: those in the same round of each loop over a
+   * table.
+   */
+  keyAt(header: Block, state: State): string {
+    let key = String(header.index);
+    for (const loop of this.loops.get(header) ?? []) {
+      const [plan, index] = this.#progress(loop, state);
+      key += ` ${plan ? (index ?? '') : ''}`;
+    }
+    return key;
+  }
+
+  /**
+   * The site of an instruction in a round. The calls of a search share theirs, so that each test of the error
+   * has one site.
+   */
+  siteIn(round: Round, block: Block, { op, at }: Instruction, site: Site): Site {
+    const allocates = op === 'object' || op === 'list' || (op === 'call' && !round.isSearch);
+    return allocates && this.loops.has(block)
+      ? this.frame.site.child(this.m.values.constant(`${site.id}${round.key}`), at)
+      : site;
+  }
+
+  /**
+   * The iterator with which the loop at `header` continues, and whether it is over a table. Beyond the
+   * limits, an unknown collection stands for the remaining rows.
+   */
+  iterate(header: Block, state: State, cursor: Cursor, position: Position): readonly [Cursor, boolean] {
+    const { values } = this.m;
+    const loop = this.loops.get(header)?.at(-1);
+    if (loop?.header !== header || cursor.source.kind !== 'object') return [cursor, false];
+    const source = (cursor.index === 0 ? pairsOf(this.m, state, cursor.source) : undefined) ?? cursor.source;
+    if (cursor.index === 0) this.#enter(loop, state, source, position);
+    const plan = this.#plans.get(loop)?.get(source);
+    if (!plan) return [cursor, false];
+    return this.#isCut(plan, state.get(source)?.items.length ?? 0)
+      ? [values.cursor(0, oversized(this.m, source)), false]
+      : [values.cursor(cursor.index, source), true];
+  }
+
+  /** Follows `for (let i = 0; i < table.length; i++)`. For its `i++`, gives the next index as a constant. */
+  count(block: Block, state: State, code: Instruction, at: () => Position): Value | undefined {
+    const loop = this.loops.get(block)?.at(-1);
+    if (!loop?.indexing || (code !== loop.indexing.length && code !== loop.indexing.step)) return undefined;
+    const [plan, index] = this.#progress(loop, state);
+    if (code.op === 'step') {
+      return plan && index !== undefined && index < MAX_ROWS && !this.#isCut(plan, index)
+        ? this.m.values.constant(index + 1)
+        : undefined;
+    }
+    const list = typeof code.object === 'number' ? state.registers[code.object] : undefined;
+    if (list && index === 0) this.#enter(loop, state, resolveTable(this.m, state, list, at()), at());
+    return undefined;
+  }
+}

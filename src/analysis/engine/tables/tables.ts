@@ -1,0 +1,121 @@
+/* Recognises constant tables, and the code that builds them or searches them for an error. */
+import { oncePer } from '../../../support/memoize.js';
+import { contentsOf, type HeapObject } from '../../domain/heap.js';
+import { reachable } from '../../domain/reachability.js';
+import { isWithin } from '../../domain/sites.js';
+import type { State } from '../../domain/state.js';
+import { libraryNameOf, ownersOf, rootsOf, shapeOf, type Value } from '../../domain/values.js';
+import type { IrFunction, Operand } from '../../ir/instructions.js';
+import { instructionsOf } from '../../ir/uses.js';
+import { errorsIn } from '../error-flow.js';
+import type { Invocation, Machine, Position } from '../machine.js';
+
+/** Whether a value depends on the input or on a transaction. */
+const isVarying = (value: Value): boolean =>
+  value.kind === 'promise' ||
+  value.taint !== 0 ||
+  shapeOf(value)?.is === 'client' ||
+  rootsOf(value).length > 0 ||
+  ownersOf(value).some((owner) => owner.kind === 'term' && owner.op === 'arguments');
+
+/** Whether a list is a constant table: all its rows are known, and neither they nor their fields vary. */
+export const isTable = (state: State, list: HeapObject | undefined): boolean =>
+  list?.kind === 'list' &&
+  list.isExact &&
+  !list.isOpen &&
+  !list.items.some((row) => isVarying(row) || contentsOf(state.get(row)).some(isVarying));
+
+/** Whether the code is in the handler of an error, or in a function that has received or captured one. */
+export function holdsError(m: Machine, state: State, { frame, site }: Position): boolean {
+  if (!frame || state.errors.length === 0) return false;
+  return (
+    errorsIn(m, state, [frame.closure, ...frame.args], 'local') !== 0 ||
+    state.errors.some(({ faults }) =>
+      faults.some(({ handler }) => handler?.caller === frame.site && isWithin(site, handler)),
+    )
+  );
+}
+
+/**
+ * Whether the code sets up data outside a transaction: at the top level, in a constructor, or in a function
+ * that only computes.
+ */
+export function isSetUp(m: Machine, state: State, { frame }: Position): boolean {
+  const fn = frame?.closure.fn;
+  if (!fn || state.isBusy || frame.buildsException) return false;
+  return fn.kind === 'module' || fn.kind === 'constructor' || (!fn.isAsync && !m.project.isRelevant(fn));
+}
+
+const isBelowTopLevel = (frame: Position['frame']): boolean =>
+  frame?.parent ? isBelowTopLevel(frame.parent) : frame?.closure.fn.kind === 'module';
+
+/** Whether the code runs while an installed file is loaded, as a compiler's helper does. */
+export const isPackageSetUp = (m: Machine, { site, frame }: Position): boolean =>
+  m.project.isInstalled(site.at.file) && isBelowTopLevel(frame);
+
+export const isTableCode = (m: Machine, state: State, position: Position): boolean =>
+  isSetUp(m, state, position) || holdsError(m, state, position) || isPackageSetUp(m, position);
+
+/**
+ * Resolves an imported collection or key, if the code may build a table from it or search it for an error.
+ */
+export function resolveTable(m: Machine, state: State, value: Value, position: Position): Value {
+  if (value.kind !== 'term') return value;
+  const library = libraryNameOf(value);
+  if (library !== undefined) return m.models.dataOf(m, library) ?? value;
+  return m.isLazy(value) && isTableCode(m, state, position) ? m.force(state, value) : value;
+}
+
+/**
+ * Whether an object looks like a table of errors: a list of rows, or a record or a map with keys such as `47`
+ * and `NOT_COORDINATOR`.
+ */
+const looksLikeTable = (state: State, object: HeapObject): boolean =>
+  contentsOf(object).length > 1 &&
+  (object.kind === 'list'
+    ? isTable(state, object)
+    : [...object.fields.keys()].every((key) => /^[-\dA-Z]/.test(key)));
+
+/** Whether a call may build a classifier, as `const classify = classifierFor(ROWS)` does. */
+export function passesTable(m: Machine, call: Invocation): boolean {
+  const { state, args, code } = call;
+  if (code?.isDiscarded || code?.isAwaited || !isSetUp(m, state, call)) return false;
+  return [...reachable(m.values, state, args, 'local')].some((part) => {
+    const object = part.kind === 'object' ? state.get(part) : undefined;
+    return object !== undefined && looksLikeTable(state, object);
+  });
+}
+
+/**
+ * How many literals and calls of a function have a constant part, as `{ code: 47 }` and `table.set(47, kind)`
+ * do.
+ */
+export const writtenRowsOf = oncePer((fn: IrFunction): number => {
+  const rows: (readonly { readonly value: Operand }[])[] = [
+    ...instructionsOf([fn], 'list').map(({ items }) => items),
+    ...instructionsOf([fn], 'object').map(({ properties }) => properties),
+    ...instructionsOf([fn], 'call').map(({ args }) => args),
+  ];
+  return rows.filter((parts) => parts.some(({ value }) => typeof value !== 'number')).length;
+});
+
+const tablesByRow = oncePer<Machine, [], Map<Value, readonly Value[]>>(() => new Map());
+
+/** Records that these values are the rows of one table. */
+export function noteRows(m: Machine, rows: readonly Value[]): void {
+  const tables = tablesByRow(m);
+  for (const row of rows) {
+    if (row.kind === 'object' && (tables.get(row)?.length ?? 0) < rows.length) tables.set(row, rows);
+  }
+}
+
+/**
+ * Whether a field is a column in which the rows of a table differ. It is then taken to be constant, even if
+ * the program assigns a field of that name somewhere, as in `error.category = row.category`. State such as
+ * `{ failures: 0 }` starts equal in all rows.
+ */
+export function isConstantColumn(m: Machine, row: Value, name: string): boolean {
+  const fieldOf = (address: Value): Value | undefined => m.shared.get(address)?.fields.get(name);
+  const rows = tablesByRow(m).get(row) ?? [];
+  return fieldOf(row)?.kind === 'constant' && rows.some((other) => fieldOf(other) !== fieldOf(row));
+}

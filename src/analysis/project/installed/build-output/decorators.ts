@@ -1,0 +1,142 @@
+/*
+ * Puts the decorators of methods and fields back on them. As in source code, a class's decorator is taken to
+ * return the class.
+ */
+import { AST_NODE_TYPES as T, type TSESTree } from '../../../../support/syntax/estree.js';
+import type { ClassNode } from '../../../../support/syntax/node-kinds.js';
+import { staticName } from '../../../../support/syntax/static-name.js';
+import { helperOf } from './helper-names.js';
+import {
+  argumentsOf,
+  identifier,
+  nameOf,
+  nodeAt,
+  propertyOf,
+  rewrite,
+  stringOf,
+  type Node,
+} from './nodes.js';
+
+const elementsOf = (list: Node | undefined): Node[] =>
+  list?.type === T.ArrayExpression ? list.elements.filter((one) => one !== null) : [];
+
+/** What `emitDecoratorMetadata` has recorded under a key. */
+const metadataIn = (list: readonly Node[], key: string): Node | undefined =>
+  list
+    .map((one) => argumentsOf(one, '__metadata', '__decorateMetadata'))
+    .find(([name]) => stringOf(name) === key)?.[1];
+
+/** Declares the class of an injected field or parameter. */
+function annotate(target: Node | undefined, recorded: Node | undefined): void {
+  // For a class that it cannot resolve, tsc writes `typeof (_a = typeof Bus !== "undefined" && Bus) ===
+  // "function" ? _a : Object`.
+  let typeName = recorded;
+  if (recorded?.type === T.ConditionalExpression) {
+    rewrite(recorded.test, (one) => {
+      if (one.type === T.LogicalExpression) typeName = one.right;
+      return undefined;
+    });
+  }
+  if (!target || typeName?.type !== T.Identifier) return;
+  const typeAnnotation = nodeAt(typeName, T.TSTypeReference, { typeName });
+  Object.assign(target, { typeAnnotation: nodeAt(typeName, T.TSTypeAnnotation, { typeAnnotation }) });
+}
+
+function decorate(owner: ClassNode, name: string | undefined, list: readonly Node[]): void {
+  const members = owner.body.body;
+  const named = (wanted: string): TSESTree.ClassElement | undefined =>
+    members.find((one) => 'key' in one && staticName(one.key, one.computed) === wanted);
+  const decorators = list
+    .filter((one) => !helperOf(one)?.startsWith('__'))
+    .map((expression) => nodeAt(expression, T.Decorator, { expression }));
+  if (name === undefined) {
+    owner.decorators = decorators;
+    const constructor = named('constructor');
+    if (constructor?.type === T.MethodDefinition) {
+      for (const [index, type] of elementsOf(metadataIn(list, 'design:paramtypes')).entries()) {
+        annotate(constructor.value.params[index], type);
+      }
+    }
+    return;
+  }
+  // Before ES2022, the output has no declaration of a field.
+  const target = named(name) ?? nodeAt(owner, T.PropertyDefinition, { key: identifier(owner, name) });
+  if (!members.includes(target)) members.push(target);
+  Object.assign(target, { decorators });
+  if (target.type === T.PropertyDefinition) annotate(target, metadataIn(list, 'design:type'));
+}
+
+/** A call that applies decorators. */
+interface Application {
+  /** The array of decorators, or the variable that holds it. */
+  readonly list: Node | undefined;
+  /** The name of the member; undefined for a class. */
+  readonly key?: Node | undefined;
+  /** What is left of the call. */
+  readonly result?: Node | undefined;
+}
+
+function applicationOf(call: TSESTree.CallExpression): Application | undefined {
+  const [first, second, third, fourth, fifth] = call.arguments;
+  switch (helperOf(call)) {
+    // `experimentalDecorators`, from tsc and from esbuild
+    case '__decorate':
+    case '__decorateClass':
+      return third ? { list: first, key: third } : { list: first, result: second };
+    // The same, from Babel
+    case '__applyDecoratedDescriptor':
+      return { list: third, key: second };
+    // Standard decorators, from tsc and from esbuild
+    case '__esDecorate':
+      return stringOf(propertyOf(fourth, 'kind')) === 'class'
+        ? { list: third, result: second }
+        : { list: third, key: propertyOf(fourth, 'name') };
+    case '__decorateElement':
+      return second?.type === T.Literal && second.value === 0
+        ? { list: fourth, result: fifth }
+        : { list: fourth, key: third };
+    default:
+      return undefined;
+  }
+}
+
+export function restoreDecorators(program: TSESTree.Program): void {
+  const classes: ClassNode[] = [];
+  const lists = new Map<string | undefined, Node>();
+  const applications: (Application & { readonly start: number })[] = [];
+  rewrite(program, (node) => {
+    if (node.type === T.ClassDeclaration || node.type === T.ClassExpression) {
+      classes.push(node);
+    } else if (
+      node.type === T.AssignmentExpression &&
+      /_dec(?:orators)?_?\d*$/.test(nameOf(node.left) ?? '')
+    ) {
+      lists.set(nameOf(node.left), node.right);
+    }
+    // The lists may be evaluated in a key: `[(_run_dec = [retry], "run")]() {}`.
+    else if (node.type === T.MethodDefinition && node.key.type === T.SequenceExpression) {
+      Object.assign(node, { key: node.key.expressions.at(-1) });
+    }
+    if (node.type !== T.CallExpression) return undefined;
+    // A field's initial value is the third argument for tsc, and the fourth for esbuild, whose second is a
+    // number.
+    if (helperOf(node) === '__runInitializers') {
+      return node.arguments[node.arguments[1]?.type === T.Literal ? 3 : 2] ?? identifier(node, 'undefined');
+    }
+    const found = applicationOf(node);
+    if (found) {
+      applications.push({
+        ...found,
+        list: lists.get(nameOf(found.list)) ?? found.list,
+        start: node.range[0],
+      });
+    }
+    return found && (found.result ?? identifier(node, 'undefined'));
+  });
+  for (const { list, key, start } of applications) {
+    // The call is in a static block of its class, or follows the class. The classes are in the order of their
+    // ends.
+    const owner = classes.findLast(({ range }) => range[0] < start);
+    if (owner && (!key || stringOf(key) !== undefined)) decorate(owner, stringOf(key), elementsOf(list));
+  }
+}

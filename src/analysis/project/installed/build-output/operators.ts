@@ -1,0 +1,71 @@
+/* Restores `?.` and `??`, which the analysis tells apart from a test that the author wrote. */
+import { AST_NODE_TYPES as T } from '../../../../support/syntax/estree.js';
+import { pathOf } from '../../../ir/names.js';
+import { isVoid, nameOf, nodeAt, type Node, type Rewrite } from './nodes.js';
+
+/**
+ * The `x` of esbuild's `x == null`, or of tsc's `x === null || x === void 0`; likewise for their negations.
+ */
+function comparedWithNull(test: Node, operator: '==' | '!='): Node | undefined {
+  const isPair =
+    test.type === T.LogicalExpression &&
+    test.operator === (operator === '==' ? '||' : '&&') &&
+    test.right.type === T.BinaryExpression &&
+    isVoid(test.right.right);
+  const first = isPair ? test.left : test;
+  if (first.type !== T.BinaryExpression || first.operator !== (isPair ? `${operator}=` : operator)) {
+    return undefined;
+  }
+  return first.right.type === T.Literal && first.right.raw === 'null' ? first.left : undefined;
+}
+
+/**
+ * Puts `value?.` in the place of the variable at the start of a chain. False if the chain starts with
+ * something else.
+ */
+function startChainWith(link: Node, name: string, value: Node): boolean {
+  if (link.type !== T.MemberExpression && link.type !== T.CallExpression) return false;
+  const [key, inner] = link.type === T.MemberExpression ? ['object', link.object] : ['callee', link.callee];
+  if (nameOf(inner) !== name) return startChainWith(inner, name, value);
+  Object.assign(link, { [key]: value, optional: true });
+  return true;
+}
+
+export const restoreOperator: Rewrite = (node) => {
+  if (node.type !== T.ConditionalExpression) return undefined;
+  const { test, consequent, alternate } = node;
+  const isChain = isVoid(consequent);
+  const tested = comparedWithNull(test, isChain ? '==' : '!=');
+  const isTemporary =
+    tested?.type === T.AssignmentExpression && nameOf(tested.left)?.startsWith('_') === true;
+  const [name, value] = isTemporary ? [nameOf(tested.left), tested.right] : [nameOf(tested), tested];
+  if (name === undefined || !value) return undefined;
+  if (isChain) {
+    return startChainWith(alternate, name, value)
+      ? nodeAt(node, T.ChainExpression, { expression: alternate })
+      : undefined;
+  }
+  return nameOf(consequent) === name
+    ? nodeAt(node, T.LogicalExpression, { operator: '??', left: value, right: alternate })
+    : undefined;
+};
+
+/**
+ * `a.b?.(x)` is compiled to a test and `.call(_a, x)`. Once the test is `?.` again, this restores the call.
+ */
+export const restoreOptionalCall: Rewrite = (node) => {
+  const call = node.type === T.ChainExpression ? node.expression : undefined;
+  if (call?.type !== T.CallExpression || call.callee.type !== T.MemberExpression) return undefined;
+  const { object, property, optional } = call.callee;
+  const method = object.type === T.ChainExpression ? object.expression : object;
+  const [receiver, ...rest] = call.arguments;
+  if (!optional || nameOf(property) !== 'call' || method.type !== T.MemberExpression || !receiver) {
+    return undefined;
+  }
+  const isSameReceiver =
+    nameOf(receiver)?.startsWith('_') === true || pathOf(receiver).join() === pathOf(method.object).join();
+  if (!isSameReceiver) return undefined;
+  if (method.object.type === T.AssignmentExpression) method.object = method.object.right;
+  Object.assign(call, { callee: method, arguments: rest, optional: true });
+  return node;
+};

@@ -1,0 +1,37 @@
+/*
+ * Undoes what a compiler does to a source file, for targets from ES2016 on. The rest of the analysis then
+ * sees the syntax that the author wrote. Only the tree changes, so each position is still one in the
+ * installed file.
+ */
+import { basename } from 'node:path';
+import type { TSESTree } from '../../../../support/syntax/estree.js';
+import {
+  restoreArguments,
+  restoreAsync,
+  restoreForAwait,
+  restoreSelfReplacement,
+} from './async-functions.js';
+import { restoreBundledModules, restoreEnum } from './declarations.js';
+import { restoreDecorators } from './decorators.js';
+import { restoreHelperCall } from './helper-calls.js';
+import { restoreModuleSyntax } from './module-syntax.js';
+import { rewrite } from './nodes.js';
+import { restoreOperator, restoreOptionalCall } from './operators.js';
+
+const REWRITES = [
+  restoreHelperCall,
+  restoreAsync,
+  restoreArguments,
+  restoreSelfReplacement,
+  restoreForAwait,
+  restoreOperator,
+  restoreOptionalCall,
+  restoreEnum,
+];
+
+export function restoreSourceSyntax(program: TSESTree.Program, text: string, file: string): void {
+  rewrite(program, (node) => REWRITES.reduce((current, restore) => restore(current) ?? current, node));
+  restoreModuleSyntax(program, `./${basename(file)}`);
+  restoreBundledModules(program);
+  if (/decorate/i.test(text)) restoreDecorators(program);
+}

@@ -1,0 +1,22 @@
+/* Recognises a printed runner in an installed package. */
+import { installedPackageOf } from './installed-paths.js';
+import { runnerCommentIn, type RunnerComment } from '../runner-comment.js';
+
+/** Code that every runner has, and the first of `CLIENT_CODE` that a client's runner has. */
+const RUNNER_CODE = ['function createTransactionRunner(', 'createProducer must return a new producer'];
+const CLIENT_CODE = [
+  ['rdkafka', 'initTransactions'],
+  ['platformatic', 'beginTransaction'],
+  ['kafkajs', 'producer.network.request'],
+  ['confluent', 'sendBatch'],
+] as const;
+
+/** An installed runner is also recognised by its code, because compilers drop the comment. */
+export function runnerIn(text: string, file: string): RunnerComment | undefined {
+  const comment = runnerCommentIn(text);
+  if (comment || installedPackageOf(file) === undefined) return comment;
+  const client = CLIENT_CODE.find(([, code]) => text.includes(code))?.[0];
+  return client && RUNNER_CODE.every((code) => text.includes(code))
+    ? { client, version: 'unknown' }
+    : undefined;
+}

@@ -1,0 +1,110 @@
+/*
+ * Finds the package behind a name as a package manager would link it, whether or not the dependencies are
+ * installed.
+ */
+import { dirname, join, relative, resolve, sep } from 'node:path';
+import { isClientPackage } from '../../../clients/packages.js';
+import { reachableFrom } from '../../../support/work-list.js';
+import { perProject } from '../epoch.js';
+import { foldersUpTo, isFolder, isInside, realPathOf, entriesIn } from '../file-system.js';
+import {
+  dependenciesIn,
+  majorVersionOf,
+  manifestIn,
+  manifestProblemIn,
+  packageFolderOf,
+} from './manifest.js';
+import { archivedWrappersFor } from './plug-and-play.js';
+import { membersByName, membersOf } from './workspace.js';
+import { wrapsClient } from '../installed/wrapper-manifests.js';
+
+export type Package =
+  | { readonly kind: 'own'; readonly folder: string }
+  /** `name` is the package's real one, where the dependency is an alias. */
+  | { readonly kind: 'installed'; readonly name: string }
+  /** It is declared as a member of the workspace, but there is no such member. */
+  | { readonly kind: 'missing' };
+
+const PATH_RANGE = /^(?:(?:file|link|portal):|(?:workspace:)?(?=\.\.?\/))(.*)/;
+/** `npm:name`, `npm:name@range` and `workspace:name@range`. */
+const ALIAS_RANGE = /^(?:npm:(?=[@a-z])|workspace:(?=.+@))(@?[^@]+)/i;
+
+/** Whether a real path belongs to the project, and not to a package that is installed in it. */
+export const isOwnPath = (path: string, root: string): boolean =>
+  isInside(root, path) &&
+  !(path.includes('node_modules') && relative(root, path).split(sep).includes('node_modules'));
+
+/** The real path of a package in the nearest `node_modules` that has it. */
+export function installedFolderOf(name: string, folder: string, root?: string): string | undefined {
+  for (const at of foldersUpTo(folder, root)) {
+    const packages = join(at, 'node_modules');
+    if (isFolder(packages) && isFolder(join(packages, name))) return realPathOf(join(packages, name));
+  }
+  return undefined;
+}
+
+/** The package that a name stands for in a folder. */
+export function findPackage(name: string, folder: string, root: string): Package {
+  const at = (path: string | undefined): Package =>
+    path !== undefined && isFolder(path) && isOwnPath(path, root)
+      ? { kind: 'own', folder: path }
+      : { kind: 'installed', name };
+  const own = packageFolderOf(folder, root);
+  if (manifestIn(own)?.['name'] === name && !dependenciesIn(own).has(name)) return at(own);
+
+  const declaring = [...foldersUpTo(own, root)].find((one) => dependenciesIn(one).has(name)) ?? own;
+  const range = dependenciesIn(declaring).get(name) ?? '';
+  const path = PATH_RANGE.exec(range)?.[1];
+  if (path !== undefined) return at(realPathOf(resolve(declaring, path)));
+  const alias = ALIAS_RANGE.exec(range)?.[1];
+  if (range.startsWith('npm:') && alias !== undefined) return { kind: 'installed', name: alias };
+
+  const member = membersByName(root).get(alias ?? name);
+  const isInWorkspace = range.startsWith('workspace:');
+  if (isInWorkspace && member !== undefined) return at(member);
+  const installed = installedFolderOf(name, own, root);
+  if (installed !== undefined) return at(installed);
+  if (isInWorkspace) return { kind: 'missing' };
+  return at(member !== undefined && fits(member, range) ? member : undefined);
+}
+
+/** A member is linked only if its version fits. Otherwise the published package is installed. */
+function fits(member: string, range: string): boolean {
+  const [wanted, present] = [range, manifestIn(member)?.['version']].map(majorVersionOf);
+  return wanted === undefined || present === undefined || wanted === present;
+}
+
+const declaresClient = (folder: string): boolean =>
+  manifestProblemIn(folder) !== undefined ||
+  [...dependenciesIn(folder)].some(([name, range]) => isClientPackage(name) || isClientPackage(range));
+
+const hasClientMember = perProject((_, root) => [...membersOf(root)].some(declaresClient));
+
+const hasClientFrom = perProject((own, root): boolean => {
+  const packages = [...foldersUpTo(own, root)].filter(manifestIn);
+  if (packages.length === 0 || packages.some(declaresClient) || hasClientMember('', root)) return true;
+  const archived = archivedWrappersFor(root);
+  if (packages.some((folder) => [...archived].some((name) => dependenciesIn(folder).has(name)))) return true;
+  const installed: string[] = [];
+  const linked = reachableFrom(packages, (folder) => {
+    const copies = join(folder, 'node_modules');
+    const entries = new Set(entriesIn(copies));
+    return [...dependenciesIn(folder)].flatMap(([name, range]) => {
+      // A shortcut for most dependencies: a folder that is no link, installed for a version range.
+      const isCopy = entries.has(`${name}/`) && /^[\d^~*]/.test(range);
+      const found = isCopy ? undefined : findPackage(name, folder, root);
+      if (found?.kind === 'own') return found.folder;
+      const path = isCopy ? copies + sep + name : installedFolderOf(name, folder);
+      if (path !== undefined) installed.push(path);
+      return [];
+    });
+  });
+  return [...linked].some(declaresClient) || installed.some(wrapsClient);
+});
+
+/**
+ * Whether a file's package, a package that is linked to it, or its workspace depends on a client or an
+ * installed wrapper. Without a valid manifest it may.
+ */
+export const hasClientDependency = (file: string, root: string): boolean =>
+  hasClientFrom(packageFolderOf(dirname(file), root), root);

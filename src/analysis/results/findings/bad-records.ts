@@ -1,0 +1,61 @@
+/*
+ * Tells whether a consumer's handler also catches the errors of a bad record:
+ *
+ *   try {
+ *     await tx.send(toOutput(JSON.parse(message.value)));
+ *   } catch { … }
+ *
+ * If that handler exits, every restart fails on the same record. The interpreter does not let synchronous
+ * calls fail, so this reads the syntax. The answer changes only the advice of a finding.
+ */
+import { contains, enclosingCatch, enclosingTry } from '../../../support/syntax/enclosing.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../../support/syntax/estree.js';
+import { calledMethod, lastNameOf } from '../../../support/syntax/static-name.js';
+import type { Location } from '../../ir/instructions.js';
+import type { Run } from '../runs/run-checks.js';
+
+const PARSES_INPUT = /^(?:parse(?!Int|Float)|decode|deseriali[sz]e|validate|assert|fromBuffer|fromBinary)/;
+
+/** The `try` block of a catch clause, or the promise to which a rejection handler is attached. */
+function codeGuardedBy(handler: TSESTree.Node): TSESTree.Node | undefined {
+  if (handler.type === T.CatchClause) return handler.parent.block;
+  const call = handler.type === T.CallExpression ? handler : handler.parent;
+  return call?.type === T.CallExpression ? calledMethod(call)?.receiver : undefined;
+}
+
+/** Whether a node belongs to a `try` statement inside `code` that has its own handler. */
+function isHandledWithin(code: TSESTree.Node, node: TSESTree.Node): boolean {
+  return [enclosingTry(node)?.handler, enclosingCatch(node)].some((inner) => inner && contains(code, inner));
+}
+
+export function catchesBadRecords(
+  handler: TSESTree.Node | undefined,
+  nodes: ReadonlyMap<Location, TSESTree.Node>,
+  { resolutions, operations }: Run,
+): boolean {
+  const visited = new Set<TSESTree.Node>();
+  const leadsToOperation = (call: Location): boolean =>
+    [...operations.keys()].some(({ chain }) => chain.some(({ at }) => at === call));
+
+  function canCallThrow(call: TSESTree.CallExpression, at: Location): boolean {
+    return (resolutions.get(at) ?? []).some(({ kind, callee }) => {
+      if (kind !== 'function') return PARSES_INPUT.test(lastNameOf(call.callee) ?? '');
+      const body = callee.kind === 'closure' && nodes.get(callee.fn.at);
+      // The syntax of an imported function, such as `toOrder(message)`, is not available here.
+      return body ? canThrow(body) : call.arguments.length > 0 && !leadsToOperation(at);
+    });
+  }
+
+  function canThrow(code: TSESTree.Node): boolean {
+    if (visited.has(code)) return false;
+    visited.add(code);
+    return [...nodes].some(([at, node]) => {
+      if (!contains(code, node) || isHandledWithin(code, node)) return false;
+      if (node.type === T.ThrowStatement) return node.argument.type === T.NewExpression;
+      return node.type === T.CallExpression && canCallThrow(node, at);
+    });
+  }
+
+  const guarded = handler && codeGuardedBy(handler);
+  return guarded !== undefined && canThrow(guarded);
+}

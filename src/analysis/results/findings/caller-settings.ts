@@ -1,0 +1,75 @@
+/*
+ * Places a mistake in a producer's settings in the file that creates the producer, if only the callers of
+ * that file reveal it:
+ *
+ *   // journal.js: `options` is unknown here, and may have the missing `producerId`.
+ *   const producer = new Producer({ ...options, idempotent: true });
+ *
+ * That file takes the report from the analyses of its importers, and the callers leave it out.
+ */
+import { withinStack } from '../../../support/syntax/within-stack.js';
+import { reachableFrom } from '../../../support/work-list.js';
+import type { Report } from '../../checks/check.js';
+import { importersOf } from '../../project/package-index.js';
+import { loadModule } from '../../project/parse.js';
+import type { Project } from '../../selection/project.js';
+import { isInProject, type ProjectScope } from '../../selection/scope.js';
+import { contractOf, type SettingMistake } from '../runs/contracts.js';
+import type { Environment, Run } from '../runs/run-checks.js';
+
+/**
+ * How many of a file's nearest importers are asked. A mistake that only a further one reveals is reported at
+ * its call.
+ */
+const MAX_IMPORTERS = 10;
+
+function mistakesSeenByImporters(file: string, scope: ProjectScope): SettingMistake[] {
+  const importers: string[] = [];
+  reachableFrom([file], (reached) => {
+    if (reached !== file) importers.push(reached);
+    return importers.length < MAX_IMPORTERS ? importersOf(reached, scope.root) : [];
+  });
+  return importers
+    .slice(0, MAX_IMPORTERS)
+    .flatMap((importer) => {
+      const module = loadModule(importer, scope.parser);
+      return (module && withinStack(() => contractOf(module, scope)?.settingMistakes)) ?? [];
+    })
+    .filter(({ at }) => at.file === file);
+}
+
+/** The reports on the settings of the linted file's producers that its importers have found. */
+export function callerSettingReports(
+  { unknownSettings, operations, project }: Run,
+  environment: Environment,
+): Report[] {
+  if (unknownSettings.size === 0 || operations.size === 0 || !isInProject(environment)) return [];
+  return mistakesSeenByImporters(project.linted.file, environment).flatMap(({ at, ...mistake }) => {
+    // The importers have seen the saved file. An unsaved edit elsewhere moves the settings, but keeps their
+    // length.
+    const alike = [...unknownSettings].filter(([{ start, end }]) => end - start === at.end - at.start);
+    const site = alike.find(([{ start }]) => alike.length === 1 || start === at.start)?.[1];
+    return site ? { ...mistake, site, call: site, operation: 'create' } : [];
+  });
+}
+
+/**
+ * Whether the imported file that creates the producer makes this report, through
+ * {@link callerSettingReports}.
+ */
+export function isReportedAtCreation(
+  { kind, detail, site: { at } }: Report,
+  project: Project,
+  environment: Environment,
+): boolean {
+  if (kind !== 'invalid-producer' || at.file === project.linted.file || !isInProject(environment)) {
+    return false;
+  }
+  const module = project.isInstalled(at.file) ? undefined : project.moduleOf(at.file);
+  const contract = module && contractOf(module, environment);
+  // A file without a transaction may not be analysed at all.
+  if (!contract?.hasTransaction || !contract.unknownSettings.has(at.start)) return false;
+  return mistakesSeenByImporters(at.file, environment).some(
+    (mistake) => mistake.at.start === at.start && mistake.detail === detail,
+  );
+}

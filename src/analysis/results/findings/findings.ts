@@ -1,0 +1,185 @@
+/*
+ * Turns the checks' reports into findings of the linted file. A report inside a library model is placed at
+ * the user's call. One in another file belongs to a dependency if it also arises there alone; otherwise it is
+ * placed at the last call in the linted file.
+ */
+import { dirname } from 'node:path';
+import type { TSESTree } from '@typescript-eslint/utils';
+import { relativePath } from '../../../support/relative-path.js';
+import type { Report } from '../../checks/check.js';
+import type { KindAndDetail } from '../../checks/finding-kind.js';
+import { assumedBranchOf } from '../../checks/queries/never-true.js';
+import { callFrom, userSite } from '../../checks/queries/places.js';
+import { joinChoices, type OperationCall } from '../../domain/errors.js';
+import { rootOf, type Site } from '../../domain/sites.js';
+import { rowsIn, variantsIn } from '../../domain/variants.js';
+import type { Location } from '../../ir/instructions.js';
+import { isInRunner } from '../../kafka/runner.js';
+import { importPathOf, isInstalledFor } from '../../project/installed/installed-paths.js';
+import { catchesBadRecords } from './bad-records.js';
+import { callerSettingReports, isReportedAtCreation } from './caller-settings.js';
+import { isInherited } from '../runs/contracts.js';
+import { decisionsOf } from './decisions.js';
+import { isRecovered, liveTestsBeside, recreatesProducer } from './existing-handling.js';
+import { traceOf } from './finding-trace.js';
+import type { Analysis, Finding, RemoteLocation } from '../../result.js';
+import { isMistakeOfPackage } from './package-mistakes.js';
+import { lineKeyOf } from '../line-key.js';
+import { isAbortUnguarded, isLastHandler } from './rethrows.js';
+import type { Environment, Run } from '../runs/run-checks.js';
+import { mayBeWrapped } from './wrapped-producers.js';
+
+export type Nodes = ReadonlyMap<Location, TSESTree.Node>;
+
+/** The node of a site, or of the nearest of its callers that is in the linted file. */
+export function nodeOf(nodes: Nodes, site: Site | undefined): TSESTree.Node | undefined {
+  return site && (nodes.get(site.at) ?? nodeOf(nodes, site.caller));
+}
+
+/** Identifies the errors of a call, as the linted file sees it. */
+export function errorIdOf(nodes: Nodes, site: Site, operation: string): string {
+  return `${operation}@${nodeOf(nodes, site)?.range.join('-') ?? ''}`;
+}
+
+export function remoteLocationOf(
+  linted: string,
+  { file, line }: Pick<Location, 'file' | 'line'>,
+): RemoteLocation | undefined {
+  if (isInstalledFor(linted, file)) return { file: importPathOf(file), line };
+  return file === linted ? undefined : { file: relativePath(file, dirname(linted)), line };
+}
+
+function failureOf({ earlier, fault }: Report): Finding['failure'] {
+  const first = earlier ?? fault;
+  return first && (first.call?.table.operation ?? 'application');
+}
+
+const hasTimeout = ({ fault }: Report): boolean =>
+  fault?.call !== undefined && rowsIn(fault.call.table, fault.mask).has('TimeoutException');
+
+/**
+ * Ranks the paths that lead to one finding. The message describes the highest.
+ *
+ * The advice for a transaction that stays open after a failed send is safe on the other paths too, but not
+ * the reverse. A timeout explains a resend best, because it leaves open whether the records were written.
+ */
+function rankOf(report: Report): number {
+  if (report.kind === 'resend') return Number(hasTimeout(report));
+  if (report.kind !== 'left-open' || !report.earlier) return 0;
+  return failureOf(report) === 'send' ? 2 : 1;
+}
+
+/** Reports that are one finding are merged: the variants of their errors add up. */
+function merged(reports: readonly Report[], nodes: Nodes): Report[] {
+  const byKey = new Map<string, Report>();
+  for (const report of reports) {
+    const { kind, detail = '', site, fault } = report;
+    const error = fault?.call ? errorIdOf(nodes, fault.site, fault.call.table.operation) : '';
+    const key = `${kind} ${detail} ${nodeOf(nodes, site)?.range.join() ?? ''} ${error}`;
+    const known = byKey.get(key);
+    if (!known) {
+      byKey.set(key, report);
+    } else if (fault && known.fault && fault.call?.table === known.fault.call?.table) {
+      // The choices of another calling context do not belong to this path.
+      const choices = joinChoices(known.fault.choices, fault.site === known.fault.site ? fault.choices : []);
+      byKey.set(key, { ...known, fault: { ...known.fault, mask: known.fault.mask | fault.mask, choices } });
+    } else if (rankOf(report) > rankOf(known)) {
+      byKey.set(key, report);
+    }
+  }
+  return [...byKey.values()];
+}
+
+const commitsIn = ({ operations }: Run): OperationCall[] =>
+  [...operations.values()].filter(({ table }) => table.operation === 'commit');
+
+function commitLinesOf({ call }: Report, run: Run): string[] {
+  const ownBegin = run.operations.get(call)?.begin ?? call;
+  return commitsIn(run)
+    .filter(({ site, begin }) => site === call || begin === ownBegin)
+    .map(({ site }) => lineKeyOf(userSite(site).at));
+}
+
+function startsConsumer({ operation }: Report, run: Run): boolean {
+  const commits = operation === 'init' || operation === 'begin' ? commitsIn(run) : [];
+  return commits.length > 0 && commits.every(({ site }) => run.consumers.has(rootOf(site)));
+}
+
+function findingOf(report: Report, nodes: Nodes, run: Run): Finding | undefined {
+  const { project, consumers, coverage } = run;
+  const { kind, detail, site, client, operation, fault, quoted, producer } = report;
+  const node = nodeOf(nodes, site);
+  // No error really gets past a test that is never true.
+  const deadTest = fault && assumedBranchOf(fault);
+  const mask = fault && !deadTest ? fault.mask : 0n;
+  const remote = (place: Site | undefined): RemoteLocation | undefined =>
+    place && remoteLocationOf(project.linted.file, userSite(place).at);
+  const isInConsumer = consumers.has(rootOf(report.call));
+  const firstHandler = nodeOf(nodes, (report.earlier ?? fault)?.handler);
+  return (
+    node && {
+      ...({ kind, detail } as KindAndDetail),
+      node,
+      client,
+      operation,
+      call: nodeOf(nodes, report.call) ?? node,
+      method: fault?.site === report.call ? fault.call?.method : undefined,
+      offender: nodeOf(nodes, report.offender),
+      related: nodeOf(nodes, report.related),
+      handler: nodeOf(nodes, fault?.handler),
+      rows: fault?.call ? rowsIn(fault.call.table, mask) : new Set(),
+      variants: new Set(fault?.call ? variantsIn(fault.call.table, mask) : []),
+      quoted,
+      error: fault?.call && errorIdOf(nodes, fault.site, fault.call.table.operation),
+      producer,
+      remote: remote(site),
+      remoteCall: remote(report.call),
+      remoteRelated: remote(report.related),
+      hasRunner: [report.call, report.related, fault?.begin].some(isInRunner),
+      isInConsumer,
+      catchesBadRecords: isInConsumer && catchesBadRecords(firstHandler, nodes, run),
+      startsConsumer: startsConsumer(report, run),
+      isLastHandler: fault?.handler !== undefined && isLastHandler(fault.handler, nodes, run),
+      isAbortUnguarded: kind === 'abort-after-commit' && isAbortUnguarded(report, nodes, run),
+      commits: () => commitLinesOf(report, run),
+      endsScript: report.endsScript ?? false,
+      failure: failureOf(report),
+      isRecovered: isRecovered(run, report),
+      recreatesProducer: recreatesProducer(run, report),
+      producerOwner: recreatesProducer(run, report)
+        ? undefined
+        : run.producerOwners.get(fault?.begin ?? report.call),
+      mayBeWrapped: mayBeWrapped(run, report),
+      deadTest: nodeOf(nodes, deadTest && callFrom(fault.handler, deadTest)),
+      liveTests: kind === 'dead-test' ? liveTestsBeside(run, site) : [],
+      traceOf: (error) => traceOf(report, error),
+      decisions: () => (fault ? decisionsOf(fault, coverage, nodes) : []),
+    }
+  );
+}
+
+/** The findings of the linted file, and those that it inherits from its imports. */
+export function findingsOf(
+  run: Run,
+  nodes: Nodes,
+  environment: Environment,
+): Pick<Analysis, 'allFindings' | 'inherited'> {
+  const { reports, project } = run;
+  const placed = [...reports, ...callerSettingReports(run, environment)].filter(({ site }) =>
+    nodeOf(nodes, site),
+  );
+  const inherited = new Set(
+    placed.filter(
+      (report) =>
+        isMistakeOfPackage(report, run) ||
+        isInherited(report, project, environment) ||
+        isReportedAtCreation(report, project, environment),
+    ),
+  );
+  const findings = (some: readonly Report[]): Finding[] =>
+    merged(some, nodes).flatMap((report) => findingOf(report, nodes, run) ?? []);
+  return {
+    allFindings: findings(placed.filter((report) => !inherited.has(report))),
+    inherited: findings([...inherited]),
+  };
+}

@@ -1,0 +1,221 @@
+/* How each kind of report becomes a finding: its trace, its owner and its precedence over other kinds. */
+import { contains } from '../../../support/syntax/enclosing.js';
+import type { FindingKind, PerDetail } from '../../checks/finding-kind.js';
+import type { Finding } from '../../result.js';
+
+interface Descriptor<Kind extends FindingKind> {
+  /** The wrong action, which ends the trace. A kind that is not about an error's path has none. */
+  readonly lastStep?: PerDetail<Kind, string>;
+  /**
+   * Whose mistake a report inside a package is.
+   *
+   * - `package`: the reported code has to change, such as a handler that swallows an error.
+   * - `project`: it depends on when and how the package is called, such as from overlapping requests.
+   * - `combination`: the project's if another of its calls takes part, as with `writer.abort()` after
+   *   `writer.commit()`, or a callback that commits the transaction of a helper.
+   */
+  readonly owner: PerDetail<Kind, 'package' | 'project' | 'combination'>;
+  /** The kinds that supersede it when both are about the same error. */
+  readonly supersededBy?: readonly FindingKind[];
+  /** Whether `other` supersedes it because of where the two are. */
+  readonly isSupersededAt?: (finding: Finding, other: Finding) => boolean;
+}
+
+const RESENT = 'the same records are sent again, without an abort';
+const SWALLOWED = 'this handler neither passes the error on nor replaces the producer';
+const REPLAYED = 'the same records are sent again in a new transaction';
+const LEFT_OPEN = 'the transaction that began here stays open';
+
+const isOneOf = ({ kind }: Finding, ...kinds: FindingKind[]): boolean => kinds.includes(kind);
+
+export const isSkip = ({ kind, detail }: Finding): boolean => kind === 'swallowed' && detail === 'skipped';
+
+/**
+ * Whether a finding is about a recovery that the error never gets near, as opposed to a handler that gets the
+ * error.
+ */
+export const isDistantRecovery = ({ detail }: Finding): boolean =>
+  detail === 'other-operation' || detail === 'unawaited';
+
+export const DESCRIPTORS: { readonly [Kind in FindingKind]: Descriptor<Kind> } = {
+  resend: {
+    lastStep: {
+      loop: RESENT,
+      handler: RESENT,
+      offsets: RESENT,
+      commit: RESENT,
+      flush: RESENT,
+      race: RESENT,
+      'never-true': 'the same records would be sent again, if the test were corrected',
+    },
+    owner: 'package',
+    // One retry may follow both a timer and an error.
+    isSupersededAt: ({ call, detail }, other) =>
+      detail === 'race' && other.kind === 'resend' && other.detail !== 'race' && other.call === call,
+  },
+  'abortable-test': {
+    lastStep: 'this tests for an abortable error',
+    owner: 'package',
+  },
+  'abort-loop': {
+    lastStep: {
+      repeated: 'the transaction is aborted again',
+      abortable: 'the transaction is aborted again',
+      'never-true': 'the transaction would be aborted again, if the test were corrected',
+    },
+    owner: 'combination',
+    supersededBy: ['abortable-test'],
+    isSupersededAt: ({ offender, call }, other) =>
+      other.kind === 'abort-after-commit' && other.offender === offender && offender !== call,
+  },
+  swallowed: {
+    lastStep: {
+      untested: SWALLOWED,
+      listed: SWALLOWED,
+      skipped: 'this handler keeps the producer',
+      'other-operation': 'the path does not reach this replacement of the producer',
+      unawaited: 'this handler never gets the error',
+      reconnected: SWALLOWED,
+    },
+    owner: 'package',
+    supersededBy: [
+      'resend',
+      'futile-retry',
+      'commit-after-failed-send',
+      'abort-loop',
+      'abortable-test',
+      'replay',
+    ],
+    isSupersededAt: ({ node, detail }, other) =>
+      contains(other.node, node) &&
+      (other.kind === 'floating'
+        ? other.detail !== 'unhandled'
+        : other.kind === 'missing-rewind' && (other.node !== node || detail === 'skipped')),
+  },
+  'abort-after-commit': {
+    lastStep: 'the abort follows the commit',
+    owner: 'combination',
+  },
+  replay: {
+    lastStep: {
+      doubt: REPLAYED,
+      done: REPLAYED,
+      redelivered: 'the error reaches the consumer, which delivers the same records again',
+    },
+    owner: { doubt: 'package', done: 'package', redelivered: 'project' },
+  },
+  'commit-after-failed-send': {
+    lastStep: 'the transaction is committed anyway',
+    owner: 'combination',
+    supersededBy: ['resend'],
+  },
+  'left-open': {
+    lastStep: {
+      throws: LEFT_OPEN,
+      returns: LEFT_OPEN,
+      stranded: LEFT_OPEN,
+      again: LEFT_OPEN,
+      'refused-commit': 'the next transaction begins without an abort',
+    },
+    owner: 'combination',
+    supersededBy: ['swallowed', 'defunct-reuse', 'futile-retry', 'replay'],
+    isSupersededAt: ({ call }, other) =>
+      isOneOf(other, 'invalid-call', 'floating') && other.detail !== 'arguments' && other.call === call,
+  },
+  'futile-retry': {
+    lastStep: {
+      'same-work': 'the same producer is tried again',
+      endless: 'this is tried again without a limit',
+    },
+    owner: 'package',
+    supersededBy: ['resend', 'abort-loop', 'abortable-test'],
+    isSupersededAt: ({ node }, other) => isOneOf(other, 'replay', 'resend') && other.node === node,
+  },
+  'defunct-reuse': {
+    lastStep: {
+      reused: 'the same producer is used again',
+      pooled: 'the producer is kept for reuse',
+      'next-call': 'the next call begins on the same producer',
+      'pending-commit': 'the next call begins while that commit is pending',
+      'failed-abort': 'the abort fails too, so the next call begins on the same producer',
+      closed: 'the next transaction begins on the closed producer',
+      reconnected: 'the next transaction begins on the same producer',
+      stale: 'the next transaction begins on the old producer',
+      unconnected: 'the next transaction begins on a producer that is not connected',
+      factory: 'the runner asks for a new producer, and gets the same one',
+    },
+    owner: 'combination',
+    supersededBy: [
+      'resend',
+      'futile-retry',
+      'swallowed',
+      'abort-loop',
+      'commit-after-failed-send',
+      'replay',
+      'missing-rewind',
+    ],
+    // One repetition can be wrong after several errors.
+    isSupersededAt: ({ node, detail, handler }, other) =>
+      (isOneOf(other, 'replay', 'futile-retry') && other.node === node) ||
+      // A handler that swallows all errors is one mistake, whichever of them shows the reuse.
+      (detail === 'reused' && other.detail === 'untested' && other.node === handler && !other.remote),
+  },
+  floating: {
+    owner: 'package',
+    isSupersededAt: ({ call, detail }, other) =>
+      other.call === call &&
+      (other.kind === 'invalid-call' ||
+        (detail === 'race' && isOneOf(other, 'resend', 'commit-after-failed-send'))),
+  },
+  outside: {
+    owner: 'combination',
+    isSupersededAt: ({ related }, other) => other.detail === 'discarded-handle' && other.call === related,
+  },
+  'unguarded-abort': {
+    lastStep: 'the abort fails, and its error replaces the first',
+    owner: 'combination',
+    isSupersededAt: ({ offender, call }, other) =>
+      (other.kind === 'abort-after-commit' && other.offender === offender) ||
+      (other.kind === 'floating' && other.call === call),
+  },
+  'dead-test': {
+    owner: 'package',
+    supersededBy: ['resend', 'abort-loop'],
+    isSupersededAt: ({ node }, other) => other.kind === 'abortable-test' && other.offender === node,
+  },
+  'invalid-call': { owner: 'package' },
+  'invalid-producer': { owner: 'package' },
+  'raw-offset': { owner: 'package' },
+  'missing-rewind': {
+    lastStep: 'this handler goes on without rewinding the consumer',
+    owner: 'package',
+    isSupersededAt: ({ node }, other) =>
+      other.kind === 'swallowed' && !isSkip(other) && !isDistantRecovery(other) && other.node === node,
+  },
+  'early-resolve': { owner: 'package' },
+  'start-position': { owner: 'package' },
+  'missing-offsets': {
+    owner: 'project',
+    isSupersededAt: ({ call }, other) => other.kind === 'outside' && other.related === call,
+  },
+  'unfinished-batch': { owner: 'package' },
+  concurrent: { owner: 'project' },
+  'parallel-sends': {
+    owner: 'combination',
+    isSupersededAt: ({ call, node }, other) =>
+      other.kind === 'floating' && (other.call === call || other.node === node),
+  },
+  'invalid-order': {
+    owner: 'combination',
+    isSupersededAt: ({ call, handler, detail, error }, other) =>
+      (detail === 'pending-commit' &&
+        isOneOf(other, 'replay', 'resend', 'futile-retry') &&
+        other.error === error) ||
+      (isOneOf(other, 'invalid-call', 'floating') && other.call === call) ||
+      // A handler that should not have gone on at all is the cause of the send after its abort.
+      (isOneOf(other, 'swallowed', 'futile-retry', 'defunct-reuse') &&
+        handler !== undefined &&
+        other.handler === handler),
+  },
+  'auto-commit': { owner: 'package' },
+};

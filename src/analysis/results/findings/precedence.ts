@@ -1,0 +1,163 @@
+/*
+ * One mistake, one report: where two findings describe the same mistake, the more specific one is reported.
+ */
+import { appendTo } from '../../../support/multimap.js';
+import type { TSESTree } from '@typescript-eslint/utils';
+import { KINDS, type FindingKind } from '../../checks/finding-kind.js';
+import { isFunction } from '../../../support/syntax/node-kinds.js';
+import type { Finding } from '../../result.js';
+import { contains } from '../../../support/syntax/enclosing.js';
+import { DESCRIPTORS, isDistantRecovery, isSkip } from './kind-descriptors.js';
+
+/**
+ * An error that skips a recovery may also be swallowed. If a later handler does that, the skipped recovery is
+ * the mistake.
+ */
+function isCloserToCause(other: Finding, finding: Finding): boolean {
+  if (other.kind !== finding.kind) return false;
+  // A missing `await` is the cause of whatever an outer handler then does with the error.
+  if (finding.detail === 'unawaited' || other.detail === 'unawaited') return finding.detail !== 'unawaited';
+  if (isDistantRecovery(finding) || isDistantRecovery(other)) return !isDistantRecovery(other);
+  if (isSkip(other) === isSkip(finding)) return false;
+  const [skip, swallowed] = isSkip(other) ? [other, finding] : [finding, other];
+  // A handler in another file has the node of the call that leads there, and so has a caller that drops a
+  // returned error.
+  const isOneHandler =
+    (swallowed.handler === skip.handler && !swallowed.remote === !skip.remote) ||
+    (isFunction(swallowed.node) && contains(swallowed.node, skip.offender ?? skip.node));
+  return other === (isOneHandler ? swallowed : skip);
+}
+
+/** Whether `other` is the more specific finding about the mistake of `finding`. */
+export const supersedes = (other: Finding, finding: Finding): boolean =>
+  (finding.error !== undefined &&
+    other.error === finding.error &&
+    (DESCRIPTORS[finding.kind].supersededBy?.includes(other.kind) === true ||
+      isCloserToCause(other, finding))) ||
+  DESCRIPTORS[finding.kind].isSupersededAt?.(finding, other) === true;
+
+/** Whether two findings of one kind are the same mistake. */
+export function isSameMistake(a: Finding, b: Finding): boolean {
+  if (a.kind !== b.kind) return false;
+  if (a.producer !== undefined && a.producer === b.producer) return true;
+  if (a.node === b.node) return a.kind !== 'invalid-producer' || a.detail === b.detail;
+  const isSameOffender = a.offender !== undefined && a.offender === b.offender;
+  if (a.kind === 'resend') return a.error === b.error || (isSameOffender && a.remoteCall !== undefined);
+  return (
+    isSameOffender &&
+    (a.kind === 'defunct-reuse' ||
+      a.kind === 'abort-loop' ||
+      isSkip(a) ||
+      isDistantRecovery(a) ||
+      (a.kind === 'abort-after-commit' && a.related === b.related))
+  );
+}
+
+/**
+ * All places in another file have the node of the call that leads there, so only the traces tell two failures
+ * apart.
+ */
+function isSameFailure(first: Finding, second: Finding): boolean {
+  const [[a], [b]] = [first.traceOf(), second.traceOf()];
+  return a?.file === b?.file && a?.line === b?.line && a?.column === b?.column;
+}
+
+/**
+ * Of findings that are one mistake, the highest is reported. A commit in doubt is the likelier and the worse
+ * case. A flush that times out explains a resend better than an error that `produce()` throws before it has
+ * queued anything. A pending commit comes last, because the new producer that another error needs resolves it
+ * too.
+ */
+function preferenceFor({ detail, rows }: Finding): number {
+  if (detail === 'pending-commit') return -1;
+  if (detail === 'flush') return 2;
+  if (detail === 'loop') return rows.has('TimeoutException') ? 3 : 1;
+  return detail === 'doubt' || detail === 'stranded' ? 1 : 0;
+}
+
+/**
+ * The findings that are reported. Those that other files report are `inherited`, and supersede a finding
+ * whose cause is there too.
+ */
+export function reportedAmong(all: readonly Finding[], inherited: readonly Finding[] = []): Finding[] {
+  // A retry is futile only because the error has skipped the recovery. This goes first, since a futile retry
+  // supersedes a swallowed error.
+  const skipped = new Set(
+    all.filter((finding) => isSkip(finding) || isDistantRecovery(finding)).map(({ error }) => error),
+  );
+  const findings = all.filter(
+    ({ kind, detail, error }) => kind !== 'futile-retry' || detail === 'endless' || !skipped.has(error),
+  );
+  // Findings that supersede each other share an error, a call or a node, except for a handler inside of
+  // another finding.
+  const related = new Map<unknown, Finding[]>();
+  const keysOf = ({
+    error,
+    node,
+    call,
+    offender,
+    handler,
+    producer,
+    related: place,
+    kind,
+  }: Finding): unknown[] =>
+    [
+      error,
+      node,
+      call,
+      offender,
+      handler,
+      producer,
+      kind === 'floating' || kind === 'missing-rewind' ? 'enclosing' : kind === 'outside' ? place : undefined,
+    ].filter((key) => key !== undefined);
+  for (const finding of findings) for (const key of keysOf(finding)) appendTo(related, key, finding);
+  const othersOf = (finding: Finding): Finding[] =>
+    [...keysOf(finding), ...(finding.kind === 'swallowed' ? ['enclosing'] : [])].flatMap(
+      (key) => related.get(key) ?? [],
+    );
+  const reported = new Set<Finding>();
+  const nodes = new Map<TSESTree.Node, Finding[]>();
+  for (const finding of findings.toSorted((a, b) => preferenceFor(b) - preferenceFor(a))) {
+    if (
+      inherited.some(
+        (other) =>
+          (finding.remote ?? (isSkip(other) || isDistantRecovery(other))) &&
+          supersedes(other, finding) &&
+          isSameFailure(other, finding),
+      )
+    ) {
+      continue;
+    }
+    if (nodes.get(finding.node)?.some((other) => isSameMistake(other, finding))) continue;
+    if (
+      othersOf(finding).some(
+        (other) => supersedes(other, finding) || (reported.has(other) && isSameMistake(other, finding)),
+      )
+    ) {
+      continue;
+    }
+    reported.add(finding);
+    appendTo(nodes, finding.node, finding);
+  }
+  return findings.filter((finding) => reported.has(finding));
+}
+
+/** The kinds whose rules only the `strict` preset turns on. */
+const STRICT_KINDS = (Object.keys(KINDS) as FindingKind[]).filter((kind) => KINDS[kind].preset === 'strict');
+
+/**
+ * {@link reportedAmong} for the rules that are on. A replay is only a warning in `recommended`, where it must
+ * not hide an error. ESLint does not tell a rule its severity, so a replay supersedes other findings only if
+ * all rules of `strict` are on.
+ */
+export function reportedUnder(
+  kinds: ReadonlySet<FindingKind>,
+  findings: readonly Finding[],
+  inherited: readonly Finding[],
+): Finding[] {
+  const reported = reportedAmong(findings, inherited);
+  if (STRICT_KINDS.every((kind) => kinds.has(kind))) return reported;
+  const isOther = ({ kind }: Finding): boolean => kind !== 'replay';
+  const others = reportedAmong(findings.filter(isOther), inherited.filter(isOther));
+  return findings.filter((finding) => (isOther(finding) ? others : reported).includes(finding));
+}

@@ -1,0 +1,48 @@
+/* What would follow if a handler rethrew its error. The answers change only the advice of a finding. */
+import { contains, enclosingTry } from '../../../support/syntax/enclosing.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../../support/syntax/estree.js';
+import {
+  chainEnd,
+  discardOf,
+  nextInChain,
+  rejectionHandlerOf,
+} from '../../../support/syntax/promise-chain.js';
+import type { Report } from '../../checks/check.js';
+import { rootOf, type Site } from '../../domain/sites.js';
+import type { Location } from '../../ir/instructions.js';
+import type { Run } from '../runs/run-checks.js';
+
+type Nodes = ReadonlyMap<Location, TSESTree.Node>;
+
+/** The handler in the same function that gets the error of a call, or the one that a catch clause throws. */
+function handlerOf(node: TSESTree.Node): TSESTree.Node | undefined {
+  const next = nextInChain(node);
+  if (next) return rejectionHandlerOf(next) ?? handlerOf(next);
+  const attempt = discardOf(node) ? undefined : enclosingTry(node);
+  return attempt && (attempt.handler ?? handlerOf(attempt));
+}
+
+/** Whether nothing would catch what a handler throws, as in `setInterval(() => flush().catch(handler))`. */
+export function isLastHandler(handler: Site, nodes: Nodes, { detached }: Run): boolean {
+  for (const { at } of handler.chain.toReversed()) {
+    const node = nodes.get(at);
+    if (!node) continue;
+    const thrower = node.parent && rejectionHandlerOf(node.parent) === node ? node.parent : node;
+    if (handlerOf(thrower)) return false;
+    if (rejectionHandlerOf(thrower) && discardOf(chainEnd(thrower))) return true;
+  }
+  return detached.has(rootOf(handler));
+}
+
+/**
+ * Whether `no-unguarded-abort` would report the abort of a report next. That rule is also silent while the
+ * handler swallows its error, but another report then asks for a rethrow.
+ */
+export function isAbortUnguarded({ offender, fault }: Report, nodes: Nodes, { reports }: Run): boolean {
+  if (reports.some((other) => other.kind === 'unguarded-abort' && other.offender === offender)) return true;
+  const [abort, handler] = [offender, fault?.handler].map((site) => site && nodes.get(site.at));
+  if (abort?.parent?.type !== T.AwaitExpression || !handler || !contains(handler, abort)) return false;
+  const guard = handlerOf(abort);
+  if (guard && contains(handler, guard)) return false;
+  return reports.some(({ kind, site }) => kind === 'swallowed' && site === fault?.handler);
+}

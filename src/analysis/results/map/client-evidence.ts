@@ -1,0 +1,26 @@
+/* Says how the analysis has decided which client a transaction belongs to. */
+import { userSite } from '../../checks/queries/places.js';
+import type { OperationCall } from '../../domain/errors.js';
+import { ownersOf } from '../../domain/values.js';
+import type { Assumptions } from '../../kafka/inference.js';
+import { isInRunner } from '../../kafka/runner.js';
+import { wrapperShape } from '../../kafka/wrappers.js';
+import type { Settings } from '../../../settings.js';
+import type { ClientEvidence } from '../../explanation.js';
+import type { Recording } from './stops.js';
+
+export function clientEvidenceOf(
+  { site, producer, table: { client } }: OperationCall,
+  { creations }: Recording,
+  assumptions: Assumptions,
+  { modules }: Settings,
+): ClientEvidence {
+  if (isInRunner(site)) return { kind: 'runner' };
+  if (assumptions.has(site.at)) return { kind: 'inferred' };
+  const owners = ownersOf(producer).filter((owner) => owner.kind === 'term');
+  const wrapper = modules.find((one) => owners.some(({ shape }) => shape === wrapperShape(one)));
+  if (wrapper) return { kind: 'setting', key: wrapper.key };
+  const made = creations.get(producer) ?? owners.find(({ op, site }) => op === 'resource' && site)?.site;
+  if (made) return { kind: 'created', at: userSite(made).at };
+  return { kind: modules.some((one) => one.client === client) ? 'declared-or-setting' : 'declared' };
+}

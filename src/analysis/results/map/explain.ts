@@ -1,0 +1,118 @@
+/*
+ * Runs a module with the recorder of stops, and groups what it has recorded by transaction. The recorder
+ * changes no state, so that the run is the one that the rules see.
+ */
+import { appendTo } from '../../../support/multimap.js';
+import { AST_NODE_TYPES as T, type TSESLint, type TSESTree } from '../../../support/syntax/estree.js';
+import { userSite } from '../../checks/queries/places.js';
+import { isOfTransaction, type OperationCall } from '../../domain/errors.js';
+import { rootOf, type Site } from '../../domain/sites.js';
+import type { IrModule, Location } from '../../ir/instructions.js';
+import { lowerModule, type Source } from '../../ir/lower.js';
+import { printModule } from '../../ir/print.js';
+import { unresolvedImportsOf } from '../../project/project.js';
+import { clientEvidenceOf } from './client-evidence.js';
+import type { ExplainedTransaction, Explanation, Stop } from '../../explanation.js';
+import { nodeOf, type Nodes } from '../findings/findings.js';
+import { locationKey } from '../line-key.js';
+import type { Analysis } from '../../result.js';
+import { runWithContracts } from '../runs/contracts.js';
+import type { Environment } from '../runs/run-checks.js';
+import { newRecording, recordStops, type RecordedStop } from './stops.js';
+import { reportedFor } from './transactions.js';
+
+/** One stop for each place and reason, without those that another one accounts for. */
+function merged(recorded: readonly RecordedStop[], calleeAt: (site: Site) => string | undefined): Stop[] {
+  const passed = recorded.filter(({ reason }) =>
+    ['passed', 'producer-passed', 'handed-over'].includes(reason),
+  );
+  const stops = new Map<string, Stop>();
+  for (const { site, reason, subject } of recorded) {
+    if (reason === 'unknown-code' && passed.some((other) => other.site === site)) continue;
+    if (reason === 'held' && passed.some((other) => other.subject === 'transaction')) continue;
+    const { at } = userSite(site);
+    const key = `${locationKey(at)} ${reason}`;
+    const subjects = new Set(stops.get(key)?.subjects).add(subject);
+    stops.set(key, { at, reason, subjects, callee: calleeAt(site) });
+  }
+  return [...stops.values()].sort(
+    (a, b) => a.at.file.localeCompare(b.at.file, 'en') || a.at.line - b.at.line,
+  );
+}
+
+function transactionsOf(
+  module: IrModule,
+  text: string,
+  nodes: Nodes,
+  analysis: Analysis,
+  environment: Environment,
+): ExplainedTransaction[] {
+  let recording = newRecording();
+  // The module may be run more than once. The last run counts.
+  const run = runWithContracts(module, { ...environment, wiringFiles: analysis.wiringFiles }, (context) =>
+    recordStops(context, (recording = newRecording())),
+  );
+  const operations = [...recording.operations.values()].filter(isOfTransaction);
+  const begins = new Map(operations.flatMap(({ site, begin }) => (begin ? [[site, begin] as const] : [])));
+  /** A helper in another file begins a transaction of its own for each call in the analysed file. */
+  const keyOf = (site: Site, begin = begins.get(site)): string => {
+    const anchor = begin ? userSite(begin) : rootOf(site);
+    return `${locationKey(anchor.at)} ${nodeOf(nodes, anchor)?.range.join() ?? ''}`;
+  };
+  const calleeAt = (site: Site): string | undefined => {
+    const node = nodes.get(site.at);
+    if (node?.type === T.CallExpression || node?.type === T.NewExpression) {
+      return text.slice(...node.callee.range);
+    }
+    const path = userSite(site) === site ? recording.unknownCalls.get(site) : undefined;
+    return path?.length ? path.join('.') : undefined;
+  };
+  const groups = new Map<string, OperationCall[]>();
+  for (const call of operations) {
+    const key = keyOf(call.site, call.begin);
+    appendTo(groups, key, call);
+  }
+  const recorded = [...recording.stops.values()];
+  return [...groups].flatMap(([key, group]): ExplainedTransaction[] => {
+    const first = group.find(({ table }) => table.operation === 'begin') ?? group[0];
+    const calls = group.flatMap(({ site }) => site.chain.flatMap(({ at }) => nodes.get(at) ?? []));
+    const node = nodeOf(nodes, first?.site) ?? calls[0];
+    if (!first || !node) return [];
+    const reports = run.reports.filter(({ call, fault }) => keyOf(call, fault?.begin) === key);
+    const isLeftOpen = reports.some(({ kind }) => kind === 'left-open');
+    const stops = recorded.filter(
+      ({ origin, begin, reason }) => keyOf(origin, begin) === key && !(isLeftOpen && reason === 'outlives'),
+    );
+    return [
+      {
+        client: first.table.client,
+        evidence: clientEvidenceOf(first, recording, run.assumptions, environment.settings),
+        begin: first.begin && userSite(first.begin).at,
+        node,
+        calls,
+        findings: [...new Set(reports.flatMap((report) => reportedFor(report, nodes, analysis) ?? []))],
+        stops: merged(stops, calleeAt),
+      },
+    ];
+  });
+}
+
+/** Explains the analysis of a file. `analysis` is undefined for a file that is not analysed. */
+export function explainSource(
+  { text, ast }: Readonly<TSESLint.SourceCode>,
+  analysis: Analysis | undefined,
+  { file, ...environment }: Environment & { readonly file: string },
+  checkedTypeOf?: Source['checkedTypeOf'],
+): Explanation {
+  if (analysis?.limits.some(({ kind }) => kind === 'nesting')) {
+    return { transactions: [], unresolvedImports: [], ir: () => '' };
+  }
+  const nodes = new Map<Location, TSESTree.Node>();
+  const module = lowerModule({ file, text, ast, nodes, checkedTypeOf });
+  const transactions = analysis ? transactionsOf(module, text, nodes, analysis, environment) : [];
+  return {
+    transactions: transactions.sort((a, b) => a.node.range[0] - b.node.range[0]),
+    unresolvedImports: environment.root === undefined ? [] : unresolvedImportsOf(module, environment.root),
+    ir: () => printModule(module),
+  };
+}

@@ -1,0 +1,326 @@
+/*
+ * Records what each path does after an error. This is the one observer that changes the state, and it changes
+ * only `Fault.timeline`.
+ *
+ * A timeline ends when its error leaves the entry point, when the work is retried, or when the path goes on
+ * to other work. Once an abort has failed, only the abort's own error is recorded: the error that led to it
+ * is recorded on the path where the abort succeeds.
+ */
+import type { Check } from '../../checks/check.js';
+import { userSite } from '../../checks/queries/places.js';
+import type { ClientId } from '../../../clients/index.js';
+import type { Doubt } from '../../domain/doubts.js';
+import { has, Status, STORED, type ErrorRecord, type Fault, type MapStep } from '../../domain/errors.js';
+import type { Session } from '../../domain/sessions.js';
+import type { Site } from '../../domain/sites.js';
+import type { State } from '../../domain/state.js';
+import { errorsIn } from '../../engine/error-flow.js';
+import type { Exit } from '../../engine/machine.js';
+import { callbackOf } from '../../kafka/client-calls.js';
+import type { Observer, OperationEvent } from '../../kafka/events.js';
+import { isOnProducer, relationOf } from '../../kafka/transitions.js';
+import { isModelCode } from '../../project/project.js';
+import type { Operation } from '../../../taxonomy/index.js';
+import type { StepKind, UnseenReason } from '../../timeline-result.js';
+import { setsExitCode } from '../passed-on.js';
+
+/** `throws` only gives a later `surfaces` its place. */
+type Kind = StepKind | 'throws';
+type Steps = readonly (readonly [Kind, Site, (UnseenReason | undefined)?])[];
+
+/** A timeline's steps form a tree: equal timelines are the same object. */
+export class TimelineNode implements MapStep {
+  readonly #next = new Map<string, TimelineNode>();
+  readonly steps: Steps;
+  /** The variants that have come this far. */
+  reached = 0n;
+  /** The variants whose path ends here, without and with a doubt. */
+  certain = 0n;
+  doubtful = 0n;
+  /** What was not decided on a path with a doubt. */
+  doubt: Doubt | undefined;
+
+  constructor(
+    readonly kind: Kind | 'raised',
+    readonly site: Site,
+    readonly previous: TimelineNode | undefined,
+    reason?: UnseenReason,
+  ) {
+    this.steps = previous && kind !== 'raised' ? [...previous.steps, [kind, site, reason]] : [];
+  }
+
+  get children(): TimelineNode[] {
+    return [...this.#next.values()].filter(({ kind }) => kind !== 'throws');
+  }
+
+  /** The timeline with one more step. */
+  after(kind: Kind, site: Site, reason?: UnseenReason): TimelineNode {
+    // A throw is forgotten at the next step.
+    if (this.kind === 'throws' && this.previous) return this.previous.after(kind, site, reason);
+    const key = `${kind} ${site.at.file} ${site.at.start}`;
+    const next = this.#next.get(key) ?? new TimelineNode(kind, site, this, reason);
+    this.#next.set(key, next);
+    return next;
+  }
+}
+
+/** The timelines of one origin of errors in one transaction. */
+export interface Origin {
+  readonly fault: Fault;
+  readonly client: ClientId | undefined;
+  readonly root: TimelineNode;
+}
+
+const OPERATION_STEPS: Readonly<Record<Operation, StepKind>> = {
+  create: 'replaces',
+  init: 'initialises',
+  begin: 'begins',
+  send: 'goes-on',
+  sendOffsets: 'goes-on',
+  commit: 'commits',
+  abort: 'aborts',
+  close: 'closes',
+};
+
+/** Steps after which the error is not lost. */
+const NOTIFYING: ReadonlySet<Kind> = new Set(['returns', 'passes-on', 'stores', 'exits']);
+
+const isAbortError = ({ table }: ErrorRecord): boolean => table?.operation === 'abort';
+
+const recordedErrors = ({ errors }: Pick<State, 'errors'>): readonly ErrorRecord[] =>
+  errors.some(isAbortError) ? errors.filter(isAbortError) : errors;
+
+const isOpen = (session: Session | undefined): session is Session & { readonly begin: Site } =>
+  session?.begin !== undefined &&
+  session.phase === 'open' &&
+  !session.isClosed &&
+  !session.isEscaped &&
+  !session.doubt;
+
+const handlerOf = (fault: Fault): Site => fault.handler ?? fault.site;
+
+/** How a timeline ends if its error goes no further. */
+function dropped(error: ErrorRecord, fault: Fault, { steps }: TimelineNode): Steps {
+  if (steps.some(([kind]) => NOTIFYING.has(kind) || kind === 'unseen')) return [];
+  if (has(error, Status.Surfaced)) return [['unseen', handlerOf(fault)]];
+  return has(error, Status.Caught) ? [['swallowed', handlerOf(fault)]] : [['unhandled', fault.site]];
+}
+
+export class TimelineRecorder {
+  readonly #origins = new Map<string, Origin>();
+  readonly operations: OperationEvent['call'][] = [];
+  /** The begins of the transactions that a path without any error leaves open. */
+  readonly leftOpen = new Set<Site>();
+  readonly #seen = new Set<string>();
+  /** Whether the last operation reports its result to a callback that it was not given. */
+  #isUnobserved = false;
+
+  get origins(): Iterable<Origin> {
+    return this.#origins.values();
+  }
+
+  readonly observe: Check = ({ m }): Observer => ({
+    raised: (state, error) => {
+      for (const fault of error.faults) this.#timelineOf(state, error, fault);
+      if (this.#isUnobserved) this.#end(state, error, (fault) => [['unhandled', fault.site]]);
+    },
+    step: (state, taint, kind, site) => {
+      if (kind === 'throws' && isModelCode(site.at)) return;
+      this.#step(
+        state,
+        site,
+        (error) => {
+          if (!(error.bit & taint)) return undefined;
+          // A write of something else than the error matters only if other code reacts to it.
+          return kind === 'stores' && !has(error, Status.Surfaced) ? 'unseen' : kind;
+        },
+        kind === 'stores' ? 'shared-write' : undefined,
+      );
+    },
+    created: ({ state, site }) => {
+      if (!m.isMuted) {
+        this.#step(state, site, (error) => (has(error, Status.Caught) ? 'replaces' : undefined));
+      }
+    },
+    called: ({ name, invocation: { state, site } }) => {
+      if (name === 'seek') {
+        this.#step(state, site, (error) => (has(error, Status.Caught) ? 'rewinds' : undefined));
+      }
+    },
+    retained: (state, value, target, site) => {
+      if (setsExitCode(target, value)) {
+        this.#step(state, site, (error) => (has(error, Status.Caught) ? 'exits' : undefined));
+      }
+    },
+    // The handler fails with a ReferenceError, and the engine ends the path.
+    ended: (state, site, reason) => {
+      if (reason !== 'out-of-scope') return;
+      const end: Steps = [['replaced', site]];
+      for (const error of state.errors) {
+        this.#end(state, error, () => (state.sessions.some(isOpen) ? [...end, ['left-open', site]] : end));
+      }
+    },
+    operation: (event) => {
+      this.#operation(event);
+    },
+    abandoned: (state, error, errors) => {
+      if (!recordedErrors({ errors }).some(({ bit }) => bit === error.bit)) return;
+      this.#end(state, error, (fault, timeline) =>
+        has(error, STORED) ? [['stores', handlerOf(fault)]] : dropped(error, fault, timeline),
+      );
+    },
+    exit: (exit) => {
+      this.#exit(exit, errorsIn(m, exit.state, [exit.value], 'all'));
+    },
+  });
+
+  #timelineOf(state: State, error: ErrorRecord, fault: Fault): TimelineNode {
+    let timeline = fault.timeline as TimelineNode | undefined;
+    if (!timeline) {
+      const key = `${fault.site.id} ${fault.begin?.id ?? ''} ${fault.commit?.id ?? ''} ${error.bit}`;
+      const origin = this.#origins.get(key) ?? {
+        fault,
+        client: state.sessionOf(error.producer)?.client,
+        root: new TimelineNode('raised', fault.site, undefined),
+      };
+      this.#origins.set(key, origin);
+      timeline = origin.root;
+    }
+    timeline.reached |= fault.mask;
+    return timeline;
+  }
+
+  /**
+   * Adds a step to the errors for which `kindOf` gives one. A timeline has each kind of step once, which
+   * keeps their number small.
+   */
+  #step(
+    state: State,
+    site: Site,
+    kindOf: (error: ErrorRecord) => Kind | undefined,
+    reason?: UnseenReason,
+  ): void {
+    const recorded = recordedErrors(state);
+    state.updateErrors((error) => {
+      const kind = recorded.includes(error) ? kindOf(error) : undefined;
+      if (!kind) return error;
+      const isRedundant = ([known]: Steps[number]): boolean =>
+        kind !== 'throws' &&
+        (known === kind || ((NOTIFYING.has(kind) || kind === 'unseen') && NOTIFYING.has(known)));
+      const faults = error.faults.map((fault) => {
+        const before = this.#timelineOf(state, error, fault);
+        // The result of an entry point has no place of its own.
+        const place = userSite(site.caller ? site : handlerOf(fault));
+        const timeline = before.steps.some(isRedundant)
+          ? before
+          : before.after(kind, place, kind === 'unseen' ? reason : undefined);
+        timeline.reached |= fault.mask;
+        return { ...fault, timeline };
+      });
+      return { ...error, faults };
+    });
+  }
+
+  /** Notes that an error's timelines end with the given steps. */
+  #end(state: State, error: ErrorRecord, stepsOf: (fault: Fault, timeline: TimelineNode) => Steps): void {
+    if (!isAbortError(error) && state.errors.some(isAbortError)) return;
+    for (const fault of error.faults) {
+      const last = this.#timelineOf(state, error, fault);
+      let timeline = last.kind === 'throws' ? (last.previous ?? last) : last;
+      for (const [kind, site, reason] of stepsOf(fault, last)) {
+        timeline = timeline.after(kind, userSite(site), reason);
+        timeline.reached |= fault.mask;
+      }
+      // An error that goes straight to unknown code, as in `.catch(next)`, is passed on whatever that code
+      // does.
+      const isPassedOn = timeline.kind === 'passes-on' && timeline.steps.length === 1;
+      if (!fault.doubt || isPassedOn) {
+        timeline.certain |= fault.mask;
+      } else {
+        timeline.doubtful |= fault.mask;
+        timeline.doubt = fault.doubt;
+      }
+    }
+  }
+
+  #operation(event: OperationEvent): void {
+    const { state, site, operation, session, producer, call } = event;
+    const key = `${site.id} ${call.begin?.id ?? ''}`;
+    if (!this.#seen.has(key)) this.operations.push(call);
+    this.#seen.add(key);
+    this.#isUnobserved = call.table.style === 'callback' && !callbackOf(event);
+    const step = OPERATION_STEPS[operation];
+    if (operation === 'begin' && isOpen(session)) {
+      if (state.errors.length === 0) this.leftOpen.add(session.begin);
+      this.#step(state, site, (error) => (error.producer === producer ? 'left-open' : undefined));
+    }
+    // These errors are dropped as soon as the operation runs.
+    for (const error of state.errors) {
+      const relation = relationOf(error, event);
+      const repeated = (fault: Fault): Kind =>
+        userSite(fault.site).at === userSite(site).at
+          ? 'tries-again'
+          : step === 'goes-on'
+            ? 'sends-again'
+            : step;
+      if (relation === 'retry') {
+        this.#end(state, error, (fault) => [[repeated(fault), site]]);
+      } else if (relation === 'same-work') {
+        this.#end(state, error, () => [['replays', site]]);
+      } else if (relation === 'undecided') {
+        this.#end(state, error, () => [['unseen', site, 'same-records']]);
+      } else if (relation === 'continuation' && !error.table && operation !== 'abort') {
+        this.#end(state, error, () => [[step, site]]);
+      }
+    }
+    this.#step(state, site, (error) => {
+      const relation = relationOf(error, event);
+      if (relation !== 'unrelated') return relation === 'continuation' ? step : undefined;
+      if (operation === 'close') return error.producer === producer ? step : undefined;
+      if (operation === 'begin' || operation === 'init') return has(error, Status.Caught) ? step : undefined;
+      // A commit or abort ends the error's transaction even if the error has not been caught yet.
+      const isEnd = operation === 'commit' || operation === 'abort';
+      return isEnd && isOnProducer(error, producer) && !has(error, Status.Restarted) ? step : undefined;
+    });
+  }
+
+  /** `leaving` are the errors in the entry point's result or exception. */
+  #exit({ state, kind, site }: Exit, leaving: number): void {
+    const open = kind === 'return' || kind === 'throw' ? state.sessions.filter(isOpen) : [];
+    if (state.errors.length === 0) for (const { begin } of open) this.leftOpen.add(begin);
+    const isHeard = (error: ErrorRecord): boolean =>
+      (leaving & error.bit) !== 0 || has(error, Status.Surfaced);
+    const endOf = (error: ErrorRecord, fault: Fault, timeline: TimelineNode): Steps => {
+      const thrown = timeline.kind === 'throws' ? timeline.site : handlerOf(fault);
+      const isNotified = timeline.steps.some(([step]) => NOTIFYING.has(step));
+      if (kind === 'exit') return timeline.kind === 'exits' ? [] : [['exits', site]];
+      if (kind === 'throw' && leaving & error.bit) {
+        return [[error.table && error.carrier ? 'replaced' : 'surfaces', thrown]];
+      }
+      if (isNotified) return [];
+      // A helper that only begins has retried, and leaves the work to its caller.
+      if (error.table?.operation === 'begin' && timeline.kind === 'begins') {
+        return [['tries-again', timeline.site]];
+      }
+      if (leaving & error.bit) return [['returns', thrown]];
+      if (isAbortError(error) && state.errors.some((other) => other !== error && isHeard(other))) {
+        return [['yields', handlerOf(fault)]];
+      }
+      return kind === 'throw' && has(error, Status.Caught)
+        ? [['replaced', thrown]]
+        : dropped(error, fault, timeline);
+    };
+    for (const error of state.errors) {
+      // The path that has registered a listener goes on with its own errors.
+      if (kind === 'side' && !error.faults.some((fault) => fault.site.chain.includes(site))) continue;
+      this.#end(state, error, (fault, timeline) => {
+        const end = endOf(error, fault, timeline);
+        const isLeftOpen =
+          !has(error, Status.Restarted) &&
+          open.some(({ begin }) => begin === fault.begin) &&
+          !timeline.steps.some(([step]) => step === 'left-open');
+        return isLeftOpen ? [...end, ['left-open', end[0]?.[1] ?? handlerOf(fault)]] : end;
+      });
+    }
+  }
+}

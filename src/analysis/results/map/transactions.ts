@@ -1,0 +1,256 @@
+/*
+ * Groups timelines by transaction and call, and says which finding is about which of them.
+ *
+ * Timelines come from a second run. They keep faults apart that the first run joins, which costs precision,
+ * so the findings are those of the first run, the one that the rules see. Sites of the two runs are matched
+ * by their locations.
+ */
+import { appendTo } from '../../../support/multimap.js';
+import type { TSESLint } from '@typescript-eslint/utils';
+import { onceByKey } from '../../../support/memoize.js';
+import type { Report } from '../../checks/check.js';
+import { userSite } from '../../checks/queries/places.js';
+import type { OperationCall } from '../../domain/errors.js';
+import { rootOf, type Site } from '../../domain/sites.js';
+import { maskOf, type VariantTable } from '../../domain/variants.js';
+import { readSource } from '../../project/file-system.js';
+import { reachableFrom } from '../../../support/work-list.js';
+import { runWithContracts } from '../runs/contracts.js';
+import { DOUBT_REASONS } from './doubt-reasons.js';
+import { errorIdOf, nodeOf, type Nodes } from '../findings/findings.js';
+import { limitsOf } from '../limits.js';
+import { locationKey } from '../line-key.js';
+import { isSameMistake, supersedes } from '../findings/precedence.js';
+import type { Analysis, Finding, ReachedLimit } from '../../result.js';
+import type { Environment, Run } from '../runs/run-checks.js';
+import type {
+  Coverage,
+  Position,
+  Step,
+  Timeline,
+  RecordedTransaction,
+  Timelines,
+} from '../../timeline-result.js';
+import { TimelineRecorder, type TimelineNode } from './timelines.js';
+
+interface Handling {
+  readonly timelines: Timeline[];
+  readonly coverage: Coverage<Finding>[];
+}
+
+interface Group extends Omit<RecordedTransaction<Finding>, 'calls'> {
+  readonly calls: Map<string, Handling & { table: VariantTable; at: Position; text: string }>;
+  readonly own: Handling;
+  readonly withoutError: Coverage<Finding>[];
+}
+
+const siteKey = (site: Site): string => `${site.caller ? siteKey(site.caller) : ''} ${locationKey(site.at)}`;
+
+const nodesUnder = (node: TimelineNode): TimelineNode[] => [node, ...node.children.flatMap(nodesUnder)];
+
+/**
+ * The timelines under the roots of one call, in all its calling contexts. The engine cuts a path that repeats
+ * another, such as the next round of a recursion, so a timeline without an end is kept only for the variants
+ * that went no further in any context.
+ */
+function timelinesUnder(roots: readonly TimelineNode[], positionOf: (site: Site) => Position): Timeline[] {
+  const nodes = roots.flatMap(nodesUnder);
+  const keyOf = ({ steps }: TimelineNode): string =>
+    steps.map(([kind, site]) => `${kind} ${locationKey(site.at)}`).join();
+  const followed = new Map<string, bigint>();
+  for (const node of nodes) {
+    const key = keyOf(node);
+    const ended = (followed.get(key) ?? 0n) | node.certain | node.doubtful;
+    followed.set(
+      key,
+      node.children.reduce((mask, { reached }) => mask | reached, ended),
+    );
+  }
+  return nodes.flatMap((node): Timeline[] => {
+    const { certain, doubtful, reached, doubt } = node;
+    const mask = certain | doubtful | (reached & ~(followed.get(keyOf(node)) ?? 0n));
+    const steps = node.steps.flatMap(([kind, site, reason]): Step[] =>
+      kind === 'throws' ? [] : [{ kind, reason, at: positionOf(site) }],
+    );
+    return mask === 0n
+      ? []
+      : [
+          {
+            steps,
+            mask,
+            uncertain: doubtful & ~certain,
+            doubt: doubt && {
+              kind: 'unseen',
+              reason: DOUBT_REASONS[doubt.reason],
+              at: positionOf(doubt.site),
+            },
+          },
+        ];
+  });
+}
+
+const leftOpenVariants = ({ timelines }: Handling): bigint =>
+  timelines.reduce(
+    (all, { steps, mask }) => (steps.some(({ kind }) => kind === 'left-open') ? all | mask : all),
+    0n,
+  );
+
+class Transactions {
+  readonly #groups = new Map<string, Group>();
+  readonly #calls = new Map<string, OperationCall[]>();
+  readonly #textOf: (file: string) => string;
+
+  constructor(
+    private readonly linted: { readonly file: string; readonly text: string },
+    private readonly nodes: Nodes,
+    private readonly recorder: TimelineRecorder,
+  ) {
+    this.#textOf = onceByKey((file: string) =>
+      file === linted.file ? linted.text : (readSource(file) ?? ''),
+    );
+    for (const call of recorder.operations) {
+      const key = siteKey(call.site);
+      appendTo(this.#calls, key, call);
+    }
+    const roots = new Map<Handling, TimelineNode[]>();
+    for (const { fault, client, root } of recorder.origins) {
+      const handling = fault.call
+        ? this.#handlingOf(fault.call)
+        : client && !fault.commit && this.#group('transaction', client, fault.begin, fault.site).own;
+      if (handling && !roots.get(handling)?.push(root)) roots.set(handling, [root]);
+    }
+    for (const [{ timelines }, all] of roots) timelines.push(...timelinesUnder(all, this.#positionOf));
+  }
+
+  readonly #positionOf = (site: Site): Position => {
+    const { file, line, column } = userSite(site).at;
+    return { ...(file !== this.linted.file && { file }), line, column: column + 1 };
+  };
+
+  /** A helper in another file begins a transaction of its own for each call in the analysed file. */
+  #group(kind: Group['kind'], client: Group['client'], begin: Site | undefined, inside: Site): Group {
+    const anchor = begin ? userSite(begin) : rootOf(inside);
+    const node = nodeOf(this.nodes, anchor);
+    const key = `${kind} ${client} ${locationKey(anchor.at)} ${node?.range.join() ?? siteKey(rootOf(anchor))}`;
+    const group = this.#groups.get(key) ?? {
+      kind,
+      client,
+      begin: begin && this.#positionOf(begin),
+      node,
+      calls: new Map(),
+      own: { timelines: [], coverage: [] },
+      withoutError: [],
+    };
+    this.#groups.set(key, group);
+    return group;
+  }
+
+  #groupOf({ site, begin, table: { client, operation } }: OperationCall): Group {
+    if (operation === 'init') return this.#group('producer', client, site, site);
+    // The abort after a failed begin belongs to the transaction that it ends on other paths.
+    const known = begin ?? this.#calls.get(siteKey(site))?.find((call) => call.begin)?.begin;
+    return this.#group('transaction', client, known, site);
+  }
+
+  #handlingOf(call: OperationCall): Handling {
+    const { calls } = this.#groupOf(call);
+    const { site, table } = call;
+    const { at } = userSite(site);
+    const key = `${locationKey(at)} ${table.operation} ${table.style}`;
+    const text = this.#textOf(at.file).slice(at.start, at.end);
+    const handling = calls.get(key) ?? {
+      table,
+      at: this.#positionOf(site),
+      text,
+      timelines: [],
+      coverage: [],
+    };
+    calls.set(key, handling);
+    return handling;
+  }
+
+  #coverLeftOpen(begin: OperationCall, finding: Finding | undefined): void {
+    const { calls, own, withoutError } = this.#groupOf(begin);
+    const cover = ({ coverage }: Handling, mask: bigint): boolean =>
+      mask !== 0n && coverage.push({ finding, kind: 'left-open', mask }) > 0;
+    const covered = [
+      cover(own, leftOpenVariants(own)),
+      ...[...calls.values()].map((call) =>
+        cover(call, leftOpenVariants(call) & ~maskOf(call.table, 'application-recoverable')),
+      ),
+    ];
+    const needsNoError = [...this.recorder.leftOpen].some((site) => siteKey(site) === siteKey(begin.site));
+    if (needsNoError || !covered.includes(true)) withoutError.push({ finding, kind: 'left-open', mask: 0n });
+  }
+
+  cover({ kind, fault, call: site, client }: Report, finding: Finding | undefined): void {
+    if (fault) {
+      const { coverage } = fault.call
+        ? this.#handlingOf(fault.call)
+        : this.#group('transaction', client, fault.begin, fault.site).own;
+      coverage.push({ finding, kind, mask: fault.mask });
+      return;
+    }
+    for (const call of this.#calls.get(siteKey(site)) ?? []) {
+      if (kind === 'left-open') {
+        this.#coverLeftOpen(call, finding);
+      } else if (kind === 'floating') {
+        this.#handlingOf(call).coverage.push({ finding, kind, mask: call.table.all });
+      } else {
+        this.#groupOf(call).withoutError.push({ finding, kind, mask: 0n });
+      }
+    }
+  }
+
+  get all(): RecordedTransaction<Finding>[] {
+    return [...this.#groups.values()]
+      .map((group) => ({
+        ...group,
+        calls: [...group.calls.values()].filter(({ timelines }) => timelines.length > 0),
+      }))
+      .filter(
+        ({ calls, node }) => calls.length > 0 && (node !== undefined || calls.some(({ at }) => !at.file)),
+      );
+  }
+}
+
+/** The finding that is reported for a check's report: its own, or one that supersedes it. */
+export function reportedFor(
+  { kind, site, fault }: Report,
+  nodes: Nodes,
+  { findings, allFindings }: Pick<Analysis, 'findings' | 'allFindings'>,
+): Finding | undefined {
+  const node = nodeOf(nodes, site);
+  const error = fault?.call && errorIdOf(nodes, fault.site, fault.call.table.operation);
+  const candidates = reachableFrom(
+    allFindings.filter((one) => one.kind === kind && one.node === node && one.error === error),
+    (finding) => allFindings.filter((other) => isSameMistake(other, finding) || supersedes(other, finding)),
+  );
+  return [...candidates].find((finding) => findings.includes(finding));
+}
+
+/** Runs a module again with the timeline recorder. `run` is the run that has given the findings. */
+export function timelinesOf(
+  run: Run,
+  { text, ast }: Readonly<TSESLint.SourceCode>,
+  nodes: Nodes,
+  analysis: Pick<Analysis, 'findings' | 'allFindings'>,
+  environment: Environment,
+): Timelines<Finding, ReachedLimit> {
+  const { linted } = run.project;
+  const recorder = new TimelineRecorder();
+  const recorded = runWithContracts(
+    linted,
+    { ...environment, wiringFiles: run.wiringFiles },
+    recorder.observe,
+  );
+  const transactions = new Transactions({ file: linted.file, text }, nodes, recorder);
+  // Only this run follows the failed abort of an imported transaction.
+  const imported = recorded.reports.filter(
+    ({ operation, call }) => operation === 'abort' && userSite(call).at.file !== linted.file,
+  );
+  for (const report of [...run.reports, ...imported]) {
+    transactions.cover(report, reportedFor(report, nodes, analysis));
+  }
+  return { transactions: transactions.all, limits: limitsOf(recorded, nodes, ast) };
+}

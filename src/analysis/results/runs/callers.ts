@@ -1,0 +1,59 @@
+/*
+ * Follows the errors that leave a module into the files that call it, to see whether those replace the
+ * producer or exit.
+ */
+import type { IrModule, Location } from '../../ir/instructions.js';
+import { importersOf } from '../../project/package-index.js';
+import { loadModule } from '../../project/parse.js';
+import type { Scope } from '../../selection/scope.js';
+import { withinStack } from '../../../support/syntax/within-stack.js';
+import { entryPointsOf } from '../entry-points.js';
+import type { Nodes } from '../findings/findings.js';
+import type { Caller } from '../../result.js';
+import { runChecks } from './run-checks.js';
+
+const MAX_CALLERS = 6;
+
+const endsIn = (file: string, locations: readonly Location[]): Set<number> =>
+  new Set(locations.filter((at) => at.file === file).map(({ end }) => end));
+
+/** Analyses the importers of a module. Empty if there are too many, or if one cannot be analysed fully. */
+export function callersOf(changed: IrModule, nodes: Nodes, { settings, cwd, root, parser }: Scope): Caller[] {
+  if (root === undefined) return [];
+  const files = new Set(importersOf(changed.file, root));
+  for (const file of files) for (const other of importersOf(file, root)) files.add(other);
+  if (files.size > MAX_CALLERS || files.has(changed.file)) return [];
+  const runs = [...files].map((file) => {
+    const module = loadModule(file, parser);
+    return module && withinStack(() => runChecks(module, { settings, cwd, root, parser, changed }));
+  });
+  if (!runs.every((run) => run !== undefined) || runs.some(({ limits }) => limits.length > 0)) return [];
+  const operating = runs.flatMap(({ operations }) =>
+    [...operations.keys()].flatMap(({ chain }) => chain.map(({ at }) => at)),
+  );
+  const resolved = runs
+    .flatMap(({ resolutions }) => [...resolutions])
+    .flatMap(([at, callees]) => (callees.every(({ kind }) => kind === 'function') ? at : []));
+  return runs.map((run) => {
+    const { file, main } = run.project.linted;
+    const called = runs
+      .filter((other) => other !== run)
+      .flatMap(({ coverage }) =>
+        [...coverage.entries].flatMap(([fn, { calls }]) => [...calls].filter((one) => one !== fn)),
+      );
+    const functions = [...run.coverage.entries.keys()];
+    // A function that another file calls may also be a timer's callback, whose rejection nobody handles.
+    const entryPoints = entryPointsOf(run, nodes).filter(
+      ({ outcomes }, index) =>
+        !called.some((fn) => fn === functions[index] && fn !== main) ||
+        outcomes.some(({ isFailure, isPassedOn }) => isFailure && !isPassedOn),
+    );
+    return {
+      file,
+      entryPoints,
+      followed: endsIn(file, [...operating, ...resolved]),
+      operating: endsIn(file, operating),
+      kinds: new Set(run.reports.map(({ kind }) => kind)),
+    };
+  });
+}

@@ -1,0 +1,222 @@
+/*
+ * What the analysis of a dependency alone tells its importers. Each result is computed once, until a file
+ * changes.
+ */
+import { onceByKey } from '../../../support/memoize.js';
+import type { Check, Report } from '../../checks/check.js';
+import type { FindingKind, KindAndDetail } from '../../checks/finding-kind.js';
+import { userSite } from '../../checks/queries/places.js';
+import { isOfTransaction } from '../../domain/errors.js';
+import type { Site } from '../../domain/sites.js';
+import type { IrModule, Location } from '../../ir/instructions.js';
+import { scanFile } from '../../project/file-scan.js';
+import { readSource } from '../../project/file-system.js';
+import { isOwnPath } from '../../project/resolution/packages.js';
+import { loadModule } from '../../project/parse.js';
+import type { Project } from '../../selection/project.js';
+import { rollsBack } from '../../selection/relevance.js';
+import { dependenciesOf, isCandidate } from '../../selection/roots.js';
+import { isInProject, perScope, type ProjectScope, type Scope } from '../../selection/scope.js';
+import { withinStack } from '../../../support/syntax/within-stack.js';
+import { reachability } from '../../../support/work-list.js';
+import { runChecks, type Environment, type Run } from './run-checks.js';
+import { wiringOf } from './wiring.js';
+
+/** A mistake in the settings of a producer, without the sites of the run that has found it. */
+export type SettingMistake = KindAndDetail<'invalid-producer'> &
+  Pick<Report, 'client' | 'quoted'> & { readonly at: Pick<Location, 'file' | 'start' | 'end'> };
+
+/** What a file has settled by itself, in terms that hold for every caller. */
+interface Contract {
+  readonly hasTransaction: boolean;
+  /** The offsets of its calls that begin a transaction, perhaps through an adapter, which it also ends. */
+  readonly transactions: ReadonlySet<number>;
+  /** The mistakes that it reports, or that one of its own imports does. */
+  readonly mistakes: ReadonlySet<string>;
+  /** The offsets at which it creates a producer from settings that only its callers know. */
+  readonly unknownSettings: ReadonlySet<number>;
+  readonly settingMistakes: readonly SettingMistake[];
+}
+
+interface Results {
+  contract?: Contract;
+  /** The run that has given the contract, until the file's own lint takes it. */
+  run?: Run | undefined;
+  /** The file's own run is under way, and has led back here through an import cycle. */
+  isRunning?: boolean;
+}
+
+const resultsIn = perScope(() => onceByKey<string, Results>(() => ({})));
+
+/**
+ * How often a contract was asked for during its own run. A run that meets such a cycle depends on where the
+ * cycle was entered.
+ */
+let cycles = 0;
+
+const keyOf = (kind: FindingKind, site: Site): string =>
+  `${kind} ${userSite(site).at.start} ${userSite(site).at.file}`;
+
+/**
+ * A mistake is known by the place of its report. A wrong abort is the same mistake through whichever handler
+ * a path comes to it.
+ */
+function keysOf({ kind, site, offender, related }: Report): string[] {
+  const isAbort = kind === 'abort-after-commit' && offender && related;
+  return [keyOf(kind, site), ...(isAbort ? [keyOf(kind, offender) + keyOf(kind, related)] : [])];
+}
+
+function contractFrom(run: Run): Contract {
+  const { project, operations, reports } = run;
+  const begins = [...operations.values()].flatMap(
+    ({ table, begin }) =>
+      (table.operation === 'commit'
+        ? begin?.chain.findLast(({ at }) => at.file === project.linted.file)?.at.start
+        : undefined) ?? [],
+  );
+  return {
+    hasTransaction: hasTransaction(run),
+    transactions: new Set(begins),
+    mistakes: new Set(reports.flatMap(keysOf)),
+    unknownSettings: new Set(Array.from(run.unknownSettings.keys(), ({ start }) => start)),
+    settingMistakes: reports.flatMap(({ kind, detail, client, quoted = {}, site: { at } }) =>
+      kind === 'invalid-producer'
+        ? { kind, detail, client, quoted, at: { file: at.file, start: at.start, end: at.end } }
+        : [],
+    ),
+  };
+}
+
+export function contractOf(module: IrModule, { settings, cwd, root, parser }: Scope): Contract | undefined {
+  if (root === undefined) return undefined;
+  const scope = { settings, cwd, root, parser };
+  const known = resultsIn(scope)(module.file);
+  if (known.isRunning) cycles++;
+  if (known.contract || known.isRunning) return known.contract;
+  known.isRunning = true;
+  try {
+    const cyclesBefore = cycles;
+    const run = runInProject(module, readSource(module.file) ?? '', scope);
+    if (cycles === cyclesBefore) known.run = run;
+    return (known.contract = contractFrom(run));
+  } finally {
+    known.isRunning = false;
+  }
+}
+
+/**
+ * A candidate is confirmed by its own analysis, and counts if it cannot be analysed. A helper may get its
+ * producer from another package, which that analysis does not see, so one that reads like Kafka and not like
+ * a database needs no confirmation.
+ */
+function isRoot(file: string, scope: ProjectScope): boolean {
+  if (!isCandidate(file, scope.root)) return false;
+  if (!isOwnPath(file, scope.root)) return true;
+  const module = loadModule(file, scope.parser);
+  if (!module || (scanFile(file).spelling.isKafkaLike && !rollsBack(module))) return true;
+  return withinStack(() => contractOf(module, scope)?.hasTransaction) ?? true;
+}
+
+/** A test of whether a file has a Kafka transaction, or depends on one that has. */
+export const reachesRoot = perScope((scope) =>
+  reachability(
+    (file: string) => dependenciesOf(file, scope.root),
+    (file) => isRoot(file, scope),
+  ),
+);
+
+/**
+ * Whether a report in another file is also made without the linted one: by its own file, or one through which
+ * the calls lead there.
+ */
+export function isInherited(report: Report, project: Project, environment: Environment): boolean {
+  const site = userSite(report.site);
+  const files = site.chain.map(({ at }) => at.file);
+  const after = files.slice(files.lastIndexOf(project.linted.file) + 1);
+  return [...new Set([site.at.file, ...after.reverse()])].some((file) => {
+    const module = project.isInstalled(file) ? undefined : project.moduleOf(file);
+    const contract = module && module !== project.linted ? contractOf(module, environment) : undefined;
+    return keysOf(report).some((key) => contract?.mistakes.has(key));
+  });
+}
+
+const haveSameLocations = ({ locations }: IrModule, { locations: others }: IrModule): boolean =>
+  // Parsers disagree on where the program starts.
+  locations.length === others.length &&
+  locations.every(({ start }, index) => index === 0 || start === others[index]?.start);
+
+/**
+ * The run of a linted text. If that is the text on disk, one run serves both its lint and its importers, so
+ * it may be of an equal module.
+ */
+export function sharedRun(module: IrModule, text: string, environment: Environment): Run {
+  const isShared =
+    !environment.isSkipped &&
+    !environment.wiringFiles &&
+    isInProject(environment) &&
+    readSource(module.file) === text;
+  if (!isShared) return runInProject(module, text, environment);
+  const known = resultsIn(environment)(module.file);
+  loadModule(module.file, environment.parser, module);
+  const run =
+    known.run && haveSameLocations(known.run.project.linted, module)
+      ? known.run
+      : runInProject(module, text, environment);
+  known.run = undefined;
+  known.contract ??= contractFrom(run);
+  return run;
+}
+
+/**
+ * A file whose client was inferred is run again for the exact one only if it has taken fewer steps than this.
+ */
+const MAX_STEPS_TO_REFINE = 10_000;
+
+const hasTransaction = ({ operations }: Run): boolean => [...operations.values()].some(isOfTransaction);
+
+/**
+ * Whether the client of some transaction is known from its origin. On another path it may be inferred, as for
+ * an earlier entry of a `Map`.
+ */
+function hasIdentifiedTransaction({ operations, assumptions }: Run): boolean {
+  const inferred = new Set([...assumptions.values()].map((shape) => 'client' in shape && shape.client));
+  return [...operations.values()].some((call) => isOfTransaction(call) && !inferred.has(call.table.client));
+}
+
+/**
+ * A run that reaches a transaction by itself holds for all callers, which says more than a run with the
+ * arguments of one.
+ */
+const needsWiring = (run: Run): boolean =>
+  !hasTransaction(run) || (run.assumptions.size > 0 && run.budget.spent < MAX_STEPS_TO_REFINE);
+
+/** Runs the checks on a module, with what is known of its dependencies. */
+export function runWithContracts(module: IrModule, environment: Environment, extraCheck?: Check): Run {
+  const hasContract = (begin: Site, project: Project): boolean => {
+    const calls = begin.chain.map(({ at }) => at);
+    return calls
+      .slice(calls.findLastIndex(({ file }) => file === module.file) + 1)
+      .reverse()
+      .some(({ file, start }) => {
+        // An installed file is never analysed alone, since nothing in it is reported.
+        if (project.isInstalled(file)) return true;
+        const owner = project.moduleOf(file);
+        return owner !== undefined && (contractOf(owner, environment)?.transactions.has(start) ?? true);
+      });
+  };
+  return runChecks(module, { ...environment, hasContract }, extraCheck);
+}
+
+/**
+ * The same, and if need be with what its importers hand to it, unless the environment has the wiring already.
+ */
+export function runInProject(module: IrModule, text: string, environment: Environment): Run {
+  const first = runWithContracts(module, environment);
+  if (environment.wiringFiles || !isInProject(environment) || !needsWiring(first)) return first;
+  const wiringFiles = wiringOf({ file: module.file, text, lower: () => module }, environment);
+  if (wiringFiles.length === 0) return first;
+  const wired = runWithContracts(module, { ...environment, wiringFiles });
+  wired.budget.spent += first.budget.spent;
+  const isWorse = wired.limits.length > 0 || !hasIdentifiedTransaction(wired);
+  return hasTransaction(first) && isWorse ? first : wired;
+}

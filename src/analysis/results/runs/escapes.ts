@@ -1,0 +1,87 @@
+/* Records the calls of unknown code that may do a transaction's work, repeat it or handle its errors. */
+import type { CheckContext } from '../../checks/check.js';
+import { userSite } from '../../checks/queries/places.js';
+import { contentsOf } from '../../domain/heap.js';
+import { reachable } from '../../domain/reachability.js';
+import { isActive } from '../../domain/sessions.js';
+import type { Site } from '../../domain/sites.js';
+import { isFunction, libraryNameOf, nameIn, ownersOf, type Value } from '../../domain/values.js';
+import type { Invocation, Machine } from '../../engine/machine.js';
+import { isCallResult } from '../../engine/promises.js';
+import { isRelevant } from '../../engine/calls/unknown-calls.js';
+import type { IrFunction } from '../../ir/instructions.js';
+import { isPassedOn } from '../../ir/uses.js';
+import type { Observer } from '../../kafka/events.js';
+import { isModelCode } from '../../project/project.js';
+import { lineKeyOf } from '../line-key.js';
+import type { Escape } from '../../result.js';
+
+/**
+ * Whether a call gets a transaction, or a function that uses it. A service that holds the producer does not
+ * count.
+ */
+const getsTransaction = (m: Machine, { state, args }: Invocation, handle: Value): boolean =>
+  args.some((arg) =>
+    state.get(arg)?.prototype
+      ? contentsOf(state.heap.get(arg)).includes(handle)
+      : [...reachable(m.values, state, [arg], 'data')].some((part) => part === handle || isRelevant(m, part)),
+  );
+
+/** The function behind a value, or behind its digest. */
+function functionOf(m: Machine, value: Value): IrFunction | undefined {
+  if (value.kind === 'bound') return functionOf(m, value.target);
+  if (value.kind === 'closure') return value.fn;
+  const [, file, start] = /^(.*):(\d+)$/.exec(nameIn(value, 'function') ?? '') ?? [];
+  return file
+    ? m.project.moduleOf(file)?.functions.findLast(({ at }) => at.start === Number(start))
+    : undefined;
+}
+
+/**
+ * The function that a call may run for its caller: a generator, `limiter.schedule(() => publish())`, or
+ * `new Breaker(publish).fire(record)`.
+ */
+function wrappedBy(m: Machine, callee: Value, { args, code, frame }: Invocation): IrFunction | undefined {
+  if (callee.kind === 'closure') return callee.fn.isGenerator ? callee.fn : undefined;
+  if (!code || !frame || code.form === 'new' || args.every(({ kind }) => kind === 'constant')) {
+    return undefined;
+  }
+  const given = args.flatMap((arg) => functionOf(m, arg) ?? []);
+  const held =
+    given.length > 0
+      ? []
+      : ownersOf(callee).flatMap((owner) => (owner.kind === 'term' ? owner.args.slice(1) : []));
+  const wrapped = [
+    ...given.filter(({ parameters }) => parameters.length === 0),
+    ...held.flatMap((one) => functionOf(m, one) ?? []),
+  ].find((fn) => m.project.isTransacting(fn));
+  const { fn } = frame.closure;
+  return wrapped &&
+    (code.isAwaited ||
+      (!code.isDiscarded && (fn.names.has('catch') || isFunction(args[0]) || isPassedOn(code, fn))))
+    ? wrapped
+    : undefined;
+}
+
+export const recordEscapes = ({ m }: CheckContext, escapes: Map<Site, Escape>): Observer => ({
+  calledUnknown(callee, call, isWrapper) {
+    const { state, site, code } = call;
+    if (escapes.has(site) || (callee.kind === 'closure' && !callee.fn.isGenerator)) return;
+    const session = state.sessions.find(isActive);
+    const wrapped = session || isWrapper ? undefined : wrappedBy(m, callee, call);
+    const isPassed = session ? getsTransaction(m, call, session.handle) : wrapped !== undefined;
+    const library = libraryNameOf(callee);
+    const mayBeWork =
+      session && library === undefined && state.errors.length === 0 && code?.isAwaited !== false;
+    if (!isPassed && !mayBeWork) return;
+    escapes.set(site, {
+      at: userSite(site).at,
+      begin: session?.begin && lineKeyOf(userSite(session.begin).at),
+      callee: isModelCode(site.at) || isCallResult(callee) ? undefined : code?.path.at(-1),
+      specifier: library?.split(':').at(-2) ?? nameIn(ownersOf(callee).at(-1), 'import'),
+      isPassed,
+      wrapped: wrapped?.at,
+      isFromCaller: m.entry?.kind === 'exported' && library === undefined && !wrapped,
+    });
+  },
+});

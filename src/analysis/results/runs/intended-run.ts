@@ -1,0 +1,105 @@
+/*
+ * A test that is never true can hide one of the three main mistakes: correcting it would start a resend, for
+ * example. A module with such a test therefore runs a second time, as its author meant it. That run adds the
+ * main mistakes, and says what the branch behind each test would do.
+ */
+import type { Report } from '../../checks/check.js';
+import { deadBranches, type DeadBranch } from '../../checks/queries/dead-branches.js';
+import { assumedBranchOf, assumedPasses, branchKey, isSamePlace } from '../../checks/queries/never-true.js';
+import type { Run, RunOptions } from './run-checks.js';
+
+/** For each branch on an error, whether it is never true or has an alternative that is. */
+function neverTrueBranches({ branches, reports }: Run): Map<string, boolean> {
+  const dead = new Set(
+    reports.flatMap(({ kind, detail, site }) => (kind === 'dead-test' && detail !== 'runner' ? site.at : [])),
+  );
+  return new Map(
+    Array.from(branches, ([key, { isNeverTrue, tests }]) => [
+      key,
+      isNeverTrue || [...tests].some((at) => dead.has(at)),
+    ]),
+  );
+}
+
+/** The main mistakes that only the second run has. */
+function hiddenMistakes(real: Run, intended: Run, branches: readonly DeadBranch[]): Report[] {
+  const isKnown = ({ kind, detail, site, offender }: Report): boolean =>
+    real.reports.some(
+      (other) =>
+        other.kind === kind &&
+        (kind === 'swallowed'
+          ? other.detail === detail && isSamePlace(other.site, site)
+          : isSamePlace(other.offender, offender)),
+    );
+  return intended.reports.flatMap<Report>((report) => {
+    const { kind, detail, fault } = report;
+    if (kind === 'swallowed') return detail === 'skipped' && !isKnown(report) ? report : [];
+    const branch = fault && assumedBranchOf(fault);
+    const isGuarded = branches.some(
+      ({ site, action, hasValidUse }) => site === branch && action === 'repeats' && !hasValidUse,
+    );
+    return (kind === 'resend' || kind === 'abort-loop') && isGuarded && !isKnown(report)
+      ? { ...report, kind, detail: 'never-true' }
+      : [];
+  });
+}
+
+/**
+ * Gives the report of a dead test the action of its branch. One that repeats also gets the error, so that the
+ * main rule supersedes it.
+ */
+function withAction(
+  report: Report,
+  real: Run,
+  branches: readonly DeadBranch[],
+  all: readonly Report[],
+): Report {
+  if (report.kind !== 'dead-test' || report.detail === 'runner') return report;
+  const own = branches.filter(({ site }) => real.branches.get(branchKey(site))?.tests.has(report.site.at));
+  const repeating = own.find(({ action }) => action === 'repeats');
+  if (repeating) return { ...report, detail: 'repeats', fault: repeating.fault };
+  // A handler that only closes, and leaves the other errors to an unknown caller, is right once its test is
+  // corrected.
+  const isSkipped = ({ fault }: DeadBranch): boolean =>
+    all.some(({ kind, call }) => kind === 'swallowed' && isSamePlace(call, fault.site));
+  return own.some(isSkipped) ? { ...report, detail: 'recovers' } : report;
+}
+
+/**
+ * Runs the module with errors let through its never-true tests. That can reach a further such test, as in the
+ * handler of an abort that only an "abortable" error leads to. The module then runs once more, with errors
+ * let through that test too.
+ */
+function runAsIntended(
+  neverTrue: ReadonlyMap<string, boolean>,
+  runAgain: (options: RunOptions) => Run,
+  mayRepeat = true,
+): { intended: Run; branches: DeadBranch[] } {
+  const branches: DeadBranch[] = [];
+  const intended = runAgain({
+    assumedPasses: assumedPasses(neverTrue),
+    extraCheck: () => deadBranches(branches),
+  });
+  const further = [...neverTrueBranches(intended)].filter(
+    ([key, isNeverTrue]) => isNeverTrue && !neverTrue.has(key),
+  );
+  if (!mayRepeat || further.length === 0) return { intended, branches };
+  const next = runAsIntended(new Map([...neverTrue, ...further]), runAgain, false);
+  next.intended.budget.spent += intended.budget.spent;
+  return next;
+}
+
+/** Adds to a run what its never-true tests hide. */
+export function withIntendedRun(real: Run, runAgain: (options: RunOptions) => Run): Run {
+  const neverTrue = neverTrueBranches(real);
+  if (![...neverTrue.values()].includes(true)) return real;
+  const { intended, branches } = runAsIntended(neverTrue, runAgain);
+  real.budget.spent += intended.budget.spent;
+  const all = [...real.reports, ...hiddenMistakes(real, intended, branches)];
+  return {
+    ...real,
+    intended,
+    consumers: new Map([...real.consumers, ...intended.consumers]),
+    reports: all.map((report) => withAction(report, real, branches, all)),
+  };
+}

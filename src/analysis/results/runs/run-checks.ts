@@ -1,0 +1,276 @@
+/* Runs the engine and all checks on one module. */
+import { addTo } from '../../../support/multimap.js';
+import { onceByKey } from '../../../support/memoize.js';
+import type { Check, CheckContext, Report } from '../../checks/check.js';
+import type { TestRecord } from '../../checks/errors/error-checks.js';
+import { Fates } from '../../checks/queries/fates/fates.js';
+import { KINDS } from '../../checks/finding-kind.js';
+import { startChecks } from '../../checks/index.js';
+import { hasUnknownSettings } from '../../checks/usage/invalid-producer.js';
+import { errorBranches, type ErrorBranch } from '../../checks/queries/never-true.js';
+import type { ErrorVariant } from '../../../clients/index.js';
+import type { OperationCall } from '../../domain/errors.js';
+import { rootOf, type Site } from '../../domain/sites.js';
+import type { Value } from '../../domain/values.js';
+import { Budget } from '../../engine/budget.js';
+import { Coverage } from '../../engine/coverage.js';
+import type { Limit, Machine } from '../../engine/machine.js';
+import { packageHolding } from '../../engine/packages/package-calls.js';
+import { runEngine } from '../../engine/run.js';
+import type { IrFunction, IrModule, Location } from '../../ir/instructions.js';
+import { broadcast } from '../../kafka/broadcast.js';
+import { traitsOf } from '../../engine/entry-points/entry-kinds.js';
+import { isRedelivering } from '../../kafka/consumers.js';
+import { ErrorTests, type AssumedPasses } from '../../kafka/error-tests.js';
+import type { ClientCall, Creation, Observer, OperationEvent } from '../../kafka/events.js';
+import { KafkaHost } from '../../kafka/host.js';
+import type { Assumptions } from '../../kafka/inference.js';
+import { periodicSends } from '../../kafka/periodic-sends.js';
+import { cutErrors } from './cut-errors.js';
+import { requeues } from '../../kafka/records.js';
+import { modelsFor } from '../../models/index.js';
+import type { UnreadableFile } from '../../project/installed/installed-wrappers.js';
+import { Project } from '../../selection/project.js';
+import type { Scope } from '../../selection/scope.js';
+import type { Handovers } from '../../selection/wiring.js';
+import type { Operation } from '../../../taxonomy/index.js';
+import { recordEscapes } from './escapes.js';
+import { withAbortableRun } from './abortable-run.js';
+import { withIntendedRun } from './intended-run.js';
+import { lateFailures } from './late-failures.js';
+import { atErrorHook } from '../findings/package-mistakes.js';
+import { producerFates, type FateRecord } from './producer-fates.js';
+import type { Escape } from '../../result.js';
+import { recordRetriedErrors } from './retried-errors.js';
+
+export interface Environment extends Scope {
+  readonly timelines?: boolean;
+  /** An imported file as a fix would leave it. */
+  readonly changed?: IrModule;
+  /** The files that hand the module its dependencies. */
+  readonly wiringFiles?: readonly string[] | undefined;
+  /** The installed packages that an earlier run has failed to understand. */
+  readonly excluded?: readonly UnreadableFile[];
+  /** The run only asks what the module hands to other files. */
+  readonly isSearch?: boolean;
+  /**
+   * Whether an imported file's contract has the transaction of a begin. Without this, imports are executed in
+   * full.
+   */
+  readonly hasContract?: (begin: Site, project: Project) => boolean;
+  /** Whether to leave out the entry point of the function at a location. */
+  readonly isSkipped?: ((at: Location) => boolean) | undefined;
+}
+
+/** What a call was resolved to. */
+export interface Resolution {
+  readonly callee: Value;
+  readonly kind: 'function' | 'library' | 'logger' | 'unknown';
+}
+
+export interface Run {
+  readonly project: Project;
+  readonly wiringFiles: readonly string[];
+  readonly reports: readonly Report[];
+  readonly limits: readonly Limit[];
+  readonly operations: ReadonlyMap<Site, OperationCall>;
+  /** The operations that follow each begin. */
+  readonly continued: ReadonlyMap<Site, ReadonlySet<Operation>>;
+  /** The entry points that get the records of a consumer, by their sites. */
+  readonly consumers: ReadonlyMap<Site, IrFunction>;
+  /** The entry points whose errors nobody catches, such as the callbacks of timers. */
+  readonly detached: ReadonlySet<Site>;
+  /** For each begin, the installed package that holds its producer, if one does. */
+  readonly producerOwners: ReadonlyMap<Site, string | undefined>;
+  /** The places in the module that create a producer from settings that are not fully known there. */
+  readonly unknownSettings: ReadonlyMap<Location, Site>;
+  readonly escapes: ReadonlyMap<Site, Escape>;
+  readonly tests: ReadonlyMap<Location, TestRecord>;
+  readonly branches: ReadonlyMap<string, ErrorBranch>;
+  readonly resolutions: ReadonlyMap<Location, readonly Resolution[]>;
+  readonly coverage: Coverage;
+  readonly budget: Budget;
+  readonly fates: readonly FateRecord[];
+  /** The errors after which the operation at a site is tried again. */
+  readonly retried: ReadonlyMap<Site, ReadonlySet<ErrorVariant>>;
+  readonly handovers: Handovers;
+  /** The calls whose client was inferred by an earlier run. */
+  readonly assumptions: Assumptions;
+  /** The run in which errors have passed the tests that are never true, if there are such tests. */
+  readonly intended?: Run;
+}
+
+export interface RunOptions {
+  readonly extraCheck?: Check | undefined;
+  readonly assumedPasses?: AssumedPasses;
+}
+
+function runOnce(
+  module: IrModule,
+  environment: Environment,
+  assumptions: Assumptions,
+  { extraCheck, assumedPasses }: RunOptions,
+): Run & { readonly inferred: Assumptions } {
+  const {
+    settings,
+    cwd,
+    root,
+    parser,
+    isSkipped,
+    hasContract,
+    wiringFiles = [],
+    isSearch = false,
+  } = environment;
+  // An origin is unknown only if no import tells it, including those that lead to no client.
+  const followsAll = assumptions.size > 0;
+  const project = new Project(module, {
+    settings,
+    cwd,
+    root,
+    parser,
+    followsAll,
+    excluded: environment.excluded,
+  });
+  if (environment.changed) project.substitute(environment.changed);
+  const budget = new Budget(module);
+  const reports: Report[] = [];
+  const operations = new Map<Site, OperationCall>();
+  const continued = new Map<Site, Set<Operation>>();
+  const escapes = new Map<Site, Escape>();
+  const consumers = new Map<Site, IrFunction>();
+  const detached = new Set<Site>();
+  const producerOwners = new Map<Site, string | undefined>();
+  const noteOperation = ({ m, site, call, operation, invocation }: OperationEvent): void => {
+    operations.set(site, call);
+    if (traitsOf(m.entry).isDetached) detached.add(rootOf(site));
+    if (operation === 'begin') producerOwners.set(site, packageHolding(m, call.producer, invocation));
+    // Code that sends offsets serves some consumer, unless it reads them from the broker.
+    const hasInput = operation === 'sendOffsets' && !invocation.frame?.closure.fn.names.has('fetchOffsets');
+    if (hasInput || isRedelivering(m.entry)) consumers.set(rootOf(site), m.coverage.current);
+    if (call.begin && operation !== 'begin') {
+      addTo(continued, call.begin, operation);
+    }
+  };
+  // Platformatic's `cancel()` is no operation, but it ends a transaction as an abort does.
+  const noteCancel = ({ method, producer, invocation }: ClientCall): void => {
+    const begin = method.role === 'local-end' ? invocation.state.sessionOf(producer)?.begin : undefined;
+    if (begin) addTo(continued, begin, 'abort');
+  };
+  const unknownSettings = new Map<Location, Site>();
+  const noteCreation =
+    (m: Machine) =>
+    (creation: Creation): void => {
+      const { at, site } = creation;
+      if (at.file === module.file && hasUnknownSettings(m, creation)) {
+        unknownSettings.set(at, site.beside(at));
+      }
+    };
+  const tests = new Map<Location, TestRecord>();
+  const branches = new Map<string, ErrorBranch>();
+  const resolutions = new Map<Location, Resolution[]>();
+  const resolved = ({ at }: Site, callee: Value, kind: Resolution['kind']): void => {
+    if (at.file !== module.file) return;
+    const known = resolutions.get(at) ?? [];
+    if (known.length < 8 && !known.some((one) => one.callee === callee)) {
+      resolutions.set(at, [...known, { callee, kind }]);
+    }
+  };
+  const coverage = new Coverage(module.main, isSkipped);
+  const fates: FateRecord[] = [];
+  const retried = new Map<Site, Set<ErrorVariant>>();
+  let host: KafkaHost | undefined;
+  let observer: Required<Observer> | undefined;
+  const { limits, handovers } = runEngine({
+    wiringFiles,
+    isSearch,
+    project,
+    models: modelsFor(settings),
+    coverage,
+    budget,
+    hasContract: onceByKey((begin: Site) => hasContract?.(begin, project) ?? false),
+    isMapping: environment.timelines === true && extraCheck !== undefined && !assumedPasses,
+    createHost(m) {
+      const errorTests = new ErrorTests(settings, assumedPasses);
+      const fateQuery = new Fates(m);
+      const context: CheckContext = {
+        m,
+        tests: errorTests,
+        report: (report) => reports.push(atErrorHook(m, report)),
+        fates: fateQuery,
+      };
+      const checks = [
+        ...startChecks(context, tests),
+        errorBranches(context, branches),
+        producerFates(context, fates),
+        lateFailures(context),
+        recordEscapes(context, escapes),
+        recordRetriedErrors(retried),
+        { created: noteCreation(m) },
+        ...fateQuery.observers,
+        periodicSends(m),
+        cutErrors(m),
+        requeues,
+        ...(extraCheck ? [extraCheck(context)] : []),
+      ];
+      observer = broadcast(
+        m,
+        [...checks, { operation: noteOperation, called: noteCancel }],
+        fateQuery.observerOfBothCalls,
+      );
+      return (host = new KafkaHost(m, { settings, cwd, tests: errorTests, observer, resolved, assumptions }));
+    },
+  });
+  observer?.finish();
+  return {
+    project,
+    wiringFiles,
+    reports: reports.flatMap(({ unless, ...report }) => (unless?.() ? [] : report)),
+    limits,
+    operations,
+    continued,
+    consumers,
+    detached,
+    producerOwners,
+    unknownSettings,
+    escapes,
+    tests,
+    branches,
+    resolutions,
+    coverage,
+    budget,
+    fates,
+    retried,
+    handovers,
+    assumptions,
+    inferred: host?.inference.assumptions ?? new Map(),
+  };
+}
+
+function runWithClients(module: IrModule, environment: Environment, extraCheck?: Check): Run {
+  const first = runOnce(module, environment, new Map(), { extraCheck });
+  if (first.inferred.size === 0) return first;
+  const second = runOnce(module, environment, first.inferred, { extraCheck });
+  second.budget.spent += first.budget.spent;
+  const clients = new Set(
+    [...first.inferred.values()].flatMap((shape) => (shape.is === 'client' ? [shape.client] : [])),
+  );
+  const known = new Set([...first.operations.values()].map(({ table }) => table.client));
+  return {
+    ...second,
+    reports: second.reports.filter(
+      ({ kind, client }) => !KINDS[kind].needsExactClient || !clients.has(client) || known.has(client),
+    ),
+  };
+}
+
+/** @param extraCheck - It watches only what the module really does. */
+export function runChecks(module: IrModule, environment: Environment, extraCheck?: Check): Run {
+  const run = runWithClients(module, environment, extraCheck);
+  if (run.project.unread.size > 0) {
+    const excluded = [...run.project.excluded, ...run.project.unread.values()];
+    return runChecks(module, { ...environment, excluded }, extraCheck);
+  }
+  if (extraCheck || environment.isSearch) return run;
+  const runAgain = (options: RunOptions): Run => runOnce(module, environment, run.assumptions, options);
+  return withAbortableRun(withIntendedRun(run, runAgain), runAgain);
+}

@@ -1,0 +1,35 @@
+import { relativePath } from '../../../support/relative-path.js';
+import { withVisibleControls } from '../../terminal/control-characters.js';
+import type { Paint } from '../../terminal/paint.js';
+import { foldersUpTo, isInside } from '../../../analysis/project/file-system.js';
+import { repositoryOf } from '../../paths.js';
+import type { FileChange } from '../fix-files.js';
+
+/**
+ * The folder in which a patch applies. Neither `git apply` nor `patch` takes a path with `..`, so for a file
+ * outside the working directory it is the root of the repository, or else the nearest folder that contains
+ * every file.
+ */
+export function patchRootOf(changes: readonly FileChange[], cwd: string): string {
+  const containsAll = (folder: string): boolean => changes.every(({ file }) => isInside(folder, file.path));
+  return [cwd, repositoryOf(cwd) ?? cwd, ...foldersUpTo(cwd)].find(containsAll) ?? cwd;
+}
+
+/** The changes as a unified diff, for `git apply` or `patch -p1` in a folder. */
+export async function patchOf(changes: readonly FileChange[], root: string): Promise<string> {
+  const { createTwoFilesPatch, FILE_HEADERS_ONLY } = await import('diff');
+  const options = { context: 3, headerOptions: FILE_HEADERS_ONLY };
+  const patches = changes.map(({ file, text }) => {
+    const name = withVisibleControls(relativePath(file.path, root));
+    // An empty header puts a tab after the name. Without it, `patch` ends the name at its first space.
+    const header = name.includes(' ') ? '' : undefined;
+    return createTwoFilesPatch(`a/${name}`, `b/${name}`, file.text, text, header, header, options);
+  });
+  return patches.join('');
+}
+
+/** A patch for standard output. Tabs and line endings stay, so that it still applies. */
+export const printablePatch = (patch: string, paint: Paint): string =>
+  patch
+    .replaceAll(/[^\t\r\n]+|\r(?!\n)/g, withVisibleControls)
+    .replaceAll(/^[+-].*/gm, (line) => paint(line.startsWith('+') ? 'right' : 'wrong', line));

@@ -1,0 +1,63 @@
+import { resolve } from 'node:path';
+import manifest from '../../../../package.json' with { type: 'json' };
+import { relativePath } from '../../../support/relative-path.js';
+import { textOf, writeMessages, writeResult } from '../../output.js';
+import { repositoryOf } from '../../paths.js';
+import { wantsColor, widthOf, type Io } from '../../terminal/io.js';
+import { painter } from '../../terminal/paint.js';
+import { githubText } from './github.js';
+import { gitlabIssues } from './gitlab.js';
+import { isCoveredBy } from '../notes/kept-producers.js';
+import { printablePatch } from './patch.js';
+import type { CheckResult } from '../result.js';
+import { sarifLog } from './sarif.js';
+import { summaryOf } from './summary.js';
+import { conciseText, noteLines, terminalText } from './terminal.js';
+
+export const FORMATS = ['terminal', 'concise', 'json', 'sarif', 'github', 'gitlab'] as const;
+const JSON_SCHEMA_VERSION = 1;
+
+interface PrintOptions {
+  readonly format: (typeof FORMATS)[number] | 'diff';
+  readonly patch: string;
+  readonly output?: string | undefined;
+  readonly color?: boolean | undefined;
+}
+
+const withoutInternals = (key: string, value: unknown): unknown => (key === 'commitKeys' ? undefined : value);
+
+/** JSON.stringify escapes only the C0 controls; the \uXXXX form of the others parses to the same string. */
+const jsonText = (value: object): string => textOf(JSON.stringify(value, withoutInternals, 2).split('\n'));
+
+export function printResult(all: CheckResult, { format, patch, output, color }: PrintOptions, io: Io): void {
+  // A note that repeats a report is kept only for the programs that read it.
+  const notes = all.notes.filter(
+    (note) =>
+      !all.reports.some(({ file, message }) => file === note.file && message === note.message) &&
+      !(format === 'terminal' && isCoveredBy(all.reports, note)),
+  );
+  const result = { ...all, notes };
+  const root = repositoryOf(io.cwd) ?? io.cwd;
+  const pathOf = (file: string): string => relativePath(resolve(io.cwd, file), root);
+  const isPrinted = output === undefined;
+  const paint = painter(isPrinted && wantsColor(color, io));
+  const text = {
+    terminal: () => terminalText(result, widthOf(io), paint, io.invocation),
+    concise: () => conciseText(result, paint),
+    json: () => jsonText({ schema: JSON_SCHEMA_VERSION, version: manifest.version, ...all }),
+    sarif: () => jsonText(sarifLog(result, pathOf)),
+    github: () => githubText(result, pathOf),
+    gitlab: () => jsonText(gitlabIssues(result, pathOf)),
+    diff: () => (isPrinted ? printablePatch(patch, paint) : patch),
+  }[format]();
+  const isForReader = isPrinted && ['terminal', 'concise', 'github'].includes(format);
+  // Annotations are meant as commands, and have the errors already.
+  if (isPrinted && format === 'github') {
+    io.stdout.write(text);
+  } else {
+    writeResult(text, output, io);
+    writeMessages([...(isForReader ? [] : noteLines(result)), ...result.errors], io);
+  }
+  // Every run ends with the summary. It stays out of a document that a program reads.
+  (isPrinted && !isForReader ? io.stderr : io.stdout).write(textOf(summaryOf(result)));
+}

@@ -1,0 +1,98 @@
+import { counted } from '../../terminal/counted.js';
+import { UNKNOWN_CLIENT } from '../coverage.js';
+import {
+  KEPT_PRODUCER,
+  UNCHECKED,
+  unsafeFixOf,
+  type CheckResult,
+  type FileCoverage,
+  type Report,
+} from '../result.js';
+
+export const countOf = (reports: readonly Report[], severity: Report['severity']): number =>
+  reports.filter((report) => report.severity === severity).length;
+
+export const uncheckedIn = ({ notes }: CheckResult): number =>
+  notes.filter(({ kind }) => kind === UNCHECKED).length;
+
+const keptProducersIn = (notes: CheckResult['notes']): number =>
+  notes.filter(({ kind }) => kind === KEPT_PRODUCER).length;
+
+const transactionsIn = (coverage: readonly FileCoverage[]): number =>
+  coverage.reduce((sum, { transactions }) => sum + transactions, 0);
+
+function problemsText({
+  reports,
+  notes,
+  suppressed,
+  baselined,
+  hiddenWarnings,
+  errors,
+}: CheckResult): string {
+  const fixable = reports.filter(({ fix }) => fix).length;
+  const suggested = reports.filter((report) => !report.fix && unsafeFixOf(report)).length;
+  const counts = (['error', 'warning'] as const)
+    .filter((severity) => countOf(reports, severity) > 0)
+    .map((severity) => counted(countOf(reports, severity), severity));
+  const noun = keptProducersIn(notes) > 0 ? 'errors' : 'problems';
+  const none = hiddenWarnings > 0 ? 'No errors' : `No ${baselined > 0 ? 'new ' : ''}${noun}`;
+  const parts = [
+    counts.join(' and ') || (errors.length > 0 ? `${none} in the other files` : none),
+    fixable > 0 && `${fixable} fixable with --fix`,
+    suggested > 0 && `${suggested} ${fixable > 0 ? 'more' : 'fixable'} with --fix --unsafe-fixes`,
+    hiddenWarnings > 0 && `${counted(hiddenWarnings, 'warning')} hidden by --quiet`,
+    suppressed > 0 && `${suppressed} suppressed by comments`,
+    baselined > 0 && `${baselined} in the suppressions file`,
+    notes.length > 0 && counted(notes.length, 'note'),
+  ];
+  return `${parts.filter(Boolean).join(', ')}.`;
+}
+
+function clientsText(coverage: readonly FileCoverage[]): string {
+  const names = coverage.flatMap(({ client, transactions }) => (transactions > 0 ? client : []));
+  const clients = [...new Set(names)].sort().map((client, _, all) => {
+    const name = client === UNKNOWN_CLIENT ? 'an unidentified client' : client;
+    const count = transactionsIn(coverage.filter((one) => one.client === client));
+    return all.length === 1 ? name : `${name} (${count})`;
+  });
+  return new Intl.ListFormat('en-GB').format(clients);
+}
+
+function coverageText(result: CheckResult, hasReports: boolean): string {
+  const { coverage, files, testFiles } = result;
+  const none = uncheckedIn(result) > 0 ? 'Checked no transactions in' : 'Found no Kafka transactions in';
+  const sources = counted(files, 'source file');
+  const transacting = new Set(coverage.map(({ file }) => file)).size;
+  const text =
+    coverage.length === 0
+      ? `${hasReports ? 'Checked' : none} ${sources}.`
+      : `Checked ${counted(transactionsIn(coverage), 'transaction')} in ${transacting} of ${sources}, with ${clientsText(coverage)}.`;
+  return testFiles > 0 ? `${text} Skipped ${counted(testFiles, 'test file')}.` : text;
+}
+
+/**
+ * What was found and what was covered, a sentence a line. A run that found no transaction does not say that
+ * there are no problems.
+ */
+export function summaryOf(result: CheckResult): string[] {
+  const { reports, coverage, fixed, errors, pruneCommands } = result;
+  const unchecked = uncheckedIn(result);
+  const kept = keptProducersIn(result.notes);
+  const hasReports = reports.length + result.suppressed + result.baselined + result.hiddenWarnings > 0;
+  return [
+    ...(fixed.length > 0 ? [`Fixed ${counted(fixed.length, 'file')}.`] : []),
+    ...(hasReports || coverage.length > 0 ? [problemsText(result)] : []),
+    `${coverageText(result, hasReports)} Preset: ${result.preset}.`,
+    ...(kept > 0 ? [`${counted(kept, 'producer')} may stay unusable after a failure: see the notes.`] : []),
+    ...(unchecked > 0
+      ? [`Could not check transactions in ${counted(unchecked, 'place')}: see the notes.`]
+      : []),
+    ...(pruneCommands
+      ? [
+          'The run fails, because the suppressions file has unused entries. To remove them, run:',
+          ...pruneCommands.map((command) => `  ${command}`),
+        ]
+      : []),
+    ...(errors.length > 0 ? [`The run is incomplete: ${counted(errors.length, 'file')} failed.`] : []),
+  ];
+}

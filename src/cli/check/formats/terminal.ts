@@ -1,0 +1,119 @@
+import { OTHER_SHAPE } from '../../../fixes/applicability.js';
+import { NAMESPACE } from '../../../presets.js';
+import { appendTo } from '../../../support/multimap.js';
+import { withVisibleControls } from '../../terminal/control-characters.js';
+import type { Paint } from '../../terminal/paint.js';
+import { wrapped } from '../../terminal/wrap.js';
+import { textOf } from '../../output.js';
+import { pointsToConsumer } from '../recipe-pointer.js';
+import { EXIT_IN_CONSUMER, HOW_TO_RECREATE, RECREATION_RULES } from '../recreation.js';
+import {
+  notePlace,
+  noteText,
+  unsafeFixOf,
+  withRecipe,
+  type CheckResult,
+  type Note,
+  type RecipePointer,
+  type Report,
+} from '../result.js';
+import { placeOf, sourceLines, STYLES } from '../source-lines.js';
+
+const INDENT = '  ';
+
+/** A wrapped text whose further lines are indented like its first. */
+const labelled = (label: string, text: string, width: number, paint: Paint): string[] =>
+  wrapped(text, width - label.length - 2).map(
+    (line, index) => `${index === 0 ? paint('strong', `${label}:`) : ' '.repeat(label.length + 1)} ${line}`,
+  );
+
+function headOf(report: Report, paint: Paint): string {
+  const { severity, rule, fix } = report;
+  const id = withVisibleControls(`${NAMESPACE}/${rule}${fix ? ' (fixable)' : ''}`);
+  return `${paint('strong', placeOf(report))} ${paint(STYLES[severity], severity)} ${paint('faint', id)}`;
+}
+
+/** That no fix is known is evident from a report without one. */
+const isUsefulReason = (reason: string | undefined): reason is string =>
+  reason !== undefined && reason !== OTHER_SHAPE.reasons[0]?.text;
+
+function reportLines(report: Report, width: number, paint: Paint): string[] {
+  const { problem, help, cause, trace, fix, suggestions, noFixReason } = report;
+  const suggestion = unsafeFixOf(report) ?? suggestions[0];
+  const body = [
+    ...wrapped(problem, width),
+    ...sourceLines(report, width, paint),
+    // A trace already shows the cause.
+    ...(cause !== undefined && trace.length === 0 ? labelled('cause', cause, width, paint) : []),
+    ...(help ? labelled('help', help, width, paint) : []),
+    ...(fix ? labelled('autofix', fix.description, width, paint) : []),
+    ...(suggestion
+      ? labelled(
+          suggestion.tier === 'complete' ? 'unsafe fix' : 'editor fix',
+          suggestion.description,
+          width,
+          paint,
+        )
+      : []),
+    ...(isUsefulReason(noFixReason) ? labelled('no fix', noFixReason, width, paint) : []),
+  ];
+  return [headOf(report, paint), ...body.map((line) => INDENT + line)];
+}
+
+/** Each note once, with all of its places. */
+function noteParagraphs(notes: readonly Note[], width: number, paint: Paint): string[][] {
+  const places = new Map<string, string[]>();
+  for (const note of notes) appendTo(places, note.message, INDENT + withVisibleControls(notePlace(note)));
+  return Array.from(places, ([message, lines]) => [...labelled('note', message, width, paint), ...lines]);
+}
+
+function recreationLines(all: readonly (Report | Note)[], width: number): string[] {
+  if (!all.some(({ recreate }) => recreate)) return [];
+  const rules = [...RECREATION_RULES, ...(all.some(pointsToConsumer) ? [EXIT_IN_CONSUMER] : [])];
+  const bulleted = (rule: string): string[] =>
+    wrapped(rule, width - INDENT.length - 2).map(
+      (line, index) => `${INDENT}${index === 0 ? '-' : ' '} ${line}`,
+    );
+  return [...wrapped(HOW_TO_RECREATE, width), ...rules.flatMap(bulleted)];
+}
+
+/** Each recipe once. A command has a line of its own and is never wrapped, so that it can be copied. */
+function recipeLines(pointers: readonly Partial<RecipePointer>[], width: number): string[] {
+  const named = new Set<string>();
+  const commands = new Map<string, string[]>();
+  for (const { recipe, recipeCommand, recipeIsAlternative } of pointers) {
+    if (!recipe || !recipeCommand || recipeIsAlternative || named.has(recipeCommand)) continue;
+    named.add(recipeCommand);
+    const description = recipe.slice(0, -recipeCommand.length).trimEnd();
+    appendTo(commands, description, INDENT + withVisibleControls(recipeCommand));
+  }
+  return [...commands].flatMap(([description, lines]) => [...wrapped(description, width), ...lines]);
+}
+
+/** The reports, the notes, and then the advice that they share. */
+export function terminalText(
+  { reports, notes }: CheckResult,
+  width: number,
+  paint: Paint,
+  invocation: string,
+): string {
+  const rule = reports[0]?.rule;
+  const all = [...reports, ...notes];
+  const paragraphs = [
+    ...reports.map((report) => reportLines(report, width - INDENT.length, paint)),
+    ...noteParagraphs(notes, width, paint),
+    [
+      ...recreationLines(all, width),
+      ...recipeLines(all, width),
+      ...(rule ? [withVisibleControls(`To read about a rule: ${invocation} rule ${rule}`)] : []),
+    ],
+  ];
+  return paragraphs.map((lines) => (lines.length > 0 ? `${lines.join('\n')}\n\n` : '')).join('');
+}
+
+export const noteLines = ({ notes }: CheckResult): string[] => notes.map((note) => `note: ${noteText(note)}`);
+
+/** One line for each report and note. */
+export const conciseText = (result: CheckResult, paint: Paint): string =>
+  result.reports.map((report) => `${headOf(report, paint)} ${textOf([withRecipe(report)])}`).join('') +
+  textOf(noteLines(result));

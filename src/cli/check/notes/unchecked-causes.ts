@@ -1,0 +1,143 @@
+/* Why a transaction was not checked, and what helps. */
+import { MAX_FILE_BYTES } from '../../../analysis/project/file-system.js';
+import { importPathOf, packageNameOf } from '../../../analysis/project/installed/installed-paths.js';
+import type { Obstacle, UnreadableFile } from '../../../analysis/project/installed/installed-wrappers.js';
+import type { Target } from '../../../analysis/project/resolution/resolver.js';
+import { isClientPackage } from '../../../clients/packages.js';
+import type { Note } from '../result.js';
+
+export type Cause = Required<Pick<Note, 'reason' | 'message'>> & Pick<Note, 'setting'>;
+
+const NOT_CHECKED = 'This transaction is not checked, because';
+export const UNKNOWN_ORIGIN: Cause = {
+  reason: 'unknown-origin',
+  setting: 'types',
+  message: `${NOT_CHECKED} its producer could not be traced to a Kafka client. Give the producer the client's type, in TypeScript or JSDoc, or turn on the setting \`types\`.`,
+};
+const IMPORTS_OFF: Cause = {
+  reason: 'imports-not-followed',
+  setting: 'crossFile',
+  message: `${NOT_CHECKED} its producer is imported, and the setting \`crossFile\` is false. Turn it on, or describe the import in the setting \`modules\`.`,
+};
+export const COMPONENT: Cause = {
+  reason: 'component',
+  message: `${NOT_CHECKED} \`check\` does not analyse Vue, Svelte or Astro files. Move it to a JavaScript or TypeScript module, or lint the file with ESLint and the framework's parser.`,
+};
+
+const unknownClientApi = (specifier: string): Cause => ({
+  ...UNKNOWN_ORIGIN,
+  message: `${NOT_CHECKED} its producer comes from '${specifier}' in a way that the analysis does not follow. Give the producer the client's type, in TypeScript or JSDoc, or turn on the setting \`types\`.`,
+});
+
+const unknownPackage = (specifier: string): Cause => ({
+  reason: 'unknown-package',
+  setting: 'modules',
+  message: `${NOT_CHECKED} its producer comes from '${specifier}', which is neither a Kafka client nor an installed package that depends on one. Install the dependencies, or describe that package in the setting \`modules\`.`,
+});
+
+/** What is wrong with a wrapper's file, and what would make it readable. */
+const OBSTACLES: Readonly<Record<Obstacle, readonly [problem: string, remedy: string]>> = {
+  'too-large': [`is too large (over ${MAX_FILE_BYTES / 1e6} MB)`, 'Build the package without bundling'],
+  minified: ['is minified', 'Build the package without minifying'],
+  es5: ['is compiled to ES5', 'Build the package for ES2016 or later'],
+  'inlined-client': [
+    'has the Kafka client bundled into it',
+    'Build the package with the client as an external dependency',
+  ],
+  'other-compiler': [
+    'is in a build format that is not supported',
+    'Build the package with tsc or esbuild, as CommonJS or ES modules',
+  ],
+  'not-understood': [
+    'has code that the analysis cannot follow',
+    'If a compiler has generated that code, build the package with tsc or esbuild',
+  ],
+  unparsable: ['cannot be parsed', 'Reinstall or upgrade the package'],
+  missing: ['is missing or empty', 'Reinstall or upgrade the package'],
+  archived: ["is in an archive of Yarn's Plug'n'Play", 'Set `nodeLinker: node-modules` in .yarnrc.yml'],
+  linked: ['is linked from outside the project', 'Install the package from a tarball or a registry'],
+};
+
+export function unreadableWrapper(name: string, { file, obstacle, name: part }: UnreadableFile): Cause {
+  const [problem, remedy] = OBSTACLES[obstacle];
+  const subject = obstacle === 'linked' || obstacle === 'archived' ? 'it' : importPathOf(file);
+  return {
+    reason: 'unreadable-package',
+    setting: 'modules',
+    message: `Transactions through '${name}' are not checked, because ${subject} ${problem}${part ? `, at \`${part}\`` : ''}. ${remedy}, or describe it in the setting \`modules\`.`,
+  };
+}
+
+/** `file` has the begin. */
+export const lostInPackage = (file: string): Cause => ({
+  reason: 'lost-transaction',
+  setting: 'modules',
+  message: `${NOT_CHECKED} its sends could not be followed through '${packageNameOf(file)}'. Describe that package in the setting \`modules\`.`,
+});
+
+/** `subject` is a sentence up to the import's specifier. */
+export const unresolvedImport = (subject: string, specifier: string, target: Target): Cause => ({
+  reason: 'unresolved-import',
+  setting: 'modules',
+  message:
+    target.kind === 'unresolved' && target.reason === 'outside-root'
+      ? `${subject} '${specifier}', which is outside the project. Describe it in the setting \`modules\`.`
+      : `${subject} '${specifier}', for which no file was found. Map it in the \`paths\` of tsconfig.json, generate that file if your framework does so, or describe the module in the setting \`modules\`.`,
+});
+
+export const isMissing = (target: Target): boolean =>
+  target.kind === 'unresolved' && target.reason !== 'asset';
+
+/** The cause for a begin whose receiver comes from an import. */
+export function causeOfImport(specifier: string, target: Target, followsImports: boolean): Cause {
+  if (target.kind === 'package') {
+    return isClientPackage(target.name) ? unknownClientApi(specifier) : unknownPackage(specifier);
+  }
+  if (!followsImports) return IMPORTS_OFF;
+  return isMissing(target)
+    ? unresolvedImport(`${NOT_CHECKED} its producer comes from`, specifier, target)
+    : UNKNOWN_ORIGIN;
+}
+
+/** `entry` is the place of the outermost function that was followed. */
+export const lostTransaction = (entry: string): Cause => ({
+  reason: 'lost-transaction',
+  message: `${NOT_CHECKED} no send, commit or abort was reached from its begin: it is lost where the function at ${entry} ends. Begin and end it in one async function.`,
+});
+
+/** The cause for a call of unknown code during a transaction. `library` is the package that it comes from. */
+export const unknownWork = (callee: string | undefined, library: string | undefined): Cause => ({
+  reason: 'unknown-work',
+  message: `The transaction is not checked inside ${callee ? `\`${callee}()\`` : 'this call'}, ${
+    library === undefined
+      ? 'which could not be traced to a function. Import this file where that function is supplied.'
+      : `because '${library}' is not analysed. Make sure that it does not repeat a send or an abort, or drop their errors.`
+  }`,
+});
+
+/** The cause for a decorator from a package on a method that sends. */
+export const unknownDecorator = (name: string, library: string): Cause => ({
+  reason: 'unknown-work',
+  message: `What \`@${name}\` does with this method's sends is not checked, because '${library}' is not analysed. Make sure that it does not call the method again after an error, or drop the error.`,
+});
+
+/** `target` is the place of the function that the call is spelled like; undefined for a send. */
+export const unfollowedCall = (name: string, target: string | undefined): Cause => ({
+  reason: 'unfollowed-call',
+  message:
+    target === undefined
+      ? `This \`${name}()\` is not checked, because it was not traced to a transaction. Give its receiver the client's transaction type, in TypeScript or JSDoc.`
+      : `This \`${name}()\` seems to run the transaction at ${target}, but was not traced there, so its callback and its error handling are not checked. Import the function, or declare the receiver's class in TypeScript or JSDoc.`,
+});
+
+export const STEP_LIMIT: Cause = {
+  reason: 'step-limit',
+  message:
+    'This code seems to run a transaction, but the analysis reached its step limit before it found one, so its error handling is not checked. Move the call that runs the transaction, with its error handling, into a module of its own.',
+};
+
+export const UNKNOWN_WRAPPER: Cause = {
+  reason: 'unfollowed-call',
+  message:
+    'This call runs a transaction through code that is not analysed, so what happens to its errors from here on is not checked. Recover the producer inside the wrapped function.',
+};

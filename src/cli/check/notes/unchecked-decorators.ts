@@ -1,0 +1,60 @@
+/*
+ * Names the decorators from packages on methods that send. The analysis runs such a method once, but
+ * `@Retryable()` may repeat it.
+ */
+import { isNonBlockingMiddleware } from '../../../analysis/models/frameworks.js';
+import { resolveSpecifier } from '../../../analysis/project/resolution/resolver.js';
+import type { Analysis } from '../../../analysis/result.js';
+import { AST_NODE_TYPES as T, type Source, type TSESTree } from '../../../support/syntax/estree.js';
+import { importedFrom } from '../../../support/syntax/imported-from.js';
+import { spelledName } from '../../map/kafka-lookalikes.js';
+import type { Place } from '../place.js';
+import { UNCHECKED, type Note } from '../result.js';
+import { unknownDecorator } from './unchecked-causes.js';
+
+const RETRYING = /retr[yi]|back-?off|resilien/i;
+/** The names with which frameworks declare a route or a resolver, or trace a call. */
+const DECLARING = /^(?:http)?(?:get|post|put|patch|delete|route|query|mutation)$|^(?:with)?span$|^traced?$/i;
+
+type Member = TSESTree.MethodDefinition | TSESTree.PropertyDefinition;
+
+const isMember = (node: TSESTree.Node): node is Member =>
+  node.type === T.MethodDefinition || node.type === T.PropertyDefinition;
+
+/** ESLint's own parser leaves the property out. */
+const decoratorsOf = (node: { readonly decorators?: TSESTree.Decorator[] }): TSESTree.Decorator[] =>
+  node.decorators ?? [];
+
+/**
+ * Whether a decorator only declares something to a framework. A package that decorates the class too is taken
+ * for one.
+ */
+function isDeclaration(source: Source, member: Member, name: string, specifier: string): boolean {
+  if (RETRYING.test(`${specifier} ${name}`)) return false;
+  return (
+    DECLARING.test(name) ||
+    isNonBlockingMiddleware(`${specifier}:`) ||
+    decoratorsOf(member.parent.parent).some(
+      ({ expression }) => importedFrom(source, expression) === specifier,
+    )
+  );
+}
+
+export function decoratorNotes(place: Place, source: Source, { sources }: Analysis): Note[] {
+  const sends = sources.filter(({ operation }) => operation === 'send');
+  const members = new Set(sends.flatMap(({ node }) => source.getAncestors(node).filter(isMember)));
+  return [...members].flatMap((member) =>
+    decoratorsOf(member).flatMap(({ expression, loc }) => {
+      const name = spelledName(expression);
+      const specifier = importedFrom(source, expression);
+      if (specifier === undefined || isDeclaration(source, member, name, specifier)) return [];
+      if (resolveSpecifier(specifier, place.file, place.root).kind !== 'package') return [];
+      return {
+        kind: UNCHECKED,
+        file: place.name,
+        line: loc.start.line,
+        ...unknownDecorator(name, specifier),
+      };
+    }),
+  );
+}

@@ -1,0 +1,61 @@
+/*
+ * Names the begins of a package that sets a transactional id, but in which no transaction was checked or
+ * noted. Its code may give no other sign of Kafka, and "Found no Kafka transactions" would then look like a
+ * clean result.
+ */
+import { dirname } from 'node:path';
+import { packageFolderOf } from '../../../analysis/project/resolution/manifest.js';
+import { withoutComments } from '../../../analysis/project/scan.js';
+import type { Begin } from '../../../analysis/result.js';
+import { locationKey } from '../../../analysis/results/line-key.js';
+import { AST_NODE_TYPES as T } from '../../../support/syntax/estree.js';
+import { walk } from '../../../support/syntax/walk.js';
+import { mayBeBegin } from '../../map/kafka-lookalikes.js';
+import { parseSourceFile } from '../../source-file.js';
+import type { Place } from '../place.js';
+import { UNCHECKED, type Note } from '../result.js';
+import { UNKNOWN_ORIGIN } from './unchecked-causes.js';
+
+const TRANSACTIONAL_ID = /transactional\W?id/i;
+
+const packageOf = ({ file, root }: Place): string => packageFolderOf(dirname(file), root);
+
+const setsId = ({ source: { text } }: Place): boolean =>
+  TRANSACTIONAL_ID.test(text) && TRANSACTIONAL_ID.test(withoutComments(text));
+
+function beginNotes({ name, file, source }: Place, followed: ReadonlySet<string>): Note[] {
+  const parsed = /\b(?:t|beginT)ransaction\b/.test(source.text) ? parseSourceFile(source) : undefined;
+  if (!parsed || 'failure' in parsed) return [];
+  const { sourceCode } = parsed;
+  const notes: Note[] = [];
+  walk(sourceCode.ast, sourceCode.visitorKeys, (node) => {
+    if (node.type !== T.MemberExpression || !mayBeBegin(sourceCode, node)) return;
+    const [start, end] = node.parent.range;
+    if (followed.has(locationKey({ file, start, end }))) return;
+    notes.push({ kind: UNCHECKED, file: name, line: node.loc.start.line, ...UNKNOWN_ORIGIN });
+  });
+  return notes;
+}
+
+/**
+ * @param places - The files of the run, by their real paths.
+ * @param notes - The other notes on unchecked transactions.
+ */
+export function silentPackageNotes(
+  places: ReadonlyMap<string, Place>,
+  begins: readonly Begin[],
+  followed: ReadonlySet<string>,
+  notes: readonly Note[],
+): Note[] {
+  const all = [...places.values()];
+  const transacting = new Set(begins.flatMap(({ at, entry }) => [at.file, entry.file]));
+  const noted = new Set(notes.map(({ file }) => file));
+  const covered = new Set(
+    all.filter(({ file, name }) => transacting.has(file) || noted.has(name)).map(packageOf),
+  );
+  const silent = new Set(
+    all.filter((place) => setsId(place) && !covered.has(packageOf(place))).map(packageOf),
+  );
+  if (silent.size === 0) return [];
+  return all.flatMap((place) => (silent.has(packageOf(place)) ? beginNotes(place, followed) : []));
+}

@@ -1,0 +1,145 @@
+/*
+ * Finds the calls that no run has followed, but that are spelled like a send in a transaction, or like a
+ * function that runs one. A name alone is often a coincidence, so the receiver must be named after that
+ * function's file, or the name must have no other meaning.
+ */
+import { dirname, join, parse } from 'node:path';
+import {
+  dependenciesIn,
+  manifestIn,
+  packageFolderOf,
+} from '../../../analysis/project/resolution/manifest.js';
+import { locationKey } from '../../../analysis/results/line-key.js';
+import type { Begin } from '../../../analysis/result.js';
+import type { Location } from '../../../analysis/ir/instructions.js';
+import { spelledName, TRANSACTIONAL_SEND } from '../../map/kafka-lookalikes.js';
+import { AST_NODE_TYPES as T, type Source, type TSESTree } from '../../../support/syntax/estree.js';
+import { importedFrom } from '../../../support/syntax/imported-from.js';
+import { isFunction } from '../../../support/syntax/node-kinds.js';
+import { calledMethod, lastNameOf } from '../../../support/syntax/static-name.js';
+import { walk } from '../../../support/syntax/walk.js';
+import { parseSourceFile, type SourceFile } from '../../source-file.js';
+
+export interface UnfollowedCall {
+  readonly at: Pick<Location, 'file' | 'line'>;
+  readonly name: string;
+  /** Where the function of that name leads to a begin; undefined for a send. */
+  readonly target: Location | undefined;
+}
+
+/** Methods that libraries have too. */
+const COMMON =
+  /^(?:(?:begin|start|with)?[Tt]ransaction|send(?:Batch|Message)?|produce|consume|connect|commit|run|start|stop|close|emit|write|add|push|get|post|put|patch|use|set|create|save|update|delete|execute|next)$/;
+
+export const modulePathOf = (path: string): string =>
+  path.replaceAll('\\', '/').replace(/(?:\/index)?(?:\.[cm]?[jt]sx?)?$/, '');
+
+const letters = (text: string): string => text.toLowerCase().replace(/[^a-z]/g, '');
+
+/**
+ * Whether a receiver such as `orders`, `get(OrderService)` or `resolve('orderService')` is named after a
+ * file.
+ */
+function isNamedAfter(source: Source, receiver: TSESTree.Node, file: string): boolean {
+  const [token] = receiver.type === T.CallExpression ? receiver.arguments : [];
+  const name = letters(token ? (lastNameOf(token) ?? source.getText(token)) : spelledName(receiver));
+  const base = letters(parse(file).name);
+  return (
+    name.length > 2 &&
+    !/^(?:producer|consumer|client|transaction)$/.test(name) &&
+    (base.endsWith(name) || base === `${name}service`)
+  );
+}
+
+/**
+ * Whether the spelling of a call in `file` points to the function of its name in `target`. A command bus
+ * points to any handler.
+ */
+function pointsTo(source: Source, call: TSESTree.CallExpression, file: string, target: string): boolean {
+  const { receiver, name } = calledMethod(call) ?? {};
+  const isRecursive = (): boolean =>
+    source.getAncestors(call).some((node) => declaredName(node) === spelledName(call));
+  if (file === target) return (!receiver || receiver.type === T.ThisExpression) && !isRecursive();
+  if (!receiver) {
+    return modulePathOf(join(file, '..', importedFrom(source, call) ?? '?')) === modulePathOf(target);
+  }
+  return (
+    isNamedAfter(source, receiver, target) ||
+    (name === 'execute' && /^(?:commandB|b)us$/.test(spelledName(receiver)))
+  );
+}
+
+/** Whether two files are in one package, or in two of which one depends on the other. */
+function areInRelatedPackages(file: string, other: string): boolean {
+  const folderOf = (path: string): string => packageFolderOf(dirname(path), parse(path).root);
+  const dependsOn = (folder: string, dependency: string): boolean =>
+    dependenciesIn(folder).has(String(manifestIn(dependency)?.['name']));
+  const [first, second] = [folderOf(file), folderOf(other)];
+  return first === second || dependsOn(first, second) || dependsOn(second, first);
+}
+
+function declaredName(node: TSESTree.Node): string | undefined {
+  if (!isFunction(node)) return undefined;
+  const { parent } = node;
+  const id =
+    node.id ?? ('key' in parent ? parent.key : parent.type === T.VariableDeclarator ? parent.id : undefined);
+  return id && lastNameOf(id);
+}
+
+/** @param files - By their real paths. */
+export function unfollowedCalls(
+  files: ReadonlyMap<string, SourceFile>,
+  begins: readonly Begin[],
+  followed: ReadonlySet<string>,
+): UnfollowedCall[] {
+  const targets = begins.flatMap(({ calls }) => calls.filter(({ at }) => files.has(at.file)));
+  const byName = new Map(targets.map(({ caller, at }) => [caller, at]));
+  // `{ announce: publish }` gives a function a second name.
+  for (const { text } of files.values()) {
+    for (const [, caller, name = ''] of text.matchAll(/\b(\w+): *([a-z]\w*)\s*[,}]/g)) {
+      const at = byName.get(name);
+      if (at && !COMMON.test(name) && text.includes(`/${parse(at.file).name}`)) targets.push({ at, caller });
+    }
+  }
+  const names = new Set(targets.flatMap(({ caller }) => caller ?? []));
+  const called = new Set(
+    begins.flatMap(({ calls }) => calls.flatMap(({ caller }) => (caller === calls[0]?.caller ? [] : caller))),
+  );
+  const ambiguous = new Set(
+    [...names].filter((name) => COMMON.test(name) || (called.has(name) && !/[A-Z]/.test(name))),
+  );
+  const found: (UnfollowedCall & { readonly isCertain: boolean })[] = [];
+  /** A file that is seen to call a function makes its other calls of it on paths that were not explored. */
+  const traced = new Set<string>();
+  for (const [file, source] of files) {
+    const { text } = source;
+    const isCandidate =
+      TRANSACTIONAL_SEND.test(text) ||
+      text.match(/(?<![\w$])[\w$]+(?=\s*[(<=:])/g)?.some((word) => names.has(word));
+    const parsed = isCandidate ? parseSourceFile(source) : undefined;
+    if (!parsed || 'failure' in parsed) continue;
+    const { sourceCode } = parsed;
+    walk(sourceCode.ast, sourceCode.visitorKeys, (node) => {
+      const name = node.type === T.CallExpression ? spelledName(node) : (declaredName(node) ?? '');
+      const own = names.has(name) ? targets.flatMap(({ at, caller }) => (caller === name ? at : [])) : [];
+      if (isFunction(node) && !own.some((at) => at.file === file)) ambiguous.add(name);
+      if (node.type !== T.CallExpression) return;
+      if (followed.has(locationKey({ file, start: node.range[0], end: node.range[1] }))) {
+        if (own.length > 0) traced.add(`${file} ${name}`);
+        return;
+      }
+      const at = { file, line: node.loc.start.line };
+      const { receiver } = calledMethod(node) ?? {};
+      const others = own.filter((target) => target.file !== file && areInRelatedPackages(file, target.file));
+      const named = own.find((target) => pointsTo(sourceCode, node, file, target.file));
+      if (receiver && TRANSACTIONAL_SEND.test(`${spelledName(receiver)}.${name}(`)) {
+        found.push({ at, name, target: undefined, isCertain: true });
+      } else if (named ?? (others[0] && (receiver ?? importedFrom(sourceCode, node) === undefined))) {
+        found.push({ at, name, target: named ?? others[0], isCertain: named !== undefined });
+      }
+    });
+  }
+  return found.filter(
+    ({ at, name, isCertain }) => (isCertain || !ambiguous.has(name)) && !traced.has(`${at.file} ${name}`),
+  );
+}

@@ -1,0 +1,94 @@
+/* Finds the installed wrappers that the checked files import, and that the analysis cannot read. */
+import { scanFile } from '../../../analysis/project/file-scan.js';
+import { versionOf } from '../../../analysis/project/file-system.js';
+import { installedPackageOf } from '../../../analysis/project/installed/installed-paths.js';
+import {
+  filesBehind,
+  filesIn,
+  mentionsTransactions,
+  obstacleIn,
+  type UnreadableFile,
+} from '../../../analysis/project/installed/installed-wrappers.js';
+import { splitSpecifier } from '../../../analysis/project/resolution/manifest.js';
+import { isOwnPath } from '../../../analysis/project/resolution/packages.js';
+import { resolveSpecifier } from '../../../analysis/project/resolution/resolver.js';
+import type { Footprint } from '../../../analysis/result.js';
+import { findWrapper } from '../../../analysis/kafka/wrappers.js';
+import { SETTINGS_KEY, settingsOf } from '../../../settings.js';
+import { onceByKey } from '../../../support/memoize.js';
+import { contextOf } from '../../source-file.js';
+import { UNCHECKED, type Note } from '../result.js';
+import { unreadableWrapper } from './unchecked-causes.js';
+import { lineOfImport, type Place } from '../place.js';
+
+/**
+ * Whether a file, or one that it imports, mentions transactions. For a damaged package, any of its files may,
+ * or none is left.
+ */
+function mayHaveTransactions(file: string): boolean {
+  const folder = installedPackageOf(file);
+  const isDamaged = folder !== undefined && (file.endsWith('.json') || !versionOf(file)?.size);
+  const files = isDamaged ? filesIn(folder) : filesBehind(file);
+  return files.length === 0 || files.some(mentionsTransactions);
+}
+
+/**
+ * One note for each package, by its name, at its first import.
+ *
+ * @param footprints - A syntax error, or code that is not understood, shows only in an analysis that needs
+ *   it.
+ */
+export function unreadableWrapperNotes(
+  places: readonly Place[],
+  footprints: readonly Footprint[],
+): Map<string, Note> {
+  const unread = footprints.flatMap((footprint): UnreadableFile[] => [
+    ...footprint.unloaded.map((file) => ({ file, obstacle: obstacleIn(file) ?? 'unparsable' })),
+    ...footprint.unread,
+  ]);
+  const hasTransactions = onceByKey(mayHaveTransactions);
+  const searched = new Set<string>();
+
+  /** Also looks into the wrappers that a wrapper imports. */
+  function unreadableFor(specifier: string, file: string, root: string): UnreadableFile | undefined {
+    const target = resolveSpecifier(specifier, file, root);
+    // A package such as a compression codec depends on a client too, but hides no transaction.
+    if (target.kind === 'package' && target.unread) {
+      return target.unread.obstacle === 'archived' || hasTransactions(target.unread.file)
+        ? target.unread
+        : undefined;
+    }
+    if (target.kind !== 'file' || isOwnPath(target.file, root) || searched.has(target.file)) return undefined;
+    searched.add(target.file);
+    const needed = unread.find((other) => installedPackageOf(other.file) === installedPackageOf(target.file));
+    if (needed) return needed;
+    return filesBehind(target.file).flatMap((inner) =>
+      scanFile(inner).imports.flatMap(
+        (one) => (splitSpecifier(one.specifier) && unreadableFor(one.specifier, inner, root)) ?? [],
+      ),
+    )[0];
+  }
+
+  const notes = new Map<string, Note>();
+  for (const place of places.toSorted((a, b) => (a.name < b.name ? -1 : 1))) {
+    for (const { specifier } of scanFile(place.file).imports) {
+      const name = splitSpecifier(specifier)?.name;
+      if (name === undefined || notes.has(name)) continue;
+      const { file, root, source } = place;
+      const unreadable = unreadableFor(specifier, file, root);
+      if (
+        !unreadable ||
+        findWrapper(settingsOf(source.config.settings[SETTINGS_KEY]), specifier, file, contextOf(source).cwd)
+      ) {
+        continue;
+      }
+      notes.set(name, {
+        kind: UNCHECKED,
+        file: place.name,
+        line: lineOfImport(place, specifier),
+        ...unreadableWrapper(name, unreadable),
+      });
+    }
+  }
+  return notes;
+}

@@ -1,0 +1,110 @@
+/* Gathers what `explain` prints about a file, or about one of its lines. */
+import type { TSESTree } from '@typescript-eslint/utils';
+import type { ExplainedTransaction, Explanation, FileLine } from '../../analysis/explanation.js';
+import type { SkipReason } from '../../analysis/selection/plan.js';
+import { analysisOf, explanationOf, skipReasonOf } from '../../analysis/index.js';
+import type { Finding } from '../../analysis/result.js';
+import { relativePath } from '../../support/relative-path.js';
+import type { MapLimit, MapReport, UnresolvedCall } from '../map/handling-map.js';
+import { mapLimitOf } from '../map/limits.js';
+import { reportOf } from '../map/reports.js';
+import { unresolvedCalls } from '../map/unresolved-calls.js';
+import { realPathOf } from '../../analysis/project/file-system.js';
+import { hasClientDependency } from '../../analysis/project/resolution/packages.js';
+import { projectRootOf } from '../../analysis/project/resolution/project-root.js';
+import { enclosingFunction, topLevelOf } from '../../support/syntax/enclosing.js';
+import { crashOf, parseSourceFile, type Failure, type ParsedFile, type SourceFile } from '../source-file.js';
+import { suppressedReports } from '../suppressed-reports.js';
+import { UsageError } from '../usage-error.js';
+
+export interface ExplainedFile {
+  readonly name: string;
+  readonly line: number | undefined;
+  readonly skipped: SkipReason | undefined;
+  readonly transactions: readonly (ExplainedTransaction & { readonly reports: readonly MapReport[] })[];
+  /** The first line of each transaction that does not concern `line`. */
+  readonly elsewhere: readonly number[];
+  /** The reports that belong to no transaction. */
+  readonly others: readonly MapReport[];
+  readonly limits: readonly MapLimit[];
+  readonly unresolvedCalls: readonly UnresolvedCall[];
+  readonly unresolvedImports: Explanation['unresolvedImports'];
+  readonly ir: string | undefined;
+  /** `src/orders.ts:23`. */
+  readonly placeOf: (at: FileLine) => string;
+}
+
+const covers = ({ loc }: TSESTree.Node, line: number): boolean =>
+  loc.start.line <= line && line <= loc.end.line;
+
+/** Whether a line is in a function that works on a transaction, or is one that its explanation names. */
+function concerns({ calls, findings, stops, evidence }: ExplainedTransaction, at: FileLine): boolean {
+  const named = [...stops.map((stop) => stop.at), ...(evidence.kind === 'created' ? [evidence.at] : [])];
+  return (
+    calls.some((call) => covers(enclosingFunction(call) ?? topLevelOf(call), at.line)) ||
+    findings.some(({ node }) => covers(node, at.line)) ||
+    named.some(({ file, line }) => file === at.file && line === at.line)
+  );
+}
+
+function explain(
+  file: SourceFile,
+  { sourceCode, context }: ParsedFile,
+  line: number | undefined,
+  withIr: boolean,
+): ExplainedFile {
+  const [realFile, realCwd] = [realPathOf(file.path), realPathOf(file.configuration.cwd)];
+  const nameOf = (path: string): string => (path === realFile ? file.name : relativePath(path, realCwd));
+  const analysis = analysisOf(sourceCode, context);
+  const explanation = explanationOf(sourceCode, context);
+  const findings = (analysis?.findings ?? []).toSorted((a, b) => a.node.range[0] - b.node.range[0]);
+  const reports = new Map(findings.map((finding, index) => [finding, reportOf(finding, index)]));
+  const suppressed = suppressedReports([...reports.values()], sourceCode, file);
+  const reportsWhere = (isWanted: (finding: Finding) => boolean): MapReport[] =>
+    [...reports]
+      .filter(([finding]) => isWanted(finding))
+      .map(([, report]) => (suppressed.has(report) ? { ...report, suppressed: true } : report));
+  const all = explanation.transactions;
+  const shown = all.filter((one) => line === undefined || concerns(one, { file: realFile, line }));
+  const isKafkaProject = hasClientDependency(realFile, projectRootOf(realFile, realPathOf(context.cwd)));
+  return {
+    name: file.name,
+    line,
+    skipped: skipReasonOf(sourceCode, context),
+    transactions: shown.map((one) => ({
+      ...one,
+      reports: reportsWhere((finding) => one.findings.includes(finding)),
+    })),
+    elsewhere: all.filter((one) => !shown.includes(one)).map(({ node }) => node.loc.start.line),
+    others: reportsWhere(
+      (finding) =>
+        !all.some((one) => one.findings.includes(finding)) &&
+        (line === undefined || covers(finding.node, line)),
+    ),
+    limits: (analysis?.limits ?? []).map((limit) => mapLimitOf(limit, realFile, nameOf)),
+    unresolvedCalls: unresolvedCalls(sourceCode, analysis, isKafkaProject),
+    unresolvedImports: explanation.unresolvedImports,
+    ir: withIr ? explanation.ir() : undefined,
+    placeOf: (at) => `${nameOf(at.file)}:${at.line}`,
+  };
+}
+
+/** @throws UsageError if the file has no such line, or the configuration is wrong. */
+export function explainedFile(
+  file: SourceFile,
+  line: number | undefined,
+  withIr: boolean,
+): ExplainedFile | Failure {
+  const parsed = parseSourceFile(file);
+  if ('failure' in parsed) return parsed;
+  const { lines } = parsed.sourceCode;
+  const last = Math.max(1, lines.length - (lines.at(-1) === '' ? 1 : 0));
+  if (line !== undefined && (line < 1 || line > last)) {
+    throw new UsageError(`${file.name} has no line ${line}: its lines are 1 to ${last}.`);
+  }
+  try {
+    return explain(file, parsed, line, withIr);
+  } catch (error) {
+    return crashOf(file, error);
+  }
+}

@@ -1,0 +1,72 @@
+/* How `check` and `map` present each kind of finding. */
+import type { FindingKind, PerDetail } from '../analysis/checks/finding-kind.js';
+import type { MapStep } from './map/handling-map.js';
+import type { RecipeName } from './recipes.js';
+
+interface Descriptor<Kind extends FindingKind> {
+  /** The recipe, if the remedy is a queue, a new producer or a restart, which no fix writes. */
+  readonly recipe?: PerDetail<Kind, RecipeName | undefined>;
+  /** The step that the handling map shows if the mistake happens without an error. */
+  readonly stepWithoutError?: MapStep['kind'];
+}
+
+export const DESCRIPTORS: { readonly [Kind in FindingKind]: Descriptor<Kind> } = {
+  resend: { recipe: 'retry' },
+  'abortable-test': {},
+  'abort-loop': { recipe: 'publisher' },
+  swallowed: {
+    recipe: {
+      untested: 'publisher',
+      listed: 'publisher',
+      skipped: 'publisher',
+      'other-operation': 'publisher',
+      reconnected: 'publisher',
+      unawaited: undefined,
+    },
+  },
+  'abort-after-commit': { recipe: { doubt: 'publisher', done: undefined }, stepWithoutError: 'aborts' },
+  replay: { recipe: { doubt: 'retry', redelivered: 'retry', done: undefined }, stepWithoutError: 'replays' },
+  'commit-after-failed-send': {},
+  'left-open': { stepWithoutError: 'left-open' },
+  'futile-retry': { recipe: 'retry' },
+  'defunct-reuse': {
+    recipe: {
+      reused: 'publisher',
+      pooled: 'publisher',
+      'next-call': 'publisher',
+      'failed-abort': 'publisher',
+      'pending-commit': 'publisher',
+      closed: 'publisher',
+      reconnected: 'publisher',
+      stale: 'publisher',
+      unconnected: 'publisher',
+      factory: undefined,
+    },
+  },
+  floating: {},
+  outside: {},
+  'unguarded-abort': {},
+  'dead-test': {},
+  'invalid-call': {},
+  'invalid-producer': {},
+  'raw-offset': {},
+  'missing-rewind': { recipe: 'consumer' },
+  'early-resolve': {},
+  'start-position': {},
+  'missing-offsets': {},
+  'unfinished-batch': {},
+  concurrent: {
+    recipe: {
+      requests: 'publisher',
+      ticks: 'publisher',
+      'same-id': 'publisher',
+      partitions: undefined,
+      calls: undefined,
+      consumers: undefined,
+      'two-runners': undefined,
+    },
+  },
+  'parallel-sends': {},
+  'invalid-order': {},
+  'auto-commit': {},
+};

@@ -1,0 +1,142 @@
+/* What to write instead of an error check that is never true. */
+import type { Finding } from '../../analysis/result.js';
+import { isAlternative } from '../../support/syntax/alternatives.js';
+import {
+  constantsOf,
+  neverOccurs,
+  variantsInAnyStyle,
+  type ErrorLayer,
+  type ErrorVariant,
+} from '../../clients/index.js';
+import { similarTable } from '../../fixes/repairs/code-table.js';
+import { nearSpelling, rowNamed } from '../../fixes/rules/no-dead-error-check.js';
+import { categoryOf, type RowId } from '../../taxonomy/index.js';
+import { constantAccess, errorSpellingOf, type ErrorSpelling } from './error-spelling.js';
+
+const REMOVE = 'Check for an error that this client raises, or remove the check.';
+
+/** Clients have different flags for the same question. Two that match one pattern mean the same. */
+const RETRIABLE = /retr[iy]/i;
+const ABORTABLE = /abort/i;
+const FLAG_MEANINGS = [RETRIABLE, /fatal/i, ABORTABLE];
+
+/** The operation's errors in every release of the client. Advice must hold for all of them. */
+const commonVariants = ({ client, operation }: Finding): ErrorVariant[] =>
+  variantsInAnyStyle(client, operation).filter(({ releases }) => releases === undefined);
+
+/** The flag with a meaning that the operation's errors can have set. */
+const flagMatching = (finding: Finding, meaning: RegExp | undefined): string | undefined =>
+  commonVariants(finding)
+    .flatMap(({ layers: [{ fields }] }) => Object.entries(fields))
+    .find(([name, value]) => value === true && meaning?.test(name))?.[0];
+
+/** Whether the handler already has a working test of a field, for a value or its constant if one is given. */
+function isChecked({ liveTests, client }: Finding, field: string, value?: string | number): boolean {
+  const code = constantsOf(client).find(([name]) => name === value)?.[1];
+  return liveTests.some(
+    ({ property, expected }) =>
+      property === field && (value === undefined || expected === (code ?? value) || expected === value),
+  );
+}
+
+const covered = (spelling: string): string => `Remove it: the handler already checks ${spelling}.`;
+
+function checkFor(finding: Finding, { field, name, on }: ErrorSpelling, property: string): string {
+  const spelled = field === 'code' ? constantAccess(finding.client, name) : name;
+  const value = field === 'code' || field === 'class' ? `\`${spelled}\`` : `'${name}'`;
+  if (isChecked(finding, field === 'class' ? 'instanceof' : field, name)) return covered(`for ${value}`);
+  if (field === 'class') return `Check for ${value}.`;
+  if (on === 'inner') return `Use \`findBy('${field}', ${value})\`.`;
+  if (on === 'cause') return `Check \`cause.${field}\` for ${value}.`;
+  if (finding.quoted?.['path']) return `Check \`${field}\` of the error itself for ${value}.`;
+  return field === property ? `Check for ${value}.` : `Check \`${field}\` for ${value}.`;
+}
+
+const checkFlag = (finding: Finding, flag: string): string =>
+  isChecked(finding, flag) ? covered(`\`${flag}\``) : `Check \`${flag}\`.`;
+
+/** Advice for a check whose branch makes it wrong, or not enough, to correct the check. */
+export function branchAdvice({ detail }: Finding): string | undefined {
+  if (detail === 'repeats') {
+    return 'Remove the check instead of correcting it: the retry that it guards would be wrong.';
+  }
+  return detail === 'recovers'
+    ? 'Correcting the check is not enough: run its recovery for unknown errors too.'
+    : undefined;
+}
+
+/** Advice for a flag that is never set. */
+export function flagAdvice(finding: Finding, flag: string): string {
+  const { client, operation } = finding;
+  const own = flagMatching(
+    finding,
+    FLAG_MEANINGS.find((meaning) => meaning.test(flag)),
+  );
+  if (own !== undefined && own !== flag) return checkFlag(finding, own);
+  const { field } = errorSpellingOf('ProducerFencedException', client, operation) ?? {};
+  if ((field !== 'code' && field !== 'type') || !neverOccurs(client, flag, true)) return REMOVE;
+  if (ABORTABLE.test(flag)) return abortableAdvice(finding);
+  if (isChecked(finding, field)) return `Remove it, and rely on the check of \`${field}\`.`;
+  if (RETRIABLE.test(flag)) return rowAdvice(finding, 'TimeoutException', flag) ?? REMOVE;
+  const fencing = rowAdvice(finding, 'ProducerFencedException', flag);
+  return fencing ? `${fencing} Treat unknown errors as fatal too.` : REMOVE;
+}
+
+/** Advice for a client that has no flag for abortable errors. No short list of codes can take its place. */
+function abortableAdvice({ operation }: Finding): string {
+  return operation === 'send' || operation === 'sendOffsets'
+    ? 'Abort after every error before the commit, without this check.'
+    : 'Remove the check, and treat these errors like unknown ones, which need a new producer.';
+}
+
+/** Advice for a table of codes that does not exist, given as `Table.CONSTANT`. */
+export function tableAdvice({ client }: Finding, access: string): string {
+  const similar = similarTable(client, access.split('.').at(-2) ?? access);
+  return similar === undefined ? REMOVE : `Use \`${similar}\`.`;
+}
+
+/**
+ * Advice for a comparison of a property, or of the class if `property` is `instanceof`, with something that
+ * never matches.
+ */
+export function valueAdvice(finding: Finding, property: string, value: string | number): string {
+  const isClass = property === 'instanceof';
+  const matches = (layer: ErrorLayer | undefined): boolean =>
+    layer !== undefined &&
+    (isClass ? layer.classes.includes(String(value)) : layer.fields[property] === value);
+  const variants = commonVariants(finding);
+  const { path } = finding.quoted ?? {};
+  if (variants.some(({ layers }) => matches(layers[0]))) {
+    // Without a path the spelling is right, but only another form of the call raises that error, such as one
+    // with a callback.
+    if (!path) return REMOVE;
+    return isChecked(finding, property, value)
+      ? covered('the error itself for it')
+      : `This error is not wrapped: check ${isClass ? '' : `\`${property}\` of `}the error itself.`;
+  }
+  if (isChecked(finding, property, value)) return covered('the nested error for it');
+  if (variants.some(({ layers }) => matches(layers[1]))) {
+    return isClass ? "Check the error's `cause`." : `Check \`cause.${property}\`.`;
+  }
+  if (variants.some(({ inner }) => inner?.some(matches))) return 'Search the nested errors with `findBy()`.';
+  const near = typeof value === 'string' && !isClass ? nearSpelling(variants, property, value) : undefined;
+  const row = rowNamed(value);
+  const own = row && errorSpellingOf(row, finding.client, finding.operation);
+  const meant =
+    near ?? (own?.field === property && own.on !== 'cause' && own.on !== 'inner' ? own.name : undefined);
+  if (meant !== undefined && isAlternative(finding.node, meant)) {
+    return `Remove it: the same check already covers '${meant}'.`;
+  }
+  if (near !== undefined) {
+    return isChecked(finding, property, near) ? covered(`for '${near}'`) : `Check for '${near}'.`;
+  }
+  return (row && rowAdvice(finding, row, property)) ?? REMOVE;
+}
+
+function rowAdvice(finding: Finding, row: RowId, property: string): string | undefined {
+  const { client, operation } = finding;
+  const spelling = errorSpellingOf(row, client, operation);
+  if (spelling) return checkFor(finding, spelling, property);
+  const flag = categoryOf(row, operation) === 'producer-abortable' && flagMatching(finding, ABORTABLE);
+  return flag ? checkFlag(finding, flag) : undefined;
+}

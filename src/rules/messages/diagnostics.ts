@@ -1,0 +1,57 @@
+/*
+ * ESLint gets each message as one text. The command line shows its parts separately, so the rules record them
+ * here as they report.
+ */
+import type { TSESTree } from '@typescript-eslint/utils';
+import type { Finding } from '../../analysis/result.js';
+
+/** A message, or a template for one with `{{placeholders}}`. */
+export interface Wording {
+  /** What is wrong. */
+  readonly problem: string;
+  /** What to do about it. It must lose and duplicate no record if it is followed word for word. */
+  readonly help: string;
+}
+
+export interface Diagnostic extends Wording {
+  readonly rule: string;
+  readonly start: TSESTree.Position;
+  /** The text that ESLint reports. */
+  readonly message: string;
+  readonly finding?: Finding;
+}
+
+type Data = Readonly<Record<string, string | undefined>>;
+
+export const filledIn = (template: string, data: Data = {}): string =>
+  template.replaceAll(/\{\{(\w+)\}\}/g, (_, word: string) => data[word] ?? '');
+
+export const wordingWith = ({ problem, help }: Wording, data: Data): Wording => ({
+  problem: filledIn(problem, data),
+  help: filledIn(help, data),
+});
+
+export const joined = ({ problem, help }: Wording): string => `${problem} ${help}`;
+
+/** The messages as ESLint's `meta.messages`. */
+export const templatesOf = (messages: Readonly<Record<string, Wording>>): Record<string, string> =>
+  Object.fromEntries(Object.entries(messages).map(([id, wording]) => [id, joined(wording)]));
+
+const recorded = new WeakMap<object, Map<string, Diagnostic>>();
+
+type Identity = Pick<Diagnostic, 'rule' | 'start' | 'message'>;
+
+const keyOf = ({ rule, start, message }: Identity): string =>
+  `${rule} ${start.line}:${start.column} ${message}`;
+
+export function recordDiagnostic(sourceCode: object, diagnostic: Diagnostic): void {
+  const known = recorded.get(sourceCode) ?? new Map<string, Diagnostic>();
+  recorded.set(sourceCode, known.set(keyOf(diagnostic), diagnostic));
+}
+
+/**
+ * What a rule has recorded for one of ESLint's messages. Undefined for a message of ESLint itself, as about
+ * an invalid comment.
+ */
+export const diagnosticOf = (sourceCode: object, identity: Identity): Diagnostic | undefined =>
+  recorded.get(sourceCode)?.get(keyOf(identity));

@@ -1,0 +1,172 @@
+/* The phrases that fill the placeholders of the rules' messages. */
+import type { Finding, NamedError, RemoteLocation } from '../../analysis/result.js';
+import { methodsOf, profileOf, type ErrorVariant } from '../../clients/index.js';
+import { categoryOfError } from '../../clients/overrides.js';
+import { breaksOnFailedSend } from '../../clients/possible-clients.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
+import { lastNameOf } from '../../support/syntax/static-name.js';
+import { rowOf, type Category, type RowId } from '../../taxonomy/index.js';
+import { errorNameAmong, RESUMABLE_TESTS } from './error-spelling.js';
+
+/** The errors that most readers have met. A message names the first that applies. */
+const FAMILIAR: readonly RowId[] = [
+  'TimeoutException',
+  'ProducerFencedException',
+  'InvalidProducerEpochException',
+  'TransactionAbortableException',
+];
+
+/**
+ * The error that a message gives as its example. It has no name if the client has none for any error of the
+ * finding.
+ */
+interface Example {
+  readonly category: Category;
+  readonly error: NamedError | undefined;
+}
+
+type Errors = Pick<Finding, 'rows' | 'variants' | 'client' | 'operation'>;
+
+/** @param about - The categories to prefer. */
+export function exampleOf(
+  { rows, variants, client, operation }: Errors,
+  about: readonly Category[] = [],
+): Example | undefined {
+  const categoryIn = (variant: ErrorVariant): Category => categoryOfError(client, variant, operation);
+  const familiar = [...FAMILIAR, ...rows].flatMap((row) => [...variants].filter((one) => one.row === row));
+  const candidates = [...familiar.filter((one) => about.includes(categoryIn(one))), ...familiar];
+  const named = (variant: ErrorVariant): NamedError | undefined => {
+    const { row } = variant;
+    if (row === 'unknown' || row === 'local') return undefined;
+    // An error that KIP-1050 does not list is application-recoverable only by default. librdkafka survives
+    // many of those, such as a record that is too large, so they are no example of a broken producer.
+    if (about.includes('application-recoverable') && !rowOf(row).inKip && !breaksOnFailedSend(client)) {
+      return undefined;
+    }
+    const alike = [...variants].filter((one) => one.row === row && categoryIn(one) === categoryIn(variant));
+    const name =
+      errorNameAmong(alike, row, client, operation) ?? (row === 'TimeoutException' ? 'a timeout' : undefined);
+    return name === undefined ? undefined : { row, name };
+  };
+  const example = candidates.find(named) ?? candidates[0];
+  return example && { category: categoryIn(example), error: named(example) };
+}
+
+/**
+ * Names a category, and one of its errors if the client has a name for it: "a producer-retriable error such
+ * as ERR__TIMED_OUT".
+ */
+export function errorPhrase(errors: Errors, about?: readonly Category[]): string {
+  const example = exampleOf(errors, about);
+  if (!example) return 'an error';
+  const { category, error } = example;
+  const phrase = `${/^[aeiou]/.test(category) ? 'an' : 'a'} ${category} error`;
+  return error ? `${phrase} such as ${error.name}` : phrase;
+}
+
+/**
+ * The name by which the code calls an operation, which may be an alias such as a promisified method.
+ * Otherwise the client's own.
+ */
+function methodOf({ client, operation, call, remoteCall, method }: Finding): string {
+  const called = call.type === T.CallExpression && !remoteCall ? lastNameOf(call.callee) : undefined;
+  const isNamed =
+    called !== undefined && !['call', 'apply', 'then', 'catch', 'map', 'forEach', 'on'].includes(called);
+  return isNamed ? called : (method ?? methodsOf(client, operation)[0]?.name ?? operation);
+}
+
+const placeOf = (node: TSESTree.Node, remote: RemoteLocation | undefined): string =>
+  remote ? `${remote.file}:${remote.line}` : `line ${node.loc.start.line}`;
+
+/**
+ * Follows any advice to exit outside a consumer. A consumer commits its position with its records; other
+ * programs cannot tell after a restart whether their last commit has succeeded.
+ */
+export const RESTART_RISK = '(a restart may send a committed record again)';
+
+export const OR_EXIT = `or exit with a failure ${RESTART_RISK}`;
+
+/** The words for a rethrow, unless that would be an unhandled rejection. */
+export const rethrowOrGiveUp = ({ isLastHandler }: Finding, rethrow = 'rethrow the error'): string =>
+  isLastHandler ? 'give up this attempt' : rethrow;
+
+/**
+ * What to do about a broken producer. A consumer must go back to the committed offsets, or it repeats a
+ * commit that is in doubt.
+ */
+function recoveryFor({ isInConsumer, recreatesProducer, producerOwner }: Finding): string {
+  if (producerOwner !== undefined && !isInConsumer) return `exit with a failure ${RESTART_RISK}`;
+  if (!isInConsumer) return 'recreate the producer';
+  return recreatesProducer ? 'recreate the producer and the consumer' : 'exit with a failure';
+}
+
+/** The condition under which a failed commit or abort may be repeated, in the client's own terms. */
+export function ifResumable({ client }: Finding): string {
+  const test = RESUMABLE_TESTS[client];
+  return test === undefined ? 'after a timeout' : `if \`${test}\``;
+}
+
+/** The advice for a consumer whose handler would otherwise stop it at the same record after each restart. */
+export const badRecordAdvice = (recover: string): string =>
+  `Handle bad records in a separate \`try\`, and ${recover} only after other errors.`;
+
+/** What to do about a consumer's broken producer, as a sentence. */
+export function restartAdvice(finding: Finding): string {
+  if (finding.catchesBadRecords) return badRecordAdvice(recoveryFor(finding));
+  return finding.recreatesProducer
+    ? 'Recreate the producer and the consumer, and continue from the committed offsets.'
+    : 'Exit with a failure, so that a restart continues from the committed offsets.';
+}
+
+/**
+ * The advice for a broken producer that only an installed package can replace; undefined for any other
+ * producer.
+ */
+export const ownedProducerAdvice = ({ producerOwner }: Finding): string | undefined =>
+  producerOwner &&
+  `Exit with a failure ${RESTART_RISK}, unless '${producerOwner}' offers a way to replace its producer.`;
+
+/** The placeholders that all messages can use, besides those of {@link Finding.quoted}. */
+export interface Words extends Record<string, string> {
+  /** The method whose error or promise the finding is about: "`send()`". */
+  readonly method: string;
+  /** The same with its place: "`send()` (line 11)", or "`send()` (outbox.ts:11)" in another file. */
+  readonly call: string;
+  /** See {@link errorPhrase}. */
+  readonly error: string;
+  /** See {@link recoveryFor}. */
+  readonly recover: string;
+  /** The same, as the start of a sentence. */
+  readonly Recover: string;
+  /** The client, as the first word of a sentence. */
+  readonly client: string;
+  /** The place of {@link Finding.related}: "line 11" or "outbox.ts:11". */
+  readonly place: string;
+  /** The same with its preposition. */
+  readonly at: string;
+}
+
+/**
+ * The placeholders of a finding's message.
+ *
+ * @param about - The categories of errors that the message is about.
+ */
+export function wordsOf(finding: Finding, about?: readonly Category[]): Words {
+  const method = `\`${methodOf(finding)}()\``;
+  const { label } = profileOf(finding.client);
+  const remote = finding.remoteRelated ?? (finding.related ? undefined : finding.remoteCall);
+  const place = placeOf(finding.related ?? finding.call, remote);
+  const recover = recoveryFor(finding);
+  return {
+    ...finding.quoted,
+    method,
+    call: `${method} (${placeOf(finding.call, finding.remoteCall)})`,
+    error: errorPhrase(finding, about),
+    recover,
+    Recover: recover.charAt(0).toUpperCase() + recover.slice(1),
+    // A package name keeps its case; a description is capitalised.
+    client: /^(?:an?|the|this) /.test(label) ? label.charAt(0).toUpperCase() + label.slice(1) : label,
+    place,
+    at: `${remote ? 'at' : 'on'} ${place}`,
+  };
+}
