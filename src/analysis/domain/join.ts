@@ -294,8 +294,9 @@ class Join {
     if (a === b || !a || !b) return false;
     if (a.kind === 'cursor' && b.kind === 'cursor') return a.index !== b.index;
     // After `const isFinal = attempt === 3 || !canResume(error)`, the variable says which errors are retried.
-    if (this.loss === Loss.Constants && isBoolean(a) && isBoolean(b) && !haveSameFailures(this.a, this.b))
+    if (this.loss === Loss.Constants && isBoolean(a) && isBoolean(b) && !haveSameFailures(this.a, this.b)) {
       return true;
+    }
     return a.kind === 'closure' || (this.#isPrecise && a.kind !== 'term' && b.kind !== 'term');
   }
 

@@ -163,8 +163,8 @@ const hasState = ({ propertyWriters, variables }: IrModule): boolean =>
   propertyWriters.size > 0 || [...variables.values()].some(({ writers }) => writers.length > 0);
 
 /**
- * Whether a value is an unresolved reference into a module that reaches a client. A second call also reads the
- * state that the failure may have changed, as `health.status` after `markDown()`.
+ * Whether a value is an unresolved reference into a module that reaches a client. A second call also reads
+ * the state that the failure may have changed, as `health.status` after `markDown()`.
  */
 export function isEager(m: Machine, value: Value): boolean {
   const file = lazyFileOf(m, value);

@@ -16,7 +16,9 @@ export interface Node {
   readonly module: IrModule;
   readonly sources: Map<Operand | undefined, Node>;
   readonly users: Node[];
-  /** It is the left side of a test with a constant default, as in `count ?? 0`. That test is its first user. */
+  /**
+   * It is the left side of a test with a constant default, as in `count ?? 0`. That test is its first user.
+   */
   hasDefault?: true;
 }
 
@@ -220,8 +222,9 @@ export class References {
     if (code.op === 'write' || (code.op === 'store' && is(code.from))) return this.readersOf(user, keys);
     // A top level returns the `module` object of CommonJS.
     if (code.op === 'return' && fn.kind === 'module') return this.#importsOf(module, rest);
-    if (code.op === 'return' && fn.kind !== 'getter')
+    if (code.op === 'return' && fn.kind !== 'getter') {
       return holding(find(module, 'closure', fn), [RESULT, ...keys]);
+    }
     if (code.op === 'object') {
       const names = code.properties.filter(({ value }) => is(value)).map(({ key }) => keyOf(key));
       const under = (name?: string): Flow => (name ? this.holdersOf(user, [name, ...keys]) : undefined);

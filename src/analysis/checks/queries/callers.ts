@@ -1,6 +1,6 @@
 /*
- * Tells whether the calls of a function that a check has seen are all of them. A retry helper may also serve a
- * database, and a method that its own class calls may have other callers in the files that import it.
+ * Tells whether the calls of a function that a check has seen are all of them. A retry helper may also serve
+ * a database, and a method that its own class calls may have other callers in the files that import it.
  */
 import { oncePer } from '../../../support/memoize.js';
 import { contains, type Site } from '../../domain/sites.js';

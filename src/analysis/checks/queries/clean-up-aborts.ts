@@ -36,8 +36,8 @@ function isReplacedByAbortError({ state, site }: Exit, error: ErrorRecord): bool
 }
 
 /**
- * `producer = undefined` is a part of the recovery and reports nothing. `return false` claims that nothing was
- * written, although the commit may have succeeded.
+ * `producer = undefined` is a part of the recovery and reports nothing. `return false` claims that nothing
+ * was written, although the commit may have succeeded.
  */
 const isStatus = ({ kind, value }: Reaction): boolean =>
   kind === 'call' || value?.kind !== 'constant' || Boolean(value.value);

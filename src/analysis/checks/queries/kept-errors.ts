@@ -93,8 +93,9 @@ export class KeptErrors {
         return;
       }
       if (mayRunAgain(exit, error)) {
-        if (has(error, Status.ClosedOrReplaced) || !keepsProducer(this.m, exit, error))
+        if (has(error, Status.ClosedOrReplaced) || !keepsProducer(this.m, exit, error)) {
           this.#unconfirmed.add(error);
+        }
         this.#kept.set(error, { error, isReused: false, isThrown: exit.kind === 'throw' });
       }
     },

@@ -11,8 +11,9 @@ import type { Observer, OperationEvent } from '../../kafka/events.js';
 import { isOnProducer } from '../../kafka/transitions.js';
 
 function isUnfinished(state: State, error: ErrorRecord): boolean {
-  if (error.table?.operation !== 'commit' || has(error, Status.ClosedOrReplaced | Status.Cancelled))
+  if (error.table?.operation !== 'commit' || has(error, Status.ClosedOrReplaced | Status.Cancelled)) {
     return false;
+  }
   const session = state.sessionOf(error.producer);
   return (
     session?.phase === 'committing' &&

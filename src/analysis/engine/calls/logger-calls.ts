@@ -50,8 +50,9 @@ export function isFormatting(m: Machine, call: Invocation): boolean {
 export function isUnobservedCall(m: Machine, call: Invocation): boolean {
   const { state, code, receiver, args } = call;
   if (state.errors.length === 0 || !code || shapeOf(receiver)?.is === 'client') return false;
-  if (code.path.at(-1) !== 'emit')
+  if (code.path.at(-1) !== 'emit') {
     return isUnobserved(m, state, code, call) && !receivesTrackedValue(m, call);
+  }
   const event = args[0] && textOf(m.force(state, args[0]));
   return !m.models.isSurfacing(code.path) && isUnobserved(m, state, code, call, event);
 }

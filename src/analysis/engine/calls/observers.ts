@@ -130,8 +130,9 @@ class Observers {
       return isReplaced && !isOwn ? undefined : [];
     }
     if (code.op === 'load') return LISTENING.test(keyOf(code.key) ?? 'on') ? undefined : [];
-    if (code.op !== 'call')
+    if (code.op !== 'call') {
       return isBranch(user) || (code.op === 'prim' && user.users.some(isBranch)) ? [] : undefined;
+    }
     if (code.form === 'super' || this.#isLogger(user)) return [];
     const method = keyOf(code.callee);
     if (method === undefined || keys.length > 0 || isArgumentOf(user, node)) return undefined;
@@ -172,8 +173,9 @@ class Observers {
     if (CHANGING.test(nameOf(code)) && this.#isOnCollection(effect)) {
       return references.escapes(references.holdersOf(made, []), this.#followData);
     }
-    if (CLOSING.includes(nameOf(code)))
+    if (CLOSING.includes(nameOf(code))) {
       return !LOCAL_RESOURCES.test(this.libraryOf(made)) || this.#isWatched(made);
+    }
     // An `error` event throws if it has no listener.
     const name = event ?? keyOf(code.args[0]?.value) ?? 'error';
     const isOverridden =
@@ -183,8 +185,9 @@ class Observers {
       name === 'error' ||
       isOverridden ||
       !isEmitterPackage(this.libraryOf(made))
-    )
+    ) {
       return true;
+    }
     return references.escapes(references.holdersOf(made, []), (...use) =>
       this.#followEmitter(...use, made, name),
     );

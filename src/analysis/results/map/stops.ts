@@ -84,8 +84,9 @@ export function recordStops(
   const kept = new Map<Site, Fault>();
   const seenAgain = new Set<Site>();
   const noteKept = (error: ErrorRecord, { entry, kind }: Exit): void => {
-    if (!error.table || has(error, Status.ClosedOrReplaced) || entry.kind === 'module' || kind === 'exit')
+    if (!error.table || has(error, Status.ClosedOrReplaced) || entry.kind === 'module' || kind === 'exit') {
       return;
+    }
     for (const fault of certainFaults(error, lastingVariants(error.table))) {
       if (traitsOf(entry).repeats) kept.set(fault.site, fault);
       else if (fault.begin) stopError(fault, fault.begin, 'unknown-callers');

@@ -1,4 +1,6 @@
-/* An event, a close or a write after an error is a possible recovery only if more than a logger can notice. */
+/*
+ * An event, a close or a write after an error is a possible recovery only if more than a logger can notice.
+ */
 import { describe, expect, it } from 'vitest';
 import { fingerprint } from '../../../../src/analysis/selection/fingerprint.js';
 import { TestProject } from '../../project/project.js';

@@ -101,7 +101,9 @@ export class Fates {
     );
   }
 
-  /** A program that connects the producer again does not wait for a supervisor to notice that it is closed. */
+  /**
+   * A program that connects the producer again does not wait for a supervisor to notice that it is closed.
+   */
   #staysClosed(error: ErrorRecord, fault: Fault): boolean {
     return (
       has(error, Status.ClosedOrReplaced) &&
@@ -127,8 +129,9 @@ export class Fates {
       return this.#uses.after(fault).some(({ kind }) => kind === 'replaces') ? 'replaced' : 'exits';
     }
     if (this.#mayRecoverElsewhere(error, fault)) return 'unknown';
-    if (this.#staysClosed(error, fault) && this.#watchers.mayNoticeClose(error.producer, fault))
+    if (this.#staysClosed(error, fault) && this.#watchers.mayNoticeClose(error.producer, fault)) {
       return 'closed';
+    }
     if (this.#aborts.preventsReuse(error.abort)) return 'usable';
     if (this.#uses.hasStopped(error)) return 'stopped';
     return mayEndProcess(this.m, fault) ? 'kept-unless-exit' : 'kept';
@@ -139,7 +142,9 @@ export class Fates {
     return (marks & STOPPED) !== 0;
   }
 
-  /** Whether the handler only sets a flag or the like, and the next call replaces the producer because of it. */
+  /**
+   * Whether the handler only sets a flag or the like, and the next call replaces the producer because of it.
+   */
   isReplacedLater(error: ErrorRecord, fault: Fault): boolean {
     const isGivenUp =
       this.#nextCallDoes('replaces', error, fault) || this.#nextCallDoes('closes', error, fault);
@@ -151,7 +156,9 @@ export class Fates {
     return this.#nextCallDoes('reuses', error, fault);
   }
 
-  /** The variants of a fault after which no path gets past the defect that a close or a replacement has left. */
+  /**
+   * The variants of a fault after which no path gets past the defect that a close or a replacement has left.
+   */
   variantsLeftWith(defect: Defect, { producer }: ErrorRecord, fault: Fault): bigint {
     // Keeping a closed producer costs only one more failure, if the program recovers from that one.
     const isOnlyClosed = defect === 'closed' || defect === 'reconnected';
