@@ -1,7 +1,7 @@
 /*
  * The places since a failure at which a path could have gone another way, on which the producer may be
  * recovered. They keep no states apart, and one is dropped where its sides meet again.
- * `checks/queries/next-uses.ts` compares the paths through them.
+ * `checks/queries/fates/next-uses.ts` compares the paths through them.
  */
 import type { Site } from './sites.js';
 

@@ -1,6 +1,6 @@
 /*
  * Finds the files that inject a producer or publisher into a file. Names select the candidates, and executing
- * them decides; see engine/wiring.ts.
+ * them decides; see engine/entry-points/wiring.ts.
  */
 import { lazy, onceByKey } from '../../support/memoize.js';
 import type { IrModule } from '../ir/instructions.js';
