@@ -36,14 +36,16 @@ function truthOf(
   const isFlag = (operand: TSESTree.Node): boolean => uses.includes(unwrapped(operand));
   const isAbsent = (known: Known): boolean => known === 'null' || known === 'undefined';
   if (isFlag(node)) return value === 'true' || value === 'result';
-  if (node.type === T.MemberExpression && node.optional && isFlag(node.object) && isAbsent(value))
-    {return false;}
+  if (node.type === T.MemberExpression && node.optional && isFlag(node.object) && isAbsent(value)) {
+    return false;
+  }
   if (node.type === T.UnaryExpression && node.operator === '!') {
     const operand = truthOf(source, node.argument, uses, value);
     return operand === undefined ? undefined : !operand;
   }
-  if (node.type !== T.BinaryExpression || !/^[=!]==?$/.test(node.operator) || !isFlag(node.left))
-    {return undefined;}
+  if (node.type !== T.BinaryExpression || !/^[=!]==?$/.test(node.operator) || !isFlag(node.left)) {
+    return undefined;
+  }
   const other = valueOf(source, node.right);
   const isEqual = value === other || (node.operator.length === 2 && isAbsent(value) && isAbsent(other));
   return other && isEqual === node.operator.startsWith('=');
@@ -61,8 +63,9 @@ export function flagFalsifying(
   test: TSESTree.Node,
   succeeds = false,
 ): TSESTree.Node | undefined {
-  if (statement.type !== T.ExpressionStatement || statement.expression.type !== T.AssignmentExpression)
-    {return undefined;}
+  if (statement.type !== T.ExpressionStatement || statement.expression.type !== T.AssignmentExpression) {
+    return undefined;
+  }
   const { left, right, operator } = statement.expression;
   const value = operator === '=' ? valueOf(source, right, succeeds) : undefined;
   return value && truthOf(source, test, usesOf(source, left), value) === false ? left : undefined;

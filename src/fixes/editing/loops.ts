@@ -67,8 +67,9 @@ export function alwaysEnds(
     return flag !== undefined && !usesOf(source, flag).some(overwrites);
   };
   const ends = (node: TSESTree.Statement): boolean => {
-    if (node.type === T.TryStatement)
-      {return ends(node.block) && (!node.handler || !runs(node.handler) || ends(node.handler.body));}
+    if (node.type === T.TryStatement) {
+      return ends(node.block) && (!node.handler || !runs(node.handler) || ends(node.handler.body));
+    }
     if (node.type === T.BlockStatement) return node.body.some(ends);
     return alwaysLeaves(node) || conditionsOf(loop).some((test) => setsFlag(node, test));
   };
@@ -103,8 +104,9 @@ export function entryConditionsOf(source: Source, loop: LoopNode): TSESTree.Node
 
 /** Turns a retry loop into `do … while (false)`, under an `if` with its entry conditions. */
 export function singlePass(source: Source, loop: LoopNode): Change | undefined {
-  if (!listOf(loop) || ('right' in loop && resolved(source, loop.right).type !== T.ArrayExpression))
-    {return undefined;}
+  if (!listOf(loop) || ('right' in loop && resolved(source, loop.right).type !== T.ArrayExpression)) {
+    return undefined;
+  }
   const guard = entryConditionsOf(source, loop).flatMap((test, index) => [
     index === 0 ? 'if (' : ' && ',
     test.parent === loop ? test.range : withParentheses(source, test),

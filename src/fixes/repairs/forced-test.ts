@@ -37,8 +37,9 @@ function bypassAt(context: FixContext, guard: TSESTree.Node, repetition: TSESTre
       (other) => other.range[0] < guard.range[0] && other.consequent.length > 0,
     );
     const labels = cases.slice(start + 1, cases.indexOf(guard) + 1);
-    if (labels.some(({ test }) => !test) || cases[start]?.consequent.some(alwaysLeaves) === false)
-      {return undefined;}
+    if (labels.some(({ test }) => !test) || cases[start]?.consequent.some(alwaysLeaves) === false) {
+      return undefined;
+    }
     const { sourceCode } = context;
     const edit =
       labels.length < cases.length

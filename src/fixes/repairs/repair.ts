@@ -55,8 +55,9 @@ function simplifiedRepair(
     between,
     REWRITES.filter((rewrite) => !isCountOff || rewrite !== inlineCounter),
   );
-  if (!full || !autofix || isSafeDeletion(context, full, deadCode) || !meetsConditions(context, autofix))
-    {return full;}
+  if (!full || !autofix || isSafeDeletion(context, full, deadCode) || !meetsConditions(context, autofix)) {
+    return full;
+  }
   const plain = simplified(context, change, between, DELETIONS);
   return plain && isSafeDeletion(context, plain, deadCode) ? plain : full;
 }

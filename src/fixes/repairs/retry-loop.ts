@@ -53,8 +53,9 @@ export function retryLoopOf(
   const endsOnSuccess =
     [attempt.block, ...rest].some((one) => alwaysEnds(source, loop, one)) ||
     alwaysEnds(source, loop, loop.body, [handler]);
-  if (!bodyOf(loop.body).includes(attempt) || !endsOnSuccess || entryConditionsOf(source, loop).length > 0)
-    {return undefined;}
+  if (!bodyOf(loop.body).includes(attempt) || !endsOnSuccess || entryConditionsOf(source, loop).length > 0) {
+    return undefined;
+  }
   const steps = stepsIn(source, loop);
   const afterFailure = alwaysLeaves(attempt.block) ? rest : [];
   const headLimits = [...limitsIn(source, conditionsOf(loop), steps).keys()];

@@ -144,13 +144,18 @@ function outcomesOfHelper(
     visited.add(node);
     const { name, receiver = node } = calledMethod(node) ?? {};
     const args = node.type === T.CallExpression ? node.arguments : [];
-    if (node.type === T.AwaitExpression) {visit(node.argument);}
-    else if (node.type === T.ConditionalExpression) {[node.consequent, node.alternate].forEach(visit);}
-    else if (name === 'reject' && globalPathOf(source, receiver) === 'Promise') {errors.push(...args);}
-    else if ((name === 'then' || name === 'catch') && args.every(isFunction)) {
+    if (node.type === T.AwaitExpression) {
+      visit(node.argument);
+    } else if (node.type === T.ConditionalExpression) {
+      [node.consequent, node.alternate].forEach(visit);
+    } else if (name === 'reject' && globalPathOf(source, receiver) === 'Promise') {
+      errors.push(...args);
+    } else if ((name === 'then' || name === 'catch') && args.every(isFunction)) {
       if (name === 'catch') visit(receiver);
       for (const callback of args) if (isFunction(callback)) enter(callback);
-    } else {results.push(node);}
+    } else {
+      results.push(node);
+    }
   };
   enter(helper);
   return { results, errors };

@@ -72,8 +72,9 @@ const OPERANDS = [
 export const switchToIf: Rewrite = (source, node) => {
   if (node.type !== T.SwitchStatement || node.cases.length !== 1) return undefined;
   const [arm, test] = [onlyArmOf(node), node.cases[0]?.test];
-  if (!arm?.length || !test || ![node.discriminant, test].every((operand) => hasType(operand, OPERANDS)))
-    {return undefined;}
+  if (!arm?.length || !test || ![node.discriminant, test].every((operand) => hasType(operand, OPERANDS))) {
+    return undefined;
+  }
   const { newline, indent } = layoutOf(source);
   const outer = indentAt(source, node.range[0]);
   const head = ['if (', node.discriminant.range, ' === ', test.range, `) {${newline}${outer}${indent}`];
