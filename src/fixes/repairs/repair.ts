@@ -1,9 +1,8 @@
 import { enclosingTry } from '../../support/syntax/enclosing.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
 import { exitsOf } from '../../support/syntax/exits.js';
-import { hasType, isHandler, isLoop, type Handler } from '../../support/syntax/node-kinds.js';
-import { calledMethod, lastNameOf } from '../../support/syntax/static-name.js';
-import { unwrapped } from '../../support/syntax/unwrapped.js';
+import { hasType, isLoop, type Handler } from '../../support/syntax/node-kinds.js';
+import { calledMethod } from '../../support/syntax/static-name.js';
 import { usesOf, variableOf } from '../../support/syntax/variables.js';
 import { childrenOf } from '../../support/syntax/walk.js';
 import {
@@ -23,7 +22,6 @@ import { ChangedText, isKept, type Change } from '../editing/change.js';
 import { enclosingStatement, siblingsAfter } from '../editing/statements.js';
 import { doesOnly } from '../effects.js';
 import { orphansComment } from '../preconditions/comments.js';
-import { errorOf } from '../preconditions/handlers.js';
 import { announcesRetry, isProse } from '../preconditions/prose.js';
 import { inlineCounter } from '../simplifier/constants.js';
 import { DELETIONS, REWRITES } from '../simplifier/rewrites.js';
@@ -130,30 +128,19 @@ function leavesRetryProse({ sourceCode, finding: { node, handler } }: FixContext
 }
 
 /**
- * Whether a condition can be replaced by a constant. It may count the attempts, or ask an unknown function
- * about the error, as `isRetriable(error)` does, but must do nothing else.
+ * Whether a condition can be replaced by a constant. It may count the attempts, but must do nothing else.
+ * An unknown `shouldRetry(error)` may also record a metric, whatever its name.
  */
 export function canForce(context: FixContext, test: TSESTree.Node): boolean {
-  const { sourceCode, finding } = context;
+  const { sourceCode } = context;
   if (doesOnly(context, test, 'assign', 'compute')) return true;
   if (test.type === T.UpdateExpression) return isLocal(sourceCode, test.argument);
-  const uses = isHandler(finding.handler) ? usesOf(sourceCode, errorOf(finding.handler)) : [];
-  if (
-    test.type === T.CallExpression &&
-    test.arguments.length === 1 &&
-    test.arguments.every((argument) => uses.includes(unwrapped(argument)))
-  ) {
-    return CLASSIFIER.test(lastNameOf(test.callee) ?? '') && doesOnly(context, test, 'compute', 'unknown');
-  }
   const combines =
     hasType(test, [T.LogicalExpression, T.BinaryExpression]) ||
     ('operator' in test && test.operator === '!') ||
     calledMethod(test)?.name === 'includes';
   return combines && childrenOf(test, sourceCode.visitorKeys).every((operand) => canForce(context, operand));
 }
-
-/** The names of functions that only answer a question about an error. */
-const CLASSIFIER = /^(?:(?:is|has|can|should)[A-Z]|classify|categor)/;
 
 /** Whether a variable belongs to a function or a block, and not to the module. */
 export const isLocal = (source: Source, name: TSESTree.Node): boolean =>

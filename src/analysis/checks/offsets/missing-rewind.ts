@@ -168,9 +168,9 @@ export const missingRewind: Check = ({ m, report, fates }) => {
         rewind(state, site);
       }
     },
-    // The consumer of a wrapper is known only by the names of its methods.
+    // The consumer of a wrapper is known only by the methods that it shares with the clients.
     calledUnknown(_callee, { state, site, code }) {
-      if (/^(?:seek|rewind)/.test(code?.path.at(-1) ?? '')) rewind(state, site, true);
+      if (code?.path.at(-1)?.startsWith('seek')) rewind(state, site, true);
     },
     called(call) {
       const { method, name, receiver } = call;
