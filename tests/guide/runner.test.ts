@@ -2,11 +2,13 @@
 
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
+import { Linter } from 'eslint';
 import { expect, it } from 'vitest';
+import plugin from '../../src/index.js';
 import { compiledProgram } from '../oracle/program.js';
 import { blocksUnder } from '../manual/rule-documents.js';
 import { KafkajsCluster, REQUEST_TIMED_OUT } from '../runner/kafkajs-cluster.js';
-import { RUNNER_SPECIFIER, runnerExports } from '../runner/runners.js';
+import { exampleFile, RUNNER_SPECIFIER, runnerExports } from '../runner/runners.js';
 
 type Call = (...args: unknown[]) => Promise<unknown>;
 
@@ -16,14 +18,19 @@ const messages = [
   { key: '1', value: 'b' },
 ];
 
-function example(heading: string, index = 0) {
+const codeUnder = (heading: string, index = 0) => blocksUnder(text, heading)[index]?.code ?? '';
+
+/** The first example's runner, which later examples use. */
+const SET_UP = codeUnder('Options').replace(/^export[^]*/m, '');
+
+function example(code: string) {
   const cluster = new KafkajsCluster();
   const kafkajs = {
     Kafka: function () {
       return { producer: () => cluster.producer() };
     },
   };
-  const { exports } = compiledProgram('guide.js', blocksUnder(text, heading)[index]?.code ?? '').instantiate({
+  const { exports } = compiledProgram('guide.js', code).instantiate({
     require: (specifier) => (specifier === RUNNER_SPECIFIER ? runnerExports('kafkajs') : kafkajs),
     process,
     console,
@@ -32,22 +39,28 @@ function example(heading: string, index = 0) {
 }
 
 it('publishes unless the signal is aborted', async () => {
-  const { cluster, publish } = example('Options');
+  const { cluster, publish } = example(codeUnder('Options'));
   await publish(messages);
 
   await expect(publish(messages, AbortSignal.abort('gone'))).rejects.toBe('gone');
   expect(cluster.committed).toEqual(['orders 0 a', 'orders 1 b']);
 });
 
+it.each(['Abort on purpose', 'Health check'])('%s passes the strict preset with that runner', (heading) => {
+  const code = SET_UP + codeUnder(heading);
+
+  expect(new Linter().verify(code, plugin.configs.strict, exampleFile({ code, language: 'js' }))).toEqual([]);
+});
+
 it('aborts on purpose', async () => {
-  const { cluster, publish } = example('Abort on purpose');
+  const { cluster, publish } = example(SET_UP + codeUnder('Abort on purpose'));
 
   expect([await publish(messages, () => false), await publish(messages, () => true)]).toEqual([false, true]);
   expect(cluster.committed).toEqual(['orders 0 a', 'orders 1 b']);
 });
 
 it('checks the health of the cluster', async () => {
-  const { cluster, health } = example('Health check');
+  const { cluster, health } = example(SET_UP + codeUnder('Health check'));
   expect(await health()).toEqual({ status: 'up' });
   expect(cluster.committed).toEqual(['health 0 ping']);
   cluster.respond = () => REQUEST_TIMED_OUT;
@@ -58,9 +71,11 @@ it('checks the health of the cluster', async () => {
 it('mocks the runner and the producer', async () => {
   const record = { topic: 'orders', messages };
   const work = ({ send }: { send: Call }) => send(record);
-  const { runner, sent } = example('Mocks');
+  const { runner, sent } = example(codeUnder('Mocks'));
   await runner.run(work);
 
   expect(sent).toEqual([record]);
-  await expect(example('Mocks', 1).runner.run(work)).rejects.toMatchObject({ outcome: 'in-doubt' });
+  await expect(example(codeUnder('Mocks', 1)).runner.run(work)).rejects.toMatchObject({
+    outcome: 'in-doubt',
+  });
 });
