@@ -208,3 +208,12 @@ it('follows a producer that a loop recreates, if a factory promisifies its metho
 
   expect(stepsWith('producer = open();') / stepsWith('return;')).toBeLessThan(3);
 });
+
+it('runs a costly main function once, although it is also exported', () => {
+  const main = `async function main() { ${times(150, () => `{ ${TRANSACTION} }`)} ${LATE_ABORT} }
+    await main();`;
+  const [called, exported] = [analysed(main), analysed(`export ${main}`)];
+
+  expect(exported.budget.spent / called.budget.spent).toBeLessThan(1.1);
+  expect(kindsOf(exported)).toContain('abort-after-commit');
+});
