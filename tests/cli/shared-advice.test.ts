@@ -22,7 +22,7 @@ describe('the advice on recreating a producer', () => {
 
     expect(out.match(/ recipe /g)).toHaveLength(2);
     expect(out.slice(out.indexOf('To recreate'))).toMatchInlineSnapshot(`
-      "To recreate a producer, clear its variable in a \`catch\`, close it, and let the next call create a new one:
+      "To recreate a producer, close it in a \`catch\`, clear its variable even if that fails, and create one in the next call:
         - Create it, connect it and begin inside the \`try\` of that \`catch\`, because each of these can fail too.
         - Let calls wait for each other, because a producer has one transaction at a time.
         - On shutdown, refuse new calls, wait for the rest, and then close the producer.

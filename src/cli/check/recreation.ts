@@ -4,7 +4,7 @@ import type { ClientId } from '../../clients/index.js';
 import type { ProducerApi } from './result.js';
 
 export const HOW_TO_RECREATE =
-  'To recreate a producer, clear its variable in a `catch`, close it, and let the next call create a new one:';
+  'To recreate a producer, close it in a `catch`, clear its variable even if that fails, and create one in the next call:';
 
 export const RECREATION_RULES: readonly string[] = [
   'Create it, connect it and begin inside the `try` of that `catch`, because each of these can fail too.',
