@@ -31,12 +31,15 @@ ${MODULE_OPTIONS_HELP}`;
 const recipeText = (name: RecipeName, choice: ModuleChoice): string =>
   moduleText(`recipes/${choice.client}.${name}`, choice);
 
-/** A client's page, with its recipes in the chosen form. */
+/** The sections of a page of the manual. */
+const sectionsOf = (page: string): string[] =>
+  withoutLocalLinks(readFileSync(path.join(packageFolder(), 'docs', page), 'utf8')).split(/^(?=## )/m);
+
+/** A client's page, with its recipes in the chosen form, and the instructions that all clients share. */
 function pageText(choice: ModuleChoice): string {
-  const page = readFileSync(path.join(packageFolder(), 'docs/recipes', RECIPE_PAGES[choice.client]), 'utf8');
   const language = choice.form === 'ts' ? 'ts' : 'js';
-  return withoutLocalLinks(page)
-    .split(/^(?=## )/m)
+  const usage = sectionsOf('getting-started.md').filter((section) => section.startsWith('## Using a recipe'));
+  return [...sectionsOf(`recipes/${RECIPE_PAGES[choice.client]}`), '\n', ...usage]
     .map((section) => {
       const name = RECIPE_NAMES.find((one) => section.startsWith(`## ${RECIPE_HEADINGS[one]}\n`));
       return name

@@ -16,7 +16,7 @@ export const withoutLocalLinks = (page: string): string =>
   page
     .replaceAll('\r\n', '\n')
     .replaceAll(/^<!--.*-->\n+/gm, '')
-    .replaceAll(/\[([^\]]+)\]\((?:\.\.\/|#|[\w-]+\.md)[^)]*\)/g, '$1');
+    .replaceAll(/\[([^\]]+)\]\((?!https?:)[^)]*\)/g, '$1');
 
 export const pageOf = (rule: string): string =>
   withoutLocalLinks(readFileSync(installedPageOf(rule), 'utf8'));
