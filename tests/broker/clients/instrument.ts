@@ -26,6 +26,7 @@ export function instrument<Target extends object>(
 ): Target {
   const { scenario } = application;
   const methods = target as Record<string, Method>;
+  let previous: Operation | undefined;
 
   async function observed(operation: Operation, call: () => unknown): Promise<unknown> {
     if (application.hasExited) {
@@ -33,7 +34,10 @@ export function instrument<Target extends object>(
       await sleep(500, undefined, { ref: false });
       throw new Error('The application has exited');
     }
-    if (operation === 'sendOffsets' || operation === 'commit' || operation === 'abort') {
+    // A commit that timed out may be complete. A fault that waits for an open transaction would never strike.
+    const isResumed = operation === 'commit' && previous === 'commit';
+    previous = operation;
+    if (!isResumed && (operation === 'sendOffsets' || operation === 'commit' || operation === 'abort')) {
       await scenario.reach(`before ${operation}`);
     }
     let result: unknown;

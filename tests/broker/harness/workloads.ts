@@ -116,7 +116,12 @@ export function runUntilCommitted(
       return committed >= offset;
     },
     () => committed,
-  );
+  ).catch((cause: unknown) => {
+    const calls = scenario.calls
+      .slice(-10)
+      .map(({ operation, failed, error }) => (failed ? `${operation} (${String(error)})` : operation));
+    throw new Error(`The group stays at offset ${committed}. Last calls: ${calls.join(', ')}`, { cause });
+  });
 }
 
 /** `runUntilCommitted` for one instance. */

@@ -1,0 +1,18 @@
+import { expect, it, vi } from 'vitest';
+import type { Application } from '../harness/scenario.js';
+import { instrument } from './instrument.js';
+
+it('stops before the commit of each transaction, but not before a resumed commit', async () => {
+  const reach = vi.fn();
+  const application = { scenario: { reach, record: vi.fn() } } as unknown as Application;
+  const producer = instrument(
+    application,
+    { begin: () => Promise.resolve(), commit: () => Promise.reject(new Error('Timed out')) },
+    { begin: 'begin', commit: 'commit' },
+  );
+  for (const method of ['commit', 'commit', 'begin', 'commit'] as const) {
+    await producer[method]().catch(() => undefined);
+  }
+
+  expect(reach.mock.calls.flat()).toEqual(['before commit', 'after begin', 'before commit']);
+});
