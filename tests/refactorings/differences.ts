@@ -45,6 +45,11 @@ export const DIFFERENCES: Readonly<Record<string, Difference>> = {
     cause:
       'A waiter that is taken from a list into a `let` is unknown code, which may close the producer that it is given.',
   },
+  'incorrect/no-defunct-producer-reuse/ropeway-tickets.js': {
+    changes: { loggedEvent: '-defunct-reuse', loggedField: '-defunct-reuse', tally: '-defunct-reuse' },
+    cause:
+      'The class is an exported emitter. Once the file adds any listener, its event may be the recovery.',
+  },
   'incorrect/no-floating-transaction-call/photo-tagger.ts': {
     changes: { 'if-to-switch': '-floating' },
     cause: 'A `switch` without a default on an unknown value is taken to match one of its cases.',

@@ -13,11 +13,12 @@ import {
   STORED,
   withStatus,
   type ErrorRecord,
+  type Fault,
 } from '../domain/errors.js';
 import { hasEnded, type Phase, type Session } from '../domain/sessions.js';
 import { isRecursion, isWithin, type Site } from '../domain/sites.js';
 import { returning, throwing, type Outcome, type State } from '../domain/state.js';
-import type { Value, Values } from '../domain/values.js';
+import type { Term, Value, Values } from '../domain/values.js';
 import { endPath } from '../engine/limits.js';
 import type { Operation } from '../../taxonomy/index.js';
 import type { OperationEvent } from './events.js';
@@ -57,6 +58,10 @@ export const isOnProducer = (error: ErrorRecord, producer: Value): boolean =>
 export const isRenewal = ({ operation, session, client }: OperationEvent): boolean =>
   operation === 'init' && session.isClosed && profileOf(client).behaviour.renewedByReconnect;
 
+/** Whether a new value is only a wait, or a time or random number in the handler, as for jitter. */
+const isBackoff = ({ op, site }: Term, { handler }: Fault): boolean =>
+  op === 'await' || (op === 'volatile' && !!site && !!handler && isWithin(site, handler));
+
 /**
  * Whether a failed begin is made again by a loop or by recursion, with nothing to suggest that it is for
  * other work.
@@ -69,7 +74,7 @@ const isBeginRepeated = (error: ErrorRecord, site: Site, sends: ReadonlySet<Site
     error.faults.some((fault) =>
       fault.site === site
         ? error.aged.length === 0
-        : isRecursion(fault.site, site) && error.aged.every(({ op }) => op === 'await'),
+        : isRecursion(fault.site, site) && error.aged.every((root) => isBackoff(root, fault)),
     ));
 
 /** Whether a loop or recursion has led from an error to a site. */

@@ -37,6 +37,24 @@ describe('the limit of a retry', () => {
   });
 });
 
+describe.each(['await sleep(Math.random() * 100);', 'console.warn(Date.now());'])(
+  'a recursive retry with %s',
+  (backoff) => {
+    const retrying = (test: string) => `export async function begin(left = 3) {
+      try { return await producer.transaction(); }
+      catch (error) { if (left === 0 || !(${test})) throw error; ${backoff} return begin(left - 1); }
+    }`;
+
+    it('is futile after any error', () => {
+      expect(rulesFor(retrying('true'))).toEqual(['no-futile-retry']);
+    });
+
+    it('is accepted after a retriable error', () => {
+      expect(rulesFor(retrying("error.name === 'KafkaJSGroupCoordinatorNotFound'"))).toEqual([]);
+    });
+  },
+);
+
 it('remembers which comparison has made a stored condition false', () => {
   const code = `export async function start(producer, mode, region) {
     for (let attempt = 0; attempt < 3; attempt++) {
