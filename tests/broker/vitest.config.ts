@@ -10,6 +10,8 @@ export default defineConfig({
     root: path.join(import.meta.dirname, '../..'),
     include: ['tests/broker/*.broker.ts'],
     exclude: isExtra ? [] : ['tests/broker/confluent-releases.broker.ts'],
+    // Each librdkafka client keeps the metadata of all topics, of which a full run creates thousands.
+    execArgv: [...shared.execArgv, ...(isExtra ? ['--max-old-space-size=8192'] : [])],
     // A last resort: the tests give up by themselves when nothing progresses.
     testTimeout: 1_800_000,
     hookTimeout: 1_800_000,
