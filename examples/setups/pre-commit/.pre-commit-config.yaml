@@ -1,6 +1,6 @@
 repos:
   - repo: REPOSITORY_URL
-    rev: ffe6e8f9c1bd31ed3a68a34d717b91385ffc8540
+    rev: 0abaa81de7c3711f6381f76ae6d606ae06e0f697
     hooks:
       - id: kafka-transactions
         args: [--fix]
