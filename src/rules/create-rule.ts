@@ -9,12 +9,14 @@ import type { Category } from '../taxonomy/index.js';
 import {
   filledIn,
   joined,
+  placeholdersIn,
   recordDiagnostic,
   templatesOf,
   wordingWith,
   type Wording,
 } from './messages/diagnostics.js';
 import { exampleOf, wordsOf } from './messages/wording.js';
+import { adviceText, type Advice } from './messages/remedies.js';
 
 /** What a rule says of itself in its documentation. */
 export interface RuleDocs {
@@ -35,7 +37,7 @@ export interface Message<MessageIds extends string> {
   /** The categories from which `{{error}}` takes its example, if the finding has such an error. */
   readonly about?: readonly Category[] | undefined;
   /** Placeholders beside those of {@link wordsOf}, or in their place. */
-  readonly data?: Readonly<Record<string, string>>;
+  readonly data?: Readonly<Record<string, Advice>>;
 }
 
 /** A finding's texts, and the id and data from which ESLint builds `message`. */
@@ -101,8 +103,9 @@ export function createRule<
   const ownMessageOf = (finding: Finding): Message<MessageIds> => message(finding as Finding<Kind>);
   const messageOf = (finding: Finding): FullMessage => {
     const { messageId, about, data: own } = ownMessageOf(finding);
-    const data = { ...wordsOf(finding, about), ...own };
-    const wording = wordingWith(messages[messageId], data);
+    const words = { ...wordsOf(finding, about), ...own };
+    const wording = wordingWith(messages[messageId], words);
+    const data = Object.fromEntries(Object.entries(words).map(([key, word]) => [key, adviceText(word)]));
     if (!finding.remote) return { ...wording, message: joined(wording), messageId, data };
     const remote = { message: joined(wording), file: finding.remote.file, line: String(finding.remote.line) };
     return { ...wording, message: filledIn(REMOTE, remote), messageId: 'remote', data: remote };
@@ -152,7 +155,9 @@ export function createRule<
     kinds,
     namedError(finding) {
       const { messageId, about } = ownMessageOf(finding);
-      return joined(messages[messageId]).includes('{{error}}') ? exampleOf(finding, about)?.error : undefined;
+      return placeholdersIn(joined(messages[messageId])).includes('error')
+        ? exampleOf(finding, about)?.error
+        : undefined;
     },
     offerFor: (finding) => made.get(finding),
     fixText: (finding) => {

@@ -5,6 +5,7 @@ import { withoutLateAbort } from '../fixes/rules/no-abort-after-commit/index.js'
 import { createRule } from './create-rule.js';
 import { WHOLE_HANDLER_MESSAGES } from './messages/whole-handler-messages.js';
 import { ifResumable, wordsOf } from './messages/wording.js';
+import { advice, type Advice } from './messages/remedies.js';
 
 function messageIdOf({
   detail,
@@ -28,7 +29,7 @@ const guardSentence = ({ isAbortUnguarded }: Finding): string =>
   isAbortUnguarded ? " Catch and log the abort's own error." : '';
 
 /** What to do about a commit that is in doubt. */
-function adviceFor(finding: Finding): string {
+function adviceFor(finding: Finding): Advice {
   const { client, isRecovered } = finding;
   const { recover } = wordsOf(finding);
   const abortEarlier = `Abort only for errors before the commit${andGuard(finding)}.`;
@@ -36,18 +37,18 @@ function adviceFor(finding: Finding): string {
     return `${abortEarlier} Keep the recovery or exit for a failed commit, and do not resend the records.`;
   }
   if (breaksOnFailedEnd(client)) {
-    return `${abortEarlier} If the commit fails, ${recover}, and do not resend the records.`;
+    return advice`${abortEarlier} If the commit fails, ${recover}, and do not resend the records.`;
   }
   const repeat = `Repeat the commit a few times ${ifResumable(finding)}`;
   const guard = guardSentence(finding);
   // Only these clients can tell an abortable error of a commit from the others.
   if (client === 'rdkafka') {
-    return `${repeat}, abort only if \`error.isTxnRequiresAbort\`, and otherwise ${recover}.${guard}`;
+    return advice`${repeat}, abort only if \`error.isTxnRequiresAbort\`, and otherwise ${recover}.${guard}`;
   }
   if (client === 'kip-1050') {
-    return `${repeat}, abort only after an abortable error, and otherwise ${recover}.${guard}`;
+    return advice`${repeat}, abort only after an abortable error, and otherwise ${recover}.${guard}`;
   }
-  return `${abortEarlier} ${repeat}, and otherwise ${recover}.`;
+  return advice`${abortEarlier} ${repeat}, and otherwise ${recover}.`;
 }
 
 export const noAbortAfterCommit = createRule({

@@ -5,6 +5,7 @@ import { abortHandling } from '../fixes/rules/no-abortable-handling-around-abort
 import { leavesProducerUsable, REPEATED_ABORT } from '../taxonomy/index.js';
 import { createRule } from './create-rule.js';
 import { ifResumable, wordsOf } from './messages/wording.js';
+import { advice } from './messages/remedies.js';
 
 type MessageId =
   | 'abortableTest'
@@ -91,7 +92,7 @@ export const noAbortableHandlingAroundAbort = createRule({
     const about = REPEATED_ABORT.categories.filter((category) => !leavesProducerUsable(category));
     const when = `if ${breaksOnFailedSend(finding.client) ? 'a send or ' : ''}the abort has failed`;
     const data = {
-      andRecover: finding.isRecovered ? '' : `, and ${wordsOf(finding).recover} ${when}`,
+      andRecover: finding.isRecovered ? '' : advice`, and ${wordsOf(finding).recover} ${when}`,
       ifResumable: ifResumable(finding),
     };
     return messageId === 'again' || messageId === 'anyClient'

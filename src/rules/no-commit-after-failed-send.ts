@@ -3,18 +3,19 @@ import { breaksOnFailedSend } from '../clients/possible-clients.js';
 import { surfacedSend } from '../fixes/rules/no-commit-after-failed-send.js';
 import { createRule } from './create-rule.js';
 import { restartAdvice, rethrowOrGiveUp, wordsOf } from './messages/wording.js';
+import { advice, RECREATE, type Advice } from './messages/remedies.js';
 
 const MESSAGE_IDS = { send: 'records', 'maybe-resent': 'lostOrDuplicated', offsets: 'offsets' } as const;
 
-function adviceFor(finding: Finding): string {
+function adviceFor(finding: Finding): Advice {
   if (finding.catchesBadRecords && !finding.hasRunner) {
-    return `Move the send out of the \`try\` that catches bad records. If it fails, abort and ${wordsOf(finding).recover}.`;
+    return advice`Move the send out of the \`try\` that catches bad records. If it fails, abort and ${wordsOf(finding).recover}.`;
   }
   if (finding.hasRunner) return 'Rethrow the error, so that the runner aborts the transaction.';
-  if (finding.isInConsumer) return `Abort instead of committing. ${restartAdvice(finding)}`;
+  if (finding.isInConsumer) return advice`Abort instead of committing. ${restartAdvice(finding)}`;
   if (finding.producerOwner !== undefined) return 'Rethrow the error, so that the transaction is aborted.';
   return breaksOnFailedSend(finding.client)
-    ? `Abort instead of committing, recreate the producer, and ${rethrowOrGiveUp(finding)}.`
+    ? advice`Abort instead of committing, ${RECREATE}, and ${rethrowOrGiveUp(finding)}.`
     : `Abort instead of committing, and ${rethrowOrGiveUp(finding)}.`;
 }
 

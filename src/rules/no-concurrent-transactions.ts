@@ -1,4 +1,5 @@
 import { createRule } from './create-rule.js';
+import { askingFor } from './messages/remedies.js';
 
 const MESSAGE_IDS = {
   requests: 'requests',
@@ -22,7 +23,7 @@ export const noConcurrentTransactions = createRule({
   messages: {
     requests: {
       problem: 'Concurrent requests share this producer, which allows one open transaction at a time.',
-      help: 'Queue the transactions, so that each begins when the one before has ended.',
+      help: askingFor('queue', 'Queue the transactions, so that each begins when the one before has ended.'),
     },
     partitions: {
       problem:
@@ -31,7 +32,7 @@ export const noConcurrentTransactions = createRule({
     },
     ticks: {
       problem: 'The timer can fire while its previous run still has a transaction open on this producer.',
-      help: 'Schedule each run when the previous one has ended, or queue the runs.',
+      help: askingFor('queue', 'Schedule each run when the previous one has ended, or queue the runs.'),
     },
     calls: {
       problem: 'Concurrent calls share this producer, which allows one open transaction at a time.',
@@ -39,12 +40,15 @@ export const noConcurrentTransactions = createRule({
     },
     consumers: {
       problem: 'Two consumers share this producer, which allows one open transaction at a time.',
-      help: 'Give each a producer with its own transactional id, or queue the transactions.',
+      help: askingFor(
+        'queue',
+        'Give each a producer with its own transactional id, or queue the transactions.',
+      ),
     },
     sameId: {
       problem:
         'Overlapping calls each create a producer or runner with the same transactional id, so they fence each other.',
-      help: 'Share one between the calls, and queue their transactions.',
+      help: askingFor('queue', 'Share one between the calls, and queue their transactions.'),
     },
     twoRunners: {
       problem: 'This runner has the same transactional id as another one, so they keep fencing each other.',

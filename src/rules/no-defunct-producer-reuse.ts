@@ -1,5 +1,6 @@
 import { createRule } from './create-rule.js';
 import { ifResumable, OR_EXIT, ownedProducerAdvice, restartAdvice, wordsOf } from './messages/wording.js';
+import { advice, NEW_PRODUCER } from './messages/remedies.js';
 
 const MESSAGE_IDS = {
   reused: 'reused',
@@ -53,15 +54,15 @@ export const noDefunctProducerReuse = createRule({
     stale: {
       problem:
         'After {{call}} fails, this transaction still gets the old producer, because the recovery replaces it only in another variable.',
-      help: 'Clear the variable, field or cached promise from which this call gets it, and let the next transaction create a new producer.',
+      help: advice`Clear the variable, field or cached promise from which this call gets it, and let the next transaction create ${NEW_PRODUCER}.`,
     },
     unconnected: {
       problem: 'After {{call}} fails, this transaction gets a new producer that was never connected.',
-      help: 'Let the next transaction set up a new producer like the first one, and wait for its `connect()`. A `connect()` in the handler fails during an outage.',
+      help: advice`Let the next transaction set up ${NEW_PRODUCER} like the first one, and wait for its \`connect()\`. A \`connect()\` in the handler fails during an outage.`,
     },
     pooled: {
       problem: 'This keeps a producer for reuse after {{error}} from {{call}} has made it unusable.',
-      help: 'Close it instead of keeping it, and let the next transaction create a new producer.',
+      help: advice`Close it instead of keeping it, and let the next transaction create ${NEW_PRODUCER}.`,
     },
     factory: {
       problem:
@@ -78,7 +79,7 @@ export const noDefunctProducerReuse = createRule({
       advice: finding.isInConsumer
         ? restartAdvice(finding)
         : (ownedProducerAdvice(finding) ??
-          `Discard it and let the next transaction create a new producer, ${OR_EXIT}.`),
+          advice`Discard it and let the next transaction create ${NEW_PRODUCER}, ${OR_EXIT}.`),
       // The message of a remote finding already ends with a place in that file.
       ...(finding.remote && finding.detail === 'next-call' && { call: wordsOf(finding).method }),
     },

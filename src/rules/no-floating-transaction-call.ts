@@ -2,6 +2,7 @@ import { profileOf } from '../clients/index.js';
 import { awaitFixes } from '../fixes/rules/no-floating-transaction-call.js';
 import { createRule } from './create-rule.js';
 import { wordsOf } from './messages/wording.js';
+import { advice } from './messages/remedies.js';
 
 const MESSAGE_IDS = {
   'never-awaited': 'neverAwaited',
@@ -63,11 +64,11 @@ export const noFloatingTransactionCall = createRule({
     const { client, operation, hasRunner, detail } = finding;
     // The runner waits for the calls of its work before it commits.
     const id = hasRunner && detail === 'before-end' ? 'dropped' : MESSAGE_IDS[detail];
-    const advice = hasRunner ? 'and act on its `outcome`.' : `then ${wordsOf(finding).recover}.`;
+    const next = hasRunner ? 'and act on its `outcome`.' : advice`then ${wordsOf(finding).recover}.`;
     const givesHandle = operation === 'begin' && profileOf(client).behaviour.operationsOn === 'handle';
     return {
       messageId: id === 'neverAwaited' && givesHandle ? 'notYetBegun' : id,
-      data: { advice },
+      data: { advice: next },
     };
   },
   candidates: awaitFixes,

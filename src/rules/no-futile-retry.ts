@@ -1,18 +1,25 @@
 import type { Finding } from '../analysis/result.js';
 import { createRule } from './create-rule.js';
 import { ownedProducerAdvice, restartAdvice, rethrowOrGiveUp } from './messages/wording.js';
+import { advice, askingFor, capitalised, NEW_PRODUCER, RECREATE, type Advice } from './messages/remedies.js';
 
 const MESSAGE_IDS = { 'same-work': 'sameWork', endless: 'endless' } as const;
 
-function adviceFor(finding: Finding): string {
+function adviceFor(finding: Finding): Advice {
   const { isInConsumer, operation } = finding;
   if (isInConsumer || finding.startsConsumer) return restartAdvice(finding);
   const owned = ownedProducerAdvice(finding);
   if (operation === 'commit') {
-    const recover = owned ?? `Recreate the producer and ${rethrowOrGiveUp(finding, 'rethrow')}.`;
-    return `${recover} Do not resend the records: the commit may have succeeded.`;
+    const recover = owned ?? advice`${capitalised(RECREATE)} and ${rethrowOrGiveUp(finding, 'rethrow')}.`;
+    return advice`${recover} Do not resend the records: the commit may have succeeded.`;
   }
-  return owned ?? 'Repeat the whole transaction with a new producer. Do not repeat it after a failed commit.';
+  return (
+    owned ??
+    askingFor(
+      'retry',
+      advice`Repeat the whole transaction with ${NEW_PRODUCER}. Do not repeat it after a failed commit.`,
+    )
+  );
 }
 
 export const noFutileRetry = createRule({
@@ -30,7 +37,7 @@ export const noFutileRetry = createRule({
     },
     endless: {
       problem: 'This retries {{call}} without a limit after {{error}}.',
-      help: 'Limit the attempts, then close the producer and rethrow.',
+      help: askingFor('retry', 'Limit the attempts, then close the producer and rethrow.'),
     },
   },
   kinds: ['futile-retry'],

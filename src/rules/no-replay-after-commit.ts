@@ -1,5 +1,6 @@
 import { createRule } from './create-rule.js';
 import { restartAdvice, rethrowOrGiveUp, wordsOf } from './messages/wording.js';
+import { advice, askingFor, capitalised, EXIT } from './messages/remedies.js';
 
 const MESSAGE_IDS = { doubt: 'inDoubt', done: 'done', redelivered: 'redelivered' } as const;
 const RUNNER_MESSAGE_IDS = { doubt: 'runInDoubt', done: 'runDone', redelivered: 'runRedelivered' } as const;
@@ -16,7 +17,10 @@ export const noReplayAfterCommit = createRule({
   messages: {
     inDoubt: {
       problem: 'This can duplicate records: the commit {{at}} may have succeeded despite {{error}}.',
-      help: 'Repeat the transaction only if it failed before the commit. If the commit fails, {{stop}}.',
+      help: askingFor(
+        'retry',
+        'Repeat the transaction only if it failed before the commit. If the commit fails, {{stop}}.',
+      ),
     },
     redelivered: {
       problem:
@@ -34,7 +38,7 @@ export const noReplayAfterCommit = createRule({
     runRedelivered: {
       problem:
         'This can duplicate records: {{call}} may have committed despite {{error}}, and the consumer delivers the input again if this throws.',
-      help: "Exit with a failure if the error's `outcome` is 'in-doubt'.",
+      help: advice`${capitalised(EXIT)} if the error's \`outcome\` is 'in-doubt'.`,
     },
     runDone: {
       problem: 'This can duplicate records: it resends them after the run {{at}} has committed.',
@@ -44,13 +48,16 @@ export const noReplayAfterCommit = createRule({
   kinds: ['replay'],
   message(finding) {
     const { detail, hasRunner, recreatesProducer } = finding;
-    const advice = recreatesProducer
+    const restart = recreatesProducer
       ? 'Recreate the consumer too, so that it restarts from the committed offsets.'
       : restartAdvice(finding);
     // A consumer would deliver the input again after a rethrow.
     const stop = finding.isInConsumer
       ? wordsOf(finding).recover
       : rethrowOrGiveUp(finding, 'rethrow its error');
-    return { messageId: (hasRunner ? RUNNER_MESSAGE_IDS : MESSAGE_IDS)[detail], data: { advice, stop } };
+    return {
+      messageId: (hasRunner ? RUNNER_MESSAGE_IDS : MESSAGE_IDS)[detail],
+      data: { advice: restart, stop },
+    };
   },
 });

@@ -4,8 +4,9 @@ import { resendFixes } from '../fixes/rules/no-transactional-send-retry.js';
 import { RESEND } from '../taxonomy/index.js';
 import { createRule } from './create-rule.js';
 import { ifResumable, restartAdvice, ownedProducerAdvice, rethrowOrGiveUp } from './messages/wording.js';
+import { advice, askingFor, capitalised, NEW_PRODUCER, RECREATE, type Advice } from './messages/remedies.js';
 
-function adviceFor(finding: Finding): string {
+function adviceFor(finding: Finding): Advice {
   const { client, operation, hasRunner, isInConsumer } = finding;
   if (hasRunner) {
     return "Let the callback throw, and repeat the whole `run()` only if the error's `outcome` is 'aborted'.";
@@ -13,13 +14,20 @@ function adviceFor(finding: Finding): string {
   if (operation === 'commit' && !breaksOnFailedEnd(client)) {
     return `Repeat only the commit, and only ${ifResumable(finding)}.`;
   }
-  if (isInConsumer) return `Do not resend. ${restartAdvice(finding)}`;
+  if (isInConsumer) return advice`Do not resend. ${restartAdvice(finding)}`;
   const owned = ownedProducerAdvice(finding);
-  if (owned && (operation === 'commit' || breaksOnFailedSend(client))) return `Do not resend. ${owned}`;
-  if (operation === 'commit') return `Do not resend. Recreate the producer and ${rethrowOrGiveUp(finding)}.`;
+  if (owned && (operation === 'commit' || breaksOnFailedSend(client))) return advice`Do not resend. ${owned}`;
+  if (operation === 'commit')
+    return advice`Do not resend. ${capitalised(RECREATE)} and ${rethrowOrGiveUp(finding)}.`;
   return breaksOnFailedSend(client)
-    ? "Abort, then send all of the transaction's records again with a new producer. Do not resend after a failed commit."
-    : "Abort, then send all of the transaction's records again, with a new producer after an unknown error or a failed abort. Do not resend after a failed commit.";
+    ? askingFor(
+        'retry',
+        advice`Abort, then send all of the transaction's records again with ${NEW_PRODUCER}. Do not resend after a failed commit.`,
+      )
+    : askingFor(
+        'retry',
+        advice`Abort, then send all of the transaction's records again, with ${NEW_PRODUCER} after an unknown error or a failed abort. Do not resend after a failed commit.`,
+      );
 }
 
 const MESSAGE_IDS = {

@@ -12,6 +12,7 @@ import {
   restartAdvice,
   rethrowOrGiveUp,
 } from './messages/wording.js';
+import { advice, capitalised, EXIT, RECREATE, type Advice } from './messages/remedies.js';
 
 const [CATEGORY] = SKIPPED_RECOVERY.categories;
 
@@ -33,17 +34,18 @@ function messageIdOf(
   }
 }
 
-function adviceFor(finding: Finding, isForUnknownErrors: boolean): string {
+function adviceFor(finding: Finding, isForUnknownErrors: boolean): Advice {
   const { isInConsumer, recreatesProducer, endsScript } = finding;
   if (isInConsumer || finding.startsConsumer) return restartAdvice(finding);
-  if (endsScript) return `Exit with a failure, for example with \`process.exit(1)\` ${RESTART_RISK}.`;
+  if (endsScript) return advice`${capitalised(EXIT)}, for example with \`process.exit(1)\` ${RESTART_RISK}.`;
   const owned = ownedProducerAdvice(finding);
   if (owned) return owned;
-  const recreate = isForUnknownErrors ? 'After an unknown error, recreate' : 'Recreate';
+  const recreate = isForUnknownErrors ? advice`After an unknown error, ${RECREATE}` : capitalised(RECREATE);
   // What an error-first callback throws is an uncaught exception.
   const passOn =
     finding.client === 'rdkafka' && isFunction(finding.node) ? 'pass the error to your caller' : 'rethrow';
-  return `${recreate} the producer and ${rethrowOrGiveUp(finding, passOn)}${recreatesProducer ? '' : `, ${OR_EXIT}`}.`;
+  const orExit = recreatesProducer ? '' : advice`, ${OR_EXIT}`;
+  return advice`${recreate} and ${rethrowOrGiveUp(finding, passOn)}${orExit}.`;
 }
 
 export const requireApplicationRecoverablePath = createRule({

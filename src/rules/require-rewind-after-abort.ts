@@ -3,6 +3,7 @@ import { breaksOnFailedSend } from '../clients/possible-clients.js';
 import { redelivered } from '../fixes/rules/require-rewind-after-abort.js';
 import { createRule } from './create-rule.js';
 import { badRecordAdvice, restartAdvice } from './messages/wording.js';
+import { advice, EXIT, type Advice } from './messages/remedies.js';
 
 const MESSAGE_IDS = {
   'next-record': 'skipped',
@@ -14,14 +15,14 @@ const MESSAGE_IDS = {
 const START_AT_COMMITTED =
   "Set `mode: 'committed'`, and `fallbackMode: 'earliest'` for partitions without a committed offset.";
 
-function adviceFor(finding: Finding): string {
+function adviceFor(finding: Finding): Advice {
   const { client, hasRunner, catchesBadRecords } = finding;
   if (breaksOnFailedSend(client) && !hasRunner) return restartAdvice(finding);
-  if (catchesBadRecords) return badRecordAdvice('exit with a failure');
+  if (catchesBadRecords) return badRecordAdvice(EXIT);
   if (hasRunner) {
-    return 'Whatever the `outcome`, rewind the consumer to its committed offsets, or exit with a failure.';
+    return advice`Whatever the \`outcome\`, rewind the consumer to its committed offsets, or ${EXIT}.`;
   }
-  return 'Rewind the consumer to its committed offsets, or exit with a failure.';
+  return advice`Rewind the consumer to its committed offsets, or ${EXIT}.`;
 }
 
 export const requireRewindAfterAbort = createRule({

@@ -4,6 +4,7 @@ import { transactionEnd } from '../fixes/rules/require-transaction-end.js';
 import { enclosingFunction } from '../support/syntax/enclosing.js';
 import { createRule } from './create-rule.js';
 import { restartAdvice, wordsOf } from './messages/wording.js';
+import { advice, type Advice } from './messages/remedies.js';
 
 const MESSAGE_IDS = {
   throws: 'throws',
@@ -33,13 +34,13 @@ function exitOf(finding: Finding): string {
 }
 
 /** What must follow the abort on the reported path, as a further sentence. Empty if the abort is enough. */
-function afterAbort(finding: Finding): string {
+function afterAbort(finding: Finding): Advice {
   const { client, detail, failure, isInConsumer, recreatesProducer } = finding;
   // A consumer that goes on after the abort skips the aborted input.
-  if (isInConsumer && detail !== 'throws') return ` ${restartAdvice(finding)}`;
+  if (isInConsumer && detail !== 'throws') return advice` ${restartAdvice(finding)}`;
   if (isOpenAtEndOfScript(finding)) return '';
   return failure === 'send' && breaksOnFailedSend(client) && !recreatesProducer
-    ? ` After a failed send, also ${wordsOf(finding).recover}.`
+    ? advice` After a failed send, also ${wordsOf(finding).recover}.`
     : '';
 }
 

@@ -2,6 +2,7 @@ import type { Finding } from '../analysis/result.js';
 import { breaksOnFailedSend } from '../clients/possible-clients.js';
 import { createRule } from './create-rule.js';
 import { ifResumable, restartAdvice } from './messages/wording.js';
+import { advice, NEW_PRODUCER, type Advice } from './messages/remedies.js';
 
 const MESSAGE_IDS = {
   'not-connected': 'notConnected',
@@ -15,13 +16,13 @@ const MESSAGE_IDS = {
   'ended-before': 'endedBefore',
 } as const;
 
-function adviceAfterAbort(finding: Finding): string {
+function adviceAfterAbort(finding: Finding): Advice {
   if (finding.isInConsumer) return restartAdvice(finding);
   if (finding.failure === 'commit') {
     return 'Rethrow the error after the abort. Do not resend the records: the commit may have succeeded.';
   }
-  const producer = breaksOnFailedSend(finding.client) ? ' with a new producer' : '';
-  return `Rethrow the error after the abort, or begin a new transaction${producer} and send all of the aborted records again.`;
+  const producer = breaksOnFailedSend(finding.client) ? advice` with ${NEW_PRODUCER}` : '';
+  return advice`Rethrow the error after the abort, or begin a new transaction${producer} and send all of the aborted records again.`;
 }
 
 /** Advice to make such a call earlier would turn an abort into a commit, or the reverse. */

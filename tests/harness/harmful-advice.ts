@@ -1,6 +1,7 @@
 /* Finds advice that loses or duplicates records on the path that its own report shows. */
 import { diagnosticOf } from '../../src/rules/messages/diagnostics.js';
 import { lastSource, type Report } from './lint.js';
+import { adviceText } from '../../src/rules/messages/remedies.js';
 
 const COMMIT = /^(?:commit\b|go on to the commit|repeat (?:only )?the commit)/i;
 const RESEND = /^(?:resend|retry|repeat the (?:whole )?transaction|(?:begin|send) .* again)/i;

@@ -10,34 +10,32 @@ import { clientsAt, type Client } from '../client-choice.js';
 import type { RecipeName } from '../recipes.js';
 import type { SourceFile } from '../source-file.js';
 import { DESCRIPTORS } from '../kind-descriptors.js';
-import { asksForExit, asksForNewProducer } from './recreation.js';
+import type { Remedy } from '../../rules/messages/remedies.js';
 import type { RecipePointer } from './result.js';
 
 const DESCRIPTIONS: Readonly<Record<RecipeName, string>> = {
-  publisher: 'For a publisher that queues its calls and replaces its producer',
-  retry: 'For a publisher that retries only errors from before the commit',
-  consumer: 'For a consumer that exits and restarts without duplicates',
+  publisher: 'a publisher that queues its calls and replaces its producer',
+  retry: 'a publisher that retries only errors from before the commit',
+  consumer: 'a consumer that exits and restarts without duplicates',
 };
 
-/** Whether a help text asks for what a recipe does. */
-function agreesWith(recipe: RecipeName, help: string): boolean {
-  switch (recipe) {
-    case 'consumer':
-      return asksForExit(help);
-    case 'publisher':
-      return asksForNewProducer(help) || /\bqueue\b/i.test(help);
-    case 'retry':
-      return /with a new producer|^Repeat the transaction|^Limit the attempts/.test(help);
-  }
-}
+const SHOWN_REMEDIES: Readonly<Record<RecipeName, readonly Remedy[]>> = {
+  publisher: ['recreate', 'queue'],
+  retry: ['retry'],
+  consumer: ['exit'],
+};
 
-function recipeFor(finding: Finding, help: string): RecipeName | undefined {
+/** Whether a recipe shows one of the remedies that a help text asks for. */
+const agreesWith = (recipe: RecipeName, remedies: readonly Remedy[]): boolean =>
+  SHOWN_REMEDIES[recipe].some((remedy) => remedies.includes(remedy));
+
+function recipeFor(finding: Finding, remedies: readonly Remedy[]): RecipeName | undefined {
   const { isInConsumer, startsConsumer, hasRunner, producerOwner } = finding;
   if (hasRunner || producerOwner !== undefined) return undefined;
   const recipe = valueFor(DESCRIPTORS[finding.kind].recipe, finding);
   if (isInConsumer || startsConsumer) return recipe && 'consumer';
-  if (recipe && agreesWith(recipe, help)) return recipe;
-  return asksForNewProducer(help) ? 'publisher' : recipe;
+  if (recipe && agreesWith(recipe, remedies)) return recipe;
+  return remedies.includes('recreate') ? 'publisher' : recipe;
 }
 
 /**
@@ -67,31 +65,27 @@ export function recipePointer(
   id: ClientId,
   file: SourceFile,
   invocation: string,
+  isAlternative = false,
 ): RecipePointer | undefined {
   if (id === 'kip-1050') return undefined;
   const client = clientOf(id, file);
   const args = client ? [name, '--client', client, ...languageFlagOf(file)] : ['--help'];
   const recipeCommand = [invocation, 'recipe', ...args].join(' ');
   const action = client ? 'run' : 'choose your client from';
-  return { recipe: `${DESCRIPTIONS[name]}, ${action}: ${recipeCommand}`, recipeCommand };
+  return {
+    recipe: `${isAlternative ? 'Alternatively, for' : 'For'} ${DESCRIPTIONS[name]}, ${action}: ${recipeCommand}`,
+    recipeCommand,
+    recipeName: name,
+    ...(isAlternative && { recipeIsAlternative: true }),
+  };
 }
 
 export function recipePointerFor(
   finding: Finding,
-  help: string,
+  remedies: readonly Remedy[],
   file: SourceFile,
   invocation: string,
 ): RecipePointer | undefined {
-  const recipe = recipeFor(finding, help);
-  const pointer = recipe && recipePointer(recipe, finding.client, file, invocation);
-  if (!pointer || agreesWith(recipe, help)) return pointer;
-  return {
-    ...pointer,
-    recipe: pointer.recipe.replace(/^For/, 'Alternatively, for'),
-    recipeIsAlternative: true,
-  };
+  const recipe = recipeFor(finding, remedies);
+  return recipe && recipePointer(recipe, finding.client, file, invocation, !agreesWith(recipe, remedies));
 }
-
-/** Whether a report or a note tells a consumer to exit, as its recipe does. */
-export const pointsToConsumer = ({ recipe = '' }: Partial<RecipePointer>): boolean =>
-  recipe.startsWith(DESCRIPTIONS.consumer);

@@ -2,6 +2,7 @@
 import type { Finding } from '../../analysis/result.js';
 import type { ClientId } from '../../clients/index.js';
 import type { ProducerApi } from './result.js';
+import type { Remedy } from '../../rules/messages/remedies.js';
 
 export const HOW_TO_RECREATE =
   'To recreate a producer, close it in a `catch`, clear its variable even if that fails, and create one in the next call:';
@@ -16,11 +17,6 @@ export const RECREATION_RULES: readonly string[] = [
 export const EXIT_IN_CONSUMER =
   'If a consumer that is told to exit uses the same producer, exit instead of recreating it.';
 
-export const asksForNewProducer = (help: string): boolean =>
-  /recreate the producer|a new producer/i.test(help);
-
-export const asksForExit = (help: string): boolean => /exit with a failure/i.test(help);
-
 export const producerApiOf = (client: ClientId): ProducerApi =>
   client === 'confluent' || client === 'kafkajs-like' ? 'kafkajs' : client;
 
@@ -30,6 +26,6 @@ export const producerApiOf = (client: ClientId): ProducerApi =>
  */
 export const apiToRecreate = (
   { client, isInConsumer, hasRunner }: Finding,
-  help: string,
+  remedies: readonly Remedy[],
 ): ProducerApi | undefined =>
-  asksForNewProducer(help) && !isInConsumer && !hasRunner ? producerApiOf(client) : undefined;
+  remedies.includes('recreate') && !isInConsumer && !hasRunner ? producerApiOf(client) : undefined;

@@ -3,11 +3,12 @@ import type { Finding } from '../../analysis/result.js';
 import { readSource, realPathOf } from '../../analysis/project/file-system.js';
 import type { Rule } from '../../rules/create-rule.js';
 import { diagnosticOf } from '../../rules/messages/diagnostics.js';
+import { adviceText, remediesOf } from '../../rules/messages/remedies.js';
 import { rules, type RuleName } from '../../rules/index.js';
 import { relativePath } from '../../support/relative-path.js';
 import type { LintedFile, SourceFile } from '../source-file.js';
 import { recipePointerFor } from './recipe-pointer.js';
-import { apiToRecreate, asksForExit, asksForNewProducer } from './recreation.js';
+import { apiToRecreate } from './recreation.js';
 import type { Report, Step } from './result.js';
 import { nameInId } from '../rule-ids.js';
 
@@ -39,9 +40,10 @@ export function reportOf(
     message: message.message,
   });
   const finding = own && diagnostic?.finding;
-  const { suggest = [], refusal } = (finding && own.offerFor?.(finding)) ?? {};
+  const { suggest = [], refusal, hasNoKnownFix } = (finding && own.offerFor?.(finding)) ?? {};
   const help = diagnostic?.help ?? '';
-  const recreate = finding && apiToRecreate(finding, help);
+  const remedies = remediesOf(help);
+  const recreate = finding && apiToRecreate(finding, remedies);
   return {
     file: file.name,
     line,
@@ -52,13 +54,14 @@ export function reportOf(
     severity: message.severity === 2 ? 'error' : 'warning',
     message: message.message,
     problem: diagnostic?.problem ?? message.message,
-    help,
+    help: adviceText(help),
     ...(finding?.remote && { cause: `${finding.remote.file}:${finding.remote.line}` }),
     source: linted.sourceCode.lines[line - 1] ?? '',
     trace: finding ? traceOf(own, finding, file, linted) : [],
-    ...(finding && recipePointerFor(finding, help, file, invocation)),
+    ...(finding && recipePointerFor(finding, remedies, file, invocation)),
     ...(recreate && { recreate }),
-    ...(finding && (asksForNewProducer(help) || asksForExit(help)) && { commitKeys: finding.commits() }),
+    ...(finding &&
+      (remedies.includes('recreate') || remedies.includes('exit')) && { commitKeys: finding.commits() }),
     ...(fix && { fix: { ...fix, description: (finding && own.fixText?.(finding)) ?? '' } }),
     suggestions: suggestions.map((suggestion, index) => ({
       description: suggestion.desc,
@@ -66,5 +69,6 @@ export function reportOf(
       ...suggestion.fix,
     })),
     ...(refusal !== undefined && { noFixReason: refusal }),
+    ...(hasNoKnownFix && { hasNoKnownFix }),
   };
 }

@@ -1,4 +1,5 @@
 /* What `check` has found. Every format is made from this. Lines and columns start at 1. */
+import type { RecipeName } from '../recipes.js';
 
 /** Replaces the text between two offsets. They count UTF-16 code units, after a byte order mark. */
 export interface Edit {
@@ -22,6 +23,8 @@ export interface RecipePointer {
   /** A sentence that ends with the command. */
   readonly recipe: string;
   readonly recipeCommand: string;
+  /** Not printed. */
+  readonly recipeName: RecipeName;
   /** The recipe solves the problem in another way than the help does. The terminal leaves it out. */
   readonly recipeIsAlternative?: true;
 }
@@ -59,6 +62,8 @@ export interface Report extends Partial<RecipePointer> {
   })[];
   /** Why a rule that has fixes offers none here. */
   readonly noFixReason?: string;
+  /** The reason is only that no fix is known, which the terminal leaves out. Not printed. */
+  readonly hasNoKnownFix?: true;
   /** Present if the help asks a publisher for a new producer: the API of that producer. */
   readonly recreate?: ProducerApi;
   /** If the help asks for a new producer or an exit: the commits of the transaction. Not printed. */

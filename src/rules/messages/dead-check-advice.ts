@@ -12,6 +12,7 @@ import { similarTable } from '../../fixes/repairs/code-table.js';
 import { nearSpelling, rowNamed } from '../../fixes/rules/no-dead-error-check.js';
 import { categoryOf, type RowId } from '../../taxonomy/index.js';
 import { constantAccess, errorSpellingOf, type ErrorSpelling } from './error-spelling.js';
+import { advice, NEW_PRODUCER, type Advice } from './remedies.js';
 
 const REMOVE = 'Check for an error that this client raises, or remove the check.';
 
@@ -66,7 +67,7 @@ export function branchAdvice({ detail }: Finding): string | undefined {
 }
 
 /** Advice for a flag that is never set. */
-export function flagAdvice(finding: Finding, flag: string): string {
+export function flagAdvice(finding: Finding, flag: string): Advice {
   const { client, operation } = finding;
   const own = flagMatching(
     finding,
@@ -83,10 +84,10 @@ export function flagAdvice(finding: Finding, flag: string): string {
 }
 
 /** Advice for a client that has no flag for abortable errors. No short list of codes can take its place. */
-function abortableAdvice({ operation }: Finding): string {
+function abortableAdvice({ operation }: Finding): Advice {
   return operation === 'send' || operation === 'sendOffsets'
     ? 'Abort after every error before the commit, without this check.'
-    : 'Remove the check, and treat these errors like unknown ones, which need a new producer.';
+    : advice`Remove the check, and treat these errors like unknown ones, which need ${NEW_PRODUCER}.`;
 }
 
 /** Advice for a table of codes that does not exist, given as `Table.CONSTANT`. */

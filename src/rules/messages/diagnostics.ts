@@ -4,13 +4,14 @@
  */
 import type { TSESTree } from '@typescript-eslint/utils';
 import type { Finding } from '../../analysis/result.js';
+import { adviceText, remediesOf, type Advice } from './remedies.js';
 
 /** A message, or a template for one with `{{placeholders}}`. */
 export interface Wording {
   /** What is wrong. */
   readonly problem: string;
   /** What to do about it. It must lose and duplicate no record if it is followed word for word. */
-  readonly help: string;
+  readonly help: Advice;
 }
 
 export interface Diagnostic extends Wording {
@@ -21,17 +22,26 @@ export interface Diagnostic extends Wording {
   readonly finding?: Finding;
 }
 
-type Data = Readonly<Record<string, string | undefined>>;
+type Data = Readonly<Record<string, Advice | undefined>>;
+
+const PLACEHOLDER = /\{\{(\w+)\}\}/g;
 
 export const filledIn = (template: string, data: Data = {}): string =>
-  template.replaceAll(/\{\{(\w+)\}\}/g, (_, word: string) => data[word] ?? '');
+  template.replaceAll(PLACEHOLDER, (_, word: string) => adviceText(data[word] ?? ''));
 
-export const wordingWith = ({ problem, help }: Wording, data: Data): Wording => ({
-  problem: filledIn(problem, data),
-  help: filledIn(help, data),
-});
+export const placeholdersIn = (template: string): string[] =>
+  Array.from(template.matchAll(PLACEHOLDER), ([, word = '']) => word);
 
-export const joined = ({ problem, help }: Wording): string => `${problem} ${help}`;
+/** Fills in a template. Its help also asks for the remedies of the placeholders that it uses. */
+export function wordingWith({ problem, help }: Wording, data: Data): Wording {
+  const parts = placeholdersIn(adviceText(help)).map((word) => data[word] ?? '');
+  return {
+    problem: filledIn(problem, data),
+    help: { text: filledIn(adviceText(help), data), remedies: [help, ...parts].flatMap(remediesOf) },
+  };
+}
+
+export const joined = ({ problem, help }: Wording): string => `${problem} ${adviceText(help)}`;
 
 /** The messages as ESLint's `meta.messages`. */
 export const templatesOf = (messages: Readonly<Record<string, Wording>>): Record<string, string> =>

@@ -7,6 +7,7 @@ import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.
 import { lastNameOf } from '../../support/syntax/static-name.js';
 import { rowOf, type Category, type RowId } from '../../taxonomy/index.js';
 import { errorNameAmong, RESUMABLE_TESTS } from './error-spelling.js';
+import { advice, capitalised, EXIT, RECREATE, type Advice } from './remedies.js';
 
 /** The errors that most readers have met. A message names the first that applies. */
 const FAMILIAR: readonly RowId[] = [
@@ -84,7 +85,7 @@ const placeOf = (node: TSESTree.Node, remote: RemoteLocation | undefined): strin
  */
 export const RESTART_RISK = '(a restart may send a committed record again)';
 
-export const OR_EXIT = `or exit with a failure ${RESTART_RISK}`;
+export const OR_EXIT = advice`or ${EXIT} ${RESTART_RISK}`;
 
 /** The words for a rethrow, unless that would be an unhandled rejection. */
 export const rethrowOrGiveUp = ({ isLastHandler }: Finding, rethrow = 'rethrow the error'): string =>
@@ -94,10 +95,10 @@ export const rethrowOrGiveUp = ({ isLastHandler }: Finding, rethrow = 'rethrow t
  * What to do about a broken producer. A consumer must go back to the committed offsets, or it repeats a
  * commit that is in doubt.
  */
-function recoveryFor({ isInConsumer, recreatesProducer, producerOwner }: Finding): string {
-  if (producerOwner !== undefined && !isInConsumer) return `exit with a failure ${RESTART_RISK}`;
-  if (!isInConsumer) return 'recreate the producer';
-  return recreatesProducer ? 'recreate the producer and the consumer' : 'exit with a failure';
+function recoveryFor({ isInConsumer, recreatesProducer, producerOwner }: Finding): Advice {
+  if (producerOwner !== undefined && !isInConsumer) return advice`${EXIT} ${RESTART_RISK}`;
+  if (!isInConsumer) return RECREATE;
+  return recreatesProducer ? advice`${RECREATE} and the consumer` : EXIT;
 }
 
 /** The condition under which a failed commit or abort may be repeated, in the client's own terms. */
@@ -107,27 +108,27 @@ export function ifResumable({ client }: Finding): string {
 }
 
 /** The advice for a consumer whose handler would otherwise stop it at the same record after each restart. */
-export const badRecordAdvice = (recover: string): string =>
-  `Handle bad records in a separate \`try\`, and ${recover} only after other errors.`;
+export const badRecordAdvice = (recover: Advice): Advice =>
+  advice`Handle bad records in a separate \`try\`, and ${recover} only after other errors.`;
 
 /** What to do about a consumer's broken producer, as a sentence. */
-export function restartAdvice(finding: Finding): string {
+export function restartAdvice(finding: Finding): Advice {
   if (finding.catchesBadRecords) return badRecordAdvice(recoveryFor(finding));
   return finding.recreatesProducer
-    ? 'Recreate the producer and the consumer, and continue from the committed offsets.'
-    : 'Exit with a failure, so that a restart continues from the committed offsets.';
+    ? advice`${capitalised(RECREATE)} and the consumer, and continue from the committed offsets.`
+    : advice`${capitalised(EXIT)}, so that a restart continues from the committed offsets.`;
 }
 
 /**
  * The advice for a broken producer that only an installed package can replace; undefined for any other
  * producer.
  */
-export const ownedProducerAdvice = ({ producerOwner }: Finding): string | undefined =>
+export const ownedProducerAdvice = ({ producerOwner }: Finding): Advice | undefined =>
   producerOwner &&
-  `Exit with a failure ${RESTART_RISK}, unless '${producerOwner}' offers a way to replace its producer.`;
+  advice`${capitalised(EXIT)} ${RESTART_RISK}, unless '${producerOwner}' offers a way to replace its producer.`;
 
 /** The placeholders that all messages can use, besides those of {@link Finding.quoted}. */
-export interface Words extends Record<string, string> {
+export interface Words extends Record<string, Advice> {
   /** The method whose error or promise the finding is about: "`send()`". */
   readonly method: string;
   /** The same with its place: "`send()` (line 11)", or "`send()` (outbox.ts:11)" in another file. */
@@ -135,9 +136,9 @@ export interface Words extends Record<string, string> {
   /** See {@link errorPhrase}. */
   readonly error: string;
   /** See {@link recoveryFor}. */
-  readonly recover: string;
+  readonly recover: Advice;
   /** The same, as the start of a sentence. */
-  readonly Recover: string;
+  readonly Recover: Advice;
   /** The client, as the first word of a sentence. */
   readonly client: string;
   /** The place of {@link Finding.related}: "line 11" or "outbox.ts:11". */
@@ -163,7 +164,7 @@ export function wordsOf(finding: Finding, about?: readonly Category[]): Words {
     call: `${method} (${placeOf(finding.call, finding.remoteCall)})`,
     error: errorPhrase(finding, about),
     recover,
-    Recover: recover.charAt(0).toUpperCase() + recover.slice(1),
+    Recover: capitalised(recover),
     // A package name keeps its case; a description is capitalised.
     client: /^(?:an?|the|this) /.test(label) ? label.charAt(0).toUpperCase() + label.slice(1) : label,
     place,

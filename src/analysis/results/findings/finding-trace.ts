@@ -17,7 +17,7 @@ import { DESCRIPTORS } from './kind-descriptors.js';
 
 const CAUGHT = 'the error is caught here';
 
-type Step = readonly [site: Site | undefined, message: string];
+type Step = readonly [site: Site | undefined, message: string, role?: 'catch'];
 
 const SUBJECTS: Partial<Record<Operation, string>> = {
   init: 'the initialisation',
@@ -83,7 +83,10 @@ function failureSteps(fault: Fault, error: NamedError | undefined): Step[] {
   const choosing =
     choice?.side === undefined ? 'the error is classified here' : 'this test chooses the branch';
   const fallback = neverTrue ? undefined : defaultOf(fault, error);
-  const catching = (from: Site, to: Site | undefined): Step[] => [...callsBetween(from, to), [to, CAUGHT]];
+  const catching = (from: Site, to: Site | undefined): Step[] => [
+    ...callsBetween(from, to),
+    [to, CAUGHT, 'catch'],
+  ];
   return [
     [site, subject ? `${subject} fails${error ? ` with ${error.name}` : ''}` : 'this throws'],
     ...catching(site, first),
@@ -99,14 +102,13 @@ function failureSteps(fault: Fault, error: NamedError | undefined): Step[] {
  * tests and its abort.
  */
 function withOmission(steps: readonly Step[], { kind, site, offender }: Report, action: string): Step[] {
-  const index = steps.findLastIndex(([, message]) => message === CAUGHT);
+  const index = steps.findLastIndex(([, , role]) => role === 'catch');
   const [before, inside] = index < 0 ? [steps, []] : [steps.slice(0, index), steps.slice(index + 1)];
   const abort: Step[] =
     kind === 'missing-rewind' && offender ? [[offender, 'the transaction is aborted']] : [];
   const isAbortFirst = offender !== undefined && isBefore(offender, site);
   const after = [...inside, ...(isAbortFirst ? [] : abort)].filter(([place]) => place);
   const [place, message] = after.at(-1) ?? [];
-  const omission = action.replace('this handler', 'the handler');
   return [
     ...before,
     ...(isAbortFirst ? abort : []),
@@ -114,9 +116,9 @@ function withOmission(steps: readonly Step[], { kind, site, offender }: Report, 
       ? [
           [site, CAUGHT] as const,
           ...after.slice(0, -1),
-          [place, `${message ?? ''}, and ${omission}`] as const,
+          [place, `${message ?? ''}, and the handler ${action}`] as const,
         ]
-      : [[site, action] as const]),
+      : [[site, `this handler ${action}`] as const]),
   ];
 }
 
@@ -128,7 +130,11 @@ function stepsOf(report: Report, error: NamedError | undefined): Step[] {
   const failure = fault ? failureSteps(fault, earlier ? undefined : error) : [];
   if (detail === 'other-operation') return [...failure, [offender, action]];
   if (detail === 'unawaited') {
-    return [...failure.slice(0, 1), [site, 'the promise is returned without `await`'], [related, action]];
+    return [
+      ...failure.slice(0, 1),
+      [site, 'the promise is returned without `await`'],
+      [related, `this handler ${action}`],
+    ];
   }
   if (kind === 'swallowed' || kind === 'missing-rewind') return withOmission(failure, report, action);
   const isLoop = isWithin(offender, site) && !offender.chain.includes(site);

@@ -22,7 +22,8 @@ interface Descriptor<Kind extends FindingKind> {
 }
 
 const RESENT = 'the same records are sent again, without an abort';
-const SWALLOWED = 'this handler neither passes the error on nor replaces the producer';
+/** The last steps that say what a handler does have no subject. The trace adds it. */
+const SWALLOWED = 'neither passes the error on nor replaces the producer';
 const REPLAYED = 'the same records are sent again in a new transaction';
 const LEFT_OPEN = 'the transaction that began here stays open';
 
@@ -72,9 +73,9 @@ export const DESCRIPTORS: { readonly [Kind in FindingKind]: Descriptor<Kind> } =
     lastStep: {
       untested: SWALLOWED,
       listed: SWALLOWED,
-      skipped: 'this handler keeps the producer',
+      skipped: 'keeps the producer',
       'other-operation': 'the path does not reach this replacement of the producer',
-      unawaited: 'this handler never gets the error',
+      unawaited: 'never gets the error',
       reconnected: SWALLOWED,
     },
     owner: 'package',
@@ -187,7 +188,7 @@ export const DESCRIPTORS: { readonly [Kind in FindingKind]: Descriptor<Kind> } =
   'invalid-producer': { owner: 'package' },
   'raw-offset': { owner: 'package' },
   'missing-rewind': {
-    lastStep: 'this handler goes on without rewinding the consumer',
+    lastStep: 'goes on without rewinding the consumer',
     owner: 'package',
     isSupersededAt: ({ node }, other) =>
       other.kind === 'swallowed' && !isSkip(other) && !isDistantRecovery(other) && other.node === node,

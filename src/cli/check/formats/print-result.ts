@@ -24,7 +24,10 @@ interface PrintOptions {
   readonly color?: boolean | undefined;
 }
 
-const withoutInternals = (key: string, value: unknown): unknown => (key === 'commitKeys' ? undefined : value);
+const INTERNAL_FIELDS: readonly string[] = ['commitKeys', 'recipeName', 'hasNoKnownFix'];
+
+const withoutInternals = (key: string, value: unknown): unknown =>
+  INTERNAL_FIELDS.includes(key) ? undefined : value;
 
 /** JSON.stringify escapes only the C0 controls; the \uXXXX form of the others parses to the same string. */
 const jsonText = (value: object): string => textOf(JSON.stringify(value, withoutInternals, 2).split('\n'));

@@ -1,11 +1,9 @@
-import { OTHER_SHAPE } from '../../../fixes/applicability.js';
 import { NAMESPACE } from '../../../presets.js';
 import { appendTo } from '../../../support/multimap.js';
 import { withVisibleControls } from '../../terminal/control-characters.js';
 import type { Paint } from '../../terminal/paint.js';
 import { wrapped } from '../../terminal/wrap.js';
 import { textOf } from '../../output.js';
-import { pointsToConsumer } from '../recipe-pointer.js';
 import { EXIT_IN_CONSUMER, HOW_TO_RECREATE, RECREATION_RULES } from '../recreation.js';
 import {
   notePlace,
@@ -33,10 +31,6 @@ function headOf(report: Report, paint: Paint): string {
   return `${paint('strong', placeOf(report))} ${paint(STYLES[severity], severity)} ${paint('faint', id)}`;
 }
 
-/** That no fix is known is evident from a report without one. */
-const isUsefulReason = (reason: string | undefined): reason is string =>
-  reason !== undefined && reason !== OTHER_SHAPE.reasons[0]?.text;
-
 function reportLines(report: Report, width: number, paint: Paint): string[] {
   const { problem, help, cause, trace, fix, suggestions, noFixReason } = report;
   const suggestion = unsafeFixOf(report) ?? suggestions[0];
@@ -55,7 +49,7 @@ function reportLines(report: Report, width: number, paint: Paint): string[] {
           paint,
         )
       : []),
-    ...(isUsefulReason(noFixReason) ? labelled('no fix', noFixReason, width, paint) : []),
+    ...(noFixReason && !report.hasNoKnownFix ? labelled('no fix', noFixReason, width, paint) : []),
   ];
   return [headOf(report, paint), ...body.map((line) => INDENT + line)];
 }
@@ -67,9 +61,12 @@ function noteParagraphs(notes: readonly Note[], width: number, paint: Paint): st
   return Array.from(places, ([message, lines]) => [...labelled('note', message, width, paint), ...lines]);
 }
 
+const tellsConsumerToExit = ({ recipeName, recipeIsAlternative }: Report | Note): boolean =>
+  recipeName === 'consumer' && !recipeIsAlternative;
+
 function recreationLines(all: readonly (Report | Note)[], width: number): string[] {
   if (!all.some(({ recreate }) => recreate)) return [];
-  const rules = [...RECREATION_RULES, ...(all.some(pointsToConsumer) ? [EXIT_IN_CONSUMER] : [])];
+  const rules = [...RECREATION_RULES, ...(all.some(tellsConsumerToExit) ? [EXIT_IN_CONSUMER] : [])];
   const bulleted = (rule: string): string[] =>
     wrapped(rule, width - INDENT.length - 2).map(
       (line, index) => `${INDENT}${index === 0 ? '-' : ' '} ${line}`,

@@ -1,0 +1,45 @@
+/*
+ * What a help text asks the user to do. Each phrase carries its remedy into the sentences that use it, so
+ * `check` can choose a recipe and fill its JSON fields without reading the text:
+ *
+ *   advice`Abort, and ${RECREATE}.`  // { text: 'Abort, and recreate the producer.', remedies: ['recreate'] }
+ */
+
+/** The changes that no fix writes, and that a recipe shows. */
+export type Remedy =
+  /** Replace the producer. */
+  | 'recreate'
+  /** End the process, so that a supervisor restarts it. */
+  | 'exit'
+  /** Let the transactions of a producer wait for each other. */
+  | 'queue'
+  /** Repeat the whole transaction, a limited number of times. */
+  | 'retry';
+
+/** A part of a help text. A plain string asks for none of the remedies. */
+export type Advice = string | { readonly text: string; readonly remedies: readonly Remedy[] };
+
+export const adviceText = (part: Advice): string => (typeof part === 'string' ? part : part.text);
+
+export const remediesOf = (part: Advice): readonly Remedy[] =>
+  typeof part === 'string' ? [] : part.remedies;
+
+export const askingFor = (remedy: Remedy, part: Advice): Advice => ({
+  text: adviceText(part),
+  remedies: [remedy, ...remediesOf(part)],
+});
+
+/** A template tag that keeps the remedies of its parts. */
+export const advice = (strings: TemplateStringsArray, ...parts: readonly Advice[]): Advice => ({
+  text: String.raw({ raw: strings }, ...parts.map(adviceText)),
+  remedies: parts.flatMap(remediesOf),
+});
+
+export function capitalised(part: Advice): Advice {
+  const text = adviceText(part);
+  return { text: text.charAt(0).toUpperCase() + text.slice(1), remedies: remediesOf(part) };
+}
+
+export const RECREATE = askingFor('recreate', 'recreate the producer');
+export const NEW_PRODUCER = askingFor('recreate', 'a new producer');
+export const EXIT = askingFor('exit', 'exit with a failure');
