@@ -5,6 +5,7 @@
 import { oncePer } from '../../../support/memoize.js';
 import { reachable } from '../../domain/reachability.js';
 import { fieldNameOf, isFunction, libraryNameOf, ownersOf, textOf, type Value } from '../../domain/values.js';
+import { isArgument } from '../entry-points/invoke.js';
 import { addHook, isRemoteCode } from './hooks.js';
 import type { Invocation, Machine } from '../machine.js';
 import { addPlugin, parentScopeOf } from './plugins.js';
@@ -16,6 +17,8 @@ export interface Layer {
   readonly application: Value;
   /** The path prefix to which it applies. Empty if it applies to all paths, or if the prefix is unknown. */
   readonly prefix: string;
+  /** Its path is a pattern, a list or unknown, so it may apply to only some of the paths with that prefix. */
+  readonly isPattern?: boolean;
   readonly value: Value;
   /** It was registered with Fastify's `setErrorHandler()`, Hono's `onError()` or Koa's `on('error')`. */
   readonly isErrorHandler: boolean;
@@ -49,7 +52,9 @@ export function routeOf(m: Machine, callee: Value, { args }: Invocation): Route 
  */
 export function noteLayers(m: Machine, callee: Value, { state, args }: Invocation): void {
   const method = fieldNameOf(callee);
-  if (method === 'addHook' && args[1] && !m.previous) addHook(m, state, textOf(args[0]) ?? '', args[1]);
+  if (method === 'addHook' && args[1] && !m.previous) {
+    addHook(m, state, textOf(args[0]) ?? '', args[1], applicationOf(callee));
+  }
   const parent = method === 'register' ? applicationOf(callee) : undefined;
   if (parent && args[0]) addPlugin(m, state, args[0], parent);
   const isKoaListener =
@@ -66,6 +71,8 @@ export function noteLayers(m: Machine, callee: Value, { state, args }: Invocatio
     textOf(isErrorHandler ? undefined : args[0])
       ?.replace(/[*:{].*/, '')
       .replace(/\/$/, '') ?? '';
+  const hasPath = !isErrorHandler && args.length > 1 && !isFunction(args[0]);
+  const isPattern = hasPath && textOf(args[0])?.replace(/\/?\*?$/, '') !== prefix;
   // An argument can be an array or an object of functions. Library values, such as a router, are recorded
   // whole.
   const values = args.flatMap((arg) =>
@@ -81,7 +88,7 @@ export function noteLayers(m: Machine, callee: Value, { state, args }: Invocatio
       continue;
     }
     if (isFunction(unwrap(m, value))) publish(m, state, [unwrap(m, value)]);
-    layers.push({ application, prefix, value, isErrorHandler, isRemote: isRemoteCode(m) });
+    layers.push({ application, prefix, isPattern, value, isErrorHandler, isRemote: isRemoteCode(m) });
   }
 }
 
@@ -106,6 +113,19 @@ export function mountsOf(m: Machine, route: Route): Route[] {
   return [...routes.values()];
 }
 
+/** Whether an application is the scope of a Fastify plugin, and the route is known to be outside of it. */
+export function isOtherScope(m: Machine, scope: Value | undefined, route: Route | undefined): boolean {
+  const around = route ? mountsOf(m, route).map(({ application }) => application) : [];
+  const areScopesKnown = around.some(
+    (application) => /^fastify:\w*\(\)$/.test(libraryNameOf(application) ?? '') && !isArgument(application),
+  );
+  return areScopesKnown && !!scope && !around.includes(scope) && parentScopeOf(m, scope) !== undefined;
+}
+
+/** A prefix matches whole segments: `/orders` covers `/orders/1`, but not `/orders-import`. */
+const mayCover = ({ prefix, isPattern }: Layer, path: string): boolean =>
+  prefix === '' || `${path}/`.startsWith(isPattern ? prefix : `${prefix}/`);
+
 /**
  * The layers of a route's application and of the applications that mount it, innermost first. `isBefore` says
  * whether a layer was registered before the route.
@@ -113,7 +133,7 @@ export function mountsOf(m: Machine, route: Route): Route[] {
 export function layersAround(m: Machine, route: Route): (Layer & { readonly isBefore: boolean })[] {
   return mountsOf(m, route).flatMap(({ application, path, position }) =>
     layersOf(m).flatMap((layer, index) =>
-      layer.application === application && (path?.startsWith(layer.prefix) ?? true)
+      layer.application === application && (path === undefined || mayCover(layer, path))
         ? { ...layer, isBefore: index < position }
         : [],
     ),

@@ -6,10 +6,10 @@ import { cell } from '../../domain/heap.js';
 import { withBranch } from '../../domain/recovery-branches.js';
 import type { Site } from '../../domain/sites.js';
 import type { Outcome, State } from '../../domain/state.js';
-import { nameIn, type Term, type Value } from '../../domain/values.js';
+import { isNullish, nameIn, type Term, type Value } from '../../domain/values.js';
 import { mark, setHandler } from '../error-flow.js';
-import { functionOf, handlersOf, type Handler } from './handler-chain.js';
-import { isArgument, type Result } from '../entry-points/invoke.js';
+import { followersOf, functionOf, handlersOf, type Handler } from './handler-chain.js';
+import { invoke, isArgument, type Result } from '../entry-points/invoke.js';
 import { outerCall, type Entry, type Invocation, type Machine } from '../machine.js';
 import { splitByClass } from './nest-handlers.js';
 import { patch } from '../objects.js';
@@ -120,11 +120,13 @@ function statesAfter(
   return [...handled, ...skipping];
 }
 
+const needsRecovery = ({ errors }: State): boolean =>
+  errors.some((error) => error.table && !has(error, Status.Replaced));
+
 function runHandlers<T extends Outcome>(m: Machine, entry: Entry, outcome: T, error: Value, site: Site): T[] {
   const { state } = outcome;
-  const needsRecovery = state.errors.some((raised) => raised.table && !has(raised, Status.Replaced));
-  const handlers = handlersOf(m, entry, needsRecovery);
-  if (handlers.length > 0 && needsRecovery) {
+  const handlers = handlersOf(m, entry, needsRecovery(state));
+  if (handlers.length > 0 && needsRecovery(state)) {
     state.recoveryBranches = withBranch(state.recoveryBranches, { kind: 'handler', site });
   }
   return statesAfter(m, handlers, state, error, site).map((after) => ({ ...outcome, state: after }));
@@ -145,6 +147,28 @@ export function afterErrorHandlers(m: Machine, entry: Entry, site: Site, outcome
   );
 }
 
+const followerCalls = new WeakSet<Site>();
+
+/**
+ * Runs the next middleware when a route has caught an error and calls `next()`. It gets the route's own
+ * arguments, and may recover because of what it finds there, such as `response.locals.error`.
+ */
+function runFollower(m: Machine, entry: Entry, next: Term, outcome: Outcome, from: Site): Outcome[] {
+  const { state } = outcome;
+  const follower = followersOf(m, entry)[from.chain.filter((call) => followerCalls.has(call)).length];
+  if (!follower || !needsRecovery(state)) {
+    return [outcome];
+  }
+  const site = from.child(follower, from.at);
+  followerCalls.add(site);
+  const args = (functionOf(entry.callee)?.parameterNames ?? []).map((name, index) =>
+    m.values.term('parameter', next.args, { name: name ?? String(index) }),
+  );
+  state.recoveryBranches = withBranch(state.recoveryBranches, { kind: 'handler', site });
+  const results = invoke(m, { callee: follower, receiver: undefined, args }, site, { state });
+  return afterErrorHandlers(m, entry, site, results).map((result) => ({ ...outcome, state: result.state }));
+}
+
 /**
  * Passes the error to the error handlers if a call is `next(error)`, where `next` is the third argument of
  * the running route, or Fastify's `reply.send(error)`. In a handler, the latter passes it to the next one.
@@ -152,11 +176,11 @@ export function afterErrorHandlers(m: Machine, entry: Entry, site: Site, outcome
 export function afterNext(
   m: Machine,
   callee: Term,
-  { args: [error], site }: Invocation,
+  { args: [error = m.values.undefined], site }: Invocation,
   outcomes: Outcome[],
 ): Outcome[] {
   const { entry } = m;
-  if (!entry?.route || !error || m.isMuted || !isArgument(callee)) {
+  if (!entry?.route || m.isMuted || !isArgument(callee)) {
     return outcomes;
   }
   const handlerCall = handlerCallAround(site);
@@ -170,11 +194,15 @@ export function afterNext(
   }
   const { route } = entry;
   const isNext = nameIn(callee, 'parameter') === (functionOf(entry.callee)?.parameterNames[2] ?? '2');
-  return outcomes.flatMap((result) =>
-    !result.isThrow &&
-    result.state.errors.length > 0 &&
-    (isNext || sendsErrorToFastify(result.state, callee, error, route, site))
+  return outcomes.flatMap((result) => {
+    if (result.isThrow || result.state.errors.length === 0) {
+      return [result];
+    }
+    if (isNext && isNullish(error)) {
+      return runFollower(m, entry, callee, result, site);
+    }
+    return isNext || sendsErrorToFastify(result.state, callee, error, route, site)
       ? runHandlers(m, entry, result, error, site)
-      : [result],
-  );
+      : [result];
+  });
 }

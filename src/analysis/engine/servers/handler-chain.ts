@@ -2,16 +2,16 @@
  * Lists the error handlers that can get the error of a route. A handler whose application is not seen to
  * mount the route is assumed to cover it.
  */
+import { State } from '../../domain/state.js';
 import { libraryNameOf, type Value } from '../../domain/values.js';
 import type { IrFunction } from '../../ir/instructions.js';
-import { layersAround, layersOf, mountsOf, type Layer } from './applications.js';
+import { isOtherScope, layersAround, layersOf, type Layer } from './applications.js';
 import { searchOtherFiles } from './handler-search.js';
-import { addedHooksOf, type Hook } from './hooks.js';
-import { isArgument } from '../entry-points/invoke.js';
+import type { Hook } from './hooks.js';
 import type { Entry, Machine } from '../machine.js';
-import { parameterCountOf, resolverOf } from './middleware.js';
+import { hooksOf, parameterCountOf, resolverOf } from './middleware.js';
 import { boundFiltersOf } from './nest-handlers.js';
-import { parentScopeOf } from './plugins.js';
+import { wrappersIn } from './wrapped-handlers.js';
 
 /**
  * How a handler gets the error:
@@ -42,11 +42,21 @@ export function functionOf(value: Value): IrFunction | undefined {
   return value.kind === 'closure' ? value.fn : undefined;
 }
 
+/** express-async-handler returns `(...args) => …`, which Express does not take for an error handler. */
+const hidesParameters = (m: Machine, value: Value): boolean =>
+  wrappersIn(m, m.force(new State(m.shared), value)).some((wrapper) =>
+    libraryNameOf(wrapper)?.startsWith('express-async-handler:'),
+  );
+
 /** @param isBefore - Whether the layer was registered before the route. Undefined if its place is unknown. */
-function handlerIn(m: Machine, { application, value, isErrorHandler }: Layer, isBefore?: boolean): Handler[] {
+function handlerIn(
+  m: Machine,
+  { application, value, isErrorHandler, isPattern }: Layer,
+  isBefore?: boolean,
+): Handler[] {
   const callee = resolverOf(m)(value);
   const count = parameterCountOf(callee);
-  const isInChain = isBefore !== undefined;
+  const isInChain = isBefore !== undefined && !isPattern;
   if (isErrorHandler) {
     // Koa calls every listener. If another application has several handlers, any of them may be in effect.
     const isListener = libraryNameOf(application)?.startsWith('koa:') === true;
@@ -54,7 +64,7 @@ function handlerIn(m: Machine, { application, value, isErrorHandler }: Layer, is
     return [{ callee, style: 'catch', isInChain: isInChain && !isListener && last?.value === value }];
   }
   if (count === 4) {
-    return isBefore === true ? [] : [{ callee, style: 'express', isInChain }];
+    return isBefore === true || hidesParameters(m, value) ? [] : [{ callee, style: 'express', isInChain }];
   }
   const framework = libraryNameOf(application) ?? 'koa';
   if (count !== 2 || isBefore === false || !/koa|hono/.test(framework)) {
@@ -75,15 +85,8 @@ function handlerInHook(m: Machine, { name, value }: Hook): Handler[] {
 function handlersElsewhere(m: Machine, { route }: Entry): Handler[] {
   const functionIn = ({ value }: Layer): IrFunction | undefined => functionOf(resolverOf(m)(value));
   const seen = new Set(route ? layersAround(m, { ...route, path: undefined }).map(functionIn) : []);
-  const areScopesKnown =
-    route &&
-    mountsOf(m, route).some(
-      ({ application }) =>
-        /^fastify:\w*\(\)$/.test(libraryNameOf(application) ?? '') && !isArgument(application),
-    );
   return layersOf(m).flatMap((layer) => {
-    // The handler of a Fastify plugin does not cover the routes outside of it.
-    if (areScopesKnown && parentScopeOf(m, layer.application)) {
+    if (isOtherScope(m, layer.application, route)) {
       return [];
     }
     const isNew = !seen.has(functionIn(layer));
@@ -120,6 +123,13 @@ function layersFor(
   ];
 }
 
+/** The project's functions that run, in order, if a route calls `next()` without an error. */
+export const followersOf = (m: Machine, entry: Entry): Value[] =>
+  layersFor(m, entry)
+    .filter(({ isBefore, isErrorHandler }) => !isBefore && !isErrorHandler)
+    .map(({ value }) => resolverOf(m)(value))
+    .filter((callee) => callee !== entry.callee && (parameterCountOf(callee) ?? 4) < 4);
+
 /** Koa's middleware gets an error in the reverse of the order in which it has run. */
 function unwindingOrderOf<T extends Layer>(layers: readonly T[], { middleware = [] }: Entry): T[] {
   const applications = [...new Set(layers.map(({ application }) => application))];
@@ -130,7 +140,7 @@ function unwindingOrderOf<T extends Layer>(layers: readonly T[], { middleware = 
 
 /** The handlers that get the errors of an entry point, in order. */
 export function handlersOf(m: Machine, entry: Entry, needsRecovery: boolean): Handler[] {
-  const { route, hooks = [] } = entry;
+  const { route } = entry;
   const ofNest = needsRecovery ? nestHandlersOf(m, entry) : [];
   if (entry.kind === 'message') {
     return ofNest;
@@ -144,7 +154,7 @@ export function handlersOf(m: Machine, entry: Entry, needsRecovery: boolean): Ha
   );
   const own = handlersIn(layers.filter((layer) => !inherited.includes(layer)));
   return [
-    ...[...addedHooksOf(m), ...hooks].flatMap((hook) => handlerInHook(m, hook)),
+    ...hooksOf(m, entry).flatMap((hook) => handlerInHook(m, hook)),
     ...handlersIn(unwindingOrderOf(layers, entry)).filter(({ style }) => style === 'koa'),
     ...own.filter(({ style }) => style !== 'koa'),
     ...(needsRecovery ? handlersElsewhere(m, entry) : []),

@@ -18,6 +18,8 @@ import { publish } from '../shared-state.js';
 export interface Hook {
   readonly name: string;
   readonly value: Value;
+  /** The application or the plugin's scope to which it is added. */
+  readonly scope?: Value | undefined;
   /** It is added in a file that ran only in the search for error handlers. */
   readonly isRemote?: boolean;
   /** It runs before the route's handler, and not when the request ends. */
@@ -35,19 +37,25 @@ const AT_END = [
   'errorHandler',
 ];
 
-/** The hooks from `addHook()`. Plugins inherit them, so they are assumed to apply to every route. */
+/** The hooks from `addHook()`. */
 export const addedHooksOf = oncePer<Machine, [], Hook[]>(() => []);
 
 /** Whether the running code is a file that is searched for error handlers. */
 export const isRemoteCode = (m: Machine): boolean => m.wiring?.purpose === 'error-handlers';
 
-export function addHook(m: Machine, state: State, name: string, value: Value): void {
+export function addHook(
+  m: Machine,
+  state: State,
+  name: string,
+  value: Value,
+  scope: Value | undefined,
+): void {
   const isBefore = BEFORE_HANDLER.includes(name);
   if (!isBefore && !AT_END.includes(name)) return;
   publish(m, state, [value]);
   const hooks = addedHooksOf(m);
-  if (!hooks.some((hook) => hook.value === value && hook.name === name)) {
-    hooks.push({ name, value, isBefore, isRemote: isRemoteCode(m) });
+  if (!hooks.some((hook) => hook.value === value && hook.name === name && hook.scope === scope)) {
+    hooks.push({ name, value, scope, isBefore, isRemote: isRemoteCode(m) });
   }
 }
 

@@ -8,8 +8,8 @@ import { Site } from '../../domain/sites.js';
 import { State } from '../../domain/state.js';
 import { isFunction, libraryNameOf, isNullish, type Value } from '../../domain/values.js';
 import type { IrFunction } from '../../ir/instructions.js';
-import { layersAround, type Layer } from './applications.js';
-import { addedHooksOf, isPromiseHook, stateAfterHook } from './hooks.js';
+import { isOtherScope, layersAround, type Layer } from './applications.js';
+import { addedHooksOf, isPromiseHook, stateAfterHook, type Hook } from './hooks.js';
 import { outerCall, type Entry, type Machine, type Native } from '../machine.js';
 import { publish } from '../shared-state.js';
 import { unwrap, wrappersIn } from './wrapped-handlers.js';
@@ -62,6 +62,12 @@ export function parameterCountOf(value: Value): number | undefined {
 }
 
 const isExpressErrorHandler = (value: Value): boolean => parameterCountOf(value) === 4;
+
+/** The Fastify hooks that may apply to a route. */
+export const hooksOf = (m: Machine, { route, hooks = [] }: Entry): Hook[] => [
+  ...addedHooksOf(m).filter(({ scope }) => !isOtherScope(m, scope, route)),
+  ...hooks,
+];
 
 /** The middleware of a route's applications that runs before it. Koa's middleware is its own route. */
 const layersBefore = (m: Machine, { route, callee }: Entry): Layer[] =>
@@ -120,7 +126,7 @@ export function initialState(m: Machine, entry: Entry, site: Site): State {
   for (const value of [...layers.map((layer) => layer.value), ...middleware]) {
     pass(value, stateAtNext(m, value, new Site(site.at)));
   }
-  const hooks = route ? [...addedHooksOf(m), ...(entry.hooks ?? [])].filter(({ isRemote }) => !isRemote) : [];
+  const hooks = route ? hooksOf(m, entry).filter(({ isRemote }) => !isRemote) : [];
   const isReleasedLater = hooks.some(({ isBefore }) => !isBefore) || mayReleaseLock(entry.callee);
   for (const { value } of hooks.filter(({ isBefore }) => isBefore)) {
     const hook = resolverOf(m)(value);
@@ -175,7 +181,7 @@ const MAX_PASSING_STATES = 4;
  */
 export function afterMiddleware(m: Machine, entry: Entry, start: State, site: Site): State[] {
   const { route, middleware = [] } = entry;
-  const hooks = route ? [...addedHooksOf(m), ...(entry.hooks ?? [])].filter(({ isBefore }) => isBefore) : [];
+  const hooks = route ? hooksOf(m, entry).filter(({ isBefore }) => isBefore) : [];
   const hookValues = hooks.map(({ value }) => value);
   let states = [start];
   for (const value of [...layersBefore(m, entry).map((layer) => layer.value), ...hookValues, ...middleware]) {

@@ -230,3 +230,55 @@ app.use(async (ctx) => { try { await send(ctx.query); } catch (error) { ctx.thro
 
   expect(rulesFor(routes)).toEqual(rules);
 });
+
+const APP = "import express from 'express'; const app = express();";
+const EXITS = '(error, req, res, next) => process.exit(1)';
+const ANSWERS = '(error, req, res, next) => res.sendStatus(400)';
+const STORES =
+  'async (req, res, next) => { try { await send(req.body); } catch (error) { res.locals.error = error; } next(); }';
+const EXIT_HOOK = "addHook('onError', async () => process.exit(1));";
+
+it.each([
+  [
+    'the wrapper of an error handler',
+    `${APP} import wrap from 'PIECE'; app.${ROUTE} app.use(wrap(${EXITS}));`,
+    'express-async-handler',
+    '@acme/tracing',
+  ],
+  ...["'/orders'", "'/:tenant/admin'", "['/a', '/b']", '/admin/'].map((path) => [
+    `the path ${path} of a handler that answers`,
+    `${APP} app.post('/orders-import', (req) => send(req.body)); app.use(PIECE, ${ANSWERS}); app.use(${EXITS});`,
+    "'/orders-import'",
+    path,
+  ]),
+  [
+    'the next function of the route',
+    `${APP} app.post('/', ${STORES}, (req, res, next) => next(), (req, res) => { if (res.locals.error) PIECE; res.end(); });`,
+    'res.status(503)',
+    'process.exit(1)',
+  ],
+  [
+    'the next middleware of the application',
+    `${APP} app.post('/', ${STORES}); app.use((req, res, next) => { PIECE; }); app.use(${EXITS});`,
+    'res.end()',
+    'next(res.locals.error)',
+  ],
+  [
+    'the scope of a Fastify hook',
+    `${FASTIFY} import fp from 'fastify-plugin'; app.register(PIECE(async (scope) => { scope.${EXIT_HOOK} })); app.${ROUTE}`,
+    '',
+    'fp',
+  ],
+  [
+    'the parent of a Fastify scope',
+    `${FASTIFY} app.register(async (scope) => { scope.${EXIT_HOOK} PIECE.register(async (api) => { api.${ROUTE} }); });`,
+    'app',
+    'scope',
+  ],
+])('depends on %s', (_name, routes, keeps, recovers) => {
+  const rulesWith = (piece: string): string[] =>
+    lint(`${PUBLISHER}\n${routes.replace('PIECE', piece)}`, 'app.js').map(({ rule }) => rule);
+
+  expect.soft(rulesWith(keeps)).toEqual(['no-defunct-producer-reuse']);
+  expect.soft(rulesWith(recovers)).toEqual([]);
+});
