@@ -8,10 +8,17 @@ import { oncePer } from '../../support/memoize.js';
 import { addTo } from '../../support/multimap.js';
 import { has, Status, type ErrorRecord } from '../domain/errors.js';
 import { isWithin, type Site } from '../domain/sites.js';
-import { Flag, hasFlag, partsOf, type Term } from '../domain/values.js';
+import type { State } from '../domain/state.js';
+import { Flag, hasFlag, libraryNameOf, partsOf, type Term, type Value } from '../domain/values.js';
 import type { Machine } from '../engine/machine.js';
+import { isTakenFrom } from '../engine/queues.js';
 import type { Location } from '../ir/instructions.js';
 import type { Observer, OperationEvent } from './events.js';
+
+interface Change {
+  readonly receiver?: Value;
+  readonly args: readonly Value[];
+}
 
 /** What the paths without a failure do after a commit. */
 class Successes {
@@ -21,13 +28,35 @@ class Successes {
   readonly committed = new Map<Site | undefined, Set<Term>>();
   /** The records of each send. */
   readonly sent = new Map<Site, Set<Term>>();
+  readonly tests = new Map<Site, Value>();
+  /** The unknown calls and the assignments to fields. Undefined for one that also follows a failure. */
+  readonly changes = new Map<Site, Change | undefined>();
 }
 
 const successesOf = oncePer<Machine, [], Successes>(() => new Successes());
 
+const followsCommit = ({ isRoutine, sessions }: State): boolean =>
+  isRoutine && sessions.some(({ phase }) => phase === 'committed');
+
 export function periodicSends(m: Machine): Observer {
-  const { loops, timers, committed, sent } = successesOf(m);
+  const { loops, timers, committed, sent, tests, changes } = successesOf(m);
+  const noteChange = (state: State, site: Site, change: Change): void => {
+    if (state.errors.some((error) => error.table && !has(error, Status.Restarted))) {
+      changes.set(site, undefined);
+    } else if (followsCommit(state) && !changes.has(site)) {
+      changes.set(site, change);
+    }
+  };
   return {
+    calledUnknown(_callee, { state, site, receiver, args }) {
+      noteChange(state, site, { receiver, args });
+    },
+    retained(state, value, _target, site) {
+      noteChange(state, site, { args: [value] });
+    },
+    branched(state, test, _code, site) {
+      if (followsCommit(state)) tests.set(site, test);
+    },
     repeated({ isRoutine, sessions }, loop) {
       if (
         isRoutine &&
@@ -36,8 +65,8 @@ export function periodicSends(m: Machine): Observer {
         loops.add(loop.at);
       }
     },
-    scheduled({ isRoutine, sessions }, timer) {
-      if (isRoutine && sessions.some(({ phase }) => phase === 'committed')) timers.add(timer.at);
+    scheduled(state, timer) {
+      if (followsCommit(state)) timers.add(timer.at);
     },
     operation({ state, site, operation, session, payload }) {
       if (!state.isRoutine) return;
@@ -56,15 +85,42 @@ export const isNextTick = (m: Machine, { faults }: ErrorRecord, { chain }: Site)
   );
 
 /** Whether records come from a buffer or a variable, which a success may have changed unlike a failure. */
-const areFromState = (payload: Term): boolean =>
-  hasFlag(payload, Flag.Shared | Flag.Counter) || partsOf(payload).some(({ kind }) => kind === 'object');
+const areFromState = (m: Machine, payload: Term): boolean =>
+  hasFlag(payload, Flag.Shared | Flag.Counter) ||
+  partsOf(payload).some((part) => part.kind === 'object' || isTakenFrom(m, part));
+
+/** Whether records come from a parameter, an import or a query, and not only from settings and the clock. */
+const hasInput = (payload: Term): boolean =>
+  partsOf(payload).some(
+    (part) =>
+      part.kind === 'term' &&
+      (part.op === 'await' || (part.args.length === 0 && part.op !== 'volatile' && !libraryNameOf(part))),
+  );
+
+/**
+ * Whether only a success changes what a loop sends or tests, so that the loop repeats the work that fails:
+ *
+ *   while (!row.isSent) try { await publish(row.text); await row.markSent(); } catch { … }
+ */
+function advancesOnSuccess(m: Machine, loop: Site, payload: Term): boolean {
+  const { tests, changes } = successesOf(m);
+  const tested = [...tests]
+    .flatMap(([site, test]) => (site.caller === loop.caller && isWithin(site, loop) ? partsOf(test) : []))
+    .flatMap((part) => [part, ...partsOf(m.awaited.get(part) ?? part)]);
+  const isRead = ({ receiver = m.values.undefined, args }: Change): boolean =>
+    partsOf(payload).includes(receiver) || [receiver, ...args].some((value) => tested.includes(value));
+  return (
+    hasInput(payload) &&
+    [...changes].some(([site, change]) => change && isWithin(site, loop) && isRead(change))
+  );
+}
 
 /**
  * Whether the send that follows an error would also have followed a success. Final once the entry point has
  * run.
  */
 export function isPeriodic(error: ErrorRecord, { m, site, session, payload }: OperationEvent): boolean {
-  if (!payload || areFromState(payload)) return false;
+  if (!payload || areFromState(m, payload)) return false;
   const { loops, committed, sent } = successesOf(m);
   if (!error.loop) {
     // A timer is not followed after a success, so only the clock shows that its records are made anew.
@@ -78,6 +134,7 @@ export function isPeriodic(error: ErrorRecord, { m, site, session, payload }: Op
     !isAttempt &&
     loops.has(error.loop.at) &&
     committed.get(session.begin)?.has(payload) === true &&
-    sent.get(site)?.size === 1
+    sent.get(site)?.size === 1 &&
+    !advancesOnSuccess(m, error.loop, payload)
   );
 }

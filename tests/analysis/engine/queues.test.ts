@@ -222,3 +222,63 @@ it("finds the producer in a factory's state object", () => {
 }`),
   ).toEqual(SWALLOWED);
 });
+
+it.each([
+  ['rows.length', 'rows.slice(0, 9)', 'rows.splice(0, 9);'],
+  ['true', '[rows[0]]', 'rows.shift();'],
+  ['true', '[cursor.current]', 'await cursor.advance();'],
+  ['!row.sentAt', '[{ value: row.text, key: Date.now() }]', 'await row.update({ sentAt: 1 });'],
+  ['!row.sentAt', '[{ value: row.text }]', 'row.sentAt = await db.now();'],
+  ['await db.isPending(row.id)', 'rows', 'await db.markSent(row.id);'],
+])('reports the replay in while (%s) of %s if only a success runs %s', (test, records, advance) => {
+  expect(
+    rulesFor(`export async function relay(rows, row, cursor, db) {
+  while (${test}) { try { await publish(${records}); ${advance} } catch { await replace(); } }
+}`),
+  ).toEqual(REPLAY);
+});
+
+it.each([
+  ['await registry.touch(node.id);', ''],
+  ['node.lastBeat = Date.now();', ''],
+  ['', 'await node.refresh();'],
+])('accepts a heartbeat without a clock that also runs %s%s', (onSuccess, always) => {
+  expect(
+    rulesFor(`export async function beat(node, registry, signal) {
+  while (!signal.aborted) {
+    try { await publish([{ value: node.id }]); ${onSuccess} } catch { await replace(); }
+    ${always}
+  }
+}`),
+  ).toEqual([]);
+});
+
+it.each([
+  ['if (++job.attempts >= 3) jobs.shift();', REPLAY],
+  ['if (job.isLast) jobs.length = 0; else jobs.shift();', []],
+  ['if (job.isUrgent) console.warn(job); jobs.shift();', []],
+])('judges each path of a handler that runs %s', (removal, rules) => {
+  expect(
+    rulesFor(`const jobs = []; export const add = (job) => jobs.push(job);
+export async function flush() {
+  while (jobs.length) {
+    const job = jobs[0];
+    try { await publish(job.messages); jobs.shift(); } catch { await replace(); ${removal} }
+  }
+}`),
+  ).toEqual(rules);
+});
+
+it.each([
+  ['jobs.unshift(...batch);', SWALLOWED],
+  ['jobs = [...batch, ...jobs];', SWALLOWED],
+  ['jobs.unshift(...batch); health.isOk = false;', []],
+])('does not take a batch that is put back for a recovery: %s', (handler, rules) => {
+  expect(
+    rulesFor(`let jobs = []; export const add = (job) => jobs.push(job), health = { isOk: true };
+export async function flush() {
+  const batch = jobs.splice(0);
+  try { await publish(batch); } catch { ${handler} }
+}`),
+  ).toEqual(rules);
+});
