@@ -56,7 +56,11 @@ export const isJoined = (value: Value): boolean => value.kind === 'term' && valu
 const isBoolean = (value: Value): boolean => value.kind === 'constant' && typeof value.value === 'boolean';
 
 const isSameStep = (a: Term, b: Term): boolean =>
-  a.op === 'counter' && b.op === a.op && a.site === b.site && a.args[0] === b.args[0] && a.flags === b.flags;
+  a.op === 'counter' &&
+  b.op === a.op &&
+  a.site === b.site &&
+  a.args.every((arg, at) => arg === (b.args[at] ?? arg)) &&
+  a.flags === b.flags;
 
 /**
  * Whether nothing is known of a value that a join would lose. A constant of a library is as good as unknown.

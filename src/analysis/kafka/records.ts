@@ -19,9 +19,9 @@ import {
   type Value,
   type Values,
 } from '../domain/values.js';
-import { caughtErrors, mark } from '../engine/error-flow.js';
+import { caughtErrors, errorsWhere, mark } from '../engine/error-flow.js';
 import type { Machine } from '../engine/machine.js';
-import { PUT_BACK } from '../engine/queues.js';
+import { isTakenFrom, PUT_BACK } from '../engine/queues.js';
 import { isModelCode } from '../project/project.js';
 import type { ClientCall, Observer, OperationEvent } from './events.js';
 
@@ -116,11 +116,25 @@ export function inputsOf(m: Machine, value: Value, known = new Map<Value, Value>
 /** The error's handler has added to a list from which the work is taken. */
 const REQUEUED = newStatus();
 
-export const requeues: Observer = {
-  retained(state, _value, target) {
+/** The handler has returned the failed records to the list that they came from: `rest.unshift(...chunk)`. */
+const CHUNK_RETURNED = newStatus();
+
+export const requeues = (m: Machine): Observer => ({
+  retained(state, value, target) {
     if (state.get(target)?.isQueue) mark(state, caughtErrors(state), REQUEUED);
+    if (state.errors.length === 0 || !isTakenFrom(m, target)) return;
+    const added = rootsOf(digest(m.values, state, value));
+    const isReturned = ({ payloads: [failed] }: Fault): boolean =>
+      failed?.roots.some(
+        (root) => (root.op === 'taken' || root.op === 'part' || root.op === 'index') && added.includes(root),
+      ) === true;
+    mark(
+      state,
+      errorsWhere(state, ({ faults }) => faults.some(isReturned)),
+      CHUNK_RETURNED,
+    );
   },
-};
+});
 
 /** Whether the records come from a queue or a buffer that the path has taken from since the error. */
 const isRemoved = (payload: Term, error: ErrorRecord): boolean =>
@@ -147,6 +161,7 @@ function isAged(payload: Term, error: ErrorRecord): boolean {
     return true;
   }
   if (isRefilled(payload, error)) return true;
+  if (has(error, CHUNK_RETURNED) && !has(error, Status.Restarted)) return false;
   const isLibraryRetry = error.loop && isModelCode(error.loop.at) && has(error, Status.Counted);
   return (
     !has(error, REQUEUED) &&

@@ -272,10 +272,12 @@ export async function flush() {
 it.each([
   ['jobs.unshift(...batch);', SWALLOWED],
   ['jobs = [...batch, ...jobs];', SWALLOWED],
+  ['jobs = batch.concat(jobs);', SWALLOWED],
   ['jobs.unshift(...batch); health.isOk = false;', []],
 ])('does not take a batch that is put back for a recovery: %s', (handler, rules) => {
   expect(
     rulesFor(`let jobs = []; export const add = (job) => jobs.push(job), health = { isOk: true };
+export function clear() { jobs = []; }
 export async function flush() {
   const batch = jobs.splice(0);
   try { await publish(batch); } catch { ${handler} }

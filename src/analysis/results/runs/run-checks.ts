@@ -209,7 +209,7 @@ function runOnce(
         ...fateQuery.observers,
         periodicSends(m),
         cutErrors(m),
-        requeues,
+        requeues(m),
         ...(extraCheck ? [extraCheck(context)] : []),
       ];
       observer = broadcast(
