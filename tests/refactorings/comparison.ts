@@ -9,7 +9,7 @@ import { IS_EXHAUSTIVE } from '../harness/thoroughness.js';
 import { NAMED } from './links.js';
 import { NOISE } from './noise.js';
 import { REFACTORINGS } from './refactorings.js';
-import { rename } from './renaming.js';
+import { LOGGER_WORDS, OTHER_WORDS, rename, renameHelpersTo, UNRELATED_PROPERTIES } from './renaming.js';
 import { Rewriter, type Refactoring } from './rewriter.js';
 import { split, SPLITS } from './splitting.js';
 
@@ -76,7 +76,20 @@ export const MOVES: Record<string, Change> = Object.fromEntries(
   Object.entries(SPLITS).map(([name, isMoved]) => [name, splitting(isMoved)]),
 );
 
-export const RENAMES: Record<string, Change> = { rename: rewriting(rename) };
+export const RENAMES: Record<string, Change> = {
+  rename: rewriting(rename),
+  'helpers named like loggers': rewriting(renameHelpersTo(LOGGER_WORDS)),
+  'helpers named like locks and parsers': rewriting(renameHelpersTo(OTHER_WORDS)),
+  'imported helpers named like loggers': (source, file) => {
+    const text = new Rewriter(source, /tsx?$/.test(file), renameHelpersTo(LOGGER_WORDS)).text();
+    const move = splitting(SPLITS['move-helpers']);
+    const [before, after] = [source, sourceOf(text, file)].map((program) => move(program, file));
+    // What the move itself changes is tested with the moves.
+    return after && before?.join() === after.join() ? kindsIn(source) : after;
+  },
+  'unrelated properties': (source, file) =>
+    kindsIn(sourceOf(`${source.text}\n${UNRELATED_PROPERTIES}`, file)),
+};
 
 /**
  * For each change that alters the findings, the kinds of which there are more and fewer afterwards:

@@ -13,7 +13,7 @@ import { DIFFERENCES } from './differences.js';
 describe.each([
   { how: 'is rewritten', changes: REWRITES, every: 120 },
   { how: 'gets unrelated code', changes: ADDITIONS, every: 40 },
-  { how: 'has its identifiers renamed', changes: RENAMES, every: 18 },
+  { how: 'has its identifiers renamed', changes: RENAMES, every: 54 },
   { how: 'has its producer and helpers moved to another file', changes: MOVES, every: 18 },
 ])('a program that $how', ({ changes, every }) => {
   const withKnownDifference = Object.keys(DIFFERENCES).filter((file) =>

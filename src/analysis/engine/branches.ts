@@ -11,6 +11,7 @@ import { Flag, hasFlag, PROGRESS, rootsOf, type Value } from '../domain/values.j
 import type { Branch } from '../ir/instructions.js';
 import { onlyGuards } from '../ir/uses.js';
 import { isModelCode } from '../project/project.js';
+import { isLogCall } from './calls/escalation.js';
 import { assume, type Split } from './conditions.js';
 import {
   caughtErrors,
@@ -126,7 +127,7 @@ function keepOutcome({ values }: Machine, state: State, test: Value, side: boole
 export function branch(m: Machine, state: State, code: Branch, test: Value, position: Position): Split {
   m.events.branched(state, test, code, position.site);
   const isOnError = test.taint !== 0;
-  const onlyLogs = (): boolean => onlyGuards(code, ({ path }) => m.models.isLogger(path, undefined));
+  const onlyLogs = (): boolean => onlyGuards(code, (call) => isLogCall(m, call));
   if (state.errors.length > 0 && isNumeric(test) && !isOnError && !onlyLogs()) {
     markBounded(state);
     if (!code.loopExit && mayCountAttempts(state, test, position)) markBounded(state, Status.Counted);

@@ -52,7 +52,7 @@ export function moduleVariable(m: Machine, state: State, module: IrModule, name:
   return variable && firstOf(state, readVariable(m, state.fork(), [scopeOf(m, module)], variable));
 }
 
-function field(m: Machine, state: State, object: Value, name: string): Value | undefined {
+export function fieldOf(m: Machine, state: State, object: Value, name: string): Value | undefined {
   // A getter may run, and needs a site.
   const site = new Site({ ...m.project.linted.main.at });
   return firstOf(state, load(m, state.fork(), object, m.values.constant(name), outermost(site)));
@@ -82,7 +82,7 @@ export function valueAtPath(
 ): Value | undefined {
   const state = new State(m.shared);
   let value = bindingValue(m, state, module, name);
-  for (const key of fields) value &&= field(m, state, value, key);
+  for (const key of fields) value &&= fieldOf(m, state, value, key);
   return value && force(m, state, value);
 }
 
@@ -96,12 +96,12 @@ function valueInScript(m: Machine, state: State, file: string, name: string | un
     return source === undefined ? undefined : exportedValue(m, state, source, name);
   }
   const commonJs = moduleVariable(m, state, module, 'module');
-  const exports = commonJs && field(m, state, commonJs, 'exports');
+  const exports = commonJs && fieldOf(m, state, commonJs, 'exports');
   if (!exports || name === undefined) return exports && force(m, state, exports);
   const value =
     name === 'default'
       ? (state.get(exports)?.fields.get(name) ?? exports)
-      : field(m, state, force(m, state, exports), name);
+      : fieldOf(m, state, force(m, state, exports), name);
   return value && force(m, state, value);
 }
 
@@ -182,7 +182,7 @@ function resolve(m: Machine, state: State, value: Term, file: string): Value | u
   if (name === undefined) return m.values.typed(force(m, state, owner), value.shape);
   if (lazyFiles(m).has(owner)) return exportedValue(m, state, file, name);
   const object = force(m, state, owner);
-  const member = object === owner ? undefined : field(m, state, object, name);
+  const member = object === owner ? undefined : fieldOf(m, state, object, name);
   return member && force(m, state, member);
 }
 
@@ -221,5 +221,5 @@ export function importValue(
       target?.kind === 'file' && m.project.isInstalled(target.file) && !m.project.isInstalled(from);
     return isPackage && whole.kind === 'object' && !state.get(whole)?.prototype ? module : whole;
   }
-  return field(m, state, module, name) ?? values.term('import', [], { name });
+  return fieldOf(m, state, module, name) ?? values.term('import', [], { name });
 }

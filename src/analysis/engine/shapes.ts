@@ -3,10 +3,11 @@
  * matter to the analysis.
  */
 import { oncePer } from '../../support/memoize.js';
+import { looksLikeLoggerType } from '../domain/name-guesses.js';
 import { State } from '../domain/state.js';
 import type { LazyShape, Shape } from '../domain/values.js';
 import type { Import, IrModule } from '../ir/instructions.js';
-import type { TypeExpression } from '../ir/type-expression.js';
+import { neverReturnsWith, type TypeExpression } from '../ir/type-expression.js';
 import { isInstalledDeclaration } from '../project/installed/installed-wrappers.js';
 import type { Export } from '../project/project.js';
 import type { Machine } from './machine.js';
@@ -130,7 +131,9 @@ function importedType(
   if (target.kind !== 'file' || first === undefined) return undefined;
   const found =
     m.project.findDeclaredType(target.file, first) ??
-    (m.project.reachesClient(target.file, first) ? m.project.findExport(target.file, first) : undefined);
+    (m.project.reachesClient(target.file, first) || looksLikeLoggerType(first)
+      ? m.project.findExport(target.file, first)
+      : undefined);
   const shape = exportedType(m, found, others);
   if (others.length > 0 || !m.project.isInstalled(target.file)) {
     return shape;
@@ -214,7 +217,11 @@ function resolve(m: Machine, module: IrModule, type: TypeExpression): Shape | un
     case 'index':
       return memberShape(m, resolveType(m, module, type.object), type.key);
     case 'function':
-      return { is: 'function', returns: lazyType(m, module, type.returns) };
+      return {
+        is: 'function',
+        returns: lazyType(m, module, type.returns),
+        neverReturns: neverReturnsWith(type.returns),
+      };
     default:
       return undefined;
   }

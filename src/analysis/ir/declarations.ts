@@ -7,7 +7,13 @@ import { requiredSpecifier } from './calls.js';
 import { annotationOf, lowerFunction } from './functions.js';
 import type { Property } from './instructions.js';
 import { declarationOf, hoistedNames, lexicalNames, pathOf } from './names.js';
-import { fieldsOf, typeArgumentsOf, typeExpressionOf, type TypeExpression } from './type-expression.js';
+import {
+  fieldsOf,
+  neverReturnsWith,
+  typeArgumentsOf,
+  typeExpressionOf,
+  type TypeExpression,
+} from './type-expression.js';
 
 /** The hidden variable that holds `export default …`. */
 export const DEFAULT_EXPORT = 'default';
@@ -89,11 +95,23 @@ function hoist(b: Builder, statement: TSESTree.Node): void {
   }
 }
 
+/** Gives `declare function halt(): never` its type. Any other such function is an unknown global. */
+function declareExit(b: Builder, node: TSESTree.TSDeclareFunction): void {
+  const { id } = node;
+  const returns = typeExpressionOf(node.returnType?.typeAnnotation);
+  if (!node.declare || !id || !neverReturnsWith(returns)) return;
+  b.declare(id.name).type = { is: 'function', returns };
+  b.statement(() => {
+    b.write(id.name, b.prim('unknown', [], id), node);
+  });
+}
+
 /** Declares the names of a block and defines its functions. */
 export function hoistDeclarations(b: Builder, statements: readonly TSESTree.Node[]): void {
   for (const statement of statements) hoist(b, statement);
   for (const statement of statements) {
     const node = declarationOf(statement);
+    if (node.type === T.TSDeclareFunction) declareExit(b, node);
     if (node.type !== T.FunctionDeclaration) continue;
     b.statement(() => {
       b.write(

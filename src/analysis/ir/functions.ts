@@ -7,7 +7,7 @@ import { Builder, UNDEFINED, type FunctionOptions, type ModuleContext, type Scop
 import { EXCEPTION, RECEIVER, REST, type IrFunction, type Operand } from './instructions.js';
 import type { TypeTag } from './jsdoc.js';
 import { boundNames, hoistedNames, initialisedNames } from './names.js';
-import { typeExpressionOf, type TypeExpression } from './type-expression.js';
+import { neverReturnsWith, typeExpressionOf, type TypeExpression } from './type-expression.js';
 
 type Header = Pick<IrFunction, 'name' | 'kind' | 'at'> &
   Partial<Pick<IrFunction, 'isAsync' | 'isGenerator' | 'isPrivate' | 'decorators'>>;
@@ -26,6 +26,7 @@ export function beginFunction(module: ModuleContext, outer: Builder | undefined,
     parameters: [],
     parameterNames: [],
     restIndex: undefined,
+    neverReturns: undefined,
     registerCount: EXCEPTION + 1,
     instructionCount: 0,
     captures: new Set(),
@@ -136,6 +137,7 @@ export function lowerFunction(
   b.returnType = node.returnType
     ? typeExpressionOf(node.returnType.typeAnnotation)
     : tags.find(({ tag }) => tag === 'returns')?.type;
+  b.fn.neverReturns = neverReturnsWith(b.returnType);
   lowerParameters(b, node, tags);
   if (prototype === undefined) options.initialise?.(b);
   else b.initialise = options.initialise;

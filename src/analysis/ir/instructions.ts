@@ -2,7 +2,7 @@
  * The intermediate representation: one control-flow graph for each function, over registers. It is plain data
  * without pointers into the syntax tree, so that the tree of a dependency can be dropped.
  */
-import type { TypeExpression } from './type-expression.js';
+import type { NeverReturns, TypeExpression } from './type-expression.js';
 
 /** A range of a source file. There is one object for each syntax node. */
 export interface Location {
@@ -192,6 +192,7 @@ export interface IrFunction {
   readonly parameterNames: (string | undefined)[];
   /** The index of the first argument that register 1 holds; undefined if it is never read. */
   restIndex: number | undefined;
+  neverReturns: NeverReturns;
   registerCount: number;
   instructionCount: number;
   /** The variables of outer functions that it or its inner functions use. */

@@ -24,6 +24,15 @@ export const collectionOf = (item: TypeExpression): TypeExpression => ({
   args: [item],
 });
 
+/** A function never returns if its result has the type `never`, or `Promise<never>` and is awaited. */
+export type NeverReturns = 'always' | 'if-awaited' | undefined;
+
+export function neverReturnsWith(result: TypeExpression | undefined): NeverReturns {
+  if (result?.is !== 'name') return undefined;
+  if (result.path[0] === 'never') return 'always';
+  return result.path[0] === 'Promise' && neverReturnsWith(result.args[0]) ? 'if-awaited' : undefined;
+}
+
 interface ImportType {
   readonly source?: TSESTree.Literal;
   readonly argument?: { readonly literal?: TSESTree.Literal };
@@ -67,6 +76,8 @@ export function typeExpressionOf(node: TSESTree.TypeNode | undefined): TypeExpre
   switch (node?.type) {
     case T.TSTypeReference:
       return { is: 'name', path: pathOf(node.typeName), args: typeArgumentsOf(node) ?? [] };
+    case T.TSNeverKeyword:
+      return { is: 'name', path: ['never'], args: [] };
     case T.TSImportType:
       return importTypeOf(node);
     case T.TSUnionType:

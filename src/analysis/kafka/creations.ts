@@ -8,6 +8,7 @@ import type { Value } from '../domain/values.js';
 import { caughtErrors, markReplaced } from '../engine/error-flow.js';
 import type { Invocation, Machine } from '../engine/machine.js';
 import { clientShape, kindOf, partOf } from './api.js';
+import { noteRetries } from './crashes.js';
 import type { ClientCall, Creation, Observer } from './events.js';
 import { firstSetting, type Setting } from './settings-reader.js';
 
@@ -109,6 +110,7 @@ export class Creations {
     const inherited = profileOf(client).transactional.inheritsFromKafka ? [clientSettings] : [];
     const settings = [args[0] ?? rest ?? this.m.values.undefined, ...inherited];
     const creation = { ...creationBy(invocation, created), client, settings, clientSettings, path: [] };
+    if (!isProducer) noteRetries(this.m, creation);
     if (isProducer) this.#create(creation, created);
     else this.observer.createdConsumer(creation);
   }

@@ -8,6 +8,7 @@ import { getterField, nameOf } from '../engine/keys.js';
 import { innerCall, type Invocation, type Machine, type Native } from '../engine/machine.js';
 import { store, withOwnStores } from '../engine/objects.js';
 import { negate } from '../engine/operators.js';
+import { exitProcess } from '../engine/process-exit.js';
 import { mayThrow } from '../engine/promises.js';
 import { forgetFields } from '../engine/calls/skipped-effects.js';
 import { asCopyOf } from '../engine/queues.js';
@@ -33,7 +34,7 @@ const CHANGING = [
   'Reflect.setPrototypeOf',
 ];
 const OTHER_GLOBALS =
-  /^(?:Promise|Map|Set|WeakMap|WeakSet|Boolean|console|process|globalThis|global|performance|crypto|fetch|structuredClone|queueMicrotask|set(?:Timeout|Interval|Immediate)|Abort(?:Controller|Signal)|Infinity|NaN|it|test)$/;
+  /^(?:Promise|Map|Set|WeakMap|WeakSet|Boolean|console|process|Deno|globalThis|global|performance|crypto|fetch|structuredClone|queueMicrotask|set(?:Timeout|Interval|Immediate)|Abort(?:Controller|Signal)|Infinity|NaN|it|test)$/;
 const VOLATILE =
   /^(?:Date\.now|Math\.random|performance\.now|process\.(?:hrtime|uptime).*|crypto[.:](?:webcrypto\.)?(?:random\w+|getRandomValues)|uuid:v[1467]|uuid\/v[14]:|uuidv7:uuidv7|short-uuid:generate|nanoid(?:\/[\w-]+)?:(?:nanoid|customAlphabet\(\))|ulid:ulid|cuid:|@paralleldrive\/cuid2:createId)$/;
 
@@ -223,11 +224,6 @@ const parse: Native = (m, call) => [
   ...(mayThrow(m, call.state, call) ? [throwOwnError(m, call.state.fork(), call.site)] : []),
 ];
 
-const exit: Native = (m, { state, site }) => {
-  if (m.entry) m.host.exit({ state, kind: 'exit', value: m.values.undefined, entry: m.entry, site });
-  return [];
-};
-
 const callWith: Native = (m, call) => {
   const [receiver = m.values.undefined, ...args] = call.args;
   const code = call.code && { ...call.code, path: call.code.path.slice(0, -1) };
@@ -285,8 +281,9 @@ const NATIVES: ReadonlyMap<string, Native> = new Map([
   ['bluebird:promisifyAll', identity],
   ['JSON.parse', parse],
   ...['process.exit', 'process.abort', 'process.kill', 'process:exit', 'process:abort', 'process:kill'].map(
-    (name) => [name, exit] as const,
+    (name) => [name, exitProcess] as const,
   ),
+  ['Deno.exit', exitProcess],
   ['unknown.call', callWith],
   ['unknown.apply', callWith],
   ['unknown.bind', computing((m, { receiver, args }, self) => m.values.bound(receiver, self, args.slice(1)))],

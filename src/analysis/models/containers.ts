@@ -5,6 +5,7 @@
  */
 import { oncePer } from '../../support/memoize.js';
 import { Status } from '../domain/errors.js';
+import { looksLikeContainer } from '../domain/name-guesses.js';
 import { returning } from '../domain/state.js';
 import { libraryNameOf, textOf, type Value } from '../domain/values.js';
 import { caughtErrors, mark } from '../engine/error-flow.js';
@@ -128,7 +129,7 @@ const registerResolvers: Method = (m, { state, receiver, args: [first = receiver
   // Middleware puts a scope on the request, where it has no type.
   for (const name of ['resolve', 'cradle']) {
     attached.set(name, (owner) =>
-      /(?:scope|container)$/i.test(owner.name) ? values.library(`awilix:${name}`) : undefined,
+      looksLikeContainer(owner.name) ? values.library(`awilix:${name}`) : undefined,
     );
   }
   return receiver;

@@ -5,8 +5,9 @@ import { contains } from '../domain/sites.js';
 import { returning, throwing } from '../domain/state.js';
 import type { Value } from '../domain/values.js';
 import { allocate } from '../engine/collections.js';
-import { doubt, errorsIn, onThrow } from '../engine/error-flow.js';
+import { caughtErrors, doubt, errorsIn, onThrow } from '../engine/error-flow.js';
 import { innerCall, type Machine, type Native } from '../engine/machine.js';
+import { exitProcess } from '../engine/process-exit.js';
 import { awaitValue, observe, ONLY_REJECTS, settleChains, toPromise } from '../engine/promises.js';
 import { escape } from '../engine/calls/unknown-calls.js';
 import { instructionsOf } from '../ir/uses.js';
@@ -140,7 +141,7 @@ const construct: Native = (m, call) => {
   const before = state.last;
   state.last = undefined;
   const inner = innerCall(m, call, site.child(construct, site.at), args);
-  return m.call(call.args[0] ?? values.undefined, inner).map((outcome) => {
+  return m.call(call.args[0] ?? values.undefined, inner).flatMap((outcome) => {
     const { state: after, isThrow } = outcome;
     const object = after.get(deferred) ?? heapObject('deferred');
     const settlement = object.items[0];
@@ -153,6 +154,12 @@ const construct: Native = (m, call) => {
       );
     }
     const [executor] = call.args;
+    // `await new Promise(() => {})` in a handler waits for an exit that a timer or a listener will make.
+    const cannotSettle =
+      executor?.kind === 'closure' &&
+      executor.fn.parameters.length === 0 &&
+      executor.fn.restIndex === undefined;
+    if (cannotSettle && caughtErrors(after) !== 0) return exitProcess(m, { state: after, site });
     const canReject =
       operation !== undefined || executor?.kind !== 'closure' || executor.fn.parameters.length !== 1;
     const unsettled = { ...object, isOpen: operation !== undefined, isExact: !canReject };

@@ -183,12 +183,17 @@ export class References {
         (binding) => (typeof binding === 'string' ? importer.imports.get(binding) : binding)?.specifier ?? [],
       );
       if ([...passedOn, ...importer.reexports].some(isOurs)) return undefined;
-      return find(importer, 'import', 'import').flatMap((node) => {
+      const holders = find(importer, 'import', 'import').flatMap((node) => {
         if (node.code.op !== 'import' || !isOurs(node.code.specifier)) return [];
         const { name } = node.code;
         if (name === undefined || (name === 'default' && module.exports.size === 0)) return { node, keys };
         return name === keys[0] ? { node, keys: keys.slice(1) } : [];
       });
+      // A file that uses a class only as a type gets its instances in some other way.
+      const isNamed = [...importer.imports.values()].some(
+        ({ specifier, name }) => name === keys[0] && isOurs(specifier),
+      );
+      return isNamed && holders.length === 0 ? undefined : holders;
     };
     const files = this.crossesFiles ? this.project.allImportersOf(module.file) : undefined;
     return files && all(files.map((file) => inImporter(this.project.load(file))));
@@ -201,7 +206,9 @@ export class References {
         ([, local]) => typeof local === 'string' && module.variables.get(local) === code.variable,
       );
       const imports = names.map(([name]) => this.#importsOf(module, [name, ...keys]));
-      return all([holding(find(module, 'read', code.variable), keys), ...imports]);
+      const readers = all([holding(find(module, 'read', code.variable), keys), ...imports]);
+      // No known file uses the export, so some other code does.
+      return names.length > 0 && readers?.length === 0 ? undefined : readers;
     }
     const name = code.op === 'store' ? keyOf(code.key) : undefined;
     if (code.op !== 'store' || name === undefined) return undefined;

@@ -2,12 +2,8 @@
  * Judges by spelling alone whether a call belongs to a Kafka transaction. Databases spell theirs alike, so
  * some sign of Kafka is required.
  */
-import {
-  DATABASE_METHODS,
-  isProducerName,
-  mentionsKafka,
-  mentionsProducer,
-} from '../../clients/looks-like-kafka.js';
+import { looksLikeProducer } from '../../analysis/domain/name-guesses.js';
+import { DATABASE_METHODS, mentionsKafka, mentionsProducer } from '../../clients/looks-like-kafka.js';
 import { enclosingFunction } from '../../support/syntax/enclosing.js';
 import { AST_NODE_TYPES as T, type Source, type TSESTree } from '../../support/syntax/estree.js';
 import { importedFrom } from '../../support/syntax/imported-from.js';
@@ -59,7 +55,7 @@ export function looksLikeBegin(source: Source, call: TSESTree.CallExpression): b
   const hasWork = method.name === 'transaction' && call.arguments.length > 0;
   const isNamedSo =
     (specifier !== undefined && !specifier.startsWith('.') && mentionsKafka(specifier)) ||
-    (!hasWork && isProducerName(spelledName(method.receiver)));
+    (!hasWork && looksLikeProducer(spelledName(method.receiver)));
   const isDatabase = methods.some((name) => DATABASE_METHODS.includes(name));
   return !isDatabase && (isNamedSo || methods.some((name) => SENDS.includes(name)));
 }

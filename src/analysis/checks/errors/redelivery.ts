@@ -17,12 +17,12 @@
  */
 import type { ErrorRecord, Fault } from '../../domain/errors.js';
 import { rootOf, type Site } from '../../domain/sites.js';
-import { instructionsOf } from '../../ir/uses.js';
 import { isRedelivering } from '../../kafka/consumers.js';
+import { mayHaveNoRetries } from '../../kafka/crashes.js';
 import { retriableVariants } from '../../kafka/effects.js';
 import { isInRunner } from '../../kafka/runner.js';
-import { settingIn } from '../../kafka/settings-reader.js';
 import { certainFaults, reportFault, type Check } from '../check.js';
+import { useOfClientMember } from '../queries/client-members.js';
 import type { Fate } from '../queries/fates/fate.js';
 
 /**
@@ -49,21 +49,15 @@ export const redelivery: Check = (context) => {
   const { m, fates } = context;
   const suspects: Fault[] = [];
   const withOffsets = new Set<Site | undefined>();
-  let isCautious = false;
   return {
-    // Without retries, kafkajs restarts the consumer from the committed offsets.
-    createdConsumer({ state, settings }) {
-      isCautious ||= settings.some((one) => {
-        const retries = settingIn(m, state, one, ['retry', 'retries']);
-        return typeof retries === 'object' && retries.value === m.values.constant(0);
-      });
-    },
     operation({ operation, session }) {
       if (operation === 'sendOffsets') withOffsets.add(session.begin);
     },
     exit(exit) {
       const { state, kind, entry, site } = exit;
       if (kind !== 'throw' || !isRedelivering(entry) || fates.isStopping(state)) return;
+      // Without retries, kafkajs restarts the consumer from the committed offsets.
+      if (mayHaveNoRetries(m, entry)) return;
       for (const error of state.errors) {
         if (
           error.table?.operation === 'commit' &&
@@ -74,13 +68,12 @@ export const redelivery: Check = (context) => {
       }
     },
     finish() {
-      if (suspects.length === 0 || isCautious) return;
+      if (suspects.length === 0) return;
       const functions = [
         ...m.project.linted.functions,
         ...[...m.coverage.entries.values()].flatMap(({ calls }) => [...calls]),
       ];
-      const calls = instructionsOf(functions, 'call');
-      if (calls.some(({ path }) => PRECAUTIONS.includes(path.at(-1) ?? ''))) return;
+      if (useOfClientMember(m, PRECAUTIONS, functions)) return;
       for (const fault of suspects) {
         if (withOffsets.has(fault.begin) && fault.payloads.length > 0 && !fates.mayEndProcess(fault)) {
           reportFault(context, fault, {

@@ -32,6 +32,14 @@ export const unguardedAbort: Check = ({ m, report }) => {
   }[] = [];
   /** For each abort, the handlers that drop the original error in the end. */
   const dropping = new Map<Site, Set<Sink>>();
+  /** The aborts after which a path begins the transaction again. */
+  const retried = new Set<Site | undefined>();
+  /** For each abort, where an error ends up that the program throws instead of the original one. */
+  const substitutes = new Map<Site, Set<Sink>>();
+  /** `throw new Error('gave up')` after the last attempt says less than the abort's error does. */
+  const needsOriginal = (abort: Site, sink: Sink): boolean =>
+    destinations.get(abort)?.has(sink) === true ||
+    (!retried.has(abort) && substitutes.get(abort)?.has(sink) === true);
   /** A caller that drops the error does not speak for other callers, which may need it. */
   function mayReachOtherCaller(abort: Site, sink: Sink): boolean {
     const handler = handlers.get(abort);
@@ -41,6 +49,7 @@ export const unguardedAbort: Check = ({ m, report }) => {
   }
   return {
     operation({ operation, state, site }) {
+      for (const { abort } of operation === 'begin' ? state.errors : []) retried.add(abort);
       if (operation === 'abort' && !handlers.get(site)) {
         handlers.set(site, state.errors[0]?.faults[0]?.handler);
       }
@@ -56,7 +65,8 @@ export const unguardedAbort: Check = ({ m, report }) => {
         if (!abort || !original || error === failure || has(error, Status.Restarted)) continue;
         const own = sinkOf(error);
         const isPassedOn = kind !== 'return' || own === 'caller' || has(error, Status.Surfaced);
-        if (!failure && own) addTo(isPassedOn ? destinations : dropping, abort, own);
+        const passedOn = error.carrier && error.table ? substitutes : destinations;
+        if (!failure && own) addTo(isPassedOn ? passedOn : dropping, abort, own);
         const sink = failure && sinkOf(failure);
         if (!sink || sink === own || (own && has(error, Status.Surfaced))) continue;
         for (const fault of certainFaults(failure)) {
@@ -66,7 +76,7 @@ export const unguardedAbort: Check = ({ m, report }) => {
     },
     finish() {
       for (const { abort, sink, fault, original } of suspects) {
-        if (!destinations.get(abort)?.has(sink) && !mayReachOtherCaller(abort, sink)) continue;
+        if (!needsOriginal(abort, sink) && !mayReachOtherCaller(abort, sink)) continue;
         // If the abort's own callback passes on the wrong error, report the abort call, since that callback
         // has to change.
         const site =

@@ -16,6 +16,7 @@ import type { Value } from '../../domain/values.js';
 import { AUTO_COMMIT, autoCommitIn } from '../../kafka/consumers.js';
 import { firstSetting, settingIn } from '../../kafka/settings-reader.js';
 import type { Check } from '../check.js';
+import { useOfClientMember } from '../queries/client-members.js';
 
 interface Consumer {
   readonly client: ClientId;
@@ -55,7 +56,7 @@ export const autoCommit: Check = ({ m, report }) => {
       const setting = autoCommitIn(m, state, known, keys);
       if (
         store &&
-        !m.project.linted.main.names.has(store.method) &&
+        !useOfClientMember(m, [store.method], m.project.linted.functions) &&
         !['on', 'absent'].includes(autoCommitIn(m, state, known, [[store.key]]))
       ) {
         withoutOffsets.add(created);

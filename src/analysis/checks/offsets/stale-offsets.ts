@@ -14,7 +14,7 @@
  *   await tx.sendOffsets(offsetsAt(String(BigInt(batch.lastOffset()) + 1n)));
  *   await tx.commit();
  */
-import { isWithin, rootOf, type Site } from '../../domain/sites.js';
+import { contains, isWithin, rootOf, type Site } from '../../domain/sites.js';
 import { newMark } from '../../domain/state.js';
 import { shapeOf } from '../../domain/values.js';
 import { derivesFrom, isBatchPayload, isUncommittedOffsets } from '../../kafka/batches.js';
@@ -41,7 +41,10 @@ export const staleOffsets: Check = ({ m, report }) => {
   const mayResolveUnseen = (site: Site): boolean =>
     !resolving.has(rootOf(site)) &&
     (site.at.file !== m.project.linted.file ||
-      m.project.linted.functions.some(({ names }) => names.has('resolveOffset')));
+      m.project.linted.functions.some(
+        ({ at, names, depth }) =>
+          depth > 0 && site.chain.some((call) => contains(at, call.at)) && names.has('resolveOffset'),
+      ));
   return {
     called({ method, invocation: { state, site } }) {
       if (method.role !== 'resolve-offset') return;

@@ -10,6 +10,7 @@
 import { profileOf } from '../../../clients/index.js';
 import { Reason } from '../../domain/doubts.js';
 import { variantsOf, type Fault } from '../../domain/errors.js';
+import { looksLikeKafkaErrorTest } from '../../domain/name-guesses.js';
 import { rootOf, type Site } from '../../domain/sites.js';
 import { fieldNameOf, type Term, type Value } from '../../domain/values.js';
 import { maskOf, type VariantTable } from '../../domain/variants.js';
@@ -58,10 +59,6 @@ export const branchKey = (site: Site): string =>
 export const isSamePlace = (a: Site | undefined, b: Site | undefined): boolean =>
   a !== undefined && b !== undefined && branchKey(a) === branchKey(b);
 
-const KAFKA_WORDS = /fenc|abortable|requires?_?abort|epoch/i;
-/** Words that also occur in tests for the errors of databases and HTTP clients. */
-const GENERAL_WORDS = /timed?.?out|retr[iy]able|fatal/i;
-
 /**
  * Whether a test seems to be written for a Kafka error, judging by the names in it.
  *
@@ -77,8 +74,7 @@ function isMeantForKafka(m: Machine, test: Term, seesOtherErrors: boolean): bool
   // A test that names no error counts only if it is a method call or `instanceof`. Others, such as
   // `error.abortable === undefined`, check on purpose whether a field is missing.
   if (!question && !['method', 'instanceof'].includes(test.op)) return false;
-  const words = wordsIn(test);
-  return KAFKA_WORDS.test(words) || (!seesOtherErrors && GENERAL_WORDS.test(words));
+  return looksLikeKafkaErrorTest(wordsIn(test), seesOtherErrors);
 }
 
 /** Fills `branches` with every branch on an operation's error, by its {@link branchKey}. */

@@ -3,18 +3,23 @@
  * executed here, and only if a report depends on whether they wait for other code.
  */
 import { addTo } from '../../../support/multimap.js';
+import { looksLikeLock, looksLikeLockArgument, looksLikeReading } from '../../domain/name-guesses.js';
 import { digest } from '../../domain/reachability.js';
 import { rootOf, Site } from '../../domain/sites.js';
-import { ownersOf, partsOf, textOf, type Value } from '../../domain/values.js';
+import { newMark, type Outcome } from '../../domain/state.js';
+import { isErrorPath, ownersOf, partsOf, textOf, type Value } from '../../domain/values.js';
 import { outerCall, type Invocation, type Machine } from '../../engine/machine.js';
 import { awaitValue, isCallResult } from '../../engine/promises.js';
 
 /** Helpers that call helpers are followed this far. */
 const MAX_DEPTH = 3;
 
-const LOCK_NAME = /(?<![bc])lock|acquire|mutex|semaphore|(?<!re)lease|^(?:wait|take|once|setnx)$|^waitFor/i;
-/** As in `query('SELECT pg_advisory_lock(1)')` and `redis.set(key, id, 'NX')`. */
-const LOCK_ARGUMENT = /(?<![bc-])lock(?!ed)|\bNX\b|FOR UPDATE(?! SKIP)/i;
+/** A helper has awaited unknown code that may claim something, as `await jobs.updateMany(…)` can. */
+const MAY_CLAIM = newMark();
+
+/** Whether a helper throws after such a call, as in `if (count === 0) throw new Error('already running')`. */
+const isRefusedClaim = ({ state, value, isThrow }: Outcome): boolean =>
+  isThrow && !isErrorPath(value) && (state.marks & MAY_CLAIM) !== 0;
 
 interface Helper {
   readonly callee: Value;
@@ -26,7 +31,8 @@ export class SkippedHelpers {
   /** The last call of each function, by the value that stands for the function in its result. */
   readonly #calls = new Map<Value | undefined, Helper>();
   readonly #awaitedBy = new Map<Site, Set<Helper>>();
-  #depth = 0;
+  /** The calls of the helpers that are being executed, outermost first. */
+  readonly #running: Invocation[] = [];
 
   /** @param guarded - The mark that a path gets when it passes something that may be a lock. */
   constructor(
@@ -36,8 +42,9 @@ export class SkippedHelpers {
 
   noteCall(callee: Value, call: Invocation): void {
     const { state, site } = call;
-    if (this.#depth > 0 && this.#namesLock(call)) state.marks |= this.guarded;
-    if (state.isBusy || (callee.kind !== 'closure' && !this.m.isLazy(callee))) return;
+    const isReadable = callee.kind === 'closure' || this.m.isLazy(callee);
+    if (this.#running.length > 0 && !isReadable) state.marks |= this.#marksOf(call);
+    if (state.isBusy || !isReadable) return;
     const key = digest(this.m.values, state, callee);
     if (this.#calls.get(key)?.call.site !== site) {
       this.#calls.set(key, { callee, call: { ...call, state: state.fork() } });
@@ -58,16 +65,20 @@ export class SkippedHelpers {
     );
   }
 
-  /** A lock in a library or a database shows only in its name. */
-  #namesLock({ state, code, args }: Invocation): boolean {
+  /**
+   * What a helper's call of unknown code may be. A lock in a library or a database shows only in names: those
+   * of the call, or those of the helpers around it if the call does more than read.
+   */
+  #marksOf({ state, code, args }: Invocation): number {
     const texts = args
       .map((arg) => digest(this.m.values, state, arg))
       .flatMap((arg) => [arg, ...partsOf(arg).flatMap((part) => (part.kind === 'term' ? part.args : []))])
-      .map((part) => (part.kind === 'term' ? part.name : textOf(part)));
-    return (
-      code?.path.some((name) => LOCK_NAME.test(name)) === true ||
-      texts.some((text = '') => LOCK_ARGUMENT.test(text))
-    );
+      .map((part) => (part.kind === 'term' ? part.name : (textOf(part) ?? '')));
+    if (!code) return 0;
+    if (code.path.some(looksLikeLock) || texts.some(looksLikeLockArgument)) return this.guarded;
+    if ([...code.path.slice(-2), textOf(args[0]) ?? ''].some(looksLikeReading)) return 0;
+    if (this.#running.some((helper) => helper.code?.path.some(looksLikeLock))) return this.guarded;
+    return code.isAwaited ? MAY_CLAIM : 0;
   }
 
   #mayWait({ callee: written, call }: Helper): boolean {
@@ -76,8 +87,7 @@ export class SkippedHelpers {
     const callee = m.force(state, written);
     if (
       callee.kind !== 'closure' ||
-      this.#depth === MAX_DEPTH ||
-      this.#namesLock(call) ||
+      this.#running.length === MAX_DEPTH ||
       m.project.isTransacting(callee.fn)
     ) {
       return true;
@@ -89,15 +99,15 @@ export class SkippedHelpers {
       rest: call.rest,
     };
     [state.sessions, state.pending, state.marks] = [[], [], 0];
-    this.#depth++;
+    this.#running.push(call);
     const outcomes = m
       .call(callee, alone)
       .flatMap((result) => (result.isThrow ? [] : awaitValue(m, result.state, result.value, alone)));
     const mayWait =
       outcomes.length === 0 ||
-      outcomes.some((outcome) => outcome.state.marks & this.guarded) ||
+      outcomes.some((outcome) => outcome.state.marks & this.guarded || isRefusedClaim(outcome)) ||
       this.mayLock(site);
-    this.#depth--;
+    this.#running.pop();
     return mayWait;
   }
 }

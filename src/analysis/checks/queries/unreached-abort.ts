@@ -4,6 +4,7 @@
  */
 import type { Fault } from '../../domain/errors.js';
 import { contains, type Site } from '../../domain/sites.js';
+import { isLogCall } from '../../engine/calls/escalation.js';
 import type { Machine } from '../../engine/machine.js';
 import type { Block, Location } from '../../ir/instructions.js';
 import { allInstructionsOf } from '../../ir/uses.js';
@@ -48,7 +49,7 @@ export function hasSecondAbort(
 /** Whether a branch throws, and at most logs or creates an error before. */
 export function onlyThrows(m: Machine, { instructions, terminator }: Block): boolean {
   const isQuiet = instructions.every(
-    (code) => code.op !== 'call' || code.isThrown === true || m.models.isLogger(code.path, undefined),
+    (code) => code.op !== 'call' || code.isThrown === true || isLogCall(m, code),
   );
   return (
     isQuiet && (terminator.op === 'throw' || (terminator.op === 'jump' && onlyThrows(m, terminator.target)))

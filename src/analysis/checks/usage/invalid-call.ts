@@ -28,6 +28,7 @@ import { isModelCode } from '../../project/project.js';
 import type { Operation } from '../../../taxonomy/index.js';
 import { about, type Check, type Report } from '../check.js';
 import type { DetailOf } from '../finding-kind.js';
+import { useOfClientMember } from '../queries/client-members.js';
 
 /**
  * Whether an argument certainly does not have the shape that a method expects. An unknown value is assumed to
@@ -124,7 +125,7 @@ function adviceFor(client: ClientId, type: string, operation: Operation): string
 const mentions = (value: Value, name: string): boolean =>
   value.kind === 'term' && (fieldNameOf(value) === name || value.args.some((arg) => mentions(arg, name)));
 
-function detailOf(event: ClientCall, usesGetter: boolean): DetailOf<'invalid-call'> | undefined {
+function detailOf(event: ClientCall, usesGetter: () => boolean): DetailOf<'invalid-call'> | undefined {
   const { method, client, invocation } = event;
   const { operation, style } = method;
   const { args, rest, code } = invocation;
@@ -136,7 +137,7 @@ function detailOf(event: ClientCall, usesGetter: boolean): DetailOf<'invalid-cal
   }
   const givesHandle =
     operation === 'begin' && profileOf(client).behaviour.operationsOn === 'handle' && !callbackOf(event);
-  return givesHandle && code?.isDiscarded && code.isAwaited && !usesGetter ? 'discarded-handle' : undefined;
+  return givesHandle && code?.isDiscarded && code.isAwaited && !usesGetter() ? 'discarded-handle' : undefined;
 }
 
 const transactionGettersOf = oncePer(({ members }: ApiType): string[] =>
@@ -175,8 +176,8 @@ export const invalidCall: Check = ({ m, report }) => ({
       invocation: { site },
     } = event;
     if (operation === undefined || operation === 'create') return;
-    const { names } = m.project.linted.main;
-    const usesGetter = transactionGettersOf(typeOf(client, type)).some((name) => names.has(name));
+    const usesGetter = (): boolean =>
+      useOfClientMember(m, transactionGettersOf(typeOf(client, type))) !== undefined;
     const detail = detailOf(event, usesGetter);
     const wrong = detail === undefined ? wrongArgument(event) : undefined;
     // Skip this inside a library model, such as that of `promisify`, which calls the method on the user's

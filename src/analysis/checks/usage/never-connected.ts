@@ -15,6 +15,7 @@
 import { profileOf } from '../../../clients/index.js';
 import type { Value } from '../../domain/values.js';
 import { about, type Check, type Report } from '../check.js';
+import { useOfClientMember } from '../queries/client-members.js';
 import { isExportedOrReturned } from '../queries/exits.js';
 
 export const neverConnected: Check = ({ m, report }) => {
@@ -45,10 +46,10 @@ export const neverConnected: Check = ({ m, report }) => {
       }
     },
     finish() {
-      const { project } = m;
-      if (project.files.some((file) => project.moduleOf(file)?.main.names.has('connect'))) return;
       for (const [producer, found] of producers) {
-        if (found && !isExportedOrReturned(m, producer)) report(found);
+        if (found && !isExportedOrReturned(m, producer) && !useOfClientMember(m, ['connect'])) {
+          report(found);
+        }
       }
     },
   };

@@ -14,6 +14,7 @@ import {
 } from '../../domain/values.js';
 import type { IrModule } from '../../ir/instructions.js';
 import { isModelCode } from '../../project/project.js';
+import { withoutImpossibleReturns } from '../process-exit.js';
 import { callClosure, construct } from './closure-calls.js';
 import { passesDependency } from '../entry-points/dependencies.js';
 import { errorsIn } from '../error-flow.js';
@@ -21,13 +22,22 @@ import { noteErrorHook } from '../packages/error-hooks.js';
 import { isUnderContract } from './imported-calls.js';
 import { nameOf } from '../keys.js';
 import { endPath, ignoresTypeErrorAt } from '../limits.js';
-import { applySurfaceSetting, callLogger, isFormatting, writtenPath } from './logger-calls.js';
-import type { Invocation, Machine, Model } from '../machine.js';
+import {
+  applySurfaceSetting,
+  callLogger,
+  doesMoreThanLog,
+  isFormatting,
+  isTransport,
+  passesEscalation,
+  writtenPath,
+} from './logger-calls.js';
+import { isAfterFailure, type Invocation, type Machine, type Model } from '../machine.js';
 import { afterNext } from '../servers/error-handlers.js';
 import { load, outcomesOf, resolveObject } from '../objects.js';
 import { DECORATE_METHOD } from '../operators.js';
 import { callPackage, entersPackage } from '../packages/package-calls.js';
 import { throwFromContext } from '../servers/responses.js';
+import { sourceValueOf } from './reached-code.js';
 import { isClassified } from './results.js';
 import { memberName } from '../shapes.js';
 import { hasWrites } from './skipped-effects.js';
@@ -109,6 +119,16 @@ const isWorthResolving = (m: Machine, callee: Term, call: Invocation): boolean =
   isPackageSetUp(m, call) ||
   (makesTransactionValue(m, callee, call) && !wasSkipped(m, callee, call));
 
+/** Calls what looks like a logger. Its source, or a callback that it gets, may show that it does more. */
+function callLoggerAfterFailure(m: Machine, callee: Term, call: Invocation): Outcome[] {
+  const source = sourceValueOf(m, callee);
+  const resolved = { ...call, receiver: sourceValueOf(m, call.receiver) };
+  if (doesMoreThanLog(m, source, resolved)) return callValue(m, source, resolved);
+  return passesEscalation(m, call)
+    ? callUnknown(m, callee, { ...call, args: call.args.map((arg) => m.force(call.state, arg)) }, false)
+    : callLogger(m, callee, call);
+}
+
 function callTerm(m: Machine, callee: Term, call: Invocation): Outcome[] {
   const { state, site } = call;
   const known = m.host.call(callee, call) ?? throwFromContext(m, callee, call);
@@ -123,10 +143,14 @@ function callTerm(m: Machine, callee: Term, call: Invocation): Outcome[] {
   }
   const isLogger =
     m.models.isLogger(path, library) ||
-    (!m.models.isSurfacing(path) && m.models.isLogger(pathOfTerm(callee), library));
+    (!m.models.isSurfacing(path) &&
+      (m.models.isLogger(pathOfTerm(callee), library) || isTransport(m, callee, call)));
   // A call such as `tracer.startActiveSpan('publish', () => producer.send(record))` looks like logging, but
   // it runs an operation.
-  if (isLogger && !wrapsOperation(m, call)) return callLogger(m, callee, call);
+  if (isLogger && !wrapsOperation(m, call)) {
+    const isTrusted = !isAfterFailure(m, state) || m.models.isDeclaredLogger(path);
+    return isTrusted ? callLogger(m, callee, call) : callLoggerAfterFailure(m, callee, call);
+  }
 
   const resolved = m.isLazy(callee) && isWorthResolving(m, callee, call) ? m.force(state, callee) : callee;
   if (resolved !== callee) {
@@ -155,10 +179,11 @@ function pathOfTerm(term: Value | undefined): readonly string[] {
 
 export function callValue(m: Machine, callee: Value, call: Invocation): Outcome[] {
   if (m.project.installedFiles.size === 0 || libraryNameOf(callee) === DECORATE_METHOD) {
-    return dispatch(m, callee, call);
+    return withoutImpossibleReturns(m, callee, call, dispatch(m, callee, call));
   }
   noteErrorHook(m, callee, call);
-  return checkedCall(m, call, () => dispatch(m, callee, call));
+  const outcomes = checkedCall(m, call, () => dispatch(m, callee, call));
+  return withoutImpossibleReturns(m, callee, call, outcomes);
 }
 
 function dispatch(m: Machine, callee: Value, call: Invocation): Outcome[] {

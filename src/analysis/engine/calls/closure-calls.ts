@@ -12,7 +12,13 @@ import { caughtErrors, errorsIn, setHandler } from '../error-flow.js';
 import { execute } from '../execute.js';
 import { isDetachedAgain } from './imported-calls.js';
 import { endPath, MAX_CALL_DEPTH, noteLimit } from '../limits.js';
-import { applySurfaceSetting, callLogger, writtenPath } from './logger-calls.js';
+import {
+  applySurfaceSetting,
+  callLogger,
+  doesMoreThanLog,
+  executedLoggers,
+  writtenPath,
+} from './logger-calls.js';
 import type { Invocation, Machine } from '../machine.js';
 import { load, outcomesOf } from '../objects.js';
 import { wrapsPackageFunction } from '../packages/package-calls.js';
@@ -43,16 +49,17 @@ const UNRELATED_LIMITS = { size: 120, depth: 2, depthInHandler: 4 };
 const INSTRUCTIONS_PER_ROW = 5;
 
 /**
- * Whether a function of the project is a logger. One from another file is a logger whether or not its module
- * has been loaded.
+ * Whether a function of the project only logs, and need not be executed. One from another file gets the same
+ * answer whether or not its module has been loaded.
  */
-function isProjectLogger(m: Machine, { fn }: Closure, call: Invocation, path: readonly string[]): boolean {
+function isProjectLogger(m: Machine, closure: Closure, call: Invocation, path: readonly string[]): boolean {
   if (m.models.isDeclaredLogger(path)) return true;
+  const { fn } = closure;
   const { at } = call.site;
-  const isImported = fn.at.file !== at.file && !isModelCode(at);
-  return (
-    isImported && !m.project.isRelevant(fn) && !wrapsOperation(m, call) && m.models.isLogger(path, undefined)
-  );
+  if (!m.models.isLogger(path, undefined) || m.project.isRelevant(fn) || wrapsOperation(m, call))
+    return false;
+  executedLoggers(m).add(call.site);
+  return fn.at.file !== at.file && !isModelCode(at) && !doesMoreThanLog(m, closure, call);
 }
 
 /**

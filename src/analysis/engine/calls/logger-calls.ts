@@ -1,11 +1,18 @@
 /* Calls that only log, and the functions that the settings list. */
+import { oncePer } from '../../../support/memoize.js';
+import { reachable } from '../../domain/reachability.js';
+import type { Site } from '../../domain/sites.js';
 import { returning, type Outcome } from '../../domain/state.js';
-import { shapeOf, textOf, type Value } from '../../domain/values.js';
-import { onlyReaches } from '../../ir/uses.js';
+import { libraryNameOf, shapeOf, textOf, type Closure, type Value } from '../../domain/values.js';
+import { allInstructionsOf, onlyReaches } from '../../ir/uses.js';
 import { isModelCode } from '../../project/project.js';
-import { caughtErrors, surface } from '../error-flow.js';
-import type { Invocation, Machine } from '../machine.js';
+import { isArgument } from '../entry-points/invoke.js';
+import { caughtErrors, errorsIn, surface } from '../error-flow.js';
+import { isAfterFailure, type Invocation, type Machine } from '../machine.js';
+import { isLogCall, mayEscalate } from './escalation.js';
 import { isUnobserved } from './observers.js';
+import { functionsIn } from './reached-code.js';
+import { calleesOf } from './skipped-effects.js';
 import { LOGGER, receivesTrackedValue, uninterpreted, wrapsOperation } from './unknown-calls.js';
 
 /**
@@ -19,6 +26,48 @@ export function applySurfaceSetting(m: Machine, { state, site }: Invocation, pat
   if (!m.models.isSurfacing(path)) return;
   surface(state, caughtErrors(state), site);
   m.events.step(state, caughtErrors(state), 'passes-on', site);
+}
+
+/** Whether a call gets a function that may exit, as in `logger.flush(() => process.exit(1))`. */
+export const passesEscalation = (m: Machine, call: Invocation): boolean =>
+  call.state.errors.length > 0 &&
+  mayEscalate(
+    m,
+    call.args.flatMap((arg) => functionsIn(m.force(call.state, arg))),
+  );
+
+/** Whether a function has a result, as `logError` has in `return logError(error)`, or answers a request. */
+const mayPassErrorOn = ({ fn }: Closure, { code }: Invocation): boolean =>
+  allInstructionsOf(fn).some((inner) =>
+    inner.op === 'return'
+      ? code?.isDiscarded !== true && typeof inner.value === 'number'
+      : inner.op === 'call' && !inner.isOperand && fn.parameterNames.includes(inner.path[0]),
+  );
+
+/** Whether the body of a function with a logger's name must be executed after a failure. */
+export function doesMoreThanLog(m: Machine, callee: Value, call: Invocation): boolean {
+  const { state, receiver } = call;
+  if (callee.kind === 'bound')
+    return doesMoreThanLog(m, callee.target, { ...call, receiver: callee.receiver });
+  if (callee.kind !== 'closure' || !isAfterFailure(m, state)) return false;
+  const callees = calleesOf(m, state, callee, [...reachable(m.values, state, [receiver], 'data')]);
+  return (
+    mayPassErrorOn(callee, call) ||
+    mayEscalate(m, [callee, ...callees].flatMap(functionsIn)) ||
+    passesEscalation(m, call)
+  );
+}
+
+/** The calls of functions that have a logger's name and are executed. */
+export const executedLoggers = oncePer<Machine, [], Set<Site>>(() => new Set());
+
+/** Whether such a function hands the error to a package or to an injected object, which is its transport. */
+export function isTransport(m: Machine, callee: Value, { state, site, args, code }: Invocation): boolean {
+  if (state.errors.length === 0 || !site.chain.some((outer) => executedLoggers(m).has(outer))) return false;
+  // `this.sink.write(entry)` calls a transport, and `this.onFatal(error)` a callback.
+  const isOnObject = (code?.path.filter((name) => name !== 'this').length ?? 0) > 1;
+  const isInjected = isOnObject && !m.isLazy(callee) && !isArgument(callee, site);
+  return (libraryNameOf(callee) !== undefined || isInjected) && errorsIn(m, state, args) !== 0;
 }
 
 export function callLogger(m: Machine, callee: Value, call: Invocation): Outcome[] {
@@ -39,7 +88,7 @@ export function isFormatting(m: Machine, call: Invocation): boolean {
     code !== undefined &&
     frame !== undefined &&
     !wrapsOperation(m, call) &&
-    onlyReaches(code, frame.closure.fn, ({ path }) => m.models.isLogger(path, undefined))
+    onlyReaches(code, frame.closure.fn, (receiver) => isLogCall(m, receiver))
   );
 }
 

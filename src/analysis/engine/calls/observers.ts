@@ -23,6 +23,8 @@ import {
 } from '../../project/references.js';
 import { isEmitterPackage } from '../../project/scan.js';
 import type { Machine, Position } from '../machine.js';
+import { mayEscalate } from './escalation.js';
+import { functionsAt } from './reached-code.js';
 
 /** No other process can see that an object of these libraries is closed, as the peer of a socket can. */
 const LOCAL_RESOURCES = /^(?:fs|fs\/promises|stream|zlib|perf_hooks|AbortController)$/;
@@ -73,9 +75,15 @@ class Observers {
 
   #isLogger(node: Node): boolean {
     const { code, module } = node;
-    if (code.op !== 'call' || module.functions.some(({ name }) => name === nameOf(code))) return false;
+    if (code.op !== 'call') return false;
+    if (this.m.models.isDeclaredLogger(code.path)) return true;
+    if (module.functions.some(({ name }) => name === nameOf(code))) return false;
     // A health service has a `setStatus` too.
-    return nameOf(code) !== 'setStatus' && this.m.models.isLogger(code.path, `${this.libraryOf(node)}:`);
+    return (
+      nameOf(code) !== 'setStatus' &&
+      this.m.models.isLogger(code.path, `${this.libraryOf(node)}:`) &&
+      !mayEscalate(this.m, functionsAt(this.m, node))
+    );
   }
 
   #isPure(node: Node): boolean {

@@ -48,7 +48,7 @@ export function hasWrites(m: Machine, closure: Closure): boolean {
  * The functions that a closure may call: those that it has captured or is given, and the methods and setters
  * that it mentions on such objects.
  */
-function calleesOf(m: Machine, state: State, closure: Closure, given: readonly Value[]): Closure[] {
+export function calleesOf(m: Machine, state: State, closure: Closure, given: readonly Value[]): Closure[] {
   const captured = capturedCells(m.values, closure).flatMap((address) => state.get(address)?.items ?? []);
   const setters = writesIn(m, closure).fields.map(setterField);
   const found = [...captured, ...given];

@@ -15,7 +15,7 @@ const MAX_DEPTH = 4;
  * Executes the call that a term represents, and returns its normal outcomes. There are none for a nested
  * function, because the term holds only a digest of it.
  */
-function resultsOfCall(m: Machine, state: State, call: Term): Outcome[] {
+export function resultsOfCall(m: Machine, state: State, call: Term): Outcome[] {
   const [first, ...args] = call.args;
   // A call with constant arguments is wrapped in a second term.
   if (call.site) return first?.kind === 'term' ? resultsOfCall(m, state, first) : [];
@@ -23,7 +23,9 @@ function resultsOfCall(m: Machine, state: State, call: Term): Outcome[] {
   if (callee?.kind !== 'closure' || callee.fn.isGenerator || m.project.isTransacting(callee.fn)) return [];
   const given = callee.fn.parameters.map((_, index) => args[index] ?? m.values.undefined);
   const outcomes = muted(m, () =>
-    invoke(m, { callee, receiver: undefined, args: given }, new Site(callee.fn.at)),
+    invoke(m, { callee, receiver: undefined, args: given }, new Site(callee.fn.at), {
+      isNew: call.op === 'new',
+    }),
   );
   return outcomes.filter(({ isThrow }) => !isThrow);
 }

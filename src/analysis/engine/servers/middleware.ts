@@ -4,6 +4,7 @@
  */
 import { onceByKey, oncePer } from '../../../support/memoize.js';
 import { cell } from '../../domain/heap.js';
+import { looksLikeLockHandover } from '../../domain/name-guesses.js';
 import { Site } from '../../domain/sites.js';
 import { State } from '../../domain/state.js';
 import { isFunction, libraryNameOf, isNullish, type Value } from '../../domain/values.js';
@@ -108,8 +109,7 @@ function stateAtNext(m: Machine, middleware: Value, site: Site): State | undefin
 
 /** Whether a hook or a handler may itself release a lock that a hook has taken. */
 const mayReleaseLock = (value: Value): boolean =>
-  value.kind === 'closure' &&
-  (mayWaitForEnd(value.fn) || [...value.fn.names].some((name) => /^(?:acquire|release|unlock)/.test(name)));
+  value.kind === 'closure' && (mayWaitForEnd(value.fn) || [...value.fn.names].some(looksLikeLockHandover));
 
 /**
  * The state in which an entry point starts. Middleware that cannot be followed to its call of `next` is an

@@ -1,4 +1,5 @@
 /* Recognises the calls that register a handler with a server, a scheduler or a queue. */
+import { looksLikeCatchingWrapper } from '../../domain/name-guesses.js';
 import { reachable } from '../../domain/reachability.js';
 import type { State } from '../../domain/state.js';
 import { fieldNameOf, isFunction, libraryNameOf, ownersOf, textOf, type Value } from '../../domain/values.js';
@@ -74,9 +75,6 @@ const candidatesIn = (m: Machine, { state, args }: Invocation): Value[] =>
     )
     .filter((arg) => isFunction(unwrap(m, arg)) && parameterCountOf(unwrap(m, arg)) !== 4);
 
-/** The wrappers that pass a rejection to `next()`, which Express 4 does not do itself. */
-const CATCHING_WRAPPER = /async|catch|promise/i;
-
 /**
  * The handlers that a call registers: its last function, and each middleware that runs a transaction. The
  * functions before a handler are its middleware.
@@ -101,10 +99,7 @@ export function registeredBy(m: Machine, callee: Value, call: Invocation): Regis
       return {
         handler: unwrap(m, written),
         registration: {
-          kind:
-            kind === 'bare-request' && wrappers.some((name) => CATCHING_WRAPPER.test(name))
-              ? 'request'
-              : kind,
+          kind: kind === 'bare-request' && wrappers.some(looksLikeCatchingWrapper) ? 'request' : kind,
           site,
           middleware: [
             ...chain.slice(0, Math.max(index, 0)),

@@ -11,10 +11,9 @@
 import { contains, enclosingCatch, enclosingTry } from '../../../support/syntax/enclosing.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../../support/syntax/estree.js';
 import { calledMethod, lastNameOf } from '../../../support/syntax/static-name.js';
+import { looksLikeParsing } from '../../domain/name-guesses.js';
 import type { Location } from '../../ir/instructions.js';
 import type { Run } from '../runs/run-checks.js';
-
-const PARSES_INPUT = /^(?:parse(?!Int|Float)|decode|deseriali[sz]e|validate|assert|fromBuffer|fromBinary)/;
 
 /** The `try` block of a catch clause, or the promise to which a rejection handler is attached. */
 function codeGuardedBy(handler: TSESTree.Node): TSESTree.Node | undefined {
@@ -39,7 +38,7 @@ export function catchesBadRecords(
 
   function canCallThrow(call: TSESTree.CallExpression, at: Location): boolean {
     return (resolutions.get(at) ?? []).some(({ kind, callee }) => {
-      if (kind !== 'function') return PARSES_INPUT.test(lastNameOf(call.callee) ?? '');
+      if (kind !== 'function') return looksLikeParsing(lastNameOf(call.callee) ?? '');
       const body = callee.kind === 'closure' && nodes.get(callee.fn.at);
       // The syntax of an imported function, such as `toOrder(message)`, is not available here.
       return body ? canThrow(body) : call.arguments.length > 0 && !leadsToOperation(at);

@@ -4,6 +4,7 @@
  *
  *   catch (error) { await producer.disconnect(); isHealthy = false; }
  */
+import { lazy } from '../../../../support/memoize.js';
 import type { Fault } from '../../../domain/errors.js';
 import type { Site } from '../../../domain/sites.js';
 import type { State } from '../../../domain/state.js';
@@ -14,6 +15,7 @@ import { reactionsTo } from '../../../engine/reactions.js';
 import { hasWrites } from '../../../engine/calls/skipped-effects.js';
 import { isRelevant } from '../../../engine/calls/unknown-calls.js';
 import type { Observer } from '../../../kafka/events.js';
+import { useOfClientMember } from '../client-members.js';
 import { isExportedOrReturned } from '../exits.js';
 import { originOf } from '../places.js';
 import { overlap } from '../../../domain/variants.js';
@@ -44,6 +46,8 @@ export class CloseWatchers {
   readonly #ordinary = new Set<Site>();
   /** The time is stored after a commit, so a watchdog can see that the commits have stopped. */
   #hasHeartbeat = false;
+
+  readonly #statusRead = lazy(() => useOfClientMember(this.m, STATUS_MEMBERS));
 
   constructor(private readonly m: Machine) {}
 
@@ -88,8 +92,6 @@ export class CloseWatchers {
 
   mayNoticeClose(producer: Value, fault: Fault): boolean {
     const { m } = this;
-    const readsStatus = (file: string): boolean =>
-      STATUS_MEMBERS.some((name) => m.project.moduleOf(file)?.main.names.has(name));
     const leavesSignal =
       reactionsTo(m, fault).some(({ kind }) => kind === 'store') ||
       [...(this.#effects.get(fault.site) ?? [])].some(
@@ -99,7 +101,7 @@ export class CloseWatchers {
       leavesSignal ||
       this.#hasHeartbeat ||
       isExportedOrReturned(m, producer) ||
-      m.project.files.some(readsStatus)
+      this.#statusRead() !== undefined
     );
   }
 }

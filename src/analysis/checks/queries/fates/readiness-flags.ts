@@ -1,0 +1,48 @@
+/*
+ * Finds the flags that are set only once a new producer is ready. A failed connect leaves such a flag as it
+ * was, so the next call creates another producer:
+ *
+ *   if (isHealthy) return;
+ *   producer = kafka.producer(settings);
+ *   await producer.connect();
+ *   isHealthy = true;
+ */
+import { addTo } from '../../../../support/multimap.js';
+import type { Fault } from '../../../domain/errors.js';
+import { rootOf, type Site } from '../../../domain/sites.js';
+import type { State } from '../../../domain/state.js';
+import type { Value } from '../../../domain/values.js';
+import type { Machine } from '../../../engine/machine.js';
+import { mayBeTested } from '../../../ir/uses.js';
+import type { Observer } from '../../../kafka/events.js';
+import { isBefore } from '../places.js';
+
+/** Its answers are final once all entry points have run. */
+export class ReadinessFlags implements Observer {
+  /** The stores of constants before any transaction, on paths without an error. */
+  readonly #routine = new Set<Site>();
+  /** For each failed operation, the stores on its paths. */
+  readonly #afterFailure = new Map<Site, Set<Site>>();
+
+  constructor(private readonly m: Machine) {}
+
+  readonly storedShared = ({ isRoutine, sessions, errors }: State, value: Value, store: Site): void => {
+    if (value.kind !== 'constant' || sessions.some(({ begin }) => begin)) return;
+    if (isRoutine) this.#routine.add(store);
+    for (const { site } of errors.flatMap(({ faults }) => faults)) addTo(this.#afterFailure, site, store);
+  };
+
+  /** The assignment of a flag that a failed connect has skipped. */
+  leftUnsetBy({ call, site: connect }: Fault): Site | undefined {
+    const creation = call?.producer.kind === 'term' ? call.producer.site : undefined;
+    if (call?.table.operation !== 'init' || !creation || rootOf(creation) !== rootOf(connect))
+      return undefined;
+    return [...this.#routine].find(
+      (store) =>
+        rootOf(store) === rootOf(connect) &&
+        isBefore(connect, store) &&
+        !this.#afterFailure.get(connect)?.has(store) &&
+        mayBeTested(store.at, this.m.project.moduleOf(store.at.file)?.functions ?? []),
+    );
+  }
+}

@@ -1,0 +1,114 @@
+/*
+ * The guesses that the analysis makes from names which users choose. A guess is about code that cannot be
+ * read, and only about the value that has the name. The names in a library's own API belong to its model.
+ *
+ * docs/troubleshooting.md lists these guesses.
+ */
+
+/** `getHTTPClient` gives `['get', 'http', 'client']`. */
+const wordsIn = (name: string): string[] =>
+  (name.match(/[A-Z]?[a-z]+|[A-Z]+(?![a-z])/g) ?? []).map((word) => word.toLowerCase());
+
+const LOGGERS =
+  /^(?:log|\w*logger|logging|console|stderr|stdout|sentry|statsd|apm|tracer|span|telemetry|metric|winston|pino)s?$/;
+const LOG_LEVELS = /^(?:log|warn|warning|info|debug|trace|verbose|silly|notice|child)$/;
+const LOG_FUNCTIONS = /^(?:log|logger|debug|warn|info|trace|print|noop)$/;
+const RECORDING_METHODS =
+  /^(?:capture(?:Exception|Message|Error)|record(?:Exception|Error)|noticeError|track(?:Exception|Error)|log(?:Error|Exception|Warn|Warning|Failure)|reportError|labels|increment|inc|dec|decrement|observe|gauge|histogram|timing|setAttributes?|setStatus|addEvent|setTag|startTimer|addBreadcrumb)$/;
+/** These may do more than record, so the method's first word must say that it records. */
+const MONITORS = /^(?:counter|gauge|histogram|monitor|monitoring|stat)s?$/;
+const RECORDING_VERBS = /^(?:add|set|mark|count|inc|increment|record|report|track|capture|log|error)$/;
+
+/**
+ * `this.logger.error(error)` and `reportError(error)` only record the error. This can add a report, because
+ * other unknown code is assumed to handle an error that it receives.
+ *
+ * @param path - The names that spell the callee, such as `['this', 'logger', 'error']`.
+ */
+export function looksLikeLogging(path: readonly string[]): boolean {
+  const [name = '', owner] = path
+    .slice(-2)
+    .reverse()
+    .map((part) => part.replace(/^#/, ''));
+  if (RECORDING_METHODS.test(name)) return true;
+  if (owner === undefined) return LOG_FUNCTIONS.test(name);
+  const noun = wordsIn(owner).at(-1) ?? '';
+  return (
+    LOG_LEVELS.test(name) ||
+    LOGGERS.test(noun) ||
+    (MONITORS.test(noun) && RECORDING_VERBS.test(wordsIn(name)[0] ?? ''))
+  );
+}
+
+/**
+ * A value of the type `AppLogger` is worth tracing to its class, although that uses no Kafka. This can
+ * remove a report, if the method that is called exits or throws.
+ */
+export const looksLikeLoggerType = (name: string): boolean =>
+  /Log(?:ger|ging)?(?:Service)?$|Reporter$/.test(name);
+
+/**
+ * An untyped `orderProducer` is a producer, and a `producerRepository` is not. This can add reports, if its
+ * `transaction()` is committed or aborted and the package depends on a client.
+ */
+export const looksLikeProducer = (name: string): boolean =>
+  /(?:producer|kafka(?:client|service)?)\d*$/i.test(name);
+
+/**
+ * An untyped `consumer` may be Kafka's, so `consumer.seek()` may rewind it, unlike `player.seek()`. This can
+ * remove a report.
+ */
+export const looksLikeClient = (name: string): boolean => /producer|consumer|kafka|admin$/i.test(name);
+
+/**
+ * `await mutex.acquire()` and `await takeLease()` may wait for a lock. This can remove a report of
+ * overlapping transactions.
+ */
+export const looksLikeLock = (name: string): boolean =>
+  /^(?:wait|take|once|setnx)$|^waitFor/i.test(name) ||
+  wordsIn(name).some((word) => /(?<![bc])lock|^acquire$|mutex|semaphore|^leases?$/.test(word));
+
+/** So may a call with the argument `'SELECT pg_advisory_lock(1)'` or `'NX'`. */
+export const looksLikeLockArgument = (text: string): boolean =>
+  /(?<![bc-])lock(?!ed)|\bNX\b|FOR UPDATE(?! SKIP)/i.test(text);
+
+/**
+ * A hook or a route that mentions `release` may hold a lock for the whole request. This can remove a report
+ * of overlapping transactions.
+ */
+export const looksLikeLockHandover = (name: string): boolean => /^(?:acquire|release|unlock)/.test(name);
+
+/**
+ * `users.findById(id)` and `query('SELECT …')` only read, so they claim nothing. This can add a report of
+ * overlapping transactions.
+ */
+export const looksLikeReading = (nameOrQuery: string): boolean =>
+  /^(?:find|get|read|readdir|load|fetch|select|where|first|count|list|stat|json|text|parse|validate|verify)$/.test(
+    wordsIn(nameOrQuery)[0] ?? '',
+  ) && !/And[A-Z]|OrCreate/.test(nameOrQuery);
+
+/**
+ * A package's `asyncHandler(route)` passes a rejection to `next()`, which Express 4 does not do itself. This
+ * can add a report, because the server then survives the error and keeps its producer.
+ */
+export const looksLikeCatchingWrapper = (name: string): boolean => /async|catch|promise/i.test(name);
+
+/**
+ * In a project that uses awilix, `request.scope` is its container. This can add reports, because the
+ * services that it resolves are followed.
+ */
+export const looksLikeContainer = (name: string): boolean => /(?:scope|container)$/i.test(name);
+
+/**
+ * A test that is never true, such as `error.isFenced()`, was meant for a Kafka error. This can add a report
+ * of a mistake in the branch behind it.
+ *
+ * @param seesOtherErrors - The errors of a database or an HTTP client may reach the test too.
+ */
+export const looksLikeKafkaErrorTest = (words: string, seesOtherErrors: boolean): boolean =>
+  /fenc|abortable|requires?_?abort|epoch/i.test(words) ||
+  (!seesOtherErrors && /timed?.?out|retr[iy]able|fatal/i.test(words));
+
+/** `registry.decode(message.value)` may throw for a bad record. This changes only the advice of a report. */
+export const looksLikeParsing = (name: string): boolean =>
+  /^(?:parse(?!Int|Float)|decode|deseriali[sz]e|validate|assert|fromBuffer|fromBinary)/.test(name);

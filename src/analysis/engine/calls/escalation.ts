@@ -1,0 +1,32 @@
+/* Tells a logger that only logs from one that may also rethrow, exit or start a recovery. */
+import { STOPPING_METHODS } from '../../domain/stopping-methods.js';
+import type { Call, IrFunction } from '../../ir/instructions.js';
+import type { Node } from '../../project/references.js';
+import type { Machine } from '../machine.js';
+import { functionsNamed, isExit, mayReach } from './reached-code.js';
+
+const ESCALATING_CALLS: readonly string[] = [...STOPPING_METHODS, 'reject', 'emit', 'disconnect'];
+
+/** Whether an instruction throws, exits, emits, stops something, calls back or assigns shared state. */
+function escalates(node: Node): boolean {
+  const { code, fn, sources } = node;
+  if (code.op === 'throw' || isExit(node)) return true;
+  if (code.op === 'call') {
+    const callee = sources.get(code.callee)?.code;
+    const isCallback = callee?.op === 'read' && (callee.variable.depth > 0 || callee.variable.writeCount > 1);
+    return isCallback || ESCALATING_CALLS.includes(code.path.at(-1) ?? '');
+  }
+  if (code.op === 'write') return code.variable.depth < fn.depth;
+  if (code.op !== 'store' || fn.kind === 'constructor' || typeof code.key !== 'object') return false;
+  // `entry.time = Date.now()` only fills a local object.
+  const owner = sources.get(code.object)?.code;
+  return owner?.op !== 'read' || owner.variable.depth < fn.depth || owner.variable.name === 'this';
+}
+
+export const mayEscalate = (m: Machine, functions: readonly IrFunction[]): boolean =>
+  mayReach(m, functions, escalates);
+
+/** Whether a call that is not being executed only logs. */
+export const isLogCall = (m: Machine, code: Call): boolean =>
+  m.models.isDeclaredLogger(code.path) ||
+  (m.models.isLogger(code.path, undefined) && !mayEscalate(m, functionsNamed(m, code)));

@@ -1,0 +1,94 @@
+/* A name says something only about the value that it is used on. */
+import { describe } from 'vitest';
+import { consumerProgram } from '../consumer-program.js';
+import { HERE, itTellsApart, KAFKAJS, transaction, twins } from '../twins.js';
+
+describe('a seek', () => {
+  const inHandler = 'await producer.disconnect(); producer = make(); await producer.connect(); throw error;';
+  const using = (code: string) => (value: string) =>
+    consumerProgram({ inHandler, after: `import { player } from 'video'; ${code.replace('VALUE', value)}` });
+
+  itTellsApart('no-replay-after-commit', [
+    ...Object.entries({
+      'a variable': 'export const back = (to) => VALUE.seek(to);',
+      'an argument': 'const move = (it, to) => it.seek(to); export const back = (to) => move(VALUE, to);',
+      'a field':
+        'class Remote { constructor(it) { this.it = it; } back(to) { this.it.seek(to); } } new Remote(VALUE);',
+      'a destructured argument':
+        'const move = ({ it }) => it.seek(0); export const back = () => move({ it: VALUE });',
+      'an element':
+        'const all = []; all.push(VALUE); export const back = (to) => all.forEach((it) => it.seek(to));',
+      'a loop variable': 'export function back(to) { for (const it of [VALUE]) it.seek(to); }',
+    }).map(([name, code]) => twins(`another object in ${name}`, using(code), 'player', 'input')),
+    twins(
+      'an unknown parameter',
+      using('export const back = VALUE.seek(0);'),
+      '(video) => video',
+      '(consumer) => consumer',
+    ),
+  ]);
+});
+
+const route = (setUp: string, before: string, inHandler: string) => `${KAFKAJS}
+import fastify from 'fastify';
+import { db } from 'database';
+const app = fastify();
+const producer = make();
+${setUp}
+app.post('/', async ({ body: messages }, response) => {
+  ${before}
+  try { ${HERE} ${transaction().replaceAll('\n', ' ')} } catch (error) { ${inHandler} }
+});`;
+
+describe('the state of a connection', () => {
+  const reading = (status: string) =>
+    route(
+      `await producer.connect(); app.get('/', (request, response) => response.send(${status}));`,
+      '',
+      'await producer.disconnect(); response.code(500).send();',
+    );
+  const connecting = (value: string) =>
+    route(`export const start = () => ${value}.connect();`, '', 'process.exit(1);');
+  const ignored = ['no-concurrent-transactions'];
+
+  itTellsApart(
+    'no-defunct-producer-reuse',
+    [
+      twins('a query parameter', reading, 'request.query.closed', 'producer.closed'),
+      twins('a database', reading, 'db.isConnected()', 'producer.isConnected()'),
+    ],
+    ignored,
+  );
+  itTellsApart(
+    'valid-operation-order',
+    [twins('the connect of a database', connecting, 'db', 'producer')],
+    ignored,
+  );
+});
+
+describe('a helper before the transaction', () => {
+  const helper = (name: string) => (body: string) =>
+    route(
+      `await producer.connect(); async function ${name}() { ${body} }`,
+      `await ${name}();`,
+      'process.exit(1);',
+    );
+  const refusing = (method: string) =>
+    `if (!(await db.jobs.${method}({ id: 1 }))) throw new Error('refused');`;
+
+  itTellsApart('no-concurrent-transactions', [
+    twins(
+      "one with a lock's name that only reads",
+      helper('acquire'),
+      "return db.query('SELECT 1');",
+      "await db.insert('running');",
+    ),
+    twins('one that throws after a read', helper('prepare'), refusing('findOne'), refusing('updateMany')),
+    twins(
+      'one that writes and tests nothing',
+      helper('prepare'),
+      'await db.jobs.updateMany({});',
+      refusing('findOneAndUpdate'),
+    ),
+  ]);
+});

@@ -1,0 +1,70 @@
+/* The ways in which a program ends a path, other than `process.exit()`. */
+import { describe } from 'vitest';
+import { consumerProgram } from '../consumer-program.js';
+import { HERE, itTellsApart, KAFKAJS, twins } from '../twins.js';
+
+describe('a handler that never gets to the commit', () => {
+  const script = (setUp: string, inHandler: string) => (piece: string) =>
+    `${KAFKAJS}
+import { log, terminate } from 'platform';
+${setUp}
+const producer = make();
+await producer.connect();
+const tx = await producer.transaction();
+try { await tx.send({ topic: 't', messages: [] }); } catch (error) { ${HERE} ${inHandler} }
+await tx.commit();`.replace('PIECE', piece);
+  const typed = (name: string, setUp: string, call = 'halt();') =>
+    twins(name, script(setUp, call), 'void', 'never');
+
+  itTellsApart('no-commit-after-failed-send', [
+    typed('a typed variable', 'declare const halt: () => PIECE;'),
+    typed('a declared function', 'declare function halt(): PIECE;'),
+    typed('a function that calls a package', 'function halt(): PIECE { terminate(); }'),
+    typed('a JSDoc type', '/** @returns {PIECE} */ function halt() { terminate(); }'),
+    typed(
+      'a method of an interface',
+      'interface Host { halt(): PIECE } declare const host: Host;',
+      'host.halt();',
+    ),
+    twins(
+      'a promise that is not awaited',
+      script('declare const halt: () => Promise<never>;', 'PIECE halt();'),
+      'void',
+      'await',
+    ),
+    twins('a function of Deno', script('', 'Deno.PIECE(1);'), 'inspect', 'exit'),
+    twins(
+      'a flush',
+      script('', 'await new Promise((resolve) => log.flush(PIECE));'),
+      'resolve',
+      '() => process.exit(1)',
+    ),
+    twins(
+      'a wait for an event',
+      script('', 'await new Promise(PIECE);'),
+      "(resolve) => log.on('finish', resolve)",
+      "() => log.on('finish', () => process.exit(1))",
+    ),
+  ]);
+});
+
+describe('a CRASH listener', () => {
+  const NO_RETRIES = 'retry: { retries: 0 }';
+  const EXIT = '() => process.exit(1)';
+  const UNLESS_RESTARTED = '({ payload }) => { if (!payload.restart) process.exit(1); }';
+  const program = (settings: string, listener: string) =>
+    consumerProgram({
+      settings,
+      after: `function stop() { process.exit(1); } input.on(input.events.CRASH, ${listener});`,
+    });
+
+  itTellsApart('no-defunct-producer-reuse', [
+    ['a consumer that retries first', program('', EXIT), program(NO_RETRIES, EXIT)],
+    ['a listener that only logs', program(NO_RETRIES, 'console.error'), program(NO_RETRIES, '() => stop()')],
+    [
+      'a listener that lets the consumer restart',
+      program(NO_RETRIES, UNLESS_RESTARTED),
+      program('retry: { retries: 0, restartOnFailure: async () => false }', UNLESS_RESTARTED),
+    ],
+  ]);
+});
