@@ -65,7 +65,7 @@ export interface TestRecord extends Question {
   matchesSomeError: boolean;
   seesOtherErrors: boolean;
   /**
-   * It tests for abortable errors, after an abort in a loop and after another operation. See
+   * It tests for abortable errors, after an abort that may be retried and after another operation. See
    * abortable-run.ts.
    */
   mayRepeatAbort: boolean;
@@ -146,7 +146,8 @@ function reportAbortableTests(
   for (const [site, { question, faults }] of abortable) {
     const fault = faults.get('abort');
     if (!fault?.call || faults.size > 1) continue;
-    const ofOthers = [...(records.get(site.at)?.faults.values() ?? [])].filter(
+    const record = records.get(site.at);
+    const ofOthers = [...(record?.faults.values() ?? [])].filter(
       ({ call }) => call?.table.operation !== 'abort',
     );
     const isShared = ofOthers.length > 0;
@@ -155,11 +156,14 @@ function reportAbortableTests(
     if (isInSharedHandler && rethrowing.get(site.at)?.has(fault.handler?.at)) continue;
     // A shared classifier is fine if there is no second abort, or if errors that really occur reach the
     // second abort, which then resumes the first.
+    const isResumed = beforeResume.has(userSite(site).caller?.at);
     if (
       isShared &&
       classifiers.has(callFrom(fault.handler, site)) &&
-      (beforeResume.has(userSite(site).caller?.at) || !hasSecondAbort(m, fault, site))
+      (isResumed || !hasSecondAbort(m, fault, site))
     ) {
+      // Another run shows whether an abortable error would reach the second abort too.
+      if (record && (isResumed || isInSharedHandler)) record.mayRepeatAbort = true;
       continue;
     }
     const { client } = fault.call.table;

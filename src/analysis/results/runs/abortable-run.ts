@@ -1,5 +1,5 @@
 /*
- * Finds a loop in which one test for abortable errors serves both the commit and the abort:
+ * Finds a loop or a retry helper in which one test for abortable errors serves both the commit and the abort:
  *
  *   let last = await tryCommit();
  *   while (last?.isTxnRequiresAbort) last = await tryAbort();
@@ -9,11 +9,24 @@
  * like any other code.
  */
 import type { Report } from '../../checks/check.js';
+import type { TestRecord } from '../../checks/errors/error-checks.js';
 import { assumedBranchOf, isSamePlace } from '../../checks/queries/never-true.js';
 import { alternativesOf, questionOf } from '../../checks/queries/questions.js';
+import type { Fault } from '../../domain/errors.js';
+import type { Site } from '../../domain/sites.js';
 import { finalAbortVariants } from '../../kafka/effects.js';
 import type { AssumedPasses } from '../../kafka/error-tests.js';
 import type { Run, RunOptions } from './run-checks.js';
+
+/**
+ * Whether an abort repeats the failed one. A clean-up after a deliberate abort does not: it is another call,
+ * in a handler that also gets the errors of other operations.
+ */
+function isRepetition({ site, handler }: Fault, abort: Site, tests: readonly TestRecord[]): boolean {
+  const isOther = (fault: Fault): boolean =>
+    fault.handler === handler && fault.call?.table.operation !== 'abort';
+  return abort === site || !tests.some(({ faults }) => [...faults.values()].some(isOther));
+}
 
 /** Adds the aborts that a loop would repeat after an abortable error. */
 export function withAbortableRun(real: Run, runAgain: (options: RunOptions) => Run): Run {
@@ -33,8 +46,7 @@ export function withAbortableRun(real: Run, runAgain: (options: RunOptions) => R
   const repeats = assumed.reports.flatMap<Report>((report) => {
     const { kind, fault, offender } = report;
     const test = fault && assumedBranchOf(fault);
-    // Another abort call, such as the clean-up after a deliberate abort, is no loop.
-    if (kind !== 'abort-loop' || !test || offender !== fault.site) return [];
+    if (kind !== 'abort-loop' || !test || !offender || !isRepetition(fault, offender, shared)) return [];
     if (real.reports.some((other) => other.kind === kind && isSamePlace(other.offender, offender))) return [];
     // The variants were only placeholders, so the finding names none.
     return {
