@@ -157,6 +157,19 @@ export function lowerVariables(
   }
 }
 
+/** `import Kafka = KafkaJS.Kafka` names a value, a type or both. */
+export function lowerImportAlias(b: Builder, node: TSESTree.TSImportEqualsDeclaration): void {
+  if (node.moduleReference.type === T.TSExternalModuleReference) return;
+  const path = pathOf(node.moduleReference);
+  const [root = '', ...members] = path;
+  const value = members.reduce(
+    (object, name) => b.value({ op: 'load', object, key: { constant: name }, at: b.at(node) }),
+    b.read(root, node),
+  );
+  b.write(node.id.name, value, node);
+  b.module.types.set(node.id.name, { is: 'name', path, args: [] });
+}
+
 export function lowerEnum(b: Builder, node: TSESTree.TSEnumDeclaration): void {
   // Older parsers have the members on the declaration.
   const { members } =

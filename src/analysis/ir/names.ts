@@ -14,6 +14,8 @@ export function pathOf(expression: TSESTree.Node): string[] {
       return ['this'];
     case T.MemberExpression:
       return [...pathOf(node.object), staticName(node.property, node.computed) ?? ''];
+    case T.TSQualifiedName:
+      return [...pathOf(node.left), node.right.name];
     case T.CallExpression:
       return pathOf(node.callee);
     default:
@@ -58,6 +60,8 @@ export function lexicalNames(statement: TSESTree.Node): string[] {
     case T.TSEnumDeclaration:
     case T.TSModuleDeclaration:
       return boundNames(node.id);
+    case T.TSImportEqualsDeclaration:
+      return node.moduleReference.type === T.TSExternalModuleReference ? [] : [node.id.name];
     default:
       return [];
   }

@@ -7,6 +7,7 @@ import {
   DEFAULT_EXPORT,
   hoistDeclarations,
   lowerEnum,
+  lowerImportAlias,
   lowerNamespace,
   lowerVariables,
 } from './declarations.js';
@@ -118,6 +119,9 @@ function lowerStatement(b: Builder, statement: TSESTree.Node, labels: readonly s
       break;
     case T.ClassDeclaration:
       b.write(node.id?.name ?? DEFAULT_EXPORT, b.expression(node), node);
+      break;
+    case T.TSImportEqualsDeclaration:
+      lowerImportAlias(b, node);
       break;
     case T.TSEnumDeclaration:
       lowerEnum(b, node);

@@ -25,7 +25,7 @@ interface Consumer {
    * written.
    */
   readonly setting: ReturnType<typeof autoCommitIn>;
-  readonly site: Site;
+  readonly site?: Site;
   /** Whether the settings turn it on with librdkafka's key, `enable.auto.commit`. */
   readonly isNative: boolean;
   readonly group: Value | undefined;
@@ -42,6 +42,8 @@ export const autoCommit: Check = ({ m, report }) => {
    * never calls the method that stores one.
    */
   const withoutOffsets = new Set<Value>();
+  /** For each handler, its consumer, if only the type of that consumer is known. */
+  const typedConsumers = new Map<Value | undefined, Value>();
   const note = (consumer: Value, setting: Consumer['setting'], site: Site): void => {
     const isOn =
       (setting === 'on' || setting === 'absent') && !(enabled.has(consumer) && !enabled.get(consumer));
@@ -74,16 +76,24 @@ export const autoCommit: Check = ({ m, report }) => {
     },
     called({ client, name, method, receiver, invocation: { state, site, args } }) {
       const where = AUTO_COMMIT[client];
+      // kafkajs reads `autoCommit` only in `run()`, so it does not matter how the consumer was created.
+      if (!consumers.has(receiver) && where?.method === name && where.keys.length === 0 && args[0]) {
+        consumers.set(receiver, { client, setting: 'absent', isNative: false, group: undefined });
+        for (const handler of state.get(args[0])?.fields.values() ?? [])
+          typedConsumers.set(handler, receiver);
+      }
       const consumer = consumers.get(receiver);
       if (consumer && where?.method === name) {
         const setting = autoCommitIn(m, state, args.slice(0, 1), where.optionKeys);
         note(
           receiver,
           setting === 'absent' ? consumer.setting : setting,
-          setting === 'absent' && consumer.setting === 'on' ? consumer.site : site,
+          setting === 'absent' && consumer.setting === 'on' ? (consumer.site ?? site) : site,
         );
       }
       if (method.operation !== 'sendOffsets') return;
+      const running = typedConsumers.get(m.entry?.callee);
+      if (running) sent.set(running, site);
       const group = args[0] && settingIn(m, state, args[0], ['consumerGroupId']);
       if (typeof group === 'object') sent.set(group.value, site);
       for (const value of reachable(
@@ -103,7 +113,7 @@ export const autoCommit: Check = ({ m, report }) => {
         if (call && site && !withoutOffsets.has(value)) {
           report({
             kind: 'auto-commit',
-            detail: site.at !== settings.at ? 'options' : isNative ? 'native' : 'settings',
+            detail: site.at !== settings?.at ? 'options' : isNative ? 'native' : 'settings',
             site: site.at.file === m.project.linted.file ? site : call.beside(site.at),
             client,
             operation: 'sendOffsets',

@@ -88,6 +88,18 @@ const isCommitAfterAbort = (event: OperationEvent): boolean =>
   !event.session.isEscaped &&
   event.state.errors.some((error) => relationOf(error, event) === 'retry' && certainFaults(error).length > 0);
 
+/** After a transaction, the path has passed an undecided test other than that of a loop. */
+const CONDITIONAL = newMark();
+
+/** Whether a producer that has committed a transaction is certainly initialised again, as in a loop. */
+const isInitAfterCommit = ({ operation, session, client, state }: OperationEvent): boolean =>
+  operation === 'init' &&
+  session.phase === 'committed' &&
+  !session.isClosed &&
+  !session.isEscaped &&
+  profileOf(client).behaviour.initialisedBy === 'init' &&
+  !(state.marks & CONDITIONAL);
+
 export const invalidOrder: Check = ({ report }) => {
   const verdicts = new Map<Site, Report | undefined>();
   const reportOf = (event: OperationEvent, detail: Refusal): Report => ({
@@ -97,8 +109,10 @@ export const invalidOrder: Check = ({ report }) => {
     related: event.session.end,
   });
   return {
-    branched(state, test) {
-      if (test.kind === 'term' && state.sessions.some(hasEnded)) state.marks |= UNCERTAIN;
+    branched(state, test, { loopExit }) {
+      if (test.kind === 'term' && state.sessions.some(hasEnded)) {
+        state.marks |= loopExit ? UNCERTAIN : UNCERTAIN | CONDITIONAL;
+      }
     },
     operation(event) {
       const { state, site, operation, session } = event;
@@ -106,6 +120,7 @@ export const invalidOrder: Check = ({ report }) => {
         report(reportOf(event, session.handle === event.producer ? 'no-transaction' : 'ended'));
       }
       if (state.errors.length > 0) return;
+      if (isInitAfterCommit(event)) report(reportOf(event, 'second-init'));
       const detail = refusalOf(event);
       if (detail && hasEnded(session) && !isEndUncertain(state)) report(reportOf(event, detail));
       if (!verdicts.has(site) || verdicts.get(site)) verdicts.set(site, detail && reportOf(event, detail));

@@ -1,8 +1,8 @@
 /*
  * Rule: valid-operation-order
  *
- * A transactional librdkafka producer sends, although no code begins a transaction on it. Silent unless the
- * producer is private to its file.
+ * A transactional librdkafka producer sends, although no transaction can be open: no code begins one, or only
+ * another branch of the same consumer callback does. Silent unless the producer is private to its file.
  *
  * Reported, with Confluent's client:
  *   await producer.send(record);
@@ -12,7 +12,10 @@
  *   await producer.commit();
  */
 import { profileOf } from '../../../clients/index.js';
+import type { Site } from '../../domain/sites.js';
 import type { Value } from '../../domain/values.js';
+import { traitsOf } from '../../engine/entry-points/entry-kinds.js';
+import type { Entry } from '../../engine/machine.js';
 import { idsOf } from '../../kafka/creations.js';
 import { about, type Check } from '../check.js';
 import { isExportedOrReturned } from '../queries/exits.js';
@@ -27,10 +30,16 @@ const isCertainlySet = (value: Value): boolean =>
 export const neverBegins: Check = ({ m, report }) => {
   const { linted } = m.project;
   /**
-   * The transactional producers on which no path has begun a transaction, and which have not escaped to
-   * unknown code.
+   * The transactional producers that have not escaped to unknown code, and that no entry point leaves in a
+   * transaction.
    */
   const idle = new Set<Value>();
+  const beginners = new Set<Entry | undefined>();
+  const sendsInTransaction = new Set<Site>();
+  const mayBeginElsewhere = (entry: Entry | undefined): boolean =>
+    traitsOf(entry).consumes && beginners.has(entry)
+      ? beginners.size > 1
+      : beginners.size > 0 || m.project.mayTransact(linted.main);
   const isInPublicField = (producer: Value): boolean =>
     [...m.shared.values()].some(
       ({ fields, prototype }) =>
@@ -46,15 +55,26 @@ export const neverBegins: Check = ({ m, report }) => {
       }
     },
     operation(event) {
-      const { operation, producer } = event;
-      if (operation === 'begin') idle.delete(producer);
+      const { operation, producer, session, site } = event;
+      const { entry } = m;
+      if (operation === 'begin') beginners.add(entry);
+      if (session.phase !== 'unknown') {
+        sendsInTransaction.add(site);
+        return;
+      }
       const unless = (): boolean =>
         !idle.has(producer) ||
-        m.project.mayTransact(linted.main) ||
+        sendsInTransaction.has(site) ||
+        mayBeginElsewhere(entry) ||
         isExportedOrReturned(m, producer) ||
         isInPublicField(producer);
       if (operation === 'send' && idle.has(producer)) {
         report({ ...about(event), kind: 'invalid-order', detail: 'no-transaction', unless });
+      }
+    },
+    exit({ state: { sessions, errors } }) {
+      for (const { phase, producer } of sessions) {
+        if (phase === 'open' && errors.length === 0) idle.delete(producer);
       }
     },
     escaped(_state, values) {
