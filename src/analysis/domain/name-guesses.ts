@@ -112,3 +112,19 @@ export const looksLikeKafkaErrorTest = (words: string, seesOtherErrors: boolean)
 /** `registry.decode(message.value)` may throw for a bad record. This changes only the advice of a report. */
 export const looksLikeParsing = (name: string): boolean =>
   /^(?:parse(?!Int|Float)|decode|deseriali[sz]e|validate|assert|fromBuffer|fromBinary)/.test(name);
+
+/**
+ * `db.transaction(async (trx) => …)` and `withLock(key, async (lock) => …)` run their callback, and pass its
+ * error on. This can add a report in the code that catches that error.
+ */
+export const looksLikeTransactionScope = (path: readonly string[]): boolean =>
+  /(?:^|\.)(?:\$?transaction(?:al|(?:\.set\w+)*\.execute)?|tx|begin|using|(?:with|in|run)\w*(?:Transaction|Lock|Session))$/.test(
+    path.join('.'),
+  );
+
+/**
+ * A serverless platform or a file router calls an exported `handler` or `POST` for each request. This can add
+ * a report of a producer that is kept. A module that also exports `command` is for yargs.
+ */
+export const looksLikePlatformHandler = (name: string, exported: readonly string[]): boolean =>
+  /^(?:handler|lambdaHandler|POST|PUT|PATCH|DELETE)$/.test(name) && !exported.includes('command');

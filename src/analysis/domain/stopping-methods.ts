@@ -7,6 +7,7 @@ export const STOPPING_METHODS: readonly string[] = [
   'cancel',
   'unsubscribe',
   'off',
+  'offWork',
   'removeListener',
   'removeAllListeners',
 ];

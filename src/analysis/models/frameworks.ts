@@ -1,5 +1,6 @@
-/* The functions and decorators with which servers and schedulers register handlers. */
+/* The functions and decorators with which servers, schedulers and job queues register handlers. */
 import type { EntryKind } from '../engine/entry-points/entry-kinds.js';
+import type { JobQueue } from '../engine/entry-points/workers.js';
 import { declaredRange } from '../project/resolution/project-root.js';
 import { majorReleaseOf } from '../project/installed/releases.js';
 
@@ -15,7 +16,19 @@ const SET_UP_WITH_KEY = new RegExp(`${APPLICATION}(?:${VERB}|route|set|engine|pa
 export const returnsApplication = (name: string, argumentCount: number): boolean =>
   SET_UP.test(name) || (argumentCount > 1 && SET_UP_WITH_KEY.test(name));
 
-const REGISTRATIONS: readonly (readonly [RegExp, EntryKind])[] = [
+const BULL: JobQueue = {
+  emitters: /bull|^@nestjs/,
+  failures: /^(?:global:)?failed$|^On\w+(?:Failed|Event)$/,
+};
+const AGENDA: JobQueue = { emitters: /agenda/, failures: /^(?:fail|complete|retry)\b/ };
+/** The failure of a batch is an `error` event. */
+const SQS: JobQueue = {
+  emitters: /sqs-consumer/,
+  failures: /^(?:processing_)?error$/,
+  options: ['handleMessage', 'handleMessageBatch'],
+};
+
+const REGISTRATIONS: readonly (readonly [RegExp, EntryKind, JobQueue?])[] = [
   [new RegExp(`${APPLICATION}(?:${VERB}|route|use)$`), 'request'],
   [new RegExp(`^@nestjs/common:${VERB}$`, 'i'), 'request'],
   [/^(?:https?:createServer|http2:create(?:Secure)?Server)$/, 'bare-request'],
@@ -23,6 +36,18 @@ const REGISTRATIONS: readonly (readonly [RegExp, EntryKind])[] = [
   [/^@nestjs\/(?:schedule:(?:Cron|Interval)|event-emitter:OnEvent)$/, 'job'],
   [/^node-cron:schedule$/, 'job'],
   [/^async[:/](?:queue|priorityQueue|cargo|cargoQueue):?$/, 'worker'],
+  // bullmq 6.9, classes/worker.js; @nestjs/bullmq 12.0, bull.explorer.js
+  [/^(?:bullmq:Worker|@nestjs\/bullmq:Processor\(\)\.process)$/, 'job', BULL],
+  // bull 4.16, lib/queue.js; @nestjs/bull 12.0, bull.explorer.js
+  [/^(?:bull:\w*\(\)\.process|@nestjs\/bull:Process)$/, 'job', BULL],
+  // pg-boss 10.4, src/manager.js: a failed job emits no event.
+  [/^pg-boss:\w*\(\)(?:\.start\(\))?\.work$/, 'job'],
+  // agenda 6.2, Job.js
+  [/^agenda:\w*\(\)\.define$/, 'job', AGENDA],
+  // sqs-consumer 14.2, consumer.js
+  [/^sqs-consumer:Consumer(?:\.create)?$/, 'job', SQS],
+  // routing-controllers 0.11, RoutingControllers.js; @tsoa/cli 6.6, templates/express.hbs
+  [new RegExp(`^(?:routing-controllers|tsoa|@tsoa/runtime):${VERB}$`, 'i'), 'request'],
 ];
 
 /**
@@ -38,14 +63,17 @@ export function entryKindOf(name: string, file: string): EntryKind | undefined {
   return kind && name.startsWith('express:') && !doesExpressCatch(file) ? 'bare-request' : kind;
 }
 
+export const jobQueueOf = (name: string): JobQueue | undefined =>
+  REGISTRATIONS.find(([pattern]) => pattern.test(name))?.[2];
+
 /** The frameworks spell their routes alike. Express stands for all, since only its version matters. */
 export const routeKindOf = (method: string, file: string): EntryKind | undefined =>
   entryKindOf(`express:().${method}`, file);
 
 /** The packages whose middleware parses, logs, authenticates, rejects or sets headers. */
 const PLAIN_MIDDLEWARE =
-  /^(?:express|body-parser|cookie-parser|cookie-session|compression|cors|helmet|hpp|morgan|multer|passport|pino-http|response-time|serve-(?:favicon|static)|swagger-ui-express|express-(?:async-handler|fileupload|jwt|pino-logger|prom-bundle|rate-limit|session|validator|winston)|koa-(?:body|bodyparser|compress|helmet|json|jwt|logger|pino-logger|router|static)|hono\/[^:]+|@(?:hono|koa|nestjs|sentry)\/[^:]+):/;
+  /^(?:express|body-parser|cookie-parser|cookie-session|compression|cors|helmet|hpp|morgan|multer|passport|pino-http|response-time|routing-controllers|tsoa|serve-(?:favicon|static)|swagger-ui-express|express-(?:async-handler|fileupload|jwt|pino-logger|prom-bundle|rate-limit|session|validator|winston)|koa-(?:body|bodyparser|compress|helmet|json|jwt|logger|pino-logger|router|static)|hono\/[^:]+|@(?:hono|koa|nestjs|sentry|tsoa)\/[^:]+):/;
 
 /** Whether a library's middleware or decorator never makes a request wait for another. */
 export const isNonBlockingMiddleware = (name: string): boolean =>
-  PLAIN_MIDDLEWARE.test(name) && name !== '@nestjs/common:UseInterceptors';
+  PLAIN_MIDDLEWARE.test(name) && !/:(?:UseInterceptors|UseBefore|Middlewares)$/.test(name);

@@ -18,7 +18,13 @@ import { COLLECTION_METHODS } from './collections.js';
 import { findContainerMethod } from './containers.js';
 import { decorateMethod } from './decorators.js';
 import { EVENT_NATIVES } from './events.js';
-import { entryKindOf, isNonBlockingMiddleware, returnsApplication, routeKindOf } from './frameworks.js';
+import {
+  entryKindOf,
+  isNonBlockingMiddleware,
+  jobQueueOf,
+  returnsApplication,
+  routeKindOf,
+} from './frameworks.js';
 import { INTRINSICS } from './intrinsics.js';
 import { TS_PATTERN } from './libraries/ts-pattern.js';
 import { isLogger } from './loggers.js';
@@ -82,6 +88,7 @@ export const modelsFor = (settings: Settings): Models => ({
   singletonOf,
   resolveServices,
   entryKindOf,
+  jobQueueOf,
   routeKindOf,
   returnsApplication,
   isNonBlockingMiddleware,

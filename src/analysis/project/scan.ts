@@ -94,10 +94,13 @@ export const decorationsIn = (code: string): string[] =>
 
 /** Fastify's and Hono's handlers, NestJS's filters and interceptors, middleware, and Koa's error listener. */
 const ERROR_HANDLER =
-  /\.setErrorHandler\b|\.onError\(|['"]onError['"]|@Catch\(|\bNestInterceptor\b|\.use\(|['"]koa['"]/;
+  /\.setErrorHandler\b|\.onError\(|['"]onError['"]|@Catch\(|\bNestInterceptor\b|\.use\(|['"]koa['"]|@Middleware\(|\bExpressErrorMiddlewareInterface\b/;
+const FAILURE_LISTENER =
+  /\.(?:on|once|addListener)\(\s*['"`](?:global:)?fail|['"](?:processing_error|sqs-consumer)['"]|@On(?:Worker|Queue|GlobalQueue)/;
 
 /** Whether a text may define or register a server's error handler. */
-export const mayHaveErrorHandler = (code: string): boolean => ERROR_HANDLER.test(code);
+export const mayHaveErrorHandler = (code: string): boolean =>
+  ERROR_HANDLER.test(code) || FAILURE_LISTENER.test(code);
 
 /** The offsets at which a text has a name as a word. */
 export function* occurrencesOf(text: string, name: string): Generator<number> {

@@ -76,6 +76,15 @@ const mayRelease = (later: string, earlier: string): boolean =>
 /** The library functions that only read, and so neither take nor release a lock. */
 const READING = /[.:](?:read(?:dir|File)|stat|find(?:Many|All|One|First|Unique)?|select)$/;
 
+/** The number of rows that a library has returned, or the first row of a prepared statement. */
+const QUERY_RESULT = /\(\)\..*\(\)\.(?:(?:rows\.)?length|rowCount)$|\.prepare\(\)\.get\(\)$/;
+
+/** Whether a test asks if a query has found rows. Two overlapping runs both find them, so that is no lock. */
+const isTestOfQuery = (test: Value): boolean =>
+  test.kind === 'term' && ['!', '===', 'nullish'].includes(test.op)
+    ? test.args.some(isTestOfQuery)
+    : QUERY_RESULT.test(libraryNameOf(test) ?? '');
+
 export class Guards {
   /**
    * The values read from shared locations that are reassigned. Awaiting one may be a promise queue, as in
@@ -94,7 +103,8 @@ export class Guards {
 
   readonly observer: Observer = {
     branched(state, test, { loopExit }) {
-      if (hasFlag(test, Flag.Shared | Flag.Local) && !loopExit) state.marks |= GUARDED;
+      if (hasFlag(test, Flag.Shared | Flag.Local) && !loopExit && !isTestOfQuery(test))
+        state.marks |= GUARDED;
     },
     readShared: (value) => {
       if (value.kind !== 'constant') this.#replaced.add(value);

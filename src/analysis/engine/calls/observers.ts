@@ -30,7 +30,7 @@ import { functionsAt } from './reached-code.js';
 const LOCAL_RESOURCES = /^(?:fs|fs\/promises|stream|zlib|perf_hooks|AbortController)$/;
 const PURE_GLOBALS = /^(?:JSON|Math|Date|String|Number|Array)$/;
 
-const LISTENING = /^(?:on|once|addListener|prepend(?:Once)?Listener)$/;
+export const LISTENING = /^(?:on|once|addListener|prepend(?:Once)?Listener)$/;
 const CLOSING: readonly string[] = [...STOPPING_METHODS, 'abort', 'end'];
 const CHANGING = /^(?:set|add|push|unshift|delete|clear)$/;
 const READING = /^(?:get|has|keys|values|entries|fromEntries|join|slice|at|toString|toFixed|toISOString)$/;
@@ -40,7 +40,7 @@ const isArgumentOf = ({ code, sources }: Node, value: Node): boolean =>
   code.op === 'call' && code.args.some((arg) => sources.get(arg.value) === value);
 const isBranch = ({ code }: Node): boolean => code.op === 'branch';
 
-class Observers {
+export class Observers {
   readonly #references: References;
   /** The listeners and helpers that have been read, so that a recursion ends. */
   readonly #visited = new Set<Node>();
@@ -114,18 +114,18 @@ class Observers {
   };
 
   /** Whether a function may do more than log or count. */
-  #mayAct(value: Node | undefined): boolean {
+  mayAct(value: Node | undefined): boolean {
     const listener = this.#references.definitionOf(value);
     if (listener?.code.op !== 'closure') return this.libraryOf(value) !== 'console';
     if (this.#visited.has(listener)) return false;
     this.#visited.add(listener);
     return nodesOf(listener.code.fn, listener.module).some((node) => {
       const { code, fn, sources } = node;
-      if (code.op === 'closure') return this.#mayAct(node);
+      if (code.op === 'closure') return this.mayAct(node);
       if (code.op === 'write') return code.variable.depth < fn.depth && this.observe(node);
       if (code.op !== 'call') return code.op === 'throw' || (code.op === 'store' && this.observe(node));
       if (this.#isLogger(node) || this.#isPure(node)) return false;
-      return code.isMethod ? this.observe(node) : this.#mayAct(sources.get(code.callee));
+      return code.isMethod ? this.observe(node) : this.mayAct(sources.get(code.callee));
     });
   }
 
@@ -145,7 +145,7 @@ class Observers {
     const method = keyOf(code.callee);
     if (method === undefined || keys.length > 0 || isArgumentOf(user, node)) return undefined;
     const [name, listener] = code.args.map(({ value }) => value);
-    if (LISTENING.test(method) && (keyOf(name) ?? event) === event && this.#mayAct(sources.get(listener))) {
+    if (LISTENING.test(method) && (keyOf(name) ?? event) === event && this.mayAct(sources.get(listener))) {
       return undefined;
     }
     // These methods return the emitter, as in `events.on('sent', count).on('failed', exit)`.

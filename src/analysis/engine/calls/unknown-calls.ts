@@ -6,6 +6,7 @@
 import { oncePer } from '../../../support/memoize.js';
 import { Reason } from '../../domain/doubts.js';
 import { opened } from '../../domain/heap.js';
+import { looksLikeProducer, looksLikeTransactionScope } from '../../domain/name-guesses.js';
 import { digest, isTrackedIn, reachable, taintOf } from '../../domain/reachability.js';
 import { isWithin, type Site } from '../../domain/sites.js';
 import { returning, type Outcome, type State } from '../../domain/state.js';
@@ -34,6 +35,7 @@ import { registeredBy, type Registered } from '../servers/registrations.js';
 import { STOPPED, STOPPED_BY_FAILURE } from '../entry-points/second-call.js';
 import { resultShape } from '../shapes.js';
 import { publish } from '../shared-state.js';
+import { functionsIn } from './reached-code.js';
 import { callbacksIn, forgetWrites } from './skipped-effects.js';
 import { noteWrapper, unwrap } from '../servers/wrapped-handlers.js';
 import { STOPPING_METHODS } from '../../domain/stopping-methods.js';
@@ -177,10 +179,20 @@ function isAwaitedByCaller({ parent, site }: Frame): boolean {
 }
 
 /**
+ * Whether a callback has a whole Kafka transaction inside, on a producer that it does not get as an argument.
+ * A callee that supplies the producer may also recover it.
+ */
+const hasOwnTransaction = (m: Machine, callback: Value): boolean =>
+  functionsIn(callback).some(
+    (fn) => m.project.mayTransact(fn) && !fn.parameterNames.some((name = '') => looksLikeProducer(name)),
+  );
+
+/**
  * Whether an unknown function is assumed to run its only callback once and pass on its outcome, as in
  * `return withSpan(() => send())`. Unless it is a tracer, the caller must pass the result on, since a stored
  * result may hold the failure as a value. Outside a transaction the call must also be awaited, here or by a
- * caller, and the callback must have no parameters, since it could otherwise be a listener.
+ * caller, and the callback must have no parameters, since it could otherwise be a listener. The callback of
+ * a database transaction may have parameters.
  */
 export function isTransparent(m: Machine, callee: Value, call: Invocation, isTracer: boolean): boolean {
   const { state, args, code, frame, isNew } = call;
@@ -188,10 +200,14 @@ export function isTransparent(m: Machine, callee: Value, call: Invocation, isTra
   if (!callback || other || !isRelevant(m, callback) || !code || !frame || isNew) return false;
   const isOutcome = isPassedOn(code, frame.closure.fn);
   if (isTracer) return isOutcome || code.isAwaited || state.isBusy;
+  if (!state.isBusy && looksLikeTransactionScope(code.path) && hasOwnTransaction(m, callback)) {
+    return code.isAwaited || !code.isDiscarded;
+  }
   const takesNothing = callback.kind === 'closure' && callback.fn.parameters.length === 0;
+  const isUnknownAndAwaited = code.isAwaited && libraryNameOf(callee) === undefined;
   const isAwaited = (): boolean =>
-    code.isAwaited ||
-    (!code.isDiscarded && isAwaitedByCaller(frame) && registeredBy(m, callee, call).length === 0);
+    (code.isAwaited || (!code.isDiscarded && isAwaitedByCaller(frame))) &&
+    (isUnknownAndAwaited || registeredBy(m, callee, call).length === 0);
   return isOutcome && (state.isBusy || (takesNothing && isAwaited()));
 }
 

@@ -22,6 +22,7 @@ import { callAgain } from './second-call.js';
 import { publish } from '../shared-state.js';
 import { isRelevant } from '../calls/unknown-calls.js';
 import { cellOf, closureIn } from '../variables.js';
+import { isPlatformHandler, isSupervised } from './workers.js';
 import type { Wiring } from './wiring.js';
 import { placeOfErrorCallback } from './error-callbacks.js';
 import { instructionsOf } from '../../ir/uses.js';
@@ -118,11 +119,18 @@ export class EntryPoints {
    * If a method has a framework's decorator, such as `@Post()`, the entry point as that framework calls it.
    * An unknown decorator or an interceptor may run any code first, so it counts as unknown middleware.
    */
-  #decorated(entry: Entry, { decorators, at }: IrFunction): Entry | undefined {
-    const { models, values } = this.m;
-    const [kind] = decorators.flatMap(
-      ({ specifier, name = '' }) => models.entryKindOf(`${specifier}:${name}`, at.file) ?? [],
-    );
+  #decorated(entry: Entry, { decorators, at, name: method = '' }: IrFunction): Entry | undefined {
+    const { models, values, shared } = this.m;
+    const prototype = entry.receiver && shared.get(entry.receiver)?.prototype;
+    const owner = prototype && shared.get(prototype)?.fields.get('constructor');
+    const ofClass = owner?.kind === 'closure' ? owner.fn.decorators : [];
+    const registrar = [
+      ...decorators.map(({ specifier, name = '' }) => `${specifier}:${name}`),
+      // A class's decorator may register one of its methods, as `@Processor()` does with `process`.
+      ...ofClass.map(({ specifier, name = '' }) => `${specifier}:${name}().${method}`),
+    ].find((name) => models.entryKindOf(name, at.file));
+    if (!registrar || isSupervised(this.m, entry.callee, models.jobQueueOf(registrar))) return undefined;
+    const kind = models.entryKindOf(registrar, at.file);
     const isWrapped = decorators.some(
       ({ specifier, name = '' }) => !models.isNonBlockingMiddleware(`${specifier}:${name}`),
     );
@@ -140,13 +148,17 @@ export class EntryPoints {
       this.#add(decorated);
       return;
     }
+    if (entry.kind === 'exported' && isPlatformHandler(this.m, entry.callee)) {
+      this.#add({ ...entry, kind: 'job' });
+      return;
+    }
     if (this.#kinds.get(key) === entry.kind) return;
     this.#kinds.set(key, entry.kind);
     // In `app.post(path, asyncHandler(route))`, the wrapper has already received the route as a callback.
     const earlier = this.#queue.findIndex(
       ({ callee, kind }) => callee === entry.callee && kind === 'callback',
     );
-    if (entry.route && earlier >= 0) {
+    if ((entry.route || entry.kind === 'job') && earlier >= 0) {
       this.#queue[earlier] = entry;
       return;
     }

@@ -101,7 +101,7 @@ function nestHandlersOf(m: Machine, entry: Entry): Handler[] {
   const filters = handlers.filter(({ style }) => style === 'filter');
   const bound = boundFiltersOf(m, entry).flatMap((fn) => filters.filter(({ owner }) => owner === fn));
   return [
-    ...handlers.filter(({ style }) => style === 'intercept'),
+    ...handlers.filter(({ style }) => style !== 'filter'),
     ...bound.map((filter) => ({ ...filter, isInChain: true })),
     ...filters.filter((filter) => !bound.includes(filter)),
   ];

@@ -1,4 +1,7 @@
-/* Finds NestJS's exception filters and interceptors, and decides which errors a filter gets. */
+/*
+ * Finds the error handlers that are classes: NestJS's exception filters and interceptors, and the middleware
+ * of routing-controllers. Also decides which errors a filter gets.
+ */
 import { isShapeless } from '../../../clients/error-shapes.js';
 import { variantsOf, type ErrorRecord } from '../../domain/errors.js';
 import type { Site } from '../../domain/sites.js';
@@ -10,11 +13,12 @@ import { valueAtPath } from '../imports.js';
 import type { Entry, Machine } from '../machine.js';
 import { resolveObject } from '../objects.js';
 import { evaluate } from '../operators.js';
+import { parameterCountOf } from './middleware.js';
 
-/** The `catch` method of an exception filter, or the `intercept` method of an interceptor. */
+/** The method of such a class that gets the error. */
 export interface NestHandler {
   readonly callee: Value;
-  readonly style: 'filter' | 'intercept';
+  readonly style: 'filter' | 'intercept' | 'express' | 'koa';
   /** The constructor of its class. */
   readonly owner: IrFunction;
   /** The classes that its `@Catch()` lists. Empty if it may get every error. */
@@ -24,6 +28,10 @@ export interface NestHandler {
 const METHODS = [
   ['catch', 'filter'],
   ['intercept', 'intercept'],
+] as const;
+const ROUTING_CONTROLLERS_METHODS = [
+  ['error', 'express'],
+  ['use', 'koa'],
 ] as const;
 
 /** The arguments of one of a function's decorators. Those that cannot be resolved are undefined. */
@@ -37,8 +45,11 @@ function decoratorArguments(m: Machine, fn: IrFunction, decorator: string): (Val
 const isKnownClass = (value: Value | undefined): value is Value =>
   value?.kind === 'closure' || shapeOf(value) !== undefined;
 
-export function nestHandlersIn(m: Machine, { file, functions }: IrModule): NestHandler[] {
-  if (!functions.some(({ name }) => METHODS.some(([method]) => method === name))) {
+export function nestHandlersIn(m: Machine, { file, functions, imports }: IrModule): NestHandler[] {
+  const styles = [...imports.values()].some(({ specifier }) => specifier === 'routing-controllers')
+    ? ROUTING_CONTROLLERS_METHODS
+    : METHODS;
+  if (!functions.some(({ name }) => styles.some(([method]) => method === name))) {
     return [];
   }
   const state = new State(m.shared);
@@ -55,9 +66,11 @@ export function nestHandlersIn(m: Machine, { file, functions }: IrModule): NestH
     const methods = state.get(state.get(instance)?.prototype ?? instance)?.fields;
     const listed = decoratorArguments(m, owner, 'Catch');
     const classes = listed.every(isKnownClass) ? listed : [];
-    return METHODS.flatMap(([key, style]) => {
+    return styles.flatMap(([key, style]) => {
       const method = methods?.get(key);
-      return method ? { callee: m.values.bound(method, instance), style, owner, classes } : [];
+      return method && (style !== 'koa' || parameterCountOf(method) === 2)
+        ? { callee: m.values.bound(method, instance), style, owner, classes }
+        : [];
     });
   });
 }

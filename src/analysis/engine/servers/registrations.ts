@@ -6,6 +6,7 @@ import { fieldNameOf, isFunction, libraryNameOf, ownersOf, textOf, type Value } 
 import { testsFirstParameter } from '../../ir/uses.js';
 import { routeOf } from './applications.js';
 import type { EntryKind } from '../entry-points/entry-kinds.js';
+import { isSupervised } from '../entry-points/workers.js';
 import { hooksIn } from './hooks.js';
 import type { Invocation, Machine, Registration } from '../machine.js';
 import { parameterCountOf } from './middleware.js';
@@ -67,11 +68,17 @@ function chainOf(m: Machine, { state, args }: Invocation): Value[] {
 }
 
 /** The arguments that a server calls: functions, the elements of arrays, and the `handler` of the options. */
-const candidatesIn = (m: Machine, { state, args }: Invocation): Value[] =>
+const candidatesIn = (
+  m: Machine,
+  { state, args }: Invocation,
+  options: readonly string[] = ['handler'],
+): Value[] =>
   args
     .flatMap(
       (arg) =>
-        state.get(arg)?.fields.get('handler') ?? (arg.kind === 'object' ? state.get(arg)?.items : arg) ?? [],
+        options.map((name) => state.get(arg)?.fields.get(name)).find(Boolean) ??
+        (arg.kind === 'object' ? state.get(arg)?.items : arg) ??
+        [],
     )
     .filter((arg) => isFunction(unwrap(m, arg)) && parameterCountOf(unwrap(m, arg)) !== 4);
 
@@ -81,13 +88,16 @@ const candidatesIn = (m: Machine, { state, args }: Invocation): Value[] =>
  */
 export function registeredBy(m: Machine, callee: Value, call: Invocation): Registered[] {
   const { state, site, args } = call;
-  const candidates = candidatesIn(m, call);
+  const library = libraryNameOf(callee);
+  const queue = library === undefined ? undefined : m.models.jobQueueOf(library);
+  const candidates = candidatesIn(m, call, queue?.options);
   const last = candidates.at(-1);
   if (!last) return [];
-  const library = libraryNameOf(callee);
   const kind =
     library === undefined ? kindByShape(m, callee, last, call) : m.models.entryKindOf(library, site.at.file);
   if (!kind) return [];
+  if (isSupervised(m, unwrap(m, last), queue)) return [{ handler: last, registration: { kind: 'callback' } }];
+  if (queue) return [{ handler: unwrap(m, last), registration: { kind, site } }];
   const hooks = args.flatMap((arg) => hooksIn(m, state, arg));
   const chain = chainOf(m, call).filter((part) => !hooks.some(({ value }) => value === part));
   const isMiddleware = fieldNameOf(callee) === 'use' && !library?.startsWith('koa:');

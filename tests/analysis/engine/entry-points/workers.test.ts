@@ -1,0 +1,112 @@
+/* Job queues, decorated routes, serverless handlers and relays that read from a database. */
+import { expect, it } from 'vitest';
+import { lint } from '../../../harness/lint.js';
+import { TestProject } from '../../project/project.js';
+import { KAFKAJS, transaction } from '../../twins.js';
+
+const PUBLISHER = `${KAFKAJS}
+const producer = make();
+await producer.connect();
+async function publish(messages) { ${transaction()} }`;
+const KEPT = 'no-defunct-producer-reuse';
+const OVERLAP = 'no-concurrent-transactions';
+const JOB = '(job) => publish(job.data)';
+const METHOD = '(job) { return publish(job.data); }';
+const LISTENER = '(error) => { REACT }';
+const BULLMQ = `import { Worker } from 'bullmq'; export const worker = new Worker('q', ${JOB});`;
+const SQS = "import { Consumer } from 'sqs-consumer';";
+
+const rulesFor = (code: string): string[] =>
+  lint(`${PUBLISHER}\n${code}`, 'app.ts')
+    .map(({ rule }) => rule)
+    .sort();
+
+it.each([
+  `${BULLMQ} worker.on('failed', ${LISTENER});`,
+  `import { Worker } from 'bullmq'; import { Logger } from '@nestjs/common';
+  export class Jobs { private logger = new Logger(); private worker?: Worker; run${METHOD}
+    start() { this.worker = new Worker('q', this.run.bind(this));
+      this.worker.on('failed', (job, error) => { this.logger.error(\`\${job?.id}\`); REACT }); } }`,
+  `import Queue from 'bull'; const queue = new Queue('q'); queue.process('a', 1, ${JOB}); queue.on('global:failed', ${LISTENER});`,
+  `import { Agenda } from 'agenda'; const agenda = new Agenda(); agenda.define('a', ${JOB}, {}); agenda.on('fail:a', ${LISTENER});`,
+  `${SQS} Consumer.create({ handleMessage: ${JOB} }).on('processing_error', ${LISTENER});`,
+  `${SQS} const app = new Consumer({ handleMessageBatch${METHOD} }); for (const name of EVENTS) app.on(name, ${LISTENER});`,
+  `import { Processor, WorkerHost, OnWorkerEvent } from '@nestjs/bullmq';
+  @Processor('q') export class Jobs extends WorkerHost { process${METHOD} @OnWorkerEvent('failed') failed(error) { REACT } }`,
+  `import { Process, OnQueueFailed } from '@nestjs/bull';
+  export class Jobs { @Process() run${METHOD} @OnQueueFailed() failed(error) { REACT } }`,
+])('reports a kept producer unless the listener exits: %s', (code) => {
+  expect.soft(rulesFor(code.replace('REACT', 'console.error(error);'))).toEqual([KEPT]);
+  expect.soft(rulesFor(code.replace('REACT', 'process.exit(1);'))).toEqual([]);
+});
+
+it.each([
+  [`${BULLMQ} worker.on('error', () => process.exit(1));`, [KEPT]],
+  [`${BULLMQ} for (const signal of SIGNALS) process.on(signal, () => worker.close());`, [KEPT]],
+  [`${BULLMQ} import pg from 'pg'; new pg.Pool().on('failed', () => process.exit(1));`, [KEPT]],
+  [`${BULLMQ} worker.on('failed', () => worker.close());`, []],
+  ["import Boss from 'pg-boss'; await new Boss().work('q', () => publish([]));", [KEPT]],
+  [`import { Worker } from '@acme/tasks'; new Worker('q', ${JOB});`, []],
+  [`export const handler = ${JOB};`, [KEPT]],
+  [`exports.handler = function ${METHOD}`, [KEPT]],
+  [`export const command = 'send', handler = ${JOB};`, []],
+  [`export const handler = ${JOB}; await handler(input);`, []],
+  [
+    `import { Post, Tags } from 'tsoa'; export class Orders { @Post() @Tags('a') add${METHOD} }`,
+    [OVERLAP, KEPT],
+  ],
+  [
+    `import { Post, UseBefore } from 'routing-controllers'; export class Orders { @Post() @UseBefore(turn) add${METHOD} }`,
+    [KEPT],
+  ],
+])('knows whether the next call follows in %s', (code, rules) => {
+  expect(rulesFor(code)).toEqual(rules);
+});
+
+it.each([
+  [BULLMQ, `import { worker } from './jobs.js'; worker.on('failed', ${LISTENER});`],
+  [
+    `import { Post } from 'routing-controllers'; export class Orders { @Post() add${METHOD} }`,
+    `import { Middleware } from 'routing-controllers';
+    @Middleware({ type: 'after' }) export class Errors { error(error, request, response) { response.end(); REACT } }`,
+  ],
+])('reads the error handler in another file of %s', (jobs, main) => {
+  const rulesWith = (reaction: string): string[] =>
+    new TestProject({ 'jobs.ts': `${PUBLISHER}\n${jobs}`, 'main.ts': main.replace('REACT', reaction) }).lint(
+      'jobs.ts',
+    );
+
+  expect.soft(rulesWith('console.error(error);')).toContain(KEPT);
+  expect.soft(rulesWith('process.exit(1);')).not.toContain(KEPT);
+});
+
+it.each([
+  ['transaction', true],
+  ['$transaction', true],
+  ["transaction().setIsolationLevel('serializable').execute", true],
+  ['startSession().withTransaction', true],
+  ['subscribe', false],
+])('knows whether an error leaves the callback of db.%s', (method, isPassedOn) => {
+  expect(
+    rulesFor(`export async function relay(db) {
+  try { await db.${method}(async (trx) => publish(await trx.rows())); } catch (error) { console.error(error); }
+}`),
+  ).toEqual(isPassedOn ? ['require-application-recoverable-path'] : []);
+});
+
+it.each([
+  ['const rows = db.prepare(SQL).all(); if (rows.length === 0) return;', [OVERLAP]],
+  ['const rows = db.prepare(SQL).get(); if (!rows) return;', [OVERLAP]],
+  ['const { rows } = await db.query(SQL, [100]); if (!rows.length) return;', [OVERLAP]],
+  ["const rows = await db('outbox').where({ sent: false }); if (rows.length < 1) return;", [OVERLAP]],
+  ['const rows = await db.outbox.findMany({ take: 9 }); if (!rows.length) return;', [OVERLAP]],
+  ['const rows = db.prepare(SQL).all(); if (!rows.length || isBusy) return; isBusy = true;', []],
+  ['if (db.prepare(CLAIM).run().changes === 0) return;', []],
+  ['if (db.inTransaction) return;', []],
+])('does not take an empty query for a lock: %s', (start, rules) => {
+  expect(
+    rulesFor(`import Database from '@acme/database'; const db = new Database({ timeout: 9 }); let isBusy = false;
+async function relay() { ${start} await publish(rows); isBusy = false; }
+setInterval(() => relay().catch(() => process.exit(1)), 500);`),
+  ).toEqual(rules);
+});
