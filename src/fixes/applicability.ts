@@ -69,6 +69,10 @@ export const OTHER_FILES_CALL = of(
   'editor',
   'Check that the callers in other files handle the error that they now get.',
 );
+export const MAY_DROP_RECORDS = of(
+  'editor',
+  'Check that no caller or handler then drops the records, or treats them as sent.',
+);
 export const STOPS_CONSUMER = of(
   'editor',
   'A record that always fails, such as an oversized one, will now stop the consumer.',

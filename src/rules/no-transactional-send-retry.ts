@@ -91,7 +91,7 @@ export const noTransactionalSendRetry = createRule({
   fixes: {
     removeBranch: 'Remove the check and its branch.{{remaining}}',
     removeCatch: 'Remove the handler so that the error propagates.{{remaining}}',
-    sendOnce: 'Remove the retry, and send once.{{remaining}}',
+    sendOnce: 'Remove the retry, and send once. A timeout will now fail the call.{{remaining}}',
   },
   kinds: ['resend'],
   message: (finding) => ({

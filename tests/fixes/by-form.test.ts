@@ -243,7 +243,10 @@ describe('a resend whose last failure reaches the clean-up', () => {
     const code = publishing('try { await tx.send(record); } catch { await tx.send(record); }');
 
     expect(offersOf(code, 'program.js', /send-retry/)).toEqual([
-      { summary: 'unsafe: Remove the retry, and send once.', output: publishing('await tx.send(record);') },
+      {
+        summary: 'unsafe: Remove the retry, and send once. A timeout will now fail the call.',
+        output: publishing('await tx.send(record);'),
+      },
     ]);
   });
 });

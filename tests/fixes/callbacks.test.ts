@@ -39,6 +39,6 @@ it.each(['', 'producer.poll();'])('leaves a retry that a full queue reaches to t
 export const end = (done) => producer.commitTransaction(done);`;
 
   expect(offersOf(code, 'app.js', /send-retry/)[0]?.summary).toBe(
-    'editor: Remove the retry, and send once. Check that you do not need the retry to wait for a full local queue (`ERR__QUEUE_FULL`). You still need to abort the transaction after a failed send.',
+    'editor: Remove the retry, and send once. A timeout will now fail the call. Check that you do not need the retry to wait for a full local queue (`ERR__QUEUE_FULL`). You still need to abort the transaction after a failed send.',
   );
 });

@@ -1,4 +1,4 @@
-/* The tier of a repair in a function that another file calls. */
+/* The tier of a repair in a function that other code calls. */
 import path from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { project } from '../cli/project.js';
@@ -10,8 +10,9 @@ const PARTS = {
   recovery: 'producer = create();',
 };
 
-function offerFor(parts: Partial<typeof PARTS>, caller: string): string | undefined {
+function offerFor(parts: Partial<typeof PARTS>, caller: string, isSameFile = false): string | undefined {
   const { send, abort, recovery } = { ...PARTS, ...parts };
+  const libraries = "import express from 'express'; import { db, queue, reporter } from 'platform';";
   const code = `import { Kafka } from 'kafkajs';
 const create = () => new Kafka({ brokers: ['b'] }).producer({ transactionalId: 't' });
 let producer = create();
@@ -21,12 +22,14 @@ export async function publish(record) {
     try { ${send} } catch (error) { ${abort} throw error; }
     await tx.commit();
   } catch (error) { ${recovery} throw error; }
-}`;
+}
+${isSameFile ? libraries + caller : ''}`;
   const cwd = project({
     'package.json': '{ "dependencies": { "kafkajs": "2", "express": "4" } }',
     'publish.js': code,
-    'main.js': `import express from 'express';
-import { db, queue, reporter } from 'platform';
+    'main.js': isSameFile
+      ? ''
+      : `${libraries}
 import { publish } from './publish.js';
 ${caller}`,
   });
@@ -51,11 +54,6 @@ describe('the removal of a resend', () => {
     ],
     ['fails its script', 'await publish({}).catch(() => { process.exitCode = 1; });'],
     ['repeats the work', 'export const place = (record) => publish(record).catch(() => publish(record));'],
-  ])('is an unsafe fix if the caller %s', (_, caller) => {
-    expect(offerFor({ send }, caller)).toBe('unsafe: Remove the retry, and send once.');
-  });
-
-  it.each([
     ['only logs', LOGS],
     [
       'sets the exit code in a timer',
@@ -83,8 +81,35 @@ describe('the removal of a resend', () => {
       'settles all promises',
       'export async function all(row) { await Promise.allSettled([publish(row)]); await db.done(row); }',
     ],
-  ])('is an editor fix if one caller of two %s', (_, caller) => {
-    expect(offerFor({ send }, `${THROWS}\n${caller}`)).toMatch(/^editor: .*callers in other files/);
+  ])('is an editor fix if a caller in another file %s', (_, caller) => {
+    expect(offerFor({ send }, caller)).toMatch(/^editor: .*callers in other files/);
+  });
+
+  const REMOVAL = 'Remove the retry, and send once. A timeout will now fail the call.';
+
+  it.each([
+    THROWS,
+    'export async function place(r) { try { await publish(r); } finally { await producer.disconnect(); } }',
+    'await publish({}).catch(() => process.exit(1));',
+  ])('is an unsafe fix beside %s', (caller) => {
+    expect(offerFor({ send }, caller, true)).toBe(`unsafe: ${REMOVAL}`);
+  });
+
+  it.each([
+    route('try { await publish(req.body); } catch { res.status(200).end(); }'),
+    route('res.sendStatus(202); await publish(req.body);'),
+    'export async function place(r) { try { await publish(r); } finally { queue.ack(r); } }',
+    'export const place = (r, ack) => publish(r).finally(ack);',
+    'export async function place(r) { try { await publish(r); } catch (e) { await db.remove(r); throw e; } }',
+    'export class Job { send(r) { return publish(r); } async run(r) { try { await this.send(r); } finally { r.done = true; } } }',
+    'async function acking(work) { try { await work(); } finally { queue.ack(); } } export const place = (r) => acking(() => publish(r));',
+    'export function place(r) { void publish(r); }',
+    'queue.subscribe(publish);',
+    'queue.subscribe({ async handle(r) { await publish(r); } });',
+  ])('is an editor fix beside %s', (caller) => {
+    expect(offerFor({ send }, caller, true)).toContain(
+      `editor: ${REMOVAL} Check that no caller or handler then drops`,
+    );
   });
 });
 
@@ -103,7 +128,7 @@ describe('the removal of a second abort', () => {
 });
 
 it.each([
-  [THROWS, /^editor: Run the code that replaces/],
+  [THROWS, /^editor: Run the code that replaces(?!.*that they now get)/],
   ['export const place = (record) => publish(record).catch(() => publish(record));', /^none: .*twice/],
 ])('makes a recovery the default unless a caller repeats a failed commit: %s', (caller, summary) => {
   const recovery = `if (error.name === 'KafkaJSConnectionError') ${PARTS.recovery}`;

@@ -5,7 +5,7 @@ import { project } from '../cli/project.js';
 import { offersOf } from './offered.js';
 
 it.each([
-  ['Kafka', /^unsafe: Remove the retry, and send once\.$/],
+  ['Kafka', /^unsafe: Remove the retry, and send once\. A timeout will now fail the call\.$/],
   ['any', /^none: The producer is not known to be replaced/],
 ])('knows that a producer lasts for one call only if its client is traced: %s', (type, summary) => {
   const code = `
@@ -27,7 +27,7 @@ export async function publish(kafka: ${type}, transactionalId, messages) {
 });
 
 it.each([
-  ['{ "kafkajs": "2" }', /send once\.$/],
+  ['{ "kafkajs": "2" }', /send once\. A timeout will now fail the call\.$/],
   ['{}', /If the client is Confluent's, check .* full local queue/],
 ])('mentions a full queue only if the client may have one: %s', (dependencies, summary) => {
   const code = `

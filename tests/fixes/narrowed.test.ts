@@ -38,14 +38,16 @@ export async function save(record, offsets) {
     ['the errors of sendOffsets too', `${SEND} await tx.sendOffsets(offsets);`, 'n > 2'],
   ])('is an editor fix if it gets %s, and so a full queue', (_, attempt, rethrows) => {
     expect(offerOf(program(attempt, rethrows), /send-retry/)?.summary).toBe(
-      'editor: Remove the retry, and send once. Check that you do not need the retry to wait for a full local queue (`ERR__QUEUE_FULL`).',
+      'editor: Remove the retry, and send once. A timeout will now fail the call. Check that you do not need the retry to wait for a full local queue (`ERR__QUEUE_FULL`).',
     );
   });
 
   it('is an unsafe fix if the handler rethrows a full queue', () => {
     const code = program(SEND, 'n > 2 || error.code === KafkaJS.ErrorCodes.ERR__QUEUE_FULL');
 
-    expect(offerOf(code, /send-retry/)?.summary).toBe('unsafe: Remove the retry, and send once.');
+    expect(offerOf(code, /send-retry/)?.summary).toBe(
+      'unsafe: Remove the retry, and send once. A timeout will now fail the call.',
+    );
   });
 });
 

@@ -107,30 +107,6 @@ new RuleTester().run('fixes of no-floating-transaction-call', noFloatingTransact
       ],
     },
     {
-      name: 'turns a map into a loop, also where sends may overlap',
-      diff: confluent(`
- export async function publish(messages) {
-   const transaction = await producer.transaction();
-   try {
--    messages.map(async (message) => transaction.send({ topic: 'orders', messages: [message] }));
-+    for (const message of messages) {
-+      await transaction.send({ topic: 'orders', messages: [message] });
-+    }
-   } catch (error) {
-     await transaction.abort().catch(() => {});
-     throw error;
-   }
-   await transaction.commit();
- }
-`),
-      errors: [
-        {
-          messageId: 'dropped',
-          suggestions: [{ messageId: 'loop', desc: 'Replace `map` with a `for...of` loop.' }],
-        },
-      ],
-    },
-    {
       name: 'offers to go through the items one by one',
       diff: kafkajs(`
  export async function publish(messages) {

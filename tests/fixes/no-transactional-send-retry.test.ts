@@ -62,7 +62,12 @@ export async function publish(batches) {
       errors: [
         {
           messageId: 'loop',
-          suggestions: [{ messageId: 'sendOnce', desc: 'Remove the retry, and send once.' }],
+          suggestions: [
+            {
+              messageId: 'sendOnce',
+              desc: 'Remove the retry, and send once. A timeout will now fail the call.',
+            },
+          ],
         },
       ],
     },
@@ -97,7 +102,12 @@ export async function publish(batches) {
       errors: [
         {
           messageId: 'loop',
-          suggestions: [{ messageId: 'sendOnce', desc: 'Remove the retry, and send once.' }],
+          suggestions: [
+            {
+              messageId: 'sendOnce',
+              desc: 'Remove the retry, and send once. A timeout will now fail the call.',
+            },
+          ],
         },
       ],
     },
@@ -137,7 +147,12 @@ export async function publish(batches) {
       errors: [
         {
           messageId: 'loop',
-          suggestions: [{ messageId: 'sendOnce', desc: 'Remove the retry, and send once.' }],
+          suggestions: [
+            {
+              messageId: 'sendOnce',
+              desc: 'Remove the retry, and send once. A timeout will now fail the call.',
+            },
+          ],
         },
       ],
     },
@@ -167,7 +182,12 @@ export async function publish(batches) {
       errors: [
         {
           messageId: 'handler',
-          suggestions: [{ messageId: 'sendOnce', desc: 'Remove the retry, and send once.' }],
+          suggestions: [
+            {
+              messageId: 'sendOnce',
+              desc: 'Remove the retry, and send once. A timeout will now fail the call.',
+            },
+          ],
         },
       ],
     },
@@ -195,7 +215,12 @@ export async function publish(batches) {
       errors: [
         {
           messageId: 'handler',
-          suggestions: [{ messageId: 'sendOnce', desc: 'Remove the retry, and send once.' }],
+          suggestions: [
+            {
+              messageId: 'sendOnce',
+              desc: 'Remove the retry, and send once. A timeout will now fail the call.',
+            },
+          ],
         },
       ],
     },

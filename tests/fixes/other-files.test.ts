@@ -21,7 +21,7 @@ export async function publish(record) {
 }
 
 it.each([
-  ['publish({}).catch(() => process.exit(1));', /^unsafe/],
+  ['publish({}).catch(() => process.exit(1));', /^editor: .*callers in other files/],
   [
     'setInterval(() => publish({}).catch(console.error), 10);',
     /^none: The producer is not known to be replaced/,
@@ -75,7 +75,7 @@ it('ranks a change no higher when a caller that retries moves to another file', 
     "import { publish } from './publish.js';\nexport const place = (record) => publish(record).catch(() => publish(record));";
 
   expect(offerIn({}, '', work)?.summary).toMatch(/^unsafe/);
-  expect(offerIn({ 'main.js': main }, '', work)?.summary).toMatch(/^unsafe/);
+  expect(offerIn({ 'main.js': main }, '', work)?.summary).toMatch(/^editor/);
 });
 
 it('does not turn an import of a type into an import that loads its module', () => {

@@ -52,7 +52,7 @@ describe('a resend becomes an abort', () => {
   ])('by an unsafe fix where %s', (_, code) => {
     expect(offersOf(code, 'program.ts', /send-retry/)).toEqual([
       {
-        summary: 'unsafe: Remove the retry, and send once.',
+        summary: 'unsafe: Remove the retry, and send once. A timeout will now fail the call.',
         output: code.replace(RETRY, 'await tx.send(m);'),
       },
     ]);
@@ -60,7 +60,7 @@ describe('a resend becomes an abort', () => {
 
   it('by a suggestion where the entry point returns the error', () => {
     expect(offer(`${KAFKAJS}\n${calledWith('await producer.disconnect(); producer = make()')}`)).toEqual([
-      'Remove the retry, and send once.',
+      'Remove the retry, and send once. A timeout will now fail the call.',
     ]);
   });
 
@@ -86,7 +86,7 @@ describe('a resend becomes an abort', () => {
     const code = `${KAFKAJS}\n${inTransaction(RETRY, "producer: import('kafkajs').Producer, m")}`;
 
     expect(offer(code)).toEqual([
-      'Remove the retry, and send once. Check that every caller replaces the producer after a failed send.',
+      'Remove the retry, and send once. A timeout will now fail the call. Check that every caller replaces the producer after a failed send.',
     ]);
   });
 
@@ -95,7 +95,9 @@ describe('a resend becomes an abort', () => {
       `${CONFLUENT}\n${inTransaction(`for (;;) { try { await tx.send(m); break; } catch (e) { if (e.code !== ErrorCodes.${code} && e.code !== ErrorCodes.ERR__MSG_TIMED_OUT) throw e; } }`)}`;
 
     expect(offer(retry('ERR__QUEUE_FULL'))).toEqual([]);
-    expect(offer(retry('ERR__TIMED_OUT'))).toEqual(['Remove the retry, and send once.']);
+    expect(offer(retry('ERR__TIMED_OUT'))).toEqual([
+      'Remove the retry, and send once. A timeout will now fail the call.',
+    ]);
   });
 });
 

@@ -30,5 +30,5 @@ export const harmfulAdviceIn = (reports: readonly Report[]): string[] =>
     const diagnostic = diagnosticOf(lastSource(), { rule, start: { line, column: column - 1 }, message });
     if (!diagnostic) throw new Error(`No diagnostic was recorded for ${rule} on line ${line}`);
     const steps = diagnostic.finding?.traceOf().map((step) => step.message) ?? [];
-    return isHarmful(diagnostic.help, steps) ? `line ${line}: ${message}` : [];
+    return isHarmful(adviceText(diagnostic.help), steps) ? `line ${line}: ${message}` : [];
   });

@@ -153,7 +153,7 @@ export async function publish(messages) {
           suggestions: [
             {
               messageId: 'sendOnce',
-              desc: 'Remove the retry, and send once.',
+              desc: 'Remove the retry, and send once. A timeout will now fail the call.',
               output: supervised(
                 kafkajs(`
 export async function publish(messages) {
@@ -195,7 +195,7 @@ export async function publish(messages) {
           suggestions: [
             {
               messageId: 'sendOnce',
-              desc: 'Remove the retry, and send once.',
+              desc: 'Remove the retry, and send once. A timeout will now fail the call.',
               output: supervised(
                 kafkajs(`
 export async function publish(messages) {
@@ -262,7 +262,7 @@ export async function publish(messages) {
           suggestions: [
             {
               messageId: 'sendOnce',
-              desc: 'Remove the retry, and send once.',
+              desc: 'Remove the retry, and send once. A timeout will now fail the call.',
               output: supervised(
                 kafkajs(`
 export async function publish(messages) {
@@ -311,7 +311,12 @@ export async function publish(messages) {
           column: 3,
           endLine: 5,
           endColumn: 16,
-          suggestions: [{ messageId: 'sendOnce', desc: 'Remove the retry, and send once.' }],
+          suggestions: [
+            {
+              messageId: 'sendOnce',
+              desc: 'Remove the retry, and send once. A timeout will now fail the call.',
+            },
+          ],
         },
       ],
     },
@@ -338,7 +343,7 @@ export async function publish(messages) {
           suggestions: [
             {
               messageId: 'sendOnce',
-              desc: 'Remove the retry, and send once.',
+              desc: 'Remove the retry, and send once. A timeout will now fail the call.',
               output: supervised(
                 platformatic(`
 export async function publish(messages) {
@@ -384,7 +389,7 @@ export async function publish(messages) {
           suggestions: [
             {
               messageId: 'sendOnce',
-              desc: 'Remove the retry, and send once. You still need to abort the transaction after a failed send.',
+              desc: 'Remove the retry, and send once. A timeout will now fail the call. You still need to abort the transaction after a failed send.',
             },
           ],
         },

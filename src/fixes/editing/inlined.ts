@@ -1,12 +1,12 @@
 import { enclosingFunction, enclosingTry } from '../../support/syntax/enclosing.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
 import { alwaysLeaves, exitsOf } from '../../support/syntax/exits.js';
-import type { FunctionNode } from '../../support/syntax/node-kinds.js';
+import { hasType, type FunctionNode } from '../../support/syntax/node-kinds.js';
 import { hasOwnThis } from '../../support/syntax/own-this.js';
 import { discardOf } from '../../support/syntax/promise-chain.js';
 import { isAwaited } from '../../support/syntax/usage.js';
 import type { Source } from '../candidate.js';
-import { isKept, type Change, type Edit } from './change.js';
+import { isKept, replaced, type Change, type Edit } from './change.js';
 import { hoisted } from './removal.js';
 import { awaitingStatement, onlyExpression, ownerEndedBy } from './statements.js';
 
@@ -36,7 +36,13 @@ export function inlined(
     // no `await`.
     const isPromise =
       value.type === T.CallExpression && !source.getTokens(value).some((one) => one.value === 'await');
-    return !fn.async || isWaitedFor || isPromise ? hoisted(source, call, value, edits) : undefined;
+    if (fn.async && !isWaitedFor && !isPromise) return undefined;
+    const edit = hoisted(source, call, value, edits);
+    // In `await a ? b : c` and `await a as T`, only `a` is awaited.
+    const needsParentheses =
+      hasType(call.parent, [T.AwaitExpression, T.MemberExpression]) &&
+      !hasType(value, [T.CallExpression, T.NewExpression]);
+    return needsParentheses ? replaced(edit.range, '(', ...edit.pieces, ')') : edit;
   }
   if (fn.async && !isWaitedFor) return undefined;
   if (!statement) return undefined;

@@ -1,5 +1,6 @@
 import { oncePer } from '../../support/memoize.js';
 import { AST_NODE_TYPES as T, AST_TOKEN_TYPES, type TSESTree } from '../../support/syntax/estree.js';
+import { hasType } from '../../support/syntax/node-kinds.js';
 import { walk } from '../../support/syntax/walk.js';
 import type { Source } from '../candidate.js';
 import { inOrder, textOf, type Change, type Piece } from './change.js';
@@ -70,9 +71,9 @@ export const lineBreakAt = (source: Source, { range }: TSESTree.Node): string =>
 export const isFirstOnLine = (source: Source, offset: number): boolean =>
   source.text.slice(lineStart(source, offset), offset).trim() === '';
 
-/** Whether an offset is inside a template literal, where leading white space is content. */
-const isInTemplate = (source: Source, offset: number): boolean =>
-  source.getNodeByRangeIndex(offset - 1)?.type === T.TemplateElement;
+/** Whether an offset is inside a template or a continued string, where leading white space is content. */
+const isInString = (source: Source, offset: number): boolean =>
+  hasType(source.getNodeByRangeIndex(offset - 1) ?? undefined, [T.TemplateElement, T.Literal]);
 
 /** The text of a range, with some edits applied, re-indented to `to`. */
 export function moved(source: Source, range: TSESTree.Range, to: string, edits: Change = []): Piece[] {
@@ -90,7 +91,7 @@ export function moved(source: Source, range: TSESTree.Range, to: string, edits: 
     const isLineStart = textOf(source.text, lines[index - 1] ?? '').endsWith('\n');
     if (!isLineStart || !text.startsWith(from) || /^\s*\n/.test(text)) return [line];
     if (typeof line === 'string') return [to + line.slice(from.length)];
-    return isInTemplate(source, line[0]) ? [line] : [to, [line[0] + from.length, line[1]]];
+    return isInString(source, line[0]) ? [line] : [to, [line[0] + from.length, line[1]]];
   });
 }
 

@@ -2,11 +2,11 @@
 import { oncePer } from '../../support/memoize.js';
 import { contains, enclosingFunction, topLevelOf } from '../../support/syntax/enclosing.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
-import { referencesTo } from '../../support/syntax/function-references.js';
+import { declaredFunction, referencesTo } from '../../support/syntax/function-references.js';
 import { hasType, isFunction, type FunctionNode } from '../../support/syntax/node-kinds.js';
 import { parametersOf } from '../../support/syntax/parameters.js';
 import { calledMethod, lastNameOf } from '../../support/syntax/static-name.js';
-import { unwrapped } from '../../support/syntax/unwrapped.js';
+import { unwrapped, wrapped } from '../../support/syntax/unwrapped.js';
 import { isCalled } from '../../support/syntax/usage.js';
 import { resolved, variableOf } from '../../support/syntax/variables.js';
 import { nodesIn } from '../../support/syntax/walk.js';
@@ -80,8 +80,27 @@ const isTopLevel = (source: Source, definition: Definition): boolean =>
         ]) || isCommonJsExport(source, one.type === T.AssignmentExpression ? one.parent : one),
     );
 
-/** Whether the name of a function or class occurs anywhere but in its declaration and its export. */
-function isMentioned(source: Source, { id, parent }: Definition): boolean {
+const isMentioned = (source: Source, definition: Definition): boolean =>
+  namesakesOf(source, definition).length > 0;
+
+/**
+ * The expressions of a file that may refer to a function, apart from its export. For a method, those are all
+ * members of its name.
+ */
+export function mentionsOf(source: Source, fn: FunctionNode): TSESTree.Node[] {
+  // `subscribe(() => …)` and `subscribe({ handle() { … } })` pass it on where it is written.
+  const { parent: user } = fn.parent.type === T.Property ? fn.parent.parent : wrapped(fn);
+  if (hasType(user, [T.CallExpression, T.NewExpression]) || isGivenToConsumer(fn)) return [fn];
+  const isMember = 'key' in fn.parent || 'left' in fn.parent;
+  return namesakesOf(source, fn).flatMap((name) => {
+    const { parent } = name;
+    if (parent?.type === T.MemberExpression && parent.property === name) return isMember ? parent : [];
+    return declaredFunction(source, name) === fn ? name : [];
+  });
+}
+
+/** Where the name of a function or class occurs, apart from its declaration and its export. */
+function namesakesOf(source: Source, { id, parent }: Definition): TSESTree.Node[] {
   const holder =
     'key' in parent ? parent.key : 'id' in parent ? parent.id : 'left' in parent ? parent.left : null;
   const declared = holder ?? id;
@@ -93,7 +112,7 @@ function isMentioned(source: Source, { id, parent }: Definition): boolean {
     (isCommonJsExport(source, topLevelOf(one)) &&
       !source.getAncestors(one).some((outer) => isFunction(outer) || 'callee' in outer));
   const mentions = declared && identifiersIn(source).get(lastNameOf(declared) ?? '');
-  return mentions?.some((one) => !isOwnName(one) && !isExport(one)) ?? false;
+  return mentions?.filter((one) => !isOwnName(one) && !isExport(one)) ?? [];
 }
 
 const identifiersIn = oncePer((source: Source): ReadonlyMap<string, readonly TSESTree.Node[]> => {

@@ -29,6 +29,7 @@ import { simplified } from '../simplifier/simplified.js';
 import { fatesIn } from '../verification/recovery.js';
 import { safetyOfEntering } from './attempt-count.js';
 import { awaitsUnknownCode } from '../preconditions/failures.js';
+import { leavesGiveUpTest } from './give-up-test.js';
 
 /** An edit that follows from the path of a finding, before it is simplified. */
 export interface Repair extends Unnamed {
@@ -68,6 +69,7 @@ export function finished(context: FixContext, repairs: readonly Repair[]): Unnam
     const edits = simplifiedRepair(context, repair, between);
     if (!edits?.length || (mayDrop && !statementsDeletedBy(sourceCode, edits).every(mayDrop))) continue;
     if (losesCount(sourceCode, repair.change, edits)) continue;
+    if (between && leavesGiveUpTest(context, edits, between)) continue;
     const { text } = new ChangedText(sourceCode.text, edits);
     const prose =
       between && leavesRetryProse(context, edits)

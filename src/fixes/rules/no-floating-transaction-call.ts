@@ -1,6 +1,6 @@
 import { enclosingCatch, enclosingFunction, enclosingTry } from '../../support/syntax/enclosing.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
-import { isFunction } from '../../support/syntax/node-kinds.js';
+import { hasType, isFunction } from '../../support/syntax/node-kinds.js';
 import {
   chainEnd,
   discardOf,
@@ -59,11 +59,17 @@ function awaiting(
   const { sourceCode } = context;
   const [start] = place.range;
   const isVoid = place.type === T.UnaryExpression;
-  const wait = isVoid ? replaced([start, start + 'void'.length], 'await') : inserted(start, 'await ');
+  const whole = chainEnd(call);
+  // `await send() as Promise<T>` would apply the type to the result.
+  const needsParentheses =
+    hasType(whole, [T.TSAsExpression, T.TSSatisfiesExpression]) && whole.range[0] === start;
+  const wait = needsParentheses
+    ? [inserted(start, 'await ('), inserted(whole.range[1], ')')]
+    : [isVoid ? replaced([start, start + 'void'.length], 'await') : inserted(start, 'await ')];
   const name = calledMethod(call)?.name;
-  if (nextInChain(call)) return { change: [wait], messageId: 'await' };
+  if (nextInChain(call)) return { change: wait, messageId: 'await' };
   if (name !== 'map' && name !== 'forEach') {
-    return { change: [wait, ...guardFor(context, call)], messageId: 'await' };
+    return { change: [...wait, ...guardFor(context, call)], messageId: 'await' };
   }
   const change = inTurn(sourceCode, call, isVoid ? place.parent : place);
   return change && { change, messageId: 'loop', data: { name } };

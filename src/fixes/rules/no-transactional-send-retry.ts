@@ -5,6 +5,7 @@ import { isHandler } from '../../support/syntax/node-kinds.js';
 import {
   CONFLUENT_QUEUE_MAY_FILL,
   LOSES_RECOVERY,
+  MAY_DROP_RECORDS,
   OTHER_WORK,
   QUEUE_MAY_FILL,
   SAFE,
@@ -18,14 +19,21 @@ import { withoutDeadRetry } from '../repairs/dead-retry.js';
 import { finished } from '../repairs/repair.js';
 import { withoutHelper } from '../repairs/single-call.js';
 import { withoutRetry } from '../repairs/without-retry.js';
+import { mayDropFailure } from '../preconditions/dropped-failure.js';
+
+type MessageIds = 'sendOnce' | RemovalIds;
 
 /** Removes the retry of a transactional send, so that the first error goes where the last one did. */
-const withoutResend = (context: FixContext): Candidate<'sendOnce'>[] =>
-  named('sendOnce', limited(withoutRetry(context), safetyForFullQueue(context)))
-    // Without the retry, a test in a shared helper may become dead. That is no reason to withhold this fix.
-    .map((one) => ({ ...one, followUps: { 'dead-test': 'sendOnce' } }));
+function withoutResend(context: FixContext): Candidate<MessageIds>[] {
+  const { deadTest } = context.finding;
+  const forCallers = !deadTest && mayDropFailure(context) ? MAY_DROP_RECORDS : SAFE;
+  const repairs = limited(withoutRetry(context), weakest(safetyForFullQueue(context), forCallers));
+  const messageId = deadTest ? 'removeBranch' : 'sendOnce';
+  // Without the retry, a test in a shared helper may become dead. That is no reason to withhold this fix.
+  return named(messageId, repairs).map((repair) => ({ ...repair, followUps: { 'dead-test': messageId } }));
+}
 
-export function resendFixes(context: FixContext): Candidate<'sendOnce' | RemovalIds>[] {
+export function resendFixes(context: FixContext): Candidate<MessageIds>[] {
   // A flush may be repeated, so only a retry helper around both it and the sends is removed, in the editor.
   const { detail, node } = context.finding;
   if (detail === 'flush') {

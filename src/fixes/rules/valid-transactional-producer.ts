@@ -10,7 +10,13 @@ import { appendedProperty, propertyNamed } from '../editing/properties.js';
 
 type MessageIds = 'setRequired' | 'setAll';
 
-/** Whether an expression may be undefined: a parameter, a part of one, or a choice. */
+/** Whether a variable is a parameter that is declared as `id: string`. */
+function isRequiredString(source: Source, node: TSESTree.Node): boolean {
+  const name = variableOf(source, node)?.identifiers[0];
+  return name?.typeAnnotation?.typeAnnotation.type === T.TSStringKeyword && !name.optional;
+}
+
+/** Whether an expression may be undefined: an optional or untyped parameter, a part of one, or a choice. */
 function isOptional(source: Source, expression: TSESTree.Node): boolean {
   const node = resolved(source, expression);
   if (node.type === T.MemberExpression) return node.optional || isOptional(source, node.object);
@@ -22,7 +28,7 @@ function isOptional(source: Source, expression: TSESTree.Node): boolean {
   if (declarator?.type === T.VariableDeclarator) {
     return !declarator.init || isOptional(source, declarator.init);
   }
-  return isParameter(source, node) || isAbsentValue(node);
+  return (isParameter(source, node) && !isRequiredString(source, node)) || isAbsentValue(node);
 }
 
 /**

@@ -2,7 +2,7 @@
 import { constantOf } from '../../support/syntax/constants.js';
 import { contains } from '../../support/syntax/enclosing.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
-import { isBoolean, isFunction, isLoop } from '../../support/syntax/node-kinds.js';
+import { hasType, isBoolean, isFunction, isLoop } from '../../support/syntax/node-kinds.js';
 import { discardOf } from '../../support/syntax/promise-chain.js';
 import { isWritten } from '../../support/syntax/usage.js';
 import { usesOf } from '../../support/syntax/variables.js';
@@ -66,15 +66,23 @@ function addedBefore(
   return siblingsAfter(statement).some((next) => contains(next, read)) ? incrementOf(source, step) : NaN;
 }
 
+/**
+ * Whether an expression only formats its operands or passes them on. Elsewhere a literal may not compile
+ * where a variable does, as in `0 === MAX_RETRIES` or `DELAYS[3]`.
+ */
+const formatsOperands = (node: TSESTree.Node): boolean =>
+  hasType(node, [T.TemplateLiteral, T.CallExpression, T.NewExpression, T.Property, T.ReturnStatement]) ||
+  (node.type === T.BinaryExpression && node.operator === '+');
+
 /** Writes a number in the place of a read. `try ${attempt + 1}` becomes `try 1`, which prints the same. */
 function withNumber(source: Source, read: TSESTree.Node, value: number): Edit | undefined {
   const { parent } = read;
   if (!parent || !Number.isInteger(value) || value < 0) return undefined;
-  if (parent.type === T.MemberExpression && parent.object === read) return undefined;
   const sum =
     parent.type === T.BinaryExpression &&
     constantOf(source, parent, (name) => (name === read ? value : undefined));
   if (typeof sum === 'number') return withNumber(source, parent, sum);
+  if (!formatsOperands(parent)) return undefined;
   const [start, end] = read.range;
   const isPlaceholder =
     parent.type === T.TemplateLiteral &&

@@ -1,0 +1,81 @@
+/*
+ * A repair runs one attempt as the last one would have run, but it can evaluate only the tests of a counter.
+ * A test of another limit would stay false, so the code that gives up would never run:
+ *
+ *   do { … } while (Date.now() < deadline);
+ *   if (Date.now() >= deadline) process.exit(1);
+ */
+import { contains, enclosingFunction } from '../../support/syntax/enclosing.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
+import { alwaysLeaves } from '../../support/syntax/exits.js';
+import { isHandler, isLoop } from '../../support/syntax/node-kinds.js';
+import { lastNameOf } from '../../support/syntax/static-name.js';
+import { isWritten } from '../../support/syntax/usage.js';
+import { resolved, usesOf } from '../../support/syntax/variables.js';
+import { childrenOf, nodesIn } from '../../support/syntax/walk.js';
+import type { FixContext, Source } from '../candidate.js';
+import { isKept, type Change } from '../editing/change.js';
+import { isTested } from '../editing/dead-branch.js';
+import { conditionsOf } from '../editing/loops.js';
+import { errorOf } from '../preconditions/handlers.js';
+
+/** The conditions in some code, split at `&&`, `||` and `!`. */
+const testsIn = (source: Source, code: TSESTree.Node): TSESTree.Node[] =>
+  nodesIn(source, code).filter(
+    (node) => isTested(node) && node.type !== T.LogicalExpression && node.type !== T.UnaryExpression,
+  );
+
+/** The variables and fields that an expression reads, as they are spelled: `Date.now` and `deadline`. */
+const inputsOf = (source: Source, node: TSESTree.Node): string[] =>
+  node.type === T.Identifier || node.type === T.MemberExpression
+    ? [source.getText(node)]
+    : childrenOf(node, source.visitorKeys).flatMap((child) => inputsOf(source, child));
+
+/** Whether a test asks how an attempt has ended: it reads the error, `isActive()`, or a flag of the retry. */
+function testsOutcome({ sourceCode, finding }: FixContext, test: TSESTree.Node): boolean {
+  const { handler, node: retry } = finding;
+  const errors = isHandler(handler) ? usesOf(sourceCode, errorOf(handler)) : [];
+  const isSet = (use: TSESTree.Node): boolean => isWritten(use) && contains(retry, use);
+  if (test.type === T.BinaryExpression && /^[<>]/.test(test.operator)) {
+    return errors.some((use) => contains(test, use));
+  }
+  return nodesIn(sourceCode, test)
+    .flatMap((node) => nodesIn(sourceCode, resolved(sourceCode, node)))
+    .some(
+      (node) =>
+        errors.includes(node) || lastNameOf(node) === 'isActive' || usesOf(sourceCode, node).some(isSet),
+    );
+}
+
+/** @param between - The code that ran between two attempts. */
+export function leavesGiveUpTest(
+  context: FixContext,
+  change: Change,
+  between: readonly TSESTree.Node[],
+): boolean {
+  const { sourceCode: source, finding } = context;
+  const { node: retry } = finding;
+  const limitsOf = (conditions: readonly TSESTree.Node[]): TSESTree.Node[] =>
+    conditions
+      .flatMap((condition) => testsIn(source, condition))
+      .filter((test) => !testsOutcome(context, test));
+  const guards = limitsOf(
+    between
+      .flatMap((code) => nodesIn(source, code))
+      .filter((node) => node.type === T.IfStatement)
+      .filter(({ consequent, alternate }) =>
+        [consequent, alternate].some((side) => side && alwaysLeaves(side)),
+      )
+      .map(({ test }) => test),
+  );
+  // If the repair has replaced one of them, that was the counter, and the failure ends as after the last attempt.
+  if (guards.length > 0 && guards.every((test) => isKept(test, change))) return true;
+  if (!isLoop(retry)) return false;
+
+  const inputs = [...guards, ...limitsOf(conditionsOf(retry))]
+    .filter((test) => !isKept(test, change))
+    .flatMap((test) => inputsOf(source, test));
+  return testsIn(source, enclosingFunction(retry) ?? source.ast)
+    .filter((test) => test.range[0] > finding.call.range[1] && isKept(test, change))
+    .some((test) => inputsOf(source, resolved(source, test)).some((input) => inputs.includes(input)));
+}
