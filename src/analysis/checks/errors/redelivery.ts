@@ -49,9 +49,12 @@ export const redelivery: Check = (context) => {
   const { m, fates } = context;
   const suspects: Fault[] = [];
   const withOffsets = new Set<Site | undefined>();
+  /** The transactions that unknown code gets in order to send, as in `await this.handle(message, tx)`. */
+  const passedOn = new Set<Site | undefined>();
   return {
     operation({ operation, session }) {
       if (operation === 'sendOffsets') withOffsets.add(session.begin);
+      if (operation === 'commit' && session.isEscaped) passedOn.add(session.begin);
     },
     exit(exit) {
       const { state, kind, entry, site } = exit;
@@ -75,7 +78,8 @@ export const redelivery: Check = (context) => {
       ];
       if (useOfClientMember(m, PRECAUTIONS, functions)) return;
       for (const fault of suspects) {
-        if (withOffsets.has(fault.begin) && fault.payloads.length > 0 && !fates.mayEndProcess(fault)) {
+        const hasRecords = fault.payloads.length > 0 || passedOn.has(fault.begin);
+        if (withOffsets.has(fault.begin) && hasRecords && !fates.mayEndProcess(fault)) {
           reportFault(context, fault, {
             kind: 'replay',
             detail: 'redelivered',

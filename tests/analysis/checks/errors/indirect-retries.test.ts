@@ -1,6 +1,7 @@
 /* Retries that no loop over attempts shows: an index that steps back, a returned chunk, a shared helper. */
 import { expect, it } from 'vitest';
 import { lint } from '../../../harness/lint.js';
+import { KAFKAJS, transaction } from '../../twins.js';
 
 const rulesFor = (code: string): string[] => lint(code, 'app.js').map(({ rule }) => rule);
 const RESEND = ['no-transactional-send-retry'];
@@ -65,4 +66,22 @@ export async function publish(value) {
 
   expect.soft(rulesFor(program("!== 'restart'"))).toContain('no-abortable-handling-around-abort');
   expect.soft(rulesFor(program("=== 'retry'"))).toEqual([]);
+});
+
+it.each([
+  ['await handle(message, tx);', 'throw error;', true],
+  ['await handle({ message, tx });', 'throw error;', true],
+  ['await handle(message);', 'throw error;', false],
+  ['await handle(message, tx);', 'process.exit(1);', false],
+  ['await handle(message, tx);', 'consumer.seek(position); throw error;', false],
+])("judges a consumer's redelivery after %s and %s", (work, end, isReplay) => {
+  const rules = rulesFor(`${KAFKAJS}
+let producer = make();
+const consumer = kafka.consumer({ groupId: 'g' });
+export const start = (handle) => consumer.run({ autoCommit: false, eachMessage: async ({ message }) => {
+  try { ${transaction(`${work} await tx.sendOffsets(offsets);`)} }
+  catch (error) { producer = make(); await producer.connect(); ${end} }
+} });`);
+
+  expect(rules.includes('no-replay-after-commit')).toBe(isReplay);
 });
