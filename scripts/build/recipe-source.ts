@@ -6,18 +6,23 @@ import { RECIPE_HEADINGS, RECIPE_PAGES, type RecipeName } from '../../src/cli/re
 import { root } from '../root.js';
 import type { RunnerClient } from './runner-source.js';
 
-export const recipePage = (client: RunnerClient): string =>
-  readFileSync(path.join(root, 'docs/recipes', RECIPE_PAGES[client]), 'utf8').replaceAll('\r\n', '\n');
-
-/** The TypeScript block under the recipe's heading. */
-export function recipeSource(client: RunnerClient, name: RecipeName): string {
-  const heading = RECIPE_HEADINGS[name];
-  const section = recipePage(client)
+/** The TypeScript block under a heading of a page in docs/recipes. */
+function blockUnder(page: string, heading: string): string {
+  const section = readFileSync(path.join(root, 'docs/recipes', page), 'utf8')
+    .replaceAll('\r\n', '\n')
     .split(/^## /m)
     .find((text) => text.startsWith(`${heading}\n`));
   const code = /^```ts\n([^]*?)^```$/m.exec(section ?? '')?.[1];
   if (code === undefined) {
-    throw new Error(`docs/recipes/${RECIPE_PAGES[client]} has no TypeScript block under "## ${heading}".`);
+    throw new Error(`docs/recipes/${page} has no TypeScript block under "## ${heading}".`);
   }
   return code;
+}
+
+/** A recipe as one module. In the outbox relay, the client's publisher takes the place of its import. */
+export function recipeSource(client: RunnerClient, name: RecipeName): string {
+  if (name !== 'outbox') return blockUnder(RECIPE_PAGES[client], RECIPE_HEADINGS[name]);
+  return blockUnder('outbox.md', 'The relay').replace(/^import .* from '\.\/publisher\.js';\n/m, () =>
+    recipeSource(client, 'publisher').replaceAll(/^export /gm, ''),
+  );
 }

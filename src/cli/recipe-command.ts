@@ -1,4 +1,4 @@
-/* `kafka-transactions recipe`: prints one recipe as a module, or a client's page with all three. */
+/* `kafka-transactions recipe`: prints one recipe as a module, or a client's page of the manual. */
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { packageFolder } from './invocation.js';
@@ -11,7 +11,13 @@ import {
   writeCaveats,
   type ModuleChoice,
 } from './printed-module.js';
-import { RECIPE_HEADINGS, RECIPE_NAMES, RECIPE_PAGES, type RecipeName } from './recipes.js';
+import {
+  CLIENT_RECIPE_NAMES,
+  RECIPE_HEADINGS,
+  RECIPE_NAMES,
+  RECIPE_PAGES,
+  type RecipeName,
+} from './recipes.js';
 import { withoutLocalLinks } from './rule-pages.js';
 import type { Io } from './terminal/io.js';
 import { UsageError } from './usage-error.js';
@@ -23,8 +29,9 @@ Prints a short program that handles every error of a transaction, to copy into y
   publisher   queues its calls, and replaces the producer after an error
   retry       the same, and retries the errors after which nothing can have been committed
   consumer    consumes, transforms and produces, and exits after an error
+  outbox      relays the rows of a database table at least once, one batch at a time
 
-Without a name, prints the client's page in Markdown: its pitfalls and all three recipes.
+Without a name, prints the client's page in Markdown: its pitfalls and the first three recipes.
 
 ${MODULE_OPTIONS_HELP}`;
 
@@ -41,7 +48,7 @@ function pageText(choice: ModuleChoice): string {
   const usage = sectionsOf('getting-started.md').filter((section) => section.startsWith('## Using a recipe'));
   return [...sectionsOf(`recipes/${RECIPE_PAGES[choice.client]}`), '\n', ...usage]
     .map((section) => {
-      const name = RECIPE_NAMES.find((one) => section.startsWith(`## ${RECIPE_HEADINGS[one]}\n`));
+      const name = CLIENT_RECIPE_NAMES.find((one) => section.startsWith(`## ${RECIPE_HEADINGS[one]}\n`));
       return name
         ? section.replace(/^```ts\n[^]*?^(?=```$)/m, () => `\`\`\`${language}\n${recipeText(name, choice)}`)
         : section;

@@ -3,16 +3,19 @@
  * prints.
  */
 
-/** The heading of each recipe, in the order of a page. */
+/** The heading of each recipe on a client's page, in order. */
 export const RECIPE_HEADINGS = {
   publisher: 'A publisher',
   retry: 'A publisher that retries',
   consumer: 'A consumer',
 } as const;
 
-export type RecipeName = keyof typeof RECIPE_HEADINGS;
+export const CLIENT_RECIPE_NAMES = Object.keys(RECIPE_HEADINGS) as (keyof typeof RECIPE_HEADINGS)[];
 
-export const RECIPE_NAMES = Object.keys(RECIPE_HEADINGS) as RecipeName[];
+/** The outbox relay has one page for all clients. */
+export const RECIPE_NAMES = [...CLIENT_RECIPE_NAMES, 'outbox'] as const;
+
+export type RecipeName = (typeof RECIPE_NAMES)[number];
 
 /** The page in docs/recipes for each value of `--client`. */
 export const RECIPE_PAGES = {

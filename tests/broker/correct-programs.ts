@@ -1,7 +1,7 @@
 // The recipes and the runner's example programs, each paired with each client that can run it.
 
 import { recipeSource } from '../../scripts/build/recipe-source.js';
-import { RECIPE_NAMES, type RecipeName } from '../../src/cli/recipes.js';
+import { CLIENT_RECIPE_NAMES, type RecipeName } from '../../src/cli/recipes.js';
 import { blocksUnder } from '../manual/rule-documents.js';
 import type { RunnerClient } from '../runner/runners.js';
 import type { TestClient } from './clients/client.js';
@@ -28,7 +28,7 @@ export const runnerProgramsFor = (client: TestClient, heading: string): Program[
 
 function programsFor(client: TestClient): (readonly [string, Program])[] {
   return [
-    ...RECIPE_NAMES.map((name) => [`recipe ${name}`, recipeFor(client, name)] as const),
+    ...CLIENT_RECIPE_NAMES.map((name) => [`recipe ${name}`, recipeFor(client, name)] as const),
     ...['Publishing', 'NestJS', 'Consume, transform, produce'].flatMap((heading) =>
       runnerProgramsFor(client, heading).map((program) => [`runner, ${heading}`, program] as const),
     ),

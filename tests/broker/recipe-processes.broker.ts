@@ -66,6 +66,22 @@ describe.concurrent.each(CLIENTS)('a process with $name', { retry: 2 }, (client)
     }),
   );
 
+  it('finishes and marks its batch when the outbox recipe gets SIGTERM', () =>
+    Scenario.run({}, async (scenario) => {
+      const main = `relay({
+        async pending() {
+          process.kill(process.pid, 'SIGTERM');
+          return ['a', 'b'].map((value, id) => ({ id, topic: 'orders', value }));
+        },
+        markSent: async (rows) => console.error('marked', rows.length),
+      });`;
+      const { code, log } = await ending(scenario, ['outbox', 'cjs', main]);
+
+      expect(code, log).toBe(0);
+      expect(log).toContain('marked 2');
+      expect(await scenario.delivered()).toEqual(['a', 'b']);
+    }));
+
   it('consumes with the consumer recipe, and exits with 1 when it is fenced', () =>
     Scenario.run({ output: 'payments' }, async (scenario) => {
       const { cluster } = scenario;

@@ -3,7 +3,7 @@ import path from 'node:path';
 import ts from 'typescript';
 import { describe, expect, it } from 'vitest';
 import { recipeSource } from '../../scripts/build/recipe-source.js';
-import { RECIPE_NAMES } from '../../src/cli/recipes.js';
+import { CLIENT_RECIPE_NAMES, RECIPE_NAMES } from '../../src/cli/recipes.js';
 import { CLIENT_TYPES } from '../harness/client-types.js';
 import { lint } from '../harness/lint.js';
 import { sampleOf } from '../harness/thoroughness.js';
@@ -15,6 +15,7 @@ import { project } from './project.js';
 
 const root = path.join(import.meta.dirname, '../..');
 const RECIPES = RUNNER_CLIENTS.flatMap((client) => RECIPE_NAMES.map((name) => [client, name] as const));
+const EXPORTS = { publisher: 'publish, close', retry: 'publish, close', consumer: 'run', outbox: 'relay' };
 
 const printed = async (...args: string[]): Promise<string> => (await invoked(['recipe', ...args], root)).out;
 const dependingOn = (...names: string[]): string =>
@@ -45,7 +46,7 @@ describe.each(RECIPES)('the recipe for %s, %s', (client, name) => {
     const code = await printed(name, '--client', client, '--cjs');
 
     expect(code).not.toMatch(/^(?:import|export) /m);
-    expect(code).toContain(`module.exports = { ${name === 'consumer' ? 'run' : 'publish, close'} };`);
+    expect(code).toContain(`module.exports = { ${EXPORTS[name]} };`);
   });
 
   // A program must not be clean merely because the analysis fails to follow it.
@@ -130,7 +131,7 @@ describe('recipe', () => {
     expect(page).toContain('## Pitfalls');
     expect(page.split('## ').at(-1)).toMatch(/^Using a recipe\n[^]*Call `close\(\)` at shutdown/);
     expect(page).not.toContain('](');
-    for (const name of RECIPE_NAMES) {
+    for (const name of CLIENT_RECIPE_NAMES) {
       expect(page).toContain(
         `\n\`\`\`js\n${await printed(name, '--client', 'platformatic', '--cjs')}\`\`\`\n`,
       );
@@ -140,7 +141,7 @@ describe('recipe', () => {
   it.each([
     [
       ['kafkajs'],
-      "There is no recipe 'kafkajs'. The recipes are publisher, retry, consumer. Name the client with --client.",
+      "There is no recipe 'kafkajs'. The recipes are publisher, retry, consumer, outbox. Name the client with --client.",
     ],
     [['retry', 'kafkajs'], "Unexpected argument 'kafkajs'. Name one recipe, and the client with --client."],
     [['--js', '--cjs'], 'Choose one of --js and --cjs.'],
@@ -199,7 +200,7 @@ async function pointersIn(files: Record<string, string>): Promise<(string | unde
 }
 
 describe('the help of check', () => {
-  it.each(RECIPES.filter(([, name]) => name !== 'consumer'))(
+  it.each(RECIPES.filter(([, name]) => name === 'publisher' || name === 'retry'))(
     'leads to a recipe that has no report and no note behind a route: %s, %s',
     async (client, name) => {
       expect(await checked(project({ 'a.ts': recipeSource(client, name) + ROUTE }))).toMatchObject({

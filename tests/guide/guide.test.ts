@@ -7,7 +7,7 @@ import { createRequire } from 'node:module';
 import path from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { recipeSource } from '../../scripts/build/recipe-source.js';
-import { RECIPE_NAMES } from '../../src/cli/recipes.js';
+import { CLIENT_RECIPE_NAMES } from '../../src/cli/recipes.js';
 import { profileOf } from '../../src/clients/index.js';
 import { sampleOf } from '../harness/thoroughness.js';
 import { fakes } from '../oracle/fakes/index.js';
@@ -58,7 +58,7 @@ function programsOf(
   const ofRunner = (heading: string, caller: string) =>
     [heading, blocksUnder(RUNNER_PAGE, heading)[0]?.code ?? '', caller] as const;
   return [
-    ...RECIPE_NAMES.map(
+    ...CLIENT_RECIPE_NAMES.map(
       (name) =>
         [
           `recipe ${name}`,

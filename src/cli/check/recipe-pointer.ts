@@ -17,12 +17,14 @@ const DESCRIPTIONS: Readonly<Record<RecipeName, string>> = {
   publisher: 'a publisher that queues its calls and replaces its producer',
   retry: 'a publisher that retries only errors from before the commit',
   consumer: 'a consumer that exits and restarts without duplicates',
+  outbox: 'an outbox relay that ends each run before the next begins',
 };
 
 const SHOWN_REMEDIES: Readonly<Record<RecipeName, readonly Remedy[]>> = {
   publisher: ['recreate', 'queue'],
   retry: ['retry'],
   consumer: ['exit'],
+  outbox: ['recreate', 'queue'],
 };
 
 /** Whether a recipe shows one of the remedies that a help text asks for. */

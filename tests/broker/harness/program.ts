@@ -76,6 +76,7 @@ export async function loadProgram(
     },
     {
       env: { POD_NAME: application.instance },
+      once: application.signals.once.bind(application.signals),
       exit: () => {
         application.exit();
       },

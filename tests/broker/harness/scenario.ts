@@ -1,4 +1,5 @@
 import { randomUUID } from 'node:crypto';
+import { EventEmitter } from 'node:events';
 import type { Operation } from '../../../src/taxonomy/index.js';
 import { Cluster } from './cluster.js';
 import { startProxy, type Api, type Interceptor } from './proxy.js';
@@ -52,6 +53,8 @@ export class Application {
   /** The bootstrap address for its clients. */
   address = '';
   hasExited = false;
+  /** Stands in for `process` as the source of signals. */
+  readonly signals = new EventEmitter();
   private readonly closers: (() => Promise<unknown>)[] = [];
 
   /** How often it has sent offsets. */
