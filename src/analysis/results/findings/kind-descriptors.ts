@@ -158,6 +158,8 @@ export const DESCRIPTORS: { readonly [Kind in FindingKind]: Descriptor<Kind> } =
     // One repetition can be wrong after several errors.
     isSupersededAt: ({ node, detail, handler }, other) =>
       (isOneOf(other, 'replay', 'futile-retry') && other.node === node) ||
+      // A handler that always closes the producer, but discards it only for some errors, is one mistake.
+      (detail === 'closed' && isSkip(other) && other.node === handler && !other.remote) ||
       // A handler that swallows all errors is one mistake, whichever of them shows the reuse.
       (detail === 'reused' && other.detail === 'untested' && other.node === handler && !other.remote),
   },

@@ -110,3 +110,19 @@ async function relay() { ${start} await publish(rows); isBusy = false; }
 setInterval(() => relay().catch(() => process.exit(1)), 500);`),
   ).toEqual(rules);
 });
+
+it('reports once a handler that always closes its producer and only sometimes discards it', () => {
+  expect(
+    rulesFor(`let cached;
+export async function handler(messages) {
+  if (!cached) { cached = make(); await cached.connect(); }
+  const current = cached;
+  try { ${transaction(undefined, 'current')} return 202; }
+  catch (error) {
+    if (error.name === 'KafkaJSProtocolError') cached = undefined;
+    await current.disconnect();
+    return 503;
+  }
+}`),
+  ).toEqual(['require-application-recoverable-path']);
+});
