@@ -19,6 +19,7 @@ import type { Operation } from '../taxonomy/index.js';
 import { definitionOf, directOperationsAt, functionOf, isPromiseCall, type Code } from './calls.js';
 import type { FixContext, Source } from './candidate.js';
 import { onlyExpression } from './editing/statements.js';
+import { isRemovableBuiltIn } from '../support/built-ins.js';
 
 export type Effect =
   /** A call of the Kafka client. */
@@ -84,10 +85,6 @@ const INERT_SYNTAX: ReadonlySet<T> = new Set([
   T.TryStatement,
   ...TYPESCRIPT_SYNTAX,
 ]);
-
-/** Built-ins that only compute. `JSON.parse` is not among them, because it throws on bad input. */
-const PURE_GLOBALS =
-  /^(?:String|Number|Boolean|BigInt|Date|Set|Map|(?:Aggregate|Range|Type)?Error|parse(?:Int|Float)|JSON\.stringify|Buffer\.(?:from|alloc|concat)|(?:Math|Date|Number|Array)\.\w+|Object\.(?:keys|values|entries|fromEntries)|Promise\.(?:all|allSettled|resolve|reject)|process\.(?:uptime|hrtime))$/;
 
 /** Methods that only compute when they are called on a string, an array, a collection or an error. */
 const PURE_METHODS =
@@ -194,7 +191,7 @@ export function effectsOf(
       case T.NewExpression: {
         enterCallbacks(node, frame);
         const global = globalPathOf(frame.source, node.callee) ?? '';
-        if (PURE_GLOBALS.test(global)) return [];
+        if (isRemovableBuiltIn(global)) return [];
         return global === 'Promise' || node.parent.type === T.ThrowStatement ? ['compute'] : ['unknown'];
       }
       default:
@@ -212,7 +209,7 @@ export function effectsOf(
   function effectsOfCall(call: TSESTree.CallExpression, frame: Frame): Effect[] {
     const global = globalPathOf(frame.source, call.callee) ?? '';
     const { name = '', receiver } = calledMethod(call) ?? {};
-    if (PURE_GLOBALS.test(global) || isPromiseCall(frame.source, call)) return [];
+    if (isRemovableBuiltIn(global) || isPromiseCall(frame.source, call)) return [];
     if (global === 'Object.assign' && /^(?:Object|New)Expression$/.test(call.arguments[0]?.type ?? '')) {
       return [];
     }

@@ -18,12 +18,10 @@ import type { IrFunction } from '../ir/instructions.js';
 import { instructionsOf } from '../ir/uses.js';
 import { valuesOf } from './collections.js';
 import { computing } from './intrinsics.js';
+import { COMPUTING_BUILT_INS } from '../../support/built-ins.js';
 
 const ERROR_CLASSES = ['Error', 'TypeError', 'RangeError', 'SyntaxError', 'ReferenceError', 'AggregateError'];
-/** The globals whose functions only compute. */
-const PURE =
-  /^(?:JSON|Math|Number|String|BigInt|Symbol|Object|Array|Buffer|Date|RegExp|Reflect|Intl|URL|Uint8Array|TextEncoder|TextDecoder|parseInt|parseFloat|isNaN|encodeURIComponent|clear(?:Timeout|Interval|Immediate)|(?:path|crypto|zlib):|util:(?:inspect|format|types)|timers:Timeout)(?![a-z]*Error)/;
-/** Those of them that read or change the members of a function, and do not call it. */
+/** The computing built-ins that read or change the members of a function, and do not call it. */
 const MEMBER_ACCESS = /^(?:Object\.(?!groupBy)|Reflect\.(?!construct)|util:)/;
 const CHANGING = [
   'Object.defineProperties',
@@ -39,7 +37,7 @@ const VOLATILE =
   /^(?:Date\.now|Math\.random|performance\.now|process\.(?:hrtime|uptime).*|crypto[.:](?:webcrypto\.)?(?:random\w+|getRandomValues)|uuid:v[1467]|uuid\/v[14]:|uuidv7:uuidv7|short-uuid:generate|nanoid(?:\/[\w-]+)?:(?:nanoid|customAlphabet\(\))|ulid:ulid|cuid:|@paralleldrive\/cuid2:createId)$/;
 
 export const isGlobal = (name: string): boolean =>
-  ERROR_CLASSES.includes(name) || OTHER_GLOBALS.test(name) || PURE.exec(name)?.[0] === name;
+  ERROR_CLASSES.includes(name) || OTHER_GLOBALS.test(name) || COMPUTING_BUILT_INS.exec(name)?.[0] === name;
 
 const volatile = computing((m, { state, site }) => {
   const value = m.values.term('volatile', [], { site, flags: Flag.Volatile });
@@ -291,6 +289,7 @@ const NATIVES: ReadonlyMap<string, Native> = new Map([
 
 export function findBuiltIn(name: string): Native | undefined {
   return (
-    NATIVES.get(name) ?? (VOLATILE.test(name) ? volatile : PURE.test(name) ? pureFunction(name) : undefined)
+    NATIVES.get(name) ??
+    (VOLATILE.test(name) ? volatile : COMPUTING_BUILT_INS.test(name) ? pureFunction(name) : undefined)
   );
 }

@@ -20,10 +20,7 @@ import { isConsumerCallback } from './consumers.js';
 import { directOperationsAt, isPromiseCall, reaches } from '../calls.js';
 import { mayDo, onlyRecords } from '../effects.js';
 import { hasType } from '../../support/syntax/node-kinds.js';
-
-/** Built-ins that do not throw for any argument. */
-const TOTAL =
-  /^(String|Number|Boolean|Date|Promise|setTimeout|\w*Error|parse(Int|Float)|JSON\.stringify|(Math|Date|console)\.\w+)$/;
+import { acceptsMissingArguments } from '../../support/built-ins.js';
 
 /**
  * The fields that a consumer always passes to its callback. A record's key, value and headers can be null.
@@ -112,7 +109,7 @@ function requiredBy(context: FixContext, node: TSESTree.Node): readonly TSESTree
   }
   if (node.type !== T.CallExpression && node.type !== T.NewExpression) return [];
   const global = globalPathOf(context.sourceCode, node.callee);
-  return global === undefined || TOTAL.test(global) ? [] : node.arguments;
+  return global === undefined || acceptsMissingArguments(global) ? [] : node.arguments;
 }
 
 /** Whether code throws, calls unknown code, or reads a value that may be missing. */

@@ -25,10 +25,10 @@ import { isEmitterPackage } from '../../project/scan.js';
 import type { Machine, Position } from '../machine.js';
 import { mayEscalate } from './escalation.js';
 import { functionsAt } from './reached-code.js';
+import { isValueNamespace } from '../../../support/built-ins.js';
 
 /** No other process can see that an object of these libraries is closed, as the peer of a socket can. */
 const LOCAL_RESOURCES = /^(?:fs|fs\/promises|stream|zlib|perf_hooks|AbortController)$/;
-const PURE_GLOBALS = /^(?:JSON|Math|Date|String|Number|Array)$/;
 
 export const LISTENING = /^(?:on|once|addListener|prepend(?:Once)?Listener)$/;
 const CLOSING: readonly string[] = [...STOPPING_METHODS, 'abort', 'end'];
@@ -90,7 +90,7 @@ export class Observers {
     if (node.code.op !== 'call') return ['prim', 'step', 'load', 'list'].includes(node.code.op);
     const library = this.libraryOf(node);
     const isReading = READING.test(nameOf(node.code));
-    return PURE_GLOBALS.test(library) || (isReading && (library === 'Object' || this.#isOnCollection(node)));
+    return isValueNamespace(library) || (isReading && (library === 'Object' || this.#isOnCollection(node)));
   }
 
   #isOnCollection(call: Node): boolean {

@@ -1,0 +1,31 @@
+/*
+ * Which built-ins are harmless, and in what sense. A name is a path such as `JSON.parse`, or
+ * `crypto:createHash` for an export of a Node.js module.
+ */
+
+/**
+ * The globals and modules whose functions do no I/O, and so cannot recover a producer. Some change an
+ * argument, as `Object.assign` does.
+ */
+export const COMPUTING_BUILT_INS =
+  /^(?:JSON|Math|Number|String|BigInt|Symbol|Object|Array|Buffer|Date|RegExp|Reflect|Intl|URL|Uint8Array|TextEncoder|TextDecoder|parseInt|parseFloat|isNaN|encodeURIComponent|clear(?:Timeout|Interval|Immediate)|(?:path|crypto|zlib):|util:(?:inspect|format|types)|timers:Timeout)(?![a-z]*Error)/;
+
+/** Whether a global's functions only return a value, and neither change nor store their arguments. */
+export const isValueNamespace = (name: string): boolean =>
+  /^(?:JSON|Math|Date|String|Number|Array)$/.test(name);
+
+/** They have no effect, and accept null and undefined. `JSON.stringify` still throws for a BigInt or a cycle. */
+const CONVERSIONS =
+  /^(?:String|Number|Boolean|Date|(?:Aggregate|Range|Type)?Error|parse(?:Int|Float)|JSON\.stringify|(?:Math|Date)\.\w+)$/;
+
+/** They have no effect, but may need an argument, as `Object.keys` does. */
+const OTHERS_WITHOUT_EFFECT =
+  /^(?:BigInt|Set|Map|Buffer\.(?:from|alloc|concat)|(?:Number|Array)\.\w+|Object\.(?:keys|values|entries|fromEntries)|Promise\.(?:all|allSettled|resolve|reject)|process\.(?:uptime|hrtime))$/;
+
+/** Whether a fix may delete or skip a call. It may not for `JSON.parse`, with which programs refuse bad input. */
+export const isRemovableBuiltIn = (name: string): boolean =>
+  CONVERSIONS.test(name) || OTHERS_WITHOUT_EFFECT.test(name);
+
+/** Whether a call survives data that is null or undefined, such as a record without a key. */
+export const acceptsMissingArguments = (name: string): boolean =>
+  CONVERSIONS.test(name) || /^(?:Promise|setTimeout|\w*Error|console\.\w+)$/.test(name);
