@@ -60,7 +60,7 @@ describe('a resend becomes an abort', () => {
 
   it('by a suggestion where the entry point returns the error', () => {
     expect(offer(`${KAFKAJS}\n${calledWith('await producer.disconnect(); producer = make()')}`)).toEqual([
-      'Remove the retry, and send once. A timeout will now fail the call.',
+      'Remove the retry, and send once. A timeout will now fail the call. Check that no caller or handler then drops the records, or treats them as sent.',
     ]);
   });
 

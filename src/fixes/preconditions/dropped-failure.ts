@@ -48,9 +48,12 @@ function continuationsOf({ sourceCode }: FixContext, node: TSESTree.Node): Conti
   return all;
 }
 
+const isAssignment = (statement: TSESTree.Node): boolean =>
+  statement.type === T.ExpressionStatement && statement.expression.type === T.AssignmentExpression;
+
 /**
  * Whether a continuation may acknowledge or discard the work. The `catch` of the transaction itself is its
- * recovery, and so is a statement that closes the client.
+ * recovery, and so is a statement that closes the client, or `producer = create()` in a caller's `catch`.
  */
 function maySettleWork(context: FixContext, { code, isFinally }: Continuation): boolean {
   const fn = enclosingFunction(code) ?? context.sourceCode.ast;
@@ -60,7 +63,9 @@ function maySettleWork(context: FixContext, { code, isFinally }: Continuation): 
   return (code.type === T.BlockStatement ? code.body : [code])
     .filter((statement) => !operationsIn(context, statement).includes('close'))
     .some((statement) =>
-      isFinally ? !doesOnly(context, statement, ...PASSIVE, 'abort') : mayDo(context, statement, 'unknown'),
+      isFinally
+        ? !doesOnly(context, statement, ...PASSIVE, 'abort')
+        : !isAssignment(statement) && mayDo(context, statement, 'unknown'),
     );
 }
 
