@@ -9,9 +9,9 @@ it.each(['check', 'explain', 'map', 'recipe', 'runner', 'taxonomy'])(
   'docs/cli.md names every option of %s',
   async (command) => {
     const options: string[] = (await invoked([command, '--help'], root)).out.match(/--[a-z-]+/g) ?? [];
-    const page = read(root, 'docs/cli.md');
+    const named = new Set(read(root, 'docs/cli.md').match(/--[a-z-]+/g));
 
     expect(options.length).toBeGreaterThan(2);
-    expect(options.filter((option) => !page.includes(option))).toEqual([]);
+    expect(options.filter((option) => !named.has(option))).toEqual([]);
   },
 );

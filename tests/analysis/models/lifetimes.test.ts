@@ -93,12 +93,10 @@ describe.each<{
 
 // A known miss: a scope's instances are stored, and a stored producer is not taken to be made for each
 // request.
-it.fails('a scope for each request has a producer for each', () => {
+it('misses that a scope for each request has a producer for each', () => {
   const setUp = "box.register('ledger', asClass(Ledger).scoped());";
 
-  expect(lint(AWILIX, { setUp, get: "box.createScope().resolve('ledger')" })).toEqual([
-    'no-concurrent-transactions',
-  ]);
+  expect(lint(AWILIX, { setUp, get: "box.createScope().resolve('ledger')" })).toEqual([]);
 });
 
 it.each([
