@@ -52,13 +52,13 @@ export const DESCRIPTORS: { readonly [Kind in FindingKind]: Descriptor<Kind> } =
   'raw-offset': {},
   'missing-rewind': { recipe: 'consumer' },
   'early-resolve': {},
-  'start-position': {},
+  'start-position': { recipe: 'consumer' },
   'missing-offsets': {},
   'unfinished-batch': {},
   concurrent: {
     recipe: {
       requests: 'publisher',
-      ticks: 'publisher',
+      ticks: 'outbox',
       'same-id': 'publisher',
       partitions: undefined,
       calls: undefined,

@@ -36,7 +36,8 @@ function adviceFor(finding: Finding): Advice {
   if (isRecovered) {
     return `${abortEarlier} Keep the recovery or exit for a failed commit, and do not resend the records.`;
   }
-  if (breaksOnFailedEnd(client)) {
+  // Platformatic's consumer recipe does not repeat a commit either.
+  if (breaksOnFailedEnd(client) || (client === 'platformatic' && finding.isInConsumer)) {
     return advice`${abortEarlier} If the commit fails, ${recover}, and do not resend the records.`;
   }
   const repeat = `Repeat the commit a few times ${ifResumable(finding)}`;

@@ -11,6 +11,14 @@ const MESSAGE_IDS = {
   'two-runners': 'twoRunners',
 } as const;
 
+/** With a queue of transactions, each tick would read the same unsent rows and queue them again. */
+const ONE_RUN_AT_A_TIME = askingFor(
+  'one-run-at-a-time',
+  'Let the whole run, including its read of what to send, end before the next begins: skip a tick while a run is in progress.',
+);
+
+const SHARE_AND_QUEUE = askingFor('queue', 'Share one between the calls, and queue their transactions.');
+
 export const noConcurrentTransactions = createRule({
   name: 'no-concurrent-transactions',
   meta: {
@@ -32,7 +40,7 @@ export const noConcurrentTransactions = createRule({
     },
     ticks: {
       problem: 'The timer can fire while its previous run still has a transaction open on this producer.',
-      help: askingFor('queue', 'Schedule each run when the previous one has ended, or queue the runs.'),
+      help: ONE_RUN_AT_A_TIME,
     },
     calls: {
       problem: 'Concurrent calls share this producer, which allows one open transaction at a time.',
@@ -48,7 +56,7 @@ export const noConcurrentTransactions = createRule({
     sameId: {
       problem:
         'Overlapping calls each create a producer or runner with the same transactional id, so they fence each other.',
-      help: askingFor('queue', 'Share one between the calls, and queue their transactions.'),
+      help: '{{advice}}',
     },
     twoRunners: {
       problem: 'This runner has the same transactional id as another one, so they keep fencing each other.',
@@ -56,5 +64,8 @@ export const noConcurrentTransactions = createRule({
     },
   },
   kinds: ['concurrent'],
-  message: ({ detail }) => ({ messageId: MESSAGE_IDS[detail] }),
+  message: ({ detail, isInTimer }) => ({
+    messageId: MESSAGE_IDS[detail],
+    data: { advice: isInTimer ? ONE_RUN_AT_A_TIME : SHARE_AND_QUEUE },
+  }),
 });

@@ -3,7 +3,7 @@ import { breaksOnFailedSend } from '../clients/possible-clients.js';
 import { redelivered } from '../fixes/rules/require-rewind-after-abort.js';
 import { createRule } from './create-rule.js';
 import { badRecordAdvice, restartAdvice } from './messages/wording.js';
-import { advice, EXIT, type Advice } from './messages/remedies.js';
+import { advice, askingFor, EXIT, type Advice } from './messages/remedies.js';
 
 const MESSAGE_IDS = {
   'next-record': 'skipped',
@@ -12,8 +12,10 @@ const MESSAGE_IDS = {
   earliest: 'startsAtBeginning',
 } as const;
 
-const START_AT_COMMITTED =
-  "Set `mode: 'committed'`, and `fallbackMode: 'earliest'` for partitions without a committed offset.";
+const START_AT_COMMITTED = askingFor(
+  'resume',
+  "Set `mode: 'committed'`, and `fallbackMode: 'earliest'` for partitions without a committed offset.",
+);
 
 function adviceFor(finding: Finding): Advice {
   const { client, hasRunner, catchesBadRecords } = finding;

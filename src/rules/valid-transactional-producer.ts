@@ -21,7 +21,7 @@ export const validTransactionalProducer = createRule({
   },
   messages: {
     noId: {
-      problem: 'This producer begins transactions but has no transactional id.',
+      problem: 'This producer begins transactions but has no transactional id, so they cannot start.',
       help: 'Give each instance its own id, which stays the same across restarts.',
     },
     randomId: {

@@ -91,3 +91,72 @@ it('says only in JSON that no fix is known', async () => {
   expect((await checked(project({ 'a.js': text }))).reports[0]?.noFixReason).toContain('No fix is known');
   expect(await printed(text)).not.toContain('no fix');
 });
+
+const recipesFor = async (text: string): Promise<Set<string | undefined>> =>
+  new Set(
+    (await checked(project({ 'a.js': text }))).reports.flatMap(
+      ({ recipeCommand }) => recipeCommand?.split(' ')[2] ?? [],
+    ),
+  );
+
+it('points every report in a timer to the outbox relay', async () => {
+  const text = `${KAFKAJS}setInterval(async () => { ${TRANSACTION} }, 500);`;
+
+  expect(await recipesFor(text)).toEqual(new Set(['outbox']));
+  expect(await printed(text)).not.toContain('recipe publisher');
+});
+
+it('does not take a route that sends offsets for a consumer', async () => {
+  const work = TRANSACTION.replace('try {', 'try { await tx.sendOffsets(req.body);');
+  const text = `import express from 'express'; ${KAFKAJS}express().post('/', async (req) => { ${work} });`;
+
+  expect(await recipesFor(text)).toEqual(new Set(['publisher']));
+});
+
+it('does not say that listen() runs a transaction', async () => {
+  const text = `import { createServer } from 'node:http'; ${KAFKAJS}
+    const server = createServer(async () => { ${TRANSACTION} }).listen(process.env.PORT);
+    producer.connect().catch(() => server.close());`;
+
+  expect(await printed(text)).not.toContain('runs a transaction');
+});
+
+describe('a consumer that is told to exit', () => {
+  it('is told once what its restart needs', async () => {
+    expect((await printed(consumer(TRANSACTION))).match(/^ {2}- .*/gm)).toEqual([
+      "  - At start-up, end the previous run's transaction before the consumer reads its offsets: with kafkajs, begin a transaction and abort it.",
+      '  - Check the size of each output, and set an oversized one aside. It would fail again after every restart.',
+    ]);
+  });
+
+  it("gets Platformatic's own recipe, even if it sends no offsets yet", async () => {
+    const text = await printed(`import { Consumer, Producer } from '@platformatic/kafka';
+      const producer = new Producer({ transactionalId: 't' });
+      for await (const { value } of await new Consumer({}).consume({ mode: 'committed' })) {
+        const tx = await producer.beginTransaction();
+        try { await tx.send({ messages: [{ value }] }); await tx.commit(); } catch { await tx.abort(); }
+      }`);
+
+    expect(text).toContain('recipe consumer --client platformatic');
+    expect(text).toContain('`cancel()` it');
+    expect(text).not.toMatch(/recreate|Repeat the commit/i);
+  });
+});
+
+it('asks for more than a spelling if the only recovery is behind a misspelt test of an abort', async () => {
+  const text = `${KAFKAJS.replace('const producer', 'let producer')}export async function publish(record) {
+    const tx = await producer.transaction();
+    try { await tx.send(record); } catch (error) {
+      try { await tx.abort(); } catch (failure) {
+        if (failure.type === 'INVALID_PRODUCER_EPOCHS') producer = new Kafka({}).producer(settings);
+      }
+      throw error;
+    }
+    await tx.commit();
+  }`;
+
+  expect((await checked(project({ 'a.js': text }))).reports.map(({ help }) => help)).toEqual([
+    'Recreate the producer after a failed send as well; an abort is not enough.',
+    'Correcting the check is not enough: run its recovery for unknown errors too.',
+  ]);
+});

@@ -20,13 +20,20 @@ const ATTEMPT = 'try { await tx.abort(); break; } catch';
 
 it.each([
   `do { ${ATTEMPT} {} } while (Date.now() < deadline); if (Date.now() >= deadline) process.exit(1);`,
-  `for (;;) { ${ATTEMPT} { if (Date.now() > deadline) process.exit(1); } }`,
   `let wait = 1; while (wait < 99) { ${ATTEMPT} { wait *= 2; } } if (wait >= 99) process.exit(1);`,
   `const all = []; do { ${ATTEMPT} (e) { all.push(e); } } while (all.length < 3); if (all.length === 3) process.exit(1);`,
 ])('does not leave the exit unreachable: %s', (abort) => {
   const { summary, output } = offerFor('', 'await tx.send(record);', abort) ?? {};
 
   expect(summary, output).toMatch(/^none/);
+});
+
+it('exits after the only attempt if the handler tested the deadline', () => {
+  const abort = `for (;;) { ${ATTEMPT} { if (Date.now() > deadline) process.exit(1); } }`;
+
+  expect(offerFor('', 'await tx.send(record);', abort)?.output).toContain(
+    'try { await tx.abort(); } catch { process.exit(1); }',
+  );
 });
 
 it('keeps a counter that is compared with a constant', () => {

@@ -317,7 +317,7 @@ it.each([
 
   expect(messagesFrom('require-application-recoverable-path', code)).toEqual([
     expect.stringContaining(
-      `Recreate the producer and ${action}, or exit with a failure (a restart may send a committed record again).`,
+      `Recreate the producer and ${action}, or exit with a failure (either way, a retry may send a committed record again).`,
     ),
   ]);
 });

@@ -113,7 +113,7 @@ describe('a producer of unknown origin', () => {
     expect(said(exported(`try { ${WORK} } catch (error) { ${handler} }`))).toEqual([
       [
         'noDefault',
-        'This handler lists errors and has no default, so unknown errors from `beginTransaction()` (line 1) skip the recovery. After an unknown error, recreate the producer and rethrow, or exit with a failure (a restart may send a committed record again).',
+        'This handler lists errors and has no default, so unknown errors from `beginTransaction()` (line 1) skip the recovery. After an unknown error, recreate the producer and rethrow, or exit with a failure (either way, a retry may send a committed record again).',
       ],
     ]);
   });

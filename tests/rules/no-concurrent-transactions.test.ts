@@ -10,7 +10,7 @@ const MESSAGES = {
   partitions:
     'Partitions that are consumed concurrently share this producer, which allows one open transaction at a time. Give each partition a producer with its own transactional id, or consume one partition at a time.',
   ticks:
-    'The timer can fire while its previous run still has a transaction open on this producer. Schedule each run when the previous one has ended, or queue the runs.',
+    'The timer can fire while its previous run still has a transaction open on this producer. Let the whole run, including its read of what to send, end before the next begins: skip a tick while a run is in progress.',
   calls:
     'Concurrent calls share this producer, which allows one open transaction at a time. Await each transaction before you begin the next.',
 };

@@ -136,7 +136,7 @@ export const begin = () => own.transaction();
         {
           messageId: 'noId',
           message:
-            'This producer begins transactions but has no transactional id. Give each instance its own id, which stays the same across restarts.',
+            'This producer begins transactions but has no transactional id, so they cannot start. Give each instance its own id, which stays the same across restarts.',
           line: 2,
           column: 36,
           endLine: 2,
@@ -154,7 +154,7 @@ export const start = (done) => own.initTransactions(done);
         {
           messageId: 'noId',
           message:
-            'This producer begins transactions but has no transactional id. Give each instance its own id, which stays the same across restarts.',
+            'This producer begins transactions but has no transactional id, so they cannot start. Give each instance its own id, which stays the same across restarts.',
           line: 2,
           column: 32,
           endLine: 2,
@@ -305,7 +305,7 @@ export async function begin() {
         {
           messageId: 'noId',
           message:
-            'This producer begins transactions but has no transactional id. Give each instance its own id, which stays the same across restarts.',
+            'This producer begins transactions but has no transactional id, so they cannot start. Give each instance its own id, which stays the same across restarts.',
           line: 3,
           column: 32,
           endLine: 3,

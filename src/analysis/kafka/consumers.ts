@@ -4,7 +4,8 @@ import type { State } from '../domain/state.js';
 import type { Value } from '../domain/values.js';
 import { traitsOf, type EntryKind } from '../engine/entry-points/entry-kinds.js';
 import type { Entry, Machine } from '../engine/machine.js';
-import { isBatchHandler } from './batches.js';
+import { derivesFrom, isBatchHandler, isDelivered } from './batches.js';
+import type { OperationEvent } from './events.js';
 import { firstSetting, settingIn, type Setting } from './settings-reader.js';
 
 const constantOf = (setting: Setting): unknown =>
@@ -25,6 +26,21 @@ export function consumerKind(m: Machine, state: State, options: Value, name: str
 /** Whether a consumer calls an entry point again with the same records if it throws. */
 export const isRedelivering = (entry: Entry | undefined): boolean =>
   traitsOf(entry).consumes === true || isBatchHandler(entry);
+
+/** Whether an operation shows that its entry point processes the records of a consumer. */
+export function isConsuming({ m, client, operation, invocation }: OperationEvent): boolean {
+  if (isRedelivering(m.entry)) return true;
+  // Platformatic's consumer has no handler: the program reads its stream.
+  if (operation === 'send') {
+    return client === 'platformatic' && derivesFrom(m, invocation, (source) => isDelivered(m, source));
+  }
+  // Offsets come from a consumer, unless they come with a request or are read from the broker.
+  return (
+    operation === 'sendOffsets' &&
+    traitsOf(m.entry).overlap !== 'requests' &&
+    !invocation.frame?.closure.fn.names.has('fetchOffsets')
+  );
+}
 
 interface AutoCommit {
   /** The method whose options count first; only they count if `keys` is empty. */

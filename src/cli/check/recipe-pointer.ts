@@ -23,8 +23,8 @@ const DESCRIPTIONS: Readonly<Record<RecipeName, string>> = {
 const SHOWN_REMEDIES: Readonly<Record<RecipeName, readonly Remedy[]>> = {
   publisher: ['recreate', 'queue'],
   retry: ['retry'],
-  consumer: ['exit'],
-  outbox: ['recreate', 'queue'],
+  consumer: ['exit', 'resume'],
+  outbox: ['recreate', 'one-run-at-a-time'],
 };
 
 /** Whether a recipe shows one of the remedies that a help text asks for. */
@@ -35,9 +35,11 @@ function recipeFor(finding: Finding, remedies: readonly Remedy[]): RecipeName | 
   const { isInConsumer, startsConsumer, hasRunner, producerOwner } = finding;
   if (hasRunner || producerOwner !== undefined) return undefined;
   const recipe = valueFor(DESCRIPTORS[finding.kind].recipe, finding);
-  if (isInConsumer || startsConsumer) return recipe && 'consumer';
-  if (recipe && agreesWith(recipe, remedies)) return recipe;
-  return remedies.includes('recreate') ? 'publisher' : recipe;
+  if (isInConsumer || startsConsumer) return recipe || remedies.includes('exit') ? 'consumer' : undefined;
+  const fits = recipe !== undefined && agreesWith(recipe, remedies);
+  const chosen = !fits && remedies.includes('recreate') ? 'publisher' : recipe;
+  // The publishers queue their calls, so each tick of a timer would queue the same unsent rows again.
+  return chosen && finding.isInTimer ? 'outbox' : chosen;
 }
 
 /**
@@ -77,7 +79,7 @@ export function recipePointer(
   return {
     recipe: `${isAlternative ? 'Alternatively, for' : 'For'} ${DESCRIPTIONS[name]}, ${action}: ${recipeCommand}`,
     recipeCommand,
-    recipeName: name,
+    ...(name === 'consumer' && !isAlternative && { exitingConsumer: id }),
     ...(isAlternative && { recipeIsAlternative: true }),
   };
 }

@@ -9,8 +9,9 @@ export const HOW_TO_RECREATE =
 
 export const RECREATION_RULES: readonly string[] = [
   'Create it, connect it and begin inside the `try` of that `catch`, because each of these can fail too.',
-  'Let calls wait for each other, because a producer has one transaction at a time.',
+  'Run one transaction at a time: let requests wait, and let a timer skip ticks until its whole run has ended.',
   'On shutdown, refuse new calls, wait for the rest, and then close the producer.',
+  'A failed commit may have succeeded, so sending its records again with the new producer can duplicate them.',
 ];
 
 /** A helper's file is analysed without its callers, so its report cannot know that a consumer calls it. */

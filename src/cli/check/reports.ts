@@ -59,6 +59,7 @@ export function reportOf(
     source: linted.sourceCode.lines[line - 1] ?? '',
     trace: finding ? traceOf(own, finding, file, linted) : [],
     ...(finding && recipePointerFor(finding, remedies, file, invocation)),
+    ...(finding?.isInConsumer && remedies.includes('exit') && { exitingConsumer: finding.client }),
     ...(recreate && { recreate }),
     ...(finding &&
       (remedies.includes('recreate') || remedies.includes('exit')) && { commitKeys: finding.commits() }),

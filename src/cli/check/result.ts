@@ -1,5 +1,5 @@
 /* What `check` has found. Every format is made from this. Lines and columns start at 1. */
-import type { RecipeName } from '../recipes.js';
+import type { ClientId } from '../../clients/index.js';
 
 /** Replaces the text between two offsets. They count UTF-16 code units, after a byte order mark. */
 export interface Edit {
@@ -23,8 +23,8 @@ export interface RecipePointer {
   /** A sentence that ends with the command. */
   readonly recipe: string;
   readonly recipeCommand: string;
-  /** Not printed. */
-  readonly recipeName: RecipeName;
+  /** If a consumer is told to exit, its client. Not printed. */
+  readonly exitingConsumer?: ClientId;
   /** The recipe solves the problem in another way than the help does. The terminal leaves it out. */
   readonly recipeIsAlternative?: true;
 }

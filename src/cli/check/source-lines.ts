@@ -18,7 +18,7 @@ const offsetOf = (source: string, column: number): number =>
 
 interface Excerpt {
   readonly code: string;
-  /** How far the code has moved to the left, because its start is cut off. */
+  /** How far the code has moved to the left, because its start is cut off. Negative if it is indented. */
   readonly shift: number;
 }
 
@@ -31,6 +31,8 @@ function excerptOf(source: string, columns: readonly number[], width: number): E
   const rest = shift > 0 ? `…${whole.slice(shift + 1)}` : whole;
   return { code: rest.length > width ? `${rest.slice(0, width - 1)}…` : rest, shift };
 }
+
+const indentationOf = ({ source }: Step): number => Math.max(0, shown(source).search(/\S/));
 
 /** One underline with the texts of its steps. If their code is cut off, the ellipsis is underlined. */
 function labelLines(
@@ -77,7 +79,11 @@ export function sourceLines(report: Report, width: number, paint: Paint): string
     if (first.file !== file) lines.push(`${gutter('┌')} ${placeOf(first)}`);
     ({ file } = first);
     const columns = labels.map(({ column }) => column);
-    const excerpt = excerptOf(first.source, columns, room);
+    // Only the indentation that the lines of a file share is removed, so that nested code looks nested.
+    const margin = Math.min(...steps.filter((step) => step.file === first.file).map(indentationOf));
+    const indent = Math.min(indentationOf(first) - margin, Math.floor(room / 4));
+    const { code, shift } = excerptOf(first.source, columns, room - indent);
+    const excerpt = { code: ' '.repeat(indent) + code, shift: shift - indent };
     lines.push(`${gutter(`${first.line} │`)} ${excerpt.code}`);
     for (const span of groupsOf(labels, ({ column, endColumn }) => `${column}-${endColumn}`)) {
       const isPrimary = span.includes(primary);

@@ -13,6 +13,10 @@ export type Remedy =
   | 'exit'
   /** Let the transactions of a producer wait for each other. */
   | 'queue'
+  /** End a timer's whole run before the next one reads its input. */
+  | 'one-run-at-a-time'
+  /** Start a consumer at its committed offsets. */
+  | 'resume'
   /** Repeat the whole transaction, a limited number of times. */
   | 'retry';
 

@@ -85,7 +85,8 @@ const placeOf = (node: TSESTree.Node, remote: RemoteLocation | undefined): strin
  */
 export const RESTART_RISK = '(a restart may send a committed record again)';
 
-export const OR_EXIT = advice`or ${EXIT} ${RESTART_RISK}`;
+/** Follows the advice to recreate the producer, which has the same risk. */
+export const OR_EXIT = advice`or ${EXIT} (either way, a retry may send a committed record again)`;
 
 /** The words for a rethrow, unless that would be an unhandled rejection. */
 export const rethrowOrGiveUp = ({ isLastHandler }: Finding, rethrow = 'rethrow the error'): string =>

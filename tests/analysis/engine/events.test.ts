@@ -147,7 +147,7 @@ ${entry}`;
   it('says how to keep ticks apart', () => {
     expect(messagesOn(INTERVAL, 'no-concurrent-transactions')).toMatchInlineSnapshot(`
       [
-        "The timer can fire while its previous run still has a transaction open on this producer. Schedule each run when the previous one has ended, or queue the runs.",
+        "The timer can fire while its previous run still has a transaction open on this producer. Let the whole run, including its read of what to send, end before the next begins: skip a tick while a run is in progress.",
       ]
     `);
   });

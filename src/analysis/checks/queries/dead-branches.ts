@@ -80,7 +80,8 @@ export function deadBranches(branches: DeadBranch[]): Observer {
    */
   const aborting = new Set<Site | undefined>();
   const noteRecovery = (state: State): void => {
-    for (const fault of soleError(state)?.faults ?? []) add(recoveries, fault);
+    const error = soleError(state) ?? state.errors.findLast(({ table }) => table?.operation === 'abort');
+    for (const fault of error?.faults ?? []) add(recoveries, fault);
   };
   const collect = ({ assumed, real }: Arrivals, action: DeadBranch['action']): void => {
     for (const fault of assumed) {

@@ -137,6 +137,7 @@ function findingOf(report: Report, nodes: Nodes, run: Run): Finding | undefined 
       remoteRelated: remote(report.related),
       hasRunner: [report.call, report.related, fault?.begin].some(isInRunner),
       isInConsumer,
+      isInTimer: run.timers.has(rootOf(report.call)),
       catchesBadRecords: isInConsumer && catchesBadRecords(firstHandler, nodes, run),
       startsConsumer: startsConsumer(report, run),
       isLastHandler: fault?.handler !== undefined && isLastHandler(fault.handler, nodes, run),

@@ -37,6 +37,8 @@ function functionOf(m: Machine, value: Value): IrFunction | undefined {
     : undefined;
 }
 
+const SERVER_METHODS: readonly string[] = ['listen', 'close', 'on', 'once'];
+
 /**
  * The function that a call may run for its caller: a generator, `limiter.schedule(() => publish())`, or
  * `new Breaker(publish).fire(record)`.
@@ -46,6 +48,8 @@ function wrappedBy(m: Machine, callee: Value, { args, code, frame }: Invocation)
   if (!code || !frame || code.form === 'new' || args.every(({ kind }) => kind === 'constant')) {
     return undefined;
   }
+  // `createServer(handler).listen(port)` gets none of the handler's errors.
+  if (SERVER_METHODS.includes(code.path.at(-1) ?? '')) return undefined;
   const given = args.flatMap((arg) => functionOf(m, arg) ?? []);
   const held =
     given.length > 0

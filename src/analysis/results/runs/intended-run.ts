@@ -21,6 +21,10 @@ function neverTrueBranches({ branches, reports }: Run): Map<string, boolean> {
   );
 }
 
+/** Whether a report says that the errors of other operations miss the recovery in a branch. */
+const isOnlyRecovery = ({ action, fault }: DeadBranch, { detail, related }: Report): boolean =>
+  action === 'recovers' && detail === 'other-operation' && isSamePlace(related, fault.site);
+
 /** The main mistakes that only the second run has. */
 function hiddenMistakes(real: Run, intended: Run, branches: readonly DeadBranch[]): Report[] {
   const isKnown = ({ kind, detail, site, offender }: Report): boolean =>
@@ -33,7 +37,10 @@ function hiddenMistakes(real: Run, intended: Run, branches: readonly DeadBranch[
     );
   return intended.reports.flatMap<Report>((report) => {
     const { kind, detail, fault } = report;
-    if (kind === 'swallowed') return detail === 'skipped' && !isKnown(report) ? report : [];
+    if (kind === 'swallowed') {
+      const isHidden = detail === 'skipped' || branches.some((branch) => isOnlyRecovery(branch, report));
+      return isHidden && !isKnown(report) ? report : [];
+    }
     const branch = fault && assumedBranchOf(fault);
     const isGuarded = branches.some(
       ({ site, action, hasValidUse }) => site === branch && action === 'repeats' && !hasValidUse,
@@ -60,8 +67,12 @@ function withAction(
   if (repeating) return { ...report, detail: 'repeats', fault: repeating.fault };
   // A handler that only closes, and leaves the other errors to an unknown caller, is right once its test is
   // corrected.
-  const isSkipped = ({ fault }: DeadBranch): boolean =>
-    all.some(({ kind, call }) => kind === 'swallowed' && isSamePlace(call, fault.site));
+  const isSkipped = (branch: DeadBranch): boolean =>
+    all.some(
+      (other) =>
+        isOnlyRecovery(branch, other) ||
+        (other.kind === 'swallowed' && isSamePlace(other.call, branch.fault.site)),
+    );
   return own.some(isSkipped) ? { ...report, detail: 'recovers' } : report;
 }
 

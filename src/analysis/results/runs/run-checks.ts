@@ -20,7 +20,7 @@ import { runEngine } from '../../engine/run.js';
 import type { IrFunction, IrModule, Location } from '../../ir/instructions.js';
 import { broadcast } from '../../kafka/broadcast.js';
 import { traitsOf } from '../../engine/entry-points/entry-kinds.js';
-import { isRedelivering } from '../../kafka/consumers.js';
+import { isConsuming } from '../../kafka/consumers.js';
 import { ErrorTests, type AssumedPasses } from '../../kafka/error-tests.js';
 import type { ClientCall, Creation, Observer, OperationEvent } from '../../kafka/events.js';
 import { KafkaHost } from '../../kafka/host.js';
@@ -80,6 +80,8 @@ export interface Run {
   readonly consumers: ReadonlyMap<Site, IrFunction>;
   /** The entry points whose errors nobody catches, such as the callbacks of timers. */
   readonly detached: ReadonlySet<Site>;
+  /** The entry points with an operation that an interval timer calls. */
+  readonly timers: ReadonlySet<Site>;
   /** For each begin, the installed package that holds its producer, if one does. */
   readonly producerOwners: ReadonlyMap<Site, string | undefined>;
   /** The places in the module that create a producer from settings that are not fully known there. */
@@ -138,15 +140,16 @@ function runOnce(
   const continued = new Map<Site, Set<Operation>>();
   const escapes = new Map<Site, Escape>();
   const consumers = new Map<Site, IrFunction>();
+  const timers = new Set<Site>();
   const detached = new Set<Site>();
   const producerOwners = new Map<Site, string | undefined>();
-  const noteOperation = ({ m, site, call, operation, invocation }: OperationEvent): void => {
+  const noteOperation = (event: OperationEvent): void => {
+    const { m, site, call, operation, invocation } = event;
     operations.set(site, call);
     if (traitsOf(m.entry).isDetached) detached.add(rootOf(site));
     if (operation === 'begin') producerOwners.set(site, packageHolding(m, call.producer, invocation));
-    // Code that sends offsets serves some consumer, unless it reads them from the broker.
-    const hasInput = operation === 'sendOffsets' && !invocation.frame?.closure.fn.names.has('fetchOffsets');
-    if (hasInput || isRedelivering(m.entry)) consumers.set(rootOf(site), m.coverage.current);
+    if (traitsOf(m.entry).overlap === 'ticks') timers.add(rootOf(site));
+    if (isConsuming(event)) consumers.set(rootOf(site), m.coverage.current);
     if (call.begin && operation !== 'begin') {
       addTo(continued, call.begin, operation);
     }
@@ -230,6 +233,7 @@ function runOnce(
     continued,
     consumers,
     detached,
+    timers,
     producerOwners,
     unknownSettings,
     escapes,

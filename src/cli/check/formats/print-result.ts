@@ -24,7 +24,7 @@ interface PrintOptions {
   readonly color?: boolean | undefined;
 }
 
-const INTERNAL_FIELDS: readonly string[] = ['commitKeys', 'recipeName', 'hasNoKnownFix'];
+const INTERNAL_FIELDS: readonly string[] = ['commitKeys', 'exitingConsumer', 'hasNoKnownFix'];
 
 const withoutInternals = (key: string, value: unknown): unknown =>
   INTERNAL_FIELDS.includes(key) ? undefined : value;

@@ -4,6 +4,7 @@ import { withVisibleControls } from '../../terminal/control-characters.js';
 import type { Paint } from '../../terminal/paint.js';
 import { wrapped } from '../../terminal/wrap.js';
 import { textOf } from '../../output.js';
+import { HOW_TO_RESTART, restartRules } from '../consumer-restart.js';
 import { EXIT_IN_CONSUMER, HOW_TO_RECREATE, RECREATION_RULES } from '../recreation.js';
 import {
   notePlace,
@@ -61,17 +62,22 @@ function noteParagraphs(notes: readonly Note[], width: number, paint: Paint): st
   return Array.from(places, ([message, lines]) => [...labelled('note', message, width, paint), ...lines]);
 }
 
-const tellsConsumerToExit = ({ recipeName, recipeIsAlternative }: Report | Note): boolean =>
-  recipeName === 'consumer' && !recipeIsAlternative;
-
-function recreationLines(all: readonly (Report | Note)[], width: number): string[] {
-  if (!all.some(({ recreate }) => recreate)) return [];
-  const rules = [...RECREATION_RULES, ...(all.some(tellsConsumerToExit) ? [EXIT_IN_CONSUMER] : [])];
+/** The steps for recreating a producer and for restarting a consumer, if some help asks for that. */
+function recoveryLines(all: readonly (Report | Note)[], width: number): string[] {
   const bulleted = (rule: string): string[] =>
     wrapped(rule, width - INDENT.length - 2).map(
       (line, index) => `${INDENT}${index === 0 ? '-' : ' '} ${line}`,
     );
-  return [...wrapped(HOW_TO_RECREATE, width), ...rules.flatMap(bulleted)];
+  const list = (heading: string, rules: readonly string[]): string[] => [
+    ...wrapped(heading, width),
+    ...rules.flatMap(bulleted),
+  ];
+  const exiting = all.flatMap(({ exitingConsumer }) => exitingConsumer ?? []);
+  const rules = [...RECREATION_RULES, ...(exiting.length > 0 ? [EXIT_IN_CONSUMER] : [])];
+  return [
+    ...(all.some(({ recreate }) => recreate) ? list(HOW_TO_RECREATE, rules) : []),
+    ...(exiting.length > 0 ? list(HOW_TO_RESTART, restartRules(exiting)) : []),
+  ];
 }
 
 /** Each recipe once. A command has a line of its own and is never wrapped, so that it can be copied. */
@@ -100,7 +106,7 @@ export function terminalText(
     ...reports.map((report) => reportLines(report, width - INDENT.length, paint)),
     ...noteParagraphs(notes, width, paint),
     [
-      ...recreationLines(all, width),
+      ...recoveryLines(all, width),
       ...recipeLines(all, width),
       ...(rule ? [withVisibleControls(`To read about a rule: ${invocation} rule ${rule}`)] : []),
     ],

@@ -16,7 +16,7 @@ async function connected() { const made = make(); await made.connect(); return m
 async function write(current, messages) { ${transaction(undefined, 'current')} }`;
 const FENCED = "error.type === 'INVALID_PRODUCER_EPOCH'";
 const DISCARD =
-  'Discard it and let the next transaction create a new producer, or exit with a failure (a restart may send a committed record again).';
+  'Discard it and let the next transaction create a new producer, or exit with a failure (either way, a retry may send a committed record again).';
 
 const messagesOf = (code: string): string[] =>
   lint(code, 'app.js').map(({ message }) => message.replace(/`\w+\(\)` \(line \d+\)/, 'CALL'));
@@ -195,7 +195,7 @@ export async function publish(messages) {
 }`;
 
     expect(messagesOf(code)).toEqual([
-      'This handler swallows application-recoverable errors from CALL, and connecting the same producer again does not make it usable. Recreate the producer and rethrow, or exit with a failure (a restart may send a committed record again).',
+      'This handler swallows application-recoverable errors from CALL, and connecting the same producer again does not make it usable. Recreate the producer and rethrow, or exit with a failure (either way, a retry may send a committed record again).',
     ]);
     expect(offersOf(code, 'app.js', /recoverable-path/)[0]?.summary).toMatch(/^none/);
     expect(messagesOf(`${code}\nawait publish([{ value: 'once' }]);`)).toEqual([]);
