@@ -9,7 +9,15 @@ import { addTo } from '../../support/multimap.js';
 import { has, Status, type ErrorRecord } from '../domain/errors.js';
 import { isWithin, type Site } from '../domain/sites.js';
 import type { State } from '../domain/state.js';
-import { Flag, hasFlag, libraryNameOf, partsOf, type Term, type Value } from '../domain/values.js';
+import {
+  fieldNameOf,
+  Flag,
+  hasFlag,
+  libraryNameOf,
+  partsOf,
+  type Term,
+  type Value,
+} from '../domain/values.js';
 import type { Machine } from '../engine/machine.js';
 import { isTakenFrom } from '../engine/queues.js';
 import type { Location } from '../ir/instructions.js';
@@ -55,7 +63,9 @@ export function periodicSends(m: Machine): Observer {
       noteChange(state, site, { args: [value] });
     },
     branched(state, test, _code, site) {
-      if (followsCommit(state)) tests.set(site, test);
+      // `while (!signal.aborted)` waits for a shutdown, and says nothing about the records.
+      if (followsCommit(state) && !partsOf(test).some((part) => fieldNameOf(part) === 'aborted'))
+        tests.set(site, test);
     },
     repeated({ isRoutine, sessions }, loop) {
       if (
@@ -89,6 +99,9 @@ const areFromState = (m: Machine, payload: Term): boolean =>
   hasFlag(payload, Flag.Shared | Flag.Counter) ||
   partsOf(payload).some((part) => part.kind === 'object' || isTakenFrom(m, part));
 
+const readsClock = (payload: Term): boolean =>
+  partsOf(payload).some((part) => part.kind === 'term' && part.op === 'volatile');
+
 /** Whether records come from a parameter, an import or a query, and not only from settings and the clock. */
 const hasInput = (payload: Term): boolean =>
   partsOf(payload).some(
@@ -108,7 +121,8 @@ function advancesOnSuccess(m: Machine, loop: Site, payload: Term): boolean {
     .flatMap(([site, test]) => (site.caller === loop.caller && isWithin(site, loop) ? partsOf(test) : []))
     .flatMap((part) => [part, ...partsOf(m.awaited.get(part) ?? part)]);
   const isRead = ({ receiver = m.values.undefined, args }: Change): boolean =>
-    partsOf(payload).includes(receiver) || [receiver, ...args].some((value) => tested.includes(value));
+    (partsOf(payload).includes(receiver) && !readsClock(payload)) ||
+    [receiver, ...args].some((value) => tested.includes(value));
   return (
     hasInput(payload) &&
     [...changes].some(([site, change]) => change && isWithin(site, loop) && isRead(change))
@@ -124,10 +138,7 @@ export function isPeriodic(error: ErrorRecord, { m, site, session, payload }: Op
   const { loops, committed, sent } = successesOf(m);
   if (!error.loop) {
     // A timer is not followed after a success, so only the clock shows that its records are made anew.
-    return (
-      isNextTick(m, error, site) &&
-      partsOf(payload).some((part) => part.kind === 'term' && part.op === 'volatile')
-    );
+    return isNextTick(m, error, site) && readsClock(payload);
   }
   const isAttempt = error.table !== undefined && has(error, Status.Counted);
   return (

@@ -21,14 +21,10 @@ const BULL: JobQueue = {
   failures: /^(?:global:)?failed$|^On\w+(?:Failed|Event)$/,
 };
 const AGENDA: JobQueue = { emitters: /agenda/, failures: /^(?:fail|complete|retry)\b/ };
-/** The failure of a batch is an `error` event. */
-const SQS: JobQueue = {
-  emitters: /sqs-consumer/,
-  failures: /^(?:processing_)?error$/,
-  options: ['handleMessage', 'handleMessageBatch'],
-};
+const SQS: JobQueue = { emitters: /sqs-consumer/, failures: /^processing_error$/, option: 'handleMessage' };
+const SQS_BATCH: JobQueue = { ...SQS, failures: /^error$/, option: 'handleMessageBatch' };
 
-const REGISTRATIONS: readonly (readonly [RegExp, EntryKind, JobQueue?])[] = [
+const REGISTRATIONS: readonly (readonly [RegExp, EntryKind, ...JobQueue[]])[] = [
   [new RegExp(`${APPLICATION}(?:${VERB}|route|use)$`), 'request'],
   [new RegExp(`^@nestjs/common:${VERB}$`, 'i'), 'request'],
   [/^(?:https?:createServer|http2:create(?:Secure)?Server)$/, 'bare-request'],
@@ -45,7 +41,7 @@ const REGISTRATIONS: readonly (readonly [RegExp, EntryKind, JobQueue?])[] = [
   // agenda 6.2, Job.js
   [/^agenda:\w*\(\)\.define$/, 'job', AGENDA],
   // sqs-consumer 14.2, consumer.js
-  [/^sqs-consumer:Consumer(?:\.create)?$/, 'job', SQS],
+  [/^sqs-consumer:Consumer(?:\.create)?$/, 'job', SQS, SQS_BATCH],
   // routing-controllers 0.11, RoutingControllers.js; @tsoa/cli 6.6, templates/express.hbs
   [new RegExp(`^(?:routing-controllers|tsoa|@tsoa/runtime):${VERB}$`, 'i'), 'request'],
 ];
@@ -63,8 +59,10 @@ export function entryKindOf(name: string, file: string): EntryKind | undefined {
   return kind && name.startsWith('express:') && !doesExpressCatch(file) ? 'bare-request' : kind;
 }
 
-export const jobQueueOf = (name: string): JobQueue | undefined =>
-  REGISTRATIONS.find(([pattern]) => pattern.test(name))?.[2];
+export function jobQueueOf(name: string, options?: ReadonlyMap<string, unknown>): JobQueue | undefined {
+  const [, , ...queues] = REGISTRATIONS.find(([pattern]) => pattern.test(name)) ?? [];
+  return queues.find(({ option }) => option === undefined || options?.has(option));
+}
 
 /** The frameworks spell their routes alike. Express stands for all, since only its version matters. */
 export const routeKindOf = (method: string, file: string): EntryKind | undefined =>

@@ -240,6 +240,7 @@ it.each([
 
 it.each([
   ['await registry.touch(node.id);', ''],
+  ['await registry.pause(signal);', ''],
   ['node.lastBeat = Date.now();', ''],
   ['', 'await node.refresh();'],
 ])('accepts a heartbeat without a clock that also runs %s%s', (onSuccess, always) => {

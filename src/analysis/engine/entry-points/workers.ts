@@ -18,8 +18,8 @@ import type { Machine } from '../machine.js';
 
 /** How a job queue gets its handler, and reports that the handler has failed. */
 export interface JobQueue {
-  /** The options that may hold the handler, if it is no argument of its own. */
-  readonly options?: readonly string[];
+  /** The option that holds the handler, if it is no argument of its own. */
+  readonly option?: string;
   /** The names of the events, and of the decorators that listen to them. */
   readonly failures: RegExp;
   /** The packages whose objects emit those events. */
@@ -36,6 +36,8 @@ function addsActiveListener(m: Machine, node: Node, { failures, emitters }: JobQ
   }
   if (code.op !== 'call' || !LISTENING.test(code.path.at(-1) ?? '')) return false;
   const [event, listener] = code.args.map(({ value }) => value);
+  // Any code can follow `await once(worker, 'failed')`.
+  if (failures.test(keyOf(listener) ?? '')) return true;
   const name = keyOf(event);
   if (name !== undefined && !failures.test(name)) return false;
   const observers = new Observers(m, true);

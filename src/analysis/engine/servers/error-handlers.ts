@@ -1,13 +1,14 @@
 /*
  * Runs a server's error handlers on the error of a route. They may replace the producer or exit the process.
  */
+import { Reason } from '../../domain/doubts.js';
 import { has, Status, type ErrorRecord } from '../../domain/errors.js';
 import { cell } from '../../domain/heap.js';
 import { withBranch } from '../../domain/recovery-branches.js';
 import type { Site } from '../../domain/sites.js';
 import type { Outcome, State } from '../../domain/state.js';
-import { isNullish, nameIn, type Term, type Value } from '../../domain/values.js';
-import { mark, setHandler } from '../error-flow.js';
+import { isNullish, nameIn, ownersOf, untyped, type Term, type Value } from '../../domain/values.js';
+import { doubt, errorsWhere, mark, setHandler } from '../error-flow.js';
 import { followersOf, functionOf, handlersOf, type Handler } from './handler-chain.js';
 import { invoke, isArgument, type Result } from '../entry-points/invoke.js';
 import { outerCall, type Entry, type Invocation, type Machine } from '../machine.js';
@@ -153,16 +154,25 @@ const followerCalls = new WeakSet<Site>();
  * Runs the next middleware when a route has caught an error and calls `next()`. It gets the route's own
  * arguments, and may recover because of what it finds there, such as `response.locals.error`.
  */
-function runFollower(m: Machine, entry: Entry, next: Term, outcome: Outcome, from: Site): Outcome[] {
+function runFollower(m: Machine, entry: Entry, next: Value, outcome: Outcome, from: Site): Outcome[] {
   const { state } = outcome;
   const follower = followersOf(m, entry)[from.chain.filter((call) => followerCalls.has(call)).length];
+  if (!follower) {
+    // A later route, which is not known here, may find the stored error.
+    doubt(
+      state,
+      errorsWhere(state, (error) => has(error, Status.Collected)),
+      from,
+      Reason.UnknownHandler,
+    );
+  }
   if (!follower || !needsRecovery(state)) {
     return [outcome];
   }
   const site = from.child(follower, from.at);
   followerCalls.add(site);
   const args = (functionOf(entry.callee)?.parameterNames ?? []).map((name, index) =>
-    m.values.term('parameter', next.args, { name: name ?? String(index) }),
+    m.values.term('parameter', ownersOf(next).slice(1), { name: name ?? String(index) }),
   );
   state.recoveryBranches = withBranch(state.recoveryBranches, { kind: 'handler', site });
   const results = invoke(m, { callee: follower, receiver: undefined, args }, site, { state });
@@ -193,13 +203,16 @@ export function afterNext(
     return outcomes;
   }
   const { route } = entry;
-  const isNext = nameIn(callee, 'parameter') === (functionOf(entry.callee)?.parameterNames[2] ?? '2');
+  const names = functionOf(entry.callee)?.parameterNames ?? [];
+  const parameter = untyped(callee);
+  // Koa and Hono pass `next` as the second of two arguments.
+  const isNext = nameIn(parameter, 'parameter') === (names[names.length === 2 ? 1 : 2] ?? '2');
   return outcomes.flatMap((result) => {
     if (result.isThrow || result.state.errors.length === 0) {
       return [result];
     }
     if (isNext && isNullish(error)) {
-      return runFollower(m, entry, callee, result, site);
+      return runFollower(m, entry, parameter, result, site);
     }
     return isNext || sendsErrorToFastify(result.state, callee, error, route, site)
       ? runHandlers(m, entry, result, error, site)

@@ -10,7 +10,7 @@ import { searchOtherFiles } from './handler-search.js';
 import type { Hook } from './hooks.js';
 import type { Entry, Machine } from '../machine.js';
 import { hooksOf, parameterCountOf, resolverOf } from './middleware.js';
-import { boundFiltersOf } from './nest-handlers.js';
+import { boundFiltersOf, decoratorArguments } from './nest-handlers.js';
 import { wrappersIn } from './wrapped-handlers.js';
 
 /**
@@ -95,12 +95,17 @@ function handlersElsewhere(m: Machine, { route }: Entry): Handler[] {
   });
 }
 
-/** The interceptors, then the filters that a route or its controller names, and then all other filters. */
+/** A controller's middleware and interceptors, then the filters that it names, and then all others. */
 function nestHandlersOf(m: Machine, entry: Entry): Handler[] {
   const handlers = searchOtherFiles(m);
   const filters = handlers.filter(({ style }) => style === 'filter');
   const bound = boundFiltersOf(m, entry).flatMap((fn) => filters.filter(({ owner }) => owner === fn));
+  const method = functionOf(entry.callee);
+  const usedAfter = method ? decoratorArguments(m, method, 'UseAfter') : [];
   return [
+    ...usedAfter.flatMap((callee): Handler[] =>
+      callee && parameterCountOf(callee) === 4 ? [{ callee, style: 'express' }] : [],
+    ),
     ...handlers.filter(({ style }) => style !== 'filter'),
     ...bound.map((filter) => ({ ...filter, isInChain: true })),
     ...filters.filter((filter) => !bound.includes(filter)),

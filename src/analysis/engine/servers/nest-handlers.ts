@@ -35,7 +35,7 @@ const ROUTING_CONTROLLERS_METHODS = [
 ] as const;
 
 /** The arguments of one of a function's decorators. Those that cannot be resolved are undefined. */
-function decoratorArguments(m: Machine, fn: IrFunction, decorator: string): (Value | undefined)[] {
+export function decoratorArguments(m: Machine, fn: IrFunction, decorator: string): (Value | undefined)[] {
   const module = m.project.moduleOf(fn.at.file);
   return fn.decorators
     .filter(({ name }) => name === decorator)

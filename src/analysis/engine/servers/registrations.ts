@@ -68,17 +68,11 @@ function chainOf(m: Machine, { state, args }: Invocation): Value[] {
 }
 
 /** The arguments that a server calls: functions, the elements of arrays, and the `handler` of the options. */
-const candidatesIn = (
-  m: Machine,
-  { state, args }: Invocation,
-  options: readonly string[] = ['handler'],
-): Value[] =>
+const candidatesIn = (m: Machine, { state, args }: Invocation, option = 'handler'): Value[] =>
   args
     .flatMap(
       (arg) =>
-        options.map((name) => state.get(arg)?.fields.get(name)).find(Boolean) ??
-        (arg.kind === 'object' ? state.get(arg)?.items : arg) ??
-        [],
+        state.get(arg)?.fields.get(option) ?? (arg.kind === 'object' ? state.get(arg)?.items : arg) ?? [],
     )
     .filter((arg) => isFunction(unwrap(m, arg)) && parameterCountOf(unwrap(m, arg)) !== 4);
 
@@ -89,8 +83,9 @@ const candidatesIn = (
 export function registeredBy(m: Machine, callee: Value, call: Invocation): Registered[] {
   const { state, site, args } = call;
   const library = libraryNameOf(callee);
-  const queue = library === undefined ? undefined : m.models.jobQueueOf(library);
-  const candidates = candidatesIn(m, call, queue?.options);
+  const queue =
+    library === undefined ? undefined : m.models.jobQueueOf(library, args[0] && state.get(args[0])?.fields);
+  const candidates = candidatesIn(m, call, queue?.option);
   const last = candidates.at(-1);
   if (!last) return [];
   const kind =

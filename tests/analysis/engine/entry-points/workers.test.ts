@@ -47,6 +47,8 @@ it.each([
   [`${BULLMQ} worker.on('failed', () => worker.close());`, []],
   ["import Boss from 'pg-boss'; await new Boss().work('q', () => publish([]));", [KEPT]],
   [`import { Worker } from '@acme/tasks'; new Worker('q', ${JOB});`, []],
+  [`${BULLMQ} import { once } from 'node:events'; await once(worker, 'failed'); process.exit(1);`, []],
+  [`${SQS} Consumer.create({ handleMessage: ${JOB} }).on('error', () => process.exit(1));`, [KEPT]],
   [`export const handler = ${JOB};`, [KEPT]],
   [`exports.handler = function ${METHOD}`, [KEPT]],
   [`export const command = 'send', handler = ${JOB};`, []],

@@ -235,7 +235,7 @@ const APP = "import express from 'express'; const app = express();";
 const EXITS = '(error, req, res, next) => process.exit(1)';
 const ANSWERS = '(error, req, res, next) => res.sendStatus(400)';
 const STORES =
-  'async (req, res, next) => { try { await send(req.body); } catch (error) { res.locals.error = error; } next(); }';
+  'async (req, res, next: express.NextFunction) => { try { await send(req.body); } catch (error) { res.locals.error = error; } next(); }';
 const EXIT_HOOK = "addHook('onError', async () => process.exit(1));";
 
 it.each([
@@ -264,6 +264,27 @@ it.each([
     'next(res.locals.error)',
   ],
   [
+    'the next middleware of Koa',
+    `import Router from '@koa/router';
+    new Router().post('/', async (ctx, next) => { try { await send(ctx.body); } catch (error) { ctx.state.error = error; } await next(); },
+      (ctx) => { if (ctx.state.error) PIECE; });`,
+    'ctx.status = 503',
+    'process.exit(1)',
+  ],
+  [
+    'whether a later route may get the stored error',
+    `${APP} app.use(${STORES}PIECE);`,
+    ', (req, res) => res.end()',
+    '',
+  ],
+  [
+    'the function in @UseAfter()',
+    `import { Post, UseAfter } from 'routing-controllers'; const after = PIECE;
+    export class Orders { @Post() @UseAfter(after) add(body) { return send(body); } }`,
+    ANSWERS,
+    EXITS,
+  ],
+  [
     'the scope of a Fastify hook',
     `${FASTIFY} import fp from 'fastify-plugin'; app.register(PIECE(async (scope) => { scope.${EXIT_HOOK} })); app.${ROUTE}`,
     '',
@@ -277,7 +298,7 @@ it.each([
   ],
 ])('depends on %s', (_name, routes, keeps, recovers) => {
   const rulesWith = (piece: string): string[] =>
-    lint(`${PUBLISHER}\n${routes.replace('PIECE', piece)}`, 'app.js').map(({ rule }) => rule);
+    lint(`${PUBLISHER}\n${routes.replace('PIECE', piece)}`, 'app.ts').map(({ rule }) => rule);
 
   expect.soft(rulesWith(keeps)).toEqual(['no-defunct-producer-reuse']);
   expect.soft(rulesWith(recovers)).toEqual([]);
