@@ -24,8 +24,9 @@ describe('the advice on recreating a producer', () => {
     expect(out.slice(out.indexOf('To recreate'))).toMatchInlineSnapshot(`
       "To recreate a producer, close it in a \`catch\`, clear its variable even if that fails, and create one in the next call:
         - Create it, connect it and begin inside the \`try\` of that \`catch\`, because each of these can fail too.
-        - Let calls wait for each other, because a producer has one transaction at a time.
+        - Run one transaction at a time: let requests wait, and let a timer skip ticks until its whole run has ended.
         - On shutdown, refuse new calls, wait for the rest, and then close the producer.
+        - A failed commit may have succeeded, so sending its records again with the new producer can duplicate them.
       For a publisher that queues its calls and replaces its producer, run:
         kafka-transactions recipe publisher --client kafkajs --js
         kafka-transactions recipe publisher --client kafkajs

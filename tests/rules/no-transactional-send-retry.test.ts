@@ -389,7 +389,7 @@ export async function publish(messages) {
           suggestions: [
             {
               messageId: 'sendOnce',
-              desc: 'Remove the retry, and send once. A timeout will now fail the call. You still need to abort the transaction after a failed send.',
+              desc: 'Remove the retry, and send once. A timeout will now fail the call. Check that no caller or handler then drops the records, or treats them as sent. You still need to abort the transaction after a failed send.',
             },
           ],
         },

@@ -15,6 +15,7 @@ import type { Observer } from '../../kafka/events.js';
 import { isModelCode } from '../../project/project.js';
 import { lineKeyOf } from '../line-key.js';
 import type { Escape } from '../../result.js';
+import { traitsOf } from '../../engine/entry-points/entry-kinds.js';
 
 /**
  * Whether a call gets a transaction, or a function that uses it. A service that holds the producer does not
@@ -68,6 +69,11 @@ function wrappedBy(m: Machine, callee: Value, { args, code, frame }: Invocation)
 }
 
 export const recordEscapes = ({ m }: CheckContext, escapes: Map<Site, Escape>): Observer => ({
+  // A server calls its handler for each request, and not for the code that has registered it.
+  exit({ entry }) {
+    if (traitsOf(entry).overlap !== 'requests') return;
+    for (const [site, { wrapped }] of escapes) if (wrapped === m.coverage.current.at) escapes.delete(site);
+  },
   calledUnknown(callee, call, isWrapper) {
     const { state, site, code } = call;
     if (escapes.has(site) || (callee.kind === 'closure' && !callee.fn.isGenerator)) return;
