@@ -4,13 +4,15 @@ import { heapObject, withField } from '../domain/heap.js';
 import { contains } from '../domain/sites.js';
 import { returning, throwing } from '../domain/state.js';
 import type { Value } from '../domain/values.js';
+import { isMadeByHandler } from '../engine/calls/observers.js';
 import { allocate } from '../engine/collections.js';
-import { caughtErrors, doubt, errorsIn, onThrow } from '../engine/error-flow.js';
+import { doubt, errorsIn, onThrow } from '../engine/error-flow.js';
 import { innerCall, type Machine, type Native } from '../engine/machine.js';
 import { exitProcess } from '../engine/process-exit.js';
 import { awaitValue, observe, ONLY_REJECTS, settleChains, toPromise } from '../engine/promises.js';
 import { escape } from '../engine/calls/unknown-calls.js';
 import { instructionsOf } from '../ir/uses.js';
+import { isModelCode } from '../project/project.js';
 import { computing } from './intrinsics.js';
 import { RACE_NATIVES } from './races.js';
 
@@ -159,7 +161,9 @@ const construct: Native = (m, call) => {
       executor?.kind === 'closure' &&
       executor.fn.parameters.length === 0 &&
       executor.fn.restIndex === undefined;
-    if (cannotSettle && caughtErrors(after) !== 0) return exitProcess(m, { state: after, site });
+    if (cannotSettle && !isModelCode(site.at) && isMadeByHandler(after, site)) {
+      return exitProcess(m, { state: after, site });
+    }
     const canReject =
       operation !== undefined || executor?.kind !== 'closure' || executor.fn.parameters.length !== 1;
     const unsettled = { ...object, isOpen: operation !== undefined, isExact: !canReject };

@@ -33,7 +33,7 @@ const route = (setUp: string, before: string, inHandler: string) => `${KAFKAJS}
 import fastify from 'fastify';
 import { db } from 'database';
 const app = fastify();
-const producer = make();
+const producer = kafka.producer({ transactionalId: 't', idempotent: true, maxInFlightRequests: 1 });
 ${setUp}
 app.post('/', async ({ body: messages }, response) => {
   ${before}
