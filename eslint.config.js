@@ -89,9 +89,9 @@ export default defineConfig(
     },
   },
   {
-    // What became of a producer is decided in one place, so that the checks cannot disagree about it.
-    files: ['src/analysis/checks/**/*.ts'],
-    ignores: ['src/analysis/checks/queries/**'],
+    // What became of a producer is decided in one place, so that the reports and the notes cannot disagree.
+    files: ['src/analysis/{checks,results}/**/*.ts'],
+    ignores: ['src/analysis/checks/queries/fates/**'],
     rules: {
       'no-restricted-imports': [
         'error',
@@ -99,7 +99,7 @@ export default defineConfig(
           patterns: [
             {
               regex: '.',
-              importNamePattern: '^(reactionsTo|eventsAfter|mayEndProcess|recoveryOf|STOPPED\\w*)$',
+              importNamePattern: '^(reactionsTo|eventsAfter|possibleExitAfter|recoveryOf|STOPPED\\w*)$',
               message: 'Ask `context.fates`.',
             },
           ],

@@ -1,6 +1,9 @@
 /* What the `explain` command prints, as read-only data. */
 import type { TSESTree } from '@typescript-eslint/utils';
 import type { ClientId } from '../clients/index.js';
+import type { ExcuseReason } from './checks/excuse.js';
+import type { FindingKind } from './checks/finding-kind.js';
+import type { EntryKind } from './engine/entry-points/entry-kinds.js';
 import type { PathEnd } from './engine/machine.js';
 import type { Operation } from '../taxonomy/index.js';
 import type { Finding } from './result.js';
@@ -15,6 +18,7 @@ export interface FileLine {
 export type StopReason =
   | UnseenReason
   | PathEnd
+  | ExcuseReason
   /** It is passed to unknown code. */
   | 'passed'
   /** It is passed to a function that counts as reporting it. */
@@ -23,16 +27,12 @@ export type StopReason =
   | 'handed-over'
   /** Unknown code receives the producer. */
   | 'producer-passed'
-  /** The entry point returns a value that only paths with an error return. */
-  | 'result'
   /** A callback or a listener may end the transaction. */
   | 'held'
   /** The entry point ends without an error, and the transaction is still open. */
   | 'outlives'
-  /** The producer is unusable at the end of an entry point that is not known to be called again. */
-  | 'unknown-callers'
-  /** The entry point is called again, but is not seen to get the same producer. */
-  | 'lost-producer'
+  /** All the errors that reach a test take the same side. */
+  | 'one-sided'
   /** The error of an abort is dropped while another error is handled. */
   | 'clean-up';
 
@@ -46,6 +46,11 @@ export interface Stop {
   readonly subjects: ReadonlySet<StopSubject>;
   /** The source text of the function that is called there. */
   readonly callee: string | undefined;
+}
+
+/** A place because of which checks have dropped findings. */
+export interface DroppedFindings extends Omit<Stop, 'subjects'> {
+  readonly kinds: ReadonlySet<FindingKind>;
 }
 
 /**
@@ -67,7 +72,10 @@ export interface ExplainedTransaction {
   /** The operations in the analysed file, and the calls that lead to operations. */
   readonly calls: readonly TSESTree.Node[];
   readonly findings: readonly Finding[];
+  readonly dropped: readonly DroppedFindings[];
   readonly stops: readonly Stop[];
+  /** The entry points that reach it. */
+  readonly entries: readonly { readonly at: FileLine; readonly kind: EntryKind }[];
 }
 
 export interface Explanation {

@@ -34,6 +34,7 @@ describe('stops', () => {
       err: '',
       out: `orders.js:5  Transaction in \`publish\`
   Client: kafkajs (the producer is made at orders.js:3)
+  Entry point: orders.js:4, a function whose callers are unknown, so it is not known to run again or to overlap
   Reports: none
   Not followed further:
     orders.js:5  errors of send, commit: the producer is left unusable, and it is not known whether the callers use it again

@@ -198,6 +198,15 @@ describe('a transaction whose begin was traced', () => {
     ]);
   });
 
+  it('does not ask a wrapped function for the recovery that it has', async () => {
+    const text = `import Guard from 'guard'; import { placeOrder } from './orders.js';
+export const f = (r) => ({ job: new Guard().schedule(() => placeOrder(r).catch(() => process.exit(1))) });`;
+
+    expect((await textsIn({ ...USED, 'a.js': text })).notes).toEqual([
+      'a.js:2 unfollowed-call This call runs a transaction through code that is not analysed, so what happens to its errors from here on is not checked. Make sure that nothing repeats the call after a failed commit.',
+    ]);
+  });
+
   it('is followed through a library call whose result is returned', async () => {
     const text = `import Guard from 'guard'; import { placeOrder } from './orders.js';
       export const f = (r) => new Guard().schedule(() => placeOrder(r));`;

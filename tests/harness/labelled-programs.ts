@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 
-/** A mistake in a program. */
+/** A mistake in a program, or a known false report. */
 export interface Label {
   readonly rule: string;
   /** The first and last line on which the report may start. */
@@ -10,6 +10,8 @@ export interface Label {
   readonly optional?: boolean;
   /** Why the mistake is not reported. The test fails when it is, so that the mark gets removed. */
   readonly knownMiss?: string;
+  /** Why correct code is reported. The test fails when it no longer is, so that the label gets removed. */
+  readonly knownFalse?: string;
   readonly why: string;
 }
 

@@ -20,7 +20,10 @@ const mismatches = (labels: readonly Label[], reports: readonly Report[]): Recor
   missed: labels
     .filter((label) => label.optional !== true && label.knownMiss === undefined)
     .filter((label) => !reports.some((report) => covers(label, report)))
-    .map(({ rule, lines, why }) => `${rule} on lines ${lines.join(' to ')}: ${why}`),
+    .map(
+      ({ rule, lines, why, knownFalse }) =>
+        `${rule} on lines ${lines.join(' to ')}: ${knownFalse ? 'remove this knownFalse label' : why}`,
+    ),
   noLongerMissed: labels
     .filter((label) => label.knownMiss !== undefined && reports.some((report) => covers(label, report)))
     .map(({ rule, lines }) => `${rule} on lines ${lines.join(' to ')}: remove knownMiss`),
@@ -55,6 +58,14 @@ describe('the reports match the labels, their advice fits their paths, and the h
 });
 
 describe('the labelled programs', () => {
+  it('fail once a known false report is gone', () => {
+    const label: Label = { rule: 'a', lines: [1, 2], knownFalse: 'the cause', why: 'It is correct.' };
+    const report = { rule: 'a', line: 2, column: 1, message: '' };
+
+    expect(Object.values(mismatches([label], [report])).flat()).toEqual([]);
+    expect(mismatches([label], [])['missed']).toEqual(['a on lines 1 to 2: remove this knownFalse label']);
+  });
+
   it('are all listed in an expected.json', () => {
     const files = readdirSync(PROGRAMS_ROOT, { recursive: true, encoding: 'utf8' })
       .filter((file) => /\.[cm]?[jt]sx?$/.test(file))
@@ -69,7 +80,7 @@ describe('the labelled programs', () => {
         ? !labels.some(({ rule }) => name.startsWith(`incorrect/${rule}/`))
         : name.startsWith('known-misses/')
           ? labels.every(({ knownMiss }) => knownMiss === undefined)
-          : labels.length > 0,
+          : labels.some(({ knownFalse, optional }) => knownFalse === undefined || optional),
     );
 
     expect(misplaced.map(({ name }) => name)).toEqual([]);

@@ -12,6 +12,7 @@ import type { ClientCall, Creation } from './events.js';
 import { firstSetting, settingIn } from './settings-reader.js';
 
 interface Consumer {
+  readonly site: Site;
   readonly hasRetries: boolean;
   /** Its `restartOnFailure` may refuse to restart. */
   readonly mayStayDown: boolean;
@@ -22,12 +23,13 @@ interface Consumer {
 /** The consumers by their values, and by their handlers. */
 const consumersOf = oncePer<Machine, [], Map<Value, Consumer>>(() => new Map());
 
-export function noteRetries(m: Machine, { state, settings, created }: Creation): void {
+export function noteRetries(m: Machine, { state, settings, created, site }: Creation): void {
   const own = (...keys: string[]) => settingIn(m, state, settings[0] ?? m.values.undefined, keys);
   // Without a `retry` of its own, a consumer has five retries, whatever the `Kafka` object has.
   const retries =
     own('retry') === 'absent' ? undefined : firstSetting(m, state, settings, ['retry', 'retries']);
   consumersOf(m).set(created, {
+    site,
     hasRetries: typeof retries !== 'object' || m.force(state, retries.value) !== m.values.constant(0),
     mayStayDown: own('retry', 'restartOnFailure') !== 'absent',
   });
@@ -53,10 +55,10 @@ export function noteListener(m: Machine, { client, receiver, invocation }: Clien
   }
 }
 
-/** Whether the consumer of a handler has no retries. If that consumer is not known, any one may be it. */
-export function mayHaveNoRetries(m: Machine, { callee }: Entry): boolean {
+/** Where a handler's consumer is created, if it has no retries. If it is not known, any one may be it. */
+export function consumerWithoutRetries(m: Machine, { callee }: Entry): Site | undefined {
   const own = consumersOf(m).get(callee);
-  return (own ? [own] : [...consumersOf(m).values()]).some(({ hasRetries }) => !hasRetries);
+  return (own ? [own] : [...consumersOf(m).values()]).find(({ hasRetries }) => !hasRetries)?.site;
 }
 
 /** The CRASH listener that may end the process as soon as this handler throws. */

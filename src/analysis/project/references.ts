@@ -99,6 +99,9 @@ const MAX_DEPTH = 16;
 const MAX_HOLDERS = 500;
 
 export class References {
+  /** The use at which `escapes` last gave up. */
+  lastEscape: Node | undefined;
+
   /** @param crossesFiles - If false, an imported value is unknown and an exported one escapes. */
   constructor(
     private readonly project: ProjectModules,
@@ -256,7 +259,10 @@ export class References {
       for (const user of holder.node.users) {
         const copies = this.#copiesBy(user, holder);
         const next = copies === 'use' ? follow(user, holder) : copies;
-        if (!next || queue.length > MAX_HOLDERS) return true;
+        if (!next || queue.length > MAX_HOLDERS) {
+          this.lastEscape = user;
+          return true;
+        }
         const isNew = ({ node, keys }: Holder): boolean =>
           !queue.some((known) => known.node === node && known.keys.join() === keys.join());
         queue.push(...next.filter(isNew));

@@ -17,15 +17,20 @@ import { crashOf, parseSourceFile, type Failure, type ParsedFile, type SourceFil
 import { suppressedReports } from '../suppressed-reports.js';
 import { UsageError } from '../usage-error.js';
 
+export interface ExplainedReport extends MapReport {
+  /** The kind of its finding, with its detail: `swallowed/listed`. */
+  readonly kind: string;
+}
+
 export interface ExplainedFile {
   readonly name: string;
   readonly line: number | undefined;
   readonly skipped: SkipReason | undefined;
-  readonly transactions: readonly (ExplainedTransaction & { readonly reports: readonly MapReport[] })[];
+  readonly transactions: readonly (ExplainedTransaction & { readonly reports: readonly ExplainedReport[] })[];
   /** The first line of each transaction that does not concern `line`. */
   readonly elsewhere: readonly number[];
   /** The reports that belong to no transaction. */
-  readonly others: readonly MapReport[];
+  readonly others: readonly ExplainedReport[];
   readonly limits: readonly MapLimit[];
   readonly unresolvedCalls: readonly UnresolvedCall[];
   readonly unresolvedImports: Explanation['unresolvedImports'];
@@ -38,8 +43,14 @@ const covers = ({ loc }: TSESTree.Node, line: number): boolean =>
   loc.start.line <= line && line <= loc.end.line;
 
 /** Whether a line is in a function that works on a transaction, or is one that its explanation names. */
-function concerns({ calls, findings, stops, evidence }: ExplainedTransaction, at: FileLine): boolean {
-  const named = [...stops.map((stop) => stop.at), ...(evidence.kind === 'created' ? [evidence.at] : [])];
+function concerns(
+  { calls, findings, stops, dropped, evidence }: ExplainedTransaction,
+  at: FileLine,
+): boolean {
+  const named = [
+    ...[...stops, ...dropped].map((stop) => stop.at),
+    ...(evidence.kind === 'created' ? [evidence.at] : []),
+  ];
   return (
     calls.some((call) => covers(enclosingFunction(call) ?? topLevelOf(call), at.line)) ||
     findings.some(({ node }) => covers(node, at.line)) ||
@@ -60,10 +71,14 @@ function explain(
   const findings = (analysis?.findings ?? []).toSorted((a, b) => a.node.range[0] - b.node.range[0]);
   const reports = new Map(findings.map((finding, index) => [finding, reportOf(finding, index)]));
   const suppressed = suppressedReports([...reports.values()], sourceCode, file);
-  const reportsWhere = (isWanted: (finding: Finding) => boolean): MapReport[] =>
+  const reportsWhere = (isWanted: (finding: Finding) => boolean): ExplainedReport[] =>
     [...reports]
       .filter(([finding]) => isWanted(finding))
-      .map(([, report]) => (suppressed.has(report) ? { ...report, suppressed: true } : report));
+      .map(([{ kind, detail }, report]) => ({
+        ...report,
+        kind: detail ? `${kind}/${detail}` : kind,
+        ...(suppressed.has(report) && { suppressed: true }),
+      }));
   const all = explanation.transactions;
   const shown = all.filter((one) => line === undefined || concerns(one, { file: realFile, line }));
   const isKafkaProject = hasClientDependency(realFile, projectRootOf(realFile, realPathOf(context.cwd)));

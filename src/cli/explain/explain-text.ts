@@ -1,47 +1,17 @@
 /* The text of `explain`. The lines contain users' text as it is; the command escapes them. */
-import type { ClientEvidence, Stop, StopReason, StopSubject } from '../../analysis/explanation.js';
+import type { ClientEvidence, DroppedFindings, Stop, StopSubject } from '../../analysis/explanation.js';
 import { SKIP_REASONS } from '../../analysis/selection/plan.js';
 import { functionNameAt } from '../map/function-name.js';
 import type { MapReport } from '../map/handling-map.js';
 import { fullPlace } from '../map/places.js';
+import { ruleOf } from '../map/reports.js';
 import { shortCode } from '../terminal/short-code.js';
-import { UNSEEN_WORDS } from '../map/words.js';
 import { OPERATIONS } from '../../taxonomy/index.js';
-import type { ExplainedFile } from './explain-file.js';
+import { entryText } from './entry-text.js';
+import type { ExplainedFile, ExplainedReport } from './explain-file.js';
+import { REASONS } from './reasons.js';
 
 const LIST = new Intl.ListFormat('en-GB');
-
-const unknownCode = (callee: string | undefined): string =>
-  callee ? `${callee}, which is unknown code` : 'unknown code';
-
-/** Each text takes the quoted name of the function that is called. */
-const REASONS: Readonly<Record<StopReason, (callee: string | undefined) => string>> = {
-  passed: (callee) => `passed to ${unknownCode(callee)}`,
-  reported: (callee) => `passed to ${callee ?? 'other code'}, which counts as reporting it`,
-  'producer-passed': (callee) => `the producer or its transaction is passed to ${unknownCode(callee)}`,
-  'unknown-code': (callee) => `depends on ${unknownCode(callee)}`,
-  'error-test': () => `${UNSEEN_WORDS['error-test']}, whose result cannot be computed`,
-  'state-test': () => `${UNSEEN_WORDS['state-test']}, which may record the failure or the progress`,
-  'shared-test': () => `${UNSEEN_WORDS['shared-test']}, which other functions assign`,
-  'shared-write': () => `${UNSEEN_WORDS['shared-write']}, to which other code may react`,
-  unsettled: () => `${UNSEEN_WORDS.unsettled} after the error`,
-  'same-records': () => `${UNSEEN_WORDS['same-records']}: they are fetched again`,
-  result: () => 'the function returns a value that may tell its caller of the failure',
-  'handed-over': () => 'handed to other code, which may end it',
-  held: () => 'a callback, a listener or a call that is not followed may end it',
-  outlives: () => 'still open when the function returns, so that other code may end it',
-  'unknown-callers': () =>
-    'the producer is left unusable, and it is not known whether the callers use it again',
-  'lost-producer': () =>
-    'the producer is left unusable, but the next call was not seen to begin a transaction on it',
-  'clean-up': () => 'the abort cleans up after another error, which is judged first',
-  recursion: (callee) => `the path ends at ${callee ?? 'a call'}, because recursion is followed only once`,
-  nullish: () => 'the path ends, because it uses a value that seems to be null or undefined',
-  'out-of-scope': () => 'the path ends with a ReferenceError',
-
-  refused: () => 'the path ends, because the client refuses this call',
-  model: (callee) => `the path ends in ${callee ?? 'a library'}, which is not followed further`,
-};
 
 const IMPORT_REASONS = {
   'not-found': 'no file was found for it',
@@ -74,11 +44,20 @@ function evidenceText(evidence: ClientEvidence, { placeOf }: ExplainedFile): str
   }
 }
 
-const stopText = ({ at, reason, subjects, callee }: Stop, { placeOf }: ExplainedFile): string =>
-  `${placeOf(at)}  ${subjectsText(subjects)}: ${REASONS[reason](callee && `\`${shortCode(callee)}\``)}`;
+const reasonText = ({ reason, callee }: Stop | DroppedFindings): string =>
+  REASONS[reason](callee && `\`${shortCode(callee)}\``);
 
-const reportText = ({ place, rule, message, suppressed }: MapReport, { name }: ExplainedFile): string =>
-  `${fullPlace(name, place)}  ${rule}${suppressed ? ' (suppressed by a comment)' : ''}: ${message}`;
+const stopText = (stop: Stop, { placeOf }: ExplainedFile): string =>
+  `${placeOf(stop.at)}  ${subjectsText(stop.subjects)}: ${reasonText(stop)}`;
+
+const droppedText = (dropped: DroppedFindings, { placeOf }: ExplainedFile): string =>
+  `${placeOf(dropped.at)}  ${[...dropped.kinds].map((kind) => ruleOf(kind).name).join(', ')}: ${reasonText(dropped)}`;
+
+const reportText = (
+  { place, rule, kind, message, suppressed }: ExplainedReport,
+  { name }: ExplainedFile,
+): string =>
+  `${fullPlace(name, place)}  ${rule}${suppressed ? ' (suppressed by a comment)' : ''}: ${message} [${kind}]`;
 
 const indented = (lines: readonly string[]): string[] => lines.map((line) => `  ${line}`);
 
@@ -86,7 +65,7 @@ const section = (heading: string, lines: readonly string[], otherwise?: string):
   lines.length > 0 ? [`${heading}:`, ...indented([...new Set(lines)])] : otherwise ? [otherwise] : [];
 
 function transactionLines(
-  { client, evidence, begin, node, reports, stops }: ExplainedFile['transactions'][number],
+  { client, evidence, begin, node, reports, dropped, stops, entries }: ExplainedFile['transactions'][number],
   file: ExplainedFile,
 ): string[] {
   const place = `${file.name}:${node.loc.start.line}`;
@@ -97,15 +76,20 @@ function transactionLines(
     `${place}  Transaction${within === undefined ? '' : ` in \`${within}\``}${origin}`,
     ...indented([
       `Client: ${client} (${evidenceText(evidence, file)})`,
+      ...new Set(entries.map(({ at, kind }) => `Entry point: ${file.placeOf(at)}, ${entryText(kind)}`)),
       ...section(
         'Reports',
         reports.map((report) => reportText(report, file)),
         'Reports: none',
       ),
       ...section(
+        'Not reported',
+        dropped.map((findings) => droppedText(findings, file)),
+      ),
+      ...section(
         'Not followed further',
         stops.map((stop) => stopText(stop, file)),
-        file.limits.length === 0 ? 'Nothing stopped the analysis.' : undefined,
+        file.limits.length + dropped.length === 0 ? 'Nothing stopped the analysis.' : undefined,
       ),
     ]),
   ];

@@ -12,10 +12,15 @@ const RULES = new Map<FindingKind, Rule>(
 /** Whether findings of a kind make a cell wrong. The others are listed after the tables. */
 export const isAboutHandling = (kind: FindingKind): boolean => KINDS[kind].isAboutHandling;
 
+export function ruleOf(kind: FindingKind): Rule {
+  const rule = RULES.get(kind);
+  if (!rule) throw new Error(`No rule reports ${kind}`);
+  return rule;
+}
+
 /** The report of the finding at an index of a list. */
 export function reportOf(finding: Finding, index: number): MapReport {
-  const rule = RULES.get(finding.kind);
-  if (!rule) throw new Error(`No rule reports ${finding.kind}`);
+  const rule = ruleOf(finding.kind);
   return {
     number: index + 1,
     rule: rule.name as RuleName,

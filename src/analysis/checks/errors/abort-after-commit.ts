@@ -14,13 +14,14 @@ import type { ErrorRecord } from '../../domain/errors.js';
 import { inDoubtVariants } from '../../kafka/effects.js';
 import { relationOf } from '../../kafka/transitions.js';
 import { certainFaults, type Check } from '../check.js';
+import { excuseAt } from '../excuse.js';
 import { CleanUpAborts } from '../queries/clean-up-aborts.js';
 import { callFrom } from '../queries/places.js';
 
 const isAfterCommit = ({ table, faults }: ErrorRecord): boolean =>
   table ? table.operation === 'commit' : faults.some(({ commit }) => commit);
 
-export const abortAfterCommit: Check = ({ m, report }) => {
+export const abortAfterCommit: Check = ({ m, report, fates }) => {
   const cleanUps = new CleanUpAborts();
   return {
     operation(event) {
@@ -35,7 +36,7 @@ export const abortAfterCommit: Check = ({ m, report }) => {
         client,
         operation: 'commit',
         call: session.end ?? site,
-        unless: () => cleanUps.has(site),
+        unless: () => excuseAt(cleanUps.has(site) && site, 'clean-up-abort'),
       } as const;
       if (
         session.phase === 'committed' &&
@@ -51,7 +52,7 @@ export const abortAfterCommit: Check = ({ m, report }) => {
       }
     },
     exit(exit) {
-      cleanUps.note(m, exit, exit.state.errors.filter(isAfterCommit));
+      cleanUps.note(m, fates, exit, exit.state.errors.filter(isAfterCommit));
     },
   };
 };

@@ -15,6 +15,7 @@ import type { Site } from '../../domain/sites.js';
 import { finalAbortVariants } from '../../kafka/effects.js';
 import { relationOf } from '../../kafka/transitions.js';
 import { certainOrAssumedFaults, reportFault, type Check } from '../check.js';
+import { excuseAt } from '../excuse.js';
 import { CleanUpAborts } from '../queries/clean-up-aborts.js';
 import { repetitionOf } from '../queries/places.js';
 
@@ -36,19 +37,18 @@ export const abortLoop: Check = (context) => {
       }
     },
     exit(exit) {
-      cleanUps.note(context.m, exit, exit.state.errors);
+      cleanUps.note(context.m, context.fates, exit, exit.state.errors);
     },
     finish() {
       for (const { error, fault, abort } of suspects) {
-        if (fault.site === abort || !cleanUps.has(abort)) {
-          reportFault(context, fault, {
-            kind: 'abort-loop',
-            detail: 'repeated',
-            site: repetitionOf(context.m, error, fault, abort),
-            offender: abort,
-            related: abort,
-          });
-        }
+        reportFault(context, fault, {
+          kind: 'abort-loop',
+          detail: 'repeated',
+          site: repetitionOf(context.m, error, fault, abort),
+          offender: abort,
+          related: abort,
+          unless: () => excuseAt(fault.site !== abort && cleanUps.has(abort) && abort, 'clean-up-abort'),
+        });
       }
     },
   };

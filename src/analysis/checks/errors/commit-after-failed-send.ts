@@ -60,7 +60,7 @@ export const commitAfterFailedSend: Check = (context) => {
               kind: 'swallowed',
               detail: 'untested',
               site: fault.handler ?? site,
-              unless: () => context.fates.isSignalled(fault),
+              unless: () => context.fates.signalOf(fault),
             });
           }
         }

@@ -56,7 +56,7 @@ export const defunctReuse: Check = (context) => {
         offender: site,
         related: fault.site,
         unless: () =>
-          (pool !== undefined && !pools.has(pool)) || !isKeptInCall(context.fates.of(error, fault)),
+          (pool !== undefined && !pools.has(pool)) || context.fates.excuseOf(error, fault, isKeptInCall),
       });
     }
   };

@@ -56,7 +56,7 @@ export const futileRetry: Check = (context) => ({
           site: repetitionOf(context.m, error, fault, site),
           offender: site,
           related: site,
-          unless: () => !endless && !isKeptInCall(context.fates.of(error, fault)),
+          unless: () => !endless && context.fates.excuseOf(error, fault, isKeptInCall),
         });
       }
     }

@@ -60,13 +60,14 @@ export const halfRecovery: Check = (context) => {
     finish() {
       for (const { error, fault, begin, defect } of suspects) {
         const broken = { ...fault, mask: fates.variantsLeftWith(defect, error, fault) };
-        if (broken.mask !== 0n && fates.of(error, broken) === 'kept') {
+        if (broken.mask !== 0n) {
           reportFault(context, broken, {
             kind: 'defunct-reuse',
             detail: defect,
             site: begin,
             related: fault.site,
             producer: originOf(error.producer),
+            unless: () => fates.excuseOf(error, broken),
           });
         }
       }

@@ -87,21 +87,20 @@ export const keptProducer: Check = (context) => {
     },
     finish() {
       for (const { fault, begin, error } of suspects) {
-        if (context.fates.of(error, fault) === 'kept') {
-          reportFault(context, fault, {
-            kind: 'defunct-reuse',
-            ...(error.abort && isGivenUp.get(fault.site)
-              ? { detail: 'failed-abort', related: error.abort }
-              : {
-                  detail: has(error, Status.ClosedOrReplaced | Status.Reconnected)
-                    ? 'reconnected'
-                    : 'next-call',
-                  related: fault.site,
-                }),
-            site: begin,
-            producer: originOf(error.producer),
-          });
-        }
+        reportFault(context, fault, {
+          kind: 'defunct-reuse',
+          ...(error.abort && isGivenUp.get(fault.site)
+            ? { detail: 'failed-abort', related: error.abort }
+            : {
+                detail: has(error, Status.ClosedOrReplaced | Status.Reconnected)
+                  ? 'reconnected'
+                  : 'next-call',
+                related: fault.site,
+              }),
+          site: begin,
+          producer: originOf(error.producer),
+          unless: () => context.fates.excuseOf(error, fault),
+        });
       }
     },
   };

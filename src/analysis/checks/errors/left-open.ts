@@ -19,10 +19,11 @@ import type { State } from '../../domain/state.js';
 import type { Value } from '../../domain/values.js';
 import { maskOf } from '../../domain/variants.js';
 import { about, certainFaults, type Check, type Report } from '../check.js';
+import type { Excuse } from '../excuse.js';
 import { isExportedOrReturned, outliving } from '../queries/exits.js';
 import { Transactions } from '../queries/places.js';
 import type { DetailOf } from '../finding-kind.js';
-import { mayBeRecovered } from '../queries/fates/fate.js';
+import { isUnrecovered } from '../queries/fates/fate.js';
 
 /**
  * Whether an error leaves a transaction that must be aborted. It does not after a fatal error or a recovery,
@@ -61,8 +62,10 @@ export const leftOpen: Check = ({ m, report, fates }) => {
     !session.doubt &&
     state.errors.every(needsAbort);
   /** Closing or replacing the producer ends its transaction too. */
-  const mayBeEndedByRecovery = (error: ErrorRecord | undefined): boolean =>
-    error?.faults.every((fault) => mayBeRecovered(fates.of(error, fault))) === true;
+  const possibleRecovery = (error: ErrorRecord | undefined): Excuse | undefined => {
+    const excuses = error?.faults.map((fault) => fates.excuseOf(error, fault, isUnrecovered));
+    return excuses?.every(Boolean) ? excuses[0] : undefined;
+  };
   const describe = (
     { client, begin: site }: Session,
     detail: DetailOf<'left-open'>,
@@ -77,7 +80,7 @@ export const leftOpen: Check = ({ m, report, fates }) => {
             detail,
             related,
             earlier: error?.faults[0],
-            unless: () => mayBeEndedByRecovery(error),
+            unless: () => possibleRecovery(error),
           },
         ]
       : [];

@@ -54,7 +54,7 @@ export const pendingCommit: Check = (context) =>
           site,
           related: fault.site,
           producer: originOf(error.producer),
-          unless: () => context.fates.of(error, fault) !== 'kept',
+          unless: () => context.fates.excuseOf(error, fault),
         });
       } else {
         context.report({
@@ -63,7 +63,7 @@ export const pendingCommit: Check = (context) =>
           detail: 'pending-commit',
           related: fault.site,
           fault,
-          unless: () => !isKeptInCall(context.fates.of(error, fault)),
+          unless: () => context.fates.excuseOf(error, fault, isKeptInCall),
         });
       }
     }

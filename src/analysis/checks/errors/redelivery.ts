@@ -17,11 +17,13 @@
  */
 import type { ErrorRecord, Fault } from '../../domain/errors.js';
 import { rootOf, type Site } from '../../domain/sites.js';
+import type { Entry } from '../../engine/machine.js';
 import { isRedelivering } from '../../kafka/consumers.js';
-import { mayHaveNoRetries } from '../../kafka/crashes.js';
+import { consumerWithoutRetries } from '../../kafka/crashes.js';
 import { retriableVariants } from '../../kafka/effects.js';
 import { isInRunner } from '../../kafka/runner.js';
 import { certainFaults, reportFault, type Check } from '../check.js';
+import { excuseAt } from '../excuse.js';
 import { useOfClientMember } from '../queries/client-members.js';
 import type { Fate } from '../queries/fates/fate.js';
 
@@ -47,7 +49,7 @@ function isFollowedByNewProducer(fate: Fate, error: ErrorRecord, entry: Site): b
 
 export const redelivery: Check = (context) => {
   const { m, fates } = context;
-  const suspects: Fault[] = [];
+  const suspects: { readonly fault: Fault; readonly entry: Entry }[] = [];
   const withOffsets = new Set<Site | undefined>();
   /** The transactions that unknown code gets in order to send, as in `await this.handle(message, tx)`. */
   const passedOn = new Set<Site | undefined>();
@@ -59,14 +61,14 @@ export const redelivery: Check = (context) => {
     exit(exit) {
       const { state, kind, entry, site } = exit;
       if (kind !== 'throw' || !isRedelivering(entry) || fates.isStopping(state)) return;
-      // Without retries, kafkajs restarts the consumer from the committed offsets.
-      if (mayHaveNoRetries(m, entry)) return;
       for (const error of state.errors) {
         if (
           error.table?.operation === 'commit' &&
           isFollowedByNewProducer(fates.at(exit, error), error, site)
         ) {
-          suspects.push(...certainFaults(error, retriableVariants(error.table)));
+          for (const fault of certainFaults(error, retriableVariants(error.table))) {
+            suspects.push({ fault, entry });
+          }
         }
       }
     },
@@ -76,15 +78,19 @@ export const redelivery: Check = (context) => {
         ...m.project.linted.functions,
         ...[...m.coverage.entries.values()].flatMap(({ calls }) => [...calls]),
       ];
-      if (useOfClientMember(m, PRECAUTIONS, functions)) return;
-      for (const fault of suspects) {
+      const precaution = excuseAt(useOfClientMember(m, PRECAUTIONS, functions), 'rewind');
+      for (const { fault, entry } of suspects) {
         const hasRecords = fault.payloads.length > 0 || passedOn.has(fault.begin);
-        if (withOffsets.has(fault.begin) && hasRecords && !fates.mayEndProcess(fault)) {
+        if (withOffsets.has(fault.begin) && hasRecords) {
           reportFault(context, fault, {
             kind: 'replay',
             detail: 'redelivered',
             site: fault.handler ?? fault.site,
             related: fault.site,
+            unless: () =>
+              excuseAt(consumerWithoutRetries(m, entry), 'no-retries') ??
+              precaution ??
+              fates.possibleExitAfter(fault),
           });
         }
       }

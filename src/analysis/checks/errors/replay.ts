@@ -20,6 +20,7 @@ import { isPeriodic } from '../../kafka/periodic-sends.js';
 import { isSamePayload } from '../../kafka/records.js';
 import { isOnProducer, relationOf } from '../../kafka/transitions.js';
 import { certainFaults, reportFault, type Check } from '../check.js';
+import { excuseAt } from '../excuse.js';
 import { repetitionOf } from '../queries/places.js';
 
 export const replay: Check = (context) => ({
@@ -39,7 +40,7 @@ export const replay: Check = (context) => ({
           kind: 'replay',
           site: repetitionOf(context.m, error, fault, site),
           offender: site,
-          unless: () => isPeriodic(error, event),
+          unless: () => excuseAt(isPeriodic(error, event) && (error.loop ?? site), 'heartbeat'),
         } as const;
         if (table) {
           reportFault(context, fault, { ...parts, detail: 'doubt', related: fault.site });

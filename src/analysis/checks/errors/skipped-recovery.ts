@@ -40,10 +40,10 @@ import {
   type Owner,
   type Recovered,
   type Recovery,
-} from '../queries/recoveries.js';
+} from '../queries/fates/recoveries.js';
 import { StoredTests } from '../queries/stored-tests.js';
 import { addTo } from '../../../support/multimap.js';
-import { BypassedHandlers, type Bypass } from '../queries/bypassed-handlers.js';
+import { BypassedHandlers, type Bypass } from '../queries/fates/bypassed-handlers.js';
 import { KeptErrors, type Kept } from '../queries/kept-errors.js';
 
 /** The unknown errors of an operation on a path that keeps their producer. */
@@ -256,7 +256,7 @@ export const skippedRecovery: Check = (context) => {
   const { m, fates } = context;
   const recoveries = new Recoveries(m);
   const storedTests = new StoredTests();
-  const keptErrors = new KeptErrors(m);
+  const keptErrors = new KeptErrors(m, fates);
   const bypasses = new BypassedHandlers(m);
   /** For each operation, the handlers that branch while they hold its unknown error. */
   const branching = new Map<Site, Set<Site | undefined>>();
@@ -276,9 +276,20 @@ export const skippedRecovery: Check = (context) => {
    */
   function isLeftBroken(suspect: Suspect, recovering: Recovered | undefined): boolean {
     const { error, fault, isReused, isThrown } = suspect;
-    if (recoveries.mayRecoverOtherwise(fault, recovering, isReused && !isClosed(suspect))) return false;
-    const fate = fates.of(error, fault);
-    if (!isClosed(suspect)) return isKeptInCall(fate);
+    const excuse =
+      recoveries.otherRecoveryOf(fault, recovering, isReused && !isClosed(suspect)) ??
+      (isClosed(suspect) ? undefined : fates.excuseOf(error, fault, isKeptInCall));
+    if (excuse) {
+      reportFault(context, fault, {
+        kind: 'swallowed',
+        detail: 'skipped',
+        site: fault.site,
+        unless: () => excuse,
+      });
+      return false;
+    }
+    if (!isClosed(suspect)) return true;
+    const { fate } = fates.of(error, fault);
     // Closing may be a way to give up. But a function that also throws after it has replaced its producer
     // expects to be called again after a throw.
     const throwsAfterReplacing = recovering?.throwsAfterReplacing === true;
@@ -317,7 +328,7 @@ export const skippedRecovery: Check = (context) => {
       keptErrors.observer.exit(exit);
     },
     finish() {
-      const suspects = suspectsAmong(context, keptErrors.all(fates), recoveries);
+      const suspects = suspectsAmong(context, keptErrors.all(), recoveries);
       const skips = suspects.flatMap(skipsOf);
       reportSkips(context, skips, storedTests);
       // A handler that recovers only from listed errors is no model for the other operations, and is reported

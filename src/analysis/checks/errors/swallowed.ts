@@ -21,10 +21,11 @@ import type { Frame } from '../../engine/machine.js';
 import type { Location } from '../../ir/instructions.js';
 import { lastingVariants, variantsOfMistake } from '../../kafka/effects.js';
 import { certainFaults, reportFault, type Check } from '../check.js';
+import { excuseAt, type Excuse } from '../excuse.js';
 import { surfacedAtExit } from '../queries/exits.js';
 import type { DetailOf } from '../finding-kind.js';
 import { divergence, userSite } from '../queries/places.js';
-import { mayBeRecovered } from '../queries/fates/fate.js';
+import { isUnrecovered } from '../queries/fates/fate.js';
 
 const fatalFaults = (error: ErrorRecord): Fault[] =>
   error.table
@@ -119,13 +120,13 @@ export const swallowed: Check = (context) => {
       });
     }
   };
-  const isExcused = ({ fault, error, isOnlyFatal }: Suspect): boolean => {
+  const excuseOf = ({ fault, error, isOnlyFatal }: Suspect): Excuse | true | undefined => {
     const isFromCleanUp = fault.call?.table.operation === 'abort' && cleanUps.has(userSite(fault.site).at);
+    if (isFromCleanUp && !isOnlyFatal) return true;
     return (
-      mayBeRecovered(fates.of(error, fault)) ||
-      fates.isSignalled(fault, error) ||
-      fates.isHandledOnSomePath(fault) ||
-      (isFromCleanUp && !isOnlyFatal)
+      fates.excuseOf(error, fault, isUnrecovered) ??
+      fates.signalOf(fault, error) ??
+      excuseAt(fates.isHandledOnSomePath(fault) && fault.handler, 'other-path')
     );
   };
   return {
@@ -157,12 +158,13 @@ export const swallowed: Check = (context) => {
       );
       for (const suspect of suspects) {
         const { fault } = suspect;
-        if (fault.handler && !isExcused(suspect)) {
+        if (fault.handler) {
           reportFault(context, fault, {
             kind: 'swallowed',
             detail: detailOf(suspect),
             site: fault.handler,
             endsScript: !continuing.has(fault.handler.at),
+            unless: () => excuseOf(suspect),
           });
         }
       }

@@ -36,7 +36,7 @@ export const unabortedCommit: Check = (context) =>
         site: fault.site,
         offender: site,
         related: site,
-        unless: () => context.fates.of(error, fault) !== 'kept',
+        unless: () => context.fates.excuseOf(error, fault),
       });
     }
   });

@@ -20,6 +20,7 @@ import { hasEnded, isActive } from '../../domain/sessions.js';
 import { isWithin, rootOf, type Site } from '../../domain/sites.js';
 import { newMark, type State } from '../../domain/state.js';
 import { shapeOf } from '../../domain/values.js';
+import { isSubset } from '../../domain/variants.js';
 import { traitsOf } from '../../engine/entry-points/entry-kinds.js';
 import { caughtErrors, mark } from '../../engine/error-flow.js';
 import { kindOf } from '../../kafka/api.js';
@@ -28,6 +29,7 @@ import type { ClientCall, OperationEvent } from '../../kafka/events.js';
 import { hasAdvanced } from '../../kafka/records.js';
 import { isInRunner } from '../../kafka/runner.js';
 import { about, certainFaults, type Check } from '../check.js';
+import { excuseAt, type Excuse } from '../excuse.js';
 import type { Fates } from '../queries/fates/fates.js';
 
 /** The consumer may have been rewound since the error. */
@@ -52,7 +54,7 @@ const READ_ONLY: ReadonlySet<string> = new Set([
 ]);
 
 /**
- * The faults of an error that was followed by an abort, and by nothing that may rewind or stop the consumer.
+ * The faults of an error that was followed by an abort, and by nothing that may stop the consumer.
  */
 function abortedFaults(fates: Fates, state: State, error: ErrorRecord): Fault[] {
   const { abort } = error;
@@ -63,7 +65,7 @@ function abortedFaults(fates: Fates, state: State, error: ErrorRecord): Fault[] 
     (has(error, Status.ClosedOrReplaced) &&
       !isInRunner(abort) &&
       state.sessions.every(({ isClosed }) => isClosed));
-  return !abort || isShutDown || has(error, REWOUND | Status.Reused) || state.errors.length > 1
+  return !abort || isShutDown || has(error, Status.Reused) || state.errors.length > 1
     ? []
     : certainFaults(error, error.table?.raised);
 }
@@ -95,16 +97,19 @@ export const missingRewind: Check = ({ m, report, fates }) => {
         ? resolves.get(rootOf(begin))
         : undefined));
   /** The handlers that send a record of their own, presumably a dead letter. */
-  const sending = new Set<Site | undefined>();
+  const sending = new Map<Site | undefined, Site>();
   /**
    * For each failed operation, the variants after which some path rewinds. One path is enough, since the
    * others may have had nothing to rewind.
    */
   const rewound = new Map<Site, bigint>();
+  /** For each failed operation, a call on its paths that may rewind. */
+  const rewinds = new Map<Site, Site>();
   const rewind = (state: State, at: Site, isSeek = false): void => {
     mark(state, caughtErrors(state), REWOUND);
     state.marks &= ~DISCARDED;
     for (const { site, mask, handler } of state.errors.flatMap(({ faults }) => faults)) {
+      if (isSeek || !rewinds.has(site)) rewinds.set(site, at);
       if (isSeek || (handler && isWithin(at, handler))) rewound.set(site, (rewound.get(site) ?? 0n) | mask);
     }
   };
@@ -114,10 +119,17 @@ export const missingRewind: Check = ({ m, report, fates }) => {
       for (const fault of abortedFaults(fates, state, error)) suspects.push({ fault, abort, error });
     }
   };
-  const isUnhandled = (fault: Fault): boolean =>
-    (fault.mask & ~(rewound.get(fault.site) ?? 0n)) !== 0n &&
-    !sending.has(fault.handler) &&
-    !fates.isSignalled(fault);
+  const excuseOf = (fault: Fault, error?: ErrorRecord): Excuse | undefined => {
+    const isRewound =
+      (error !== undefined && has(error, REWOUND)) || isSubset(fault.mask, rewound.get(fault.site) ?? 0n);
+    return (
+      excuseAt(isRewound && rewinds.get(fault.site), 'rewind') ??
+      excuseAt(sending.get(fault.handler), 'dead-letter') ??
+      fates.signalOf(fault) ??
+      // A restart continues from the committed offsets. A new producer does not.
+      (error && fates.excuseOf(error, fault, (fate) => fate !== 'exits'))
+    );
+  };
   const resolve = (call: ClientCall): void => {
     const { state, site } = call.invocation;
     // After an error, `resolveOffset` skips the record on purpose, which is as good as a rewind.
@@ -186,7 +198,7 @@ export const missingRewind: Check = ({ m, report, fates }) => {
       for (const { loop, abort, faults } of state.errors) {
         for (const fault of loop ? [] : faults) {
           if (open && open === fault.begin && !abort) deadLetters.set(open, fault);
-          else sending.add(fault.handler);
+          else sending.set(fault.handler, site);
         }
       }
     },
@@ -195,7 +207,9 @@ export const missingRewind: Check = ({ m, report, fates }) => {
     },
     exit({ state, kind, entry }) {
       if ((kind === 'return' || kind === 'throw') && state.marks & RESOLVED) {
-        for (const error of state.errors) passed.push(...abortedFaults(fates, state, error));
+        for (const error of state.errors) {
+          if (!has(error, REWOUND)) passed.push(...abortedFaults(fates, state, error));
+        }
       }
       if (kind !== 'return' || !traitsOf(entry).consumes) return;
       for (const error of state.errors) if (!error.loop) judge(state, error);
@@ -204,15 +218,14 @@ export const missingRewind: Check = ({ m, report, fates }) => {
       }
     },
     finish() {
-      for (const call of new Set(passed.filter(isUnhandled).flatMap((fault) => resolveBefore(fault) ?? []))) {
+      const unhandled = passed.filter((fault) => !excuseOf(fault));
+      for (const call of new Set(unhandled.flatMap((fault) => resolveBefore(fault) ?? []))) {
         const { site } = call.invocation;
         report({ kind: 'early-resolve', site, client: call.client, operation: 'abort', call: site });
       }
       for (const { fault, abort, error } of suspects) {
         const sent = offsets.get(fault.begin);
-        if (!sent || !fault.handler || !isUnhandled(fault)) continue;
-        // A restart continues from the committed offsets. A new producer does not.
-        if (error && fates.of(error, fault) === 'exits') continue;
+        if (!sent || !fault.handler) continue;
         report({
           ...about(sent),
           kind: 'missing-rewind',
@@ -221,6 +234,7 @@ export const missingRewind: Check = ({ m, report, fates }) => {
           offender: abort,
           related: abort,
           fault,
+          unless: () => excuseOf(fault, error),
         });
       }
     },

@@ -6,9 +6,9 @@ import { profileOf } from '../../../clients/index.js';
 import { has, Status, variantsOf, type ErrorRecord, type Reaction } from '../../domain/errors.js';
 import { isWithin, type Site } from '../../domain/sites.js';
 import type { Exit, Machine } from '../../engine/machine.js';
-import { reactionsTo } from '../../engine/reactions.js';
 import { timeOuts } from '../../kafka/effects.js';
 import { surfacedAtExit } from './exits.js';
+import type { Fates } from './fates/fates.js';
 
 /**
  * Whether the handler of a failed commit has to abort. That is so after any error but a timeout, if the
@@ -43,10 +43,10 @@ const isStatus = ({ kind, value }: Reaction): boolean =>
   kind === 'call' || value?.kind !== 'constant' || Boolean(value.value);
 
 /** Whether a path gets past its abort and reports the failure, as `process.exitCode = 1` does. */
-function reportsStatus(m: Machine, exit: Exit, error: ErrorRecord): boolean {
+function reportsStatus(fates: Fates, exit: Exit, error: ErrorRecord): boolean {
   if (exit.kind !== 'return' || isReplacedByAbortError(exit, error)) return false;
   return error.faults.every((fault) => {
-    const reactions = reactionsTo(m, fault);
+    const reactions = fates.effectsOf(fault);
     const isReturnedToKnownCaller =
       has(error, Status.Returned) && reactions.every(({ kind }) => kind !== 'result');
     return isReturnedToKnownCaller || reactions.some(isStatus);
@@ -60,7 +60,7 @@ export class CleanUpAborts {
    * Records, for the abort that followed each of `errors`, whether this path has handled the error properly
    * by the time it exits.
    */
-  note(m: Machine, exit: Exit, errors: readonly ErrorRecord[]): void {
+  note(m: Machine, fates: Fates, exit: Exit, errors: readonly ErrorRecord[]): void {
     for (const error of errors) {
       if (!error.abort) continue;
       const isRecovered = has(error, Status.ClosedOrReplaced);
@@ -70,7 +70,7 @@ export class CleanUpAborts {
         (exit.kind === 'exit' && !isReplacedByAbortError(exit, error)) ||
         (surfacedAtExit(m, exit) & error.bit
           ? isRecovered || needsAbort(error)
-          : isRecovered && (error.sink !== undefined || reportsStatus(m, exit, error)));
+          : isRecovered && (error.sink !== undefined || reportsStatus(fates, exit, error)));
       this.#verdicts.set(error.abort, isHandled && this.#verdicts.get(error.abort) !== false);
     }
   }

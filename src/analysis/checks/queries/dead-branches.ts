@@ -11,7 +11,7 @@ import type { Observer, OperationEvent } from '../../kafka/events.js';
 import { isResent } from '../../kafka/records.js';
 import { relationOf } from '../../kafka/transitions.js';
 import { assumedBranchOf } from './never-true.js';
-import { soleError } from './recoveries.js';
+import { soleError } from './fates/recoveries.js';
 
 export interface DeadBranch {
   /** The site of its condition. */

@@ -6,10 +6,12 @@ import { isWithin, rootOf, type Site } from '../../domain/sites.js';
 import { newMark, type State } from '../../domain/state.js';
 import type { TermOperator } from '../../domain/term-operators.js';
 import { Flag, hasFlag, libraryNameOf, shapeOf, type Value } from '../../domain/values.js';
-import type { Machine } from '../../engine/machine.js';
+import type { Entry, Machine } from '../../engine/machine.js';
 import { mayBeTested } from '../../ir/uses.js';
 import type { Observer } from '../../kafka/events.js';
+import { isLibraryModel } from '../../models/index.js';
 import { isRequestBody } from '../../models/request-bodies.js';
+import { excuseAt, type Excuse } from '../excuse.js';
 import { SkippedHelpers } from './skipped-helpers.js';
 import { divergence, isBefore } from './places.js';
 
@@ -92,61 +94,83 @@ export class Guards {
    */
   readonly #replaced = new Set<Value>();
   /** The library functions that each entry point calls before a transaction, and after it. */
-  readonly #calls = new Map<Site, Record<'before' | 'after', Set<string>>>();
+  readonly #calls = new Map<Site, Record<'before' | 'after', Map<string, Site>>>();
   readonly #awaited = new Set<string | undefined>();
 
+  /** The first possible lock that each entry point, or its middleware, passes. */
+  readonly #first = new Map<Entry | undefined, Excuse | undefined>();
   readonly #helpers: SkippedHelpers;
 
   constructor(private readonly m: Machine) {
-    this.#helpers = new SkippedHelpers(m, GUARDED);
+    this.#helpers = new SkippedHelpers(m, GUARDED, ({ state, site }) => {
+      this.#guard(state, site, 'lock-name');
+    });
+  }
+
+  #guard(state: State, site: Site, reason: 'lock' | 'lock-name' = 'lock'): void {
+    state.marks |= GUARDED;
+    if (!this.#first.has(this.m.entry)) this.#first.set(this.m.entry, excuseAt(site, reason));
   }
 
   readonly observer: Observer = {
-    branched(state, test, { loopExit }) {
-      if (hasFlag(test, Flag.Shared | Flag.Local) && !loopExit && !isTestOfQuery(test))
-        state.marks |= GUARDED;
+    branched: (state, test, { loopExit }, site) => {
+      if (hasFlag(test, Flag.Shared | Flag.Local) && !loopExit && !isTestOfQuery(test)) {
+        this.#guard(state, site);
+      }
     },
     readShared: (value) => {
       if (value.kind !== 'constant') this.#replaced.add(value);
     },
-    storedShared: (state, value, { at }) => {
+    storedShared: (state, value, site) => {
+      const { at } = site;
       const isTestedCounter =
         hasFlag(value, Flag.Counter) && mayBeTested(at, this.m.project.moduleOf(at.file)?.functions ?? []);
-      if (isTestedCounter || isLockLike(state, value)) state.marks |= GUARDED;
+      if (isTestedCounter || isLockLike(state, value)) this.#guard(state, site);
     },
     awaited: (state, value, { site }) => {
       const mayWait = isUnknownWait(state, value) && !isAfterOwnBegin(state, site);
       if (this.#replaced.has(value) || (mayWait && !this.#helpers.defer(value, site))) {
-        state.marks |= GUARDED;
+        this.#guard(state, site);
       }
       this.#awaited.add(libraryNameOf(value));
     },
     calledUnknown: (callee, call, isWrapper) => {
       const { state, site } = call;
       this.#helpers.noteCall(callee, call);
-      if (isWrapper) state.marks |= GUARDED;
+      if (isWrapper) this.#guard(state, site);
       const name = libraryNameOf(callee);
       if (name === undefined || READING.test(name)) return;
-      const calls = this.#calls.get(rootOf(site)) ?? { before: new Set(), after: new Set() };
+      const calls = this.#calls.get(rootOf(site)) ?? { before: new Map(), after: new Map() };
       this.#calls.set(rootOf(site), calls);
-      calls[state.sessions.some(({ end }) => end) ? 'after' : 'before'].add(name);
+      calls[state.sessions.some(({ end }) => end) ? 'after' : 'before'].set(name, site);
     },
   };
 
-  /** Whether a function of the project that an entry point has awaited so far may be a lock. */
-  awaitsLockingHelper(entry: Site): boolean {
-    return this.#helpers.mayLock(entry);
+  /** What may be a lock on the path to a site: a flag, a wait, a wrapper or a library's queue. */
+  before({ marks }: State, site: Site): Excuse | undefined {
+    if (marks & GUARDED) return this.#first.get(this.m.entry) ?? excuseAt(site, 'lock');
+    return excuseAt(
+      site.chain.find(({ at }) => isLibraryModel(at)),
+      'lock',
+    );
+  }
+
+  /** A function of the project that an entry point has awaited so far, and that may be a lock. */
+  lockingHelperOf(entry: Site): Excuse | undefined {
+    const call = this.#helpers.possibleLock(entry);
+    return call && (this.#first.get(this.m.entry) ?? excuseAt(call, 'lock'));
   }
 
   /**
-   * Whether an entry point seems to hold a library's lock: it awaits a library function before its
+   * Where an entry point seems to take a library's lock: it awaits a library function before its
    * transaction, and makes a call that may release it afterwards.
    */
-  hasLock(entry: Site): boolean {
+  libraryLockOf(entry: Site): Excuse | undefined {
     const { before = [], after = [] } = this.#calls.get(entry) ?? {};
-    return [...before].some(
-      (earlier) =>
-        this.#awaited.has(`${earlier}()`) && [...after].some((later) => mayRelease(later, earlier)),
+    const taken = [...before].find(
+      ([earlier]) =>
+        this.#awaited.has(`${earlier}()`) && [...after].some(([later]) => mayRelease(later, earlier)),
     );
+    return excuseAt(taken?.[1], 'lock');
   }
 }

@@ -3,20 +3,14 @@
  * to begin on it.
  */
 import { has, Status, type ErrorRecord } from '../../domain/errors.js';
-import { contentsOf } from '../../domain/heap.js';
-import { rootOf } from '../../domain/sites.js';
-import type { State } from '../../domain/state.js';
 import type { Value } from '../../domain/values.js';
 import { traitsOf } from '../../engine/entry-points/entry-kinds.js';
-import { isArgument } from '../../engine/entry-points/invoke.js';
-import type { Exit, Machine } from '../../engine/machine.js';
-import { STOPPED } from '../../engine/entry-points/second-call.js';
+import type { Machine } from '../../engine/machine.js';
 import type { Observer } from '../../kafka/events.js';
 import { isOnProducer } from '../../kafka/transitions.js';
-import { outliving } from './exits.js';
 import type { Fates } from './fates/fates.js';
 import { Pools } from './pools.js';
-import { soleError } from './recoveries.js';
+import { soleError } from './fates/recoveries.js';
 
 export interface Kept {
   readonly error: ErrorRecord;
@@ -29,32 +23,6 @@ export interface Kept {
 const isKeptByHandler = (error: ErrorRecord): boolean =>
   has(error, Status.Caught) && !has(error, Status.ClosedOrReplaced);
 
-const isInMap = ({ heap }: State, producer: Value): boolean =>
-  [...heap.values()].some((object) => object.kind === 'map' && contentsOf(object).includes(producer));
-
-/**
- * Whether the entry point may run again after this exit. A producer that was passed as an argument is the
- * caller's responsibility, and does not count.
- */
-function mayRunAgain({ kind, entry, state, site }: Exit, { producer }: ErrorRecord): boolean {
-  const { isDetached, repeats } = traitsOf(entry);
-  if (kind === 'exit' || kind === 'side' || entry.kind === 'module' || state.marks & STOPPED) return false;
-  const isCrash = kind === 'throw' && (isDetached ?? repeats === 'after-return');
-  return !isCrash && !isArgument(producer, site);
-}
-
-/** Whether the state at an exit is enough to show that the next call gets the same producer. */
-function keepsProducer(m: Machine, exit: Exit, { producer, table }: ErrorRecord): boolean {
-  const { entry, state, site } = exit;
-  const { repeats } = traitsOf(entry);
-  const made = producer.kind === 'term' ? producer.site : undefined;
-  if (!made || rootOf(made) !== rootOf(site)) return true;
-  // A function that creates its producer creates another one on its next call, unless it looks in a cache
-  // first.
-  const mayBeFoundAgain = repeats !== undefined || table?.operation === 'init' || isInMap(state, producer);
-  return mayBeFoundAgain && outliving(m, exit).has(producer);
-}
-
 export class KeptErrors {
   readonly #kept = new Map<ErrorRecord, Kept>();
   /** The errors that count only if a second call finds their producer, as it may find a closed one. */
@@ -63,7 +31,10 @@ export class KeptErrors {
   /** The collection to which each error's producer was added. */
   readonly #collections = new Map<ErrorRecord, Value>();
 
-  constructor(private readonly m: Machine) {
+  constructor(
+    private readonly m: Machine,
+    private readonly fates: Fates,
+  ) {
     this.#pools = new Pools(m);
   }
 
@@ -92,8 +63,8 @@ export class KeptErrors {
       if (!error || has(error, Status.Replaced) || this.#kept.has(error) || exit.entry.isInTransaction) {
         return;
       }
-      if (mayRunAgain(exit, error)) {
-        if (has(error, Status.ClosedOrReplaced) || !keepsProducer(this.m, exit, error)) {
+      if (this.fates.lifetimes.mayRunAgain(exit, error)) {
+        if (has(error, Status.ClosedOrReplaced) || !this.fates.lifetimes.isFoundAgain(exit, error)) {
           this.#unconfirmed.add(error);
         }
         this.#kept.set(error, { error, isReused: false, isThrown: exit.kind === 'throw' });
@@ -112,7 +83,8 @@ export class KeptErrors {
   } satisfies Observer;
 
   /** Call it once all entry points have run. */
-  all(fates: Fates): Kept[] {
+  all(): Kept[] {
+    const { fates } = this;
     for (const [error, collection] of this.#collections) {
       if (this.#pools.has(collection)) {
         this.#noteReuse(error);

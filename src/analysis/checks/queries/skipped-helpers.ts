@@ -34,16 +34,22 @@ export class SkippedHelpers {
   /** The calls of the helpers that are being executed, outermost first. */
   readonly #running: Invocation[] = [];
 
-  /** @param guarded - The mark that a path gets when it passes something that may be a lock. */
+  /**
+   * @param guarded - The mark that a path gets when it passes something that may be a lock.
+   * @param guardByName - Sets that mark because of a name.
+   */
   constructor(
     private readonly m: Machine,
     private readonly guarded: number,
+    private readonly guardByName: (call: Invocation) => void,
   ) {}
 
   noteCall(callee: Value, call: Invocation): void {
     const { state, site } = call;
     const isReadable = callee.kind === 'closure' || this.m.isLazy(callee);
-    if (this.#running.length > 0 && !isReadable) state.marks |= this.#marksOf(call);
+    const marks = this.#running.length > 0 && !isReadable ? this.#marksOf(call) : 0;
+    if (marks === this.guarded) this.guardByName(call);
+    else state.marks |= marks;
     if (state.isBusy || !isReadable) return;
     const key = digest(this.m.values, state, callee);
     if (this.#calls.get(key)?.call.site !== site) {
@@ -51,7 +57,7 @@ export class SkippedHelpers {
     }
   }
 
-  /** If an awaited value is the result of a skipped helper, records it for `mayLock` and returns true. */
+  /** If an awaited value is the result of a skipped helper, records it and returns true. */
   defer(promise: Value, site: Site): boolean {
     const helper =
       isCallResult(promise) && this.#calls.get(ownersOf(promise).find((owner) => !isCallResult(owner)));
@@ -59,10 +65,10 @@ export class SkippedHelpers {
     return Boolean(helper);
   }
 
-  mayLock(entry: Site): boolean {
-    return [...(this.#awaitedBy.get(entry) ?? [])].some(
+  possibleLock(entry: Site): Site | undefined {
+    return [...(this.#awaitedBy.get(entry) ?? [])].find(
       (helper) => (helper.mayLock ??= this.#mayWait(helper)),
-    );
+    )?.call.site;
   }
 
   /**
@@ -106,7 +112,7 @@ export class SkippedHelpers {
     const mayWait =
       outcomes.length === 0 ||
       outcomes.some((outcome) => outcome.state.marks & this.guarded || isRefusedClaim(outcome)) ||
-      this.mayLock(site);
+      this.possibleLock(site) !== undefined;
     this.#running.pop();
     return mayWait;
   }

@@ -19,9 +19,9 @@ import { rootsOf, textOf, union, type Value } from '../../domain/values.js';
 import { traitsOf } from '../../engine/entry-points/entry-kinds.js';
 import { idsOf } from '../../kafka/creations.js';
 import type { ClientCall, OperationEvent } from '../../kafka/events.js';
-import { isLibraryModel } from '../../models/index.js';
 import type { Check, Report } from '../check.js';
-import { GUARDED, Guards } from '../queries/guards.js';
+import { excuseAt, type Excuse } from '../excuse.js';
+import { Guards } from '../queries/guards.js';
 import type { DetailOf } from '../finding-kind.js';
 import type { Machine } from '../../engine/machine.js';
 import { isOneOfSeveral } from '../queries/keyed-producers.js';
@@ -101,7 +101,7 @@ class Consumers {
 
 export const concurrent: Check = ({ m, report, fates }) => {
   const found = new Map<Site, Report>();
-  const guarded = new Set<Site>();
+  const excuses = new Map<Site, Excuse | undefined>();
   const producers = new Map<Site, Value>();
   /** The transactional id of each producer whose id is a constant. */
   const ids = new Map<Value, string | undefined>();
@@ -134,16 +134,23 @@ export const concurrent: Check = ({ m, report, fates }) => {
     operation(event) {
       const { operation, state, site, producer, client } = event;
       if (operation !== 'begin' || state.errors.length > 0) return;
-      if (state.marks & GUARDED || site.chain.some(({ at }) => isLibraryModel(at))) guarded.add(site);
+      excuses.set(site, excuses.get(site) ?? guards.before(state, site));
       const detail = overlapOf(event);
       if (detail === undefined) return;
       const isChosen = (producers.get(site) ?? producer) !== producer || isPooled(m, state, producer);
-      if (isChosen || (!guarded.has(site) && guards.awaitsLockingHelper(rootOf(site)))) guarded.add(site);
+      excuses.set(
+        site,
+        excuses.get(site) ??
+          excuseAt(isChosen && site, 'several-producers') ??
+          guards.lockingHelperOf(rootOf(site)),
+      );
       producers.set(site, producer);
       found.set(site, { kind: 'concurrent', detail, site, client, operation, call: site });
     },
     finish() {
-      for (const [site, one] of found) if (!guarded.has(site) && !guards.hasLock(rootOf(site))) report(one);
+      for (const [site, one] of found) {
+        report({ ...one, unless: () => excuses.get(site) ?? guards.libraryLockOf(rootOf(site)) });
+      }
     },
   };
 };

@@ -21,6 +21,7 @@ import { isInRunner } from '../../kafka/runner.js';
 import { isLibraryModel } from '../../models/index.js';
 import { hasRelease } from '../../project/installed/releases.js';
 import type { Check } from '../check.js';
+import { excuseAt } from '../excuse.js';
 import { userSite } from '../queries/places.js';
 
 function hasUnsafeParallelSends(client: ClientId, file: string): boolean {
@@ -85,7 +86,11 @@ export const parallelSends: Check = ({ m, report }) => {
         offender: site,
         // Keyed by the earlier send, so that all sends that overlap with it give one report.
         producer: `${start.at.file}:${start.at.start}`,
-        unless: () => calls.some((call) => queued.has(call) || isLibraryModel(call.at)),
+        unless: () =>
+          excuseAt(
+            calls.find((call) => queued.has(call) || isLibraryModel(call.at)),
+            'lock',
+          ),
       });
     },
   };

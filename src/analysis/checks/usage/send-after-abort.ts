@@ -64,7 +64,7 @@ export const sendAfterAbort: Check = ({ fates, report }) => {
           detail: 'after-abort',
           related: end,
           fault,
-          unless: () => restarted.has(end) || fates.mayEndProcess(fault),
+          unless: () => restarted.has(end) || fates.possibleExitAfter(fault),
         });
       }
     }

@@ -11,7 +11,7 @@ import { oncePer } from '../../../support/memoize.js';
 import { isWithin, type Site } from '../../domain/sites.js';
 import type { State } from '../../domain/state.js';
 import { STOPPING_METHODS } from '../../domain/stopping-methods.js';
-import type { Call, Instruction } from '../../ir/instructions.js';
+import type { Call, Instruction, Location } from '../../ir/instructions.js';
 import {
   keyOf,
   nodesOf,
@@ -51,6 +51,12 @@ export class Observers {
     isEvent: boolean,
   ) {
     this.#references = new References(m.project, isEvent);
+  }
+
+  /** Where `observe` has last found a listener, a reader or an escape. */
+  get lastObserver(): Location | undefined {
+    const { code, fn } = this.#references.lastEscape ?? {};
+    return code && 'at' in code && code.at !== fn?.at ? code.at : undefined;
   }
 
   /** The package or the global that a value comes from, such as `events` for an instance of a subclass. */
@@ -208,6 +214,9 @@ export const isMadeByHandler = ({ errors }: State, creation: Site | undefined): 
     faults.some(({ handler }) => handler && creation && isWithin(creation, handler)),
   );
 
+/** For an event or a write after an error, the code that may observe it, if that has a place. */
+export const observersOf = oncePer<Machine, [], Map<Site, Location | undefined>>(() => new Map());
+
 const answers = oncePer<Machine, [], Map<Site, boolean>>(() => new Map());
 
 /**
@@ -240,6 +249,7 @@ export function isUnobserved(
       isMadeByHandler(state, frame.site.child(made.code, made.code.at));
     answer = isTemporary || (effect !== undefined && !observers.observe(effect, event));
     answers(m).set(key, answer);
+    if (!answer) observersOf(m).set(site, observers.lastObserver);
   }
   return answer;
 }

@@ -32,7 +32,7 @@ import { innerCall, type Frame, type Invocation, type Machine } from '../machine
 import { awaitValue, mayThrow, observe } from '../promises.js';
 import { noteEffect } from '../reactions.js';
 import { registeredBy, type Registered } from '../servers/registrations.js';
-import { STOPPED, STOPPED_BY_FAILURE } from '../entry-points/second-call.js';
+import { markStopped } from '../entry-points/second-call.js';
 import { resultShape } from '../shapes.js';
 import { publish } from '../shared-state.js';
 import { functionsIn } from './reached-code.js';
@@ -305,7 +305,7 @@ export function callUnknown(m: Machine, callee: Value, call: Invocation, isOpaqu
   m.events.calledUnknown(callee, call, false);
   noteLayers(m, callee, call);
   if (call.state.errors.length > 0 && isStopping(callee, receiver)) {
-    call.state.marks |= mayReact(m, call) ? STOPPED | STOPPED_BY_FAILURE : STOPPED;
+    markStopped(m, call, mayReact(m, call));
   }
   return runCallbacks(m, call, registeredBy(m, callee, call)).flatMap(({ state, value, isThrow }) => {
     const given = [...args, ...(call.rest ? [call.rest] : []), ...(isOpaque ? [receiver] : []), value];

@@ -7,6 +7,7 @@
  * `producer = undefined` do. Nothing is reported in that call, since it may never happen, but it shows which
  * failures lead to a new producer.
  */
+import { oncePer } from '../../../support/memoize.js';
 import { has, Status, type ErrorRecord } from '../../domain/errors.js';
 import { sharedContents } from '../../domain/reachability.js';
 import type { Session } from '../../domain/sessions.js';
@@ -14,7 +15,7 @@ import { Site } from '../../domain/sites.js';
 import { newMark, State, type Outcome } from '../../domain/state.js';
 import { traitsOf } from './entry-kinds.js';
 import { invoke } from './invoke.js';
-import type { Entry, Machine } from '../machine.js';
+import type { Entry, Invocation, Machine } from '../machine.js';
 import { afterMiddleware } from '../servers/middleware.js';
 import { searchOtherFiles } from '../servers/handler-search.js';
 import { clearSettledPromises } from '../self-clearing-promises.js';
@@ -24,6 +25,14 @@ export const STOPPED = newMark();
 
 /** The path has done so because of an error, so that a loop around the failure may end too. */
 export const STOPPED_BY_FAILURE = newMark();
+
+/** For each failed operation, a call on its paths that stops something. */
+export const stoppingCallsOf = oncePer<Machine, [], Map<Site, Site>>(() => new Map());
+
+export function markStopped(m: Machine, { state, site }: Invocation, isDueToFailure = false): void {
+  state.marks |= isDueToFailure ? STOPPED | STOPPED_BY_FAILURE : STOPPED;
+  for (const { faults } of state.errors) for (const fault of faults) stoppingCallsOf(m).set(fault.site, site);
+}
 
 /** After an error, the path has changed something that the next call can read. */
 export const WROTE_FAILURE_STATE = newMark();

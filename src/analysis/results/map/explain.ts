@@ -12,12 +12,12 @@ import { lowerModule, type Source } from '../../ir/lower.js';
 import { printModule } from '../../ir/print.js';
 import { unresolvedImportsOf } from '../../project/project.js';
 import { clientEvidenceOf } from './client-evidence.js';
-import type { ExplainedTransaction, Explanation, Stop } from '../../explanation.js';
+import type { DroppedFindings, ExplainedTransaction, Explanation, Stop } from '../../explanation.js';
 import { nodeOf, type Nodes } from '../findings/findings.js';
 import { locationKey } from '../line-key.js';
 import type { Analysis } from '../../result.js';
 import { runWithContracts } from '../runs/contracts.js';
-import type { Environment } from '../runs/run-checks.js';
+import type { Environment, Run } from '../runs/run-checks.js';
 import { newRecording, recordStops, type RecordedStop } from './stops.js';
 import { reportedFor } from './transactions.js';
 
@@ -28,7 +28,14 @@ function merged(recorded: readonly RecordedStop[], calleeAt: (site: Site) => str
   );
   const stops = new Map<string, Stop>();
   for (const { site, reason, subject } of recorded) {
-    if (reason === 'unknown-code' && passed.some((other) => other.site === site)) continue;
+    const isAtSameCall = (other: RecordedStop): boolean => userSite(other.site).at === userSite(site).at;
+    if (['unknown-code', 'answer', 'may-exit'].includes(reason) && passed.some(isAtSameCall)) continue;
+    if (
+      reason === 'may-exit' &&
+      recorded.some((other) => other.reason === 'unknown-code' && isAtSameCall(other))
+    ) {
+      continue;
+    }
     if (reason === 'held' && passed.some((other) => other.subject === 'transaction')) continue;
     const { at } = userSite(site);
     const key = `${locationKey(at)} ${reason}`;
@@ -38,6 +45,20 @@ function merged(recorded: readonly RecordedStop[], calleeAt: (site: Site) => str
   return [...stops.values()].sort(
     (a, b) => a.at.file.localeCompare(b.at.file, 'en') || a.at.line - b.at.line,
   );
+}
+
+/** One item for each place and reason. */
+function droppedAmong(
+  excused: Run['excused'],
+  calleeAt: (site: Site) => string | undefined,
+): DroppedFindings[] {
+  const dropped = new Map<string, DroppedFindings>();
+  for (const { kind, site, excuse } of excused) {
+    const key = `${locationKey(excuse.at)} ${excuse.reason}`;
+    const kinds = new Set(dropped.get(key)?.kinds).add(kind);
+    dropped.set(key, { ...excuse, kinds, callee: calleeAt(site.beside(excuse.at)) });
+  }
+  return [...dropped.values()];
 }
 
 function transactionsOf(
@@ -59,12 +80,13 @@ function transactionsOf(
     const anchor = begin ? userSite(begin) : rootOf(site);
     return `${locationKey(anchor.at)} ${nodeOf(nodes, anchor)?.range.join() ?? ''}`;
   };
+  const paths = new Map([...recording.unknownCalls].map(([{ at }, path]) => [at, path]));
   const calleeAt = (site: Site): string | undefined => {
     const node = nodes.get(site.at);
     if (node?.type === T.CallExpression || node?.type === T.NewExpression) {
       return text.slice(...node.callee.range);
     }
-    const path = userSite(site) === site ? recording.unknownCalls.get(site) : undefined;
+    const path = userSite(site) === site ? paths.get(site.at) : undefined;
     return path?.length ? path.join('.') : undefined;
   };
   const groups = new Map<string, OperationCall[]>();
@@ -83,6 +105,12 @@ function transactionsOf(
     const stops = recorded.filter(
       ({ origin, begin, reason }) => keyOf(origin, begin) === key && !(isLeftOpen && reason === 'outlives'),
     );
+    const excused = run.excused.filter(
+      ({ kind, call, fault }) =>
+        keyOf(call, fault?.begin) === key && !reports.some((report) => report.kind === kind),
+    );
+    const dropped = droppedAmong(excused, calleeAt);
+    const roots = new Set(group.map(({ site }) => rootOf(site)));
     return [
       {
         client: first.table.client,
@@ -91,7 +119,13 @@ function transactionsOf(
         node,
         calls,
         findings: [...new Set(reports.flatMap((report) => reportedFor(report, nodes, analysis) ?? []))],
-        stops: merged(stops, calleeAt),
+        dropped,
+        stops: merged(stops, calleeAt).filter(
+          (stop) => !dropped.some(({ at, reason }) => at === stop.at && reason === stop.reason),
+        ),
+        entries: [...recording.entries].flatMap(([root, kind]) =>
+          roots.has(root) ? { at: root.at, kind } : [],
+        ),
       },
     ];
   });

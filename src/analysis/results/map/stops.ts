@@ -2,20 +2,24 @@
  * Records where the analysis stops following an error or a transaction. Escapes are noted when they happen,
  * doubts and reactions where paths end.
  */
+import { appendTo } from '../../../support/multimap.js';
 import { certainFaults, type CheckContext } from '../../checks/check.js';
+import type { Excuse } from '../../checks/excuse.js';
+import type { Ending } from '../../checks/queries/fates/fate.js';
+import { excuseFor } from '../../checks/queries/fates/path-effects.js';
 import { nestingOf, Reason } from '../../domain/doubts.js';
 import { has, Status, type ErrorRecord, type Fault, type OperationCall } from '../../domain/errors.js';
 import { isActive, type Session } from '../../domain/sessions.js';
-import type { Site } from '../../domain/sites.js';
+import { rootOf, type Site } from '../../domain/sites.js';
 import type { Value } from '../../domain/values.js';
-import { traitsOf } from '../../engine/entry-points/entry-kinds.js';
+import type { EntryKind } from '../../engine/entry-points/entry-kinds.js';
 import { errorsIn } from '../../engine/error-flow.js';
-import { isArgument } from '../../engine/entry-points/invoke.js';
-import type { Exit } from '../../engine/machine.js';
-import { reactionsTo } from '../../engine/reactions.js';
 import { lastingVariants } from '../../kafka/effects.js';
 import type { Observer } from '../../kafka/events.js';
+import { isPeriodic } from '../../kafka/periodic-sends.js';
 import { relationOf } from '../../kafka/transitions.js';
+import { listenersOf } from '../../models/events.js';
+import { isModelCode } from '../../project/project.js';
 import { DOUBT_REASONS } from './doubt-reasons.js';
 import type { StopReason, StopSubject } from '../../explanation.js';
 
@@ -32,6 +36,8 @@ export interface RecordedStop {
 export interface Recording {
   readonly stops: Map<string, RecordedStop>;
   readonly operations: Map<string, OperationCall>;
+  /** How each entry point with an operation is called. */
+  readonly entries: Map<Site, EntryKind>;
   /** Where each producer was made. */
   readonly creations: Map<Value, Site>;
   /** The calls of unknown code, with the names that spell each callee. */
@@ -41,18 +47,20 @@ export interface Recording {
 export const newRecording = (): Recording => ({
   stops: new Map(),
   operations: new Map(),
+  entries: new Map(),
   creations: new Map(),
   unknownCalls: new Map(),
 });
 
-const REACTION_REASONS = { call: 'unknown-code', store: 'shared-write', result: 'result' } as const;
-
 export function recordStops(
-  { m }: CheckContext,
-  { stops, operations, creations, unknownCalls }: Recording,
+  { m, fates }: CheckContext,
+  { stops, operations, creations, unknownCalls, entries }: Recording,
 ): Observer {
   /** The faults whose error has gone no further. Their reactions are known only at the end. */
   const dropped = new Set<Fault>();
+  /** The faults that reach each branch on an error. */
+  const tests = new Map<Site, Fault[]>();
+  const emits = new Set<Site>();
   const add = (stop: RecordedStop): void => {
     const { site, reason, subject, begin, origin } = stop;
     stops.set(`${site.id} ${reason} ${subject} ${begin?.id ?? ''} ${origin.id}`, stop);
@@ -73,28 +81,21 @@ export function recordStops(
   const end = (error: ErrorRecord, isThrown: boolean): void => {
     noteDoubts(error);
     for (const fault of isThrown ? [] : error.faults) {
-      if (fault.reactions.length > 0) dropped.add(fault);
+      dropped.add(fault);
       if (has(error, Status.Returned)) stopError(fault, fault.handler ?? fault.site, 'result');
     }
   };
-  /**
-   * The faults that leave their producer unusable at the end of an entry point that runs again, until the
-   * next call is seen to begin.
-   */
-  const kept = new Map<Site, Fault>();
-  const seenAgain = new Set<Site>();
-  const noteKept = (error: ErrorRecord, { entry, kind }: Exit): void => {
-    if (!error.table || has(error, Status.ClosedOrReplaced) || entry.kind === 'module' || kind === 'exit') {
-      return;
-    }
-    for (const fault of certainFaults(error, lastingVariants(error.table))) {
-      if (traitsOf(entry).repeats) kept.set(fault.site, fault);
-      else if (fault.begin) stopError(fault, fault.begin, 'unknown-callers');
-    }
+  const stopFor = (fault: Fault, excuse: Excuse | undefined): void => {
+    // An answer to the caller matters only where a check has dropped a finding for it.
+    if (excuse && excuse.reason !== 'answer') stopError(fault, fault.site.beside(excuse.at), excuse.reason);
   };
+  const endings: { readonly faults: readonly Fault[]; readonly ending: () => Ending }[] = [];
   return {
     created: ({ created, site }) => creations.set(created, site),
-    calledUnknown: (_callee, { site, code }) => unknownCalls.set(site, code?.path ?? []),
+    calledUnknown(callee, { site, code }) {
+      unknownCalls.set(site, code?.path ?? []);
+      if (callee === listenersOf(m)) emits.add(site);
+    },
     escaped(state, values, site) {
       for (const session of state.sessions) {
         if (isActive(session) && values.has(session.handle)) {
@@ -109,7 +110,8 @@ export function recordStops(
       }
     },
     step(state, taint, kind, site) {
-      if (kind !== 'passes-on') return;
+      // An event is explained by its listener.
+      if (kind !== 'passes-on' || emits.has(site)) return;
       for (const { bit, faults } of state.errors) {
         if (bit & taint) {
           for (const fault of faults) stopError(fault, site, unknownCalls.has(site) ? 'passed' : 'reported');
@@ -118,26 +120,27 @@ export function recordStops(
     },
     operation(event) {
       const { call, site, state } = event;
+      if (m.entry) entries.set(rootOf(site), m.entry.kind);
       operations.set(`${site.id} ${call.begin?.id ?? ''}`, call);
       for (const error of state.errors) {
         const relation = relationOf(error, event);
         if (relation !== 'unrelated') noteDoubts(error);
+        if (relation === 'other-work' && isPeriodic(error, event)) {
+          for (const fault of error.faults) stopError(fault, error.loop ?? site, 'heartbeat');
+        }
         if (relation === 'undecided') {
           for (const fault of error.faults) stopError(fault, site, 'same-records');
         }
       }
     },
+    tested(state, { taint }, site, isBranch) {
+      for (const { bit, table, faults } of isBranch ? state.errors : []) {
+        for (const fault of table && bit & taint ? faults : []) appendTo(tests, site, fault);
+      }
+    },
     ended(state, site, reason) {
       for (const { faults } of state.errors) for (const fault of faults) stopError(fault, site, reason);
       for (const session of state.sessions.filter(isActive)) stopTransaction(session, site, reason);
-    },
-    nextCall({ producer }, errors) {
-      const isKnown = producer.kind === 'term' && producer.op === 'resource';
-      for (const error of errors) {
-        if (isKnown || (error.producer === producer && !isArgument(producer))) {
-          for (const { site } of error.faults) seenAgain.add(site);
-        }
-      }
     },
     abandoned(_state, error, errors) {
       end(error, false);
@@ -150,7 +153,8 @@ export function recordStops(
       const thrown = kind === 'throw' ? errorsIn(m, state, [value], 'all') : 0;
       for (const error of state.errors) {
         end(error, (thrown & error.bit) !== 0);
-        noteKept(error, exit);
+        const faults = error.table ? certainFaults(error, lastingVariants(error.table)) : [];
+        endings.push({ faults, ending: fates.endingOf(exit, error) });
       }
       for (const session of state.sessions.filter(isActive)) {
         for (const { site, reason } of nestingOf(session.doubt)) {
@@ -164,15 +168,19 @@ export function recordStops(
       }
     },
     finish() {
-      for (const [site, fault] of kept) {
-        if (!seenAgain.has(site)) stopError(fault, fault.begin ?? site, 'lost-producer');
+      for (const [site, faults] of tests) {
+        const isOneSided =
+          !isModelCode(site.at) && m.coverage.sides.get(site.at)?.some(({ size }) => size === 0);
+        // `if (error)` in a callback takes its other side without an error.
+        if (!isOneSided || m.coverage.routineBranches.has(site.at)) continue;
+        for (const fault of faults) stopError(fault, site, 'one-sided');
+      }
+      for (const { faults, ending } of endings) {
+        const { excuseOf } = ending();
+        for (const fault of faults) stopFor(fault, excuseOf?.(fault));
       }
       for (const fault of dropped) {
-        for (const { kind, site } of reactionsTo(m, fault))
-        // The result of an entry point has no place of its own.
-        {
-          stopError(fault, kind === 'result' ? (fault.handler ?? fault.site) : site, REACTION_REASONS[kind]);
-        }
+        for (const effect of fates.effectsOf(fault)) stopFor(fault, excuseFor(m, fault, effect));
       }
     },
   };

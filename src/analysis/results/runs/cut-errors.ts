@@ -2,18 +2,17 @@
  * Records a limit if every path of an operation's error ends at the limit on recursion. A recursive retry
  * reaches that limit too, but only after an earlier level has shown what follows the error.
  */
+import type { CheckContext } from '../../checks/check.js';
 import { userSite } from '../../checks/queries/places.js';
 import { has, Status, type ErrorRecord } from '../../domain/errors.js';
 import type { Site } from '../../domain/sites.js';
-import type { Machine } from '../../engine/machine.js';
-import { reactionsTo } from '../../engine/reactions.js';
 import type { Location } from '../../ir/instructions.js';
 import type { Observer } from '../../kafka/events.js';
 
 const operationsOf = ({ table, faults }: ErrorRecord): Location[] =>
   table ? faults.map(({ site }) => userSite(site).at) : [];
 
-export function cutErrors(m: Machine): Observer {
+export function cutErrors({ m, fates }: CheckContext): Observer {
   const cuts = new Map<Location, Site>();
   const followed = new Set<Location>();
   const follow = (errors: readonly ErrorRecord[]): void => {
@@ -24,7 +23,7 @@ export function cutErrors(m: Machine): Observer {
       // Any later error is that of the abort which cleans up.
       const [error] = errors;
       if (reason !== 'recursion' || !error || has(error, Status.ClosedOrReplaced | Status.Surfaced)) return;
-      if (error.faults.some((fault) => reactionsTo(m, fault).length > 0)) return;
+      if (error.faults.some((fault) => fates.signalOf(fault))) return;
       for (const at of operationsOf(error)) cuts.set(at, site);
     },
     operation({ state, operation }) {

@@ -3,6 +3,7 @@ import { addTo } from '../../../support/multimap.js';
 import { onceByKey } from '../../../support/memoize.js';
 import type { Check, CheckContext, Report } from '../../checks/check.js';
 import type { TestRecord } from '../../checks/errors/error-checks.js';
+import type { Excuse } from '../../checks/excuse.js';
 import { Fates } from '../../checks/queries/fates/fates.js';
 import { KINDS } from '../../checks/finding-kind.js';
 import { startChecks } from '../../checks/index.js';
@@ -72,6 +73,8 @@ export interface Run {
   readonly project: Project;
   readonly wiringFiles: readonly string[];
   readonly reports: readonly Report[];
+  /** The findings that a check has dropped. Only a run with an extra check keeps them. */
+  readonly excused: readonly (Report & { readonly excuse: Excuse })[];
   readonly limits: readonly Limit[];
   readonly operations: ReadonlyMap<Site, OperationCall>;
   /** The operations that follow each begin. */
@@ -211,7 +214,7 @@ function runOnce(
         { created: noteCreation(m) },
         ...fateQuery.observers,
         periodicSends(m),
-        cutErrors(m),
+        cutErrors(context),
         requeues(m),
         ...(extraCheck ? [extraCheck(context)] : []),
       ];
@@ -224,10 +227,17 @@ function runOnce(
     },
   });
   observer?.finish();
+  const excused: Run['excused'][number][] = [];
+  const certain = reports.flatMap(({ unless, ...report }) => {
+    const excuse = unless?.();
+    if (extraCheck && typeof excuse === 'object') excused.push({ ...report, excuse });
+    return excuse ? [] : report;
+  });
   return {
     project,
     wiringFiles,
-    reports: reports.flatMap(({ unless, ...report }) => (unless?.() ? [] : report)),
+    reports: certain,
+    excused,
     limits,
     operations,
     continued,

@@ -23,6 +23,7 @@ export interface KeptProducer {
   readonly producer: string;
   readonly client: ClientId;
   readonly isInjected: boolean;
+  readonly isOutOfSight: boolean;
   readonly isInConsumer: boolean;
 }
 
@@ -82,7 +83,7 @@ export function keptProducersIn(source: SourceFile, analysis: Analysis): KeptPro
     analysis.entryPoints.flatMap(({ isConsumer, outcomes }) => (isConsumer ? outcomes : [])),
   );
   return all.flatMap((outcome) => {
-    const { call, client, isInjected } = outcome;
+    const { call, client, isInjected, isOutOfSight = false } = outcome;
     const isImported = analysis.calleesAt(call).some((callee) => callee.kind === 'function');
     return isImported || !keepsBrokenProducer(outcome, all)
       ? []
@@ -92,6 +93,7 @@ export function keptProducersIn(source: SourceFile, analysis: Analysis): KeptPro
           producer: producerAt(call),
           client,
           isInjected,
+          isOutOfSight,
           isInConsumer: ofConsumers.has(outcome),
         };
   });
@@ -116,15 +118,24 @@ function isRecoveredByCallers(
   return importersOf(file, root).every((importer) => checked.has(importer));
 }
 
-function noteOn({ source, line, producer, client, isInConsumer }: KeptProducer, invocation: string): Note {
+function noteOn(
+  { source, line, producer, client, isInConsumer, isOutOfSight }: KeptProducer,
+  invocation: string,
+): Note {
+  const recreate = isOutOfSight
+    ? 'Make sure that it exits or recreates the producer.'
+    : 'Recreate the producer after a failed begin, send, commit or abort, unless every caller then exits.';
   const help = isInConsumer
     ? 'Make sure that the process exits with a failure, so that a restart continues from the committed offsets.'
-    : 'Recreate the producer after a failed begin, send, commit or abort, unless every caller then exits.';
+    : recreate;
+  const fate = isOutOfSight
+    ? 'the analysis cannot see whether the code that gets the error recovers'
+    : 'this code keeps it';
   return {
     kind: KEPT_PRODUCER,
     file: source.name,
     line,
-    message: `A failed commit can leave ${producer} unusable, and this code keeps it. ${help}`,
+    message: `A failed commit can leave ${producer} unusable, and ${fate}. ${help}`,
     ...(!isInConsumer && { recreate: producerApiOf(client) }),
     ...recipePointer(isInConsumer ? 'consumer' : 'publisher', client, source, invocation),
   };
@@ -150,7 +161,11 @@ export function keptProducerNotes(
   return Array.from(byProducer.values(), (own) => {
     const first = own.reduce((a, b) => (b.line < a.line ? b : a));
     const file = realPathOf(first.source.path);
-    return { ...noteOn(first, invocation), commitKeys: own.map(({ line }) => lineKeyOf({ file, line })) };
+    const isOutOfSight = own.every((commit) => commit.isOutOfSight);
+    return {
+      ...noteOn({ ...first, isOutOfSight }, invocation),
+      commitKeys: own.map(({ line }) => lineKeyOf({ file, line })),
+    };
   });
 }
 

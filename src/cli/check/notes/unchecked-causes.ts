@@ -136,8 +136,12 @@ export const STEP_LIMIT: Cause = {
     'This code seems to run a transaction, but the analysis reached its step limit before it found one, so its error handling is not checked. Move the call that runs the transaction, with its error handling, into a module of its own.',
 };
 
-export const UNKNOWN_WRAPPER: Cause = {
+/** @param isRecovered - The wrapped function replaces its producer after a failure, or exits. */
+export const unknownWrapper = (isRecovered: boolean): Cause => ({
   reason: 'unfollowed-call',
-  message:
-    'This call runs a transaction through code that is not analysed, so what happens to its errors from here on is not checked. Recover the producer inside the wrapped function.',
-};
+  message: `This call runs a transaction through code that is not analysed, so what happens to its errors from here on is not checked. ${
+    isRecovered
+      ? 'Make sure that nothing repeats the call after a failed commit.'
+      : 'Recover the producer inside the wrapped function.'
+  }`,
+});

@@ -4,7 +4,7 @@ import { analysisOf } from '../../../analysis/index.js';
 import { isInstalledFor } from '../../../analysis/project/installed/installed-paths.js';
 import { splitSpecifier } from '../../../analysis/project/resolution/manifest.js';
 import { lineKeyOf, locationKey } from '../../../analysis/results/line-key.js';
-import type { Begin, Escape, Footprint } from '../../../analysis/result.js';
+import type { Begin, CommitFate, Escape, Footprint } from '../../../analysis/result.js';
 import { mayHaveUntracedBegin } from '../../map/kafka-lookalikes.js';
 import { untracedBegins } from '../../map/untraced-begins.js';
 import { scanFile } from '../../../analysis/project/file-scan.js';
@@ -30,7 +30,7 @@ import {
   STEP_LIMIT,
   unfollowedCall,
   UNKNOWN_ORIGIN,
-  UNKNOWN_WRAPPER,
+  unknownWrapper,
   unknownWork,
   unresolvedImport,
   type Cause,
@@ -53,8 +53,15 @@ function importNotes(place: Place, transacting: readonly string[]): Note[] {
   });
 }
 
-function causeOfEscape({ callee, specifier, wrapped }: Escape, { file, root }: Place): Cause {
-  if (wrapped) return UNKNOWN_WRAPPER;
+function causeOfEscape(
+  { callee, specifier, wrapped }: Escape,
+  { file, root }: Place,
+  commits: readonly CommitFate[],
+): Cause {
+  if (wrapped) {
+    const own = commits.filter(({ entry }) => entry === lineKeyOf(wrapped));
+    return unknownWrapper(own.length > 0 && !own.some(({ isKept }) => isKept));
+  }
   const target = specifier === undefined ? undefined : resolveSpecifier(specifier, file, root);
   return specifier !== undefined && target && isMissing(target)
     ? unresolvedImport('The transaction is not checked past this call into', specifier, target)
@@ -131,6 +138,7 @@ export class UncheckedTransactions {
   #workNotes(
     begins: readonly Begin[],
     escapes: readonly Escape[],
+    commits: readonly CommitFate[],
     hasNote: (specifier?: string) => boolean,
   ): Note[] {
     const linesWith = (...wanted: Operation[]): Set<string | undefined> =>
@@ -149,7 +157,7 @@ export class UncheckedTransactions {
     );
     const notes = unknown
       .filter(({ specifier }) => !hasNote(specifier))
-      .flatMap((escape) => this.#note(escape.at, (place) => causeOfEscape(escape, place)));
+      .flatMap((escape) => this.#note(escape.at, (place) => causeOfEscape(escape, place, commits)));
     for (const { at, entry, calls } of begins) {
       const line = lineKeyOf(at);
       const isNoted = unknown.some(({ begin }) => begin === line);
@@ -183,7 +191,12 @@ export class UncheckedTransactions {
       ...this.#candidates.flatMap(({ begin, specifier, note }) =>
         followed.has(begin) || hasNote(specifier) ? [] : note,
       ),
-      ...this.#workNotes(begins, escapes, hasNote),
+      ...this.#workNotes(
+        begins,
+        escapes,
+        footprints.flatMap(({ commits }) => commits),
+        hasNote,
+      ),
       ...footprints.flatMap(({ unsearched }) => unsearched.flatMap((at) => this.#note(at, () => STEP_LIMIT))),
     ];
     if (begins.length > 0) {

@@ -14,6 +14,7 @@ import type { Machine } from '../../../engine/machine.js';
 import { reactionsTo } from '../../../engine/reactions.js';
 import { hasWrites } from '../../../engine/calls/skipped-effects.js';
 import { isRelevant } from '../../../engine/calls/unknown-calls.js';
+import type { Location } from '../../../ir/instructions.js';
 import type { Observer } from '../../../kafka/events.js';
 import { useOfClientMember } from '../client-members.js';
 import { isExportedOrReturned } from '../exits.js';
@@ -35,8 +36,8 @@ const isPassive = (m: Machine, listener: Value): boolean =>
 
 /** Its answers are final once all entry points have run. */
 export class CloseWatchers {
-  /** The origins of the producers that have a listener for their connection. */
-  readonly #listenedTo = new Set<string>();
+  /** The listener for each producer's connection, by the producer's origin. */
+  readonly #listenedTo = new Map<string, Site>();
   /** For each failed operation, the library calls and shared stores on its paths, with their variants. */
   readonly #effects = new Map<Site, Map<Site, bigint>>();
   /**
@@ -44,8 +45,8 @@ export class CloseWatchers {
    * compute an argument.
    */
   readonly #ordinary = new Set<Site>();
-  /** The time is stored after a commit, so a watchdog can see that the commits have stopped. */
-  #hasHeartbeat = false;
+  /** Where the time is stored after a commit, so that a watchdog can see that the commits have stopped. */
+  #heartbeat: Site | undefined;
 
   readonly #statusRead = lazy(() => useOfClientMember(this.m, STATUS_MEMBERS));
 
@@ -65,11 +66,14 @@ export class CloseWatchers {
       name,
       producer,
       invocation: {
+        site,
         args: [event, listener],
       },
     }) => {
       if ((name !== 'on' && name !== 'once') || !event || !listener) return;
-      if (isConnectionEvent(event) && !isPassive(this.m, listener)) this.#listenedTo.add(originOf(producer));
+      if (isConnectionEvent(event) && !isPassive(this.m, listener)) {
+        this.#listenedTo.set(originOf(producer), site);
+      }
     },
     calledUnknown: (callee, { site, code }) => {
       if (code?.isOperand === true || isArgument(callee)) this.#ordinary.add(site);
@@ -80,28 +84,25 @@ export class CloseWatchers {
     storedShared: (state, value, site) => {
       this.#addEffect(state, site);
       if (hasFlag(value, Flag.Volatile) && state.sessions.some(({ phase }) => phase === 'committed')) {
-        this.#hasHeartbeat = true;
+        this.#heartbeat = site;
       }
     },
   } satisfies Observer;
 
-  /** Whether a listener may complete a recovery when the producer connects or disconnects. */
-  hasListener(producer: Value): boolean {
-    return this.#listenedTo.has(originOf(producer));
+  /** A listener that may complete a recovery when the producer connects or disconnects. */
+  listenerOf(producer: Value): Site | undefined {
+    return this.#listenedTo.get(originOf(producer));
   }
 
-  mayNoticeClose(producer: Value, fault: Fault): boolean {
+  /** The place through which other code may notice the close. For an exported producer, its creation. */
+  watcherOf(producer: Value, fault: Fault): Site | Location | undefined {
     const { m } = this;
-    const leavesSignal =
-      reactionsTo(m, fault).some(({ kind }) => kind === 'store') ||
-      [...(this.#effects.get(fault.site) ?? [])].some(
+    const signal =
+      reactionsTo(m, fault).find(({ kind }) => kind === 'store')?.site ??
+      [...(this.#effects.get(fault.site) ?? [])].find(
         ([effect, mask]) => overlap(mask, fault.mask) && !this.#ordinary.has(effect),
-      );
-    return (
-      leavesSignal ||
-      this.#hasHeartbeat ||
-      isExportedOrReturned(m, producer) ||
-      this.#statusRead() !== undefined
-    );
+      )?.[0];
+    const creation = (producer.kind === 'term' ? producer.site : undefined) ?? fault.site;
+    return signal ?? this.#heartbeat ?? (isExportedOrReturned(m, producer) ? creation : this.#statusRead());
   }
 }

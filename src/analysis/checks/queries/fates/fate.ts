@@ -1,3 +1,6 @@
+import type { Fault } from '../../../domain/errors.js';
+import type { Excuse } from '../../excuse.js';
+
 /** What becomes of the producer after an error. fates.ts computes it. */
 export type Fate =
   /** The process ends, or begins no further transaction. */
@@ -21,6 +24,23 @@ export type Fate =
   /** Nothing recovers it. */
   | 'kept';
 
+/** A fate with the code that decides it. Only `kept` has no excuse. */
+export interface Verdict {
+  readonly fate: Fate;
+  readonly excuse?: Excuse | undefined;
+}
+
+/** What has become of the producer when a path leaves its entry point. */
+export interface Ending {
+  readonly fate: Fate;
+  /** The path keeps it, but a listener, an error handler or the next call may replace it. */
+  readonly mayRecoverLater?: boolean;
+  /** The path keeps it, but code that the analysis does not follow, such as a base class, gets the error. */
+  readonly isOutOfSight?: boolean;
+  /** Why no later call is known to get it. */
+  readonly excuseOf?: (fault: Fault) => Excuse | undefined;
+}
+
 /** Whether a later call can get a broken producer. */
 export const isKeptAfterCall = (fate: Fate): boolean => fate === 'kept' || fate === 'kept-unless-exit';
 
@@ -30,5 +50,5 @@ export const isKeptAfterCall = (fate: Fate): boolean => fate === 'kept' || fate 
  */
 export const isKeptInCall = (fate: Fate): boolean => fate === 'stopped' || isKeptAfterCall(fate);
 
-/** Whether the program may have reacted to the error by stopping or by replacing the producer. */
-export const mayBeRecovered = (fate: Fate): boolean => fate !== 'usable' && !isKeptInCall(fate);
+/** Whether the program has neither stopped nor replaced the producer, even if that still works. */
+export const isUnrecovered = (fate: Fate): boolean => fate === 'usable' || isKeptInCall(fate);

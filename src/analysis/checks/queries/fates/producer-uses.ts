@@ -42,6 +42,7 @@ export interface Use {
    * - `completes`: after a close or a replacement, it gets a producer that works, or needs none.
    */
   readonly kind: 'reuses' | 'reconnects' | 'closes' | 'replaces' | 'stops' | 'ends' | 'completes';
+  readonly site: Site;
   readonly error: ErrorRecord;
   readonly fault: Fault;
   readonly branches: readonly RecoveryBranch[];
@@ -68,11 +69,19 @@ export class ProducerUses {
     return this.m.previous ? this.#previous : errors.filter((error) => !has(error, Status.Restarted));
   }
 
-  #add(state: State, error: ErrorRecord, kind: Use['kind']): void {
+  #add(state: State, error: ErrorRecord, kind: Use['kind'], site: Site): void {
     const time = this.m.previous ? 'next-call' : error.loop ? 'next-iteration' : 'at-once';
     const readsFailureState = (state.marks & READS_FAILURE_STATE) !== 0;
     for (const fault of error.faults) {
-      const use = { kind, error, fault, branches: state.recoveryBranches, time, readsFailureState } as const;
+      const use = {
+        kind,
+        site,
+        error,
+        fault,
+        branches: state.recoveryBranches,
+        time,
+        readsFailureState,
+      } as const;
       appendTo(this.#byOperation, fault.site, use);
     }
   }
@@ -120,11 +129,11 @@ export class ProducerUses {
     for (const error of this.#errorsOf(state)) {
       const kind = this.#useBy(event, error);
       if (kind) {
-        this.#add(state, error, kind);
+        this.#add(state, error, kind, event.site);
       }
     }
     for (const error of this.m.previous ?? state.errors.filter((caught) => has(caught, Status.Caught))) {
-      if (completesRecovery(event, error)) this.#add(state, error, 'completes');
+      if (completesRecovery(event, error)) this.#add(state, error, 'completes', event.site);
     }
     // A close changes what `producer.closed` or `producer.isConnected()` gives.
     if (operation === 'close') {
@@ -143,7 +152,7 @@ export class ProducerUses {
     const { state, kind } = exit;
     const [first, other] = state.errors;
     if (kind === 'exit') this.#noteRecovery(state);
-    if (first && !other && isGivingUp(exit, first)) this.#add(state, first, 'completes');
+    if (first && !other && isGivingUp(exit, first)) this.#add(state, first, 'completes', exit.site);
     const isStopped = kind === 'exit' || (state.marks & STOPPED) !== 0;
     for (const error of this.#errorsOf(state)) {
       if (!this.m.previous) {
@@ -151,7 +160,7 @@ export class ProducerUses {
         this.#hasStopped.set(error, isDueToFailure && this.#hasStopped.get(error) !== false);
       }
       if (isStopped || error.loop || this.m.previous) {
-        this.#add(state, error, isStopped ? 'stops' : 'ends');
+        this.#add(state, error, isStopped ? 'stops' : 'ends', exit.site);
       }
     }
   };
@@ -191,22 +200,24 @@ export class ProducerUses {
         state.recoveryBranches = withBranch(state.recoveryBranches, { kind, site, side });
       }
     },
-    replacing: (state) => {
+    replacing: (state, site) => {
       for (const error of this.#errorsOf(state)) {
-        this.#add(state, error, 'replaces');
+        this.#add(state, error, 'replaces', site);
       }
       this.#noteRecovery(state);
     },
-    created: ({ state, created }) => {
+    created: ({ state, created, site }) => {
       // The same line has created the failed producer, so the analysis cannot tell the two apart.
-      for (const error of state.errors) if (error.producer === created) this.#add(state, error, 'completes');
+      for (const error of state.errors) {
+        if (error.producer === created) this.#add(state, error, 'completes', site);
+      }
       if (this.m.previous && this.#previous.some(({ producer }) => producer === created)) {
         state.marks |= IS_RENEWED;
       }
     },
     called: ({ name, producer, invocation }) => {
       for (const error of this.m.previous && name === 'connect' ? this.#previous : []) {
-        if (error.producer === producer) this.#add(invocation.state, error, 'reconnects');
+        if (error.producer === producer) this.#add(invocation.state, error, 'reconnects', invocation.site);
       }
     },
     operation: this.#noteOperation,

@@ -25,10 +25,10 @@ const RECOVERING: readonly string[] = [
 const nameOf = ({ path }: Call): string => path.at(-1) ?? '';
 
 /**
- * Whether some function of the module may receive the error of a task and then close or replace a producer,
+ * A function of the module that may receive the error of a task and then close or replace a producer,
  * or end the process.
  */
-export const mayRecoverFromTask = oncePer((module: IrModule): boolean => {
+export const recoveringTaskCallerIn = oncePer((module: IrModule): IrFunction | undefined => {
   const withCallers = (names: readonly string[]): Set<string> =>
     new Set([...names, ...relevanceOf(module, names).names]);
   const [adding, recovering] = [withCallers(ADDING), withCallers(RECOVERING)];
@@ -46,5 +46,5 @@ export const mayRecoverFromTask = oncePer((module: IrModule): boolean => {
     instructionsOf([fn], 'call')
       .map(nameOf)
       .some((name) => recovering.has(name) && !adding.has(name));
-  return module.functions.some((fn) => getsError(fn) && recovers(fn));
+  return module.functions.find((fn) => getsError(fn) && recovers(fn));
 });

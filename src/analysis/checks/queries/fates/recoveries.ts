@@ -10,16 +10,17 @@ import {
   type ErrorRecord,
   type Fault,
   type Reaction,
-} from '../../domain/errors.js';
-import { isWithin, type Site } from '../../domain/sites.js';
-import type { State } from '../../domain/state.js';
-import { isOnRequest } from '../../engine/entry-points/invoke.js';
-import type { Machine } from '../../engine/machine.js';
-import { reactionsTo } from '../../engine/reactions.js';
-import { STOPPED } from '../../engine/entry-points/second-call.js';
-import type { Observer } from '../../kafka/events.js';
-import { eventsAfter, recoveryOf } from './exits.js';
-import { isModelCode } from '../../project/project.js';
+} from '../../../domain/errors.js';
+import { isWithin, type Site } from '../../../domain/sites.js';
+import type { State } from '../../../domain/state.js';
+import { isOnRequest } from '../../../engine/entry-points/invoke.js';
+import type { Machine } from '../../../engine/machine.js';
+import { reactionsTo } from '../../../engine/reactions.js';
+import { STOPPED } from '../../../engine/entry-points/second-call.js';
+import type { Observer } from '../../../kafka/events.js';
+import type { Excuse } from '../../excuse.js';
+import { eventsAfter, excuseFor, recoveryOf } from './path-effects.js';
+import { isModelCode } from '../../../project/project.js';
 
 export interface Recovery {
   readonly handler: Site;
@@ -214,17 +215,18 @@ export class Recoveries {
   }
 
   /**
-   * Whether a path has an effect that may be another kind of recovery: it calls unknown code, or sets a flag,
+   * An effect of a path that may be another kind of recovery: it calls unknown code, or sets a flag,
    * and the paths that are seen to recover do not. `isBroken = isFenced(error)` is on both.
    *
    * @param isReused - The next call is seen to get the producer, whatever flags are set.
    */
-  mayRecoverOtherwise(fault: Fault, seen: Recovered | undefined, isReused: boolean): boolean {
-    return reactionsTo(this.m, fault)
+  otherRecoveryOf(fault: Fault, seen: Recovered | undefined, isReused: boolean): Excuse | undefined {
+    const reaction = reactionsTo(this.m, fault)
       .filter(({ key }) => !seen?.incidental.has(key))
-      .some(({ kind, callee, site }) =>
+      .find(({ kind, callee, site }) =>
         kind === 'call' ? !isOnRequest(callee) : kind === 'store' && !isReused && !seen?.bySite.has(site),
       );
+    return excuseFor(this.m, fault, reaction);
   }
 
   /** Records reactions as recoveries, if they are in a handler that has tested the error. */

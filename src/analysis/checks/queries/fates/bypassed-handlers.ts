@@ -4,13 +4,13 @@
  *
  *   try { return transact(record); } catch (error) { await renew(); throw error; }
  */
-import { has, Status, type ErrorRecord } from '../../domain/errors.js';
-import type { Site } from '../../domain/sites.js';
-import type { State } from '../../domain/state.js';
-import type { Machine } from '../../engine/machine.js';
-import { STOPPED } from '../../engine/entry-points/second-call.js';
-import { unusableVariants } from '../../kafka/effects.js';
-import type { Observer } from '../../kafka/events.js';
+import { has, Status, type ErrorRecord } from '../../../domain/errors.js';
+import type { Site } from '../../../domain/sites.js';
+import type { State } from '../../../domain/state.js';
+import type { Machine } from '../../../engine/machine.js';
+import { STOPPED } from '../../../engine/entry-points/second-call.js';
+import { unusableVariants } from '../../../kafka/effects.js';
+import type { Observer } from '../../../kafka/events.js';
 import { isInTransaction, soleError } from './recoveries.js';
 
 export interface Bypass {

@@ -1,0 +1,54 @@
+/* Why a check has dropped a finding, or why a producer does not count as kept. `explain` prints it. */
+import { Site } from '../domain/sites.js';
+import type { Location } from '../ir/instructions.js';
+import { userSite } from './queries/places.js';
+
+/** src/cli/explain/reasons.ts has a sentence for each. */
+export type ExcuseReason =
+  // The fate of a producer
+  | 'replaces'
+  | 'closes'
+  | 'stops'
+  | 'refuses-next'
+  | 'crash-listener'
+  | 'failure-listener'
+  | 'connection-listener'
+  | 'listener'
+  | 'event'
+  | 'fatal-abort'
+  | 'generator'
+  | 'readiness-flag'
+  | 'task-caller'
+  | 'close-noticed'
+  | 'may-exit'
+  | 'unknown-callers'
+  | 'lost-producer'
+  // What tells other code of a failure
+  | 'unknown-code'
+  | 'shared-write'
+  | 'reader'
+  | 'answer'
+  | 'result'
+  | 'other-path'
+  // The reasons of single checks
+  | 'lock'
+  | 'lock-name'
+  | 'several-producers'
+  | 'heartbeat'
+  | 'rewind'
+  | 'dead-letter'
+  | 'no-retries'
+  | 'clean-up-abort';
+
+export interface Excuse {
+  readonly reason: ExcuseReason;
+  /** The code that causes the silence. */
+  readonly at: Location;
+}
+
+/** An excuse, if there is such a place. */
+export const excuseAt = (
+  place: Site | Location | false | undefined,
+  reason: ExcuseReason,
+): Excuse | undefined =>
+  place ? { reason, at: place instanceof Site ? userSite(place).at : place } : undefined;

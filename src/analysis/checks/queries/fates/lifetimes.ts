@@ -1,0 +1,67 @@
+/* Tells whether a call can follow the one that has failed, and whether that call can get its producer. */
+import { addTo } from '../../../../support/multimap.js';
+import type { ErrorRecord } from '../../../domain/errors.js';
+import { contentsOf } from '../../../domain/heap.js';
+import { rootOf } from '../../../domain/sites.js';
+import type { State } from '../../../domain/state.js';
+import type { Value } from '../../../domain/values.js';
+import { traitsOf } from '../../../engine/entry-points/entry-kinds.js';
+import { isArgument } from '../../../engine/entry-points/invoke.js';
+import { STOPPED } from '../../../engine/entry-points/second-call.js';
+import type { Exit, Machine } from '../../../engine/machine.js';
+import type { IrFunction } from '../../../ir/instructions.js';
+import type { Creation, Observer, OperationEvent } from '../../../kafka/events.js';
+import { exportedBy, outliving } from '../exits.js';
+
+const isInMap = ({ heap }: State, producer: Value): boolean =>
+  [...heap.values()].some((object) => object.kind === 'map' && contentsOf(object).includes(producer));
+
+export class Lifetimes implements Observer {
+  /** The entry point that has made each producer. Code that runs muted makes one for all of them. */
+  readonly #makers = new Map<Value, IrFunction | undefined>();
+  readonly #users = new Map<Value, Set<IrFunction>>();
+
+  constructor(private readonly m: Machine) {}
+
+  readonly created = ({ created }: Creation): void => {
+    this.#makers.set(created, this.m.isMuted ? undefined : this.m.coverage.current);
+  };
+
+  readonly operation = ({ operation, producer }: OperationEvent): void => {
+    if (operation !== 'close') addTo(this.#users, producer, this.m.coverage.current);
+  };
+
+  /**
+   * Whether the entry point may run again after this exit. A producer that was passed as an argument is the
+   * caller's responsibility, and does not count.
+   */
+  mayRunAgain({ kind, entry, state, site }: Exit, { producer }: ErrorRecord): boolean {
+    const { isDetached, repeats } = traitsOf(entry);
+    if (kind === 'exit' || kind === 'side' || entry.kind === 'module' || state.marks & STOPPED) return false;
+    const isCrash = kind === 'throw' && (isDetached ?? repeats === 'after-return');
+    return !isCrash && !isArgument(producer, site);
+  }
+
+  /** Whether the running entry point has made a producer, and exits without storing or returning it. */
+  isLocal(exit: Exit, producer: Value): boolean {
+    const { m } = this;
+    return this.#makers.get(producer) === m.coverage.current && !outliving(m, exit).has(producer);
+  }
+
+  /** Whether other code has even a local producer. Final once all entry points have run. */
+  isShared(producer: Value): boolean {
+    return exportedBy(this.m).has(producer) || (this.#users.get(producer)?.size ?? 0) > 1;
+  }
+
+  /** Whether the state at an exit is enough to show that the next call gets the same producer. */
+  isFoundAgain(exit: Exit, { producer, table }: ErrorRecord): boolean {
+    const { entry, state, site } = exit;
+    const made = producer.kind === 'term' ? producer.site : undefined;
+    if (!made || rootOf(made) !== rootOf(site)) return true;
+    // A function that creates its producer creates another one on its next call, unless it looks in a cache
+    // first.
+    const mayLookItUp =
+      traitsOf(entry).repeats !== undefined || table?.operation === 'init' || isInMap(state, producer);
+    return mayLookItUp && outliving(this.m, exit).has(producer);
+  }
+}

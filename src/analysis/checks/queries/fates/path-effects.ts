@@ -1,0 +1,57 @@
+/* What a single path has done about its error. */
+import { has, Status, type ErrorRecord, type Fault, type Reaction } from '../../../domain/errors.js';
+import { contentsOf } from '../../../domain/heap.js';
+import { sharedAddresses } from '../../../domain/reachability.js';
+import type { Site } from '../../../domain/sites.js';
+import { State } from '../../../domain/state.js';
+import { isNullish } from '../../../domain/values.js';
+import { observersOf } from '../../../engine/calls/observers.js';
+import { isOnRequest } from '../../../engine/entry-points/invoke.js';
+import type { Machine } from '../../../engine/machine.js';
+import { reactionsTo } from '../../../engine/reactions.js';
+import { listenersOf } from '../../../models/events.js';
+import { excuseAt, type Excuse } from '../../excuse.js';
+
+/**
+ * A call of unknown code in reaction to an error, which may end the process. A call on the request,
+ * such as `response.sendStatus(503)` or `next(error)`, only answers it.
+ */
+export const possibleExitAfter = (m: Machine, fault: Fault): Site | undefined =>
+  reactionsTo(m, fault).find(({ kind, callee }) => kind === 'call' && !isOnRequest(callee, fault.site))?.site;
+
+/**
+ * The events that are emitted in reaction to an error, if the program has listeners. One of those may replace
+ * the producer or end the process.
+ */
+export const eventsAfter = (m: Machine, fault: Fault): Reaction[] =>
+  reactionsTo(m, fault).filter(({ callee }) => callee === listenersOf(m) && m.project.mayHaveListeners());
+
+/**
+ * Whether a shared variable or field that the path has written is null or undefined, as after
+ * `this.producer = null` in code that creates its producer on demand.
+ */
+const hasClearedShared = (state: State): boolean =>
+  sharedAddresses(state).some((address) => contentsOf(state.heap.get(address)).some(isNullish));
+
+/**
+ * Whether a path has replaced the producer of an error, or only closed it. The difference matters because
+ * reconnecting a closed producer does not make it a new one.
+ */
+export function recoveryOf(state: State, error: ErrorRecord): 'closed' | 'replaced' | undefined {
+  if (!has(error, Status.ClosedOrReplaced)) return undefined;
+  if (has(error, Status.Replaced)) return 'replaced';
+  return state.sessionOf(error.producer)?.isClosed && !hasClearedShared(state) ? 'closed' : 'replaced';
+}
+
+/** How a reaction may tell other code of a failure. If that code is known, the excuse points to it. */
+export function excuseFor(m: Machine, fault: Fault, reaction: Reaction | undefined): Excuse | undefined {
+  if (!reaction) return undefined;
+  const { kind, site, callee } = reaction;
+  const observer = observersOf(m).get(site);
+  // The result of an entry point has no place of its own.
+  if (kind === 'result') return excuseAt(fault.handler ?? fault.site, 'result');
+  if (kind === 'store') return excuseAt(observer, 'reader') ?? excuseAt(site, 'shared-write');
+  if (isOnRequest(callee, fault.site)) return excuseAt(site, 'answer');
+  if (callee !== listenersOf(m)) return excuseAt(site, 'unknown-code');
+  return excuseAt(observer, 'listener') ?? excuseAt(site, 'event');
+}

@@ -1,0 +1,27 @@
+/* Says why a function is or is not taken to run again, and to overlap with itself. */
+import { traitsOf, type EntryKind } from '../../analysis/engine/entry-points/entry-kinds.js';
+
+const KINDS: Readonly<Record<EntryKind, string>> = {
+  module: 'the top level',
+  exported: 'a function whose callers are unknown',
+  callback: 'a callback of code that is not analysed',
+  detached: 'the callback of a timeout or of a single event',
+  listener: 'a listener, or a timer of a minute or more',
+  interval: 'the callback of an interval',
+  request: "a server's request handler",
+  'bare-request': 'the request handler of a server that does not catch rejections',
+  message: "a microservice's message handler",
+  job: 'a job or a handler whose errors a library catches',
+  'parallel-job': "a consumer's handler for several partitions at once",
+  worker: "a task queue's worker",
+  consumer: "a consumer's handler",
+  'parallel-consumer': "a consumer's handler for several partitions at once",
+};
+
+const REPEATS = { always: 'runs again even after it throws', 'after-return': 'runs again unless it throws' };
+
+export function entryText(kind: EntryKind): string {
+  const { repeats, overlap } = traitsOf({ kind });
+  if (!repeats) return `${KINDS[kind]}, so it is not known to run again or to overlap`;
+  return `${KINDS[kind]}, so it ${REPEATS[repeats]}, and ${overlap ? 'can' : 'is not known to'} overlap`;
+}
