@@ -11,6 +11,7 @@ const HOST_TESTS = ['tests/packed/*.test.ts', 'tests/plugin/linters.test.ts', 't
 /** The slow tests, which lint, generate, transform, run or type-check many programs. */
 const PROPERTY_TESTS = [
   'tests/oracle/{fakes,generated,offers,real}/**/*.test.ts',
+  'tests/compare/*.test.ts',
   'tests/guide/guide.test.ts',
   'tests/runner/{behaviour,generated,lint,rivals}.test.ts',
   'tests/refactorings/*.test.ts',

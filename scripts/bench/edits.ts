@@ -5,7 +5,7 @@ import { basename, join } from 'node:path';
 import type { Job, Result } from './edit-process.js';
 import { COMPILED } from './measure.js';
 import { median, withRange } from './statistics.js';
-import { table } from './table.js';
+import { table } from '../table.js';
 
 const EDITS_PER_ROUND = 5;
 const CHECKPOINTS = [100, 500, 1000];

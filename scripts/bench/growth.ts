@@ -1,7 +1,7 @@
 // How time and memory grow when a program is ten times as large, and whether its mistakes are still reported.
 
 import { measure } from './measure.js';
-import { table } from './table.js';
+import { table } from '../table.js';
 
 const FACTOR = 10;
 const TIME_LIMIT_MS = 60_000;

@@ -7,7 +7,7 @@ import ts from 'typescript';
 import { root } from '../root.js';
 import { measure } from './measure.js';
 import { inTemporaryFolder } from './projects.js';
-import { table } from './table.js';
+import { table } from '../table.js';
 import { senderOf, WRAPPER } from './wrapper.js';
 
 type Files = (readonly [name: string, text: string])[];

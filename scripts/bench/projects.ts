@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { root } from '../root.js';
 import type { Job } from './lint-process.js';
 import { measure } from './measure.js';
-import { table } from './table.js';
+import { table } from '../table.js';
 import { tsconfigFor } from './tsconfig-for.js';
 
 type Setup = Job['setup'];

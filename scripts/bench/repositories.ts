@@ -5,7 +5,7 @@ import { basename, join, resolve } from 'node:path';
 import { measure, type Usage } from './measure.js';
 import type { Job } from './repository-process.js';
 import { geometricMean, median, withRange } from './statistics.js';
-import { table } from './table.js';
+import { table } from '../table.js';
 
 /** The repository in a folder, or the checkouts in it if it is none. */
 export function checkoutsIn(path: string) {

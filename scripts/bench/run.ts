@@ -1,19 +1,19 @@
 // Measures what the plugin costs, as ratios of CPU time. Every measurement runs in a process of its own.
 //
 //   npm run bench -- [peers] [startup] [no-kafka] [wrapper] [installed] [growth]
-//     [--against FOLDER] [--project FOLDER]... [--typed] [--edits] [--memory] [--rounds 3]
+//     [--against REVISION] [--project FOLDER]... [--typed] [--edits] [--memory] [--rounds 3]
 //
 // Without arguments it runs the six parts. --project lints a repository, or each checkout in a folder that is
 // not a repository itself; it writes nothing there and runs none of its code. --typed adds a type-checked
 // lint of each. --edits and --memory measure edits of its slowest file instead of the whole lint. --against
-// compares the part `installed` with a built checkout of another version. The exit code is 1 if a larger
+// compares the part `installed` with another revision or a built checkout. The exit code is 1 if a larger
 // program loses findings or takes over a minute.
 
 import { availableParallelism } from 'node:os';
-import { resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { ESLint } from 'eslint';
 import { build } from 'tsdown';
+import { buildOf } from '../revisions.js';
 import { benchEdits, benchMemory } from './edits.js';
 import { COMPILED } from './measure.js';
 import { benchGrowth } from './growth.js';
@@ -54,6 +54,7 @@ for (const flag of ['typed', 'edits', 'memory'] as const) {
   if (values[flag] && !values.project) throw new RangeError(`--${flag} needs --project.`);
 }
 const checkouts = values.project?.flatMap(checkoutsIn);
+const against = values.against && buildOf(values.against);
 
 // A loader for TypeScript would add its own cost to every measured process.
 await build({
@@ -71,7 +72,7 @@ process.stdout.write(
 const isAll = positionals.length === 0 && !checkouts;
 for (const [name, part] of Object.entries(PARTS)) {
   if (isAll || positionals.includes(name)) {
-    process.stdout.write(`\n${part(rounds, values.against && resolve(values.against))}`);
+    process.stdout.write(`\n${part(rounds, against)}`);
   }
 }
 if (checkouts && values.edits) process.stdout.write(`\n${benchEdits(checkouts, rounds)}`);

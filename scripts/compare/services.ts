@@ -1,0 +1,60 @@
+// The model-written services of tests/fixtures/services. Each is correct, and its slips.json lists edits that
+// plant one mistake each.
+
+import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { root } from '../root.js';
+import { runCheck, type CheckRun } from './run-check.js';
+
+interface Slip {
+  readonly name: string;
+  /** The rule that should report it. */
+  readonly rule: string;
+  readonly file: string;
+  readonly from: string;
+  readonly to: string;
+}
+
+/** A service as it is, or with one slip. */
+export interface Variant {
+  /** `service` or `service+slip`. The paths of its reports start with this. */
+  readonly folder: string;
+  readonly service: string;
+  readonly slip?: Slip;
+}
+
+const SERVICES = path.join(root, 'tests/fixtures/services');
+
+export const VARIANTS: readonly Variant[] = readdirSync(SERVICES, { withFileTypes: true })
+  .filter((entry) => entry.isDirectory())
+  .flatMap(({ name: service }) => {
+    const slips = JSON.parse(readFileSync(path.join(SERVICES, service, 'slips.json'), 'utf8')) as Slip[];
+    return [
+      { folder: service, service },
+      ...slips.map((slip) => ({ folder: `${service}+${slip.name}`, service, slip })),
+    ];
+  });
+
+function writeVariant({ folder, service, slip }: Variant, parent: string): void {
+  cpSync(path.join(SERVICES, service), path.join(parent, folder), { recursive: true });
+  if (!slip) return;
+  const file = path.join(parent, folder, slip.file);
+  const text = readFileSync(file, 'utf8').replaceAll('\r\n', '\n');
+  if (!text.includes(slip.from)) throw new Error(`The slip ${folder} does not match ${slip.file}.`);
+  writeFileSync(
+    file,
+    text.replace(slip.from, () => slip.to),
+  );
+}
+
+/** Checks all variants in one process. Each is a package of its own. */
+export async function checkServices(build: string): Promise<CheckRun> {
+  const parent = mkdtempSync(path.join(tmpdir(), 'services-'));
+  try {
+    for (const variant of VARIANTS) writeVariant(variant, parent);
+    return await runCheck(build, parent);
+  } finally {
+    rmSync(parent, { recursive: true });
+  }
+}
