@@ -1,14 +1,15 @@
 import { describe, expect, it } from 'vitest';
 import { lint } from '../harness/lint.js';
+import { sampleOf } from '../harness/thoroughness.js';
 import { exampleFile } from '../runner/runners.js';
-import { CLIENTS } from './clients/index.js';
+import { CLIENTS, IS_EXTRA } from './clients/index.js';
 import { CORRECT_PROGRAMS } from './correct-programs.js';
 import { ALL_FAULTS } from './harness/faults.js';
 
-const cases = CORRECT_PROGRAMS.flatMap(({ name, carriesOffsets, expectSurvives }) =>
-  ALL_FAULTS.filter(({ needsOffsets }) => carriesOffsets || !needsOffsets).map(
-    (fault) => [name, fault.name, () => expectSurvives(fault)] as const,
-  ),
+const cases = CORRECT_PROGRAMS.flatMap(({ name, carriesOffsets, expectSurvives }, turn) =>
+  sampleOf(ALL_FAULTS, IS_EXTRA ? 1 : 3, turn)
+    .filter(({ needsOffsets }) => carriesOffsets || !needsOffsets)
+    .map((fault) => [name, fault.name, () => expectSurvives(fault)] as const),
 );
 
 describe.concurrent('a program presented as correct', () => {

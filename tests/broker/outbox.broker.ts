@@ -5,7 +5,7 @@ import { describe, expect, it } from 'vitest';
 import { OutboxTable, type Relay } from '../harness/outbox-table.js';
 import { sampleOf } from '../harness/thoroughness.js';
 import type { TestClient } from './clients/client.js';
-import { CLIENTS } from './clients/index.js';
+import { CLIENTS, IS_EXTRA } from './clients/index.js';
 import { recipeFor } from './correct-programs.js';
 import { FAULTS, inject, type Fault } from './harness/faults.js';
 import { loadProgram } from './harness/program.js';
@@ -67,21 +67,23 @@ async function relayAll(scenario: Scenario, client: TestClient, table: OutboxTab
 describe.concurrent.each(CLIENTS)('the outbox recipe with $name', (client) => {
   const faults = [...COMMITS_IN_DOUBT, ...OTHER_FAULTS];
 
-  it.for(sampleOf(faults, faults.length, CLIENTS.indexOf(client)))('loses no row: $name', (fault) =>
-    Scenario.run({}, async (scenario) => {
-      const table = new OutboxTable(scenario.outputTopic, VALUES, BATCH_SIZE);
-      const injection = await inject(scenario, fault);
-      const records = await relayAll(scenario, client, table);
-      const failedCommits = scenario.calls.filter(
-        ({ operation, failed }) => operation === 'commit' && failed,
-      );
-      const batchesInDoubt = COMMITS_IN_DOUBT.includes(fault) ? failedCommits.length : 0;
+  it.for(sampleOf(faults, IS_EXTRA ? 1 : faults.length, CLIENTS.indexOf(client)))(
+    'loses no row: $name',
+    (fault) =>
+      Scenario.run({}, async (scenario) => {
+        const table = new OutboxTable(scenario.outputTopic, VALUES, BATCH_SIZE);
+        const injection = await inject(scenario, fault);
+        const records = await relayAll(scenario, client, table);
+        const failedCommits = scenario.calls.filter(
+          ({ operation, failed }) => operation === 'commit' && failed,
+        );
+        const batchesInDoubt = COMMITS_IN_DOUBT.includes(fault) ? failedCommits.length : 0;
 
-      expect(injection.hasStruck()).toBe(true);
-      expect([...new Set(records)]).toEqual(VALUES.map((value, id) => `${id} ${value}`));
-      expect(records.length).toBeLessThanOrEqual(VALUES.length + batchesInDoubt * BATCH_SIZE);
-      expect(table.idsSetAside).toEqual([]);
-    }),
+        expect(injection.hasStruck()).toBe(true);
+        expect([...new Set(records)]).toEqual(VALUES.map((value, id) => `${id} ${value}`));
+        expect(records.length).toBeLessThanOrEqual(VALUES.length + batchesInDoubt * BATCH_SIZE);
+        expect(table.idsSetAside).toEqual([]);
+      }),
   );
 
   const sizes = [
@@ -90,16 +92,18 @@ describe.concurrent.each(CLIENTS)('the outbox recipe with $name', (client) => {
     { name: 'only the batch is too large', bytes: VALUES.map(() => MAX_RECORD_BYTES / 2), aside: [] },
   ];
 
-  it.for(sampleOf(sizes, sizes.length))('sets aside only oversized rows: $name', ({ bytes, aside }) =>
-    Scenario.run({}, async (scenario) => {
-      const table = new OutboxTable(
-        scenario.outputTopic,
-        bytes.map((size) => 'a'.padEnd(size)),
-      );
-      const others = [...bytes.keys()].filter((id) => !aside.includes(id));
+  it.for(sampleOf(sizes, IS_EXTRA ? 1 : sizes.length))(
+    'sets aside only oversized rows: $name',
+    ({ bytes, aside }) =>
+      Scenario.run({}, async (scenario) => {
+        const table = new OutboxTable(
+          scenario.outputTopic,
+          bytes.map((size) => 'a'.padEnd(size)),
+        );
+        const others = [...bytes.keys()].filter((id) => !aside.includes(id));
 
-      expect(await relayAll(scenario, client, table)).toEqual(others.map((id) => `${id} a`));
-      expect(table.idsSetAside).toEqual(aside);
-    }),
+        expect(await relayAll(scenario, client, table)).toEqual(others.map((id) => `${id} a`));
+        expect(table.idsSetAside).toEqual(aside);
+      }),
   );
 });
