@@ -1,3 +1,4 @@
+import { availableParallelism } from 'node:os';
 import { defineConfig } from 'vitest/config';
 import { messageCoverage } from './tests/message-coverage/reporter.js';
 import { IS_EXHAUSTIVE } from './tests/harness/thoroughness.js';
@@ -55,8 +56,8 @@ export const shared = {
 
 export default defineConfig({
   test: {
-    // By itself it leaves one of two cores idle.
-    maxWorkers: 2,
+    // Vitest's default leaves one core idle, which is half of a small machine.
+    maxWorkers: availableParallelism(),
     projects: [
       {
         // A plugin adds the reporter, so that `--reporter` does not remove it.

@@ -23,6 +23,41 @@ jobs:
       # Includes `npm run test:hosts`, and installs the tools that it needs.
       - run: .ci/run
 
+  # Differences do not fail this job. Read them in its summary.
+  compare:
+    if: github.event_name == 'pull_request'
+    runs-on: ubuntu-latest
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v6
+        with:
+          # HEAD merges the pull request into its base, which is the first parent.
+          fetch-depth: 2
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 22
+          cache: npm
+      - run: npm ci
+      - run: npm run --silent compare -- --against HEAD~1 | tee -a "$GITHUB_STEP_SUMMARY"
+        # Naming the shell turns on pipefail.
+        shell: bash
+
+  other-systems:
+    strategy:
+      fail-fast: false
+      matrix:
+        os: [windows-latest, macos-latest]
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 20
+    steps:
+      - uses: actions/checkout@v6
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 22
+          cache: npm
+      - run: npm ci
+      - run: npm run test:package
+
   # .ci/run takes a sample of the versions, package managers and generated programs.
   all-hosts:
     runs-on: ubuntu-latest
@@ -39,7 +74,7 @@ jobs:
           cache: npm
       - run: npm ci
       - run: npm run test:hosts
-      - run: npm run test:broker -- fixes
+      - run: npm run test:broker -- fixes correct-programs outbox
       - run: npm run prove
       - run: npm run demo
 

@@ -473,7 +473,8 @@ describe.each(readdirSync(path.join(root, '.github/workflows')))('.github/workfl
 
     expect(commands.length).toBeGreaterThan(0);
     for (const command of commands) {
-      const script = /^npm run (\S+)(?: -- .+)?$/.exec(command)?.[1] ?? /^npm (test)$/.exec(command)?.[1];
+      const script =
+        /^npm run (?:--silent )?(\S+)(?: -- .+)?$/.exec(command)?.[1] ?? /^npm (test)$/.exec(command)?.[1];
       if (script === undefined) expect(['.ci/run', 'npm ci']).toContain(command);
       else expect(manifest.scripts).toHaveProperty([script]);
     }
