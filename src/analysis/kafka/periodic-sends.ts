@@ -64,8 +64,9 @@ export function periodicSends(m: Machine): Observer {
     },
     branched(state, test, _code, site) {
       // `while (!signal.aborted)` waits for a shutdown, and says nothing about the records.
-      if (followsCommit(state) && !partsOf(test).some((part) => fieldNameOf(part) === 'aborted'))
+      if (followsCommit(state) && !partsOf(test).some((part) => fieldNameOf(part) === 'aborted')) {
         tests.set(site, test);
+      }
     },
     repeated({ isRoutine, sessions }, loop) {
       if (

@@ -79,8 +79,9 @@ export const autoCommit: Check = ({ m, report }) => {
       // kafkajs reads `autoCommit` only in `run()`, so it does not matter how the consumer was created.
       if (!consumers.has(receiver) && where?.method === name && where.keys.length === 0 && args[0]) {
         consumers.set(receiver, { client, setting: 'absent', isNative: false, group: undefined });
-        for (const handler of state.get(args[0])?.fields.values() ?? [])
+        for (const handler of state.get(args[0])?.fields.values() ?? []) {
           typedConsumers.set(handler, receiver);
+        }
       }
       const consumer = consumers.get(receiver);
       if (consumer && where?.method === name) {
