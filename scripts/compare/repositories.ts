@@ -23,7 +23,7 @@ export interface Repository {
 /** The files that can change a result, as git's patterns. */
 const INPUTS = ['*.[jt]s', '*.[cm][jt]s', '*.[jt]sx', '*.json', '*.yaml', '*.gitignore'];
 
-/** Finds a repository's checkout in `checkouts`, or else clones it. Throws unless it has the pinned sources. */
+/** Finds a repository in `checkouts`, or else clones it. Throws unless it has the pinned sources. */
 export function checkoutOf(
   { name, url, commit }: Repository,
   checkouts: string | undefined,
@@ -36,7 +36,8 @@ export function checkoutOf(
       : path.resolve(checkouts, folderName);
   if (!existsSync(path.join(folder, '.git'))) throw new Error(`There is no checkout at ${folder}.`);
   if (git(folder, 'rev-parse', 'HEAD') !== commit) throw new Error(`${folder} is not at commit ${commit}.`);
-  if (git(folder, 'status', '--porcelain', '--', ...INPUTS))
+  if (git(folder, 'status', '--porcelain', '--', ...INPUTS)) {
     throw new Error(`${folder} has changed sources.`);
+  }
   return folder;
 }
