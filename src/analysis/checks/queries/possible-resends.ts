@@ -1,9 +1,8 @@
 /*
  * Finds the failed sends whose records may be sent again, although the analysis cannot prove it:
  *
- *   while (queue.length > 0) {
- *     const messages = queue.splice(0, 100);
- *     await tx.send({ topic, messages }).catch(() => queue.unshift(...messages));
+ *   for (const messages of queue) {
+ *     await tx.send({ topic, messages }).catch(() => queue.push(messages));
  *   }
  */
 import { has, Status } from '../../domain/errors.js';

@@ -23,9 +23,13 @@ import type { Run, RunOptions } from './run-checks.js';
  * in a handler that also gets the errors of other operations.
  */
 function isRepetition({ site, handler }: Fault, abort: Site, tests: readonly TestRecord[]): boolean {
-  const isOther = (fault: Fault): boolean =>
-    fault.handler === handler && fault.call?.table.operation !== 'abort';
-  return abort === site || !tests.some(({ faults }) => [...faults.values()].some(isOther));
+  // The tests are from the first run, whose sites are other objects, so only locations can be compared.
+  const tested = tests
+    .flatMap(({ faults }) => [...faults.values()])
+    .filter((fault) => fault.handler?.at === handler?.at);
+  const isOfAbort = ({ call }: Fault): boolean => call?.table.operation === 'abort';
+  const ofOthers = new Set(tested.filter((fault) => !isOfAbort(fault)).map((fault) => fault.handler));
+  return abort === site || !tested.some((fault) => isOfAbort(fault) && ofOthers.has(fault.handler));
 }
 
 /** Adds the aborts that a loop would repeat after an abortable error. */

@@ -249,16 +249,17 @@ describe('the same records', () => {
     ['no-futile-retry'],
   );
 
-  it.each([
-    [
-      'put back into a queue',
-      `while (queue.length > 0) { const messages = queue.splice(0, 9); try { ${SEND} } catch { queue.unshift(...messages); } }`,
-    ],
-    [
-      'appended to the list of the loop',
-      `for (const messages of queue) { try { ${SEND} } catch { queue.push(messages); } }`,
-    ],
-  ])('names both risks if they are %s', (_, work) => {
+  it('reports a resend if they are put back into a queue', () => {
+    const work = `while (queue.length > 0) { const messages = queue.splice(0, 9); try { ${SEND} } catch { queue.unshift(...messages); } }`;
+
+    expect(textsOf(closing(work))).toEqual([
+      "This repeats `send()` (line 6) in the same transaction after a producer-retriable error such as REQUEST_TIMED_OUT, which can duplicate records. Abort, then send all of the transaction's records again with a new producer. Do not resend after a failed commit.",
+    ]);
+  });
+
+  it('names both risks if they are appended to the list of the loop', () => {
+    const work = `for (const messages of queue) { try { ${SEND} } catch { queue.push(messages); } }`;
+
     expect(textsOf(closing(work))).toEqual([
       'The commit on line 7 runs even if `send()` (line 6) fails with a producer-retriable error such as REQUEST_TIMED_OUT, so records can be lost, or duplicated if resent. Abort instead of committing, recreate the producer, and rethrow the error.',
     ]);
