@@ -35,13 +35,17 @@ export const newMark = (): number => 1 << lastMark++;
 
 export type Heap = ReadonlyMap<Value, HeapObject>;
 
+/** What a new state starts with. A state copies a heap that it does not own before it changes that heap. */
+const NO_OBJECTS = new Map<Value, HeapObject>();
+const NONE: readonly never[] = [];
+
 /** The abstract state of one path. The evaluator changes it in place and forks it where the path splits. */
 export class State {
   registers: (Value | undefined)[] = [];
-  facts: readonly Fact[] = [];
-  errors: readonly ErrorRecord[] = [];
-  sessions: readonly Session[] = [];
-  pending: readonly Pending[] = [];
+  facts: readonly Fact[] = NONE;
+  errors: readonly ErrorRecord[] = NONE;
+  sessions: readonly Session[] = NONE;
+  pending: readonly Pending[] = NONE;
   recoveryBranches = NO_BRANCHES;
   /** The last operation that the running function has performed or awaited. */
   last: OperationCall | undefined;
@@ -62,8 +66,8 @@ export class State {
   skipsKnownFailures = false;
   /** The size of the heap after the last garbage collection. */
   liveSize = 0;
-  #heap = new Map<Value, HeapObject>();
-  #ownsHeap = true;
+  #heap = NO_OBJECTS;
+  #ownsHeap = false;
 
   /**
    * @param shared - The objects that outlive an entry point: what module top levels and constructors have

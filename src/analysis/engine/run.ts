@@ -38,15 +38,14 @@ interface Outcome extends Pick<Machine, 'limits'>, Pick<Wiring, 'handovers'> {}
 export function runEngine({ budget, createHost, wiringFiles, isSearch, ...parts }: Setup): Outcome {
   const module = parts.project.linted;
   let probes = 0;
-  const m: Machine = {
-    ...parts,
+  // Every step reads this object. With a spread and getters in its literal, V8 would make it a hash table.
+  const engine: Omit<Machine, 'host' | 'events'> = {
+    project: parts.project,
+    models: parts.models,
+    coverage: parts.coverage,
+    hasContract: parts.hasContract,
+    isMapping: parts.isMapping,
     values: new Values(),
-    get host() {
-      return host;
-    },
-    get events() {
-      return host.events;
-    },
     shared: new Map(),
     routine: new Set(),
     summaries: new Summaries(),
@@ -94,7 +93,9 @@ export function runEngine({ budget, createHost, wiringFiles, isSearch, ...parts 
       entryPoints.expose(state, value, registration);
     },
   };
-  const host: Host = createHost(m);
+  const m = engine as Machine;
+  const host = createHost(m);
+  Object.assign(m, { host, events: host.events });
   const wiring = new Wiring(m, wiringFiles);
   const entryPoints = new EntryPoints(m, module, budget, wiring);
   if (isSearch) budget.spent += wiring.run();

@@ -81,7 +81,7 @@ function find(key: string): Model | undefined {
 }
 
 export const modelsFor = (settings: Settings): Models => ({
-  find,
+  find: onceByKey(find),
   dataOf: taxonomyDataOf,
   isMatcher: ({ file }) => file === MATCHER_FILE,
   isGlobal,

@@ -1,9 +1,13 @@
 /* Recognises loggers, metrics and error reporters: they read their arguments and let nothing escape. */
 import { isNamed, type Settings } from '../../settings.js';
+import { oncePer } from '../../support/memoize.js';
 import { looksLikeLogging } from '../domain/name-guesses.js';
 
 const PACKAGES =
   /^(?:console\b|process\.(?:std(?:out|err)|emitWarning)|(?:pino|winston|bunyan|debug|loglevel|log4js|consola|prom-client|hot-shots|dd-trace|newrelic|rollbar|@sentry\/[^:]+|@bugsnag\/[^:]+):|util:debuglog|@nestjs\/common:Logger)/;
+
+/** An instruction has the same path on every execution. */
+const isLoggingPath = oncePer(looksLikeLogging);
 
 /**
  * Whether a call only records.
@@ -14,5 +18,5 @@ const PACKAGES =
 export function isLogger(path: readonly string[], library: string | undefined, settings: Settings): boolean {
   if (isNamed(path, settings.log)) return true;
   if (isNamed(path, settings.surface)) return false;
-  return (library !== undefined && PACKAGES.test(library)) || looksLikeLogging(path);
+  return (library !== undefined && PACKAGES.test(library)) || isLoggingPath(path);
 }

@@ -64,6 +64,13 @@ export function mayUseOnProducer(module: IrModule, method: string, producer: str
   return receivers.length === 0 || receivers.some((name) => name === producer || mentionsProducer(name));
 }
 
+/** The functions that use each name. */
+const usersIn = oncePer(({ functions }: IrModule): ReadonlyMap<string, readonly IrFunction[]> => {
+  const users = new Map<string, IrFunction[]>();
+  for (const fn of functions) for (const name of fn.names) appendTo(users, name, fn);
+  return users;
+});
+
 export interface Relevance {
   readonly functions: ReadonlySet<IrFunction>;
   /** The names in `seeds`, and the names under which other code can call the relevant functions. */
@@ -79,8 +86,7 @@ export function relevanceOf(
   seeds: readonly string[],
   known: readonly IrFunction[] = [],
 ): Relevance {
-  const users = new Map<string, IrFunction[]>();
-  for (const fn of module.functions) for (const name of fn.names) appendTo(users, name, fn);
+  const users = usersIn(module);
   const functions = reachableFrom(known, ({ parent }) => (parent ? [parent] : []));
   const names = reachableFrom([...seeds, ...[...functions].flatMap((fn) => fn.name ?? [])], (name) => {
     const using = users.get(name) ?? [];

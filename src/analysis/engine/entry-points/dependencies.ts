@@ -57,6 +57,8 @@ function exportsOf(m: Machine, value: Value): readonly string[] {
  */
 export function transactingMembersOf(m: Machine, state: State, root: Value): string[] | undefined {
   if (root.kind === 'constant') return undefined;
+  // Most arguments are unknown data, which holds nothing.
+  if (root.kind === 'term' && root.op !== 'module' && !CLIENT_SHAPES.has(root.shape?.is)) return undefined;
   const holders = new Map<Value, { readonly name: string | undefined; readonly holder: Value }[]>();
   const found: Value[] = [];
   const names = new Set<string>();
