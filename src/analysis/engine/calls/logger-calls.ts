@@ -52,7 +52,7 @@ export function doesMoreThanLog(m: Machine, callee: Value, call: Invocation): bo
   if (callee.kind !== 'closure' || !isAfterFailure(m, state)) return false;
   const callees = calleesOf(m, state, callee, [...reachable(m.values, state, [receiver], 'data')]);
   return (
-    mayPassErrorOn(callee, call) ||
+    (mayPassErrorOn(callee, call) && errorsIn(m, state, call.args) !== 0) ||
     mayEscalate(m, [callee, ...callees].flatMap(functionsIn)) ||
     passesEscalation(m, call)
   );
