@@ -72,10 +72,9 @@ export function isTransport(m: Machine, callee: Value, { state, site, args, code
 
 export function callLogger(m: Machine, callee: Value, call: Invocation): Outcome[] {
   m.host.resolved(call.site, callee, 'logger');
-
-  return [
-    returning(call.state, uninterpreted(m, callee, { ...call, args: [] }, 'logged', { shape: LOGGER })),
-  ];
+  // `trace(order)` may build a record, which differs for each order. A logged error is not in the result.
+  const args = call.code?.isDiscarded === false && errorsIn(m, call.state, call.args) === 0 ? call.args : [];
+  return [returning(call.state, uninterpreted(m, callee, { ...call, args }, 'logged', { shape: LOGGER }))];
 }
 
 /**
