@@ -17,8 +17,9 @@ function adviceFor(finding: Finding): Advice {
   if (isInConsumer) return advice`Do not resend. ${restartAdvice(finding)}`;
   const owned = ownedProducerAdvice(finding);
   if (owned && (operation === 'commit' || breaksOnFailedSend(client))) return advice`Do not resend. ${owned}`;
-  if (operation === 'commit')
+  if (operation === 'commit') {
     return advice`Do not resend. ${capitalised(RECREATE)} and ${rethrowOrGiveUp(finding)}.`;
+  }
   return breaksOnFailedSend(client)
     ? askingFor(
         'retry',

@@ -14,7 +14,7 @@ export const COMPUTING_BUILT_INS =
 export const isValueNamespace = (name: string): boolean =>
   /^(?:JSON|Math|Date|String|Number|Array)$/.test(name);
 
-/** They have no effect, and accept null and undefined. `JSON.stringify` still throws for a BigInt or a cycle. */
+/** They have no effect, and accept null and undefined. `JSON.stringify` can still throw, as for a BigInt. */
 const CONVERSIONS =
   /^(?:String|Number|Boolean|Date|(?:Aggregate|Range|Type)?Error|parse(?:Int|Float)|JSON\.stringify|(?:Math|Date)\.\w+)$/;
 
@@ -22,7 +22,7 @@ const CONVERSIONS =
 const OTHERS_WITHOUT_EFFECT =
   /^(?:BigInt|Set|Map|Buffer\.(?:from|alloc|concat)|(?:Number|Array)\.\w+|Object\.(?:keys|values|entries|fromEntries)|Promise\.(?:all|allSettled|resolve|reject)|process\.(?:uptime|hrtime))$/;
 
-/** Whether a fix may delete or skip a call. It may not for `JSON.parse`, with which programs refuse bad input. */
+/** Whether a fix may delete or skip a call. It may not for `JSON.parse`, which refuses bad input. */
 export const isRemovableBuiltIn = (name: string): boolean =>
   CONVERSIONS.test(name) || OTHERS_WITHOUT_EFFECT.test(name);
 

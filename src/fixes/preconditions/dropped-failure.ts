@@ -81,7 +81,7 @@ export function mayDropFailure(context: FixContext): boolean {
     return mentionsOf(sourceCode, fn).map(bound).some(isDroppedBy);
   }
 
-  /** A function that is stored, or given to a timer, a server or a library, has callers that are not known. */
+  /** A function that is stored, or given to a timer, a server or a library, has unknown callers. */
   function isDroppedBy(use: TSESTree.Node): boolean {
     const { parent: call } = use;
     if (call?.type !== T.CallExpression) return !isGivenToConsumer(use);

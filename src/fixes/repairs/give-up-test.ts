@@ -68,7 +68,7 @@ export function leavesGiveUpTest(
       )
       .map(({ test }) => test),
   );
-  // If the repair has replaced one of them, that was the counter, and the failure ends as after the last attempt.
+  // If the repair has replaced one of these tests, a failure ends as it did at that limit.
   if (guards.length > 0 && guards.every((test) => isKept(test, change))) return true;
   if (!isLoop(retry)) return false;
 
