@@ -1,14 +1,27 @@
 /* Tells a logger that only logs from one that may also rethrow, exit or start a recovery. */
 import { STOPPING_METHODS } from '../../domain/stopping-methods.js';
-import type { Call, IrFunction } from '../../ir/instructions.js';
+import type { Call, IrFunction, IrModule, Variable } from '../../ir/instructions.js';
+import { instructionsOf } from '../../ir/uses.js';
 import type { Node } from '../../project/references.js';
 import type { Machine } from '../machine.js';
 import { functionsNamed, isExit, mayReach } from './reached-code.js';
 
 const ESCALATING_CALLS: readonly string[] = [...STOPPING_METHODS, 'reject', 'emit', 'disconnect'];
 
+/** Whether a variable is more than the logger's own state, such as the time of its last line. */
+const isReadElsewhere = (
+  variable: Variable,
+  { functions, exports }: IrModule,
+  logger: ReadonlySet<IrFunction>,
+): boolean =>
+  [...exports.values()].includes(variable.name) ||
+  instructionsOf(
+    functions.filter((fn) => !logger.has(fn)),
+    'read',
+  ).some((read) => read.variable === variable);
+
 /** Whether an instruction throws, exits, emits, stops something, calls back or assigns shared state. */
-function escalates(node: Node): boolean {
+function escalates(node: Node, logger: ReadonlySet<IrFunction>): boolean {
   const { code, fn, sources } = node;
   if (code.op === 'throw' || isExit(node)) return true;
   if (code.op === 'call') {
@@ -16,7 +29,9 @@ function escalates(node: Node): boolean {
     const isCallback = callee?.op === 'read' && (callee.variable.depth > 0 || callee.variable.writeCount > 1);
     return isCallback || ESCALATING_CALLS.includes(code.path.at(-1) ?? '');
   }
-  if (code.op === 'write') return code.variable.depth < fn.depth;
+  if (code.op === 'write') {
+    return code.variable.depth < fn.depth && isReadElsewhere(code.variable, node.module, logger);
+  }
   if (code.op !== 'store' || fn.kind === 'constructor' || typeof code.key !== 'object') return false;
   // `entry.time = Date.now()` only fills a local object.
   const owner = sources.get(code.object)?.code;

@@ -74,11 +74,14 @@ const calleesOf = oncePer((m: Machine) =>
 );
 
 /** Whether an instruction of some functions, or of those that they may call, passes a test. */
-export const mayReach = (
+export function mayReach(
   m: Machine,
   functions: readonly IrFunction[],
-  test: (node: Node) => boolean,
-): boolean => [...reachableFrom(functions, calleesOf(m))].some((fn) => nodesIn(m, fn).some(test));
+  test: (node: Node, reached: ReadonlySet<IrFunction>) => boolean,
+): boolean {
+  const reached = reachableFrom(functions, calleesOf(m));
+  return [...reached].some((fn) => nodesIn(m, fn).some((node) => test(node, reached)));
+}
 
 /** Whether an instruction may end the process, or sets the code with which it ends. */
 export const isExit = ({ code, fn }: Node): boolean =>
