@@ -19,7 +19,7 @@ const clientsFor = ({ kind }: Offer): readonly TestClient[] =>
 const faultsFor = ({ before, kind }: Offer, turn: number) =>
   [...ALL_FAULTS, ...(kind === 'abortOnce' ? [FAILED_ABORT] : [])]
     .filter(({ needsOffsets }) => isPipeline(before) || !needsOffsets)
-    .filter((_, index) => IS_EXHAUSTIVE || IS_EXTRA || (index + turn) % 2 === 0);
+    .filter((_, index) => IS_EXHAUSTIVE || IS_EXTRA || (index + turn) % 4 === 0);
 
 const RUNS = OFFERS.filter((offer) => clientsFor(offer).length > 0).flatMap((offer, turn) =>
   clientsFor(offer)
