@@ -107,3 +107,10 @@ it.each([
     'not known whether the callers use it again',
   );
 });
+
+it("does not point a timer's note to the publisher, which would queue its runs", async () => {
+  const cwd = project({ 'a.js': timer('', 'throw error;', '', 100) });
+  const { notes } = JSON.parse((await invoked(['check', '-f', 'json'], cwd)).out) as { notes: unknown[] };
+
+  expect(notes).toMatchObject([{ recipeCommand: 'kafka-transactions recipe outbox --client kafkajs --js' }]);
+});

@@ -25,6 +25,7 @@ export interface KeptProducer {
   readonly isInjected: boolean;
   readonly isOutOfSight: boolean;
   readonly isInConsumer: boolean;
+  readonly isInTimer: boolean;
 }
 
 /** The reports of `require-application-recoverable-path` that already say that the producer is kept. */
@@ -95,6 +96,9 @@ export function keptProducersIn(source: SourceFile, analysis: Analysis): KeptPro
           isInjected,
           isOutOfSight,
           isInConsumer: ofConsumers.has(outcome),
+          isInTimer: analysis.entryPoints.some(
+            ({ isTimer, outcomes }) => isTimer && outcomes.includes(outcome),
+          ),
         };
   });
 }
@@ -119,7 +123,7 @@ function isRecoveredByCallers(
 }
 
 function noteOn(
-  { source, line, producer, client, isInConsumer, isOutOfSight }: KeptProducer,
+  { source, line, producer, client, isInConsumer, isInTimer, isOutOfSight }: KeptProducer,
   invocation: string,
 ): Note {
   const recreate = isOutOfSight
@@ -137,7 +141,12 @@ function noteOn(
     line,
     message: `A failed commit can leave ${producer} unusable, and ${fate}. ${help}`,
     ...(!isInConsumer && { recreate: producerApiOf(client) }),
-    ...recipePointer(isInConsumer ? 'consumer' : 'publisher', client, source, invocation),
+    ...recipePointer(
+      isInConsumer ? 'consumer' : isInTimer ? 'outbox' : 'publisher',
+      client,
+      source,
+      invocation,
+    ),
   };
 }
 

@@ -63,6 +63,12 @@ describe.each([
     FATAL,
   ],
   [
+    'a logger that drops repeated lines',
+    'let last; export function reportError({ message }) { if (message !== last) ship(message); last = message; ACTION }',
+    IMPORT,
+    'reportError(error);',
+  ],
+  [
     'a logger in a listener',
     FUNCTION,
     `${IMPORT} ${EVENTS} events.on('failed', (error) => reportError(error));`,
