@@ -88,6 +88,15 @@ export const looksLikeReading = (nameOrQuery: string): boolean =>
   ) && !/And[A-Z]|OrCreate/.test(nameOrQuery);
 
 /**
+ * `jobs.updateMany(…)` and `INSERT … ON CONFLICT` may claim a row. This can remove a report of overlapping
+ * transactions, if the helper then throws.
+ */
+export const looksLikeClaim = (nameOrQuery: string): boolean =>
+  wordsIn(nameOrQuery).some((word) =>
+    /^(?:update|upsert|modify|claim|conflict|ignore|incr|set|sadd)$/.test(word),
+  );
+
+/**
  * A package's `asyncHandler(route)` passes a rejection to `next()`, which Express 4 does not do itself. This
  * can add a report, because the server then survives the error and keeps its producer.
  */

@@ -7,7 +7,7 @@ import type { Site } from '../domain/sites.js';
 import { fieldNameOf, textOf, untyped, type Value } from '../domain/values.js';
 import { functionsIn, isExit, mayReach } from '../engine/calls/reached-code.js';
 import type { Entry, Machine } from '../engine/machine.js';
-import type { IrFunction } from '../ir/instructions.js';
+import type { Node } from '../project/references.js';
 import type { ClientCall, Creation } from './events.js';
 import { firstSetting, settingIn } from './settings-reader.js';
 
@@ -41,8 +41,7 @@ export function noteHandler(m: Machine, { receiver }: ClientCall, handler: Value
 }
 
 /** As in `if (!payload.restart) process.exit(1)`. */
-const testsRestart = ({ names, blocks }: IrFunction): boolean =>
-  names.has('restart') && blocks.some(({ terminator }) => terminator.op === 'branch');
+const testsRestart = ({ code, fn }: Node): boolean => code.op === 'branch' && fn.names.has('restart');
 
 export function noteListener(m: Machine, { client, receiver, invocation }: ClientCall): void {
   const consumer = consumersOf(m).get(untyped(receiver));
@@ -50,9 +49,10 @@ export function noteListener(m: Machine, { client, receiver, invocation }: Clien
   if (client !== 'kafkajs' || consumer?.hasRetries !== false || !event || !listener) return;
   if (fieldNameOf(event) !== 'CRASH' && textOf(event) !== 'consumer.crash') return;
   const functions = functionsIn(m.force(invocation.state, listener));
-  if ((consumer.mayStayDown || !functions.some(testsRestart)) && mayReach(m, functions, isExit)) {
-    consumer.exit = invocation.site;
-  }
+  if (!consumer.mayStayDown && mayReach(m, functions, testsRestart)) return;
+  // An exit code alone does not keep the consumer from restarting.
+  const ends = (node: Node): boolean => isExit(node) && (consumer.mayStayDown || node.code.op !== 'store');
+  if (mayReach(m, functions, ends)) consumer.exit = invocation.site;
 }
 
 /** Where a handler's consumer is created, if it has no retries. If it is not known, any one may be it. */

@@ -83,6 +83,13 @@ describe('a helper before the transaction', () => {
       "return db.query('SELECT 1');",
       "await db.insert('running');",
     ),
+    twins('one that throws after a check', helper('prepare'), refusing('compare'), refusing('update')),
+    twins(
+      "one with a lock's name that does not poll",
+      helper('acquire'),
+      'await db.get();',
+      'while (await db.get());',
+    ),
     twins('one that throws after a read', helper('prepare'), refusing('findOne'), refusing('updateMany')),
     twins(
       'one that writes and tests nothing',

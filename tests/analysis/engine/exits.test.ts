@@ -59,6 +59,16 @@ describe('a CRASH listener', () => {
     });
 
   itTellsApart('no-defunct-producer-reuse', [
+    [
+      'a listener that only sets the exit code',
+      program(NO_RETRIES, '() => { process.exitCode = 1; }'),
+      program(NO_RETRIES, 'stop'),
+    ],
+    [
+      'a helper that lets the consumer restart',
+      program(NO_RETRIES, `(event) => (${UNLESS_RESTARTED})(event)`),
+      program(NO_RETRIES, `(event) => (${EXIT})(event)`),
+    ],
     ['a consumer that retries first', program('', EXIT), program(NO_RETRIES, EXIT)],
     ['a listener that only logs', program(NO_RETRIES, 'console.error'), program(NO_RETRIES, '() => stop()')],
     [

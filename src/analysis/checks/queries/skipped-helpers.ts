@@ -3,18 +3,24 @@
  * executed here, and only if a report depends on whether they wait for other code.
  */
 import { addTo } from '../../../support/multimap.js';
-import { looksLikeLock, looksLikeLockArgument, looksLikeReading } from '../../domain/name-guesses.js';
+import {
+  looksLikeClaim,
+  looksLikeLock,
+  looksLikeLockArgument,
+  looksLikeReading,
+} from '../../domain/name-guesses.js';
 import { digest } from '../../domain/reachability.js';
 import { rootOf, Site } from '../../domain/sites.js';
 import { newMark, type Outcome } from '../../domain/state.js';
 import { isErrorPath, ownersOf, partsOf, textOf, type Value } from '../../domain/values.js';
 import { outerCall, type Invocation, type Machine } from '../../engine/machine.js';
 import { awaitValue, isCallResult } from '../../engine/promises.js';
+import { allInstructionsOf } from '../../ir/uses.js';
 
 /** Helpers that call helpers are followed this far. */
 const MAX_DEPTH = 3;
 
-/** A helper has awaited unknown code that may claim something, as `await jobs.updateMany(…)` can. */
+/** A helper has called unknown code that may claim something, as `await jobs.updateMany(…)` can. */
 const MAY_CLAIM = newMark();
 
 /** Whether a helper throws after such a call, as in `if (count === 0) throw new Error('already running')`. */
@@ -82,9 +88,11 @@ export class SkippedHelpers {
       .map((part) => (part.kind === 'term' ? part.name : (textOf(part) ?? '')));
     if (!code) return 0;
     if (code.path.some(looksLikeLock) || texts.some(looksLikeLockArgument)) return this.guarded;
-    if ([...code.path.slice(-2), textOf(args[0]) ?? ''].some(looksLikeReading)) return 0;
+    const names = [...code.path.slice(-2), textOf(args[0]) ?? ''];
+    const mayClaim = names.some(looksLikeClaim);
+    if (!mayClaim && names.some(looksLikeReading)) return 0;
     if (this.#running.some((helper) => helper.code?.path.some(looksLikeLock))) return this.guarded;
-    return code.isAwaited ? MAY_CLAIM : 0;
+    return mayClaim ? MAY_CLAIM : 0;
   }
 
   #mayWait({ callee: written, call }: Helper): boolean {
@@ -96,6 +104,12 @@ export class SkippedHelpers {
       this.#running.length === MAX_DEPTH ||
       m.project.isTransacting(callee.fn)
     ) {
+      return true;
+    }
+    // The analysis cannot tell what the loop in `acquireLock()` waits for, or why it throws.
+    const mayRefuse = allInstructionsOf(callee.fn).some(({ op }) => op === 'repeat' || op === 'throw');
+    if (mayRefuse && call.code?.path.some(looksLikeLock)) {
+      this.guardByName(call);
       return true;
     }
     const site = new Site(callee.fn.at);

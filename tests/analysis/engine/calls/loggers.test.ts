@@ -138,3 +138,12 @@ export class Bus extends EventEmitter {
 
   expect(new TestProject({ 'bus.ts': bus, 'watch.ts': importer }).lint('bus.ts')).toEqual([]);
 });
+
+it.each([
+  'const state = {}; export function reportError(error) { (state.sink ??= pino()).error(error); }',
+  'export function reportError(error) { ship.emit({ body: error.message }); }',
+  'export function reportError(error) { ship(error, (failure) => { if (failure) throw failure; }); }',
+  'let lines = []; export function reportError(error) { lines = [...lines, error]; setTimeout(() => ship(lines)); }',
+])("does not take a logger's housekeeping for a recovery: %s", (log) => {
+  expect(projectWith(log, IMPORT, 'reportError(error);').lint('main.ts')).toEqual(SWALLOWED);
+});
