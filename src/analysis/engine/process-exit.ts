@@ -17,8 +17,9 @@ export function withoutImpossibleReturns(
 ): Outcome[] {
   const shape = shapeOf(callee);
   const { neverReturns } = callee.kind === 'closure' ? callee.fn : shape?.is === 'function' ? shape : {};
-  if (!neverReturns || code?.isOptional || (neverReturns === 'if-awaited' && !code?.isAwaited))
+  if (!neverReturns || code?.isOptional || (neverReturns === 'if-awaited' && !code?.isAwaited)) {
     return outcomes;
+  }
   return outcomes.flatMap((outcome) => {
     const { state, value, isThrow } = outcome;
     return isThrow || (value.kind === 'promise' && value.isRejected)

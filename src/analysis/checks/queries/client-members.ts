@@ -24,8 +24,9 @@ function nameReadBy({ code }: Node): string | undefined {
 function storedUnder(name: string | undefined, { code }: Node): Operand[] {
   if (name === undefined) return [];
   if (code.op === 'store') return keyOf(code.key) === name ? [code.from] : [];
-  if (code.op === 'object')
+  if (code.op === 'object') {
     return code.properties.flatMap(({ key, value }) => (keyOf(key) === name ? value : []));
+  }
   const isAdding = code.op === 'call' && code.path.at(-2) === name && ADDING.includes(code.path.at(-1));
   return isAdding ? code.args.map(({ value }) => value) : [];
 }

@@ -56,8 +56,9 @@ function isProjectLogger(m: Machine, closure: Closure, call: Invocation, path: r
   if (m.models.isDeclaredLogger(path)) return true;
   const { fn } = closure;
   const { at } = call.site;
-  if (!m.models.isLogger(path, undefined) || m.project.isRelevant(fn) || wrapsOperation(m, call))
+  if (!m.models.isLogger(path, undefined) || m.project.isRelevant(fn) || wrapsOperation(m, call)) {
     return false;
+  }
   executedLoggers(m).add(call.site);
   return fn.at.file !== at.file && !isModelCode(at) && !doesMoreThanLog(m, closure, call);
 }

@@ -47,8 +47,9 @@ const mayPassErrorOn = ({ fn }: Closure, { code }: Invocation): boolean =>
 /** Whether the body of a function with a logger's name must be executed after a failure. */
 export function doesMoreThanLog(m: Machine, callee: Value, call: Invocation): boolean {
   const { state, receiver } = call;
-  if (callee.kind === 'bound')
+  if (callee.kind === 'bound') {
     return doesMoreThanLog(m, callee.target, { ...call, receiver: callee.receiver });
+  }
   if (callee.kind !== 'closure' || !isAfterFailure(m, state)) return false;
   const callees = calleesOf(m, state, callee, [...reachable(m.values, state, [receiver], 'data')]);
   return (

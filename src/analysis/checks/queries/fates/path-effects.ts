@@ -3,7 +3,7 @@ import { has, Status, type ErrorRecord, type Fault, type Reaction } from '../../
 import { contentsOf } from '../../../domain/heap.js';
 import { sharedAddresses } from '../../../domain/reachability.js';
 import type { Site } from '../../../domain/sites.js';
-import { State } from '../../../domain/state.js';
+import type { State } from '../../../domain/state.js';
 import { isNullish } from '../../../domain/values.js';
 import { observersOf } from '../../../engine/calls/observers.js';
 import { isOnRequest } from '../../../engine/entry-points/invoke.js';

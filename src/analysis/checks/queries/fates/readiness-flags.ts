@@ -35,8 +35,9 @@ export class ReadinessFlags implements Observer {
   /** The assignment of a flag that a failed connect has skipped. */
   leftUnsetBy({ call, site: connect }: Fault): Site | undefined {
     const creation = call?.producer.kind === 'term' ? call.producer.site : undefined;
-    if (call?.table.operation !== 'init' || !creation || rootOf(creation) !== rootOf(connect))
+    if (call?.table.operation !== 'init' || !creation || rootOf(creation) !== rootOf(connect)) {
       return undefined;
+    }
     return [...this.#routine].find(
       (store) =>
         rootOf(store) === rootOf(connect) &&
