@@ -175,9 +175,11 @@ describe('an installed package', () => {
   it('is not changed by a fix', async () => {
     const text = withProducer(`await atomically(producer, (tx) => withRetry(() => ${SEND}));`);
     const project = projectWith(BUILT, { 'app.ts': text });
-    await invoked(['check', '--fix', '--unsafe-fixes'], project.root);
+    const { out } = await invoked(['check', '--fix', '--unsafe-fixes'], project.root);
 
-    expect(readFileSync(project.path('app.ts'), 'utf8')).not.toBe(text);
+    // The package calls the function, so the removal of its retry is left to the editor.
+    expect(out).toContain('editor fix:');
+    expect(readFileSync(project.path('app.ts'), 'utf8')).toBe(text);
     for (const [name, built] of Object.entries(below(INSTALLED, BUILT))) {
       expect(readFileSync(project.path(name), 'utf8')).toBe(built);
     }
