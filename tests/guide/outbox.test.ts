@@ -83,12 +83,41 @@ it('starts no run during a slow one, and finishes that one after SIGTERM', async
   expect(close).toHaveBeenCalledOnce();
 });
 
-it('does not publish a row without a value as a tombstone', async () => {
-  const { published, log } = start([undefined]);
+it.each([{ value: undefined }, { value: [{}] }, { value: {} }, { key: 7 }, { topic: null }])(
+  'names a row with %o, and holds up its batch',
+  async (fields) => {
+    const { table, published, log } = start(['a', 'b']);
+    Object.assign(table.rows[1] ?? {}, fields);
+    await vi.advanceTimersByTimeAsync(100);
+
+    expect(published).toEqual([]);
+    expect(String(log.mock.lastCall)).toMatch(/^Error: Row 1\b/);
+  },
+);
+
+it.each([
+  ['markSent', 'a'],
+  ['setAside', 'large'],
+] as const)('backs off while %s leaves a row pending', async (method, value) => {
+  const { table, publish, published, log } = start([value]);
+  vi.spyOn(table, method).mockResolvedValueOnce();
+  await vi.advanceTimersByTimeAsync(3000);
+
+  expect(publish).toHaveBeenCalledOnce();
+  expect(log).toHaveBeenCalledTimes(3);
+  expect(log).toHaveBeenCalledWith(new Error('Row 0 is still pending after markSent() or setAside()'));
+
+  table.rows = [{ id: 1, topic: 'orders', value: 'b' }];
+  await vi.advanceTimersByTimeAsync(1000);
+  expect(published.at(-1)).toBe('b');
+});
+
+it('says so if pending() returns no array', async () => {
+  const { table, log } = start([]);
+  vi.spyOn(table, 'pending').mockResolvedValue({ rows: [] } as never);
   await vi.advanceTimersByTimeAsync(100);
 
-  expect(published).toEqual([]);
-  expect(log).toHaveBeenCalledWith(new Error('A row needs id, topic and value'));
+  expect(log).toHaveBeenCalledWith(new Error('pending() must return an array'));
 });
 
 it('refuses a second call', async () => {
