@@ -112,11 +112,13 @@ interface Frame extends Code {
  * effects of calling it.
  *
  * @param source - The file of the code, if it is not the linted one.
+ * @param isIgnored - Selects the parts whose effects are left out.
  */
 export function effectsOf(
   context: FixContext,
   code: TSESTree.Node,
   source: Source = context.sourceCode,
+  isIgnored?: (node: TSESTree.Node) => boolean,
 ): ReadonlySet<Effect> {
   const effects = new Set<Effect>();
   const active = new Set<TSESTree.Node>();
@@ -131,7 +133,7 @@ export function effectsOf(
 
   function visit(node: TSESTree.Node, frame: Frame): void {
     // Defining a function has no effect. Its body counts only where it is called.
-    if (isFunction(node)) return;
+    if (isFunction(node) || isIgnored?.(node)) return;
     const delay = delayOf(frame.source, node);
     if (delay) effects.add('sleep');
     else if (node.type === T.CallExpression) visitCall(node, frame);

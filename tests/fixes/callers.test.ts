@@ -87,15 +87,34 @@ describe('the removal of a resend', () => {
 
   const REMOVAL = 'Remove the retry, and send once. A timeout will now fail the call.';
 
+  it('is an unsafe fix if nothing calls a function that only recovers', () => {
+    const recovery = `console.error(error); await producer.disconnect().catch(() => {}); ${PARTS.recovery}`;
+
+    expect(offerFor({ send, recovery }, '', true)).toBe(`unsafe: ${REMOVAL}`);
+  });
+
+  it.each([
+    { recovery: `${PARTS.recovery} queue.nack(record);` },
+    { recovery: `${PARTS.recovery} record.done = true;` },
+    { recovery: `await Promise.allSettled([producer.disconnect(), db.remove(record)]); ${PARTS.recovery}` },
+    {
+      send: 'for (let n = 0; ; n++) try { await tx.send(record); break; } catch (e) { if (n > 2) { queue.nack(record); throw e; } }',
+    },
+    { send: `queue.ack(record); ${send}` },
+    { send: `record = await queue.pop(); ${send}` },
+  ])('is an editor fix if the function itself may discard its input (%#)', (parts) => {
+    expect(offerFor({ send, ...parts }, '', true)).toContain(
+      `editor: ${REMOVAL} Check that no caller or handler then drops`,
+    );
+  });
+
   it.each([
     THROWS,
     'export async function place(r) { try { await publish(r); } finally { await producer.disconnect(); } }',
     'await publish({}).catch(() => process.exit(1));',
-  ])('is an unsafe fix beside %s', (caller) => {
-    expect(offerFor({ send }, caller, true)).toBe(`unsafe: ${REMOVAL}`);
-  });
-
-  it.each([
+    'export async function place(r) { queue.ack(r); await publish(r); }',
+    'export const flush = (buffer) => publish(buffer.splice(0));',
+    'export async function place(r) { const sent = publish(r); try { await sent; } finally { queue.ack(r); } }',
     route('try { await publish(req.body); } catch { res.status(200).end(); }'),
     route('res.sendStatus(202); await publish(req.body);'),
     'export async function place(r) { try { await publish(r); } finally { queue.ack(r); } }',

@@ -20,6 +20,7 @@ const ATTEMPT = 'try { await tx.abort(); break; } catch';
 
 it.each([
   `do { ${ATTEMPT} {} } while (Date.now() < deadline); if (Date.now() >= deadline) process.exit(1);`,
+  `for (let n = 0; ; n++) { ${ATTEMPT} (e) { if (Date.now() > deadline) process.exit(1); if (n >= 3) throw e; } }`,
   `let wait = 1; while (wait < 99) { ${ATTEMPT} { wait *= 2; } } if (wait >= 99) process.exit(1);`,
   `const all = []; do { ${ATTEMPT} (e) { all.push(e); } } while (all.length < 3); if (all.length === 3) process.exit(1);`,
 ])('does not leave the exit unreachable: %s', (abort) => {

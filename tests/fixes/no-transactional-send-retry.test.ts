@@ -3,6 +3,9 @@ import { noTransactionalSendRetry } from '../../src/rules/no-transactional-send-
 import { kafkajs } from '../rules/clients.js';
 import { supervised } from './preludes.js';
 
+const SEND_ONCE =
+  'Remove the retry, and send once. A timeout will now fail the call. Check that no caller or handler then drops the records, or treats them as sent.';
+
 new RuleTester().run('fixes of no-transactional-send-retry', noTransactionalSendRetry, {
   valid: [],
   invalid: [
@@ -65,7 +68,7 @@ export async function publish(batches) {
           suggestions: [
             {
               messageId: 'sendOnce',
-              desc: 'Remove the retry, and send once. A timeout will now fail the call.',
+              desc: SEND_ONCE,
             },
           ],
         },
@@ -105,7 +108,7 @@ export async function publish(batches) {
           suggestions: [
             {
               messageId: 'sendOnce',
-              desc: 'Remove the retry, and send once. A timeout will now fail the call.',
+              desc: SEND_ONCE,
             },
           ],
         },
@@ -150,7 +153,7 @@ export async function publish(batches) {
           suggestions: [
             {
               messageId: 'sendOnce',
-              desc: 'Remove the retry, and send once. A timeout will now fail the call.',
+              desc: SEND_ONCE,
             },
           ],
         },
@@ -185,7 +188,7 @@ export async function publish(batches) {
           suggestions: [
             {
               messageId: 'sendOnce',
-              desc: 'Remove the retry, and send once. A timeout will now fail the call.',
+              desc: SEND_ONCE,
             },
           ],
         },
@@ -218,7 +221,7 @@ export async function publish(batches) {
           suggestions: [
             {
               messageId: 'sendOnce',
-              desc: 'Remove the retry, and send once. A timeout will now fail the call.',
+              desc: SEND_ONCE,
             },
           ],
         },

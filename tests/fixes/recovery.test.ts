@@ -49,10 +49,11 @@ describe('a resend becomes an abort', () => {
       'the process ends, with Platformatic',
       `${PLATFORMATIC}\n${supervised(run).replace('.transaction(', '.beginTransaction(')}`,
     ],
-  ])('by an unsafe fix where %s', (_, code) => {
+  ])('by an editor fix if it has a caller, where %s', (_, code) => {
     expect(offersOf(code, 'program.ts', /send-retry/)).toEqual([
       {
-        summary: 'unsafe: Remove the retry, and send once. A timeout will now fail the call.',
+        summary:
+          'editor: Remove the retry, and send once. A timeout will now fail the call. Check that no caller or handler then drops the records, or treats them as sent.',
         output: code.replace(RETRY, 'await tx.send(m);'),
       },
     ]);

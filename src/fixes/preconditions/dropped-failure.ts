@@ -4,95 +4,107 @@
  *
  *   try { await publish(message); } finally { channel.ack(message); }
  *
- * This follows the failure through the linted file. Verification finds the handlers that catch it and
- * continue.
+ * Callers are not judged: any caller of the transaction's function may do that. Verification finds the
+ * handlers that catch the failure and continue.
  */
+import { looksLikeProducer } from '../../analysis/domain/name-guesses.js';
 import { contains, enclosingFunction } from '../../support/syntax/enclosing.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
+import { isProcessExit } from '../../support/syntax/exits.js';
 import { declaredFunction } from '../../support/syntax/function-references.js';
-import type { FunctionNode } from '../../support/syntax/node-kinds.js';
+import { hasType, isFunction, type FunctionNode } from '../../support/syntax/node-kinds.js';
 import {
   discardOf,
   isChainCall,
   nextInChain,
   rejectionHandlerOf,
 } from '../../support/syntax/promise-chain.js';
-import { calledMethod } from '../../support/syntax/static-name.js';
-import { usesOf } from '../../support/syntax/variables.js';
-import { localCallee, operationsIn, performs } from '../calls.js';
-import type { FixContext } from '../candidate.js';
-import { doesOnly, mayDo, PASSIVE } from '../effects.js';
+import { calledMethod, lastNameOf } from '../../support/syntax/static-name.js';
+import { childrenOf } from '../../support/syntax/walk.js';
+import { operationsIn } from '../calls.js';
+import type { FixContext, Source } from '../candidate.js';
+import { effectsOf } from '../effects.js';
 import { mentionsOf } from './callers.js';
-import { bound, isGivenToConsumer } from './consumers.js';
 
-/** Code that runs after a failure: a `catch`, a `finally`, or the callback of such a method. */
-interface Continuation {
-  readonly code: TSESTree.Node;
-  readonly isFinally: boolean;
-}
+const ancestorsInFunction = (source: Source, node: TSESTree.Node): TSESTree.Node[] =>
+  source.getAncestors(node).filter((outer) => enclosingFunction(outer) === enclosingFunction(node));
 
-/** The continuations of a failure at a node, within its function. */
-function continuationsOf({ sourceCode }: FixContext, node: TSESTree.Node): Continuation[] {
-  const all: Continuation[] = [];
+/** The code of a node's function that runs after it fails: each `catch`, `finally`, or such a callback. */
+function codeAfterFailure(source: Source, node: TSESTree.Node): TSESTree.Node[] {
+  const all: TSESTree.Node[] = [];
   for (let call = nextInChain(node); call; call = nextInChain(call)) {
-    const isFinally = calledMethod(call)?.name === 'finally';
-    const callback = isFinally ? call.arguments[0] : rejectionHandlerOf(call);
-    if (callback) all.push({ code: declaredFunction(sourceCode, callback)?.body ?? callback, isFinally });
+    const callback = calledMethod(call)?.name === 'finally' ? call.arguments[0] : rejectionHandlerOf(call);
+    if (callback) all.push(declaredFunction(source, callback) ?? callback);
   }
-  for (const outer of sourceCode.getAncestors(node)) {
-    if (outer.type !== T.TryStatement || enclosingFunction(outer) !== enclosingFunction(node)) continue;
-    const { block, handler, finalizer } = outer;
-    if (handler && contains(block, node)) all.push({ code: handler.body, isFinally: false });
-    if (finalizer) all.push({ code: finalizer, isFinally: true });
+  for (const outer of ancestorsInFunction(source, node)) {
+    if (outer.type !== T.TryStatement) continue;
+    if (outer.handler && contains(outer.block, node)) all.push(outer.handler.body);
+    if (outer.finalizer) all.push(outer.finalizer);
   }
   return all;
 }
 
-const isAssignment = (statement: TSESTree.Node): boolean =>
-  statement.type === T.ExpressionStatement && statement.expression.type === T.AssignmentExpression;
+/** The code of a call's function that may run before it, including its arguments. */
+const codeBefore = (source: Source, call: TSESTree.Node): TSESTree.Node[] =>
+  [...ancestorsInFunction(source, call), call]
+    .flatMap((outer) => childrenOf(outer, source.visitorKeys))
+    .filter((part) => part.range[1] <= call.range[0] || part.parent === call)
+    .filter((part) => !isFunction(part) && part.type !== T.ImportDeclaration);
 
-/**
- * Whether a continuation may acknowledge or discard the work. The `catch` of the transaction itself is its
- * recovery, and so is a statement that closes the client, or `producer = create()` in a caller's `catch`.
- */
-function maySettleWork(context: FixContext, { code, isFinally }: Continuation): boolean {
-  const fn = enclosingFunction(code) ?? context.sourceCode.ast;
-  if (!isFinally && performs(context, fn, 'begin', 'send', 'abort')) return false;
-  // `.finally(ack)`
-  if (code.type === T.Identifier || code.type === T.MemberExpression) return true;
-  return (code.type === T.BlockStatement ? code.body : [code])
-    .filter((statement) => !operationsIn(context, statement).includes('close'))
-    .some((statement) =>
-      isFinally
-        ? !doesOnly(context, statement, ...PASSIVE, 'abort')
-        : !isAssignment(statement) && mayDo(context, statement, 'unknown'),
-    );
+/** Whether a node creates a producer, assigns one, or calls one of its other methods, such as `on()`. */
+function managesProducer({ analysis }: FixContext, node: TSESTree.Node): boolean {
+  if (node.type === T.AssignmentExpression) return looksLikeProducer(lastNameOf(node.left) ?? '');
+  if (node.type === T.NewExpression) return looksLikeProducer(lastNameOf(node.callee) ?? '');
+  return (
+    analysis.operationsAt(node).size === 0 &&
+    analysis.calleesAt(node).some((callee) => callee.kind === 'client' && !/consumer/i.test(callee.type))
+  );
 }
 
-export function mayDropFailure(context: FixContext): boolean {
-  const { analysis, finding, sourceCode } = context;
-  const visited = new Set<FunctionNode>();
+/** `process.exit(1)` passes a failure on, as a rethrow does. */
+const exitsWithFailure = (node: TSESTree.Node): boolean =>
+  node.type === T.CallExpression &&
+  isProcessExit(node) &&
+  node.arguments.some((code) => code.type === T.Literal && Number(code.value) > 0);
 
-  function isDroppedFrom(node: TSESTree.Node): boolean {
-    if (continuationsOf(context, node).some((next) => maySettleWork(context, next))) return true;
+export function mayDropFailure(context: FixContext): boolean {
+  const { finding, sourceCode } = context;
+  const visited = new Set<FunctionNode>();
+  const isHarmless = (node: TSESTree.Node): boolean =>
+    managesProducer(context, node) || exitsWithFailure(node);
+
+  /** Any unknown call may be an `ack(message)` or a `queue.pop()`, and any write a `buffer = []`. */
+  function mayDiscardInput(code: TSESTree.Node): boolean {
+    const effects = effectsOf(context, code, sourceCode, isHarmless);
+    return effects.has('unknown') || effects.has('write') || effects.has('exit');
+  }
+
+  const mayDiscardAround = (call: TSESTree.Node): boolean =>
+    ancestorsInFunction(sourceCode, call).some((outer) => outer.type === T.ForOfStatement && outer.await) ||
+    codeBefore(sourceCode, call).some(mayDiscardInput) ||
+    // A name, as in `.finally(ack)`, stands for unknown code.
+    codeAfterFailure(sourceCode, call).some(
+      (code) => hasType(code, [T.Identifier, T.MemberExpression]) || mayDiscardInput(code),
+    );
+
+  /** Goes from a helper such as `sendWithRetry(tx)` up to the function that begins the transaction. */
+  function isDroppedAround(node: TSESTree.Node): boolean {
+    if (mayDiscardAround(node)) return true;
     const fn = enclosingFunction(node);
     if (!fn || visited.has(fn)) return false;
     visited.add(fn);
-    return mentionsOf(sourceCode, fn).map(bound).some(isDroppedBy);
+    if (childrenOf(fn.parent, sourceCode.visitorKeys).some(({ type }) => type === T.Decorator)) return true;
+    const begins = operationsIn(context, fn).includes('begin');
+    return mentionsOf(sourceCode, fn).some((use) => {
+      const { parent: call } = use;
+      if (begins || call?.type !== T.CallExpression || (call.callee !== use && !isChainCall(call)))
+        return true;
+      return !contains(fn, call) && (discardOf(call) !== undefined || isDroppedAround(call));
+    });
   }
 
-  /** A function that is stored, or given to a timer, a server or a library, has unknown callers. */
-  function isDroppedBy(use: TSESTree.Node): boolean {
-    const { parent: call } = use;
-    if (call?.type !== T.CallExpression) return !isGivenToConsumer(use);
-    if (analysis.operationsAt(call).size === 0 && !isChainCall(call)) return true;
-    if (discardOf(call) && enclosingFunction(call)) return true;
-    // `withLock(publish)` calls it through a parameter.
-    const wrapper = call.callee === use ? undefined : localCallee(context, call);
-    const parameter = wrapper?.params[call.arguments.findIndex((argument) => argument === use)];
-    const calls = usesOf(sourceCode, parameter).flatMap(({ parent }) => parent ?? []);
-    return [call, ...calls].some(isDroppedFrom);
-  }
-
-  return isDroppedFrom(finding.node);
+  const { node, call } = finding;
+  return enclosingFunction(call) === enclosingFunction(node)
+    ? isDroppedAround(call)
+    : mayDiscardAround(call) || isDroppedAround(node);
 }

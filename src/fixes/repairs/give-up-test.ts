@@ -68,8 +68,8 @@ export function leavesGiveUpTest(
       )
       .map(({ test }) => test),
   );
-  // If the repair has replaced one of these tests, a failure ends as it did at that limit.
-  if (guards.length > 0 && guards.every((test) => isKept(test, change))) return true;
+  // Any of several limits may have been reached first.
+  if (guards.some((test) => isKept(test, change))) return true;
   if (!isLoop(retry)) return false;
 
   const inputs = [...guards, ...limitsOf(conditionsOf(retry))]
