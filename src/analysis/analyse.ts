@@ -135,6 +135,7 @@ export const analyseSource: typeof analyseTree = (sourceCode, ...rest) =>
       followed: new Set(),
       escapes: [],
       commits: [],
+      timerCommits: [],
       unloaded: [],
       unread: [],
       unsearched: [],

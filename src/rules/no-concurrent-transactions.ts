@@ -12,11 +12,21 @@ const MESSAGE_IDS = {
 } as const;
 
 /** With a queue of transactions, each tick would read the same unsent rows and queue them again. */
-const ONE_RUN_AT_A_TIME = askingFor(
-  'one-run-at-a-time',
-  'Let the whole run, including its read of what to send, end before the next begins: skip a tick while a run is in progress.',
-);
+const TIMER_ADVICE = {
+  ticks: askingFor(
+    'one-run-at-a-time',
+    'Let the whole run, including its read of what to send, end before the next begins: skip a tick while a run is in progress.',
+  ),
+  'within-run':
+    'Within a run, await each transaction before you begin the next, and skip a tick while a run is in progress.',
+  'other-callers':
+    "Make all calls take turns, each including its read of what to send, and skip a tick until that timer's last run has ended.",
+};
 
+const QUEUE = askingFor(
+  'queue',
+  'Queue the transactions, so that each begins when the one before has ended.',
+);
 const SHARE_AND_QUEUE = askingFor('queue', 'Share one between the calls, and queue their transactions.');
 
 export const noConcurrentTransactions = createRule({
@@ -31,7 +41,7 @@ export const noConcurrentTransactions = createRule({
   messages: {
     requests: {
       problem: 'Concurrent requests share this producer, which allows one open transaction at a time.',
-      help: askingFor('queue', 'Queue the transactions, so that each begins when the one before has ended.'),
+      help: '{{advice}}',
     },
     partitions: {
       problem:
@@ -40,7 +50,7 @@ export const noConcurrentTransactions = createRule({
     },
     ticks: {
       problem: 'The timer can fire while its previous run still has a transaction open on this producer.',
-      help: ONE_RUN_AT_A_TIME,
+      help: '{{advice}}',
     },
     calls: {
       problem: 'Concurrent calls share this producer, which allows one open transaction at a time.',
@@ -64,8 +74,10 @@ export const noConcurrentTransactions = createRule({
     },
   },
   kinds: ['concurrent'],
-  message: ({ detail, isInTimer }) => ({
+  message: ({ detail, timerOverlap }) => ({
     messageId: MESSAGE_IDS[detail],
-    data: { advice: isInTimer ? ONE_RUN_AT_A_TIME : SHARE_AND_QUEUE },
+    data: {
+      advice: timerOverlap ? TIMER_ADVICE[timerOverlap] : detail === 'same-id' ? SHARE_AND_QUEUE : QUEUE,
+    },
   }),
 });

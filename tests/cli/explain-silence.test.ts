@@ -112,5 +112,6 @@ it("does not point a timer's note to the publisher, which would queue its runs",
   const cwd = project({ 'a.js': timer('', 'throw error;', '', 100) });
   const { notes } = JSON.parse((await invoked(['check', '-f', 'json'], cwd)).out) as { notes: unknown[] };
 
-  expect(notes).toMatchObject([{ recipeCommand: 'kafka-transactions recipe outbox --client kafkajs --js' }]);
+  expect(notes).toMatchObject([{ kind: 'kept-producer' }]);
+  expect(notes[0]).not.toHaveProperty('recipeCommand');
 });

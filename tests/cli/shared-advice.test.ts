@@ -100,11 +100,61 @@ const recipesFor = async (text: string): Promise<Set<string | undefined>> =>
     ),
   );
 
-it('points every report in a timer to the outbox relay', async () => {
-  const text = `${KAFKAJS}setInterval(async () => { ${TRANSACTION} }, 500);`;
+describe('the advice for a timer', () => {
+  const RUN = `${KAFKAJS}async function run() { ${TRANSACTION} }`;
+  const ROUTE = "import express from 'express'; express().post('/', run);";
+  const PUBLISH = 'async function publish() { const tx = await producer.transaction(); await tx.commit(); }';
+  const OWN_PRODUCER = PUBLISH.replace('producer', "new Kafka({}).producer({ transactionalId: 'own' })");
 
-  expect(await recipesFor(text)).toEqual(new Set(['outbox']));
-  expect(await printed(text)).not.toContain('recipe publisher');
+  it('names the outbox relay only for overlapping ticks', async () => {
+    const { reports } = await checked(project({ 'a.js': `${RUN} await run(); setInterval(run, 500);` }));
+
+    expect(reports.filter(({ recipeCommand }) => recipeCommand)).toMatchObject([
+      {
+        rule: 'no-concurrent-transactions',
+        recipeCommand: 'kafka-transactions recipe outbox --client kafkajs --js',
+      },
+    ]);
+    expect(reports.map(({ help }) => help).join()).not.toContain('rethrow');
+  });
+
+  it.each([
+    "import { Interval } from '@nestjs/schedule'; export class A { @Interval(500) tick() { return run(); } }",
+    "import { Cron } from '@nestjs/schedule'; export class A { @Cron('* * * * *') tick() { return run(); } }",
+    "import cron from 'node-cron'; cron.schedule('* * * * *', run);",
+    "import { CronJob } from 'cron'; new CronJob('* * * * *', run);",
+    "import { CronJob } from 'cron'; CronJob.from({ onTick: run });",
+    'setInterval(run, 60_000);',
+    `${ROUTE} setInterval(run, 500);`,
+  ])('names no recipe for %s', async (timer) => {
+    const { out } = await invoked(['check', '-f', 'json'], project({ 'a.ts': RUN + timer }));
+
+    expect(out).toContain('no-abort-after-commit');
+    expect(out).not.toContain('recipeCommand');
+  });
+
+  it.each([PUBLISHER, `${KAFKAJS}export ${PUBLISH}`])(
+    'names no queue in the file that it calls (%#)',
+    async (helper) => {
+      const timer =
+        "import { publish } from './a.js'; setInterval(() => publish().catch(console.error), 500);";
+      const folder = project({ 'a.js': helper, 'b.js': timer });
+
+      expect(await printed(helper)).toContain('recipe publisher');
+      expect((await invoked(['check', '-f', 'json'], folder)).out).not.toContain('recipe publisher');
+    },
+  );
+
+  it.each([
+    [
+      'Within a run, await',
+      `${KAFKAJS}${OWN_PRODUCER} setInterval(() => Promise.all([1, 2].map(publish)), 500);`,
+    ],
+    ['Make all calls take turns', `${RUN} setInterval(() => run(), 500); setInterval(() => run(), 900);`],
+    ['Make all calls take turns', `${RUN} ${ROUTE} setInterval(run, 500);`],
+  ])('says "%s" if more than its ticks overlap (%#)', async (help, text) => {
+    expect(await printed(text)).toContain(help);
+  });
 });
 
 it('does not take a route that sends offsets for a consumer', async () => {

@@ -24,6 +24,8 @@ export class Coverage {
   readonly sides = new Map<Location, readonly [yes: Side, no: Side]>();
   /** The branches that a path without an error has reached. */
   readonly routineBranches = new Set<Location>();
+  /** The entry points that a timer or a scheduler calls, whatever else calls them too. */
+  readonly scheduled = new Set<IrFunction>();
   #current: IrFunction;
 
   /** @param isSkipped - Whether to leave out the entry point of the function at a location. */

@@ -59,6 +59,9 @@ export function entryKindOf(name: string, file: string): EntryKind | undefined {
   return kind && name.startsWith('express:') && !doesExpressCatch(file) ? 'bare-request' : kind;
 }
 
+export const isScheduler = (name: string): boolean =>
+  /^(?:@nestjs\/schedule|node-cron|cron|croner|node-schedule|toad-scheduler|agenda):/.test(name);
+
 export function jobQueueOf(name: string, options?: ReadonlyMap<string, unknown>): JobQueue | undefined {
   const [, , ...queues] = REGISTRATIONS.find(([pattern]) => pattern.test(name)) ?? [];
   return queues.find(({ option }) => option === undefined || options?.has(option));

@@ -20,6 +20,7 @@ import { decorateMethod } from './decorators.js';
 import { EVENT_NATIVES } from './events.js';
 import {
   entryKindOf,
+  isScheduler,
   isNonBlockingMiddleware,
   jobQueueOf,
   returnsApplication,
@@ -88,6 +89,7 @@ export const modelsFor = (settings: Settings): Models => ({
   singletonOf,
   resolveServices,
   entryKindOf,
+  isScheduler,
   jobQueueOf,
   routeKindOf,
   returnsApplication,

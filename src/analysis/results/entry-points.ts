@@ -1,6 +1,5 @@
 /* Describes the entry points of a run in terms of the linted file's nodes. */
 import type { TSESTree } from '@typescript-eslint/utils';
-import { rootOf } from '../domain/sites.js';
 import { rowsIn } from '../domain/variants.js';
 import { isArgument } from '../engine/entry-points/invoke.js';
 import type { IrFunction } from '../ir/instructions.js';
@@ -9,10 +8,7 @@ import type { EntryPoint, ErrorOutcome } from '../result.js';
 import type { Run } from './runs/run-checks.js';
 import { appendTo } from '../../support/multimap.js';
 
-export function entryPointsOf(
-  { coverage, fates, project, consumers, timers }: Run,
-  nodes: Nodes,
-): EntryPoint[] {
+export function entryPointsOf({ coverage, fates, project, consumers }: Run, nodes: Nodes): EntryPoint[] {
   const outcomes = new Map<IrFunction, ErrorOutcome[]>();
   const seen = new Set<string>();
   for (const { entry, faults, ...end } of fates) {
@@ -43,9 +39,6 @@ export function entryPointsOf(
     steps,
     outcomes: outcomes.get(fn) ?? [],
     isConsumer: consuming.has(fn),
-    isTimer:
-      timers.size > 0 &&
-      fates.some(({ entry, faults }) => entry === fn && faults.some(({ site }) => timers.has(rootOf(site)))),
     lateFailures: Array.from(lateFailures, ({ chain }) => chain.flatMap(({ at }) => nodes.get(at) ?? [])),
   }));
 }

@@ -112,6 +112,9 @@ export function footprintOf(run: Run): Footprint {
     followed: followedCalls(run),
     escapes: [...escapes.values()],
     commits,
+    timerCommits: [...run.operations.values()]
+      .filter(({ table, site }) => table.operation === 'commit' && run.timers.has(rootOf(site)))
+      .map(({ site }) => lineKeyOf(userSite(site).at)),
     unloaded,
     unread: run.project.excluded,
     unsearched: unsearchedEntries(run),

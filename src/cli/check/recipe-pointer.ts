@@ -4,14 +4,14 @@
  */
 import { dirname } from 'node:path';
 import { valueFor } from '../../analysis/checks/finding-kind.js';
-import type { Finding } from '../../analysis/result.js';
+import type { Finding, Footprint } from '../../analysis/result.js';
 import type { ClientId } from '../../clients/index.js';
 import { clientsAt, type Client } from '../client-choice.js';
 import type { RecipeName } from '../recipes.js';
 import type { SourceFile } from '../source-file.js';
 import { DESCRIPTORS } from '../kind-descriptors.js';
 import type { Remedy } from '../../rules/messages/remedies.js';
-import type { RecipePointer } from './result.js';
+import type { RecipePointer, Report } from './result.js';
 
 const DESCRIPTIONS: Readonly<Record<RecipeName, string>> = {
   publisher: 'a publisher that queues its calls and replaces its producer',
@@ -31,6 +31,9 @@ const SHOWN_REMEDIES: Readonly<Record<RecipeName, readonly Remedy[]>> = {
 const agreesWith = (recipe: RecipeName, remedies: readonly Remedy[]): boolean =>
   SHOWN_REMEDIES[recipe].some((remedy) => remedies.includes(remedy));
 
+/** These recipes queue their calls, so each tick of a timer would queue the same unsent rows again. */
+const isQueueing = (recipe: RecipeName | undefined): boolean => recipe === 'publisher' || recipe === 'retry';
+
 function recipeFor(finding: Finding, remedies: readonly Remedy[]): RecipeName | undefined {
   const { isInConsumer, startsConsumer, hasRunner, producerOwner } = finding;
   if (hasRunner || producerOwner !== undefined) return undefined;
@@ -38,8 +41,9 @@ function recipeFor(finding: Finding, remedies: readonly Remedy[]): RecipeName | 
   if (isInConsumer || startsConsumer) return recipe || remedies.includes('exit') ? 'consumer' : undefined;
   const fits = recipe !== undefined && agreesWith(recipe, remedies);
   const chosen = !fits && remedies.includes('recreate') ? 'publisher' : recipe;
-  // The publishers queue their calls, so each tick of a timer would queue the same unsent rows again.
-  return chosen && finding.isInTimer ? 'outbox' : chosen;
+  // The relay keeps only its own ticks apart.
+  if (chosen === 'outbox') return finding.timerOverlap === 'ticks' ? chosen : undefined;
+  return finding.timerOverlap && isQueueing(chosen) ? undefined : chosen;
 }
 
 /**
@@ -91,5 +95,24 @@ export function recipePointerFor(
   invocation: string,
 ): RecipePointer | undefined {
   const recipe = recipeFor(finding, remedies);
-  return recipe && recipePointer(recipe, finding.client, file, invocation, !agreesWith(recipe, remedies));
+  const pointer =
+    recipe && recipePointer(recipe, finding.client, file, invocation, !agreesWith(recipe, remedies));
+  return pointer && isQueueing(recipe) ? { ...pointer, queuedCommits: finding.commits() } : pointer;
+}
+
+/** Whether a timer or a scheduled job in any checked file reaches one of some commits. */
+export const isReachedByTimer = (commits: readonly string[], footprints: readonly Footprint[]): boolean =>
+  footprints.some(({ timerCommits }) => timerCommits.some((commit) => commits.includes(commit)));
+
+/** A helper's file is analysed without its callers, so only the whole run shows that a timer calls it. */
+export function withoutQueueForTimers(
+  { queuedCommits = [], ...report }: Report,
+  footprints: readonly Footprint[],
+): Report {
+  if (isReachedByTimer(queuedCommits, footprints)) {
+    delete report.recipe;
+    delete report.recipeCommand;
+    delete report.recipeIsAlternative;
+  }
+  return report;
 }

@@ -237,7 +237,12 @@ export function callThrough(m: Machine, callee: Value, call: Invocation, isTrace
  * Runs the callbacks of an unknown call now if they can affect the current transaction or error. The others
  * become entry points.
  */
-function runCallbacks(m: Machine, call: Invocation, registered: readonly Registered[]): Outcome[] {
+function runCallbacks(
+  m: Machine,
+  callee: Value,
+  call: Invocation,
+  registered: readonly Registered[],
+): Outcome[] {
   const { state, site } = call;
   let outcomes = [returning(state, m.values.undefined)];
   const isFailing = mayReact(m, call);
@@ -257,7 +262,8 @@ function runCallbacks(m: Machine, call: Invocation, registered: readonly Registe
       );
     }
     if (!runsNow || (registration && !isFailing)) {
-      m.expose(state, arg, registration ?? { kind: 'callback' });
+      const isScheduled = m.models.isScheduler(libraryNameOf(callee) ?? '');
+      m.expose(state, arg, { kind: 'callback', ...registration, isScheduled });
     }
     if (!runsNow) continue;
     const inner = callbackInvocation(m, arg, call);
@@ -307,7 +313,7 @@ export function callUnknown(m: Machine, callee: Value, call: Invocation, isOpaqu
   if (call.state.errors.length > 0 && isStopping(callee, receiver)) {
     markStopped(m, call, mayReact(m, call));
   }
-  return runCallbacks(m, call, registeredBy(m, callee, call)).flatMap(({ state, value, isThrow }) => {
+  return runCallbacks(m, callee, call, registeredBy(m, callee, call)).flatMap(({ state, value, isThrow }) => {
     const given = [...args, ...(call.rest ? [call.rest] : []), ...(isOpaque ? [receiver] : []), value];
     const taint = escape(m, state, [...given, ...inferredProducersIn(m, state, args)], site);
     // A call such as `callback(null, result)` signals success, so its arguments are ignored when effects are

@@ -134,13 +134,15 @@ export class EntryPoints {
     const isWrapped = decorators.some(
       ({ specifier, name = '' }) => !models.isNonBlockingMiddleware(`${specifier}:${name}`),
     );
-    return kind && { ...entry, kind, middleware: isWrapped ? [values.term('unknown')] : [] };
+    const isScheduled = decorators.some(({ specifier }) => models.isScheduler(`${specifier}:`));
+    return kind && { ...entry, kind, isScheduled, middleware: isWrapped ? [values.term('unknown')] : [] };
   }
 
   #add(entry: Entry): void {
     const fn = this.#functionOf(entry);
     const key = entry.receiver ? this.m.values.bound(entry.callee, entry.receiver) : entry.callee;
     if (fn) this.m.coverage.registered(fn);
+    if (fn && entry.isScheduled) this.m.coverage.scheduled.add(fn);
     if (!fn || ((this.#kinds.has(key) || this.wiring.argumentsOf(fn)) && entry.kind === 'exported')) return;
     if (entry.kind === 'exported' && costlyMainsOf(this.m).has(fn)) return;
     const decorated = entry.kind === 'exported' && this.#decorated(entry, fn);

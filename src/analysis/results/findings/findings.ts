@@ -27,6 +27,7 @@ import { isMistakeOfPackage } from './package-mistakes.js';
 import { lineKeyOf } from '../line-key.js';
 import { isAbortUnguarded, isLastHandler } from './rethrows.js';
 import type { Environment, Run } from '../runs/run-checks.js';
+import { timerOverlapOf } from './timers.js';
 import { mayBeWrapped } from './wrapped-producers.js';
 
 export type Nodes = ReadonlyMap<Location, TSESTree.Node>;
@@ -137,7 +138,7 @@ function findingOf(report: Report, nodes: Nodes, run: Run): Finding | undefined 
       remoteRelated: remote(report.related),
       hasRunner: [report.call, report.related, fault?.begin].some(isInRunner),
       isInConsumer,
-      isInTimer: run.timers.has(rootOf(report.call)),
+      timerOverlap: timerOverlapOf(report, run),
       catchesBadRecords: isInConsumer && catchesBadRecords(firstHandler, nodes, run),
       startsConsumer: startsConsumer(report, run),
       isLastHandler: fault?.handler !== undefined && isLastHandler(fault.handler, nodes, run),

@@ -23,7 +23,7 @@ function handlerOf(node: TSESTree.Node): TSESTree.Node | undefined {
 }
 
 /** Whether nothing would catch what a handler throws, as in `setInterval(() => flush().catch(handler))`. */
-export function isLastHandler(handler: Site, nodes: Nodes, { detached }: Run): boolean {
+function isUncaught(handler: Site, nodes: Nodes, { detached }: Run): boolean {
   for (const { at } of handler.chain.toReversed()) {
     const node = nodes.get(at);
     if (!node) continue;
@@ -33,6 +33,16 @@ export function isLastHandler(handler: Site, nodes: Nodes, { detached }: Run): b
   }
   return detached.has(rootOf(handler));
 }
+
+/** A timer counts even if the report's own path is another, as with `await run(); setInterval(run)`. */
+export const isLastHandler = (handler: Site, nodes: Nodes, run: Run): boolean =>
+  isUncaught(handler, nodes, run) ||
+  run.reports.some(
+    ({ fault }) =>
+      fault?.handler?.at === handler.at &&
+      run.timers.has(rootOf(fault.handler)) &&
+      isUncaught(fault.handler, nodes, run),
+  );
 
 /**
  * Whether `no-unguarded-abort` would report the abort of a report next. That rule is also silent while the

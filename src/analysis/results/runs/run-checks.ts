@@ -83,8 +83,12 @@ export interface Run {
   readonly consumers: ReadonlyMap<Site, IrFunction>;
   /** The entry points whose errors nobody catches, such as the callbacks of timers. */
   readonly detached: ReadonlySet<Site>;
-  /** The entry points with an operation that an interval timer calls. */
+  /** The entry points with an operation that a timer or a scheduler calls. */
   readonly timers: ReadonlySet<Site>;
+  /** The same, together with the others that are known to be called again, such as routes. */
+  readonly repeated: ReadonlySet<Site>;
+  /** The begins that a path reaches before it has awaited an earlier transaction. */
+  readonly parallelBegins: ReadonlySet<Site>;
   /** For each begin, the installed package that holds its producer, if one does. */
   readonly producerOwners: ReadonlyMap<Site, string | undefined>;
   /** The places in the module that create a producer from settings that are not fully known there. */
@@ -144,6 +148,8 @@ function runOnce(
   const escapes = new Map<Site, Escape>();
   const consumers = new Map<Site, IrFunction>();
   const timers = new Set<Site>();
+  const repeated = new Set<Site>();
+  const parallelBegins = new Set<Site>();
   const detached = new Set<Site>();
   const producerOwners = new Map<Site, string | undefined>();
   const noteOperation = (event: OperationEvent): void => {
@@ -151,7 +157,10 @@ function runOnce(
     operations.set(site, call);
     if (traitsOf(m.entry).isDetached) detached.add(rootOf(site));
     if (operation === 'begin') producerOwners.set(site, packageHolding(m, call.producer, invocation));
-    if (traitsOf(m.entry).overlap === 'ticks') timers.add(rootOf(site));
+    if (m.coverage.scheduled.has(m.coverage.current)) timers.add(rootOf(site));
+    if (timers.has(rootOf(site)) || traitsOf(m.entry).repeats) repeated.add(rootOf(site));
+    if (operation === 'begin' && event.state.pending.some((other) => other.call.begin))
+      parallelBegins.add(site);
     if (isConsuming(event)) consumers.set(rootOf(site), m.coverage.current);
     if (call.begin && operation !== 'begin') {
       addTo(continued, call.begin, operation);
@@ -244,6 +253,8 @@ function runOnce(
     consumers,
     detached,
     timers,
+    repeated,
+    parallelBegins,
     producerOwners,
     unknownSettings,
     escapes,

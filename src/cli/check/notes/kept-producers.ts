@@ -11,7 +11,7 @@ import { appendTo } from '../../../support/multimap.js';
 import { enclosingFunction } from '../../../support/syntax/enclosing.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../../support/syntax/estree.js';
 import { contextOf, type SourceFile } from '../../source-file.js';
-import { recipePointer } from '../recipe-pointer.js';
+import { isReachedByTimer, recipePointer } from '../recipe-pointer.js';
 import { producerApiOf } from '../recreation.js';
 import { KEPT_PRODUCER, type Note, type Report } from '../result.js';
 
@@ -25,7 +25,6 @@ export interface KeptProducer {
   readonly isInjected: boolean;
   readonly isOutOfSight: boolean;
   readonly isInConsumer: boolean;
-  readonly isInTimer: boolean;
 }
 
 /** The reports of `require-application-recoverable-path` that already say that the producer is kept. */
@@ -96,9 +95,6 @@ export function keptProducersIn(source: SourceFile, analysis: Analysis): KeptPro
           isInjected,
           isOutOfSight,
           isInConsumer: ofConsumers.has(outcome),
-          isInTimer: analysis.entryPoints.some(
-            ({ isTimer, outcomes }) => isTimer && outcomes.includes(outcome),
-          ),
         };
   });
 }
@@ -123,7 +119,8 @@ function isRecoveredByCallers(
 }
 
 function noteOn(
-  { source, line, producer, client, isInConsumer, isInTimer, isOutOfSight }: KeptProducer,
+  { source, line, producer, client, isInConsumer, isOutOfSight }: KeptProducer,
+  isInTimer: boolean,
   invocation: string,
 ): Note {
   const recreate = isOutOfSight
@@ -141,12 +138,8 @@ function noteOn(
     line,
     message: `A failed commit can leave ${producer} unusable, and ${fate}. ${help}`,
     ...(!isInConsumer && { recreate: producerApiOf(client) }),
-    ...recipePointer(
-      isInConsumer ? 'consumer' : isInTimer ? 'outbox' : 'publisher',
-      client,
-      source,
-      invocation,
-    ),
+    ...((isInConsumer || !isInTimer) &&
+      recipePointer(isInConsumer ? 'consumer' : 'publisher', client, source, invocation)),
   };
 }
 
@@ -171,10 +164,9 @@ export function keptProducerNotes(
     const first = own.reduce((a, b) => (b.line < a.line ? b : a));
     const file = realPathOf(first.source.path);
     const isOutOfSight = own.every((commit) => commit.isOutOfSight);
-    return {
-      ...noteOn({ ...first, isOutOfSight }, invocation),
-      commitKeys: own.map(({ line }) => lineKeyOf({ file, line })),
-    };
+    const commitKeys = own.map(({ line }) => lineKeyOf({ file, line }));
+    const isInTimer = isReachedByTimer(commitKeys, footprints);
+    return { ...noteOn({ ...first, isOutOfSight }, isInTimer, invocation), commitKeys };
   });
 }
 
