@@ -207,6 +207,20 @@ export const f = (r) => ({ job: new Guard().schedule(() => placeOrder(r).catch((
     ]);
   });
 
+  it("is followed through a database's callback in the iteration after a failure", async () => {
+    const text = `import knex from 'knex'; import { Kafka } from 'kafkajs';
+const db = knex({}), producer = new Kafka({}).producer({ transactionalId: 'a' });
+await producer.connect();
+async function drain(trx) {
+  const tx = await producer.transaction();
+  await tx.send({ topic: 't', messages: await trx('outbox') });
+  await tx.commit();
+}
+for (;;) await db.transaction((trx) => drain(trx)).catch(console.error);`;
+
+    expect((await textsIn({ ...USED, 'a.js': text })).notes).toEqual([]);
+  });
+
   it('is followed through a library call whose result is returned', async () => {
     const text = `import Guard from 'guard'; import { placeOrder } from './orders.js';
       export const f = (r) => new Guard().schedule(() => placeOrder(r));`;

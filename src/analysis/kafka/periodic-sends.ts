@@ -14,6 +14,7 @@ import {
   Flag,
   hasFlag,
   libraryNameOf,
+  ownersOf,
   partsOf,
   type Term,
   type Value,
@@ -32,6 +33,7 @@ interface Change {
 class Successes {
   readonly loops = new Set<Location>();
   readonly timers = new Set<Location>();
+  readonly pauses = new Set<Site>();
   /** For each begin, the records that were committed just before it. */
   readonly committed = new Map<Site | undefined, Set<Term>>();
   /** The records of each send. */
@@ -47,7 +49,7 @@ const followsCommit = ({ isRoutine, sessions }: State): boolean =>
   isRoutine && sessions.some(({ phase }) => phase === 'committed');
 
 export function periodicSends(m: Machine): Observer {
-  const { loops, timers, committed, sent, tests, changes } = successesOf(m);
+  const { loops, timers, pauses, committed, sent, tests, changes } = successesOf(m);
   const noteChange = (state: State, site: Site, change: Change): void => {
     if (state.errors.some((error) => error.table && !has(error, Status.Restarted))) {
       changes.set(site, undefined);
@@ -77,7 +79,9 @@ export function periodicSends(m: Machine): Observer {
       }
     },
     scheduled(state, timer) {
-      if (followsCommit(state)) timers.add(timer.at);
+      if (!followsCommit(state)) return;
+      timers.add(timer.at);
+      pauses.add(timer);
     },
     operation({ state, site, operation, session, payload }) {
       if (!state.isRoutine) return;
@@ -115,15 +119,24 @@ const hasInput = (payload: Term): boolean =>
  * Whether only a success changes what a loop sends or tests, so that the loop repeats the work that fails:
  *
  *   while (!row.isSent) try { await publish(row.text); await row.markSent(); } catch { … }
+ *
+ * A loop that sends the time, or pauses after a success, may be a heartbeat that extends a lease. There, the
+ * change must concern both the records and the test.
  */
 function advancesOnSuccess(m: Machine, loop: Site, payload: Term): boolean {
-  const { tests, changes } = successesOf(m);
+  const { tests, changes, pauses } = successesOf(m);
   const tested = [...tests]
     .flatMap(([site, test]) => (site.caller === loop.caller && isWithin(site, loop) ? partsOf(test) : []))
     .flatMap((part) => [part, ...partsOf(m.awaited.get(part) ?? part)]);
-  const isRead = ({ receiver = m.values.undefined, args }: Change): boolean =>
-    (partsOf(payload).includes(receiver) && !readsClock(payload)) ||
-    [receiver, ...args].some((value) => tested.includes(value));
+  // All parameters derive from one `arguments` term, which does not relate them.
+  const sent = partsOf(payload).filter((part) => part.kind !== 'term' || part.op !== 'arguments');
+  const mayBeHeartbeat = readsClock(payload) || [...pauses].some((pause) => isWithin(pause, loop));
+  const isRead = ({ receiver = m.values.undefined, args }: Change): boolean => {
+    const changed = [receiver, ...args].filter((value) => tested.includes(value));
+    return mayBeHeartbeat
+      ? changed.flatMap(ownersOf).some((value) => sent.includes(value))
+      : changed.length > 0 || sent.includes(receiver);
+  };
   return (
     hasInput(payload) &&
     [...changes].some(([site, change]) => change && isWithin(site, loop) && isRead(change))

@@ -16,9 +16,15 @@ const SET_UP_WITH_KEY = new RegExp(`${APPLICATION}(?:${VERB}|route|set|engine|pa
 export const returnsApplication = (name: string, argumentCount: number): boolean =>
   SET_UP.test(name) || (argumentCount > 1 && SET_UP_WITH_KEY.test(name));
 
+const CONTROLLERS = '^(?:routing-controllers|tsoa|@tsoa/runtime)';
+
+/** Whether a specifier, or a name such as `tsoa:Post`, is of a package that mounts controllers. */
+export const isControllerPackage = (name: string): boolean => new RegExp(`${CONTROLLERS}(?::|$)`).test(name);
+
 const BULL: JobQueue = {
   emitters: /bull|^@nestjs/,
   failures: /^(?:global:)?failed$|^On\w+(?:Failed|Event)$/,
+  waits: /^(?:finished|waitUntilFinished)$/,
 };
 const AGENDA: JobQueue = { emitters: /agenda/, failures: /^(?:fail|complete|retry)\b/ };
 const SQS: JobQueue = { emitters: /sqs-consumer/, failures: /^processing_error$/, option: 'handleMessage' };
@@ -37,13 +43,13 @@ const REGISTRATIONS: readonly (readonly [RegExp, EntryKind, ...JobQueue[]])[] = 
   // bull 4.16, lib/queue.js; @nestjs/bull 12.0, bull.explorer.js
   [/^(?:bull:\w*\(\)\.process|@nestjs\/bull:Process)$/, 'job', BULL],
   // pg-boss 10.4, src/manager.js: a failed job emits no event.
-  [/^pg-boss:\w*\(\)(?:\.start\(\))?\.work$/, 'job'],
+  [/^pg-boss:\w*\(\)(?:\.start\(\))?\.work$/, 'job', { emitters: /pg-boss/ }],
   // agenda 6.2, Job.js
   [/^agenda:\w*\(\)\.define$/, 'job', AGENDA],
   // sqs-consumer 14.2, consumer.js
   [/^sqs-consumer:Consumer(?:\.create)?$/, 'job', SQS, SQS_BATCH],
   // routing-controllers 0.11, RoutingControllers.js; @tsoa/cli 6.6, templates/express.hbs
-  [new RegExp(`^(?:routing-controllers|tsoa|@tsoa/runtime):${VERB}$`, 'i'), 'request'],
+  [new RegExp(`${CONTROLLERS}:${VERB}$`, 'i'), 'request'],
 ];
 
 /**

@@ -21,6 +21,7 @@ import { EVENT_NATIVES } from './events.js';
 import {
   entryKindOf,
   isScheduler,
+  isControllerPackage,
   isNonBlockingMiddleware,
   jobQueueOf,
   returnsApplication,
@@ -93,6 +94,7 @@ export const modelsFor = (settings: Settings): Models => ({
   jobQueueOf,
   routeKindOf,
   returnsApplication,
+  isControllerPackage,
   isNonBlockingMiddleware,
   isLibraryModel,
   isLogger: (path, library) => isLogger(path, library, settings),

@@ -32,6 +32,14 @@ export const INTRINSICS: ReadonlyMap<string, Native> = new Map<string, Native>([
       returning(state, m.values.constant(false)),
     ],
   ],
+  // Tells the checks that a timer without a callback is set.
+  [
+    'startTimer',
+    computing((m, { state, site }) => {
+      m.events.scheduled(state, site);
+      return m.values.undefined;
+    }),
+  ],
   // Whether an optional argument is there. An unknown value is.
   ['isGiven', computing((m, _, value) => m.values.constant(!isNullish(value)))],
   // A middleware's `next`. It sets the cell that is its receiver, unless a lock or a queue calls it, as in

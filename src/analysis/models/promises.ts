@@ -92,6 +92,7 @@ function withResolvers() {
   return { promise, resolve, reject };
 }
 async function sleep(delay, value) {
+  startTimer();
   return value;
 }
 async function immediate(value) {

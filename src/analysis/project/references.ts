@@ -102,10 +102,14 @@ export class References {
   /** The use at which `escapes` last gave up. */
   lastEscape: Node | undefined;
 
-  /** @param crossesFiles - If false, an imported value is unknown and an exported one escapes. */
+  /**
+   * @param crossesFiles - If false, an imported value is unknown and an exported one escapes.
+   * @param ignoresUnusedExports - If true, an export that no file of the workspace uses does not escape.
+   */
   constructor(
     private readonly project: ProjectModules,
     private readonly crossesFiles: boolean,
+    private readonly ignoresUnusedExports = false,
   ) {}
 
   #fileOf(specifier: string, { file }: IrModule): string | undefined {
@@ -179,6 +183,7 @@ export class References {
   }
 
   #importsOf(module: IrModule, keys: readonly string[]): Flow {
+    if (this.ignoresUnusedExports && !this.project.mayImport(module.file, keys[0] ?? '')) return [];
     const inImporter = (importer: IrModule | undefined): Flow => {
       if (!importer) return undefined;
       const isOurs = (specifier: string): boolean => this.#fileOf(specifier, importer) === module.file;
@@ -211,7 +216,7 @@ export class References {
       const imports = names.map(([name]) => this.#importsOf(module, [name, ...keys]));
       const readers = all([holding(find(module, 'read', code.variable), keys), ...imports]);
       // No known file uses the export, so some other code does.
-      return names.length > 0 && readers?.length === 0 ? undefined : readers;
+      return names.length > 0 && readers?.length === 0 && !this.ignoresUnusedExports ? undefined : readers;
     }
     const name = code.op === 'store' ? keyOf(code.key) : undefined;
     if (code.op !== 'store' || name === undefined) return undefined;

@@ -96,7 +96,7 @@ export const decorationsIn = (code: string): string[] =>
 const ERROR_HANDLER =
   /\.setErrorHandler\b|\.onError\(|['"]onError['"]|@Catch\(|\bNestInterceptor\b|\.use\(|['"]koa['"]|@Middleware\(|\bExpressErrorMiddlewareInterface\b/;
 const FAILURE_LISTENER =
-  /\.(?:on|once|addListener)\(\s*['"`](?:global:)?fail|['"](?:processing_error|sqs-consumer)['"]|@On(?:Worker|Queue|GlobalQueue)/;
+  /\.(?:on|once|addListener)\(\s*['"`](?:global:)?fail|['"](?:processing_error|sqs-consumer)['"]|@On(?:Worker|Queue|GlobalQueue)|\.finished\(\)|\.waitUntilFinished\(/;
 
 /** Whether a text may define or register a server's error handler. */
 export const mayHaveErrorHandler = (code: string): boolean =>
@@ -137,3 +137,10 @@ export function mayCall(code: string, name: string): boolean {
 
 /** Whether a package's emitters have the methods of Node.js's `EventEmitter`, and no others. */
 export const isEmitterPackage = (name: string): boolean => /^(?:(?:node:)?events|eventemitter3)$/.test(name);
+
+/** Whether a package's workers report a failed job as an event. */
+export const isQueuePackage = (name: string): boolean => /^(?:bull|bullmq|agenda|sqs-consumer)$/.test(name);
+
+/** Whether a text loads a module whose path is not a literal, as in `require('./jobs/' + name)`. */
+export const hasComputedImport = (code: string): boolean =>
+  /\b(?:import|require)\((?!\s*(?:['"][^'"]*['"]\s*[,)]|\)))/.test(code);

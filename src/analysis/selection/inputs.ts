@@ -1,8 +1,8 @@
 /* The files whose change can change the findings of others. */
 import { scanFile } from '../project/file-scan.js';
 import { readSource } from '../project/file-system.js';
-import { allImportersOf, errorHandlerFilesNear } from '../project/package-index.js';
-import { isEmitterPackage } from '../project/scan.js';
+import { allImportersOf, errorHandlerFilesNear, loadersNear } from '../project/package-index.js';
+import { isEmitterPackage, isQueuePackage } from '../project/scan.js';
 import { barrelsBehind, importedFiles } from '../project/source-files.js';
 import { reachability, reachableFrom } from '../../support/work-list.js';
 import { dependenciesOf, reachesCandidate, reachesExposure, reachesKafka } from './roots.js';
@@ -20,7 +20,11 @@ export const filesUsedBy = (file: string, root: string): string[] => [
 /** The files that may add a listener to an emitter of this file, or of one that it imports. */
 const listenerFilesOf = (file: string, root: string): string[] =>
   [file, ...importedFiles(file, root)]
-    .filter((source) => scanFile(source).imports.some(({ specifier }) => isEmitterPackage(specifier)))
+    .filter((source) =>
+      scanFile(source).imports.some(
+        ({ specifier }) => isEmitterPackage(specifier) || isQueuePackage(specifier),
+      ),
+    )
     .flatMap((source) => allImportersOf(source, root) ?? []);
 
 /**
@@ -37,6 +41,7 @@ function directInputsOf(file: string, root: string): string[] {
         ...importers,
         ...errorHandlerFilesNear(file, root),
         ...listenerFilesOf(file, root),
+        ...loadersNear(file, root),
         ...filesUsedBy(file, root),
       ]
     : [];

@@ -37,7 +37,8 @@ export const REASONS: Readonly<Record<StopReason, (callee: string | undefined) =
   stops: () => 'this exits, or stops what would make the next call',
   'refuses-next': () => 'after this, the next call or iteration begins no transaction',
   'crash-listener': () => 'the consumer has no retries, and this CRASH listener may exit',
-  'failure-listener': () => "this listener gets the queue's failures, and may exit or replace the producer",
+  'failure-listener': () =>
+    "a listener or unknown code gets the queue's failures here, and may exit or replace the producer",
   'connection-listener': () => 'this listener may recover when the producer disconnects or connects',
   listener: () => 'a listener that is added here, or through this, may exit or replace the producer',
   event: () => 'the listeners of this event are not all known, and one may exit or replace the producer',

@@ -106,3 +106,23 @@ export async function end() {
     ),
   ).toBe(count);
 });
+
+it.each([
+  'const producers = ids.map(make);',
+  'const producers = Array.from({ length }, (_, id) => make(id));',
+  'const producers = []; for (const id of ids) producers.push(make(id));',
+])('accepts one init for each producer of %s', (producers) => {
+  expect(
+    countOf(
+      ORDER,
+      `import { Producer } from 'node-rdkafka'; import { promisify } from 'node:util';
+const make = (id) => new Producer({ 'transactional.id': id });
+const call = (producer, method, ...args) => promisify(producer[method].bind(producer))(...args);
+const ids = process.env.IDS.split(','); ${producers}
+for (const producer of producers) {
+  await call(producer, 'connect', {}); await call(producer, 'initTransactions');
+  await call(producer, 'beginTransaction'); await call(producer, 'commitTransaction');
+}`,
+    ),
+  ).toBe(0);
+});

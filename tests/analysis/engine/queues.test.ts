@@ -285,3 +285,25 @@ export async function flush() {
 }`),
   ).toEqual(rules);
 });
+
+it.each([
+  ['lease.isHeld()', 'Date.now()', 'await lease.extend();', ''],
+  ['!lease.isLost', 'Date.now()', 'await lease.sleep(1000);', ''],
+  ['true', "'alive'", 'node.touch();', 'await sleep(1000);'],
+  [
+    'lease.isHeld()',
+    "'alive'",
+    'await lease.extend();',
+    'await new Promise((done) => setTimeout(done, 1000));',
+  ],
+])('accepts a heartbeat in while (%s) of %s if only a success runs %s', (test, value, onSuccess, pause) => {
+  expect(
+    rulesFor(`import { setTimeout as sleep } from 'node:timers/promises';
+export async function beat(node, lease) {
+  while (${test}) {
+    try { await publish([{ key: node.id, value: ${value} }]); ${onSuccess} } catch { await replace(); }
+    ${pause}
+  }
+}`),
+  ).toEqual([]);
+});

@@ -5,7 +5,7 @@
 import { isWithin, rootOf, type Site } from '../../domain/sites.js';
 import { newMark, type State } from '../../domain/state.js';
 import type { TermOperator } from '../../domain/term-operators.js';
-import { Flag, hasFlag, libraryNameOf, shapeOf, type Value } from '../../domain/values.js';
+import { Flag, hasFlag, libraryNameOf, shapeOf, textOf, type Value } from '../../domain/values.js';
 import type { Entry, Machine } from '../../engine/machine.js';
 import { mayBeTested } from '../../ir/uses.js';
 import type { Observer } from '../../kafka/events.js';
@@ -81,11 +81,17 @@ const READING = /[.:](?:read(?:dir|File)|stat|find(?:Many|All|One|First|Unique)?
 /** The number of rows that a library has returned, or the first row of a prepared statement. */
 const QUERY_RESULT = /\(\)\..*\(\)\.(?:(?:rows\.)?length|rowCount)$|\.prepare\(\)\.get\(\)$/;
 
+/** A statement that writes, such as `UPDATE … RETURNING id`, may claim a row for one run. */
+const hasWritingSql = (value: Value): boolean =>
+  value.kind === 'term'
+    ? value.args.some(hasWritingSql)
+    : /^\s*(?:update|insert|delete)\s|\sreturning\s/i.test(textOf(value) ?? '');
+
 /** Whether a test asks if a query has found rows. Two overlapping runs both find them, so that is no lock. */
 const isTestOfQuery = (test: Value): boolean =>
   test.kind === 'term' && ['!', '===', 'nullish'].includes(test.op)
     ? test.args.some(isTestOfQuery)
-    : QUERY_RESULT.test(libraryNameOf(test) ?? '');
+    : QUERY_RESULT.test(libraryNameOf(test) ?? '') && !hasWritingSql(test);
 
 export class Guards {
   /**

@@ -19,6 +19,7 @@ import { newMark, type State } from '../../domain/state.js';
 import { Flag, hasFlag, PROGRESS } from '../../domain/values.js';
 import type { OperationEvent } from '../../kafka/events.js';
 import { relationOf } from '../../kafka/transitions.js';
+import { isModelCode } from '../../project/project.js';
 import { about, certainFaults, type Check, type Report } from '../check.js';
 import type { DetailOf } from '../finding-kind.js';
 
@@ -91,6 +92,16 @@ const isCommitAfterAbort = (event: OperationEvent): boolean =>
 /** After a transaction, the path has passed an undecided test other than that of a loop. */
 const CONDITIONAL = newMark();
 
+/** Whether a value may stand for several producers, because a loop or a call such as `map()` creates it. */
+function mayBeSeveral({ m, producer }: OperationEvent): boolean {
+  const isRepeated = ({ at }: Site): boolean =>
+    isModelCode(at) ||
+    (m.project.moduleOf(at.file)?.functions ?? []).some(({ blocks }) =>
+      blocks.some(({ isInLoop, instructions }) => isInLoop && instructions.some((code) => code.at === at)),
+    );
+  return producer.kind === 'term' && producer.site?.chain.some(isRepeated) === true;
+}
+
 /** Whether a producer that has committed a transaction is certainly initialised again, as in a loop. */
 const isInitAfterCommit = ({ operation, session, client, state }: OperationEvent): boolean =>
   operation === 'init' &&
@@ -120,7 +131,7 @@ export const invalidOrder: Check = ({ report }) => {
         report(reportOf(event, session.handle === event.producer ? 'no-transaction' : 'ended'));
       }
       if (state.errors.length > 0) return;
-      if (isInitAfterCommit(event)) report(reportOf(event, 'second-init'));
+      if (isInitAfterCommit(event) && !mayBeSeveral(event)) report(reportOf(event, 'second-init'));
       const detail = refusalOf(event);
       if (detail && hasEnded(session) && !isEndUncertain(state)) report(reportOf(event, detail));
       if (!verdicts.has(site) || verdicts.get(site)) verdicts.set(site, detail && reportOf(event, detail));

@@ -135,7 +135,12 @@ export class Observers {
     });
   }
 
-  #followEmitter(user: Node, { node, keys }: Holder, emitter: Node, event: string): Flow {
+  #followEmitter(
+    user: Node,
+    { node, keys }: Holder,
+    emitter: Node,
+    isEvent: (name: string) => boolean,
+  ): Flow {
     const { code, sources } = user;
     if (code.op === 'store') {
       const isReplaced = (keyOf(code.key) ?? keys[0]) === (keys[0] ?? 'emit');
@@ -151,11 +156,27 @@ export class Observers {
     const method = keyOf(code.callee);
     if (method === undefined || keys.length > 0 || isArgumentOf(user, node)) return undefined;
     const [name, listener] = code.args.map(({ value }) => value);
-    if (LISTENING.test(method) && (keyOf(name) ?? event) === event && this.mayAct(sources.get(listener))) {
+    const event = keyOf(name);
+    if (
+      LISTENING.test(method) &&
+      (event === undefined || isEvent(event)) &&
+      this.mayAct(sources.get(listener))
+    ) {
       return undefined;
     }
     // These methods return the emitter, as in `events.on('sent', count).on('failed', exit)`.
     return /^(?:on|once|off)$|Listeners?$/.test(method) ? [{ node: user, keys }] : [];
+  }
+
+  /** The use at which a queue's worker escapes, or gets a listener for `events` that may do more than log. */
+  supervisorOf(worker: Node, events: RegExp): Node | undefined {
+    const references = new References(this.m.project, true, true);
+    const made = references.definitionOf(worker);
+    if (!made) return worker;
+    references.escapes([{ node: made, keys: [] }], (...use) =>
+      this.#followEmitter(...use, made, (name) => events.test(name)),
+    );
+    return references.lastEscape;
   }
 
   /** A resource may only get calls without a callback, whose results are not used. */
@@ -203,7 +224,7 @@ export class Observers {
       return true;
     }
     return references.escapes(references.holdersOf(made, []), (...use) =>
-      this.#followEmitter(...use, made, name),
+      this.#followEmitter(...use, made, (other) => other === name),
     );
   }
 }

@@ -12,6 +12,7 @@ import { isModelCode } from '../../project/project.js';
 import { namesBegin } from '../../selection/relevance.js';
 import { costlyMainsOf } from '../calls/allowances.js';
 import { STEPS_TO_TRANSACTION, type Budget } from '../budget.js';
+import { withGlobalMiddleware } from '../servers/global-middleware.js';
 import { traitsOf, type EntryKind } from './entry-kinds.js';
 import { exportedValue, runModule, scopeOf } from '../imports.js';
 import { invoke, type Result } from './invoke.js';
@@ -22,7 +23,7 @@ import { callAgain } from './second-call.js';
 import { publish } from '../shared-state.js';
 import { isRelevant } from '../calls/unknown-calls.js';
 import { cellOf, closureIn } from '../variables.js';
-import { isPlatformHandler, isSupervised } from './workers.js';
+import { hasUnknownBase, isPlatformHandler, isSupervised } from './workers.js';
 import type { Wiring } from './wiring.js';
 import { placeOfErrorCallback } from './error-callbacks.js';
 import { instructionsOf } from '../../ir/uses.js';
@@ -129,13 +130,26 @@ export class EntryPoints {
       // A class's decorator may register one of its methods, as `@Processor()` does with `process`.
       ...ofClass.map(({ specifier, name = '' }) => `${specifier}:${name}().${method}`),
     ].find((name) => models.entryKindOf(name, at.file));
-    if (!registrar || isSupervised(this.m, entry.callee, models.jobQueueOf(registrar))) return undefined;
+    if (!registrar) return undefined;
     const kind = models.entryKindOf(registrar, at.file);
-    const isWrapped = decorators.some(
+    const isController = models.isControllerPackage(registrar);
+    const inherited = ofClass.filter(({ specifier }) => models.isControllerPackage(specifier));
+    const isWrapped = [...decorators, ...inherited].some(
       ({ specifier, name = '' }) => !models.isNonBlockingMiddleware(`${specifier}:${name}`),
     );
     const isScheduled = decorators.some(({ specifier }) => models.isScheduler(`${specifier}:`));
-    return kind && { ...entry, kind, isScheduled, middleware: isWrapped ? [values.term('unknown')] : [] };
+    const queue = models.jobQueueOf(registrar);
+    const supervisor = queue && (isWrapped || hasUnknownBase(this.m, prototype, queue)) ? at : undefined;
+    if (queue && isSupervised(this.m, entry.callee, queue, supervisor)) return undefined;
+    return (
+      kind && {
+        ...entry,
+        kind,
+        isScheduled,
+        isController,
+        middleware: isWrapped ? [values.term('unknown')] : [],
+      }
+    );
   }
 
   #add(entry: Entry): void {
@@ -299,7 +313,7 @@ export class EntryPoints {
     if (entry.receiver) this.#openReceiver(entry.receiver, fn);
     m.entry = entry;
     this.#withFuel(() => {
-      const state = initialState(m, entry, site);
+      const state = initialState(m, withGlobalMiddleware(m, entry), site);
       const outcomes = afterErrorHandlers(m, entry, site, invoke(m, entry, site, { isNew, state }));
       this.#finish(entry, site, isNew ? outcomes.filter(({ isThrow }) => !isThrow) : outcomes);
       if (!isNew) callAgain(m, entry, site, outcomes);

@@ -4,36 +4,42 @@
  * is not known that the next job runs on the same producer:
  *
  *   new Worker('orders', publish).on('failed', () => process.exit(1));
+ *
+ * The same holds if unknown code gets the worker, wraps its handler or is its base class.
  */
 import { oncePer } from '../../../support/memoize.js';
 import { looksLikePlatformHandler } from '../../domain/name-guesses.js';
 import { State } from '../../domain/state.js';
-import type { Value } from '../../domain/values.js';
-import type { IrFunction, Location } from '../../ir/instructions.js';
+import { libraryNameOf, type Value } from '../../domain/values.js';
+import type { IrFunction, IrModule, Location } from '../../ir/instructions.js';
 import { keyOf, nodesOf, type Node } from '../../project/references.js';
 import { LISTENING, Observers } from '../calls/observers.js';
 import { functionsIn } from '../calls/reached-code.js';
 import { exportedValue } from '../imports.js';
-import type { Machine } from '../machine.js';
+import type { Invocation, Machine } from '../machine.js';
 
 /** How a job queue gets its handler, and reports that the handler has failed. */
 export interface JobQueue {
   /** The option that holds the handler, if it is no argument of its own. */
   readonly option?: string;
-  /** The names of the events, and of the decorators that listen to them. */
-  readonly failures: RegExp;
-  /** The packages whose objects emit those events. */
+  /** The names of the events, if it has any, and of the decorators that listen to them. */
+  readonly failures?: RegExp;
+  /** The packages of its objects and base classes. */
   readonly emitters: RegExp;
+  /** The methods of a job that reject when it fails. */
+  readonly waits?: RegExp;
 }
 
 /** Whether an instruction adds a listener that may get a queue's failures, and may do more than log. */
-function addsActiveListener(m: Machine, node: Node, { failures, emitters }: JobQueue): boolean {
+function addsActiveListener(m: Machine, node: Node, { failures, emitters, waits }: JobQueue): boolean {
+  if (!failures) return false;
   const { code, sources } = node;
   if (code.op === 'closure') {
     return (
       code.fn.decorators.some(({ name = '' }) => failures.test(name)) && new Observers(m, true).mayAct(node)
     );
   }
+  if (code.op === 'call' && code.isMethod && waits?.test(keyOf(code.callee) ?? '')) return true;
   if (code.op !== 'call' || !LISTENING.test(code.path.at(-1) ?? '')) return false;
   const [event, listener] = code.args.map(({ value }) => value);
   // Any code can follow `await once(worker, 'failed')`.
@@ -57,12 +63,59 @@ const activeListenerOf = oncePer(
 /** For each worker that is not assumed to run again, the listener that may exit or recover. */
 export const failureListenersOf = oncePer<Machine, [], Map<IrFunction, Location>>(() => new Map());
 
-/** Whether a listener may exit or recover when a worker fails. If so, records it in `failureListenersOf`. */
-export function isSupervised(m: Machine, worker: Value, queue: JobQueue | undefined): boolean {
-  const listener = queue && activeListenerOf(m, queue);
+/** Where the worker of `new Worker(…)`, or the queue of `queue.process(…)`, escapes or is listened to. */
+export function supervisorOf(
+  m: Machine,
+  library: string,
+  call: Invocation,
+  { failures }: JobQueue,
+): Location | undefined {
+  const { code, frame, site } = call;
+  const module = m.project.moduleOf(site.at.file);
+  if (!failures || !code || !frame || !module) return undefined;
+  const node = nodesOf(frame.closure.fn, module).find((other) => other.code === code);
+  const isOnInstance = library.includes('().');
+  const worker = isOnInstance ? node?.sources.get(code.receiver) : node;
+  const use = worker && new Observers(m, true).supervisorOf(worker, failures);
+  return use && ('at' in use.code ? use.code.at : site.at);
+}
+
+/** Whether an object inherits from a class that is neither the project's nor the queue's. */
+export function hasUnknownBase(m: Machine, object: Value | undefined, queue: JobQueue): boolean {
+  if (object?.kind === 'term') return !queue.emitters.test(libraryNameOf(object) ?? '');
+  return object !== undefined && hasUnknownBase(m, m.shared.get(object)?.prototype, queue);
+}
+
+/**
+ * Whether a listener, or the code at `supervisor`, may exit or recover when a worker fails. If so, records it
+ * in `failureListenersOf`.
+ */
+export function isSupervised(
+  m: Machine,
+  worker: Value,
+  queue: JobQueue,
+  supervisor: Location | undefined,
+): boolean {
+  const listener = activeListenerOf(m, queue) ?? supervisor;
   if (!listener) return false;
   for (const fn of functionsIn(worker)) failureListenersOf(m).set(fn, listener);
   return true;
+}
+
+/** Whether a module mentions one of its exports other than to export it. */
+function usesOwnExport(module: IrModule, name: string): boolean {
+  const local = module.exports.get(name);
+  const variable = module.variables.get(typeof local === 'string' ? local : name);
+  const mentions = module.functions
+    .flatMap((fn) => nodesOf(fn, module))
+    .filter(({ code }) =>
+      code.op === 'read'
+        ? code.variable === variable
+        : (code.op === 'load' && keyOf(code.key) === name) ||
+          (code.op === 'call' && keyOf(code.callee) === name),
+    );
+  // CommonJS reads the variable once, as in `module.exports = { handler }`.
+  return mentions.length > (local === undefined && variable ? 1 : 0);
 }
 
 /** Whether a function is exported under a name such as `handler`, for a platform and not for the project. */
@@ -72,8 +125,11 @@ export function isPlatformHandler(m: Machine, callee: Value): boolean {
   const valueOf = (name?: string): Value =>
     exportedValue(m, new State(m.shared), file, name) ?? m.values.undefined;
   const names = [...((exports.size > 0 ? exports : m.shared.get(valueOf())?.fields)?.keys() ?? [])];
-  return (
-    names.some((name) => looksLikePlatformHandler(name, names) && valueOf(name) === callee) &&
-    !m.project.allImportersOf(file)
+  return names.some(
+    (name) =>
+      looksLikePlatformHandler(name, names) &&
+      valueOf(name) === callee &&
+      !usesOwnExport(m.project.linted, name) &&
+      !m.project.mayImport(file, name),
   );
 }

@@ -48,10 +48,10 @@ const mayWaitForEnd = ({ names, blocks }: IrFunction): boolean =>
 
 /**
  * Whether a value is an Express or Hono router. One that is mounted before a route serves other routes, so it
- * is ignored.
+ * is ignored. express-queue has a similar name, but makes requests wait.
  */
 const isRouter = (value: Value): boolean =>
-  /^(?:express[\w-]*|hono):\w*\(\)/.test(libraryNameOf(value) ?? '');
+  /^(?:express(?!-queue)[\w-]*|hono):\w*\(\)/.test(libraryNameOf(value) ?? '');
 
 /** The `length` of a function of the project, by which a framework tells its kinds of middleware apart. */
 export function parameterCountOf(value: Value): number | undefined {

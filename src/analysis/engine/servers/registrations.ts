@@ -6,7 +6,7 @@ import { fieldNameOf, isFunction, libraryNameOf, ownersOf, textOf, type Value } 
 import { testsFirstParameter } from '../../ir/uses.js';
 import { routeOf } from './applications.js';
 import type { EntryKind } from '../entry-points/entry-kinds.js';
-import { isSupervised } from '../entry-points/workers.js';
+import { isSupervised, supervisorOf } from '../entry-points/workers.js';
 import { hooksIn } from './hooks.js';
 import type { Invocation, Machine, Registration } from '../machine.js';
 import { parameterCountOf } from './middleware.js';
@@ -91,8 +91,11 @@ export function registeredBy(m: Machine, callee: Value, call: Invocation): Regis
   const kind =
     library === undefined ? kindByShape(m, callee, last, call) : m.models.entryKindOf(library, site.at.file);
   if (!kind) return [];
-  if (isSupervised(m, unwrap(m, last), queue)) return [{ handler: last, registration: { kind: 'callback' } }];
-  if (queue) return [{ handler: unwrap(m, last), registration: { kind, site } }];
+  if (queue && library !== undefined) {
+    const supervisor = unwrap(m, last) === last ? supervisorOf(m, library, call, queue) : site.at;
+    const isCallback = isSupervised(m, unwrap(m, last), queue, supervisor);
+    return [{ handler: last, registration: isCallback ? { kind: 'callback' } : { kind, site } }];
+  }
   const hooks = args.flatMap((arg) => hooksIn(m, state, arg));
   const chain = chainOf(m, call).filter((part) => !hooks.some(({ value }) => value === part));
   const isMiddleware = fieldNameOf(callee) === 'use' && !library?.startsWith('koa:');

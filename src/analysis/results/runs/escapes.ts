@@ -78,6 +78,8 @@ export const recordEscapes = ({ m }: CheckContext, escapes: Map<Site, Escape>): 
     const { state, site, code } = call;
     if (escapes.has(site) || (callee.kind === 'closure' && !callee.fn.isGenerator)) return;
     const session = state.sessions.find(isActive);
+    // The call was followed in an earlier iteration, which has left its transaction open.
+    if (session?.begin?.chain.includes(site)) return;
     const wrapped = session || isWrapper ? undefined : wrappedBy(m, callee, call);
     const isPassed = session ? getsTransaction(m, call, session.handle) : wrapped !== undefined;
     const library = libraryNameOf(callee);

@@ -14,6 +14,10 @@ const JOB = '(job) => publish(job.data)';
 const METHOD = '(job) { return publish(job.data); }';
 const LISTENER = '(error) => { REACT }';
 const BULLMQ = `import { Worker } from 'bullmq'; export const worker = new Worker('q', ${JOB});`;
+const BULL = `import Queue from 'bull'; const queue = new Queue('q'); queue.process(${JOB});`;
+const PROCESSOR = "import { Processor, WorkerHost } from '@nestjs/bullmq'; @Processor('q') export class Jobs";
+const GUARD = "import { guard, Guarded } from '@acme/life';";
+const OR_EXIT = '.catch(() => process.exit(1))';
 const SQS = "import { Consumer } from 'sqs-consumer';";
 
 const rulesFor = (code: string): string[] =>
@@ -49,6 +53,28 @@ it.each([
   [`import { Worker } from '@acme/tasks'; new Worker('q', ${JOB});`, []],
   [`${BULLMQ} import { once } from 'node:events'; await once(worker, 'failed'); process.exit(1);`, []],
   [`${SQS} Consumer.create({ handleMessage: ${JOB} }).on('error', () => process.exit(1));`, [KEPT]],
+  [`${BULLMQ} import { supervise } from '@acme/life'; supervise(worker);`, []],
+  [`${BULLMQ} import { fromEvent } from 'rxjs'; fromEvent(worker, 'failed').subscribe(stop);`, []],
+  [`${GUARD} import { Worker } from 'bullmq'; new Worker('q', guard(${JOB}));`, []],
+  [`${GUARD} import Boss from 'pg-boss'; await new Boss().work('q', guard(${JOB}));`, []],
+  [`${GUARD} ${BULL} guard(queue);`, []],
+  [`${BULL} const job = await queue.add({}); await job.finished();`, []],
+  [`${BULL} const job = await queue.add({}); track(job.id);`, [KEPT]],
+  [`${GUARD} ${PROCESSOR} extends Guarded { process${METHOD} }`, []],
+  [`${GUARD} ${PROCESSOR} extends WorkerHost { @guard() process${METHOD} }`, []],
+  [`class Base extends WorkerHost {} ${PROCESSOR} extends Base { process${METHOD} }`, [KEPT]],
+  [`export const lambdaHandler = ${JOB}, handler = (job) => lambdaHandler(job)${OR_EXIT};`, []],
+  [`const handler = ${JOB}; module.exports = { handler, main: (job) => handler(job)${OR_EXIT} };`, []],
+  [`exports.handler = ${JOB}; exports.main = (job) => exports.handler(job)${OR_EXIT};`, []],
+  [
+    `const wrap = (run) => (job) => run(job)${OR_EXIT}; export const handler = ${JOB}, main = wrap(handler);`,
+    [],
+  ],
+  [`const handler = ${JOB}; module.exports = { handler };`, [KEPT]],
+  [
+    `import { Post, UseBefore } from 'routing-controllers'; @UseBefore(turn) export class Orders { @Post() add${METHOD} }`,
+    [KEPT],
+  ],
   [`export const handler = ${JOB};`, [KEPT]],
   [`exports.handler = function ${METHOD}`, [KEPT]],
   [`export const command = 'send', handler = ${JOB};`, []],
@@ -66,6 +92,8 @@ it.each([
 });
 
 it.each([
+  [BULLMQ, `import { worker } from './jobs.js'; worker.on(Events.Failed, ${LISTENER});`],
+  [BULLMQ, `import { worker } from './jobs.js'; for (const name of EVENTS) worker.on(name, ${LISTENER});`],
   [BULLMQ, `import { worker } from './jobs.js'; worker.on('failed', ${LISTENER});`],
   [
     `import { Post } from 'routing-controllers'; export class Orders { @Post() add${METHOD} }`,
@@ -80,6 +108,35 @@ it.each([
 
   expect.soft(rulesWith('console.error(error);')).toContain(KEPT);
   expect.soft(rulesWith('process.exit(1);')).not.toContain(KEPT);
+});
+
+const TSOA = `import { Post } from 'tsoa'; export class Orders { @Post() add${METHOD} }`;
+const APP = "import express from 'express'; const app = express();";
+
+it.each([
+  [
+    "import { worker } from './jobs.js'; import { once } from 'events'; await once(worker, 'failed');",
+    BULLMQ,
+    [],
+  ],
+  [
+    'const { handler } = await import(`./${name}.js`); await handler();',
+    `export const handler = ${JOB};`,
+    [],
+  ],
+  ['const { texts } = await import(`./${name}.js`);', `export const handler = ${JOB};`, [KEPT]],
+  [`${APP} import queue from 'express-queue'; app.use(queue({ activeLimit: 1 }));`, TSOA, [KEPT]],
+  [`${APP} app.use(express.json());`, TSOA, [OVERLAP, KEPT]],
+  [
+    `import { Middleware } from 'routing-controllers';
+    @Middleware({ type: 'before' }) export class Turns { use(request, response, next) { enqueue(response, next); } }`,
+    TSOA.replace('tsoa', 'routing-controllers'),
+    [KEPT],
+  ],
+])('takes into account that another file has %s', (main, jobs, rules) => {
+  const project = new TestProject({ 'jobs.ts': `${PUBLISHER}\n${jobs}`, 'main.ts': main });
+
+  expect(project.lint('jobs.ts').sort()).toEqual(rules);
 });
 
 it.each([
@@ -104,6 +161,8 @@ it.each([
   ['const rows = await db.outbox.findMany({ take: 9 }); if (!rows.length) return;', [OVERLAP]],
   ['const rows = db.prepare(SQL).all(); if (!rows.length || isBusy) return; isBusy = true;', []],
   ['if (db.prepare(CLAIM).run().changes === 0) return;', []],
+  ["if (!db.prepare('UPDATE jobs SET busy = 1 WHERE busy = 0 RETURNING id').get()) return;", []],
+  ["if (!db.prepare('SELECT id FROM outbox').get()) return;", [OVERLAP]],
   ['if (db.inTransaction) return;', []],
 ])('does not take an empty query for a lock: %s', (start, rules) => {
   expect(
