@@ -172,13 +172,17 @@ describe('an installed package', () => {
     expect(project.messages('passed.ts')[0]?.message).toContain('Recreate the producer');
   });
 
-  it('is not changed by a fix', async () => {
-    const text = withProducer(`await atomically(producer, (tx) => withRetry(() => ${SEND}));`);
+  it.each([
+    // The package calls this function, so the removal of its retry is left to the editor.
+    [`async (tx) => { await withRetry(() => ${SEND}); }`, true],
+    // The type of the helper's result is unknown, so the program might not compile without the helper.
+    [`(tx) => withRetry(() => ${SEND})`, false],
+  ])('is not changed by a fix of %s', async (work, hasEditorFix) => {
+    const text = withProducer(`await atomically(producer, ${work});`);
     const project = projectWith(BUILT, { 'app.ts': text });
     const { out } = await invoked(['check', '--fix', '--unsafe-fixes'], project.root);
 
-    // The package calls the function, so the removal of its retry is left to the editor.
-    expect(out).toContain('editor fix:');
+    expect(out.includes('editor fix:')).toBe(hasEditorFix);
     expect(readFileSync(project.path('app.ts'), 'utf8')).toBe(text);
     for (const [name, built] of Object.entries(below(INSTALLED, BUILT))) {
       expect(readFileSync(project.path(name), 'utf8')).toBe(built);
