@@ -239,9 +239,9 @@ describe.each(['before', 'after', 'correct'] as const)('the order service, %s --
     const producer = new FakeProducer({ send: [timeOut] });
 
     expect(await ship('requestShipments', producer)).toEqual(
-      isFixed ? { error: new Error('exit 1') } : { value: undefined },
+      isCorrect ? { error: new Error('exit 1') } : { value: undefined },
     );
-    expect(producer.calls.filter((call) => /^send(?!Offsets)/.test(call))).toHaveLength(isFixed ? 1 : 2);
+    expect(producer.calls.filter((call) => /^send(?!Offsets)/.test(call))).toHaveLength(isCorrect ? 1 : 2);
   });
 
   it('does not move past a dispatch that was not announced', async () => {

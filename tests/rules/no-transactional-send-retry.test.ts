@@ -153,7 +153,7 @@ export async function publish(messages) {
           suggestions: [
             {
               messageId: 'sendOnce',
-              desc: 'Remove the retry, and send once. A timeout will now fail the call.',
+              desc: 'Remove the retry, and send once. A timeout will now fail the call. Check that no caller or handler then drops the records, or treats them as sent.',
               output: supervised(
                 kafkajs(`
 export async function publish(messages) {
@@ -195,7 +195,7 @@ export async function publish(messages) {
           suggestions: [
             {
               messageId: 'sendOnce',
-              desc: 'Remove the retry, and send once. A timeout will now fail the call.',
+              desc: 'Remove the retry, and send once. A timeout will now fail the call. Check that no caller or handler then drops the records, or treats them as sent.',
               output: supervised(
                 kafkajs(`
 export async function publish(messages) {
@@ -262,7 +262,7 @@ export async function publish(messages) {
           suggestions: [
             {
               messageId: 'sendOnce',
-              desc: 'Remove the retry, and send once. A timeout will now fail the call.',
+              desc: 'Remove the retry, and send once. A timeout will now fail the call. Check that no caller or handler then drops the records, or treats them as sent.',
               output: supervised(
                 kafkajs(`
 export async function publish(messages) {
@@ -343,7 +343,7 @@ export async function publish(messages) {
           suggestions: [
             {
               messageId: 'sendOnce',
-              desc: 'Remove the retry, and send once. A timeout will now fail the call.',
+              desc: 'Remove the retry, and send once. A timeout will now fail the call. Check that no caller or handler then drops the records, or treats them as sent.',
               output: supervised(
                 platformatic(`
 export async function publish(messages) {

@@ -97,8 +97,9 @@ export function mayDropFailure(context: FixContext): boolean {
     const begins = operationsIn(context, fn).includes('begin');
     return mentionsOf(sourceCode, fn).some((use) => {
       const { parent: call } = use;
-      if (begins || call?.type !== T.CallExpression || (call.callee !== use && !isChainCall(call)))
+      if (begins || call?.type !== T.CallExpression || (call.callee !== use && !isChainCall(call))) {
         return true;
+      }
       return !contains(fn, call) && (discardOf(call) !== undefined || isDroppedAround(call));
     });
   }

@@ -159,8 +159,9 @@ function runOnce(
     if (operation === 'begin') producerOwners.set(site, packageHolding(m, call.producer, invocation));
     if (m.coverage.scheduled.has(m.coverage.current)) timers.add(rootOf(site));
     if (timers.has(rootOf(site)) || traitsOf(m.entry).repeats) repeated.add(rootOf(site));
-    if (operation === 'begin' && event.state.pending.some((other) => other.call.begin))
+    if (operation === 'begin' && event.state.pending.some((other) => other.call.begin)) {
       parallelBegins.add(site);
+    }
     if (isConsuming(event)) consumers.set(rootOf(site), m.coverage.current);
     if (call.begin && operation !== 'begin') {
       addTo(continued, call.begin, operation);
