@@ -112,6 +112,15 @@ it.each([
   expect(published.at(-1)).toBe('b');
 });
 
+it('publishes a row that was set aside and has been corrected', async () => {
+  const { table, published } = start(['large']);
+  await vi.advanceTimersByTimeAsync(1000);
+  table.rows = [{ id: 0, topic: 'orders', value: 'small' }];
+  await vi.advanceTimersByTimeAsync(1000);
+
+  expect(published).toEqual(['small']);
+});
+
 it('says so if pending() returns no array', async () => {
   const { table, log } = start([]);
   vi.spyOn(table, 'pending').mockResolvedValue({ rows: [] } as never);

@@ -93,7 +93,7 @@ export const looksLikeReading = (nameOrQuery: string): boolean =>
  */
 export const looksLikeClaim = (nameOrQuery: string): boolean =>
   wordsIn(nameOrQuery).some((word) =>
-    /^(?:update|upsert|modify|claim|conflict|ignore|incr|set|sadd)$/.test(word),
+    /^(?:update|upsert|modify|claim|conflict|ignore|incr|sadd)$/.test(word),
   );
 
 /**

@@ -79,8 +79,19 @@ export function mayDropFailure(context: FixContext): boolean {
     return effects.has('unknown') || effects.has('write') || effects.has('exit');
   }
 
+  /** Whether a `try` around the whole retry has a handler after which its function may go on to such code. */
+  const mayDiscardAfter = (outer: TSESTree.Node): boolean =>
+    outer.type === T.TryStatement &&
+    outer.handler !== null &&
+    contains(outer.block, finding.node) &&
+    outer.handler.body.body.at(-1)?.type !== T.ThrowStatement &&
+    childrenOf(outer.parent, sourceCode.visitorKeys).some(
+      (next) => next.range[0] >= outer.range[1] && mayDiscardInput(next),
+    );
+
   const mayDiscardAround = (call: TSESTree.Node): boolean =>
     ancestorsInFunction(sourceCode, call).some((outer) => outer.type === T.ForOfStatement && outer.await) ||
+    ancestorsInFunction(sourceCode, call).some(mayDiscardAfter) ||
     codeBefore(sourceCode, call).some(mayDiscardInput) ||
     // A name, as in `.finally(ack)`, stands for unknown code.
     codeAfterFailure(sourceCode, call).some(
@@ -93,6 +104,13 @@ export function mayDropFailure(context: FixContext): boolean {
     const fn = enclosingFunction(node);
     if (!fn || visited.has(fn)) return false;
     visited.add(fn);
+    if (
+      fn.params.some(
+        (parameter) => parameter.type === T.AssignmentPattern && mayDiscardInput(parameter.right),
+      )
+    ) {
+      return true;
+    }
     if (childrenOf(fn.parent, sourceCode.visitorKeys).some(({ type }) => type === T.Decorator)) return true;
     const begins = operationsIn(context, fn).includes('begin');
     return mentionsOf(sourceCode, fn).some((use) => {

@@ -90,6 +90,13 @@ describe('a helper before the transaction', () => {
       'await db.get();',
       'while (await db.get());',
     ),
+    twins(
+      'one that updates a hash',
+      helper('prepare'),
+      "if (!db.hmac().update('body')) throw new Error('refused');",
+      refusing('update'),
+    ),
+    twins('one that fills a cache', helper('prepare'), refusing('set'), refusing('incr')),
     twins('one that throws after a read', helper('prepare'), refusing('findOne'), refusing('updateMany')),
     twins(
       'one that writes and tests nothing',

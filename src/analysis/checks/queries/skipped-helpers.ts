@@ -20,7 +20,7 @@ import { allInstructionsOf } from '../../ir/uses.js';
 /** Helpers that call helpers are followed this far. */
 const MAX_DEPTH = 3;
 
-/** A helper has called unknown code that may claim something, as `await jobs.updateMany(…)` can. */
+/** A helper has awaited unknown code that may claim something, as `await jobs.updateMany(…)` can. */
 const MAY_CLAIM = newMark();
 
 /** Whether a helper throws after such a call, as in `if (count === 0) throw new Error('already running')`. */
@@ -89,7 +89,7 @@ export class SkippedHelpers {
     if (!code) return 0;
     if (code.path.some(looksLikeLock) || texts.some(looksLikeLockArgument)) return this.guarded;
     const names = [...code.path.slice(-2), textOf(args[0]) ?? ''];
-    const mayClaim = names.some(looksLikeClaim);
+    const mayClaim = code.isAwaited && [...code.path, ...names].some(looksLikeClaim);
     if (!mayClaim && names.some(looksLikeReading)) return 0;
     if (this.#running.some((helper) => helper.code?.path.some(looksLikeLock))) return this.guarded;
     return mayClaim ? MAY_CLAIM : 0;

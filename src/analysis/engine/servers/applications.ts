@@ -19,6 +19,8 @@ export interface Layer {
   readonly prefix: string;
   /** Its path is a pattern, a list or unknown, so it may apply to only some of the paths with that prefix. */
   readonly isPattern?: boolean;
+  /** Its paths as they are written. */
+  readonly paths?: readonly string[];
   readonly value: Value;
   /** It was registered with Fastify's `setErrorHandler()`, Hono's `onError()` or Koa's `on('error')`. */
   readonly isErrorHandler: boolean;
@@ -47,6 +49,10 @@ export function routeOf(m: Machine, callee: Value, { args }: Invocation): Route 
   return application && { application, path: textOf(args[0]), position: layersOf(m).length };
 }
 
+/** As in `use(Sentry.expressErrorHandler(), handler)`. `config.get('prefix')` may give a path. */
+const isLibraryMiddleware = (value: Value | undefined): boolean =>
+  /(?::|Handler)\(\)$/.test(libraryNameOf(value) ?? '');
+
 /**
  * If an unknown call registers middleware, a hook or an error handler, as `app.use(auth)` does, records it.
  */
@@ -71,7 +77,11 @@ export function noteLayers(m: Machine, callee: Value, { state, args }: Invocatio
     textOf(isErrorHandler ? undefined : args[0])
       ?.replace(/[*:{].*/, '')
       .replace(/\/$/, '') ?? '';
-  const hasPath = !isErrorHandler && args.length > 1 && !isFunction(args[0]);
+  const hasPath = !isErrorHandler && args.length > 1 && !isFunction(args[0]) && !isLibraryMiddleware(args[0]);
+  const paths = args
+    .slice(0, 1)
+    .flatMap((arg) => state.get(arg)?.items ?? arg)
+    .flatMap((path) => textOf(path) ?? []);
   const isPattern = hasPath && textOf(args[0])?.replace(/\/?\*?$/, '') !== prefix;
   // An argument can be an array or an object of functions. Library values, such as a router, are recorded
   // whole.
@@ -88,7 +98,7 @@ export function noteLayers(m: Machine, callee: Value, { state, args }: Invocatio
       continue;
     }
     if (isFunction(unwrap(m, value))) publish(m, state, [unwrap(m, value)]);
-    layers.push({ application, prefix, isPattern, value, isErrorHandler, isRemote: isRemoteCode(m) });
+    layers.push({ application, prefix, isPattern, paths, value, isErrorHandler, isRemote: isRemoteCode(m) });
   }
 }
 
@@ -123,8 +133,15 @@ export function isOtherScope(m: Machine, scope: Value | undefined, route: Route 
 }
 
 /** A prefix matches whole segments: `/orders` covers `/orders/1`, but not `/orders-import`. */
+const covers = (prefix: string, path: string): boolean =>
+  path.startsWith(prefix) && !/^[\w.-]/.test(path.slice(prefix.length));
+
 const mayCover = ({ prefix, isPattern }: Layer, path: string): boolean =>
-  prefix === '' || `${path}/`.startsWith(isPattern ? prefix : `${prefix}/`);
+  prefix === '' || (isPattern ? path.startsWith(prefix) : covers(prefix, path));
+
+/** Whether a layer may not apply to a route that it seems to cover. `/t/:id` does to `/t/:id/orders`. */
+const mayMiss = ({ isPattern = false, paths = [] }: Layer, path = ''): boolean =>
+  isPattern && !paths.some((written) => covers(written, path));
 
 /**
  * The layers of a route's application and of the applications that mount it, innermost first. `isBefore` says
@@ -134,7 +151,7 @@ export function layersAround(m: Machine, route: Route): (Layer & { readonly isBe
   return mountsOf(m, route).flatMap(({ application, path, position }) =>
     layersOf(m).flatMap((layer, index) =>
       layer.application === application && (path === undefined || mayCover(layer, path))
-        ? { ...layer, isBefore: index < position }
+        ? { ...layer, isPattern: mayMiss(layer, path), isBefore: index < position }
         : [],
     ),
   );

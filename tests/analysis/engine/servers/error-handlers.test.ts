@@ -252,6 +252,18 @@ it.each([
     path,
   ]),
   [
+    'an optional segment',
+    `${APP} app.post('/orders{/:id}', (req) => send(req.body)); app.use(PIECE, ${EXITS});`,
+    "'/order'",
+    "'/orders'",
+  ],
+  ...["'/t/:id'", "['/a', '/t']", 'tracing()'].map((first) => [
+    `the argument ${first} before a handler that answers`,
+    `${APP} import tracing from 'morgan'; app.post('/t/:id/orders', (req) => send(req.body)); app.use(PIECE, ${ANSWERS}); app.use(${EXITS});`,
+    first,
+    "'/admin'",
+  ]),
+  [
     'the next function of the route',
     `${APP} app.post('/', ${STORES}, (req, res, next) => next(), (req, res) => { if (res.locals.error) PIECE; res.end(); });`,
     'res.status(503)',
