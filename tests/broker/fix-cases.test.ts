@@ -2,7 +2,13 @@
 
 import { describe, expect, it } from 'vitest';
 import { rules } from '../../src/rules/index.js';
-import { AUTOFIX_CASES, FIX_CASES, UNSUPPORTED_CASES, WITHHELD_CASES } from './fix-cases.js';
+import {
+  AUTOFIX_CASES,
+  CALLED_RESEND_CASES,
+  FIX_CASES,
+  UNSUPPORTED_CASES,
+  WITHHELD_CASES,
+} from './fix-cases.js';
 import { OFFERS, offersFor } from './fix-offers.js';
 
 describe('the cases', () => {
@@ -12,6 +18,10 @@ describe('the cases', () => {
 
   it.for(AUTOFIX_CASES)('get an autofix: $profile, $name', (one) => {
     expect(offersFor(one).map(({ kind }) => kind)).toContain('autofix');
+  });
+
+  it.for(CALLED_RESEND_CASES)('get only a suggestion: $profile, $name', (one) => {
+    expect(offersFor(one).map(({ kind }) => kind)).toEqual(['sendOnce']);
   });
 
   it.for([...WITHHELD_CASES, ...UNSUPPORTED_CASES])('get no offer: $rule, $name', (one) => {

@@ -330,8 +330,13 @@ export const LISTED_CASES: readonly FixCase[] = [
   ]),
 ];
 
-/** Only the removals are autofixes. */
-export const AUTOFIX_CASES = LISTED_CASES.filter(({ name }) => name.startsWith('listed: remove'));
+/** A resend that can happen, in a function with a caller. Its removal is an editor fix. */
+export const CALLED_RESEND_CASES = LISTED_CASES.filter(({ name }) => name === 'listed: remove a resend');
+
+/** Only the other removals are autofixes. */
+export const AUTOFIX_CASES = LISTED_CASES.filter(
+  (one) => one.name.startsWith('listed: remove') && !CALLED_RESEND_CASES.includes(one),
+);
 
 /** Mistakes for which every change could do harm. */
 // prettier-ignore
