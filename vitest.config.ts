@@ -27,7 +27,7 @@ const PROPERTY_TESTS = [
   'tests/analysis/selection/everything.test.ts',
   'tests/analysis/project/{freshness,hosts}.test.ts',
   'tests/analysis/project/installed/builds.test.ts',
-  'tests/analysis/engine/certain-values.test.ts',
+  'tests/analysis/engine/{certain-values,queues,tables/tables}.test.ts',
   'tests/fixes/{conditions,deletion-gate,fixpoint,repairs,safety,verification}.test.ts',
   'tests/analysis/project/type-checker.test.ts',
   'tests/oracle/invariants.test.ts',
