@@ -96,6 +96,20 @@ describe('a helper before the transaction', () => {
       "if (!db.hmac().update('body')) throw new Error('refused');",
       refusing('update'),
     ),
+    twins(
+      "one with a lock's name that only validates",
+      helper('assertNotLocked'),
+      "if (process.env.READ_ONLY) throw new Error('locked');",
+      refusing('get'),
+    ),
+    twins(
+      'one that pauses without polling shared state',
+      (loop: string) =>
+        `import { setTimeout as sleep } from 'node:timers/promises'; const held = new Set();
+        ${helper('prepare')(`${loop} await sleep(5); held.add('orders');`)}`,
+      'for (let round = 0; round < 30; round++)',
+      "while (held.has('orders'))",
+    ),
     twins('one that fills a cache', helper('prepare'), refusing('set'), refusing('incr')),
     twins('one that throws after a read', helper('prepare'), refusing('findOne'), refusing('updateMany')),
     twins(

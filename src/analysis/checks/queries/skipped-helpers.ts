@@ -11,10 +11,11 @@ import {
 } from '../../domain/name-guesses.js';
 import { digest } from '../../domain/reachability.js';
 import { rootOf, Site } from '../../domain/sites.js';
-import { newMark, type Outcome } from '../../domain/state.js';
+import { newMark, type Outcome, type State } from '../../domain/state.js';
 import { isErrorPath, ownersOf, partsOf, textOf, type Value } from '../../domain/values.js';
-import { outerCall, type Invocation, type Machine } from '../../engine/machine.js';
+import { outerCall, type Invocation, type Machine, type Position } from '../../engine/machine.js';
 import { awaitValue, isCallResult } from '../../engine/promises.js';
+import type { IrFunction } from '../../ir/instructions.js';
 import { allInstructionsOf } from '../../ir/uses.js';
 
 /** Helpers that call helpers are followed this far. */
@@ -27,6 +28,12 @@ const MAY_CLAIM = newMark();
 const isRefusedClaim = ({ state, value, isThrow }: Outcome): boolean =>
   isThrow && !isErrorPath(value) && (state.marks & MAY_CLAIM) !== 0;
 
+/** A helper has tested shared state in a loop's condition, as in `while (held.has(key))`. */
+const MAY_POLL = newMark();
+
+const mayRefuse = (fn: IrFunction): boolean =>
+  allInstructionsOf(fn).some(({ op }) => op === 'repeat' || op === 'throw');
+
 interface Helper {
   readonly callee: Value;
   readonly call: Invocation;
@@ -37,8 +44,8 @@ export class SkippedHelpers {
   /** The last call of each function, by the value that stands for the function in its result. */
   readonly #calls = new Map<Value | undefined, Helper>();
   readonly #awaitedBy = new Map<Site, Set<Helper>>();
-  /** The calls of the helpers that are being executed, outermost first. */
-  readonly #running: Invocation[] = [];
+  /** The helpers that are being executed, outermost first, with the names that they are called by. */
+  readonly #running: { readonly path: readonly string[]; readonly fn: IrFunction }[] = [];
 
   /**
    * @param guarded - The mark that a path gets when it passes something that may be a lock.
@@ -63,6 +70,15 @@ export class SkippedHelpers {
     }
   }
 
+  noteSharedLoopTest(state: State): void {
+    if (this.#running.length > 0) state.marks |= MAY_POLL;
+  }
+
+  /** Whether an `await` may be the pause of a loop in which a helper waits for shared state to change. */
+  isPolling({ marks }: State, { isInLoop }: Position): boolean {
+    return isInLoop && (marks & MAY_POLL) !== 0;
+  }
+
   /** If an awaited value is the result of a skipped helper, records it and returns true. */
   defer(promise: Value, site: Site): boolean {
     const helper =
@@ -79,7 +95,7 @@ export class SkippedHelpers {
 
   /**
    * What a helper's call of unknown code may be. A lock in a library or a database shows only in names: those
-   * of the call, or those of the helpers around it if the call does more than read.
+   * of the call, or those of the helpers around it. There, a read counts only if the helper loops or throws.
    */
   #marksOf({ state, code, args }: Invocation): number {
     const texts = args
@@ -90,8 +106,11 @@ export class SkippedHelpers {
     if (code.path.some(looksLikeLock) || texts.some(looksLikeLockArgument)) return this.guarded;
     const names = [...code.path.slice(-2), textOf(args[0]) ?? ''];
     const mayClaim = code.isAwaited && [...code.path, ...names].some(looksLikeClaim);
-    if (!mayClaim && names.some(looksLikeReading)) return 0;
-    if (this.#running.some((helper) => helper.code?.path.some(looksLikeLock))) return this.guarded;
+    const onlyReads = !mayClaim && names.some(looksLikeReading);
+    const isInLock = this.#running.some(
+      ({ path, fn }) => path.some(looksLikeLock) && (!onlyReads || mayRefuse(fn)),
+    );
+    if (isInLock) return this.guarded;
     return mayClaim ? MAY_CLAIM : 0;
   }
 
@@ -106,12 +125,6 @@ export class SkippedHelpers {
     ) {
       return true;
     }
-    // The analysis cannot tell what the loop in `acquireLock()` waits for, or why it throws.
-    const mayRefuse = allInstructionsOf(callee.fn).some(({ op }) => op === 'repeat' || op === 'throw');
-    if (mayRefuse && call.code?.path.some(looksLikeLock)) {
-      this.guardByName(call);
-      return true;
-    }
     const site = new Site(callee.fn.at);
     const alone = {
       ...outerCall(m, state, site, call.args),
@@ -119,7 +132,7 @@ export class SkippedHelpers {
       rest: call.rest,
     };
     [state.sessions, state.pending, state.marks] = [[], [], 0];
-    this.#running.push(call);
+    this.#running.push({ path: call.code?.path ?? [], fn: callee.fn });
     const outcomes = m
       .call(callee, alone)
       .flatMap((result) => (result.isThrow ? [] : awaitValue(m, result.state, result.value, alone)));
