@@ -17,7 +17,14 @@ import { errorsIn, mark, onCatch } from './error-flow.js';
 import { keysOf, nameOf } from './keys.js';
 import { endPath } from './limits.js';
 import { callLogger, isUnobservedCall } from './calls/logger-calls.js';
-import { isAfterFailure, type Frame, type Invocation, type Machine, type Position } from './machine.js';
+import {
+  callAt,
+  isAfterFailure,
+  type Frame,
+  type Invocation,
+  type Machine,
+  type Position,
+} from './machine.js';
 import { objectOf } from './object-literals.js';
 import { assignProperty, hasProperty, load } from './objects.js';
 import { isUnobserved } from './calls/observers.js';
@@ -127,21 +134,11 @@ function invocationOf(m: Machine, state: State, code: Call, position: Position):
       rest ??= value;
     }
   }
-  const { site, frame, round, isInTry, isInLoop } = position;
-  const receiver = valueOf(m, state, code.receiver);
-  return {
-    site,
-    frame,
-    round,
-    isInTry,
-    isInLoop,
-    state,
-    receiver,
-    args,
+  return callAt(position, state, valueOf(m, state, code.receiver), args, {
     rest,
     code,
     isNew: code.form === 'new',
-  };
+  });
 }
 
 /**

@@ -46,8 +46,8 @@ export function lowerModule({ file, text, ast, checkedTypeOf, nodes }: Source): 
     aliases: new Map(),
   };
   const context: ModuleContext = {
-    ...tables,
     targets: [],
+    ...tables,
     locate(node) {
       let location = locations.get(node);
       if (!location) {

@@ -2,7 +2,7 @@
 import { rootOf, type Site } from '../../domain/sites.js';
 import { State, type Outcome } from '../../domain/state.js';
 import { fieldNameOf, ownersOf, type Value } from '../../domain/values.js';
-import { outermost, type Entry, type Machine } from '../machine.js';
+import { callAt, outermost, type Entry, type Machine } from '../machine.js';
 import { awaitValue } from '../promises.js';
 
 export interface Result extends Outcome {
@@ -49,12 +49,12 @@ export function invoke(
       values.term('parameter', [rest], { name: names[index] ?? String(index), shape: shapes[index] }),
   );
   const self = receiver ?? values.term('this', [rest]);
-  return m.call(callee, { ...position, state, receiver: self, args, rest, isNew }).flatMap((outcome) =>
+  return m.call(callee, callAt(position, state, self, args, { rest, isNew })).flatMap((outcome) =>
     outcome.isThrow || outcome.value.kind === 'term'
       ? [outcome]
       : awaitValue(m, outcome.state, outcome.value, position).map((one) => ({
-          ...one,
           isRejection: one.isThrow,
+          ...one,
         })),
   );
 }

@@ -119,7 +119,7 @@ export class TableLoops {
     let key = '';
     for (const loop of loops) {
       const [plan, index] = this.#progress(loop, state);
-      round = plan && index !== undefined ? { ...plan, index, key: (key += ` ${index}`) } : undefined;
+      round = plan && index !== undefined ? { index, key: (key += ` ${index}`), ...plan } : undefined;
     }
     return round;
   }
