@@ -85,9 +85,9 @@ export function mayDropFailure(context: FixContext): boolean {
     outer.handler !== null &&
     contains(outer.block, finding.node) &&
     outer.handler.body.body.at(-1)?.type !== T.ThrowStatement &&
-    childrenOf(outer.parent, sourceCode.visitorKeys).some(
-      (next) => next.range[0] >= outer.range[1] && mayDiscardInput(next),
-    );
+    ancestorsInFunction(sourceCode, outer)
+      .flatMap((around) => childrenOf(around, sourceCode.visitorKeys))
+      .some((next) => next.range[0] >= outer.range[1] && mayDiscardInput(next));
 
   const mayDiscardAround = (call: TSESTree.Node): boolean =>
     ancestorsInFunction(sourceCode, call).some((outer) => outer.type === T.ForOfStatement && outer.await) ||
@@ -104,13 +104,7 @@ export function mayDropFailure(context: FixContext): boolean {
     const fn = enclosingFunction(node);
     if (!fn || visited.has(fn)) return false;
     visited.add(fn);
-    if (
-      fn.params.some(
-        (parameter) => parameter.type === T.AssignmentPattern && mayDiscardInput(parameter.right),
-      )
-    ) {
-      return true;
-    }
+    if (fn.params.some(mayDiscardInput)) return true;
     if (childrenOf(fn.parent, sourceCode.visitorKeys).some(({ type }) => type === T.Decorator)) return true;
     const begins = operationsIn(context, fn).includes('begin');
     return mentionsOf(sourceCode, fn).some((use) => {
