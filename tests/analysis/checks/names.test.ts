@@ -73,6 +73,9 @@ describe('a helper before the transaction', () => {
       `await ${name}();`,
       'process.exit(1);',
     );
+  const pausing = (name: string, body: string) =>
+    `import { setTimeout as sleep } from 'node:timers/promises'; const held = new Set(), queue = [];
+    ${helper(name)(body)}`;
   const refusing = (method: string) =>
     `if (!(await db.jobs.${method}({ id: 1 }))) throw new Error('refused');`;
 
@@ -102,14 +105,19 @@ describe('a helper before the transaction', () => {
       "if (process.env.READ_ONLY) throw new Error('locked');",
       refusing('get'),
     ),
+    // A known false report: only a name tells a loop that waits for a lock from one that drains a queue.
     twins(
       'one that pauses without polling shared state',
-      (loop: string) =>
-        `import { setTimeout as sleep } from 'node:timers/promises'; const held = new Set();
-        ${helper('prepare')(`${loop} await sleep(5); held.add('orders');`)}`,
+      (loop: string) => pausing('prepare', `${loop} await sleep(5); held.add('orders');`),
       'for (let round = 0; round < 30; round++)',
       "while (held.has('orders'))",
+      'correct',
     ),
+    [
+      'one that drains a queue instead of waiting in it',
+      pausing('flush', 'queue.push(5); while (queue.length) await sleep(queue.shift());'),
+      pausing('acquire', 'const me = Symbol(); queue.push(me); while (queue[0] !== me) await sleep(5);'),
+    ],
     twins('one that fills a cache', helper('prepare'), refusing('set'), refusing('incr')),
     twins('one that throws after a read', helper('prepare'), refusing('findOne'), refusing('updateMany')),
     twins(

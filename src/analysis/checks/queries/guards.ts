@@ -120,9 +120,9 @@ export class Guards {
 
   readonly observer: Observer = {
     branched: (state, test, { loopExit }, site) => {
-      if (!hasFlag(test, Flag.Shared | Flag.Local) || isTestOfQuery(test)) return;
-      if (!loopExit) this.#guard(state, site);
-      else if (!hasFlag(test, Flag.Counter)) this.#helpers.noteSharedLoopTest(state);
+      if (hasFlag(test, Flag.Shared | Flag.Local) && !loopExit && !isTestOfQuery(test)) {
+        this.#guard(state, site);
+      }
     },
     readShared: (value) => {
       if (value.kind !== 'constant') this.#replaced.add(value);
@@ -133,14 +133,9 @@ export class Guards {
         hasFlag(value, Flag.Counter) && mayBeTested(at, this.m.project.moduleOf(at.file)?.functions ?? []);
       if (isTestedCounter || isLockLike(state, value)) this.#guard(state, site);
     },
-    awaited: (state, value, position) => {
-      const { site } = position;
+    awaited: (state, value, { site }) => {
       const mayWait = isUnknownWait(state, value) && !isAfterOwnBegin(state, site);
-      if (
-        this.#replaced.has(value) ||
-        this.#helpers.isPolling(state, position) ||
-        (mayWait && !this.#helpers.defer(value, site))
-      ) {
+      if (this.#replaced.has(value) || (mayWait && !this.#helpers.defer(value, site))) {
         this.#guard(state, site);
       }
       this.#awaited.add(libraryNameOf(value));

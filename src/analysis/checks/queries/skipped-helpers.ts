@@ -11,9 +11,9 @@ import {
 } from '../../domain/name-guesses.js';
 import { digest } from '../../domain/reachability.js';
 import { rootOf, Site } from '../../domain/sites.js';
-import { newMark, type Outcome, type State } from '../../domain/state.js';
+import { newMark, type Outcome } from '../../domain/state.js';
 import { isErrorPath, ownersOf, partsOf, textOf, type Value } from '../../domain/values.js';
-import { outerCall, type Invocation, type Machine, type Position } from '../../engine/machine.js';
+import { outerCall, type Invocation, type Machine } from '../../engine/machine.js';
 import { awaitValue, isCallResult } from '../../engine/promises.js';
 import type { IrFunction } from '../../ir/instructions.js';
 import { allInstructionsOf } from '../../ir/uses.js';
@@ -28,11 +28,8 @@ const MAY_CLAIM = newMark();
 const isRefusedClaim = ({ state, value, isThrow }: Outcome): boolean =>
   isThrow && !isErrorPath(value) && (state.marks & MAY_CLAIM) !== 0;
 
-/** A helper has tested shared state in a loop's condition, as in `while (held.has(key))`. */
-const MAY_POLL = newMark();
-
-const mayRefuse = (fn: IrFunction): boolean =>
-  allInstructionsOf(fn).some(({ op }) => op === 'repeat' || op === 'throw');
+const uses = (fn: IrFunction, kind: 'repeat' | 'throw'): boolean =>
+  allInstructionsOf(fn).some(({ op }) => op === kind);
 
 interface Helper {
   readonly callee: Value;
@@ -70,15 +67,6 @@ export class SkippedHelpers {
     }
   }
 
-  noteSharedLoopTest(state: State): void {
-    if (this.#running.length > 0) state.marks |= MAY_POLL;
-  }
-
-  /** Whether an `await` may be the pause of a loop in which a helper waits for shared state to change. */
-  isPolling({ marks }: State, { isInLoop }: Position): boolean {
-    return isInLoop && (marks & MAY_POLL) !== 0;
-  }
-
   /** If an awaited value is the result of a skipped helper, records it and returns true. */
   defer(promise: Value, site: Site): boolean {
     const helper =
@@ -95,7 +83,7 @@ export class SkippedHelpers {
 
   /**
    * What a helper's call of unknown code may be. A lock in a library or a database shows only in names: those
-   * of the call, or those of the helpers around it. There, a read counts only if the helper loops or throws.
+   * of the call, or those of the helpers around it. There, a read counts only if the helper may throw.
    */
   #marksOf({ state, code, args }: Invocation): number {
     const texts = args
@@ -108,7 +96,7 @@ export class SkippedHelpers {
     const mayClaim = code.isAwaited && [...code.path, ...names].some(looksLikeClaim);
     const onlyReads = !mayClaim && names.some(looksLikeReading);
     const isInLock = this.#running.some(
-      ({ path, fn }) => path.some(looksLikeLock) && (!onlyReads || mayRefuse(fn)),
+      ({ path, fn }) => path.some(looksLikeLock) && (!onlyReads || uses(fn, 'throw')),
     );
     if (isInLock) return this.guarded;
     return mayClaim ? MAY_CLAIM : 0;
@@ -123,6 +111,11 @@ export class SkippedHelpers {
       this.#running.length === MAX_DEPTH ||
       m.project.isTransacting(callee.fn)
     ) {
+      return true;
+    }
+    // The analysis cannot tell what the loop in `acquireLock()` waits for.
+    if (uses(callee.fn, 'repeat') && call.code?.path.some(looksLikeLock)) {
+      this.guardByName(call);
       return true;
     }
     const site = new Site(callee.fn.at);
