@@ -2,6 +2,7 @@
 import { join } from 'node:path';
 import type { Ignore } from 'ignore';
 import { relativePath } from '../../support/relative-path.js';
+import { perEpoch } from './epoch.js';
 import { foldersUpTo, entriesIn, readSource } from './file-system.js';
 import { loadLibrary } from './load-library.js';
 
@@ -19,10 +20,11 @@ export const listOf = (folder: string, patterns: Parameters<Ignore['add']>[0]): 
   patterns: loadLibrary('ignore')({ ignorecase: false, allowRelativePaths: true }).add(patterns),
 });
 
-const listsIn = (folder: string): IgnoreList[] =>
+const listsIn = perEpoch((folder): readonly IgnoreList[] =>
   ['.git/info/exclude', '.gitignore']
     .filter((name) => entriesIn(folder).includes(name.replace('info/exclude', '')))
-    .map((name) => listOf(folder, readSource(join(folder, name)) ?? ''));
+    .map((name) => listOf(folder, readSource(join(folder, name)) ?? '')),
+);
 
 /** As in git, the last list that mentions a path decides. */
 export function isIgnored(path: string, isFolder: boolean, lists: Ignored): boolean {

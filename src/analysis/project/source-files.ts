@@ -20,8 +20,9 @@ function filesNamedBy(specifiers: readonly string[], file: string, root: string)
 }
 
 /** Every file that a file imports. */
-export const importedFiles = (file: string, root: string): string[] =>
-  filesNamedBy([...new Set(scanFile(file).imports.map(({ specifier }) => specifier))], file, root);
+export const importedFiles = perProject((file, root): readonly string[] =>
+  filesNamedBy([...new Set(scanFile(file).imports.map(({ specifier }) => specifier))], file, root),
+);
 
 /** The files that a barrel may take a name from. */
 function sourcesOfName(barrel: string, name: string, root: string): string[] {
