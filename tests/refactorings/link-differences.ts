@@ -43,6 +43,7 @@ export const LINK_DIFFERENCES: readonly LinkDifference[] = [
         '-commit-after-failed-send -defunct-reuse -futile-retry -resend -unguarded-abort',
       'incorrect/no-transactional-send-retry/kite-festival.ts': '-resend',
       'incorrect/no-transactional-send-retry/loyalty-points.ts': '-resend',
+      'incorrect/no-transactional-send-retry/mail-merge.ts': '-invalid-order',
       'incorrect/no-transactional-send-retry/payslips.ts': '-resend',
       'incorrect/require-application-recoverable-path/mortgage-offers.ts': '-swallowed',
       'incorrect/require-next-offset/insurance-quotes.ts': '-defunct-reuse -raw-offset',
