@@ -27,6 +27,15 @@ export const DIFFERENCES: Readonly<Record<string, Difference>> = {
     changes: { 'move-helpers': '+swallowed' },
     cause: 'The move exports the base object, whose own hook does swallow the error.',
   },
+  'incorrect/no-abort-after-commit/settlement-race.ts': {
+    changes: { 'name-receiver': '-invalid-order' },
+    cause: 'A producer that is copied from its private field to a variable may be connected elsewhere.',
+  },
+  'incorrect/no-commit-after-failed-send/quilt-patterns.js': {
+    changes: { 'imported helpers named like loggers': '-raw-offset' },
+    cause:
+      "An imported function with a logger's name is not executed before a failure, so its result is unknown.",
+  },
   'incorrect/no-concurrent-transactions/confluent-flags.ts': {
     changes: { 'move-helpers': '-swallowed' },
     cause:
@@ -57,6 +66,10 @@ export const DIFFERENCES: Readonly<Record<string, Difference>> = {
   'incorrect/no-futile-retry/marble-runs.js': {
     changes: { 'move-helpers': '-futile-retry' },
     cause: 'A function that only initialises a producer does not make its importer pass the gate.',
+  },
+  'incorrect/no-transactional-send-retry/mail-merge.ts': {
+    changes: { 'name-receiver': '-invalid-order' },
+    cause: 'A producer that is copied from its private field to a variable may be connected elsewhere.',
   },
   'incorrect/no-unguarded-abort/cargo-seals.ts': {
     changes: { rename: '-unguarded-abort' },
