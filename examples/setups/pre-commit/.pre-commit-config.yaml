@@ -1,6 +1,6 @@
 repos:
   - repo: REPOSITORY_URL
-    rev: 0abaa81de7c3711f6381f76ae6d606ae06e0f697
+    rev: 8778b37b9ef172f79cb8e0fdb7207f6549cc6545
     hooks:
       - id: kafka-transactions
         args: [--fix]
