@@ -121,3 +121,4 @@ jobs:
           cache: npm
       - run: npm ci
       - run: npm test
+      - run: npm run test:properties -- tests/cli tests/examples tests/runner/packages
