@@ -83,7 +83,8 @@ export class SkippedHelpers {
 
   /**
    * What a helper's call of unknown code may be. A lock in a library or a database shows only in names: those
-   * of the call, or those of the helpers around it. There, a read counts only if the helper may throw.
+   * of the call, or those of the helpers around it. A call that only reads, such as `fetch(url)` in
+   * `acquireLock()`, counts only if that helper contains a `throw`.
    */
   #marksOf({ state, code, args }: Invocation): number {
     const texts = args
