@@ -143,6 +143,8 @@ it.each([
   'const state = {}; export function reportError(error) { (state.sink ??= pino()).error(error); }',
   'export function reportError(error) { ship.emit({ body: error.message }); }',
   'export function reportError(error) { ship(error, (failure) => { if (failure) throw failure; }); }',
+  'export function reportError(error) { const request = new AbortController(); setTimeout(() => request.abort(), 9); ship(error.message, request.signal); }',
+  'export async function reportError(error) { try { await fetch(url, { body: error.message }); } catch {} finally { console.log(1); } }',
   'let lines = []; export function reportError(error) { lines = [...lines, error]; setTimeout(() => ship(lines)); }',
 ])("does not take a logger's housekeeping for a recovery: %s", (log) => {
   expect(projectWith(log, IMPORT, 'reportError(error);').lint('main.ts')).toEqual(SWALLOWED);

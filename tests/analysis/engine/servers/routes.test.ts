@@ -82,6 +82,14 @@ it("does not pass the error in Express's send() to the handler", () => {
   expect(rulesFor(app.replace('FAIL', 'process.exit(1);'))).toEqual(['no-defunct-producer-reuse']);
 });
 
+it('does not take imported middleware in the first argument of use() for a path', () => {
+  const app = `express().post('/', ${ROUTE}).use(other.notFound, other.answer).use(${ON_ERROR});`;
+  const other = `export function notFound(request, response) { response.sendStatus(404); }
+    export function answer(error, request, response, next) { response.sendStatus(500); }`;
+
+  expect(rulesFor(app.replace('FAIL', 'process.exit(1);'), other)).toEqual(['no-defunct-producer-reuse']);
+});
+
 const OVERLAP = ['no-concurrent-transactions'];
 
 it.each([
