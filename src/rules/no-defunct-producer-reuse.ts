@@ -1,3 +1,4 @@
+import type { Finding } from '../analysis/result.js';
 import { createRule } from './create-rule.js';
 import { ifResumable, OR_EXIT, ownedProducerAdvice, restartAdvice, wordsOf } from './messages/wording.js';
 import { advice, NEW_PRODUCER } from './messages/remedies.js';
@@ -15,6 +16,12 @@ const MESSAGE_IDS = {
   unconnected: 'unconnected',
 } as const;
 
+/** An exit in a CRASH listener can lose a record, as tests/broker/crash-listener.broker.ts shows. */
+const whereToExit = ({ client, isInConsumer, recreatesProducer }: Finding): string =>
+  client === 'kafkajs' && isInConsumer && !recreatesProducer
+    ? ' Exit in the handler itself: kafkajs processes more records before it emits CRASH.'
+    : '';
+
 export const noDefunctProducerReuse = createRule({
   name: 'no-defunct-producer-reuse',
   meta: {
@@ -31,7 +38,7 @@ export const noDefunctProducerReuse = createRule({
     },
     nextCall: {
       problem: 'The next call gets this producer, left unusable by {{error}} from {{call}}.',
-      help: '{{Recover}} after this error, and after any unknown one.',
+      help: '{{Recover}} after this error, and after any unknown one.{{whereToExit}}',
     },
     failedAbort: {
       problem: 'The next call gets this unusable producer if {{call}} fails and the abort {{at}} fails too.',
@@ -76,6 +83,7 @@ export const noDefunctProducerReuse = createRule({
     about: ['application-recoverable'],
     data: {
       ifResumable: ifResumable(finding),
+      whereToExit: whereToExit(finding),
       advice: finding.isInConsumer
         ? restartAdvice(finding)
         : (ownedProducerAdvice(finding) ??

@@ -56,11 +56,6 @@ it.each([
     `worker.on('failed', () => { ${EXIT} });`,
   ],
   [
-    'this CRASH listener may exit',
-    consumerProgram({ settings: 'retry: { retries: 0 }', after: 'CAUSE' }),
-    `input.on(input.events.CRASH, () => { ${EXIT} });`,
-  ],
-  [
     'this may move the consumer',
     consumerProgram({ inHandler: `${REPLACE} throw error;`, after: 'CAUSE' }),
     'export const rewind = (to) => input.seek(to);',

@@ -10,7 +10,6 @@ export type ExcuseReason =
   | 'closes'
   | 'stops'
   | 'refuses-next'
-  | 'crash-listener'
   | 'failure-listener'
   | 'connection-listener'
   | 'listener'

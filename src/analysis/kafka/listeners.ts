@@ -12,7 +12,7 @@ import { observe } from '../engine/promises.js';
 import { activationOf, callDetached, register, SIDE_PATH } from '../models/events.js';
 import { clientShape, kindOf, RECORD } from './api.js';
 import { consumerKind } from './consumers.js';
-import { noteHandler, noteListener } from './crashes.js';
+import { noteHandler } from './crashes.js';
 import type { ClientCall } from './events.js';
 
 /** The field of a producer that holds its listener for `ready` until it connects. */
@@ -154,7 +154,6 @@ export function registerHandlers(m: Machine, event: ClientCall): void {
   } else if (method.record === 'counted' && args.length === 1 && isFunction(first)) {
     m.expose(state, first, { kind: 'listener', site, shapes: [undefined, RECORD] });
   } else if (isListening(event) && second) {
-    noteListener(m, event);
     register(m, second, invocation, 'detached');
   }
 }

@@ -36,7 +36,6 @@ export const REASONS: Readonly<Record<StopReason, (callee: string | undefined) =
   closes: () => 'a later call or another path closes the producer here',
   stops: () => 'this exits, or stops what would make the next call',
   'refuses-next': () => 'after this, the next call or iteration begins no transaction',
-  'crash-listener': () => 'the consumer has no retries, and this CRASH listener may exit',
   'failure-listener': () =>
     "a listener or unknown code gets the queue's failures here, and may exit or replace the producer",
   'connection-listener': () => 'this listener may recover when the producer disconnects or connects',

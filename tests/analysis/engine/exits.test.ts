@@ -1,5 +1,6 @@
 /* The ways in which a program ends a path, other than `process.exit()`. */
-import { describe } from 'vitest';
+import { describe, expect, it } from 'vitest';
+import { lint } from '../../harness/lint.js';
 import { consumerProgram } from '../consumer-program.js';
 import { HERE, itTellsApart, KAFKAJS, twins } from '../twins.js';
 
@@ -52,29 +53,32 @@ describe('a CRASH listener', () => {
   const NO_RETRIES = 'retry: { retries: 0 }';
   const EXIT = '() => process.exit(1)';
   const UNLESS_RESTARTED = '({ payload }) => { if (!payload.restart) process.exit(1); }';
-  const program = (settings: string, listener: string) =>
-    consumerProgram({
-      settings,
-      after: `function stop() { process.exit(1); } input.on(input.events.CRASH, ${listener});`,
-    });
+  const program = (settings: string, listener: string, handler: { inHandler?: string } = {}) =>
+    consumerProgram({ settings, ...handler, after: `input.on(input.events.CRASH, ${listener});` });
+  const tooLate = (name: string, settings: string, listener: string): [string, string, string] => [
+    name,
+    program(settings, listener),
+    program(settings, listener, { inHandler: 'process.exit(1);' }),
+  ];
 
   itTellsApart('no-defunct-producer-reuse', [
-    [
-      'a listener that only sets the exit code',
-      program(NO_RETRIES, '() => { process.exitCode = 1; }'),
-      program(NO_RETRIES, 'stop'),
-    ],
-    [
-      'a helper that lets the consumer restart',
-      program(NO_RETRIES, `(event) => (${UNLESS_RESTARTED})(event)`),
-      program(NO_RETRIES, `(event) => (${EXIT})(event)`),
-    ],
-    ['a consumer that retries first', program('', EXIT), program(NO_RETRIES, EXIT)],
-    ['a listener that only logs', program(NO_RETRIES, 'console.error'), program(NO_RETRIES, '() => stop()')],
-    [
-      'a listener that lets the consumer restart',
-      program(NO_RETRIES, UNLESS_RESTARTED),
-      program('retry: { retries: 0, restartOnFailure: async () => false }', UNLESS_RESTARTED),
-    ],
+    tooLate('an exit with a consumer that retries', '', EXIT),
+    tooLate('an exit with a consumer that does not retry', NO_RETRIES, EXIT),
+    tooLate('a listener that only sets the exit code', NO_RETRIES, '() => { process.exitCode = 1; }'),
+    tooLate('a listener that only logs', NO_RETRIES, 'console.error'),
+    tooLate('a listener that lets the consumer restart', NO_RETRIES, UNLESS_RESTARTED),
+    tooLate(
+      'an exit with a consumer that never restarts',
+      'retry: { retries: 0, restartOnFailure: async () => false }',
+      UNLESS_RESTARTED,
+    ),
   ]);
+
+  it('gets a help that says where to exit, and why', () => {
+    expect(lint(program(NO_RETRIES, EXIT), 'main.js').map(({ message }) => message)).toEqual([
+      expect.stringContaining(
+        'Exit with a failure after this error, and after any unknown one. Exit in the handler itself: kafkajs processes more records before it emits CRASH.',
+      ),
+    ]);
+  });
 });
