@@ -42,6 +42,12 @@ zones.push({
   from: 'src/fixes/rules',
 });
 
+zones.push({
+  target: 'src/fixes',
+  from: inSrc(['analysis/domain/name-guesses.ts', 'clients/looks-like-kafka.ts']),
+  message: 'A guess from a name must not raise the tier of a fix.',
+});
+
 export default defineConfig(
   globalIgnores(['dist', 'esm', 'coverage', '.cache', 'examples', 'tests/programs', 'tests/fixtures']),
   { linterOptions: { reportUnusedDisableDirectives: 'error' } },

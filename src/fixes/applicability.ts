@@ -144,6 +144,23 @@ export const EMPTIES_HANDLER = of(
   'editor',
   'The handler is then empty: check that every error can be ignored here.',
 );
+export const NEEDS_STABLE_ARRAY = of(
+  'editor',
+  'Check that the loop is over an array, and that no other code changes it meanwhile.',
+);
+export const INPUT_MAY_CHANGE = of(
+  'editor',
+  'Other code can then run during the wait: check that records which it adds are not dropped or sent twice.',
+);
+export const ABORT_DISCARDS_RECORD = of('editor', 'Check that the record need not survive an abort.');
+export const NEEDS_ALL_OFFSETS = of(
+  'editor',
+  'Check that you commit the offsets of every topic, including records that need no transaction.',
+);
+export const NEEDS_RETRIES = of(
+  'editor',
+  'Check that `retry.retries` is not 0, which kafkajs refuses for an idempotent producer.',
+);
 export const UNCOVERS_MISTAKE = of(
   'editor',
   'This uncovers another mistake: lint again and correct that too.',

@@ -209,7 +209,7 @@ export class Store {
   });
 
   it.each([
-    [false, /^unsafe: .* is then unused/],
+    [false, /^editor: .* is then unused/],
     [true, /^none: .* unused/],
   ])('leaves an injected logger unused unless the tsconfig forbids it: %s', (noUnusedLocals, summary) => {
     const cwd = mkdtempSync(path.join(tmpdir(), 'leftover-'));

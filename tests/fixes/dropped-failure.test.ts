@@ -34,3 +34,62 @@ export async function publish(${parameter}) {
     expect(offersOf(code, 'app.js', /send-retry/)[0]?.summary).toMatch(new RegExp(`^${tier}`));
   },
 );
+
+const SEND = `await sender.send(record).catch((error) => {
+  if (error.name !== 'TimeoutException') throw error;
+  return sender.send(record);
+});`;
+
+/** The parameters and body of a function with a resend that has an autofix. */
+const publishing = ({ before = '', send = SEND, afterClose = '' } = {}): string => `(record) {
+  ${before}
+  await sender.beginTransaction();
+  try {
+    ${send}
+    await sender.commitTransaction();
+  } catch (error) {
+    await sender.close();
+    ${afterClose}
+    throw error;
+  }
+}`;
+const exported = (parts: Parameters<typeof publishing>[0]): string =>
+  `export async function publish${publishing(parts)}`;
+const summaryOf = (code: string): string | undefined =>
+  offersOf(
+    `import { connect, eventLog, pending, BatchProducer } from './elsewhere.js';
+    let sender = connect(), pendingForKafka = [];
+    ${code}`,
+    'app.js',
+    /send-retry/,
+  )[0]?.summary;
+
+it.each([
+  ['the producer is cleared, whatever its name', exported({ afterClose: 'sender = undefined;' })],
+  ['a loop only sends', exported({ send: `for (const record of pending) { ${SEND} }` })],
+  ['its class is only exported', `export class Orders { async publish${publishing()} }`],
+])('removing a resend is an autofix if %s', (_, code) => {
+  expect(summaryOf(code)).toBe('autofix');
+});
+
+it.each([
+  ["a buffer has a producer's name", exported({ before: 'pendingForKafka = [];' })],
+  ["an unknown class has a producer's name", exported({ before: 'new BatchProducer(pending);' })],
+  ["a buffer has a logger's name", exported({ before: 'record = eventLog.drain();' })],
+  [
+    'a loop removes its input after each send',
+    exported({ send: `for (const record of pending) { ${SEND} pending.delete(record); }` }),
+  ],
+  [
+    'a factory returns the function',
+    `const create = () => async function ${publishing()}; export const flush = () => create()(pending.pop());`,
+  ],
+  [
+    'the function is in a table',
+    `const table = { async orders${publishing()} }; export const flush = (kind) => table[kind](pending.pop());`,
+  ],
+])('removing a resend is an editor fix if %s', (_, code) => {
+  expect(summaryOf(code)).toBe(
+    'editor: Remove the retry, and send once. A timeout will now fail the call. Check that no caller or handler then drops the records, or treats them as sent.',
+  );
+});

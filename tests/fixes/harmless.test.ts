@@ -8,9 +8,11 @@ import { logged, CONSUMER, KAFKAJS, supervised } from './preludes.js';
 
 /**
  * Every rethrow in a consumer asks to check that no record always fails, and every abort on a kept producer
- * that it is not reused. Those checks tell no twins apart.
+ * that it is not reused. Every send that moves into a transaction asks about an abort. Those checks tell no
+ * twins apart.
  */
-const ASKS_FOR_CHECK = /[Cc]heck that (?!no record always fails|the producer is not reused)/;
+const ASKS_FOR_CHECK =
+  /[Cc]heck that (?!no record always fails|the producer is not reused|the record need not survive)/;
 
 /**
  * The texts that the reports of a rule offer to write. An editor fix, which asks for a check, is left

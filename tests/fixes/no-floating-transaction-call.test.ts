@@ -78,7 +78,12 @@ new RuleTester().run('fixes of no-floating-transaction-call', noFloatingTransact
       errors: [
         {
           messageId: 'beforeEnd',
-          suggestions: [{ messageId: 'loop', desc: 'Replace `map` with a `for...of` loop.' }],
+          suggestions: [
+            {
+              messageId: 'loop',
+              desc: 'Replace `map` with a `for...of` loop. Check that the loop is over an array, and that no other code changes it meanwhile.',
+            },
+          ],
         },
       ],
     },
@@ -102,7 +107,12 @@ new RuleTester().run('fixes of no-floating-transaction-call', noFloatingTransact
       errors: [
         {
           messageId: 'dropped',
-          suggestions: [{ messageId: 'loop', desc: 'Replace `map` with a `for...of` loop.' }],
+          suggestions: [
+            {
+              messageId: 'loop',
+              desc: 'Replace `map` with a `for...of` loop. Check that the loop is over an array, and that no other code changes it meanwhile.',
+            },
+          ],
         },
       ],
     },
@@ -127,7 +137,12 @@ new RuleTester().run('fixes of no-floating-transaction-call', noFloatingTransact
       errors: [
         {
           messageId: 'beforeEnd',
-          suggestions: [{ messageId: 'loop', desc: 'Replace `forEach` with a `for...of` loop.' }],
+          suggestions: [
+            {
+              messageId: 'loop',
+              desc: 'Replace `forEach` with a `for...of` loop. Check that the loop is over an array, and that no other code changes it meanwhile.',
+            },
+          ],
         },
       ],
     },

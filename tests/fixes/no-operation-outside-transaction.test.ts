@@ -24,7 +24,12 @@ new RuleTester().run('fixes of no-operation-outside-transaction', noOperationOut
       errors: [
         {
           messageId: 'outside',
-          suggestions: [{ messageId: 'sendInside', desc: 'Send through `transaction`.' }],
+          suggestions: [
+            {
+              messageId: 'sendInside',
+              desc: 'Send through `transaction`. Check that the record need not survive an abort.',
+            },
+          ],
         },
       ],
     },
@@ -47,7 +52,12 @@ new RuleTester().run('fixes of no-operation-outside-transaction', noOperationOut
       errors: [
         {
           messageId: 'outside',
-          suggestions: [{ messageId: 'sendInside', desc: 'Send through `transaction`.' }],
+          suggestions: [
+            {
+              messageId: 'sendInside',
+              desc: 'Send through `transaction`. Check that the record need not survive an abort.',
+            },
+          ],
         },
       ],
     },

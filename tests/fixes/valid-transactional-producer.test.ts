@@ -1,3 +1,5 @@
+import { expect, it } from 'vitest';
+import { offersOf } from './offered.js';
 import { RuleTester } from '../harness/rule-tester.js';
 import { validTransactionalProducer } from '../../src/rules/valid-transactional-producer.js';
 
@@ -65,4 +67,25 @@ export const begin = () => producer.transaction();
       errors: [{ messageId: 'randomId' }],
     },
   ],
+});
+
+const APPLIED = 'unsafe: Set `idempotent: true`.';
+const LEFT_TO_EDITOR =
+  'editor: Set `idempotent: true`. Check that `retry.retries` is not 0, which kafkajs refuses for an idempotent producer.';
+
+it.each([
+  ['', '', APPLIED],
+  ['retry: { factor: 1 }', 'retry: { retries: 3 }', APPLIED],
+  ['', 'retry: { retries: 0 }', LEFT_TO_EDITOR],
+  ['', 'retry: config.retry', LEFT_TO_EDITOR],
+  ['retry: { retries: 0 }', '', LEFT_TO_EDITOR],
+  ['...config', '', LEFT_TO_EDITOR],
+])('makes a producer idempotent with `%s` on the client and `%s` on the producer', (shared, own, summary) => {
+  const code = `import { Kafka } from 'kafkajs';
+    import config from 'config';
+    const kafka = new Kafka({ brokers: [], ${shared} });
+    const producer = kafka.producer({ transactionalId: 'orders', maxInFlightRequests: 1, idempotent: false, ${own} });
+    export const begin = () => producer.transaction();`;
+
+  expect(offersOf(code, 'app.js', /valid-transactional/)[0]?.summary).toBe(summary);
 });

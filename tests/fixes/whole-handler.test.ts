@@ -101,7 +101,10 @@ it('does not let an abort that is now awaited skip a rollback', () => {
     );
 
   expect(offersIn(program('tx.abort()'))).toEqual([
-    { desc: 'Add `await`.', output: program(`await tx.abort()${GUARD}`) },
+    {
+      desc: 'Add `await`. Other code can then run during the wait: check that records which it adds are not dropped or sent twice.',
+      output: program(`await tx.abort()${GUARD}`),
+    },
   ]);
 });
 

@@ -62,7 +62,11 @@ const reported = (name: string, advice: string, line: number, code: string, outp
       message: message(advice),
       line,
       suggestions: [
-        { messageId: 'switchOff', desc: `Set ${advice.slice(0, advice.indexOf(' in '))}.`, output },
+        {
+          messageId: 'switchOff',
+          desc: `Set ${advice.slice(0, advice.indexOf(' in '))}. Check that you commit the offsets of every topic, including records that need no transaction.`,
+          output,
+        },
       ],
     },
   ],

@@ -47,17 +47,24 @@ export const safetyForOtherFiles = (context: FixContext): Applicability =>
 export function isUncalled(context: FixContext, node: TSESTree.Node): boolean {
   const { sourceCode } = context;
   const fn = enclosingFunction(node);
-  if (!fn || isMentioned(sourceCode, fn)) return false;
+  return !!fn && !isMentioned(sourceCode, fn) && isCalledOnlyByName(sourceCode, fn) && !context.isImported();
+}
+
+/**
+ * Whether a search for its name finds all callers of a function in its file. It does not for a function that
+ * a factory returns, or for one in a table that is called as `handlers[kind]()`.
+ */
+export function isCalledOnlyByName(sourceCode: Source, fn: FunctionNode): boolean {
   const { parent: member } = fn;
   if (member.type !== T.MethodDefinition && member.type !== T.PropertyDefinition) {
-    return isTopLevel(sourceCode, fn) && !context.isImported();
+    return isTopLevel(sourceCode, fn);
   }
   // A base class, a decorator or a library that gets an instance can call a method that this file never
   // names.
   const owner = member.parent.parent;
   const isDecorated = nodesIn(sourceCode, owner).some(({ type }) => type === T.Decorator);
   if (owner.superClass || isDecorated || member.computed || isMentioned(sourceCode, owner)) return false;
-  return isTopLevel(sourceCode, owner) && !context.isImported();
+  return isTopLevel(sourceCode, owner);
 }
 
 type Definition = FunctionNode | TSESTree.ClassDeclaration | TSESTree.ClassExpression;

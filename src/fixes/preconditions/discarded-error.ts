@@ -6,7 +6,7 @@ import { isChainCall, nextInChain, rejectionHandlerOf } from '../../support/synt
 import { isAwaited } from '../../support/syntax/usage.js';
 import { globalPathOf, usesOf } from '../../support/syntax/variables.js';
 import type { FixContext } from '../candidate.js';
-import { onlyRecords } from '../effects.js';
+import { mayDo, onlyRecords } from '../effects.js';
 import { errorOf } from './handlers.js';
 
 /**
@@ -25,6 +25,10 @@ export function isErrorDiscarded(context: FixContext, origin: TSESTree.Node): bo
   return chain !== undefined && isChainCall(chain) && isErrorDiscarded(context, chain);
 }
 
+/** An unknown `reportError(error)` only has a logger's name, and may act on the error. */
+const isKnownLogCall = (context: FixContext, code: TSESTree.Node): boolean =>
+  onlyRecords(context, code) && !mayDo(context, code, 'record');
+
 function discardsError(context: FixContext, handler: Handler): boolean {
   const { sourceCode } = context;
   const error = errorOf(handler);
@@ -32,6 +36,6 @@ function discardsError(context: FixContext, handler: Handler): boolean {
   return usesOf(sourceCode, error).every((use) =>
     use.parent?.type === T.ThrowStatement
       ? isErrorDiscarded(context, use.parent)
-      : sourceCode.getAncestors(use).some((one) => contains(handler, one) && onlyRecords(context, one)),
+      : sourceCode.getAncestors(use).some((one) => contains(handler, one) && isKnownLogCall(context, one)),
   );
 }

@@ -7,24 +7,24 @@
  * Callers are not judged: any caller of the transaction's function may do that. Verification finds the
  * handlers that catch the failure and continue.
  */
-import { looksLikeProducer } from '../../analysis/domain/name-guesses.js';
 import { contains, enclosingFunction } from '../../support/syntax/enclosing.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
 import { isProcessExit } from '../../support/syntax/exits.js';
 import { declaredFunction } from '../../support/syntax/function-references.js';
-import { hasType, isFunction, type FunctionNode } from '../../support/syntax/node-kinds.js';
+import { hasType, isFunction, isLoop, type FunctionNode } from '../../support/syntax/node-kinds.js';
 import {
   discardOf,
   isChainCall,
   nextInChain,
   rejectionHandlerOf,
 } from '../../support/syntax/promise-chain.js';
-import { calledMethod, lastNameOf } from '../../support/syntax/static-name.js';
+import { calledMethod } from '../../support/syntax/static-name.js';
 import { childrenOf } from '../../support/syntax/walk.js';
 import { operationsIn } from '../calls.js';
 import type { FixContext, Source } from '../candidate.js';
 import { effectsOf } from '../effects.js';
-import { mentionsOf } from './callers.js';
+import { isCalledOnlyByName, mentionsOf } from './callers.js';
+import { managesProducer } from './producers.js';
 
 const ancestorsInFunction = (source: Source, node: TSESTree.Node): TSESTree.Node[] =>
   source.getAncestors(node).filter((outer) => enclosingFunction(outer) === enclosingFunction(node));
@@ -51,16 +51,6 @@ const codeBefore = (source: Source, call: TSESTree.Node): TSESTree.Node[] =>
     .filter((part) => part.range[1] <= call.range[0] || part.parent === call)
     .filter((part) => !isFunction(part) && part.type !== T.ImportDeclaration);
 
-/** Whether a node creates a producer, assigns one, or calls one of its other methods, such as `on()`. */
-function managesProducer({ analysis }: FixContext, node: TSESTree.Node): boolean {
-  if (node.type === T.AssignmentExpression) return looksLikeProducer(lastNameOf(node.left) ?? '');
-  if (node.type === T.NewExpression) return looksLikeProducer(lastNameOf(node.callee) ?? '');
-  return (
-    analysis.operationsAt(node).size === 0 &&
-    analysis.calleesAt(node).some((callee) => callee.kind === 'client' && !/consumer/i.test(callee.type))
-  );
-}
-
 /** `process.exit(1)` passes a failure on, as a rethrow does. */
 const exitsWithFailure = (node: TSESTree.Node): boolean =>
   node.type === T.CallExpression &&
@@ -73,10 +63,13 @@ export function mayDropFailure(context: FixContext): boolean {
   const isHarmless = (node: TSESTree.Node): boolean =>
     managesProducer(context, node) || exitsWithFailure(node);
 
-  /** Any unknown call may be an `ack(message)` or a `queue.pop()`, and any write a `buffer = []`. */
+  /**
+   * Any unknown call may be an `ack(message)` or a `queue.pop()`, and any write a `buffer = []`. So may a
+   * call that only has a logger's name, such as `eventLog.drain()`.
+   */
   function mayDiscardInput(code: TSESTree.Node): boolean {
     const effects = effectsOf(context, code, sourceCode, isHarmless);
-    return effects.has('unknown') || effects.has('write') || effects.has('exit');
+    return effects.has('unknown') || effects.has('record') || effects.has('write') || effects.has('exit');
   }
 
   /** Whether a `try` around the whole retry has a handler after which its function may go on to such code. */
@@ -92,6 +85,8 @@ export function mayDropFailure(context: FixContext): boolean {
   const mayDiscardAround = (call: TSESTree.Node): boolean =>
     ancestorsInFunction(sourceCode, call).some((outer) => outer.type === T.ForOfStatement && outer.await) ||
     ancestorsInFunction(sourceCode, call).some(mayDiscardAfter) ||
+    // The rest of a loop runs before the send of its next iteration.
+    ancestorsInFunction(sourceCode, call).filter(isLoop).some(mayDiscardInput) ||
     codeBefore(sourceCode, call).some(mayDiscardInput) ||
     // A name, as in `.finally(ack)`, stands for unknown code.
     codeAfterFailure(sourceCode, call).some(
@@ -107,12 +102,15 @@ export function mayDropFailure(context: FixContext): boolean {
     if (fn.params.some(mayDiscardInput)) return true;
     if (childrenOf(fn.parent, sourceCode.visitorKeys).some(({ type }) => type === T.Decorator)) return true;
     const begins = operationsIn(context, fn).includes('begin');
-    return mentionsOf(sourceCode, fn).some((use) => {
+    const mentions = mentionsOf(sourceCode, fn);
+    if (mentions.length === 0) return !isCalledOnlyByName(sourceCode, fn);
+    return mentions.some((use) => {
       const { parent: call } = use;
       if (begins || call?.type !== T.CallExpression || (call.callee !== use && !isChainCall(call))) {
         return true;
       }
-      return !contains(fn, call) && (discardOf(call) !== undefined || isDroppedAround(call));
+      if (contains(fn, call)) return codeBefore(sourceCode, call).some(mayDiscardInput);
+      return discardOf(call) !== undefined || isDroppedAround(call);
     });
   }
 

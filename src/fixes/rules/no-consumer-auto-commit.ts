@@ -2,6 +2,7 @@ import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.
 import type { Finding } from '../../analysis/result.js';
 import type { ClientId } from '../../clients/index.js';
 import { isDeclaredAsExport, resolved, variableOf } from '../../support/syntax/variables.js';
+import { NEEDS_ALL_OFFSETS } from '../applicability.js';
 import type { Candidate, FixContext } from '../candidate.js';
 import { replaced } from '../editing/change.js';
 import { appendedProperty, propertyNamed } from '../editing/properties.js';
@@ -51,7 +52,7 @@ export function autoCommitOff({ finding, sourceCode }: FixContext): Candidate<'s
       : given.shorthand
         ? [replaced(given.range, setting)]
         : [replaced(given.value.range, 'false')];
-    return [{ change, messageId: 'switchOff', data: { setting } }];
+    return [{ change, messageId: 'switchOff', data: { setting }, applicability: NEEDS_ALL_OFFSETS }];
   };
   const options = literalOf('arguments' in node ? node.arguments[0] : node);
   if (!options) return [];

@@ -9,10 +9,12 @@ import {
   rejectionHandlerOf,
 } from '../../support/syntax/promise-chain.js';
 import { calledMethod } from '../../support/syntax/static-name.js';
+import { SAFE, weakest } from '../applicability.js';
 import type { Candidate, FixContext } from '../candidate.js';
 import { guarded } from '../editing/abort-guard.js';
 import { inserted, replaced, type Change } from '../editing/change.js';
 import { inTurn } from '../editing/in-turn.js';
+import { safetyOfAwait, safetyOfLoop } from '../preconditions/interleaving.js';
 import { skipsCleanup } from '../preconditions/skipped-work.js';
 
 type MessageIds = 'await' | 'loop' | 'makeAsync' | 'waitThenAbort';
@@ -41,8 +43,11 @@ function awaitCandidates(context: FixContext): Candidate<MessageIds>[] {
   // Unless the error goes to a handler, it must not skip a response or the release of a resource.
   if (!isGuarded && !enclosingTry(whole)?.handler && skipsCleanup(context, whole)) return [];
   const candidate = awaiting(context, call, place);
-  if (!candidate || fn?.async !== false) return candidate ? [candidate] : [];
-  return [{ change: [inserted(fn.range[0], 'async '), ...candidate.change], messageId: 'makeAsync' }];
+  if (!candidate) return [];
+  const applicability = weakest(candidate.applicability ?? SAFE, safetyOfAwait(context, place));
+  if (fn?.async !== false) return [{ ...candidate, applicability }];
+  const change = [inserted(fn.range[0], 'async '), ...candidate.change];
+  return [{ change, messageId: 'makeAsync', applicability }];
 }
 
 const isAbort = ({ analysis }: FixContext, call: TSESTree.Node): boolean =>
@@ -72,7 +77,9 @@ function awaiting(
     return { change: [...wait, ...guardFor(context, call)], messageId: 'await' };
   }
   const change = inTurn(sourceCode, call, isVoid ? place.parent : place);
-  return change && { change, messageId: 'loop', data: { name } };
+  return (
+    change && { change, messageId: 'loop', data: { name }, applicability: safetyOfLoop(sourceCode, call) }
+  );
 }
 
 /**

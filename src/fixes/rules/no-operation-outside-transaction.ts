@@ -4,6 +4,7 @@ import { memberName } from '../../support/syntax/static-name.js';
 import { unwrapped } from '../../support/syntax/unwrapped.js';
 import { assigneeOf } from '../../support/syntax/usage.js';
 import { variableNamed, variableOf } from '../../support/syntax/variables.js';
+import { ABORT_DISCARDS_RECORD } from '../applicability.js';
 import type { Candidate, FixContext } from '../candidate.js';
 import { replaced } from '../editing/change.js';
 
@@ -25,6 +26,7 @@ export function insideTransaction({ finding, sourceCode, analysis }: FixContext)
     {
       change: [replaced(callee.object.range, handle.name)],
       messageId: 'sendInside',
+      applicability: ABORT_DISCARDS_RECORD,
       data: { name: handle.name },
     },
   ];

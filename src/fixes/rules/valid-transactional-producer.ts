@@ -1,9 +1,10 @@
 import { constantOf } from '../../support/syntax/constants.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
 import { isAbsentValue } from '../../support/syntax/node-kinds.js';
-import { lastNameOf } from '../../support/syntax/static-name.js';
+import { calledMethod, lastNameOf } from '../../support/syntax/static-name.js';
 import { isParameter, resolved, variableOf } from '../../support/syntax/variables.js';
 import { someNode } from '../../support/syntax/walk.js';
+import { NEEDS_RETRIES, SAFE } from '../applicability.js';
 import type { Candidate, FixContext, Source } from '../candidate.js';
 import { replaced } from '../editing/change.js';
 import { appendedProperty, propertyNamed } from '../editing/properties.js';
@@ -43,6 +44,25 @@ function mayBePlain(source: Source, node: TSESTree.Node): boolean {
   return !id || isOptional(source, id.value) || someNode(source.ast, source.visitorKeys, relaxesAcks);
 }
 
+/** Whether the option at a path, such as `retry.retries`, is known to be absent or at least 1. */
+function isAbsentOrPositive(source: Source, value: TSESTree.Node, [key, ...rest]: string[]): boolean {
+  if (key === undefined) return Number(constantOf(source, value)) >= 1;
+  const object = resolved(source, value);
+  if (object.type !== T.ObjectExpression) return false;
+  if (object.properties.some((property) => property.type !== T.Property || property.computed)) return false;
+  const given = propertyNamed(object, key);
+  return !given || isAbsentOrPositive(source, given.value, rest);
+}
+
+/** Whether `new Kafka(…).producer(…)` is known to allow retries. It inherits those of the `Kafka` object. */
+function allowsRetries(source: Source, creation: TSESTree.Node): boolean {
+  const kafka = resolved(source, calledMethod(creation)?.receiver ?? creation);
+  if (creation.type !== T.CallExpression || kafka.type !== T.NewExpression) return false;
+  return [...kafka.arguments, ...creation.arguments].every((options) =>
+    isAbsentOrPositive(source, options, ['retry', 'retries']),
+  );
+}
+
 /** Sets a producer option to the value that the client requires for transactions. */
 export function requiredSetting({ finding, sourceCode, target }: FixContext): Candidate<MessageIds>[] {
   const { node, detail, quoted } = finding;
@@ -56,8 +76,10 @@ export function requiredSetting({ finding, sourceCode, target }: FixContext): Ca
   const setting = quoted?.['setting'];
   const value = quoted?.['value'];
   if (detail !== 'setting' || setting === undefined || value === undefined) return [];
+  const needsRetries = finding.client === 'kafkajs' && setting.includes('idempotent');
+  const applicability = needsRetries && !allowsRetries(sourceCode, finding.call) ? NEEDS_RETRIES : SAFE;
   const candidate = (change: Candidate<MessageIds>['change']): Candidate<MessageIds>[] => [
-    { change, messageId: 'setRequired', data: { setting, value } },
+    { change, messageId: 'setRequired', data: { setting, value }, applicability },
   ];
   if (node.type === T.Property && !node.shorthand) return candidate([replaced(node.value.range, value)]);
   // A nested setting belongs in an object of its own.

@@ -1,0 +1,46 @@
+/* Recognises the code that manages a producer by what the analysis has resolved, never by its names. */
+import { typeOf } from '../../clients/index.js';
+import { oncePer } from '../../support/memoize.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
+import { calledMethod } from '../../support/syntax/static-name.js';
+import { unwrapped } from '../../support/syntax/unwrapped.js';
+import { resolved, variableOf } from '../../support/syntax/variables.js';
+import { nodesIn } from '../../support/syntax/walk.js';
+import type { FixContext } from '../candidate.js';
+import { isSameCode } from '../editing/statements.js';
+
+/**
+ * The expressions on which a producer's method is called, and those that they are copied from: `old` and
+ * `this.client` in `const old = this.client; await old.disconnect()`.
+ */
+const producersIn = oncePer(({ analysis, sourceCode }: FixContext): TSESTree.Node[] =>
+  nodesIn(sourceCode, sourceCode.ast)
+    .filter((call) =>
+      analysis
+        .calleesAt(call)
+        .some((callee) => callee.kind === 'client' && typeOf(callee.client, callee.type).kind === 'producer'),
+    )
+    .flatMap((call) => calledMethod(call)?.receiver ?? [])
+    .flatMap((receiver) => [unwrapped(receiver), resolved(sourceCode, receiver)])
+    .map((value) => (value.type === T.AwaitExpression ? unwrapped(value.argument) : value)),
+);
+
+/** Whether a variable or a field holds a producer, or the promise of one. */
+function holdsProducer(context: FixContext, target: TSESTree.Node): boolean {
+  const { sourceCode } = context;
+  return producersIn(context).some(
+    (producer) =>
+      isSameCode(sourceCode, [producer], [target]) &&
+      variableOf(sourceCode, producer) === variableOf(sourceCode, target),
+  );
+}
+
+/** Whether a node creates a producer, assigns one, or calls one of its other methods, such as `on()`. */
+export function managesProducer(context: FixContext, node: TSESTree.Node): boolean {
+  const { analysis } = context;
+  if (node.type === T.AssignmentExpression) return holdsProducer(context, node.left);
+  return (
+    analysis.operationsAt(node).size === 0 &&
+    analysis.calleesAt(node).some((callee) => callee.kind === 'client' && !/consumer/i.test(callee.type))
+  );
+}
