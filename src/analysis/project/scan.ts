@@ -1,5 +1,6 @@
 /* Reads what it can from a source text without parsing it. The results only decide what is worth parsing. */
 import { reachableFrom } from '../../support/work-list.js';
+import { mayWatchJobs } from './job-queues.js';
 import { tokensOf } from './tokens.js';
 
 /**
@@ -95,12 +96,9 @@ export const decorationsIn = (code: string): string[] =>
 /** Fastify's and Hono's handlers, NestJS's filters and interceptors, middleware, and Koa's error listener. */
 const ERROR_HANDLER =
   /\.setErrorHandler\b|\.onError\(|['"]onError['"]|@Catch\(|\bNestInterceptor\b|\.use\(|['"]koa['"]|@Middleware\(|\bExpressErrorMiddlewareInterface\b/;
-const FAILURE_LISTENER =
-  /\.(?:on|once|addListener)\(\s*['"`](?:global:)?fail|['"](?:processing_error|sqs-consumer)['"]|@On(?:Worker|Queue|GlobalQueue)|\.finished\(\)|\.waitUntilFinished\(/;
 
 /** Whether a text may define or register a server's error handler. */
-export const mayHaveErrorHandler = (code: string): boolean =>
-  ERROR_HANDLER.test(code) || FAILURE_LISTENER.test(code);
+export const mayHaveErrorHandler = (code: string): boolean => ERROR_HANDLER.test(code) || mayWatchJobs(code);
 
 /** The offsets at which a text has a name as a word. */
 export function* occurrencesOf(text: string, name: string): Generator<number> {
@@ -137,9 +135,6 @@ export function mayCall(code: string, name: string): boolean {
 
 /** Whether a package's emitters have the methods of Node.js's `EventEmitter`, and no others. */
 export const isEmitterPackage = (name: string): boolean => /^(?:(?:node:)?events|eventemitter3)$/.test(name);
-
-/** Whether a package's workers report a failed job as an event. */
-export const isQueuePackage = (name: string): boolean => /^(?:bull|bullmq|agenda|sqs-consumer)$/.test(name);
 
 /** Whether a text loads a module whose path is not a literal, as in `require('./jobs/' + name)`. */
 export const hasComputedImport = (code: string): boolean =>

@@ -2,7 +2,8 @@
 import { scanFile } from '../project/file-scan.js';
 import { readSource } from '../project/file-system.js';
 import { allImportersOf, errorHandlerFilesNear, loadersNear } from '../project/package-index.js';
-import { isEmitterPackage, isQueuePackage } from '../project/scan.js';
+import { isQueuePackage } from '../project/job-queues.js';
+import { isEmitterPackage } from '../project/scan.js';
 import { barrelsBehind, importedFiles } from '../project/source-files.js';
 import { reachability, reachableFrom } from '../../support/work-list.js';
 import { dependenciesOf, reachesCandidate, reachesExposure, reachesKafka } from './roots.js';

@@ -12,23 +12,12 @@ import { looksLikePlatformHandler } from '../../domain/name-guesses.js';
 import { State } from '../../domain/state.js';
 import { libraryNameOf, type Value } from '../../domain/values.js';
 import type { IrFunction, IrModule, Location } from '../../ir/instructions.js';
+import type { JobQueue } from '../../project/job-queues.js';
 import { keyOf, nodesOf, type Node } from '../../project/references.js';
 import { LISTENING, Observers } from '../calls/observers.js';
 import { functionsIn } from '../calls/reached-code.js';
 import { exportedValue } from '../imports.js';
 import type { Invocation, Machine } from '../machine.js';
-
-/** How a job queue gets its handler, and reports that the handler has failed. */
-export interface JobQueue {
-  /** The option that holds the handler, if it is no argument of its own. */
-  readonly option?: string;
-  /** The names of the events, if it has any, and of the decorators that listen to them. */
-  readonly failures?: RegExp;
-  /** The packages of its objects and base classes. */
-  readonly emitters: RegExp;
-  /** The methods of a job that reject when it fails. */
-  readonly waits?: RegExp;
-}
 
 /** Whether an instruction adds a listener that may get a queue's failures, and may do more than log. */
 function addsActiveListener(m: Machine, node: Node, { failures, emitters, waits }: JobQueue): boolean {
