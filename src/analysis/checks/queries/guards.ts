@@ -2,6 +2,7 @@
  * Recognises what may keep invocations from overlapping: a busy flag, a promise queue, a lock, or an unknown
  * wrapper.
  */
+import { looksLikeReading, looksLikeWriting } from '../../domain/name-guesses.js';
 import { isWithin, rootOf, type Site } from '../../domain/sites.js';
 import { newMark, type State } from '../../domain/state.js';
 import type { TermOperator } from '../../domain/term-operators.js';
@@ -75,17 +76,15 @@ const ownerOf = (name: string): string => name.replace(/[^.:]*$/, '');
 const mayRelease = (later: string, earlier: string): boolean =>
   later.startsWith(`${earlier}()`) || (later !== earlier && ownerOf(later) === ownerOf(earlier));
 
-/** The library functions that only read, and so neither take nor release a lock. */
-const READING = /[.:](?:read(?:dir|File)|stat|find(?:Many|All|One|First|Unique)?|select)$/;
+/** Whether a library function, such as `mongoose:model().findById`, neither takes nor releases a lock. */
+const isReading = (name: string): boolean => looksLikeReading(name.slice(ownerOf(name).length));
 
 /** The number of rows that a library has returned, or the first row of a prepared statement. */
 const QUERY_RESULT = /\(\)\..*\(\)\.(?:(?:rows\.)?length|rowCount)$|\.prepare\(\)\.get\(\)$/;
 
 /** A statement that writes, such as `UPDATE … RETURNING id`, may claim a row for one run. */
 const hasWritingSql = (value: Value): boolean =>
-  value.kind === 'term'
-    ? value.args.some(hasWritingSql)
-    : /^\s*(?:update|insert|delete)\s|\sreturning\s/i.test(textOf(value) ?? '');
+  value.kind === 'term' ? value.args.some(hasWritingSql) : looksLikeWriting(textOf(value) ?? '');
 
 /** Whether a test asks if a query has found rows. Two overlapping runs both find them, so that is no lock. */
 const isTestOfQuery = (test: Value): boolean =>
@@ -145,7 +144,7 @@ export class Guards {
       this.#helpers.noteCall(callee, call);
       if (isWrapper) this.#guard(state, site);
       const name = libraryNameOf(callee);
-      if (name === undefined || READING.test(name)) return;
+      if (name === undefined || isReading(name)) return;
       const calls = this.#calls.get(rootOf(site)) ?? { before: new Map(), after: new Map() };
       this.#calls.set(rootOf(site), calls);
       calls[state.sessions.some(({ end }) => end) ? 'after' : 'before'].set(name, site);
