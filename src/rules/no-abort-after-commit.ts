@@ -5,7 +5,7 @@ import { withoutLateAbort } from '../fixes/rules/no-abort-after-commit/index.js'
 import { createRule } from './create-rule.js';
 import { WHOLE_HANDLER_MESSAGES } from './messages/whole-handler-messages.js';
 import { ifResumable, wordsOf } from './messages/wording.js';
-import { advice, type Advice } from './messages/remedies.js';
+import { advice, askingFor, type Advice } from './messages/remedies.js';
 
 function messageIdOf({
   detail,
@@ -40,7 +40,7 @@ function adviceFor(finding: Finding): Advice {
   if (breaksOnFailedEnd(client) || (client === 'platformatic' && finding.isInConsumer)) {
     return advice`${abortEarlier} If the commit fails, ${recover}, and do not resend the records.`;
   }
-  const repeat = `Repeat the commit a few times ${ifResumable(finding)}`;
+  const repeat = askingFor('commit', `Repeat the commit a few times ${ifResumable(finding)}`);
   const guard = guardSentence(finding);
   // Only these clients can tell an abortable error of a commit from the others.
   if (client === 'rdkafka') {

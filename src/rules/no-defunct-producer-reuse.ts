@@ -1,7 +1,7 @@
 import type { Finding } from '../analysis/result.js';
 import { createRule } from './create-rule.js';
 import { ifResumable, OR_EXIT, ownedProducerAdvice, restartAdvice, wordsOf } from './messages/wording.js';
-import { advice, NEW_PRODUCER } from './messages/remedies.js';
+import { advice, askingFor, NEW_PRODUCER } from './messages/remedies.js';
 
 const MESSAGE_IDS = {
   reused: 'reused',
@@ -47,7 +47,10 @@ export const noDefunctProducerReuse = createRule({
     pendingCommit: {
       problem:
         'If {{call}} times out, that commit stays pending, and the producer refuses the transaction of every later call.',
-      help: 'Commit again {{ifResumable}}, with a limit. If that fails, {{recover}}, and do not resend the records.',
+      help: askingFor(
+        'commit',
+        'Commit again {{ifResumable}}, with a limit. If that fails, {{recover}}, and do not resend the records.',
+      ),
     },
     closed: {
       problem:

@@ -1,7 +1,15 @@
 import type { Finding } from '../analysis/result.js';
 import { createRule } from './create-rule.js';
 import { ownedProducerAdvice, restartAdvice, rethrowOrGiveUp } from './messages/wording.js';
-import { advice, askingFor, capitalised, NEW_PRODUCER, RECREATE, type Advice } from './messages/remedies.js';
+import {
+  advice,
+  askingFor,
+  askingForResend,
+  capitalised,
+  NEW_PRODUCER,
+  RECREATE,
+  type Advice,
+} from './messages/remedies.js';
 
 const MESSAGE_IDS = { 'same-work': 'sameWork', endless: 'endless' } as const;
 
@@ -15,8 +23,7 @@ function adviceFor(finding: Finding): Advice {
   }
   return (
     owned ??
-    askingFor(
-      'retry',
+    askingForResend(
       advice`Repeat the whole transaction with ${NEW_PRODUCER}. Do not repeat it after a failed commit.`,
     )
   );

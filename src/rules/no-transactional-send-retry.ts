@@ -4,7 +4,15 @@ import { resendFixes } from '../fixes/rules/no-transactional-send-retry.js';
 import { RESEND } from '../taxonomy/index.js';
 import { createRule } from './create-rule.js';
 import { ifResumable, restartAdvice, ownedProducerAdvice, rethrowOrGiveUp } from './messages/wording.js';
-import { advice, askingFor, capitalised, NEW_PRODUCER, RECREATE, type Advice } from './messages/remedies.js';
+import {
+  advice,
+  askingFor,
+  askingForResend,
+  capitalised,
+  NEW_PRODUCER,
+  RECREATE,
+  type Advice,
+} from './messages/remedies.js';
 
 function adviceFor(finding: Finding): Advice {
   const { client, operation, hasRunner, isInConsumer } = finding;
@@ -12,7 +20,7 @@ function adviceFor(finding: Finding): Advice {
     return "Let the callback throw, and repeat the whole `run()` only if the error's `outcome` is 'aborted'.";
   }
   if (operation === 'commit' && !breaksOnFailedEnd(client)) {
-    return `Repeat only the commit, and only ${ifResumable(finding)}.`;
+    return askingFor('commit', `Repeat only the commit, and only ${ifResumable(finding)}.`);
   }
   if (isInConsumer) return advice`Do not resend. ${restartAdvice(finding)}`;
   const owned = ownedProducerAdvice(finding);
@@ -21,12 +29,10 @@ function adviceFor(finding: Finding): Advice {
     return advice`Do not resend. ${capitalised(RECREATE)} and ${rethrowOrGiveUp(finding)}.`;
   }
   return breaksOnFailedSend(client)
-    ? askingFor(
-        'retry',
+    ? askingForResend(
         advice`Abort, then send all of the transaction's records again with ${NEW_PRODUCER}. Do not resend after a failed commit.`,
       )
-    : askingFor(
-        'retry',
+    : askingForResend(
         advice`Abort, then send all of the transaction's records again, with ${NEW_PRODUCER} after an unknown error or a failed abort. Do not resend after a failed commit.`,
       );
 }

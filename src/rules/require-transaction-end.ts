@@ -4,7 +4,7 @@ import { transactionEnd } from '../fixes/rules/require-transaction-end.js';
 import { enclosingFunction } from '../support/syntax/enclosing.js';
 import { createRule } from './create-rule.js';
 import { restartAdvice, wordsOf } from './messages/wording.js';
-import { advice, type Advice } from './messages/remedies.js';
+import { advice, askingFor, type Advice } from './messages/remedies.js';
 
 const MESSAGE_IDS = {
   throws: 'throws',
@@ -64,11 +64,11 @@ export const requireTransactionEnd = createRule({
     },
     returns: {
       problem: 'This transaction is still open when {{exit}}.',
-      help: 'Commit it {{beforeExit}}, or abort it if you mean to discard its records.',
+      help: askingFor('commit', 'Commit it {{beforeExit}}, or abort it if you mean to discard its records.'),
     },
     again: {
       problem: 'This transaction is still open when the next one begins {{at}}.',
-      help: 'Commit it first, or abort it if you mean to discard its records.',
+      help: askingFor('commit', 'Commit it first, or abort it if you mean to discard its records.'),
     },
     returnsAfterError: {
       problem: 'After an error, this transaction is still open when {{exit}}.',

@@ -2,7 +2,7 @@ import type { Finding } from '../analysis/result.js';
 import { breaksOnFailedSend } from '../clients/possible-clients.js';
 import { createRule } from './create-rule.js';
 import { ifResumable, restartAdvice } from './messages/wording.js';
-import { advice, NEW_PRODUCER, type Advice } from './messages/remedies.js';
+import { advice, askingFor, NEW_PRODUCER, type Advice } from './messages/remedies.js';
 
 const MESSAGE_IDS = {
   'not-connected': 'notConnected',
@@ -22,7 +22,10 @@ function adviceAfterAbort(finding: Finding): Advice {
     return 'Rethrow the error after the abort. Do not resend the records: the commit may have succeeded.';
   }
   const producer = breaksOnFailedSend(finding.client) ? advice` with ${NEW_PRODUCER}` : '';
-  return advice`Rethrow the error after the abort, or begin a new transaction${producer} and send all of the aborted records again.`;
+  return askingFor(
+    'resend',
+    advice`Rethrow the error after the abort, or begin a new transaction${producer} and send all of the aborted records again.`,
+  );
 }
 
 /** Advice to make such a call earlier would turn an abort into a commit, or the reverse. */
@@ -65,7 +68,10 @@ export const validOperationOrder = createRule({
     pendingCommit: {
       problem:
         '{{method}} is refused after the commit {{at}} has timed out, because that commit is still pending.',
-      help: 'Commit again {{ifResumable}}, with a limit. If that fails, {{recover}}, and do not resend the records.',
+      help: askingFor(
+        'commit',
+        'Commit again {{ifResumable}}, with a limit. If that fails, {{recover}}, and do not resend the records.',
+      ),
     },
     ended: {
       problem: '{{method}} is called on a transaction that ended {{at}}.',

@@ -1,6 +1,7 @@
 /* The same code shape needs different advice, depending on the errors that take the reported path. */
 import { describe, expect, it } from 'vitest';
 import { RESUMABLE_TESTS } from '../../src/rules/messages/error-spelling.js';
+import { askingFor } from '../../src/rules/messages/remedies.js';
 import { harmfulAdviceIn, isHarmful } from '../harness/harmful-advice.js';
 import { lint } from '../harness/lint.js';
 import { confluent, kafkajs, platformatic, rdkafka } from './clients.js';
@@ -25,16 +26,19 @@ const replaceable = (handler: string): string =>
 const REPLACE = 'await current.disconnect().catch(console.error); current = undefined;';
 
 it.each([
-  ['Commit it before returning, or abort it.', 'the send fails', true],
-  ['Abort it, or commit it.', 'sending the offsets fails', true],
-  ['Commit it before returning, or abort it.', 'this throws', false],
-  ['Abort instead of committing.', 'the send fails', false],
-  ['Exit with a failure, or repeat the whole transaction with a new producer.', 'the commit fails', true],
-  ["Abort, then send all of the transaction's records again.", 'the commit fails', true],
-  ['Recreate the producer, and do not resend the records.', 'the commit fails', false],
-])('the test of the labelled programs judges "%s" after "%s"', (help, step, expected) => {
-  expect(isHarmful(help, [step])).toBe(expected);
-});
+  ['commit', 'send', true],
+  ['commit', 'sendOffsets', true],
+  ['commit', 'application', false],
+  ['commit', 'commit', false],
+  ['resend', 'commit', true],
+  ['resend', 'send', false],
+  ['recreate', 'commit', false],
+] as const)(
+  'the test of the labelled programs judges the remedy %s after a failed %s',
+  (remedy, failure, expected) => {
+    expect(isHarmful(askingFor(remedy, 'Any wording.'), [failure])).toBe(expected);
+  },
+);
 
 describe('a transaction that stays open', () => {
   const said = (code: string): string[] => messagesFrom('require-transaction-end', code);

@@ -5,7 +5,7 @@
  *   advice`Abort, and ${RECREATE}.`  // { text: 'Abort, and recreate the producer.', remedies: ['recreate'] }
  */
 
-/** The changes that no fix writes, and that a recipe shows. */
+/** The changes that a help text can ask for. Recipes show all but `commit` and `resend`. */
 export type Remedy =
   /** Replace the producer. */
   | 'recreate'
@@ -18,7 +18,11 @@ export type Remedy =
   /** Start a consumer at its committed offsets. */
   | 'resume'
   /** Repeat the whole transaction, a limited number of times. */
-  | 'retry';
+  | 'retry'
+  /** Commit the transaction, or repeat its commit. That loses records after a failed send. */
+  | 'commit'
+  /** Send the records again after the reported error. That can duplicate them after a failed commit. */
+  | 'resend';
 
 /** A part of a help text. A plain string asks for none of the remedies. */
 export type Advice = string | { readonly text: string; readonly remedies: readonly Remedy[] };
@@ -47,3 +51,6 @@ export function capitalised(part: Advice): Advice {
 export const RECREATE = askingFor('recreate', 'recreate the producer');
 export const NEW_PRODUCER = askingFor('recreate', 'a new producer');
 export const EXIT = askingFor('exit', 'exit with a failure');
+
+/** Marks advice to repeat the whole transaction after the reported error. */
+export const askingForResend = (part: Advice): Advice => askingFor('retry', askingFor('resend', part));
