@@ -398,7 +398,7 @@ ruleTester.run('no-defunct-producer-reuse in the next call', noDefunctProducerRe
         {
           messageId: 'nextCall',
           message:
-            'The next call gets this producer, left unusable by an application-recoverable error such as INVALID_PRODUCER_EPOCH from `send()` (line 4). Exit with a failure after this error, and after any unknown one.',
+            'The next call gets this producer, left unusable by an application-recoverable error such as INVALID_PRODUCER_EPOCH from `send()` (line 4). Exit with a failure after this error, and after any unknown one. Exit in the handler itself: kafkajs processes more records before it emits CRASH.',
           line: 3,
         },
       ],

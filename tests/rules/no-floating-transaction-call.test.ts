@@ -285,7 +285,7 @@ export async function publish(batches) {
           suggestions: [
             {
               messageId: 'waitThenAbort',
-              desc: 'Await the result; you still need to abort the transaction if it fails.',
+              desc: 'Await the result; you still need to abort the transaction if it fails. Check that the loop is over an array, and that no other code changes it meanwhile.',
               output: kafkajs(`
 export async function publish(batches) {
   const transaction = await producer.transaction();
@@ -321,7 +321,7 @@ export async function publish(batches) {
           suggestions: [
             {
               messageId: 'waitThenAbort',
-              desc: 'Await the result; you still need to abort the transaction if it fails.',
+              desc: 'Await the result; you still need to abort the transaction if it fails. Check that the loop is over an array, and that no other code changes it meanwhile.',
               output: platformatic(`
 export async function publish(batches) {
   const transaction = await producer.beginTransaction();

@@ -41,7 +41,9 @@ const invalid = (name: string, body: string, suggested?: string) => ({
           : [
               {
                 messageId: 'inTurn',
-                desc: 'Await each send before the next.',
+                desc: suggested.includes('for (')
+                  ? 'Await each send before the next. Check that the loop is over an array, and that no other code changes it meanwhile.'
+                  : 'Await each send before the next.',
                 output: kafkajs(publishing(suggested)),
               },
             ],
