@@ -14,6 +14,8 @@ export type ExcuseReason =
   | 'connection-listener'
   | 'listener'
   | 'event'
+  | 'waiter'
+  | 'base-class'
   | 'fatal-abort'
   | 'generator'
   | 'readiness-flag'

@@ -6,7 +6,7 @@ import { Reason } from '../domain/doubts.js';
 import type { OperationCall } from '../domain/errors.js';
 import type { Site } from '../domain/sites.js';
 import { returning, throwing, type Outcome, type State } from '../domain/state.js';
-import { nameIn, shapeOf, type Term, type Value } from '../domain/values.js';
+import { nameIn, shapeOf, untyped, type Term, type Value } from '../domain/values.js';
 import { isModelCode } from '../project/project.js';
 import { age, caughtErrors, doubt, throwOwnError } from './error-flow.js';
 import { isUnderContract } from './calls/imported-calls.js';
@@ -141,6 +141,10 @@ export function awaitValue(m: Machine, state: State, value: Value, position: Pos
   const wrapped = object?.fields.get('$promise');
   if (wrapped) return awaitValue(m, state, wrapped, position);
   if (isCallResult(value)) return awaitUnknown(m, state, value, position);
+  // After `await this.restarting`, the call that stored that promise may have cleared the field.
+  if (nameIn(untyped(value), 'shared') !== undefined) {
+    state.facts = state.facts.filter(({ term }) => term !== value && !term.args.includes(value));
+  }
   const shape = shapeOf(value);
   return [
     returning(

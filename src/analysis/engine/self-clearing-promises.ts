@@ -4,7 +4,7 @@
  *   this.flushing ??= this.send().finally(() => { this.flushing = undefined; });
  *
  * Asynchronous calls run at once here, so the engine executes the two assignments in the wrong order. The
- * next call must find the field cleared.
+ * next call, and the handler of a later transaction, must find the field cleared.
  */
 import { oncePer } from '../../support/memoize.js';
 import { cell, withField } from '../domain/heap.js';
@@ -42,14 +42,18 @@ export function noteSharedAssignment(
   }
   const slot = clearedSlots(m).get(key);
   if (slot && isNullish(value) && !state.isRoutine) slot.isClearedAfterFailure = true;
-  const call = state.pending.find(({ promise }) => promise === value)?.site;
-  if (slot?.isClearedAfterFailure && call && isWithin(slot.site, call)) {
+  // The promise of a set-up, such as `restarting`, may have no operation that can fail.
+  const isSetUp = state.isRoutine && !state.sessions.some(({ begin }) => begin);
+  const setUp = isSetUp && value.kind === 'promise' ? value.site : undefined;
+  const call = state.pending.find(({ promise }) => promise === value)?.site ?? setUp;
+  if (slot && (slot.isClearedAfterFailure || setUp) && call && isWithin(slot.site, call)) {
     slotsByPromise(m).set(value, slot);
   }
 }
 
 export function clearSettledPromises(m: Machine, state: State): void {
   for (const [promise, { address, field, empty }] of slotsByPromise(m)) {
+    if (state.pending.some((other) => other.promise === promise)) continue;
     const object = state.heap.get(address);
     if (object?.kind === 'cell' && object.items[0] === promise) state.set(address, cell(empty));
     else if (object?.fields.get(field) === promise) state.set(address, withField(object, field, empty));

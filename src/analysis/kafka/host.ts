@@ -138,6 +138,16 @@ export class KafkaHost implements Host {
     }
 
     const member = memberValue(m.values, call.state, m.values.term('typed', [receiver], { shape }), name);
+    const method = memberOf(shapeOf(member));
+    // `await producer.commitTransaction(5000)` shows that unknown code has promisified the client.
+    const { code, args, rest } = call;
+    const hasNoCallback = code?.isAwaited
+      ? !args.some(isFunction)
+      : args.every(({ kind }) => kind === 'constant');
+    const expectsPromise = code && (code.isAwaited || !code.isDiscarded) && hasNoCallback && !rest;
+    if (member && method?.is === 'method' && method.style === 'callback' && expectsPromise) {
+      return m.call(m.values.bound(m.values.library('promisified'), receiver, [member]), call);
+    }
     return member && m.call(member, call);
   }
 

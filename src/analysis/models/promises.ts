@@ -1,15 +1,17 @@
 /* Promises. */
 import { Reason } from '../domain/doubts.js';
 import { heapObject, withField } from '../domain/heap.js';
-import { contains } from '../domain/sites.js';
+import { contains, rootOf } from '../domain/sites.js';
 import { returning, throwing } from '../domain/state.js';
 import type { Value } from '../domain/values.js';
 import { isMadeByHandler } from '../engine/calls/observers.js';
 import { allocate } from '../engine/collections.js';
-import { doubt, errorsIn, onThrow } from '../engine/error-flow.js';
+import { doubt, errorsIn, errorsSurfacedIn, onThrow } from '../engine/error-flow.js';
 import { innerCall, type Machine, type Native } from '../engine/machine.js';
 import { exitProcess } from '../engine/process-exit.js';
 import { awaitValue, observe, ONLY_REJECTS, settleChains, toPromise } from '../engine/promises.js';
+import { noteEffect } from '../engine/reactions.js';
+import { traitsOf } from '../engine/entry-points/entry-kinds.js';
 import { escape } from '../engine/calls/unknown-calls.js';
 import { instructionsOf } from '../ir/uses.js';
 import { isModelCode } from '../project/project.js';
@@ -167,7 +169,9 @@ const construct: Native = (m, call) => {
     }
     const canReject =
       operation !== undefined || executor?.kind !== 'closure' || executor.fn.parameters.length !== 1;
-    const unsettled = { ...object, isOpen: operation !== undefined, isExact: !canReject };
+    // Unknown code that has received an error of the executor, such as `once(reject)`, may reject with it.
+    const hasPassedError = errorsSurfacedIn(after, site) !== 0;
+    const unsettled = { ...object, isOpen: operation !== undefined || hasPassedError, isExact: !canReject };
     after.set(
       deferred,
       onlyRejects(m, executor) ? withField(unsettled, ONLY_REJECTS, values.constant(true)) : unsettled,
@@ -176,6 +180,9 @@ const construct: Native = (m, call) => {
   });
 };
 
+/** The code that awaits a long-lived promise, such as `crashed`. Like a listener, it is not executed. */
+export const waitersOf = ({ values }: Machine): Value => values.term('unknown', [], { name: 'waiters' });
+
 const settle =
   (isRejected: boolean): Native =>
   (m, { state, site, receiver, args: [value = m.values.undefined] }) => {
@@ -183,6 +190,10 @@ const settle =
     // One that another entry point has made is awaited there.
     if (!object || state.shared.has(receiver)) {
       escape(m, state, [value], site);
+      const outlivesCalls = receiver.kind === 'object' && rootOf(receiver.site) !== rootOf(site);
+      if (outlivesCalls && traitsOf(m.entry).repeats) {
+        noteEffect(m, state, 'call', site, [m.values.constant(isRejected), value], waitersOf(m));
+      }
     } else if (object.items.length === 0) {
       if (isRejected) onThrow(m, state, value, site);
       state.set(receiver, {

@@ -9,6 +9,7 @@ import type { Exit, Machine } from '../../engine/machine.js';
 import { timeOuts } from '../../kafka/effects.js';
 import { surfacedAtExit } from './exits.js';
 import type { Fates } from './fates/fates.js';
+import { appendTo } from '../../../support/multimap.js';
 
 /**
  * Whether the handler of a failed commit has to abort. That is so after any error but a timeout, if the
@@ -54,7 +55,7 @@ function reportsStatus(fates: Fates, exit: Exit, error: ErrorRecord): boolean {
 }
 
 export class CleanUpAborts {
-  readonly #verdicts = new Map<Site, boolean>();
+  readonly #verdicts = new Map<Site, (() => boolean)[]>();
 
   /**
    * Records, for the abort that followed each of `errors`, whether this path has handled the error properly
@@ -63,19 +64,21 @@ export class CleanUpAborts {
   note(m: Machine, fates: Fates, exit: Exit, errors: readonly ErrorRecord[]): void {
     for (const error of errors) {
       if (!error.abort) continue;
-      const isRecovered = has(error, Status.ClosedOrReplaced);
+      const isSurfaced = (surfacedAtExit(m, exit) & error.bit) !== 0;
+      const needsNoRecovery =
+        (exit.kind === 'exit' && !isReplacedByAbortError(exit, error)) || (isSurfaced && needsAbort(error));
       // Once the producer is closed or replaced, it is enough that the error has reached a handler or unknown
       // code, even if it goes no further.
-      const isHandled =
-        (exit.kind === 'exit' && !isReplacedByAbortError(exit, error)) ||
-        (surfacedAtExit(m, exit) & error.bit
-          ? isRecovered || needsAbort(error)
-          : isRecovered && (error.sink !== undefined || reportsStatus(fates, exit, error)));
-      this.#verdicts.set(error.abort, isHandled && this.#verdicts.get(error.abort) !== false);
+      const isReported = isSurfaced || error.sink !== undefined || reportsStatus(fates, exit, error);
+      const isRecovered = (): boolean =>
+        has(error, Status.ClosedOrReplaced) ||
+        error.faults.every((fault) => fates.isReplacedLater(error, fault));
+      appendTo(this.#verdicts, error.abort, () => needsNoRecovery || (isReported && isRecovered()));
     }
   }
 
+  /** Call it once all entry points have run, because the next call may be the one that recovers. */
   has(abort: Site): boolean {
-    return this.#verdicts.get(abort) === true;
+    return this.#verdicts.get(abort)?.every((isHandled) => isHandled()) ?? false;
   }
 }

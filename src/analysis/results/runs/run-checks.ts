@@ -284,7 +284,10 @@ function runWithClients(module: IrModule, environment: Environment, extraCheck?:
   return {
     ...second,
     reports: second.reports.filter(
-      ({ kind, client }) => !KINDS[kind].needsExactClient || !clients.has(client) || known.has(client),
+      ({ kind, client, call }) =>
+        !KINDS[kind].needsExactClient ||
+        !clients.has(client) ||
+        (known.has(client) && !call.chain.some(({ at }) => first.inferred.has(at))),
     ),
   };
 }

@@ -11,6 +11,7 @@ import type { Machine } from '../../../engine/machine.js';
 import { reactionsTo } from '../../../engine/reactions.js';
 import { listenersOf } from '../../../models/events.js';
 import { excuseAt, type Excuse } from '../../excuse.js';
+import { waitersOf } from '../../../models/promises.js';
 
 /**
  * A call of unknown code in reaction to an error, which may end the process. A call on the request,
@@ -21,10 +22,12 @@ export const possibleExitAfter = (m: Machine, fault: Fault): Site | undefined =>
 
 /**
  * The events that are emitted in reaction to an error, if the program has listeners. One of those may replace
- * the producer or end the process.
+ * the producer or end the process. Settling a promise that other code awaits is such an event too.
  */
 export const eventsAfter = (m: Machine, fault: Fault): Reaction[] =>
-  reactionsTo(m, fault).filter(({ callee }) => callee === listenersOf(m) && m.project.mayHaveListeners());
+  reactionsTo(m, fault).filter(
+    ({ callee }) => callee === waitersOf(m) || (callee === listenersOf(m) && m.project.mayHaveListeners()),
+  );
 
 /**
  * Whether a shared variable or field that the path has written is null or undefined, as after
@@ -51,6 +54,7 @@ export function excuseFor(m: Machine, fault: Fault, reaction: Reaction | undefin
   // The result of an entry point has no place of its own.
   if (kind === 'result') return excuseAt(fault.handler ?? fault.site, 'result');
   if (kind === 'store') return excuseAt(observer, 'reader') ?? excuseAt(site, 'shared-write');
+  if (callee === waitersOf(m)) return excuseAt(site, 'waiter');
   if (isOnRequest(callee, fault.site)) return excuseAt(site, 'answer');
   if (callee !== listenersOf(m)) return excuseAt(site, 'unknown-code');
   return excuseAt(observer, 'listener') ?? excuseAt(site, 'event');
