@@ -36,6 +36,7 @@ import type { Scope } from '../../selection/scope.js';
 import type { Handovers } from '../../selection/wiring.js';
 import type { Operation } from '../../../taxonomy/index.js';
 import { recordEscapes } from './escapes.js';
+import { recordLostErrors } from './lost-errors.js';
 import { withAbortableRun } from './abortable-run.js';
 import { withIntendedRun } from './intended-run.js';
 import { lateFailures } from './late-failures.js';
@@ -220,6 +221,7 @@ function runOnce(
         producerFates(context, fates),
         lateFailures(context),
         recordEscapes(context, escapes),
+        recordLostErrors(context, escapes),
         recordRetriedErrors(retried),
         { created: noteCreation(m) },
         ...fateQuery.observers,

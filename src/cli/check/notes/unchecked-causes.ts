@@ -115,6 +115,11 @@ export const unknownWork = (callee: string | undefined, library: string | undefi
   }`,
 });
 
+export const UNKNOWN_CALLBACK: Cause = {
+  reason: 'lost-transaction',
+  message: `${NOT_CHECKED} the callback of this operation comes from code that is not analysed, so its error cannot be followed. Use \`promisify\` of node:util, or handle the error in a callback of your own.`,
+};
+
 /** The cause for a decorator from a package on a method that sends. */
 export const unknownDecorator = (name: string, library: string): Cause => ({
   reason: 'unknown-work',

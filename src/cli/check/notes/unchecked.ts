@@ -29,6 +29,7 @@ import {
   lostTransaction,
   STEP_LIMIT,
   unfollowedCall,
+  UNKNOWN_CALLBACK,
   UNKNOWN_ORIGIN,
   unknownWrapper,
   unknownWork,
@@ -54,10 +55,11 @@ function importNotes(place: Place, transacting: readonly string[]): Note[] {
 }
 
 function causeOfEscape(
-  { callee, specifier, wrapped }: Escape,
+  { callee, specifier, wrapped, losesError }: Escape,
   { file, root }: Place,
   commits: readonly CommitFate[],
 ): Cause {
+  if (losesError) return UNKNOWN_CALLBACK;
   if (wrapped) {
     const own = commits.filter(({ entry }) => entry === lineKeyOf(wrapped));
     return unknownWrapper(own.length > 0 && !own.some(({ isKept }) => isKept));
@@ -161,7 +163,8 @@ export class UncheckedTransactions {
     for (const { at, entry, calls } of begins) {
       const line = lineKeyOf(at);
       const isNoted = unknown.some(({ begin }) => begin === line);
-      if (working.has(line) || (ending.has(line) && !isNoted)) continue;
+      const hasLostError = unknown.some(({ begin, losesError }) => losesError && begin === line);
+      if (!hasLostError && (working.has(line) || (ending.has(line) && !isNoted))) continue;
       for (const call of calls) this.lost.add(this.#spell(call.at));
       const caller = calls.findLast((call) => this.#places.has(call.at.file))?.at;
       if (caller && isInstalledFor(caller.file, at.file)) {
