@@ -5,6 +5,7 @@ const MESSAGE_IDS = {
   requests: 'requests',
   partitions: 'partitions',
   ticks: 'ticks',
+  jobs: 'jobs',
   calls: 'calls',
   consumers: 'consumers',
   'same-id': 'sameId',
@@ -51,6 +52,10 @@ export const noConcurrentTransactions = createRule({
     ticks: {
       problem: 'The timer can fire while its previous run still has a transaction open on this producer.',
       help: '{{advice}}',
+    },
+    jobs: {
+      problem: 'Concurrent jobs share this producer, which allows one open transaction at a time.',
+      help: askingFor('queue', "Set the worker's concurrency to 1, or queue the transactions."),
     },
     calls: {
       problem: 'Concurrent calls share this producer, which allows one open transaction at a time.',

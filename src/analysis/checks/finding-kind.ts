@@ -51,7 +51,8 @@ interface Details {
   'start-position': 'latest' | 'earliest';
   'missing-offsets': 'missing' | 'unresolved' | 'behind';
   'unfinished-batch': 'early-exit' | 'watermark';
-  concurrent: 'requests' | 'partitions' | 'ticks' | 'calls' | 'consumers' | 'same-id' | 'two-runners';
+  concurrent:
+    'requests' | 'partitions' | 'ticks' | 'jobs' | 'calls' | 'consumers' | 'same-id' | 'two-runners';
   'parallel-sends': undefined;
   'invalid-order':
     | 'not-connected'

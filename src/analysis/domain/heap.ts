@@ -87,3 +87,6 @@ export const opened = (object: HeapObject): HeapObject => ({
 /** A list whose elements have all been removed. The code that has added unknown ones may add more. */
 export const emptied = ({ shape, isOpen }: HeapObject): HeapObject =>
   heapObject('list', { shape, isOpen, isExact: !isOpen });
+
+/** The field in which an instance of a client's subclass holds the client itself. */
+export const BASE_INSTANCE = '[...base]';

@@ -7,7 +7,7 @@ import { has, hasAged, Status, type ErrorRecord } from '../domain/errors.js';
 import { isJoined } from '../domain/join.js';
 import { isWithin, type Site } from '../domain/sites.js';
 import type { State } from '../domain/state.js';
-import { Flag, hasFlag, PROGRESS, rootsOf, type Value } from '../domain/values.js';
+import { Flag, hasFlag, PROGRESS, rootsOf, type Term, type Value } from '../domain/values.js';
 import type { Branch } from '../ir/instructions.js';
 import { onlyGuards } from '../ir/uses.js';
 import { isModelCode } from '../project/project.js';
@@ -22,6 +22,7 @@ import {
   markBoundedBy,
 } from './error-flow.js';
 import { isAfterFailure, type Machine, type Position } from './machine.js';
+import { successorsOf } from './operators.js';
 import { isTestOfBuffer } from './queues.js';
 
 const isNumeric = (test: Value): boolean =>
@@ -74,28 +75,42 @@ function atLoopTest(code: Branch, test: Value, [yes, no]: readonly [State, State
   return staying === yes ? [yes, undefined] : [undefined, no];
 }
 
+/** The roots of a test, with the counter that `this.retries++` has stored in place of its old value. */
+const steppedRootsOf = (m: Machine, test: Value): readonly Term[] =>
+  test.kind === 'term' && ['!', '<'].includes(test.op)
+    ? test.args.flatMap((operand) => steppedRootsOf(m, operand))
+    : [...rootsOf(test), ...rootsOf(successorsOf(m).get(test) ?? test)];
+
 /** Whether a test reads a counter that has changed since the error: it counts attempts, not progress. */
-function countsAttempts(error: ErrorRecord, test: Value, site: Site): boolean {
+function countsAttempts(m: Machine, error: ErrorRecord, test: Value, site: Site): boolean {
   // If a send has failed and the transaction is still open, a later test such as `if (failures > 0)` chooses
   // between commit and abort. It does not count attempts.
   const mayDecideTheEnd =
     error.table?.operation === 'send' &&
     !error.abort &&
     !error.faults.some(({ handler }) => handler && isWithin(site, handler));
-  return !mayDecideTheEnd && rootsOf(test).some((root) => root.op === 'counter' && hasAged(error, root));
+  return (
+    !mayDecideTheEnd && steppedRootsOf(m, test).some((root) => root.op === 'counter' && hasAged(error, root))
+  );
 }
 
 /**
  * A test of the program's own state, such as `if (sent < total)`, may detect the failure. Only one side may
  * then be feasible, so the caught errors get a doubt on both.
  */
-function doubtErrors(state: State, test: Value, side: boolean, { site, isInLoop }: Position): void {
+function doubtErrors(
+  m: Machine,
+  state: State,
+  test: Value,
+  side: boolean,
+  { site, isInLoop }: Position,
+): void {
   if (hasFlag(test, Flag.Countdown)) {
     doubt(state, caughtErrors(state), site, Reason.Progress, side);
   }
   // A test inside a loop adds no doubt, because each side is assumed to be taken in some iteration.
   else if (!isInLoop && hasFlag(test, PROGRESS | Flag.Shared)) {
-    const errors = caughtErrors(state) & ~errorsWhere(state, (error) => countsAttempts(error, test, site));
+    const errors = caughtErrors(state) & ~errorsWhere(state, (error) => countsAttempts(m, error, test, site));
     doubt(state, errors, site, hasFlag(test, PROGRESS) ? Reason.Progress : Reason.SharedFlag, side);
   }
 }
@@ -153,7 +168,7 @@ export function branch(m: Machine, state: State, code: Branch, test: Value, posi
     markBoundedBy(path, position.site, path === yes);
     keepOutcome(m, path, test, path === yes);
     if (path.errors.length > 0 && !isTestOfBuffer(m, path, test)) {
-      doubtErrors(path, test, path === yes, position);
+      doubtErrors(m, path, test, path === yes, position);
     }
     doubtTransactions(path, test, path === yes, position.site);
   }

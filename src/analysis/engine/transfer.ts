@@ -1,6 +1,6 @@
 /* The transfer function of each instruction. */
 import { Status } from '../domain/errors.js';
-import { heapObject } from '../domain/heap.js';
+import { heapObject, BASE_INSTANCE } from '../domain/heap.js';
 import type { Outcome, State } from '../domain/state.js';
 import { isNullish, libraryNameOf, nameIn, shapeOf, type Value } from '../domain/values.js';
 import {
@@ -154,7 +154,7 @@ function callBase(m: Machine, base: Value, call: Invocation): Outcome[] {
     const inherited = state.get(value)?.fields ?? (value.taint === 0 ? [] : [['cause', value] as const]);
     const client =
       shapeOf(value)?.is === 'client' || shapeOf(value)?.is === 'object'
-        ? [['[...base]', value] as const]
+        ? [[BASE_INSTANCE, value] as const]
         : [];
     if (self) {
       state.set(call.receiver, { ...self, fields: new Map([...self.fields, ...inherited, ...client]) });

@@ -1,6 +1,7 @@
 /* Connects the engine with the clients' profiles and with the checks. */
 import { foreignOperationOf, moduleShapeOf, profileOf, profiles, typeOf } from '../../clients/index.js';
 import { has, Status, type ErrorRecord } from '../domain/errors.js';
+import { BASE_INSTANCE } from '../domain/heap.js';
 import { reachable } from '../domain/reachability.js';
 import type { Site } from '../domain/sites.js';
 import { returning, type Outcome, type State } from '../domain/state.js';
@@ -151,6 +152,16 @@ export class KafkaHost implements Host {
     return member && m.call(member, call);
   }
 
+  /** `super.produce()` in a subclass of a client calls the method of the client that `super()` has made. */
+  #callOverridden(callee: Term, call: Invocation): Outcome[] | undefined {
+    const [owner] = callee.args;
+    const name = fieldNameOf(callee);
+    if (!owner || fieldNameOf(owner) !== 'prototype' || name === undefined) return undefined;
+    const client = call.state.get(call.receiver)?.fields.get(BASE_INSTANCE);
+    const method = client?.kind === 'term' ? memberValue(this.m.values, call.state, client, name) : undefined;
+    return method && this.m.call(method, call);
+  }
+
   /** A function of a wrapper that begins a transaction, or that calls its argument with a client's value. */
   #callWrapper(
     callee: Term,
@@ -249,7 +260,11 @@ export class KafkaHost implements Host {
     if (byDefault) return this.m.call(values.field(callee, 'default', { shape: byDefault }), invocation);
     const member = memberOf(shape);
     if (!member || shape?.is !== 'member' || receiver?.kind !== 'term') {
-      return this.#callForeign(callee, invocation) ?? this.#callInferred(callee, invocation);
+      return (
+        this.#callOverridden(callee, invocation) ??
+        this.#callForeign(callee, invocation) ??
+        this.#callInferred(callee, invocation)
+      );
     }
     const { client, type, name } = shape;
     this.resolved(invocation.site, callee, 'library');

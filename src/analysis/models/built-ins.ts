@@ -19,6 +19,7 @@ import { instructionsOf } from '../ir/uses.js';
 import { valuesOf } from './collections.js';
 import { computing } from './intrinsics.js';
 import { COMPUTING_BUILT_INS } from '../../support/built-ins.js';
+import { looksLikeTypeTest } from '../domain/name-guesses.js';
 
 const ERROR_CLASSES = ['Error', 'TypeError', 'RangeError', 'SyntaxError', 'ReferenceError', 'AggregateError'];
 /** The computing built-ins that read or change the members of a function, and do not call it. */
@@ -277,6 +278,7 @@ const NATIVES: ReadonlyMap<string, Native> = new Map([
   ['Object.preventExtensions', identity],
   ['structuredClone', identity],
   ['bluebird:promisifyAll', identity],
+  ['Error.captureStackTrace', computing((m) => m.values.undefined)],
   ['JSON.parse', parse],
   ...['process.exit', 'process.abort', 'process.kill', 'process:exit', 'process:abort', 'process:kill'].map(
     (name) => [name, exitProcess] as const,
@@ -290,6 +292,10 @@ const NATIVES: ReadonlyMap<string, Native> = new Map([
 export function findBuiltIn(name: string): Native | undefined {
   return (
     NATIVES.get(name) ??
-    (VOLATILE.test(name) ? volatile : COMPUTING_BUILT_INS.test(name) ? pureFunction(name) : undefined)
+    (VOLATILE.test(name)
+      ? volatile
+      : COMPUTING_BUILT_INS.test(name) || looksLikeTypeTest(name)
+        ? pureFunction(name)
+        : undefined)
   );
 }

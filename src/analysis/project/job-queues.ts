@@ -11,6 +11,8 @@ export interface JobQueue {
   readonly emitters: RegExp;
   /** The methods of a job that reject when it fails. */
   readonly waits?: RegExp;
+  /** A number among its arguments, or the option `concurrency`, says how many jobs run at once. */
+  readonly takesConcurrency?: boolean;
 }
 
 const SQS = { packages: ['sqs-consumer'], emitters: /sqs-consumer/ };
@@ -21,6 +23,7 @@ export const JOB_QUEUES = {
     emitters: /bull|^@nestjs/,
     failures: /^(?:global:)?failed$|^On\w+(?:Failed|Event)$/,
     waits: /^(?:finished|waitUntilFinished)$/,
+    takesConcurrency: true,
   },
   pgBoss: { packages: ['pg-boss'], emitters: /pg-boss/ },
   agenda: { packages: ['agenda'], emitters: /agenda/, failures: /^(?:fail|complete|retry)\b/ },

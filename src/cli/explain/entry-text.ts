@@ -12,6 +12,7 @@ const KINDS: Readonly<Record<EntryKind, string>> = {
   'bare-request': 'the request handler of a server that does not catch rejections',
   message: "a microservice's message handler",
   job: 'a job or a handler whose errors a library catches',
+  'concurrent-job': "a queue's handler for several jobs at once",
   'parallel-job': "a consumer's handler for several partitions at once",
   worker: "a task queue's worker",
   consumer: "a consumer's handler",

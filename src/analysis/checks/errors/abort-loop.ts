@@ -22,9 +22,12 @@ import { repetitionOf } from '../queries/places.js';
 export const abortLoop: Check = (context) => {
   const cleanUps = new CleanUpAborts();
   const suspects: { readonly error: ErrorRecord; readonly fault: Fault; readonly abort: Site }[] = [];
+  /** The aborts that are the first one on some path. Any other only ever repeats an abort. */
+  const firstAborts = new Set<Site>();
   return {
     operation(event) {
       if (event.operation !== 'abort') return;
+      if (!['aborting', 'aborted'].includes(event.session.phase)) firstAborts.add(event.site);
       for (const error of event.state.errors) {
         if (!error.table || relationOf(error, event) !== 'retry') continue;
         const final = finalAbortVariants(error.table);
@@ -47,7 +50,11 @@ export const abortLoop: Check = (context) => {
           site: repetitionOf(context.m, error, fault, abort),
           offender: abort,
           related: abort,
-          unless: () => excuseAt(fault.site !== abort && cleanUps.has(abort) && abort, 'clean-up-abort'),
+          unless: () =>
+            excuseAt(
+              fault.site !== abort && firstAborts.has(abort) && cleanUps.has(abort) && abort,
+              'clean-up-abort',
+            ),
         });
       }
     },

@@ -2,11 +2,11 @@
  * Recognises what may keep invocations from overlapping: a busy flag, a promise queue, a lock, or an unknown
  * wrapper.
  */
-import { looksLikeReading, looksLikeWriting } from '../../domain/name-guesses.js';
+import { looksLikeDatabaseTransaction, looksLikeReading, looksLikeWriting } from '../../domain/name-guesses.js';
 import { isWithin, rootOf, type Site } from '../../domain/sites.js';
 import { newMark, type State } from '../../domain/state.js';
 import type { TermOperator } from '../../domain/term-operators.js';
-import { Flag, hasFlag, libraryNameOf, shapeOf, textOf, type Value } from '../../domain/values.js';
+import { Flag, hasFlag, libraryNameOf, ownersOf, shapeOf, textOf, type Value } from '../../domain/values.js';
 import type { Entry, Machine } from '../../engine/machine.js';
 import { mayBeTested } from '../../ir/uses.js';
 import type { Observer } from '../../kafka/events.js';
@@ -101,6 +101,7 @@ export class Guards {
   /** The library functions that each entry point calls before a transaction, and after it. */
   readonly #calls = new Map<Site, Record<'before' | 'after', Map<string, Site>>>();
   readonly #awaited = new Set<string | undefined>();
+  readonly #databaseTransactions = new Set<Site>();
 
   /** The first possible lock that each entry point, or its middleware, passes. */
   readonly #first = new Map<Entry | undefined, Excuse | undefined>();
@@ -115,6 +116,17 @@ export class Guards {
   #guard(state: State, site: Site, reason: 'lock' | 'lock-name' = 'lock'): void {
     state.marks |= GUARDED;
     if (!this.#first.has(this.m.entry)) this.#first.set(this.m.entry, excuseAt(site, reason));
+  }
+
+  /** Whether a value comes from the `trx` of `db.transaction(async (trx) => …)`. */
+  #isStatement(value: Value): boolean {
+    return ownersOf(value).some(
+      (owner) =>
+        owner.kind === 'term' &&
+        owner.op === 'unknown' &&
+        owner.site &&
+        this.#databaseTransactions.has(owner.site),
+    );
   }
 
   readonly observer: Observer = {
@@ -133,7 +145,8 @@ export class Guards {
       if (isTestedCounter || isLockLike(state, value)) this.#guard(state, site);
     },
     awaited: (state, value, { site }) => {
-      const mayWait = isUnknownWait(state, value) && !isAfterOwnBegin(state, site);
+      const mayWait =
+        isUnknownWait(state, value) && !this.#isStatement(value) && !isAfterOwnBegin(state, site);
       if (this.#replaced.has(value) || (mayWait && !this.#helpers.defer(value, site))) {
         this.#guard(state, site);
       }
@@ -142,8 +155,19 @@ export class Guards {
     calledUnknown: (callee, call, isWrapper) => {
       const { state, site } = call;
       this.#helpers.noteCall(callee, call);
-      if (isWrapper) this.#guard(state, site);
       const name = libraryNameOf(callee);
+      const path = call.code?.path ?? [];
+      // SQLite runs one transaction at a time.
+      if (isWrapper && name && !/sqlite/i.test(name) && looksLikeDatabaseTransaction(path)) {
+        this.#databaseTransactions.add(site);
+        return;
+      }
+      if (isWrapper) this.#guard(state, site);
+      if (site.chain.some((outer) => this.#databaseTransactions.has(outer))) {
+        // A statement that updates a row, or selects it for an update, holds that row's lock until the end.
+        const updates = [...path, textOf(call.args[0]) ?? ''].some(looksLikeWriting);
+        if (updates || this.#helpers.namesLock(call)) this.#guard(state, site, 'lock-name');
+      }
       if (name === undefined || isReading(name)) return;
       const calls = this.#calls.get(rootOf(site)) ?? { before: new Map(), after: new Map() };
       this.#calls.set(rootOf(site), calls);

@@ -9,7 +9,7 @@ interface Traits {
    */
   readonly repeats?: 'after-return' | 'always';
   /** What makes its calls overlap. */
-  readonly overlap?: 'requests' | 'partitions' | 'ticks';
+  readonly overlap?: 'requests' | 'partitions' | 'ticks' | 'jobs';
   /** It is a consumer's handler: when it resolves, the client moves on to the next record. */
   readonly consumes?: true;
   /** Its errors go to other code of the program, where they are not followed. */
@@ -32,6 +32,8 @@ const KINDS = {
   message: { repeats: 'always' },
   /** A scheduled job or a listener whose errors a library catches. No error handler of a server gets them. */
   job: { repeats: 'always' },
+  /** The handler of a job queue with a concurrency above one. */
+  'concurrent-job': { repeats: 'always', overlap: 'jobs' },
   /** A consumer's handler that resolves its own offsets, and gets several partitions at once. */
   'parallel-job': { repeats: 'always', overlap: 'partitions' },
   /** The function that runs the tasks of a queue. */

@@ -174,7 +174,7 @@ export class EntryPoints {
     const earlier = this.#queue.findIndex(
       ({ callee, kind }) => callee === entry.callee && kind === 'callback',
     );
-    if ((entry.route || entry.kind === 'job') && earlier >= 0) {
+    if ((entry.route || entry.kind === 'job' || entry.kind === 'concurrent-job') && earlier >= 0) {
       this.#queue[earlier] = entry;
       return;
     }

@@ -1,6 +1,6 @@
 import { sameNames, type Library } from './library.js';
 
-/** The static functions. They give native promises, on which Bluebird's own methods are unknown calls. */
+/** The static functions give native promises, on which most of Bluebird's own methods are unknown calls. */
 export const BLUEBIRD: Library = {
   source: `
 function resolve(value) {
@@ -25,12 +25,34 @@ async function each(items, fn) {
   await mapSeries(items, fn);
   return await items;
 }
+function fromCallback(start) {
+  return new Promise((resolve, reject) => start((error, value) => (error ? reject(error) : resolve(value))));
+}
+async function thenReturn(value) {
+  await this;
+  return value;
+}
+async function thenThrow(error) {
+  await this;
+  throw error;
+}
 async function delay(milliseconds, value) {
   return await value;
 }
 `,
   exports: {
-    ...sameNames('bluebird:', ['resolve', 'reject', 'all', 'attempt', 'mapSeries', 'each', 'delay']),
+    ...sameNames('bluebird:', [
+      'resolve',
+      'reject',
+      'all',
+      'attempt',
+      'mapSeries',
+      'each',
+      'delay',
+      'fromCallback',
+    ]),
+    ...sameNames('unknown.', ['thenReturn', 'thenThrow']),
+    'bluebird:fromNode': 'fromCallback',
     'bluebird:try': 'attempt',
   },
 };
