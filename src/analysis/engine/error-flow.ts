@@ -31,13 +31,6 @@ export const errorsWhere = ({ errors }: State, test: (error: ErrorRecord) => boo
 export const caughtErrors = (state: State): number =>
   errorsWhere(state, (error) => has(error, Status.Caught));
 
-/** The errors that were raised during a call, and that unknown code has received. */
-export const errorsSurfacedIn = (state: State, call: Site): number =>
-  errorsWhere(
-    state,
-    (error) => has(error, Status.Surfaced) && error.faults.some(({ site }) => site.chain.includes(call)),
-  );
-
 export function mark(state: State, taint: number, status: number): void {
   if (taint !== 0) state.updateErrors((error) => (error.bit & taint ? withStatus(error, status) : error));
 }

@@ -18,7 +18,7 @@ import {
 import { hasEnded, type Phase, type Session } from '../domain/sessions.js';
 import { isRecursion, isWithin, type Site } from '../domain/sites.js';
 import { returning, throwing, type Outcome, type State } from '../domain/state.js';
-import type { Term, Value, Values } from '../domain/values.js';
+import { partsOf, type Term, type Value, type Values } from '../domain/values.js';
 import { endPath } from '../engine/limits.js';
 import type { Operation } from '../../taxonomy/index.js';
 import type { OperationEvent } from './events.js';
@@ -150,7 +150,8 @@ export function advanceErrors(event: OperationEvent): ErrorRecord[] {
       return undefined;
     }
     if (operation === 'close') {
-      return error.producer === producer ? withStatus(error, Status.ClosedOrReplaced) : error;
+      // A wrapper such as `pify(producer)` is closed with its producer.
+      return partsOf(error.producer).includes(producer) ? withStatus(error, Status.ClosedOrReplaced) : error;
     }
     if (!has(error, Status.Caught)) return error;
     if (operation === 'begin') return withStatus(error, Status.Restarted);

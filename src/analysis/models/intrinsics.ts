@@ -1,12 +1,10 @@
 /* The functions that models written in JavaScript call for what JavaScript cannot say. */
-import { Reason } from '../domain/doubts.js';
 import { cell } from '../domain/heap.js';
 import { digest, isTracked, reachable } from '../domain/reachability.js';
 import { contains } from '../domain/sites.js';
 import { returning, type Outcome } from '../domain/state.js';
 import { Flag, isNullish, nameIn, rootsOf, type Value } from '../domain/values.js';
 import { allocate, appendRow, elementsOf } from '../engine/collections.js';
-import { doubt, errorsSurfacedIn } from '../engine/error-flow.js';
 import { endPath } from '../engine/limits.js';
 import type { Invocation, Machine, Native } from '../engine/machine.js';
 import { outcomesOf } from '../engine/objects.js';
@@ -60,16 +58,6 @@ export const INTRINSICS: ReadonlyMap<string, Native> = new Map<string, Native>([
   ['unknown', (m, call) => callUnknown(m, m.values.term('unknown'), call, true)],
   // Whether a value comes from code that the analysis cannot see.
   ['isUnknown', computing((m, _, value) => m.values.constant(value.kind === 'term'))],
-  // A task has not called its callback. Unknown code that has its error, such as `once(callback)`, may do so.
-  [
-    'mayCallBackLater',
-    computing((m, { state, site }, task) => {
-      if (task.kind !== 'closure' || !task.fn.isAsync) {
-        doubt(state, errorsSurfacedIn(state, site.caller ?? site), site, Reason.Unsettled);
-      }
-      return m.values.undefined;
-    }),
-  ],
   // Stops following the path, so that nothing after it is reported.
   ['endPath', (m, call) => endPath(m, call, 'model')],
   // Whether the calling file's package depends on an earlier major version of a package.

@@ -6,7 +6,7 @@ import { returning, throwing } from '../domain/state.js';
 import type { Value } from '../domain/values.js';
 import { isMadeByHandler } from '../engine/calls/observers.js';
 import { allocate } from '../engine/collections.js';
-import { doubt, errorsIn, errorsSurfacedIn, onThrow } from '../engine/error-flow.js';
+import { doubt, errorsIn, onThrow } from '../engine/error-flow.js';
 import { innerCall, type Machine, type Native } from '../engine/machine.js';
 import { exitProcess } from '../engine/process-exit.js';
 import { awaitValue, observe, ONLY_REJECTS, settleChains, toPromise } from '../engine/promises.js';
@@ -169,9 +169,7 @@ const construct: Native = (m, call) => {
     }
     const canReject =
       operation !== undefined || executor?.kind !== 'closure' || executor.fn.parameters.length !== 1;
-    // Unknown code that has received an error of the executor, such as `once(reject)`, may reject with it.
-    const hasPassedError = errorsSurfacedIn(after, site) !== 0;
-    const unsettled = { ...object, isOpen: operation !== undefined || hasPassedError, isExact: !canReject };
+    const unsettled = { ...object, isOpen: operation !== undefined, isExact: !canReject };
     after.set(
       deferred,
       onlyRejects(m, executor) ? withField(unsettled, ONLY_REJECTS, values.constant(true)) : unsettled,

@@ -17,10 +17,7 @@ async function run(task, args) {
     outcome.error = error;
     outcome.values = values;
   });
-  if (!outcome.values) {
-    mayCallBackLater(task);
-    return [value];
-  }
+  if (!outcome.values) return [value];
   if (outcome.error) throw outcome.error;
   // Unknown code is taken to pass one value, so that the next task still finds its callback.
   return isUnknown(outcome.values.length) ? [outcome.values[0]] : outcome.values;
