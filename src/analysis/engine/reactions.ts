@@ -19,6 +19,8 @@ const interned = oncePer<Machine, [], Map<string, Reaction>>(() => new Map());
 /** The constants and errors in a value, as text. */
 function literalsOf(value: Value, depth: number): string {
   if (value.kind === 'constant') return String(value.value);
+  // `tail = turn.catch(noop)` stores the same as `turn.catch(() => {})`.
+  if (nameIn(value, 'logged') !== undefined) return 'undefined';
   if (nameIn(value, 'error') !== undefined) return 'error';
   return value.kind === 'term' && value.op === 'data' && depth > 0
     ? `(${value.args.map((arg) => literalsOf(arg, depth - 1)).join()})`

@@ -20,6 +20,7 @@ import { valuesOf } from './collections.js';
 import { computing } from './intrinsics.js';
 import { COMPUTING_BUILT_INS } from '../../support/built-ins.js';
 import { looksLikeTypeTest } from '../domain/name-guesses.js';
+import { OWN_ERROR } from '../domain/errors.js';
 
 const ERROR_CLASSES = ['Error', 'TypeError', 'RangeError', 'SyntaxError', 'ReferenceError', 'AggregateError'];
 /** The computing built-ins that read or change the members of a function, and do not call it. */
@@ -289,13 +290,18 @@ const NATIVES: ReadonlyMap<string, Native> = new Map([
   ['unknown.bind', computing((m, { receiver, args }, self) => m.values.bound(receiver, self, args.slice(1)))],
 ]);
 
+/** A package's `isError()` or `isString()`. The error of a client is an `Error`. */
+const typeTest = (name: string): Native =>
+  computing((m, call, value) =>
+    value.kind === 'term' && value.op === 'error' && value.taint !== OWN_ERROR
+      ? m.values.constant(/is(?:Error|Object)$/.test(name))
+      : pureFunction(name)(m, call),
+  );
+
 export function findBuiltIn(name: string): Native | undefined {
+  if (looksLikeTypeTest(name)) return typeTest(name);
   return (
     NATIVES.get(name) ??
-    (VOLATILE.test(name)
-      ? volatile
-      : COMPUTING_BUILT_INS.test(name) || looksLikeTypeTest(name)
-        ? pureFunction(name)
-        : undefined)
+    (VOLATILE.test(name) ? volatile : COMPUTING_BUILT_INS.test(name) ? pureFunction(name) : undefined)
   );
 }
