@@ -27,8 +27,13 @@ function runsCallersCallback({ chain }: Site, index: number): boolean {
 
 function beginsOf({ operations, continued, project }: Run): Begin[] {
   const all = [...operations.values()];
-  const callerOf = (at: Location): string | undefined =>
-    project.moduleOf(at.file)?.functions.findLast((fn) => fn.name !== undefined && contains(fn.at, at))?.name;
+  const callerOf = (at: Location, entry: Location): string | undefined => {
+    const caller = project
+      .moduleOf(at.file)
+      ?.functions.findLast((fn) => fn.name !== undefined && contains(fn.at, at));
+    // A function that only registers or returns the entry point runs no transaction itself.
+    return caller && caller.at !== entry && contains(caller.at, entry) ? undefined : caller?.name;
+  };
   /** A transaction that is stored in a field goes on in another entry point, which does not see its begin. */
   const continuedElsewhere = ({ producer }: OperationCall): Operation[] =>
     all.flatMap((call) =>
@@ -45,7 +50,10 @@ function beginsOf({ operations, continued, project }: Run): Begin[] {
     entry: rootOf(call.site).at,
     calls: call.site.chain.map(({ at }, index) => ({
       at,
-      caller: generalCalls.has(at) || runsCallersCallback(call.site, index) ? undefined : callerOf(at),
+      caller:
+        generalCalls.has(at) || runsCallersCallback(call.site, index)
+          ? undefined
+          : callerOf(at, rootOf(call.site).at),
     })),
     operations: [...(continued.get(call.site) ?? continuedElsewhere(call))],
   }));
@@ -98,7 +106,10 @@ export function footprintOf(run: Run): Footprint {
         );
       }
     }
-    const imported = [...calls].flatMap(({ at }) => (at.file === entry.at.file ? [] : lineKeyOf(at)));
+    // An entry point may be imported itself, as the handler in `run({ eachBatch: exitOnError(handle) })` is.
+    const imported = [...calls]
+      .flatMap(({ at }) => (at.file === run.project.linted.file ? [] : lineKeyOf(at)))
+      .filter((line) => line !== lineKeyOf(entry.at));
     return Array.from(isKept, ([commit, kept]) => ({
       commit,
       entry: lineKeyOf(entry.at),

@@ -1,6 +1,7 @@
 /* Records the calls of unknown code that may do a transaction's work, repeat it or handle its errors. */
 import type { CheckContext } from '../../checks/check.js';
 import { userSite } from '../../checks/queries/places.js';
+import { isOfTransaction } from '../../domain/errors.js';
 import { contentsOf } from '../../domain/heap.js';
 import { reachable } from '../../domain/reachability.js';
 import { isActive } from '../../domain/sessions.js';
@@ -68,32 +69,54 @@ function wrappedBy(m: Machine, callee: Value, { args, code, frame }: Invocation)
     : undefined;
 }
 
-export const recordEscapes = ({ m }: CheckContext, escapes: Map<Site, Escape>): Observer => ({
-  // A server calls its handler for each request, and not for the code that has registered it.
-  exit({ entry }) {
-    if (traitsOf(entry).overlap !== 'requests') return;
-    for (const [site, { wrapped }] of escapes) if (wrapped === m.coverage.current.at) escapes.delete(site);
-  },
-  calledUnknown(callee, call, isWrapper) {
-    const { state, site, code } = call;
-    if (escapes.has(site) || (callee.kind === 'closure' && !callee.fn.isGenerator)) return;
-    const session = state.sessions.find(isActive);
-    // The call was followed in an earlier iteration, which has left its transaction open.
-    if (session?.begin?.chain.includes(site)) return;
-    const wrapped = session || isWrapper ? undefined : wrappedBy(m, callee, call);
-    const isPassed = session ? getsTransaction(m, call, session.handle) : wrapped !== undefined;
-    const library = libraryNameOf(callee);
-    const mayBeWork =
-      session && library === undefined && state.errors.length === 0 && code?.isAwaited !== false;
-    if (!isPassed && !mayBeWork) return;
-    escapes.set(site, {
-      at: userSite(site).at,
-      begin: session?.begin && lineKeyOf(userSite(session.begin).at),
-      callee: isModelCode(site.at) || isCallResult(callee) ? undefined : code?.path.at(-1),
-      specifier: library?.split(':').at(-2) ?? nameIn(ownersOf(callee).at(-1), 'import'),
-      isPassed,
-      wrapped: wrapped?.at,
-      isFromCaller: m.entry?.kind === 'exported' && library === undefined && !wrapped,
-    });
-  },
-});
+export const recordEscapes = ({ m }: CheckContext, escapes: Map<Site, Escape>): Observer => {
+  /**
+   * The calls that get only callbacks, none of which has been seen to use the transaction. The engine runs
+   * them, because a name such as `close` in their code may be the client's.
+   */
+  const unconfirmed = new Map<Site, Escape>();
+  const confirm = ({ chain }: Site): void => {
+    for (const site of chain) {
+      const escape = unconfirmed.get(site);
+      if (escape) escapes.set(site, escape);
+    }
+  };
+  return {
+    operation({ call, site }) {
+      if (isOfTransaction(call)) confirm(site);
+    },
+    // A server calls its handler for each request, and not for the code that has registered it.
+    exit({ entry }) {
+      if (traitsOf(entry).overlap !== 'requests') return;
+      for (const [site, { wrapped }] of escapes) if (wrapped === m.coverage.current.at) escapes.delete(site);
+    },
+    calledUnknown(callee, call, isWrapper) {
+      const { state, site, code } = call;
+      if (escapes.has(site) || (callee.kind === 'closure' && !callee.fn.isGenerator)) return;
+      const session = state.sessions.find(isActive);
+      // The call was followed in an earlier iteration, which has left its transaction open.
+      if (session?.begin?.chain.includes(site)) return;
+      const wrapped = session || isWrapper ? undefined : wrappedBy(m, callee, call);
+      const isPassed = session ? getsTransaction(m, call, session.handle) : wrapped !== undefined;
+      const library = libraryNameOf(callee);
+      const mayBeWork =
+        session && library === undefined && state.errors.length === 0 && code?.isAwaited !== false;
+      if (!isPassed && !mayBeWork) return;
+      const escape: Escape = {
+        at: userSite(site).at,
+        begin: session?.begin && lineKeyOf(userSite(session.begin).at),
+        callee: isModelCode(site.at) || isCallResult(callee) ? undefined : code?.path.at(-1),
+        specifier: library?.split(':').at(-2) ?? nameIn(ownersOf(callee).at(-1), 'import'),
+        isPassed,
+        wrapped: wrapped?.at,
+        isFromCaller: m.entry?.kind === 'exported' && library === undefined && !wrapped,
+      };
+      const data = call.args.filter((arg) => !isFunction(arg));
+      if (session && isPassed && !getsTransaction(m, { ...call, args: data }, session.handle)) {
+        unconfirmed.set(site, escape);
+      } else {
+        escapes.set(site, escape);
+      }
+    },
+  };
+};

@@ -131,7 +131,7 @@ function noteOn(
     : recreate;
   const fate = isOutOfSight
     ? 'the analysis cannot see whether the code that gets the error recovers'
-    : 'this code keeps it';
+    : 'no recovery was found';
   return {
     kind: KEPT_PRODUCER,
     file: source.name,

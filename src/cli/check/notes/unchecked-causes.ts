@@ -127,12 +127,12 @@ export const unknownDecorator = (name: string, library: string): Cause => ({
 });
 
 /** `target` is the place of the function that the call is spelled like; undefined for a send. */
-export const unfollowedCall = (name: string, target: string | undefined): Cause => ({
+export const unfollowedCall = (name: string, target: string | undefined, hasImport = false): Cause => ({
   reason: 'unfollowed-call',
   message:
     target === undefined
       ? `This \`${name}()\` is not checked, because it was not traced to a transaction. Give its receiver the client's transaction type, in TypeScript or JSDoc.`
-      : `This \`${name}()\` seems to run the transaction at ${target}, but was not traced there, so its callback and its error handling are not checked. Import the function, or declare the receiver's class in TypeScript or JSDoc.`,
+      : `This \`${name}()\` seems to run the transaction at ${target}, but was not traced there, so its callback and its error handling are not checked. ${hasImport ? 'Make sure that this code neither drops its error nor repeats it after a failed commit.' : "Import the function, or declare the receiver's class in TypeScript or JSDoc."}`,
 });
 
 export const STEP_LIMIT: Cause = {

@@ -13,7 +13,7 @@ import { importersOf } from '../../../analysis/project/package-index.js';
 import { hasClientDependency } from '../../../analysis/project/resolution/packages.js';
 import { projectRootOf } from '../../../analysis/project/resolution/project-root.js';
 import { resolveSpecifier } from '../../../analysis/project/resolution/resolver.js';
-import { isBarrel } from '../../../analysis/project/source-files.js';
+import { isBarrel, providersOf } from '../../../analysis/project/source-files.js';
 import { SETTINGS_KEY, settingsOf } from '../../../settings.js';
 import type { Operation } from '../../../taxonomy/index.js';
 import { isComponent } from '../../component-file.js';
@@ -37,7 +37,7 @@ import {
   type Cause,
   lostInPackage,
 } from './unchecked-causes.js';
-import { modulePathOf, unfollowedCalls } from './unfollowed-calls.js';
+import { areInRelatedPackages, modulePathOf, unfollowedCalls } from './unfollowed-calls.js';
 import { unreadableWrapperNotes } from './unreadable-wrappers.js';
 
 /** The unresolved imports that, after their alias, spell the path of a file with a transaction. */
@@ -45,7 +45,11 @@ function importNotes(place: Place, transacting: readonly string[]): Note[] {
   const { name, file, root } = place;
   return scanFile(file).imports.flatMap(({ specifier }) => {
     const path = /^[^./][^/]*(\/.+)/.exec(modulePathOf(specifier))?.[1];
-    if (path === undefined || !transacting.some((one) => one.endsWith(path))) return [];
+    if (
+      path === undefined ||
+      !transacting.some((one) => modulePathOf(one).endsWith(path) && areInRelatedPackages(file, one))
+    )
+      return [];
     const target = resolveSpecifier(specifier, file, root);
     if (!isMissing(target)) return [];
     const line = lineOfImport(place, specifier);
@@ -53,6 +57,12 @@ function importNotes(place: Place, transacting: readonly string[]): Note[] {
     return { kind: UNCHECKED, file: name, line, ...cause };
   });
 }
+
+/** Whether a file is the target, imports it, or is imported by it, as a base class is. */
+const isLinkedTo = ({ file, root }: Place, target: string): boolean =>
+  file === target ||
+  providersOf(scanFile(file).imports, file, root).includes(target) ||
+  importersOf(file, root).includes(target);
 
 function causeOfEscape(
   { callee, specifier, wrapped, losesError }: Escape,
@@ -204,13 +214,15 @@ export class UncheckedTransactions {
     ];
     if (begins.length > 0) {
       const isUnnoted = (name: string): boolean => !notes.some(({ file }) => file === name);
-      const transacting = [...new Set(begins.map(({ entry }) => modulePathOf(entry.file)))];
+      const transacting = [...new Set(begins.map(({ entry }) => entry.file))];
       notes.push(
         ...this.#importers.flatMap((place) => (isUnnoted(place.name) ? importNotes(place, transacting) : [])),
       );
       const sources = new Map(this.#importers.map(({ file, source }) => [file, source]));
       const calls = unfollowedCalls(sources, begins, followed).flatMap(({ at, name, target }) =>
-        this.#note(at, () => unfollowedCall(name, target && this.#spell(target))),
+        this.#note(at, (place) =>
+          unfollowedCall(name, target && this.#spell(target), target && isLinkedTo(place, target.file)),
+        ),
       );
       notes.push(...calls.filter(({ file }) => isUnnoted(file)));
     }

@@ -70,7 +70,7 @@ function pointsTo(source: Source, call: TSESTree.CallExpression, file: string, t
 }
 
 /** Whether two files are in one package, or in two of which one depends on the other. */
-function areInRelatedPackages(file: string, other: string): boolean {
+export function areInRelatedPackages(file: string, other: string): boolean {
   const folderOf = (path: string): string => packageFolderOf(dirname(path), parse(path).root);
   const dependsOn = (folder: string, dependency: string): boolean =>
     dependenciesIn(folder).has(String(manifestIn(dependency)?.['name']));
@@ -130,8 +130,9 @@ export function unfollowedCalls(
       }
       const at = { file, line: node.loc.start.line };
       const { receiver } = calledMethod(node) ?? {};
-      const others = own.filter((target) => target.file !== file && areInRelatedPackages(file, target.file));
-      const named = own.find((target) => pointsTo(sourceCode, node, file, target.file));
+      const related = own.filter((target) => areInRelatedPackages(file, target.file));
+      const others = related.filter((target) => target.file !== file);
+      const named = related.find((target) => pointsTo(sourceCode, node, file, target.file));
       if (receiver && TRANSACTIONAL_SEND.test(`${spelledName(receiver)}.${name}(`)) {
         found.push({ at, name, target: undefined, isCertain: true });
       } else if (named ?? (others[0] && (receiver ?? importedFrom(sourceCode, node) === undefined))) {
