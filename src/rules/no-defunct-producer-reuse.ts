@@ -22,6 +22,12 @@ const whereToExit = ({ client, isInConsumer, recreatesProducer }: Finding): stri
     ? ' Exit in the handler itself: kafkajs processes more records before it emits CRASH.'
     : '';
 
+function endingOf({ endedBy }: Finding): string {
+  if (!endedBy) return '';
+  const place = endedBy.file ? `at ${endedBy.file}:${endedBy.line}` : `on line ${endedBy.line}`;
+  return ` The handler ${place} does not recover.`;
+}
+
 export const noDefunctProducerReuse = createRule({
   name: 'no-defunct-producer-reuse',
   meta: {
@@ -33,11 +39,11 @@ export const noDefunctProducerReuse = createRule({
   },
   messages: {
     reused: {
-      problem: 'This reuses a producer left unusable by {{error}} from {{call}}.',
+      problem: 'This reuses a producer left unusable by {{error}} from {{call}}.{{ending}}',
       help: '{{Recover}}; an abort is not enough.',
     },
     nextCall: {
-      problem: 'The next call gets this producer, left unusable by {{error}} from {{call}}.',
+      problem: 'The next call gets this producer, left unusable by {{error}} from {{call}}.{{ending}}',
       help: '{{Recover}} after this error, and after any unknown one.{{whereToExit}}',
     },
     failedAbort: {
@@ -85,6 +91,7 @@ export const noDefunctProducerReuse = createRule({
     messageId: MESSAGE_IDS[finding.detail],
     about: ['application-recoverable'],
     data: {
+      ending: endingOf(finding),
       ifResumable: ifResumable(finding),
       whereToExit: whereToExit(finding),
       advice: finding.isInConsumer

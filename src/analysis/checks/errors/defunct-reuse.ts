@@ -20,7 +20,7 @@ import { certainFaults, reportFault, type Check } from '../check.js';
 import { isKeptInCall } from '../queries/fates/fate.js';
 import { Pools } from '../queries/pools.js';
 import type { Value } from '../../domain/values.js';
-import { callFrom } from '../queries/places.js';
+import { callFrom, endingHandlerOf } from '../queries/places.js';
 import type { DetailOf } from '../finding-kind.js';
 
 /**
@@ -54,6 +54,8 @@ export const defunctReuse: Check = (context) => {
         detail: detail === 'reused' && has(error, Status.Reconnected) ? 'reconnected' : detail,
         site: detail === 'pooled' ? callFrom(fault.handler, site) : placeOf(error, fault, site),
         offender: site,
+        // A handler that reuses the producer itself has the report, and may still rethrow.
+        endedBy: fault.handler && isWithin(site, fault.handler) ? undefined : endingHandlerOf(error, fault),
         related: fault.site,
         unless: () =>
           (pool !== undefined && !pools.has(pool)) || context.fates.excuseOf(error, fault, isKeptInCall),

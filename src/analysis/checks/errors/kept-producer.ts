@@ -17,7 +17,7 @@ import { isArgument } from '../../engine/entry-points/invoke.js';
 import { lastingVariants } from '../../kafka/effects.js';
 import { isInRunner } from '../../kafka/runner.js';
 import { certainFaults, reportFault, type Check } from '../check.js';
-import { originOf } from '../queries/places.js';
+import { endingHandlerOf, originOf } from '../queries/places.js';
 
 interface Suspect {
   readonly error: ErrorRecord;
@@ -37,9 +37,11 @@ export const keptProducer: Check = (context) => {
    * For each failed operation, whether every path on which nothing else fails replaces the producer or exits.
    */
   const isGivenUp = new Map<Site, boolean>();
+  const thrown = new Set<ErrorRecord>();
   return {
     exit(exit) {
       const { state, kind } = exit;
+      for (const error of kind === 'throw' ? state.errors : []) thrown.add(error);
       const [error, other] = state.errors;
       if (error?.table && !other && kind !== 'side') {
         for (const { site } of certainFaults(error, lastingVariants(error.table))) {
@@ -98,6 +100,8 @@ export const keptProducer: Check = (context) => {
                 related: fault.site,
               }),
           site: begin,
+          // If the abort has failed too, its error may have left the handler instead.
+          endedBy: thrown.has(error) ? undefined : endingHandlerOf(error, fault),
           producer: originOf(error.producer),
           unless: () => context.fates.excuseOf(error, fault),
         });

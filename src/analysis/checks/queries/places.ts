@@ -1,6 +1,6 @@
 /* Where a finding is reported: at the code that has to change. */
 import { addTo } from '../../../support/multimap.js';
-import type { ErrorRecord, Fault, OperationCall } from '../../domain/errors.js';
+import { has, Status, type ErrorRecord, type Fault, type OperationCall } from '../../domain/errors.js';
 import { contains, isWithin, type Site } from '../../domain/sites.js';
 import type { Machine } from '../../engine/machine.js';
 import type { Location } from '../../ir/instructions.js';
@@ -117,3 +117,7 @@ export const originOf = (producer: Value): string =>
   producer.kind === 'term' && producer.site
     ? `${producer.site.at.file}:${producer.site.at.start}`
     : String(producer.id);
+
+/** The handler that has caught an error without rethrowing it, unless that is a library's. */
+export const endingHandlerOf = (error: ErrorRecord, { handler }: Fault): Site | undefined =>
+  has(error, Status.Caught) && handler && !isModelCode(handler.at) ? handler : undefined;

@@ -136,6 +136,7 @@ function findingOf(report: Report, nodes: Nodes, run: Run): Finding | undefined 
       remote: remote(site),
       remoteCall: remote(report.call),
       remoteRelated: remote(report.related),
+      endedBy: report.endedBy && (remote(report.endedBy) ?? { line: report.endedBy.at.line }),
       hasRunner: [report.call, report.related, fault?.begin].some(isInRunner),
       isInConsumer,
       timerOverlap: timerOverlapOf(report, run),
