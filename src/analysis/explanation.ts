@@ -31,6 +31,8 @@ export type StopReason =
   | 'held'
   /** The entry point ends without an error, and the transaction is still open. */
   | 'outlives'
+  /** The process is assumed to end. */
+  | 'assumed-exit'
   /** All the errors that reach a test take the same side. */
   | 'one-sided'
   /** The error of an abort is dropped while another error is handled. */

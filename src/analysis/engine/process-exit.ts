@@ -3,10 +3,18 @@ import type { Outcome } from '../domain/state.js';
 import { shapeOf, type Value } from '../domain/values.js';
 import type { Invocation, Machine } from './machine.js';
 
-export function exitProcess(m: Machine, { state, site }: Pick<Invocation, 'state' | 'site'>): Outcome[] {
-  if (m.entry) m.host.exit({ state, kind: 'exit', value: m.values.undefined, entry: m.entry, site });
+export function exitProcess(
+  m: Machine,
+  { state, site }: Pick<Invocation, 'state' | 'site'>,
+  isAssumed = false,
+): Outcome[] {
+  const { entry } = m;
+  if (entry) m.host.exit({ state, kind: 'exit', value: m.values.undefined, entry, site, isAssumed });
   return [];
 }
+
+export const assumeExit = (m: Machine, call: Pick<Invocation, 'state' | 'site'>): Outcome[] =>
+  exitProcess(m, call, true);
 
 /** If a function is typed `never` and is not seen to throw, some unknown code in it is taken to exit. */
 export function withoutImpossibleReturns(
@@ -24,6 +32,6 @@ export function withoutImpossibleReturns(
     const { state, value, isThrow } = outcome;
     return isThrow || (value.kind === 'promise' && value.isRejected)
       ? outcome
-      : exitProcess(m, { state, site });
+      : assumeExit(m, { state, site });
   });
 }

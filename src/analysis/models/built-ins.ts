@@ -8,7 +8,7 @@ import { getterField, nameOf } from '../engine/keys.js';
 import { innerCall, type Invocation, type Machine, type Native } from '../engine/machine.js';
 import { store, withOwnStores } from '../engine/objects.js';
 import { negate } from '../engine/operators.js';
-import { exitProcess } from '../engine/process-exit.js';
+import { assumeExit, exitProcess } from '../engine/process-exit.js';
 import { mayThrow } from '../engine/promises.js';
 import { forgetFields } from '../engine/calls/skipped-effects.js';
 import { asCopyOf } from '../engine/queues.js';
@@ -281,9 +281,11 @@ const NATIVES: ReadonlyMap<string, Native> = new Map([
   ['bluebird:promisifyAll', identity],
   ['Error.captureStackTrace', computing((m) => m.values.undefined)],
   ['JSON.parse', parse],
-  ...['process.exit', 'process.abort', 'process.kill', 'process:exit', 'process:abort', 'process:kill'].map(
+  ...['process.exit', 'process.abort', 'process:exit', 'process:abort'].map(
     (name) => [name, exitProcess] as const,
   ),
+  ['process.kill', assumeExit],
+  ['process:kill', assumeExit],
   ['Deno.exit', exitProcess],
   ['unknown.call', callWith],
   ['unknown.apply', callWith],

@@ -8,7 +8,7 @@ import { isMadeByHandler } from '../engine/calls/observers.js';
 import { allocate } from '../engine/collections.js';
 import { doubt, errorsIn, onThrow } from '../engine/error-flow.js';
 import { innerCall, type Machine, type Native } from '../engine/machine.js';
-import { exitProcess } from '../engine/process-exit.js';
+import { assumeExit } from '../engine/process-exit.js';
 import { awaitValue, observe, ONLY_REJECTS, settleChains, toPromise } from '../engine/promises.js';
 import { noteEffect } from '../engine/reactions.js';
 import { traitsOf } from '../engine/entry-points/entry-kinds.js';
@@ -165,7 +165,7 @@ const construct: Native = (m, call) => {
       executor.fn.parameters.length === 0 &&
       executor.fn.restIndex === undefined;
     if (cannotSettle && !isModelCode(site.at) && isMadeByHandler(after, site)) {
-      return exitProcess(m, { state: after, site });
+      return assumeExit(m, { state: after, site });
     }
     const canReject =
       operation !== undefined || executor?.kind !== 'closure' || executor.fn.parameters.length !== 1;

@@ -31,6 +31,7 @@ export const REASONS: Readonly<Record<StopReason, (callee: string | undefined) =
   'out-of-scope': () => 'the path ends with a ReferenceError',
   refused: () => 'the path ends, because the client refuses this call',
   model: (callee) => `the path ends in ${callee ?? 'a library'}, which is not followed further`,
+  'assumed-exit': () => 'the process is assumed to exit here',
   'one-sided': () => 'all of them take the same side of this test',
   replaces: () => 'a later call or another path gets a new producer here',
   closes: () => 'a later call or another path closes the producer here',

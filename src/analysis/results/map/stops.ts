@@ -152,6 +152,7 @@ export function recordStops(
       const { state, kind, value } = exit;
       const thrown = kind === 'throw' ? errorsIn(m, state, [value], 'all') : 0;
       for (const error of state.errors) {
+        for (const fault of exit.isAssumed ? error.faults : []) stopError(fault, exit.site, 'assumed-exit');
         end(error, (thrown & error.bit) !== 0);
         const faults = error.table ? certainFaults(error, lastingVariants(error.table)) : [];
         endings.push({ faults, ending: fates.endingOf(exit, error) });
