@@ -58,6 +58,7 @@ export const DESCRIPTORS: { readonly [Kind in FindingKind]: Descriptor<Kind> } =
   concurrent: {
     recipe: {
       requests: 'publisher',
+      jobs: 'publisher',
       ticks: 'outbox',
       'same-id': 'publisher',
       partitions: undefined,

@@ -90,7 +90,7 @@ it('says how the entry point is called, and gives the kind of each finding', asy
 });
 
 it.each([
-  ['', 'this code keeps it'],
+  ['', 'no recovery was found'],
   ['extends Worker', 'the analysis cannot see whether the code that gets the error recovers'],
 ])('agrees with the note on the method of `class Job %s`', async (base, text) => {
   const cwd = project({

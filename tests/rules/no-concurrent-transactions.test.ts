@@ -170,6 +170,19 @@ new RuleTester().run('no-concurrent-transactions across producers and consumers'
       ],
     },
     {
+      name: 'runs several jobs at once',
+      code: `${PUBLISHERS.kafkajs}import { Worker } from 'bullmq';
+new Worker('orders', (job) => publish(job.data), { concurrency: 2 });`,
+      errors: [
+        {
+          messageId: 'jobs',
+          line: 3,
+          message:
+            "Concurrent jobs share this producer, which allows one open transaction at a time. Set the worker's concurrency to 1, or queue the transactions.",
+        },
+      ],
+    },
+    {
       name: 'starts two consumers',
       code: PUBLISHERS.kafkajs + consume('1') + consume('1'),
       errors: [

@@ -133,7 +133,7 @@ export async function publish(batches, failed) {
         {
           messageId: 'reused',
           message:
-            'This reuses a producer left unusable by an application-recoverable error such as INVALID_PRODUCER_EPOCH from `send()` (line 6). Recreate the producer; an abort is not enough.',
+            'This reuses a producer left unusable by an application-recoverable error such as INVALID_PRODUCER_EPOCH from `send()` (line 6). The handler on line 7 does not recover. Recreate the producer; an abort is not enough.',
           line: 4,
           column: 31,
           endLine: 4,
@@ -190,7 +190,7 @@ export const rollBack = () => producer.abort();
         {
           messageId: 'reused',
           message:
-            'This reuses a producer left unusable by an application-recoverable error such as ERR__FENCED from `commit()` (line 7). Recreate the producer; an abort is not enough.',
+            'This reuses a producer left unusable by an application-recoverable error such as ERR__FENCED from `commit()` (line 7). The handler on line 8 does not recover. Recreate the producer; an abort is not enough.',
           line: 4,
           column: 11,
           endLine: 4,
@@ -247,7 +247,7 @@ export async function publish(values, failed) {
         {
           messageId: 'reused',
           message:
-            'This reuses a producer left unusable by an application-recoverable error such as ERR__FENCED from `commit()` (line 7). Recreate the producer; an abort is not enough.',
+            'This reuses a producer left unusable by an application-recoverable error such as ERR__FENCED from `commit()` (line 7). The handler on line 8 does not recover. Recreate the producer; an abort is not enough.',
           line: 4,
           column: 11,
           endLine: 4,
@@ -278,7 +278,7 @@ export class Orders {
         {
           messageId: 'reused',
           message:
-            'This reuses a producer left unusable by an application-recoverable error such as INVALID_PRODUCER_EPOCH from `send()` (line 9). Recreate the producer; an abort is not enough.',
+            'This reuses a producer left unusable by an application-recoverable error such as INVALID_PRODUCER_EPOCH from `send()` (line 9). The handler on line 11 does not recover. Recreate the producer; an abort is not enough.',
           line: 7,
           column: 46,
           endLine: 7,
@@ -307,7 +307,7 @@ export async function publish(batches, failed) {
         {
           messageId: 'reused',
           message:
-            'This reuses a producer left unusable by an application-recoverable error such as PRODUCER_FENCED from `send()` (line 6). Recreate the producer; an abort is not enough.',
+            'This reuses a producer left unusable by an application-recoverable error such as PRODUCER_FENCED from `send()` (line 6). The handler on line 7 does not recover. Recreate the producer; an abort is not enough.',
           line: 4,
           column: 31,
           endLine: 4,
@@ -337,7 +337,7 @@ export async function publish(batches, failed) {
         {
           messageId: 'reused',
           message:
-            'This reuses a producer left unusable by a producer-retriable error such as REQUEST_TIMED_OUT from `send()` (line 6). Recreate the producer; an abort is not enough.',
+            'This reuses a producer left unusable by a producer-retriable error such as REQUEST_TIMED_OUT from `send()` (line 6). The handler on line 7 does not recover. Recreate the producer; an abort is not enough.',
           line: 4,
           column: 31,
           endLine: 4,
@@ -367,7 +367,7 @@ export async function publish(batches, failed) {
         {
           messageId: 'reused',
           message:
-            'This reuses a producer left unusable by an invalid-configuration error such as TOPIC_AUTHORIZATION_FAILED from `send()` (line 6). Recreate the producer; an abort is not enough.',
+            'This reuses a producer left unusable by an invalid-configuration error such as TOPIC_AUTHORIZATION_FAILED from `send()` (line 6). The handler on line 7 does not recover. Recreate the producer; an abort is not enough.',
           line: 4,
           column: 31,
           endLine: 4,

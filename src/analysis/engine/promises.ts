@@ -143,7 +143,7 @@ export function awaitValue(m: Machine, state: State, value: Value, position: Pos
   if (isCallResult(value)) return awaitUnknown(m, state, value, position);
   // After `await this.restarting`, the call that stored that promise may have cleared the field.
   if (nameIn(untyped(value), 'shared') !== undefined) {
-    state.facts = state.facts.filter(({ term }) => term !== value && !term.args.includes(value));
+    state.facts = state.facts.filter(({ term }) => ![term, ...term.args].includes(value));
   }
   const shape = shapeOf(value);
   return [

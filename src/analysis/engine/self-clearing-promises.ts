@@ -37,13 +37,13 @@ export function noteSharedAssignment(
   site: Site,
 ): void {
   const key = `${address.id}.${field}`;
-  if (isNullish(value) && state.isRoutine) {
+  // The promise of a set-up, such as `restarting`, may have no operation that can fail.
+  const isSetUp = state.errors.length === 0 && !state.sessions.some(({ begin }) => begin);
+  if (isNullish(value) && (state.isRoutine || isSetUp)) {
     clearedSlots(m).set(key, { ...clearedSlots(m).get(key), address, field, empty: value, site });
   }
   const slot = clearedSlots(m).get(key);
   if (slot && isNullish(value) && !state.isRoutine) slot.isClearedAfterFailure = true;
-  // The promise of a set-up, such as `restarting`, may have no operation that can fail.
-  const isSetUp = state.isRoutine && !state.sessions.some(({ begin }) => begin);
   const setUp = isSetUp && value.kind === 'promise' ? value.site : undefined;
   const call = state.pending.find(({ promise }) => promise === value)?.site ?? setUp;
   if (slot && (slot.isClearedAfterFailure || setUp) && call && isWithin(slot.site, call)) {

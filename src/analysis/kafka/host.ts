@@ -220,7 +220,7 @@ export class KafkaHost implements Host {
         ? profiles.map(({ id }) => foreignOperationOf(id, 'producer', name)).find(Boolean)
         : undefined);
     if (operation === undefined) return undefined;
-    this.resolved(call.site, m.values.field(receiver, name), 'library');
+    this.resolved(call.site, callee, 'library');
     this.options.observer.calledForeign(
       { client: shape.client, type: shape.type, name, receiver, invocation: call },
       operation,

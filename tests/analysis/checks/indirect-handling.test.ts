@@ -1,0 +1,118 @@
+/* Recoveries and locks that are not in the handler itself, each beside a similar mistake. */
+import { describe } from 'vitest';
+import { HERE, itTellsApart, KAFKAJS, transaction, twins } from '../twins.js';
+
+const HEAD = `${KAFKAJS}
+import express from 'express';
+import knex from 'knex';
+import Queue from 'bull';
+import { Worker } from 'bullmq';
+import { isError, isString, forward } from 'toolbox';
+let producer = make();
+await producer.connect();`;
+
+describe('overlapping calls', () => {
+  const calling = (code: string) => (piece: string) => `${HEAD}
+const db = knex({});
+async function publish(messages) { try { ${HERE} ${transaction()} } catch { process.exit(1); } }
+${code.replace('PIECE', piece)}`;
+  const inDatabase = calling(`express().post('/', async (req) => {
+    await db.transaction(async (trx) => { await PIECE; await publish(req.body); });
+  });`);
+
+  itTellsApart('no-concurrent-transactions', [
+    twins(
+      'a BullMQ worker',
+      calling("new Worker('q', (job) => publish(job.data), { concurrency: PIECE });"),
+      '4',
+      '1',
+    ),
+    twins(
+      'a Bull worker',
+      calling("new Queue('q').process('mail', PIECE, (job) => publish(job.data));"),
+      '4',
+      '1',
+    ),
+    ...[
+      "trx.raw('SELECT pg_advisory_xact_lock(1)')",
+      "trx('turn').forUpdate().first()",
+      "trx('turn').update({ at: 1 })",
+    ].map((lock) =>
+      twins(`a database transaction without ${lock}`, inDatabase, "trx('orders').insert(req.body)", lock),
+    ),
+  ]);
+});
+
+describe('a shared restart', () => {
+  const restarting = (body: string) => (inHandler: string) => `${HEAD}
+let restarting;
+let isUp = false;
+async function replace() { producer = make(); await producer.connect(); isUp = true; }
+async function restart() { ${body} }
+new Worker('q', async ({ data: messages }) => {
+  if (!isUp) await restart();
+  try { ${HERE} ${transaction()} } catch (error) { ${inHandler} throw error; }
+});`;
+
+  itTellsApart(
+    'no-defunct-producer-reuse',
+    [
+      'await (restarting ||= replace().finally(() => { restarting = undefined; }));',
+      'if (!restarting) restarting = replace().finally(() => (restarting = null)); return restarting;',
+      'restarting ??= (async () => { try { await replace(); } finally { restarting = null; } })(); await restarting;',
+    ].map((body) => twins(`a handler without ${body}`, restarting(body), '', 'await restart();')),
+  );
+});
+
+describe('a flag', () => {
+  const program = (isStale: string) => `${HEAD}
+let isStale = false;
+export async function publish(messages) {
+  if (isStale) { producer = make(); await producer.connect(); isStale = false; }
+  let tx;
+  try { tx = await producer.transaction(); await tx.send({ topic: 't', messages }); await tx.commit(); }
+  catch (error) { await tx?.abort().catch(console.warn); isStale = ${isStale}; throw error; } ${HERE}
+}`;
+  itTellsApart('no-abort-after-commit', [twins('one that causes no rebuild', program, 'false', 'true')]);
+});
+
+describe('a promise that ends the session', () => {
+  const program = (inHandler: string) => `${HEAD}
+await new Promise((resolve, reject) => {
+  new Worker('q', async ({ data: messages }) => {
+    try { ${HERE} ${transaction()} } catch (error) { ${inHandler} }
+  });
+}).catch(() => process.exit(1));`;
+  itTellsApart('no-defunct-producer-reuse', [
+    twins('one that is not rejected', program, 'throw error;', 'reject(error);'),
+  ]);
+});
+
+describe("a package's function", () => {
+  const program = (call: string) => `${HEAD}
+export async function publish(messages) {
+  try { ${transaction()} } catch (error) { if (${call}) console.error(error); } ${HERE}
+}`;
+  itTellsApart('require-application-recoverable-path', [
+    twins('a type test', program, 'isString(error) || isError(error)', 'forward(error)'),
+  ]);
+});
+
+describe('a classifier that only an abort uses', () => {
+  const program = (test: string) => `import { promisify } from 'node:util';
+import type { Producer } from 'node-rdkafka';
+function kindOf(error) {
+  if (error.isFatal) return 'fatal';
+  if (error.isTxnRequiresAbort) return 'abortable';
+  return error.isRetriable ? 'retriable' : 'fatal';
+}
+export async function rollBack(producer: Producer) {
+  for (let attempt = 1; ; attempt++) { ${HERE}
+    try { return await promisify(producer.abortTransaction).call(producer, 5000); }
+    catch (error) { if (kindOf(error) ${test} || attempt > 3) process.exit(1); }
+  }
+}`;
+  itTellsApart('no-abortable-handling-around-abort', [
+    twins('a retry of abortable errors', program, "=== 'fatal'", "!== 'retriable'"),
+  ]);
+});
