@@ -59,7 +59,7 @@ function beginsOf({ operations, continued, project }: Run): Begin[] {
   }));
 }
 
-function followedCalls({ operations, resolutions, escapes, intended }: Run): Set<string> {
+function followedCalls({ operations, resolutions, escapes, intended, reports }: Run): Set<string> {
   const unknown = new Set([...escapes.keys()].map(userSite));
   const places = new Set([...unknown].map(({ at }) => at));
   // A callback that unknown code is taken to run has the place of that call.
@@ -71,8 +71,9 @@ function followedCalls({ operations, resolutions, escapes, intended }: Run): Set
   const resolved = [...resolutions].flatMap(([at, all]) =>
     !places.has(at) && all.some(({ kind }) => kind === 'function') ? at : [],
   );
+  const invalid = reports.flatMap(({ detail, call }) => (detail === 'foreign-method' ? call.at : []));
   return new Set([
-    ...[...leading, ...resolved].map(locationKey),
+    ...[...leading, ...resolved, ...invalid].map(locationKey),
     ...(intended ? followedCalls(intended) : []),
   ]);
 }
