@@ -296,7 +296,7 @@ it('a record that is too large is no example of an error that breaks a librdkafk
 
   expect(messagesFrom('no-defunct-producer-reuse', code)).toMatchInlineSnapshot(`
     [
-      "This reuses a producer left unusable by an application-recoverable error from \`produce()\` (line 5). Recreate the producer; an abort is not enough.",
+      "This reuses a producer left unusable by an application-recoverable error from \`produce()\` (line 5). The handler on line 5 does not recover. Recreate the producer; an abort is not enough.",
     ]
   `);
 });

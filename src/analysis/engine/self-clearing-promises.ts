@@ -51,6 +51,8 @@ export function noteSharedAssignment(
   }
 }
 
+export const isSelfClearing = (m: Machine, promise: Value): boolean => slotsByPromise(m).has(promise);
+
 export function clearSettledPromises(m: Machine, state: State): void {
   for (const [promise, { address, field, empty }] of slotsByPromise(m)) {
     if (state.pending.some((other) => other.promise === promise)) continue;
