@@ -91,14 +91,16 @@ describe('check --dependents', () => {
   });
 
   it('fixes only the given files', async () => {
-    const cwd = project(FILES);
+    // Awaiting the last send of a function is only an editor fix.
+    const text = FILES['caller.js'].replace('tx.send(record);', '$& await tx.send(summary);');
+    const cwd = project({ ...FILES, 'caller.js': text });
     const afterFixing = async (file: string): Promise<string> => {
       await invoked(['check', '--dependents', '--fix', '--unsafe-fixes', file], cwd);
       return readFileSync(join(cwd, 'caller.js'), 'utf8');
     };
 
-    expect(await afterFixing('kafka.js')).toBe(FILES['caller.js']);
-    expect(await afterFixing('caller.js')).toContain('await tx.send');
+    expect(await afterFixing('kafka.js')).toBe(text);
+    expect(await afterFixing('caller.js')).toContain('await tx.send(record)');
   });
 });
 

@@ -18,6 +18,7 @@ it.each([
   ['try { tx.send(input); } finally { buffer.length = 0; }', `editor: Add \`await\`. ${WAIT}`],
   ['for (const record of buffer) tx.send(record);', `editor: Add \`await\`. ${WAIT}`],
   ['for (const record of [...buffer]) tx.send(record);', 'unsafe: Add `await`.'],
+  ['await (async () => { tx.send(input); })(); buffer = [];', `editor: Add \`await\`. ${WAIT}`],
   [`input.${EACH}`, `editor: ${LOOP} ${ARRAY}`],
   [`Object.values(input).${EACH}`, `unsafe: ${LOOP}`],
   [`[...buffer].${EACH} buffer = [];`, `editor: ${LOOP} ${WAIT}`],
