@@ -10,6 +10,7 @@ import { resolveSpecifier } from '../project/resolution/resolver.js';
 import { reachability } from '../../support/work-list.js';
 import { Flow, keyName, methodOf, STORING_METHODS } from './flow.js';
 import { DIRECT } from './access.js';
+import { functionNamesIn } from './member-owners.js';
 import { reachOf, runsTransaction } from './reach.js';
 import { BEGIN_METHODS, SEND_METHODS } from './relevance.js';
 import { dependenciesOf, isCandidate, mayExpose } from './roots.js';
@@ -27,15 +28,18 @@ const CHAINING: ReadonlySet<string | undefined> = new Set(['then', 'catch', 'fin
  */
 const KEEPING = new Set([...STORING_METHODS, 'run', 'enterWith', 'assign']);
 
-/**
- * Whether a transaction may outlive the call that has it: in a property or an outer variable, or in another
- * file.
- */
-function mayKeepTransaction(module: IrModule, scope: ProjectScope): boolean {
+interface Exposure {
+  /** A transaction may outlive the call that has it: in a property or an outer variable, or in another file. */
+  readonly isKept: boolean;
+  /** The module begins transactions, and neither keeps, returns nor passes on any of them. */
+  readonly isPrivate: boolean;
+}
+
+function exposureOf(module: IrModule, scope: ProjectScope): Exposure {
   const { file, functions, imports } = module;
   const { names } = reachOf(file, scope);
   const flow = new Flow(module);
-  let isKept = false;
+  const seen = { begin: false, keeping: false, sharing: false };
 
   function resultOf(call: Call): number {
     const { path, args, callee, receiver } = call;
@@ -48,7 +52,7 @@ function mayKeepTransaction(module: IrModule, scope: ProjectScope): boolean {
     const given = args.some(({ value }) => flow.of(value) & HOLDS && flow.makerOf(value)?.op !== 'closure')
       ? HOLDS
       : 0;
-    isKept ||= given !== 0 && (isImported || KEEPING.has(methodOf(call)));
+    seen.keeping ||= given !== 0 && (isImported || KEEPING.has(methodOf(call)));
     flow.passTo(callee, given);
     const chained = CHAINING.has(methodOf(call)) ? flow.of(receiver) : 0;
     const transacts = ((names.get(name) ?? 0) & DIRECT) !== 0;
@@ -58,6 +62,11 @@ function mayKeepTransaction(module: IrModule, scope: ProjectScope): boolean {
       ((flow.of(callee) | flow.at(methodOf(call))) & RETURNS) !== 0 ||
       (transacts && !functions.some((fn) => fn.name === name));
     for (const { value } of args) flow.passTo(value, gives || transacts ? HOLDS : chained & HOLDS);
+    seen.begin ||= gives;
+    const isLocal = CHAINING.has(name)
+      ? name !== 'bind'
+      : !call.isMethod && functionNamesIn(module).has(name);
+    seen.sharing ||= !isLocal && (flow.ofArguments(call) & HOLDS) !== 0;
     return gives ? HOLDS : chained;
   }
 
@@ -70,12 +79,13 @@ function mayKeepTransaction(module: IrModule, scope: ProjectScope): boolean {
       case 'closure':
         return [...code.fn.captures].some((variable) => flow.at(variable) & HOLDS) ? HOLDS : 0;
       case 'return':
+        seen.sharing ||= flow.of(code.value) !== 0;
         flow.add(fn, flow.of(code.value) && RETURNS);
         return 0;
       case 'write':
       case 'store':
         if (code.op === 'store' || code.variable.depth < Math.max(1, fn.depth)) {
-          isKept ||= (flow.of(code.from) & HOLDS) !== 0;
+          seen.keeping ||= (flow.of(code.from) & HOLDS) !== 0;
         }
         if (code.op === 'store') flow.add(keyName(code.key), flow.of(code.from));
         return 0;
@@ -89,7 +99,7 @@ function mayKeepTransaction(module: IrModule, scope: ProjectScope): boolean {
         return 0;
     }
   });
-  return isKept;
+  return { isKept: seen.keeping, isPrivate: seen.begin && !seen.keeping && !seen.sharing };
 }
 
 /**
@@ -131,19 +141,44 @@ const importsClientWithoutHandles = (file: string, root: string): boolean =>
     return client !== undefined && profileOf(client).behaviour.operationsOn === 'producer';
   });
 
+const lacksHandles = perScope(({ root }) =>
+  reachability(
+    (file: string) => dependenciesOf(file, root),
+    (file) => importsClientWithoutHandles(file, root),
+  ),
+);
+
+/**
+ * A test of whether a file or one of its dependencies begins a transaction in which other files can send. The
+ * usual `publish(records)` does not, unlike `withTransaction(callback)`.
+ */
+export const sharesTransaction = perScope((scope) =>
+  reachability(
+    (file: string) => dependenciesOf(file, scope.root),
+    (file) => {
+      if (!isCandidate(file, scope.root)) return false;
+      const module = loadModule(file, scope.parser);
+      return !module || lacksHandles(scope)(file) || !exposureOf(module, scope).isPrivate;
+    },
+  ),
+);
+
 /** A test of whether a file or one of its dependencies exposes a transaction. */
 export const exposesTransaction = perScope((scope) => {
   const { root, parser } = scope;
   const next = (file: string): readonly string[] => dependenciesOf(file, root);
-  const lacksHandles = reachability(next, (file) => importsClientWithoutHandles(file, root));
   return reachability(next, (file) => {
-    if (!mayExpose(file, root) && !runsTransaction(scope)(file)) return false;
+    if (!mayExpose(file, root) && !(sharesTransaction(scope)(file) && runsTransaction(scope)(file)))
+      return false;
     // Importing such a client is not enough, since the producer may not be transactional. The file or an
     // importer must also seem to use transactions.
-    if (lacksHandles(file) && [file, ...importersOf(file, root)].some((one) => isCandidate(one, root))) {
+    if (
+      lacksHandles(scope)(file) &&
+      [file, ...importersOf(file, root)].some((one) => isCandidate(one, root))
+    ) {
       return true;
     }
     const module = loadModule(file, parser);
-    return !module || declaresTransaction(module, scope) || mayKeepTransaction(module, scope);
+    return !module || declaresTransaction(module, scope) || exposureOf(module, scope).isKept;
   });
 });

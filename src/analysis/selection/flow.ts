@@ -14,16 +14,21 @@ import {
   type Terminator,
   type Variable,
 } from '../ir/instructions.js';
+import { oncePer } from '../../support/memoize.js';
 import { operandsOf } from '../ir/liveness.js';
 import { allInstructionsOf } from '../ir/uses.js';
 
 export type Code = Instruction | Terminator;
 
 /**
- * Something that facts are attached to: a variable, a function, all parameters of a function together, or a
- * property name.
+ * Something that facts are attached to: a variable, a function, all parameters of a function together, one
+ * of them, or a property name.
  */
 type Place = Variable | IrFunction | IrFunction['parameters'] | string;
+
+const parameterPlacesOf = oncePer(({ parameters }: IrFunction): Place[] =>
+  parameters.map((register) => [register]),
+);
 
 /** The name of a key, unless it is computed or an index. */
 export const keyName = (key: Operand | undefined): string | undefined =>
@@ -103,14 +108,16 @@ export class Flow {
 
   /**
    * Adds facts to the parameters of each function of the module that `callee` may refer to, directly or by
-   * name.
+   * name. With an index, only that parameter gets them.
    */
-  passTo(callee: Operand, facts: number): void {
+  passTo(callee: Operand, facts: number, index = -1): void {
     const origin = facts === 0 ? undefined : (keyName(callee) ?? this.originOf(callee));
     if (origin === undefined) return;
     const name = typeof origin === 'string' ? origin : origin.name;
     for (const fn of this.module.functions) {
-      if (fn === origin || (name !== undefined && fn.name === name)) this.add(fn.parameters, facts);
+      if (fn === origin || (name !== undefined && fn.name === name)) {
+        this.add(parameterPlacesOf(fn)[index] ?? fn.parameters, facts);
+      }
     }
   }
 
@@ -142,7 +149,9 @@ export class Flow {
       this.#current = fn;
       this.#values = [];
       this.#makers = [];
-      for (const register of [REST, ...fn.parameters]) this.#values[register] = this.at(fn.parameters);
+      for (const [index, register] of [...fn.parameters, REST].entries()) {
+        this.#values[register] = this.at(fn.parameters) | this.at(parameterPlacesOf(fn)[index]);
+      }
       for (const code of allInstructionsOf(fn)) {
         if (code.op === 'jump') continue;
         const facts = this.#copiedBy(code) | transfer(code, fn);

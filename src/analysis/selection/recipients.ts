@@ -10,18 +10,27 @@ import { importersOf } from '../project/package-index.js';
 import { loadModule } from '../project/parse.js';
 import { withoutComments, mayCall } from '../project/scan.js';
 import { providersOfImport } from '../project/source-files.js';
-import { exposesTransaction } from './exposure.js';
-import { DIRECT, Access, accessIn, type ModuleAccess } from './access.js';
+import { exposesTransaction, sharesTransaction } from './exposure.js';
+import { CALLABLE, DIRECT, Access, accessIn, type ModuleAccess } from './access.js';
+import { isCommonName } from './common-names.js';
+import { accessOf, hasOffer, Offer, type Names } from './offered-names.js';
 import { reachOf, runsTransaction } from './reach.js';
 import { SEND_METHODS } from './relevance.js';
 import { dependenciesOf, isCandidate, reachesCandidate } from './roots.js';
 import { perScope, type ProjectScope, type Subject } from './scope.js';
 
-const accessIfInjected = (module: IrModule, names: ModuleAccess['names']): ModuleAccess =>
-  accessIn(module, { names, ofImport: () => 0, hasAccess: () => false });
+const accessIfInjected = (module: IrModule, names: Names, root: string): ModuleAccess =>
+  accessIn(module, {
+    ofName: (name) => accessOf(names, name),
+    ofMember: (name, owner) => (owner ? 0 : accessOf(names, name)),
+    isCommon: (name) => !hasOffer(names, name, Offer.Distinctive) && isCommonName(name, module.file, root),
+    ofImport: () => 0,
+    hasAccess: () => false,
+    dependsOnTransaction: () => false,
+  });
 
-const directNames = (names: ModuleAccess['names']): string[] =>
-  [...names].flatMap(([name, access]) => (access & DIRECT ? name : []));
+const directNames = (names: Names): string[] =>
+  [...names].flatMap(([name, access]) => (access & CALLABLE ? name : []));
 
 interface Recipient {
   readonly file: string;
@@ -42,7 +51,7 @@ const recipientsOf = perScope((scope) =>
           ? ''
           : withoutComments(readSource(other) ?? '');
       const module = called.some((name) => mayCall(code, name)) ? loadModule(other, scope.parser) : undefined;
-      const access = module && accessIfInjected(module, names);
+      const access = module && accessIfInjected(module, names, scope.root);
       if (!module || !access?.transacts) return [];
       const all = directNames(access.names);
       const methods = all.filter((name) => !module.variables.has(name));
@@ -98,10 +107,12 @@ export const mayUseRecipient = (file: string, code: string, scope: ProjectScope)
  */
 export function mayPassOn(other: string, { text, lower }: Subject, scope: ProjectScope): boolean {
   const { names } = reachOf(other, scope);
-  const module = [...names].some(([name, access]) => access === Access.Member && mayCall(text, name))
+  const module = [...names].some(
+    ([name, access]) => (access & (DIRECT | Access.Member)) === Access.Member && mayCall(text, name),
+  )
     ? lower()
     : undefined;
-  return module !== undefined && accessIfInjected(module, names).transacts;
+  return module !== undefined && accessIfInjected(module, names, scope.root).transacts;
 }
 
 /**
@@ -129,6 +140,7 @@ const maySendRecords = oncePer(
  */
 export function mayPassTransaction(other: string, subject: Subject, scope: ProjectScope): boolean {
   const { root } = scope;
+  if (!sharesTransaction(scope)(other)) return false;
   const direct = importersOf(subject.file, root);
   const transacts = runsTransaction(scope)(other);
   const mayReceivePublisher = (one: string): boolean =>

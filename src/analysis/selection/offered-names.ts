@@ -1,0 +1,51 @@
+/*
+ * The names that a file offers to its importers, and how far each one spreads through the import graph.
+ * `publishInvoice` means the same everywhere. A service's `update` is recognised only near that service, or
+ * every `update()` in the package would seem to run a transaction.
+ */
+import { oncePer } from '../../support/memoize.js';
+
+/** For each name, the bits of its `Access` and of its {@link Offer}. */
+export type Names = ReadonlyMap<string, number>;
+
+export const Offer = {
+  /** It is a property. An export with a common name counts only as a member of its module. */
+  Property: 32,
+  /** The name alone identifies it. Such a property is passed on to all importers, at any distance. */
+  Distinctive: 64,
+  /** An importer passes it on once more, as a file that creates the services does. */
+  Near: 128,
+} as const;
+
+export const NO_NAMES: Names = new Map();
+
+/** The access of a name, without the bits of its offer. */
+export const accessOf = (names: Names, name: string): number => (names.get(name) ?? 0) & (Offer.Property - 1);
+
+export const hasOffer = (names: Names, name: string, offer: number): boolean =>
+  ((names.get(name) ?? 0) & offer) !== 0;
+
+/**
+ * Merges maps of names. If the largest already contains the others, it is returned itself, so that a chain of
+ * importers shares one map.
+ */
+export function unionOf(all: readonly Names[]): Names {
+  const [largest = NO_NAMES, ...others] = [...new Set(all)].sort((a, b) => b.size - a.size);
+  let union: Map<string, number> | undefined;
+  for (const names of others) {
+    for (const [name, bits] of names) {
+      const known = (union ?? largest).get(name) ?? 0;
+      if (bits & ~known) (union ??= new Map(largest)).set(name, known | bits);
+    }
+  }
+  return union ?? largest;
+}
+
+const spreads = (bits: number): boolean => (bits & Offer.Distinctive) !== 0 && (bits & Offer.Property) !== 0;
+
+/** Those of its dependencies' names that a file offers to its own importers. */
+export const passedOn = oncePer((names: Names): Names => {
+  if ([...names.values()].every(spreads)) return names;
+  const kept = [...names].filter(([, bits]) => spreads(bits) || bits & Offer.Near);
+  return new Map(kept.map(([name, bits]) => [name, spreads(bits) ? bits : bits & ~Offer.Near]));
+});
