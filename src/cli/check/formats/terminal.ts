@@ -7,7 +7,6 @@ import { textOf } from '../../output.js';
 import { HOW_TO_RESTART, restartRules } from '../consumer-restart.js';
 import { EXIT_IN_CONSUMER, HOW_TO_RECREATE, RECREATION_RULES } from '../recreation.js';
 import {
-  notePlace,
   noteText,
   unsafeFixOf,
   withRecipe,
@@ -17,6 +16,7 @@ import {
   type Report,
 } from '../result.js';
 import { placeOf, sourceLines, STYLES } from '../source-lines.js';
+import { noteGroups } from './note-groups.js';
 
 const INDENT = '  ';
 
@@ -55,12 +55,11 @@ function reportLines(report: Report, width: number, paint: Paint): string[] {
   return [headOf(report, paint), ...body.map((line) => INDENT + line)];
 }
 
-/** Each note once, with all of its places. */
-function noteParagraphs(notes: readonly Note[], width: number, paint: Paint): string[][] {
-  const places = new Map<string, string[]>();
-  for (const note of notes) appendTo(places, note.message, INDENT + withVisibleControls(notePlace(note)));
-  return Array.from(places, ([message, lines]) => [...labelled('note', message, width, paint), ...lines]);
-}
+const noteParagraphs = (notes: readonly Note[], width: number, paint: Paint): string[][] =>
+  noteGroups(notes).map(({ message, places }) => [
+    ...labelled('note', message, width, paint),
+    ...places.map((place) => INDENT + withVisibleControls(place)),
+  ]);
 
 /** The steps for recreating a producer and for restarting a consumer, if some help asks for that. */
 function recoveryLines(all: readonly (Report | Note)[], width: number): string[] {

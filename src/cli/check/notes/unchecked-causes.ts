@@ -138,7 +138,7 @@ export const unfollowedCall = (name: string, target: string | undefined, hasImpo
 export const STEP_LIMIT: Cause = {
   reason: 'step-limit',
   message:
-    'This code seems to run a transaction, but the analysis reached its step limit before it found one, so its error handling is not checked. Move the call that runs the transaction, with its error handling, into a module of its own.',
+    'This code leads to a transaction through more code than the analysis follows for one caller, so its error handling is not fully checked. Make sure that it does not repeat the call after an error, and that the function with the transaction replaces its producer or exits.',
 };
 
 /** @param isRecovered - The wrapped function replaces its producer after a failure, or exits. */

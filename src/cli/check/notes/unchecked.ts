@@ -218,7 +218,7 @@ export class UncheckedTransactions {
       notes.push(
         ...this.#importers.flatMap((place) => (isUnnoted(place.name) ? importNotes(place, transacting) : [])),
       );
-      const sources = new Map(this.#importers.map(({ file, source }) => [file, source]));
+      const sources = new Map(this.#importers.map((place) => [place.file, place]));
       const calls = unfollowedCalls(sources, begins, followed).flatMap(({ at, name, target }) =>
         this.#note(at, (place) =>
           unfollowedCall(name, target && this.#spell(target), target && isLinkedTo(place, target.file)),

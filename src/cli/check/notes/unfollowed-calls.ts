@@ -10,6 +10,7 @@ import {
   packageFolderOf,
 } from '../../../analysis/project/resolution/manifest.js';
 import { locationKey } from '../../../analysis/results/line-key.js';
+import { isCommonName, isLogLevel } from '../../../analysis/selection/common-names.js';
 import type { Begin } from '../../../analysis/result.js';
 import type { Location } from '../../../analysis/ir/instructions.js';
 import { spelledName, TRANSACTIONAL_SEND } from '../../map/kafka-lookalikes.js';
@@ -18,7 +19,8 @@ import { importedFrom } from '../../../support/syntax/imported-from.js';
 import { isFunction } from '../../../support/syntax/node-kinds.js';
 import { calledMethod, lastNameOf } from '../../../support/syntax/static-name.js';
 import { walk } from '../../../support/syntax/walk.js';
-import { parseSourceFile, type SourceFile } from '../../source-file.js';
+import { parseSourceFile } from '../../source-file.js';
+import type { Place } from '../place.js';
 
 export interface UnfollowedCall {
   readonly at: Pick<Location, 'file' | 'line'>;
@@ -42,11 +44,15 @@ const letters = (text: string): string => text.toLowerCase().replace(/[^a-z]/g, 
  */
 function isNamedAfter(source: Source, receiver: TSESTree.Node, file: string): boolean {
   const [token] = receiver.type === T.CallExpression ? receiver.arguments : [];
-  const name = letters(token ? (lastNameOf(token) ?? source.getText(token)) : spelledName(receiver));
+  return spellsFile(token ? (lastNameOf(token) ?? source.getText(token)) : spelledName(receiver), file);
+}
+
+function spellsFile(word: string, file: string): boolean {
+  const name = letters(word);
   const base = letters(parse(file).name);
   return (
     name.length > 2 &&
-    !/^(?:producer|consumer|client|transaction)$/.test(name) &&
+    !/^(?:producer|consumer|client|transaction|console|logger)$/.test(name) &&
     (base.endsWith(name) || base === `${name}service`)
   );
 }
@@ -69,6 +75,13 @@ function pointsTo(source: Source, call: TSESTree.CallExpression, file: string, t
   );
 }
 
+/** Tests the text before the name at `offset` for what {@link pointsTo} needs, which spares parsing most files. */
+function mayPointTo(text: string, offset: number, target: string): boolean {
+  if (text[offset - 1] !== '.') return text.includes(`/${parse(modulePathOf(target)).base}`);
+  const words = text.slice(Math.max(0, offset - 120), offset).match(/[\w$-]+/g) ?? [];
+  return words.slice(-4).some((word) => /[Bb]us$/.test(word) || spellsFile(word, target));
+}
+
 /** Whether two files are in one package, or in two of which one depends on the other. */
 export function areInRelatedPackages(file: string, other: string): boolean {
   const folderOf = (path: string): string => packageFolderOf(dirname(path), parse(path).root);
@@ -88,14 +101,16 @@ function declaredName(node: TSESTree.Node): string | undefined {
 
 /** @param files - By their real paths. */
 export function unfollowedCalls(
-  files: ReadonlyMap<string, SourceFile>,
+  files: ReadonlyMap<string, Place>,
   begins: readonly Begin[],
   followed: ReadonlySet<string>,
 ): UnfollowedCall[] {
   const targets = begins.flatMap(({ calls }) => calls.filter(({ at }) => files.has(at.file)));
   const byName = new Map(targets.map(({ caller, at }) => [caller, at]));
   // `{ announce: publish }` gives a function a second name.
-  for (const { text } of files.values()) {
+  for (const {
+    source: { text },
+  } of files.values()) {
     for (const [, caller, name = ''] of text.matchAll(/\b(\w+): *([a-z]\w*)\s*[,}]/g)) {
       const at = byName.get(name);
       if (at && !COMMON.test(name) && text.includes(`/${parse(at.file).name}`)) targets.push({ at, caller });
@@ -105,17 +120,31 @@ export function unfollowedCalls(
   const called = new Set(
     begins.flatMap(({ calls }) => calls.flatMap(({ caller }) => (caller === calls[0]?.caller ? [] : caller))),
   );
+  const isCommon = (name: string): boolean =>
+    targets.some(
+      ({ at, caller }) => caller === name && isCommonName(name, at.file, files.get(at.file)?.root ?? ''),
+    );
   const ambiguous = new Set(
-    [...names].filter((name) => COMMON.test(name) || (called.has(name) && !/[A-Z]/.test(name))),
+    [...names].filter(
+      (name) =>
+        COMMON.test(name) ||
+        (!/[A-Z]/.test(name) && (called.has(name) || isLogLevel(name) || isCommon(name))),
+    ),
   );
   const found: (UnfollowedCall & { readonly isCertain: boolean })[] = [];
   /** A file that is seen to call a function makes its other calls of it on paths that were not explored. */
   const traced = new Set<string>();
-  for (const [file, source] of files) {
+  for (const [file, { source }] of files) {
     const { text } = source;
     const isCandidate =
       TRANSACTIONAL_SEND.test(text) ||
-      text.match(/(?<![\w$])[\w$]+(?=\s*[(<=:])/g)?.some((word) => names.has(word));
+      [...text.matchAll(/(?<![\w$])[\w$]+(?=\s*[(<=:])/g)].some(({ 0: name, index }) => {
+        if (!names.has(name)) return false;
+        const own = targets.flatMap(({ at, caller }) => (caller === name ? at.file : []));
+        return (
+          !ambiguous.has(name) || own.some((target) => target === file || mayPointTo(text, index, target))
+        );
+      });
     const parsed = isCandidate ? parseSourceFile(source) : undefined;
     if (!parsed || 'failure' in parsed) continue;
     const { sourceCode } = parsed;

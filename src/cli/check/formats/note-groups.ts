@@ -1,0 +1,34 @@
+/* Groups the notes that have one cause, so that the terminal prints each cause once. */
+import { appendTo } from '../../../support/multimap.js';
+import { notePlace, type Note } from '../result.js';
+
+const MAX_PLACES = 5;
+
+/** The parts of a message that differ between places: a function, an import, or the line of a transaction. */
+const DETAIL = /`[^`]*\(\)`|`@[^`]*`|(?<= )'[^']*'|(?<= at )\S+:\d+/g;
+
+interface NoteGroup {
+  /** That of the first note. */
+  readonly message: string;
+  /** The first few places, and then the count. */
+  readonly places: readonly string[];
+}
+
+/** A note's place, with the details in which it differs from the printed message. */
+function placeWithDetails(note: Note, printed: string): string {
+  const known = printed.match(DETAIL);
+  const own = note.message.match(DETAIL)?.filter((detail, index) => detail !== known?.[index]) ?? [];
+  return own.length > 0 ? `${notePlace(note)} (${own.join(', ')})` : notePlace(note);
+}
+
+export function noteGroups(notes: readonly Note[]): NoteGroup[] {
+  const byCause = new Map<string, Note[]>();
+  for (const note of notes) appendTo(byCause, note.message.replace(DETAIL, ''), note);
+  return Array.from(byCause.values(), (group) => {
+    const message = group[0]?.message ?? '';
+    const places = group.slice(0, MAX_PLACES).map((note) => placeWithDetails(note, message));
+    const rest = group.length - places.length;
+    if (rest > 0) places.push(`and ${rest} more; --format concise lists all ${group.length}`);
+    return { message, places };
+  });
+}
