@@ -13,7 +13,7 @@ import { runInProject, sharedRun } from './results/runs/contracts.js';
 import { entryPointsOf } from './results/entry-points.js';
 import { errorIdOf, findingsOf, nodeOf, type Nodes } from './results/findings/findings.js';
 import { footprintOf } from './results/footprint.js';
-import { limitsOf } from './results/limits.js';
+import { limitsOf, prunedFunctionsOf } from './results/limits.js';
 import { reportedAmong } from './results/findings/precedence.js';
 import type { Analysis, Callee, ErrorSource, ErrorTest } from './result.js';
 import type { Environment, Resolution, Run } from './results/runs/run-checks.js';
@@ -96,6 +96,7 @@ function analyseTree(
       ? timelinesOf(run, sourceCode, nodes, { findings, allFindings }, environment)
       : undefined,
     complete: run.limits.length + run.project.limits.length === 0,
+    prunedFunctions: prunedFunctionsOf(run),
     wiringFiles: run.wiringFiles,
     budget: run.budget,
     limits: limitsOf(run, nodes, ast),
@@ -123,6 +124,7 @@ export const analyseSource: typeof analyseTree = (sourceCode, ...rest) =>
     allFindings: [],
     inherited: [],
     complete: false,
+    prunedFunctions: [],
     wiringFiles: [],
     budget: { spent: 0, left: 0 },
     limits: [{ kind: 'nesting', node: sourceCode.ast, remote: undefined }],

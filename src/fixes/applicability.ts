@@ -38,6 +38,10 @@ export const KEEPS_COMMENT = of('unsafe', 'Check the comment above the removed c
 export const LOGS_ABORT_ERROR = of('unsafe', 'A failure of the abort is then only logged.');
 export const LEAVES_LOGGER = of('unsafe', 'The logger of the class is then unused.');
 
+export const PATHS_DROPPED = of(
+  'editor',
+  'This code has too many paths to verify the fix on all of them, so check what now happens after an error.',
+);
 export const UNKNOWN_CALLERS = of(
   'editor',
   'Check that every caller handles the rejection and still cleans up.',

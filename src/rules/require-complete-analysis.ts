@@ -11,7 +11,7 @@ const MESSAGES: Record<ReachedLimit['kind'], Wording> = {
   states: {
     problem:
       'This transaction has too many paths to analyse (more than {{maximum}} {{place}}), so mistakes in it may go unreported.',
-    help: 'Give each producer a function of its own.',
+    help: 'Move each transaction, with its error handling, into a short function that does nothing else.',
   },
   depth: {
     problem:
@@ -68,7 +68,9 @@ export const requireCompleteAnalysis: Rule = {
       : {
           'Program:exit'() {
             const { sourceCode } = context;
-            for (const { kind, maximum, node, remote } of analysisOf(sourceCode, context)?.limits ?? []) {
+            for (const { kind, maximum, node, remote, isInCaller } of analysisOf(sourceCode, context)
+              ?.limits ?? []) {
+              if (isInCaller) continue;
               const head = node.type === T.Program ? undefined : headOf(node, sourceCode);
               const start = head?.start ?? { line: 1, column: 0 };
               const data = {

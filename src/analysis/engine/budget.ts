@@ -11,10 +11,17 @@ import type { IrFunction, IrModule } from '../ir/instructions.js';
 const STEPS = { base: 300_000, perInstruction: 200, perImportedInstruction: 600, maximum: 1_000_000 };
 
 /**
- * In a file that begins no transaction itself, an entry point must reach one within this many steps to get
- * the rest of its share of the budget.
+ * The steps of a caller: a file that begins no transaction itself. An entry point gets `search` steps to reach
+ * one, and `checked` more if that transaction is analysed in its own file. Otherwise it gets its full share of
+ * the budget. Once the file has spent `file` steps, the remaining entry points get a quarter of each.
  */
-export const STEPS_TO_TRANSACTION = 12_000;
+const CALLER_STEPS = {
+  caller: { search: 12_000, checked: 30_000, file: 60_000 },
+  'distant-caller': { search: 4_000, checked: 4_000, file: 12_000 },
+};
+
+/** An owner begins a transaction itself. A distant caller is an indirect one in a large package. */
+export type Role = 'owner' | keyof typeof CALLER_STEPS;
 
 /** What an entry point gets even after others have used up the budget. */
 const MIN_GRANT = 2_000;
@@ -24,7 +31,10 @@ export class Budget {
   #total = STEPS.base;
   spent = 0;
 
-  constructor({ functions }: IrModule) {
+  constructor(
+    { functions }: IrModule,
+    readonly role: Role,
+  ) {
     for (const fn of functions) this.include(fn, STEPS.perInstruction);
   }
 
@@ -39,6 +49,13 @@ export class Budget {
 
   get left(): number {
     return this.#total - this.spent;
+  }
+
+  /** The steps that the next entry point of a caller may take, before or after it has reached a transaction. */
+  callerGrant(stage: 'search' | 'checked'): number {
+    if (this.role === 'owner') return Infinity;
+    const steps = CALLER_STEPS[this.role];
+    return steps[stage] / (this.spent < steps.file ? 1 : 4);
   }
 
   /**

@@ -16,14 +16,15 @@ export const MAX_ROWS = 200;
 export function noteLimit(m: Machine, kind: Limit['kind'], site: Site, state: State, fn: IrFunction): void {
   // A limit in a wiring file is reported when that file is linted itself.
   if (m.wiring) return;
-  // The reserve is released at the first transaction, so a non-zero reserve means that none has begun.
-  const isBusy = state.isBusy && m.reserve === 0;
-  m.limits.push({
-    kind,
-    site,
-    mayHideMistake: isBusy || (fn.at.file === m.project.linted.file && namesBegin(fn)),
-  });
+  // The reserve is released at the first transaction that no other file answers for.
+  const isInCaller = m.reserve > 0;
+  const begins = fn.at.file === m.project.linted.file && namesBegin(fn);
+  m.limits.push({ kind, site, isInCaller, mayHideMistake: !isInCaller && (state.isBusy || begins) });
 }
+
+/** Whether each error has been followed to all the tests that it can reach. */
+export const hasFollowedAllErrors = (m: Machine): boolean =>
+  m.limits.length === 0 && !m.pruning.hasLostErrors;
 
 /** Records that an error is looked up in a table that was too large to evaluate. */
 export function noteOversizedTable(m: Machine, { errors }: State, site: Site): void {

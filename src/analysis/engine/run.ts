@@ -7,6 +7,7 @@ import { EntryPoints } from './entry-points/entry-points.js';
 import { force, importValue, isEager, isLazy, moduleVariable, scopeOf } from './imports.js';
 import { invoke, muted } from './entry-points/invoke.js';
 import type { Host, Machine } from './machine.js';
+import { Pruning } from './pruning/pruning.js';
 import { Summaries } from './calls/summaries.js';
 import { closureIn } from './variables.js';
 import { Wiring } from './entry-points/wiring.js';
@@ -29,7 +30,7 @@ export interface Setup extends Pick<
   readonly createHost: (machine: Machine) => Host;
 }
 
-interface Outcome extends Pick<Machine, 'limits'>, Pick<Wiring, 'handovers'> {}
+interface Outcome extends Pick<Machine, 'limits' | 'pruning'>, Pick<Wiring, 'handovers'> {}
 
 /**
  * Executes a module and all its entry points. The host receives the events; the result has the limits that
@@ -57,6 +58,7 @@ export function runEngine({ budget, createHost, wiringFiles, isSearch, ...parts 
     returned: new Set(),
     entered: new Set(),
     limits: [],
+    pruning: new Pruning(module.file, isSearch || budget.role === 'distant-caller'),
     entry: undefined,
     fuel: 0,
     reserve: 0,
@@ -86,8 +88,8 @@ export function runEngine({ budget, createHost, wiringFiles, isSearch, ...parts 
       probes--;
       return outcomes;
     },
-    refuel: () => {
-      entryPoints.refuel();
+    refuel: (operation) => {
+      entryPoints.refuel(operation);
     },
     expose: (state, value, registration) => {
       entryPoints.expose(state, value, registration);
@@ -100,5 +102,5 @@ export function runEngine({ budget, createHost, wiringFiles, isSearch, ...parts 
   const entryPoints = new EntryPoints(m, module, budget, wiring);
   if (isSearch) budget.spent += wiring.run();
   else entryPoints.run();
-  return { limits: m.limits, handovers: wiring.handovers };
+  return { limits: m.limits, pruning: m.pruning, handovers: wiring.handovers };
 }

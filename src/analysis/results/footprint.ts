@@ -78,17 +78,24 @@ function followedCalls({ operations, resolutions, escapes, intended, reports }: 
   ]);
 }
 
-/**
- * A limit that is reached after a transaction was found is left out, because `require-complete-analysis`
- * reports it.
- */
-function unsearchedEntries({ limits, operations, project }: Run): Location[] {
-  const entries = new Set(limits.flatMap(({ kind, site }) => (kind === 'steps' ? rootOf(site) : [])));
+/** The entry points with a limit that `require-complete-analysis` does not report. */
+export function unsearchedEntries({ limits, operations, project }: Run): Location[] {
+  const transacting = new Set(
+    [...operations.values()].filter(isOfTransaction).map(({ site }) => rootOf(site)),
+  );
+  const entries = new Set(
+    limits
+      .filter(
+        ({ kind, site, isInCaller }) =>
+          isInCaller === true || (kind === 'steps' && !transacting.has(rootOf(site))),
+      )
+      .map(({ site }) => rootOf(site)),
+  );
   for (const { site, mayHideMistake } of limits) if (mayHideMistake) entries.delete(rootOf(site));
-  for (const call of operations.values()) if (isOfTransaction(call)) entries.delete(rootOf(call.site));
-  return [...entries].flatMap(({ at }) => {
+  return [...entries].flatMap((entry) => {
+    const { at } = entry;
     const fn = project.linted.functions.findLast((one) => contains(one.at, at));
-    return fn && project.isTransacting(fn) ? at : [];
+    return transacting.has(entry) || (fn && project.isTransacting(fn)) ? at : [];
   });
 }
 

@@ -1,13 +1,15 @@
 /* Places the limits that an analysis has reached in the linted file. */
 import { userSite } from '../checks/queries/places.js';
 import { isOfTransaction } from '../domain/errors.js';
-import { rootOf } from '../domain/sites.js';
+import { contains, rootOf } from '../domain/sites.js';
 import { MAX_CALL_DEPTH, MAX_ROWS, MAX_STATES } from '../engine/limits.js';
+import type { Location } from '../ir/instructions.js';
 import { MAX_FILE_BYTES } from '../project/file-system.js';
 import { MAX_FILES, type FileLimit } from '../project/project.js';
 import { namesBegin } from '../selection/relevance.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
 import { nodeOf, remoteLocationOf, type Nodes } from './findings/findings.js';
+import { unsearchedEntries } from './footprint.js';
 import type { ReachedLimit } from '../result.js';
 import type { Run } from './runs/run-checks.js';
 
@@ -21,13 +23,26 @@ const MAXIMA = {
   size: MAX_FILE_BYTES,
 };
 
+/** The named functions, or else the top levels, in which a run has dropped paths. */
+export function prunedFunctionsOf({ droppedPaths, intended, project }: Run): Location[] {
+  const functions = [...droppedPaths, ...(intended?.droppedPaths ?? [])].map(
+    (at) =>
+      project
+        .moduleOf(at.file)
+        ?.functions.findLast((fn) => (fn.name !== undefined || fn.depth <= 1) && contains(fn.at, at))?.at ??
+      at,
+  );
+  return [...new Set(functions)].sort((a, b) => a.file.localeCompare(b.file, 'en') || a.start - b.start);
+}
+
 export function limitsOf(run: Run, nodes: Nodes, ast: TSESTree.Program): ReachedLimit[] {
   const { project } = run;
   const { file: linted } = project.linted;
   const transactional = [...run.operations.values()].filter(isOfTransaction);
   const hasTransaction = transactional.length > 0 || namesBegin(project.linted.main);
   const found = new Map<string, ReachedLimit>();
-  for (const { kind, site, mayHideMistake } of run.limits) {
+  for (const { kind, site, mayHideMistake, isInCaller } of run.limits) {
+    if (isInCaller) continue;
     const entry = rootOf(site);
     const isOncePerFile = kind === 'rows' || kind === 'recursion';
     const { at } = isOncePerFile ? userSite(site) : entry;
@@ -46,6 +61,11 @@ export function limitsOf(run: Run, nodes: Nodes, ast: TSESTree.Program): Reached
     if (hasTransaction || (node !== ast && node.type !== T.ImportDeclaration)) {
       found.set(key, { kind, maximum: MAXIMA[kind], node, remote });
     }
+  }
+  for (const at of unsearchedEntries(run)) {
+    const kind = run.limits.find(({ site }) => rootOf(site).at === at)?.kind ?? 'steps';
+    const limit = { kind, maximum: MAXIMA[kind], node: nodes.get(at) ?? ast, remote: undefined };
+    found.set(`caller ${at.start}`, { ...limit, isInCaller: true });
   }
   const importOf = ({ file }: FileLimit): TSESTree.Node | undefined =>
     [...ast.body, ...nodes.values()].find((node) => {

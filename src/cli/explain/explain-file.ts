@@ -32,6 +32,7 @@ export interface ExplainedFile {
   /** The reports that belong to no transaction. */
   readonly others: readonly ExplainedReport[];
   readonly limits: readonly MapLimit[];
+  readonly prunedFunctions: readonly FileLine[];
   readonly unresolvedCalls: readonly UnresolvedCall[];
   readonly unresolvedImports: Explanation['unresolvedImports'];
   readonly ir: string | undefined;
@@ -97,6 +98,7 @@ function explain(
         (line === undefined || covers(finding.node, line)),
     ),
     limits: (analysis?.limits ?? []).map((limit) => mapLimitOf(limit, realFile, nameOf)),
+    prunedFunctions: analysis?.prunedFunctions ?? [],
     unresolvedCalls: unresolvedCalls(sourceCode, analysis, isKafkaProject),
     unresolvedImports: explanation.unresolvedImports,
     ir: withIr ? explanation.ir() : undefined,

@@ -89,7 +89,9 @@ function transactionLines(
       ...section(
         'Not followed further',
         stops.map((stop) => stopText(stop, file)),
-        file.limits.length + dropped.length === 0 ? 'Nothing stopped the analysis.' : undefined,
+        file.limits.length + file.prunedFunctions.length + dropped.length === 0
+          ? 'Nothing stopped the analysis.'
+          : undefined,
       ),
     ]),
   ];
@@ -115,6 +117,10 @@ export function explanationLines(file: ExplainedFile): string[] {
       file.others.map((report) => reportText(report, file)),
     ),
     section('Limits reached', file.limits.map(placed)),
+    section(
+      'Paths were dropped in these functions to save work, so reports may be missing',
+      file.prunedFunctions.map(file.placeOf),
+    ),
     section('Calls not traced to a client', file.unresolvedCalls.map(placed)),
     section(
       'Imports not followed',

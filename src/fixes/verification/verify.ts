@@ -8,6 +8,7 @@ import { oncePer } from '../../support/memoize.js';
 import type { FindingKind } from '../../analysis/checks/finding-kind.js';
 import {
   NEEDS_REVIEW,
+  PATHS_DROPPED,
   SAFE,
   safeIf,
   TOO_COSTLY,
@@ -113,6 +114,7 @@ function verifyIn(scope: Scope, proposal: Proposal, baseline: Baseline, context:
     safeIf(resolves.every((one) => endsAsAutofix(one, outcomesOf(one, after, toOld)))),
     safetyOfRedeliveries(resolves, redelivered, redeliveriesOf(after.entryPoints, source, toOld)),
     safetyOfKeptProducer(resolves, after, source),
+    [baseline.analysis, after].some(hasDroppedPaths) ? PATHS_DROPPED : SAFE,
   );
   const applicability =
     inFile.tier === 'none'
@@ -124,6 +126,9 @@ function verifyIn(scope: Scope, proposal: Proposal, baseline: Baseline, context:
         );
   return { applicability, newKinds, unrecovered: unrecoveredCalls(now), cost };
 }
+
+const hasDroppedPaths = ({ prunedFunctions, limits }: Analysis): boolean =>
+  prunedFunctions.length > 0 || limits.some(({ isInCaller }) => isInCaller);
 
 /** Findings that a limit hides are not gone. */
 const reachesNewLimit = (before: Analysis, after: Analysis): boolean =>

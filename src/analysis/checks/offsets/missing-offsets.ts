@@ -72,8 +72,10 @@ export const missingOffsets: Check = ({ m, report }) => {
       }
     },
     finish() {
-      // If the analysis hit a limit, it may have missed the path that sends the offsets.
-      if (m.limits.length > 0) return;
+      // If the analysis hit a limit or dropped paths, it may have missed the one that sends the offsets.
+      const mayBeDropped =
+        m.pruning.dropped.size > 0 && [...m.entered].some((fn) => m.project.sendsOffsets(fn));
+      if (m.limits.length > 0 || mayBeDropped) return;
       for (const [begin, { site, client, producer }] of sends) {
         if (
           committed.has(begin) &&

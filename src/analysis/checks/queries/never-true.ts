@@ -16,6 +16,7 @@ import { fieldNameOf, type Term, type Value } from '../../domain/values.js';
 import { maskOf, type VariantTable } from '../../domain/variants.js';
 import { isHandledForFramework } from '../../engine/servers/error-handlers.js';
 import type { Machine } from '../../engine/machine.js';
+import { hasFollowedAllErrors } from '../../engine/limits.js';
 import type { Location } from '../../ir/instructions.js';
 import { unknownVariants } from '../../kafka/effects.js';
 import type { AssumedPasses } from '../../kafka/error-tests.js';
@@ -109,8 +110,8 @@ export function errorBranches({ m, tests }: CheckContext, branches: Map<string, 
       }
     },
     finish() {
-      // If the analysis hit a limit, it may have missed the error that passes a test.
-      if (m.limits.length > 0) return;
+      // The analysis may have missed the error that passes a test.
+      if (!hasFollowedAllErrors(m)) return;
       const live = new Set([...records.values()].flatMap((one) => (one.canBeTrue ? [...one.tests] : [])));
       for (const [site, { condition, tests: places, handlers, canBeTrue, followsSend }] of records) {
         const key = branchKey(site);

@@ -3,15 +3,15 @@
  * exports, the methods of its classes, the functions that it gives to unknown code, and any other function
  * that may perform an operation and was never reached.
  */
+import type { OperationCall } from '../../domain/errors.js';
 import { capturedCells, reachable } from '../../domain/reachability.js';
 import { contains, Site } from '../../domain/sites.js';
 import { State } from '../../domain/state.js';
 import type { Closure, Value } from '../../domain/values.js';
 import type { IrFunction, IrModule, Location } from '../../ir/instructions.js';
 import { isModelCode } from '../../project/project.js';
-import { namesBegin } from '../../selection/relevance.js';
 import { costlyMainsOf } from '../calls/allowances.js';
-import { STEPS_TO_TRANSACTION, type Budget } from '../budget.js';
+import type { Budget } from '../budget.js';
 import { withGlobalMiddleware } from '../servers/global-middleware.js';
 import { traitsOf, type EntryKind } from './entry-kinds.js';
 import { exportedValue, runModule, scopeOf } from '../imports.js';
@@ -48,6 +48,8 @@ export class EntryPoints {
    * module overrides. They are treated as this module's functions.
    */
   readonly #templates = new Set<IrFunction>();
+  /** The running entry point has not reached a transaction yet. */
+  #isSearching = true;
 
   constructor(
     private readonly m: Machine,
@@ -66,10 +68,12 @@ export class EntryPoints {
   #withFuel(run: () => void): void {
     const { m, budget } = this;
     const { grant } = budget;
-    const isSearch = m.entry?.kind !== 'module' && !namesBegin(this.module.main);
-    m.fuel = isSearch ? Math.min(grant, STEPS_TO_TRANSACTION) : grant;
+    const search = budget.callerGrant('search') + 2 * m.coverage.current.instructionCount;
+    m.fuel = budget.role === 'owner' ? grant : Math.min(grant - 1, search);
     m.reserve = grant - m.fuel;
     const { left } = budget;
+    m.pruning.startEntryPoint();
+    this.#isSearching = true;
     run();
     const spent = grant + (budget.left - left) - m.fuel - m.reserve;
     budget.spent += spent;
@@ -79,8 +83,21 @@ export class EntryPoints {
   }
 
   /** See {@link Machine.refuel}. */
-  refuel(): void {
-    const { m, budget } = this;
+  refuel({ site, begin }: OperationCall): void {
+    const { m, budget, module } = this;
+    const file = site.chain.findLast(({ at }) => !isModelCode(at))?.at.file ?? module.file;
+    if (
+      m.reserve > 0 &&
+      file !== module.file &&
+      !m.project.isInstalled(file) &&
+      begin &&
+      m.hasContract(begin)
+    ) {
+      const steps = this.#isSearching ? Math.min(m.reserve - 1, budget.callerGrant('checked')) : 0;
+      this.#isSearching = false;
+      [m.fuel, m.reserve] = [m.fuel + steps, m.reserve - steps];
+      return;
+    }
     [m.fuel, m.reserve] = [m.fuel + m.reserve, 0];
     // Calls and tables measure their cost in fuel, so it is left alone while there is plenty.
     if (m.fuel > budget.grant / 2) return;

@@ -13,10 +13,11 @@ import type { ErrorVariant } from '../../../clients/index.js';
 import type { OperationCall } from '../../domain/errors.js';
 import { rootOf, type Site } from '../../domain/sites.js';
 import type { Value } from '../../domain/values.js';
-import { Budget } from '../../engine/budget.js';
+import { Budget, type Role } from '../../engine/budget.js';
 import { Coverage } from '../../engine/coverage.js';
 import type { Limit, Machine } from '../../engine/machine.js';
 import { packageHolding } from '../../engine/packages/package-calls.js';
+import { COSTLY_STEPS } from '../../engine/pruning/pruning.js';
 import { runEngine } from '../../engine/run.js';
 import type { IrFunction, IrModule, Location } from '../../ir/instructions.js';
 import { broadcast } from '../../kafka/broadcast.js';
@@ -27,11 +28,13 @@ import type { ClientCall, Creation, Observer, OperationEvent } from '../../kafka
 import { KafkaHost } from '../../kafka/host.js';
 import type { Assumptions } from '../../kafka/inference.js';
 import { periodicSends } from '../../kafka/periodic-sends.js';
+import { cutCallersOf, mayBeDueToCut } from './cut-callers.js';
 import { cutErrors } from './cut-errors.js';
 import { requeues } from '../../kafka/records.js';
 import { modelsFor } from '../../models/index.js';
 import type { UnreadableFile } from '../../project/installed/installed-wrappers.js';
 import { Project } from '../../selection/project.js';
+import { namesBegin } from '../../selection/relevance.js';
 import type { Scope } from '../../selection/scope.js';
 import type { Handovers } from '../../selection/wiring.js';
 import type { Operation } from '../../../taxonomy/index.js';
@@ -77,6 +80,8 @@ export interface Run {
   /** The findings that a check has dropped. Only a run with an extra check keeps them. */
   readonly excused: readonly (Report & { readonly excuse: Excuse })[];
   readonly limits: readonly Limit[];
+  /** Where a costly run has dropped paths. */
+  readonly droppedPaths: readonly Location[];
   readonly operations: ReadonlyMap<Site, OperationCall>;
   /** The operations that follow each begin. */
   readonly continued: ReadonlyMap<Site, ReadonlySet<Operation>>;
@@ -115,6 +120,11 @@ export interface RunOptions {
   readonly assumedPasses?: AssumedPasses;
 }
 
+function roleOf(project: Project, wiringFiles: readonly string[]): Role {
+  if (namesBegin(project.linted.main) && !project.usesOnlyDatabase(project.linted)) return 'owner';
+  return wiringFiles.length === 0 && project.isDistantCaller ? 'distant-caller' : 'caller';
+}
+
 function runOnce(
   module: IrModule,
   environment: Environment,
@@ -132,7 +142,7 @@ function runOnce(
     isSearch = false,
   } = environment;
   // An origin is unknown only if no import tells it, including those that lead to no client.
-  const followsAll = assumptions.size > 0;
+  const followsAll = [...assumptions.keys()].some(({ file }) => file === module.file);
   const project = new Project(module, {
     settings,
     cwd,
@@ -142,7 +152,7 @@ function runOnce(
     excluded: environment.excluded,
   });
   if (environment.changed) project.substitute(environment.changed);
-  const budget = new Budget(module);
+  const budget = new Budget(module, roleOf(project, wiringFiles));
   const reports: Report[] = [];
   const operations = new Map<Site, OperationCall>();
   const continued = new Map<Site, Set<Operation>>();
@@ -192,12 +202,18 @@ function runOnce(
       resolutions.set(at, [...known, { callee, kind }]);
     }
   };
-  const coverage = new Coverage(module.main, isSkipped);
+  // Once a client is inferred, this run will be repeated, so a costly caller need not finish it.
+  const isSuperseded = (): boolean =>
+    assumptions.size === 0 &&
+    budget.role !== 'owner' &&
+    budget.spent > COSTLY_STEPS.loop &&
+    [...(host?.inference.assumptions.keys() ?? [])].some(({ file }) => file !== module.file);
+  const coverage = new Coverage(module.main, (at) => isSkipped?.(at) === true || isSuperseded());
   const fates: FateRecord[] = [];
   const retried = new Map<Site, Set<ErrorVariant>>();
   let host: KafkaHost | undefined;
   let observer: Required<Observer> | undefined;
-  const { limits, handovers } = runEngine({
+  const { limits, handovers, pruning } = runEngine({
     wiringFiles,
     isSearch,
     project,
@@ -240,6 +256,7 @@ function runOnce(
   });
   observer?.finish();
   const excused: Run['excused'][number][] = [];
+  const cut = cutCallersOf(limits);
   const certain = reports.flatMap(({ unless, ...report }) => {
     const excuse = unless?.();
     if (extraCheck && typeof excuse === 'object') excused.push({ ...report, excuse });
@@ -248,7 +265,8 @@ function runOnce(
   return {
     project,
     wiringFiles,
-    reports: certain,
+    reports: certain.filter((report) => !mayBeDueToCut(report, cut)),
+    droppedPaths: [...pruning.dropped],
     excused,
     limits,
     operations,
@@ -266,7 +284,7 @@ function runOnce(
     resolutions,
     coverage,
     budget,
-    fates,
+    fates: fates.filter(({ faults }) => !faults.some(({ site }) => cut.has(rootOf(site)))),
     retried,
     handovers,
     assumptions,

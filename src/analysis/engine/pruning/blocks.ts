@@ -1,0 +1,31 @@
+/* Prunes the states that meet at one point of a function, once the run is costly. */
+import { has, Status } from '../../domain/errors.js';
+import type { Site } from '../../domain/sites.js';
+import type { State } from '../../domain/state.js';
+import type { Machine } from '../machine.js';
+import { controlOutlinesOf, hasOpenTransaction, needsNoRecovery, SeenTraits } from './traits.js';
+
+/** Equal for the paths that need no recovery, and on which the same mistakes are left to find. */
+function settledKeyOf(state: State): string | undefined {
+  const [first] = state.errors;
+  if (!first || !needsNoRecovery(state)) return undefined;
+  return `${first.table?.operation === 'commit'} ${has(first, Status.Caught)} ${!first.table && hasOpenTransaction(state)}`;
+}
+
+/** The states that have a trait which none before them has. */
+export function pruned(m: Machine, site: Site, states: State[], live: readonly number[]): State[] {
+  if (states.length < 3 || !m.pruning.isCostly) return states;
+  const seen = new SeenTraits();
+  const settled = new Set<string>();
+  const kept = states.filter((state) => {
+    const isNew = seen.add(state, controlOutlinesOf(live.map((register) => state.registers[register])));
+    const key = isNew && m.pruning.isSevere ? settledKeyOf(state) : undefined;
+    if (key === undefined) return isNew;
+    const isFirst = !settled.has(key);
+    settled.add(key);
+    m.pruning.hasLostErrors ||= !isFirst && state.errors.some(({ table }) => table);
+    return isFirst;
+  });
+  if (kept.length < states.length) m.pruning.noteDropped(site);
+  return kept;
+}

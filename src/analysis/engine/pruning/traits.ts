@@ -1,0 +1,106 @@
+/*
+ * Decides which states a costly run keeps. A full analysis has a state for each combination of errors, flags
+ * and counters. Instead, a state is kept only if it has a new trait: a value of one variable, or a pair of a
+ * fault and one flag. The number of states is then a sum, and not a product.
+ *
+ * All that can excuse a finding is a trait too: how far a recovery has got, the reactions to an error, and
+ * the sides of the tests that may lead to a recovery. So no such path is the one that is dropped.
+ */
+import { has, Status } from '../../domain/errors.js';
+import { isTracked } from '../../domain/reachability.js';
+import type { Session } from '../../domain/sessions.js';
+import type { State } from '../../domain/state.js';
+import type { Value } from '../../domain/values.js';
+import type { Machine } from '../machine.js';
+
+/** The statuses that say how far a recovery has got. */
+const STAGE = Status.Caught | Status.ClosedOrReplaced | Status.Replaced | Status.Restarted;
+
+/** The live registers of a block, or the arguments of a recursive call. */
+export type Locals = readonly (Value | undefined)[];
+
+/** What a test can tell about a value. The producers that one line creates are alike. */
+function outlineOf(value: Value | undefined): string {
+  if (value?.kind === 'constant') return value.value === 0 ? '0' : `=${value.id}`;
+  if (value?.kind === 'completion') return `>${value.exits}`;
+  if (value?.kind === 'cursor') return `#${value.index}`;
+  if (value?.kind === 'promise') return `${value.isRejected} ${outlineOf(value.value)}`;
+  if (value?.kind === 'closure') return `@${value.fn.at.start}`;
+  if (value?.kind !== 'term') return value?.kind ?? '?';
+  return value.taint !== 0 ? 'error' : isTracked(value) ? `@${value.site?.at.start ?? ''}` : '?';
+}
+
+/** The outlines of the locals that may decide where a path goes on: no texts, numbers or objects. */
+export const controlOutlinesOf = (locals: Locals): string[] =>
+  locals.map((value, index) => {
+    const isData = value?.kind === 'object' || (value?.kind === 'constant' && Boolean(value.value));
+    return `r${index}:${isData ? '?' : outlineOf(value)}`;
+  });
+
+/** The outline of each variable, consulted field and collection. */
+export function outlinesOf(m: Machine, { heap }: State, locals: Locals): string[] {
+  const consulted = m.pruning.consultedFields();
+  const outlines = locals.map((value, index) => `r${index}:${outlineOf(value)}`);
+  for (const [{ id }, { kind, fields, keys, items, isNonEmpty, isExact }] of heap) {
+    for (const [name, value] of fields) {
+      if (consulted.has(name) || keys?.has(name)) outlines.push(`.${name}:${outlineOf(value)}`);
+    }
+    if (kind === 'cell' || kind === 'deferred') outlines.push(`${id}:${outlineOf(items[0])}`);
+    if (kind !== 'list' && kind !== 'map') continue;
+    outlines.push(isExact ? `${id}:${isNonEmpty ? 'exact' : '0'}` : `${id}:${isNonEmpty ? 'some' : '?'}`);
+  }
+  return outlines;
+}
+
+/** A counter alternates between zero and an unknown value, and is not paired with each fault. */
+const isFlag = (outline: string): boolean => !outline.endsWith(':0') && !outline.endsWith(':?');
+
+export const isConstant = (outline: string): boolean => /:(?:0|=\d+)$/.test(outline);
+
+const typestateOf = ({ producer, phase, isClosed, setup = 'initialised', isEscaped }: Session): string =>
+  `${outlineOf(producer)} ${isClosed || phase} ${setup} ${isEscaped}`;
+
+/** Whether each error of a path is the application's own, or has had its producer closed or replaced. */
+export const needsNoRecovery = ({ errors }: State): boolean =>
+  errors.every((error) => !error.table || has(error, Status.ClosedOrReplaced));
+
+export const hasOpenTransaction = ({ sessions }: Pick<State, 'sessions'>): boolean =>
+  sessions.some(({ phase, isClosed }) => phase === 'open' && !isClosed);
+
+/** The traits of the states that have passed one point. */
+export class SeenTraits {
+  /** For each subject, such as a fault, the variants with which it has had each trait. */
+  readonly #seen = new Map<string, Map<string, bigint>>();
+
+  #add(subject: string, traits: readonly string[], mask = 1n): boolean {
+    const seen = this.#seen.get(subject) ?? new Map<string, bigint>();
+    this.#seen.set(subject, seen);
+    let isNew = false;
+    for (const trait of traits) {
+      const known = seen.get(trait);
+      if (known === mask || (known !== undefined && (known | mask) === known)) continue;
+      seen.set(trait, known === undefined ? mask : known | mask);
+      isNew = true;
+    }
+    return isNew;
+  }
+
+  /** Records the traits of a state. Returns whether any was new. */
+  add({ errors, sessions, pending, recoveryBranches, marks }: State, outlines: readonly string[]): boolean {
+    const isOpen = hasOpenTransaction({ sessions });
+    const stage = `${isOpen} ${errors.map(({ bit, status }) => `${bit}/${status & STAGE}`).join()}`;
+    const isOwnError = errors.length > 0 && !errors[0]?.table;
+    const traits = [
+      `${pending.length > 0} ${errors.map(({ status }) => status).join()}`,
+      ...sessions.map(typestateOf),
+      ...recoveryBranches.map(({ site, side }) => `${site.id}/${String(side)}`),
+      ...(isOwnError ? [] : outlines.filter(isFlag)),
+    ];
+    const news = [this.#add(`value ${isOpen}`, outlines), this.#add(stage, [...traits, `marks ${marks}`])];
+    for (const { call, doubt, handler, reactions, mask } of errors.flatMap(({ faults }) => faults)) {
+      const handling = `handler ${handler?.at.start ?? ''} ${reactions.length > 0}`;
+      news.push(this.#add(`${stage} ${call?.site.id ?? ''} ${!doubt}`, [...traits, handling], mask));
+    }
+    return news.includes(true);
+  }
+}
