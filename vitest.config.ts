@@ -6,36 +6,24 @@ import { IS_EXHAUSTIVE } from './tests/harness/thoroughness.js';
 /** Whether V8 has its quick optimising compiler beside the thorough one. */
 const hasMaglev = Number.parseInt(process.versions.node, 10) >= 24;
 
-/** Tests that need more than Node.js (a registry, git, pre-commit, Chromium), or that run other linters. */
-const HOST_TESTS = ['tests/packed/*.test.ts', 'tests/plugin/linters.test.ts', 'tests/cli/map/page.test.ts'];
+/** The folders of `tests` in each suite. All other folders are in `core`, which `npm test` runs. */
+const SUITES = {
+  analysis: ['analysis', 'integration', 'compare'],
+  // The manual, and the code that users copy from it.
+  manual: ['manual', 'guide', 'examples', 'runner'],
+  generated: ['oracle', 'refactorings'],
+  // These run other linters, or need a registry, pre-commit or Chromium.
+  hosts: ['hosts', 'packed'],
+};
 
-/** The slow tests, which lint, generate, transform, run or type-check many programs. */
-const PROPERTY_TESTS = [
-  'tests/oracle/{fakes,generated,offers,real}/**/*.test.ts',
-  'tests/compare/*.test.ts',
-  'tests/guide/guide.test.ts',
-  'tests/runner/{behaviour,command,generated,lint,packages,rivals}.test.ts',
-  'tests/refactorings/*.test.ts',
-  'tests/integration/{monorepo,programs,robustness}.test.ts',
-  'tests/{cli,examples}/**/*.test.ts',
-  'tests/manual/pages.test.ts',
-  'tests/taxonomy/mistakes.test.ts',
-  'tests/analysis/**/{check-headers,cost,growth,skipped-recovery}.test.ts',
-  'tests/analysis/models/containers.test.ts',
-  'tests/analysis/selection/{everything,wiring}.test.ts',
-  'tests/analysis/project/{freshness,hosts}.test.ts',
-  'tests/analysis/project/installed/{builds,packages}.test.ts',
-  'tests/analysis/engine/certain-values.test.ts',
-  'tests/fixes/{conditions,deletion-gate,fixpoint,repairs,safety,verification}.test.ts',
-  'tests/analysis/project/type-checker.test.ts',
-  'tests/oracle/invariants.test.ts',
-];
+const testsIn = (folders: readonly string[]): string[] => folders.map((name) => `tests/${name}/**/*.test.ts`);
 
 export const shared = {
   // What the files share is read once and not for each: they leave nothing behind for one another.
   isolate: false,
   env: { KAFKA_TRANSACTIONS_INVARIANTS: 'true' },
-  testTimeout: 180_000,
+  // The time limit grows with the samples.
+  testTimeout: 180_000 * (IS_EXHAUSTIVE ? 10 : 1),
   hookTimeout: 180_000,
   // Node imports the modules itself: Vite's runner makes a getter's call of each use of an imported name.
   experimental: { viteModuleRunner: false, nodeLoader: false },
@@ -51,6 +39,8 @@ export const shared = {
     hasMaglev ? '--no-turbofan' : '--no-turbo-inlining',
   ],
 };
+
+const setupFiles = ['tests/message-coverage/record.ts'];
 
 export default defineConfig({
   test: {
@@ -69,29 +59,27 @@ export default defineConfig({
         ],
         test: {
           ...shared,
-          name: 'unit',
-          setupFiles: ['tests/message-coverage/record.ts'],
+          name: 'core',
+          setupFiles,
           include: ['tests/**/*.test.ts'],
           exclude: [
             '**/node_modules/**',
-            'tests/programs/**',
-            'tests/fixtures/**',
-            ...PROPERTY_TESTS,
-            ...HOST_TESTS,
+            ...testsIn(['programs', 'fixtures', ...Object.values(SUITES).flat()]),
           ],
         },
       },
+      { test: { ...shared, name: 'analysis', setupFiles, include: testsIn(SUITES.analysis) } },
+      { test: { ...shared, name: 'manual', setupFiles, include: testsIn(SUITES.manual) } },
+      { test: { ...shared, name: 'generated', include: testsIn(SUITES.generated) } },
       {
         test: {
           ...shared,
-          name: 'properties',
-          include: PROPERTY_TESTS,
-          exclude: ['**/node_modules/**', ...HOST_TESTS],
-          // The time limit grows with the samples.
-          testTimeout: shared.testTimeout * (IS_EXHAUSTIVE ? 10 : 1),
+          name: 'hosts',
+          include: testsIn(SUITES.hosts),
+          testTimeout: 600_000,
+          hookTimeout: 600_000,
         },
       },
-      { test: { ...shared, name: 'hosts', include: HOST_TESTS, testTimeout: 600_000, hookTimeout: 600_000 } },
     ],
   },
 });

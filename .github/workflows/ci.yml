@@ -10,7 +10,7 @@ permissions:
 jobs:
   everything:
     runs-on: ubuntu-latest
-    timeout-minutes: 20
+    timeout-minutes: 45
     steps:
       - uses: actions/checkout@v6
         with:
@@ -90,8 +90,8 @@ jobs:
           node-version: 22
           cache: npm
       - run: npm ci
-      - run: npm test
-      - run: npm run test:properties
+      - run: npm run check
+      - run: npm run test:generated
 
   # .ci/run tests kafkajs and Platformatic 1 on a broker. These clients need a compiler or a newer Node.js.
   broker-extra-clients:
@@ -112,7 +112,7 @@ jobs:
       matrix:
         node: ['20.19', '24']
     runs-on: ubuntu-latest
-    timeout-minutes: 20
+    timeout-minutes: 30
     steps:
       - uses: actions/checkout@v6
       - uses: actions/setup-node@v6
@@ -120,5 +120,4 @@ jobs:
           node-version: ${{ matrix.node }}
           cache: npm
       - run: npm ci
-      - run: npm test
-      - run: npm run test:properties -- tests/cli tests/examples tests/runner/packages
+      - run: npm run test -- --project analysis --project manual

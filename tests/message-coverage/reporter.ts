@@ -1,4 +1,5 @@
 /* Fails a run in which no passing test has produced one of the messages that meta.test.ts requires. */
+import { glob } from 'tinyglobby';
 import type { TaskMeta } from 'vitest';
 import type { Reporter, Vitest } from 'vitest/node';
 
@@ -43,9 +44,11 @@ export function untestedMessages(tests: readonly FinishedTest[]): string[] {
 
 export const messageCoverage = (vitest: Vitest): Reporter => ({
   async onTestRunEnd(modules, _errors, reason) {
-    const unit = modules.find(({ project }) => project.name === 'unit')?.project;
-    if (!unit || reason === 'interrupted' || vitest.getGlobalTestNamePattern()) return;
-    const { testFiles } = await unit.globTestFiles(MESSAGE_TESTS);
+    if (reason === 'interrupted' || vitest.getGlobalTestNamePattern()) return;
+    const testFiles = await glob(
+      MESSAGE_TESTS.map((entry) => (entry.endsWith('/') ? `${entry}**/*.test.ts` : entry)),
+      { cwd: vitest.config.root, absolute: true },
+    );
     const finished = modules.filter(({ moduleId }) => testFiles.includes(moduleId));
     if (finished.length < testFiles.length) return;
     const untested = untestedMessages(

@@ -113,7 +113,7 @@ describe('ESLint 8.57.0 with typescript-eslint 8.0.0', () => {
   it('runs map', () => expectWorkingMap(project));
 });
 
-// tests/plugin/linters.test.ts compares the newest ESLint 9.
+// tests/hosts/linters.test.ts compares the newest ESLint 9.
 if (IS_EXHAUSTIVE) {
   it('gives the same reports and fixes, and runs map, with ESLint 9.0.0', async () => {
     const project = await projectWith('eslint@9.0.0 @typescript-eslint/parser@8.0.0');

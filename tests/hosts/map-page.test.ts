@@ -5,12 +5,12 @@ import { pathToFileURL } from 'node:url';
 import type { AxeResults } from 'axe-core';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { htmlPage } from '../../../src/cli/map/html.js';
-import { IS_EXHAUSTIVE } from '../../harness/thoroughness.js';
-import { startChromium } from './chromium.js';
-import { mapOfFile } from './map-of.js';
+import { htmlPage } from '../../src/cli/map/html.js';
+import { IS_EXHAUSTIVE } from '../harness/thoroughness.js';
+import { startChromium } from '../cli/map/chromium.js';
+import { mapOfFile } from '../cli/map/map-of.js';
 
-const root = path.resolve(import.meta.dirname, '../../..');
+const root = path.resolve(import.meta.dirname, '../..');
 const FILES = [
   'examples/order-service/src/correct/place-order.ts',
   'examples/order-service/src/mistakes/place-order.ts',
