@@ -138,6 +138,7 @@ export const analyseSource: typeof analyseTree = (sourceCode, ...rest) =>
       escapes: [],
       commits: [],
       timerCommits: [],
+      contendedCommits: [],
       unloaded: [],
       unread: [],
       unsearched: [],

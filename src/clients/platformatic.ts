@@ -342,7 +342,7 @@ const TYPES = {
     },
   },
   // dist/clients/consumer/messages-stream.js: each message can commit its own offset.
-  messagesStream: { kind: 'other', items: 'message', members: {} },
+  messagesStream: { kind: 'other', items: 'message', recordEvent: 'data', members: { on: BASE.on } },
   message: {
     kind: 'other',
     isRecord: true,

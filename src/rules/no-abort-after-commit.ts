@@ -31,14 +31,14 @@ const guardSentence = ({ isAbortUnguarded }: Finding): string =>
 /** What to do about a commit that is in doubt. */
 function adviceFor(finding: Finding): Advice {
   const { client, isRecovered } = finding;
-  const { recover } = wordsOf(finding);
+  const { recover, leaveRecords } = wordsOf(finding);
   const abortEarlier = `Abort only for errors before the commit${andGuard(finding)}.`;
   if (isRecovered) {
-    return `${abortEarlier} Keep the recovery or exit for a failed commit, and do not resend the records.`;
+    return `${abortEarlier} Keep the recovery or exit for a failed commit, and ${leaveRecords}.`;
   }
   // Platformatic's consumer recipe does not repeat a commit either.
   if (breaksOnFailedEnd(client) || (client === 'platformatic' && finding.isInConsumer)) {
-    return advice`${abortEarlier} If the commit fails, ${recover}, and do not resend the records.`;
+    return advice`${abortEarlier} If the commit fails, ${recover}, and ${leaveRecords}.`;
   }
   const repeat = askingFor('commit', `Repeat the commit a few times ${ifResumable(finding)}`);
   const guard = guardSentence(finding);

@@ -55,7 +55,7 @@ export const noDefunctProducerReuse = createRule({
         'If {{call}} times out, that commit stays pending, and the producer refuses the transaction of every later call.',
       help: askingFor(
         'commit',
-        'Commit again {{ifResumable}}, with a limit. If that fails, {{recover}}, and do not resend the records.',
+        'Commit again {{ifResumable}}, with a limit. If that fails, {{recover}}, and {{leaveRecords}}.',
       ),
     },
     closed: {

@@ -1,6 +1,6 @@
 import type { Finding } from '../analysis/result.js';
 import { createRule } from './create-rule.js';
-import { ownedProducerAdvice, restartAdvice, rethrowOrGiveUp } from './messages/wording.js';
+import { ownedProducerAdvice, restartAdvice, rethrowOrGiveUp, wordsOf } from './messages/wording.js';
 import {
   advice,
   askingFor,
@@ -19,7 +19,7 @@ function adviceFor(finding: Finding): Advice {
   const owned = ownedProducerAdvice(finding);
   if (operation === 'commit') {
     const recover = owned ?? advice`${capitalised(RECREATE)} and ${rethrowOrGiveUp(finding, 'rethrow')}.`;
-    return advice`${recover} Do not resend the records: the commit may have succeeded.`;
+    return advice`${recover} The commit may have succeeded, so ${wordsOf(finding).leaveRecords}.`;
   }
   return (
     owned ??

@@ -26,7 +26,7 @@ function adviceFor(finding: Finding): Advice {
   const owned = ownedProducerAdvice(finding);
   if (owned && (operation === 'commit' || breaksOnFailedSend(client))) return advice`Do not resend. ${owned}`;
   if (operation === 'commit') {
-    return advice`Do not resend. ${capitalised(RECREATE)} and ${rethrowOrGiveUp(finding)}.`;
+    return advice`Remove the retry. ${capitalised(RECREATE)} and ${rethrowOrGiveUp(finding)}.`;
   }
   return breaksOnFailedSend(client)
     ? askingForResend(

@@ -1,7 +1,7 @@
 import type { Finding } from '../analysis/result.js';
 import { breaksOnFailedSend } from '../clients/possible-clients.js';
 import { createRule } from './create-rule.js';
-import { ifResumable, restartAdvice } from './messages/wording.js';
+import { ifResumable, restartAdvice, wordsOf } from './messages/wording.js';
 import { advice, askingFor, NEW_PRODUCER, type Advice } from './messages/remedies.js';
 
 const MESSAGE_IDS = {
@@ -19,7 +19,7 @@ const MESSAGE_IDS = {
 function adviceAfterAbort(finding: Finding): Advice {
   if (finding.isInConsumer) return restartAdvice(finding);
   if (finding.failure === 'commit') {
-    return 'Rethrow the error after the abort. Do not resend the records: the commit may have succeeded.';
+    return `Rethrow the error after the abort. The commit may have succeeded, so ${wordsOf(finding).leaveRecords}.`;
   }
   const producer = breaksOnFailedSend(finding.client) ? advice` with ${NEW_PRODUCER}` : '';
   return askingFor(
@@ -70,7 +70,7 @@ export const validOperationOrder = createRule({
         '{{method}} is refused after the commit {{at}} has timed out, because that commit is still pending.',
       help: askingFor(
         'commit',
-        'Commit again {{ifResumable}}, with a limit. If that fails, {{recover}}, and do not resend the records.',
+        'Commit again {{ifResumable}}, with a limit. If that fails, {{recover}}, and {{leaveRecords}}.',
       ),
     },
     ended: {

@@ -106,42 +106,58 @@ describe('the advice for a timer', () => {
   const PUBLISH = 'async function publish() { const tx = await producer.transaction(); await tx.commit(); }';
   const OWN_PRODUCER = PUBLISH.replace('producer', "new Kafka({}).producer({ transactionalId: 'own' })");
 
-  it('names the outbox relay only for overlapping ticks', async () => {
-    const { reports } = await checked(project({ 'a.js': `${RUN} await run(); setInterval(run, 500);` }));
-
-    expect(reports.filter(({ recipeCommand }) => recipeCommand)).toMatchObject([
-      {
-        rule: 'no-concurrent-transactions',
-        recipeCommand: 'kafka-transactions recipe outbox --client kafkajs --js',
-      },
-    ]);
-    expect(reports.map(({ help }) => help).join()).not.toContain('rethrow');
-  });
-
   it.each([
+    'await run(); setInterval(run, 500);',
+    `let isRunning = false;
+    setInterval(async () => {
+      if (isRunning) return;
+      isRunning = true;
+      try { await run(); } catch (error) { console.error(error); } finally { isRunning = false; }
+    }, 500);`,
     "import { Interval } from '@nestjs/schedule'; export class A { @Interval(500) tick() { return run(); } }",
     "import { Cron } from '@nestjs/schedule'; export class A { @Cron('* * * * *') tick() { return run(); } }",
     "import cron from 'node-cron'; cron.schedule('* * * * *', run);",
     "import { CronJob } from 'cron'; new CronJob('* * * * *', run);",
     "import { CronJob } from 'cron'; CronJob.from({ onTick: run });",
     'setInterval(run, 60_000);',
-    `${ROUTE} setInterval(run, 500);`,
-  ])('names no recipe for %s', async (timer) => {
+  ])('names the outbox relay, and does not forbid its resend: %s', async (timer) => {
     const { out } = await invoked(['check', '-f', 'json'], project({ 'a.ts': RUN + timer }));
+
+    expect(new Set(out.match(/(?<= recipe )\w+/g))).toEqual(new Set(['outbox']));
+    expect(out).toContain('leave the records to the next run (readers must skip duplicates).');
+    expect(out).not.toMatch(/do not resend/i);
+  });
+
+  it('asks for no rethrow, which nothing would catch', async () => {
+    const { reports } = await checked(project({ 'a.js': `${RUN} await run(); setInterval(run, 500);` }));
+
+    expect(reports.map(({ help }) => help).join()).not.toContain('rethrow');
+  });
+
+  it('names no recipe if a route shares the transaction', async () => {
+    const out = await printed(`${RUN} ${ROUTE} setInterval(run, 500);`, '-f', 'json');
 
     expect(out).toContain('no-abort-after-commit');
     expect(out).not.toContain('recipeCommand');
   });
 
   it.each([PUBLISHER, `${KAFKAJS}export ${PUBLISH}`])(
-    'names no queue in the file that it calls (%#)',
+    'names the relay in the file that it calls, unless a route calls that too (%#)',
     async (helper) => {
-      const timer =
-        "import { publish } from './a.js'; setInterval(() => publish().catch(console.error), 500);";
-      const folder = project({ 'a.js': helper, 'b.js': timer });
+      const head = "import { publish as run } from './a.js';";
+      const files = { 'a.js': helper, 'b.js': `${head} setInterval(() => run().catch(console.error), 500);` };
+      async function adviceInHelper(folder: string): Promise<string> {
+        const { reports, notes } = await checked(folder);
+        return JSON.stringify([...reports, ...notes].filter(({ file }) => file === 'a.js'));
+      }
+      const advice = await adviceInHelper(project(files));
 
       expect(await printed(helper)).toContain('recipe publisher');
-      expect((await invoked(['check', '-f', 'json'], folder)).out).not.toContain('recipe publisher');
+      expect(advice).toContain('recipe outbox');
+      expect(advice).not.toMatch(/recipe publisher|do not resend|forTimer/i);
+      expect(await adviceInHelper(project({ ...files, 'c.js': head + ROUTE }))).not.toContain(
+        'recipeCommand',
+      );
     },
   );
 
@@ -180,10 +196,16 @@ describe('a consumer that is told to exit', () => {
     ]);
   });
 
-  it("gets Platformatic's own recipe, even if it sends no offsets yet", async () => {
+  it.each([
+    'for await (const message of stream) await handle(message);',
+    'export { handle }; export async function run() { for await (const message of stream) await handle(message); }',
+    "stream.on('error', console.error).on('data', handle);",
+  ])("gets Platformatic's own recipe, even if it sends no offsets yet: %s", async (reader) => {
     const text = await printed(`import { Consumer, Producer } from '@platformatic/kafka';
       const producer = new Producer({ transactionalId: 't' });
-      for await (const { value } of await new Consumer({}).consume({ mode: 'committed' })) {
+      const stream = await new Consumer({}).consume({ mode: 'committed' });
+      ${reader}
+      async function handle({ value }) {
         const tx = await producer.beginTransaction();
         try { await tx.send({ messages: [{ value }] }); await tx.commit(); } catch { await tx.abort(); }
       }`);

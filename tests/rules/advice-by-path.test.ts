@@ -97,7 +97,7 @@ it('does not advise repeating a transaction whose commit has failed', () => {
   const body = 'await tx.commit().catch(() => tx.commit());';
 
   expect(messagesFrom('no-futile-retry', kafkajs(publishing(body)))).toEqual([
-    'This retry cannot succeed on the same producer after an application-recoverable error such as INVALID_PRODUCER_EPOCH from `commit()` (line 1). Recreate the producer and rethrow. Do not resend the records: the commit may have succeeded.',
+    'This retry cannot succeed on the same producer after an application-recoverable error such as INVALID_PRODUCER_EPOCH from `commit()` (line 1). Recreate the producer and rethrow. The commit may have succeeded, so do not resend the records.',
   ]);
 });
 

@@ -8,6 +8,7 @@ import { contains, rootOf, type Site } from '../domain/sites.js';
 import type { Location } from '../ir/instructions.js';
 import { unusableVariants } from '../kafka/effects.js';
 import type { Operation } from '../../taxonomy/index.js';
+import { timerOverlapOf } from './findings/timers.js';
 import { lineKeyOf, locationKey } from './line-key.js';
 import type { Begin, Footprint } from '../result.js';
 import type { Run } from './runs/run-checks.js';
@@ -133,6 +134,10 @@ export function footprintOf(run: Run): Footprint {
     commits,
     timerCommits: [...run.operations.values()]
       .filter(({ table, site }) => table.operation === 'commit' && run.timers.has(rootOf(site)))
+      .map(({ site }) => lineKeyOf(userSite(site).at)),
+    contendedCommits: [...run.operations.values()]
+      .filter(({ table, site }) => table.operation === 'commit' && run.repeated.has(rootOf(site)))
+      .filter(({ site }) => timerOverlapOf({ call: site }, run) !== 'ticks')
       .map(({ site }) => lineKeyOf(userSite(site).at)),
     unloaded,
     unread: run.project.excluded,

@@ -25,7 +25,7 @@ import { coverageOf, type AnalysedFile } from './coverage.js';
 import { dependentsOf } from './dependents.js';
 import { helperErrors } from './helper-errors.js';
 import { keptProducerNotes, keptProducersIn, type KeptProducer } from './notes/kept-producers.js';
-import { withoutQueueForTimers } from './recipe-pointer.js';
+import { withAdviceForTimers } from './recipe-pointer.js';
 import { reportOf } from './reports.js';
 import { unsafeFixOf, type CheckResult, type Note, type Report } from './result.js';
 import type { Severities } from './severities.js';
@@ -170,7 +170,7 @@ export async function checkFiles(
   }
   const result = {
     preset: options.preset,
-    reports: reports.map((report) => withoutQueueForTimers(report, footprints)),
+    reports: reports.map((report) => withAdviceForTimers(report, footprints)),
     notes,
     coverage,
     files: checked.size,

@@ -11,13 +11,14 @@ import type { RecipeName } from '../recipes.js';
 import type { SourceFile } from '../source-file.js';
 import { DESCRIPTORS } from '../kind-descriptors.js';
 import type { Remedy } from '../../rules/messages/remedies.js';
+import { DO_NOT_RESEND, LEAVE_TO_NEXT_RUN } from '../../rules/messages/wording.js';
 import type { RecipePointer, Report } from './result.js';
 
 const DESCRIPTIONS: Readonly<Record<RecipeName, string>> = {
   publisher: 'a publisher that queues its calls and replaces its producer',
   retry: 'a publisher that retries only errors from before the commit',
   consumer: 'a consumer that exits and restarts without duplicates',
-  outbox: 'an outbox relay that ends each run before the next begins',
+  outbox: 'an outbox relay that sends one batch at a time, with ids that let readers skip duplicates',
 };
 
 const SHOWN_REMEDIES: Readonly<Record<RecipeName, readonly Remedy[]>> = {
@@ -43,6 +44,7 @@ function recipeFor(finding: Finding, remedies: readonly Remedy[]): RecipeName | 
   const chosen = !fits && remedies.includes('recreate') ? 'publisher' : recipe;
   // The relay keeps only its own ticks apart.
   if (chosen === 'outbox') return finding.timerOverlap === 'ticks' ? chosen : undefined;
+  if (chosen === 'publisher' && finding.timerOverlap === 'ticks') return 'outbox';
   return finding.timerOverlap && isQueueing(chosen) ? undefined : chosen;
 }
 
@@ -95,24 +97,40 @@ export function recipePointerFor(
   invocation: string,
 ): RecipePointer | undefined {
   const recipe = recipeFor(finding, remedies);
-  const pointer =
-    recipe && recipePointer(recipe, finding.client, file, invocation, !agreesWith(recipe, remedies));
-  return pointer && isQueueing(recipe) ? { ...pointer, queuedCommits: finding.commits() } : pointer;
+  const pointerTo = (name: RecipeName): RecipePointer | undefined =>
+    recipePointer(name, finding.client, file, invocation, !agreesWith(name, remedies));
+  const pointer = recipe && pointerTo(recipe);
+  if (!pointer || !isQueueing(recipe)) return pointer;
+  const forTimer = recipe === 'publisher' ? pointerTo('outbox') : undefined;
+  return { ...pointer, queued: { commits: finding.commits(), forTimer } };
 }
 
-/** Whether a timer or a scheduled job in any checked file reaches one of some commits. */
-export const isReachedByTimer = (commits: readonly string[], footprints: readonly Footprint[]): boolean =>
-  footprints.some(({ timerCommits }) => timerCommits.some((commit) => commits.includes(commit)));
+/**
+ * The recipe that suits the callers of some commits in all checked files. None suits a timer that shares them
+ * with other callers.
+ */
+export function recipeForCallers(
+  commits: readonly string[],
+  footprints: readonly Footprint[],
+): 'publisher' | 'outbox' | undefined {
+  const isOwn = (commit: string): boolean => commits.includes(commit);
+  if (!footprints.some(({ timerCommits }) => timerCommits.some(isOwn))) return 'publisher';
+  return footprints.some(({ contendedCommits }) => contendedCommits.some(isOwn)) ? undefined : 'outbox';
+}
 
 /** A helper's file is analysed without its callers, so only the whole run shows that a timer calls it. */
-export function withoutQueueForTimers(
-  { queuedCommits = [], ...report }: Report,
-  footprints: readonly Footprint[],
-): Report {
-  if (isReachedByTimer(queuedCommits, footprints)) {
-    delete report.recipe;
-    delete report.recipeCommand;
-    delete report.recipeIsAlternative;
-  }
-  return report;
+export function withAdviceForTimers({ queued, ...report }: Report, footprints: readonly Footprint[]): Report {
+  if (!queued) return report;
+  const recipe = recipeForCallers(queued.commits, footprints);
+  if (recipe === 'publisher') return report;
+  delete report.recipe;
+  delete report.recipeCommand;
+  delete report.recipeIsAlternative;
+  if (recipe === undefined) return report;
+  return {
+    ...report,
+    ...queued.forTimer,
+    message: report.message.replace(DO_NOT_RESEND, LEAVE_TO_NEXT_RUN),
+    help: report.help.replace(DO_NOT_RESEND, LEAVE_TO_NEXT_RUN),
+  };
 }

@@ -12,7 +12,7 @@ import { similarTable } from '../../fixes/repairs/code-table.js';
 import { nearSpelling, rowNamed } from '../../fixes/rules/no-dead-error-check.js';
 import { categoryOf, type RowId } from '../../taxonomy/index.js';
 import { constantAccess, errorSpellingOf, type ErrorSpelling } from './error-spelling.js';
-import { advice, NEW_PRODUCER, type Advice } from './remedies.js';
+import { advice, EXIT, NEW_PRODUCER, type Advice } from './remedies.js';
 
 const REMOVE = 'Check for an error that this client raises, or remove the check.';
 
@@ -84,9 +84,12 @@ export function flagAdvice(finding: Finding, flag: string): Advice {
 }
 
 /** Advice for a client that has no flag for abortable errors. No short list of codes can take its place. */
-function abortableAdvice({ operation }: Finding): Advice {
-  return operation === 'send' || operation === 'sendOffsets'
-    ? 'Abort after every error before the commit, without this check.'
+function abortableAdvice({ operation, isInConsumer, recreatesProducer }: Finding): Advice {
+  if (operation === 'send' || operation === 'sendOffsets') {
+    return 'Abort after every error before the commit, without this check.';
+  }
+  return isInConsumer && !recreatesProducer
+    ? advice`Remove the check, and treat these errors like unknown ones: ${EXIT}.`
     : advice`Remove the check, and treat these errors like unknown ones, which need ${NEW_PRODUCER}.`;
 }
 

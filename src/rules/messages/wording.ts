@@ -88,6 +88,12 @@ export const RESTART_RISK = '(a restart may send a committed record again)';
 /** Follows the advice to recreate the producer, which has the same risk. */
 export const OR_EXIT = advice`or ${EXIT} (either way, a retry may send a committed record again)`;
 
+/** What to do with the records of a commit that may have succeeded. */
+export const DO_NOT_RESEND = 'do not resend the records';
+
+/** The same for a timer, whose next run reads the unsent records again, as the outbox recipe does. */
+export const LEAVE_TO_NEXT_RUN = 'leave the records to the next run (readers must skip duplicates)';
+
 /** The words for a rethrow, unless that would be an unhandled rejection. */
 export const rethrowOrGiveUp = ({ isLastHandler }: Finding, rethrow = 'rethrow the error'): string =>
   isLastHandler ? 'give up this attempt' : rethrow;
@@ -96,10 +102,9 @@ export const rethrowOrGiveUp = ({ isLastHandler }: Finding, rethrow = 'rethrow t
  * What to do about a broken producer. A consumer must go back to the committed offsets, or it repeats a
  * commit that is in doubt.
  */
-function recoveryFor({ isInConsumer, recreatesProducer, producerOwner }: Finding): Advice {
-  if (producerOwner !== undefined && !isInConsumer) return advice`${EXIT} ${RESTART_RISK}`;
-  if (!isInConsumer) return RECREATE;
-  return recreatesProducer ? advice`${RECREATE} and the consumer` : EXIT;
+function recoveryFor({ isInConsumer, startsConsumer, recreatesProducer, producerOwner }: Finding): Advice {
+  if (isInConsumer || startsConsumer) return recreatesProducer ? advice`${RECREATE} and the consumer` : EXIT;
+  return producerOwner === undefined ? RECREATE : advice`${EXIT} ${RESTART_RISK}`;
 }
 
 /** The condition under which a failed commit or abort may be repeated, in the client's own terms. */
@@ -140,6 +145,8 @@ export interface Words extends Record<string, Advice> {
   readonly recover: Advice;
   /** The same, as the start of a sentence. */
   readonly Recover: Advice;
+  /** {@link DO_NOT_RESEND} or {@link LEAVE_TO_NEXT_RUN}. */
+  readonly leaveRecords: string;
   /** The client, as the first word of a sentence. */
   readonly client: string;
   /** The place of {@link Finding.related}: "line 11" or "outbox.ts:11". */
@@ -166,6 +173,8 @@ export function wordsOf(finding: Finding, about?: readonly Category[]): Words {
     error: errorPhrase(finding, about),
     recover,
     Recover: capitalised(recover),
+    leaveRecords:
+      finding.timerOverlap === 'ticks' && !finding.isInConsumer ? LEAVE_TO_NEXT_RUN : DO_NOT_RESEND,
     // A package name keeps its case; a description is capitalised.
     client: /^(?:an?|the|this) /.test(label) ? label.charAt(0).toUpperCase() + label.slice(1) : label,
     place,

@@ -101,13 +101,25 @@ function commitLinesOf({ call }: Report, run: Run): string[] {
     .map(({ site }) => lineKeyOf(userSite(site).at));
 }
 
+/** An exported `handle(message)` is an entry point of its own, even if only a consumer calls it. */
+function isReachedByConsumer({ call }: Report, { consumers, repeated, operations }: Run): boolean {
+  if (consumers.has(rootOf(call))) return true;
+  const callers = [...operations.keys()]
+    .filter((site) => userSite(site).at === userSite(call).at)
+    .map(rootOf);
+  return (
+    callers.some((root) => consumers.has(root)) &&
+    callers.every((root) => consumers.has(root) || !repeated.has(root))
+  );
+}
+
 function startsConsumer({ operation }: Report, run: Run): boolean {
   const commits = operation === 'init' || operation === 'begin' ? commitsIn(run) : [];
   return commits.length > 0 && commits.every(({ site }) => run.consumers.has(rootOf(site)));
 }
 
 function findingOf(report: Report, nodes: Nodes, run: Run): Finding | undefined {
-  const { project, consumers, coverage } = run;
+  const { project, coverage } = run;
   const { kind, detail, site, client, operation, fault, quoted, producer } = report;
   const node = nodeOf(nodes, site);
   // No error really gets past a test that is never true.
@@ -115,7 +127,7 @@ function findingOf(report: Report, nodes: Nodes, run: Run): Finding | undefined 
   const mask = fault && !deadTest ? fault.mask : 0n;
   const remote = (place: Site | undefined): RemoteLocation | undefined =>
     place && remoteLocationOf(project.linted.file, userSite(place).at);
-  const isInConsumer = consumers.has(rootOf(report.call));
+  const isInConsumer = isReachedByConsumer(report, run);
   const firstHandler = nodeOf(nodes, (report.earlier ?? fault)?.handler);
   return (
     node && {

@@ -5,7 +5,10 @@ import { rootOf } from '../../domain/sites.js';
 import type { Finding } from '../../result.js';
 import type { Run } from '../runs/run-checks.js';
 
-export function timerOverlapOf({ call, detail }: Report, run: Run): Finding['timerOverlap'] {
+export function timerOverlapOf(
+  { call, detail }: Pick<Report, 'call'> & Partial<Report>,
+  run: Run,
+): Finding['timerOverlap'] {
   const own = run.operations.get(call);
   const { at } = userSite(own?.begin ?? call);
   const begins = [...run.operations.values()]

@@ -10,8 +10,9 @@ import { runnerCommentIn } from '../../../analysis/project/runner-comment.js';
 import { appendTo } from '../../../support/multimap.js';
 import { enclosingFunction } from '../../../support/syntax/enclosing.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../../support/syntax/estree.js';
+import type { RecipeName } from '../../recipes.js';
 import { contextOf, type SourceFile } from '../../source-file.js';
-import { isReachedByTimer, recipePointer } from '../recipe-pointer.js';
+import { recipeForCallers, recipePointer } from '../recipe-pointer.js';
 import { producerApiOf } from '../recreation.js';
 import { KEPT_PRODUCER, type Note, type Report } from '../result.js';
 
@@ -80,7 +81,9 @@ export function keptProducersIn(source: SourceFile, analysis: Analysis): KeptPro
 
   const all = analysis.entryPoints.flatMap(({ outcomes }) => outcomes);
   const ofConsumers = new Set(
-    analysis.entryPoints.flatMap(({ isConsumer, outcomes }) => (isConsumer ? outcomes : [])),
+    analysis.entryPoints.flatMap(({ isConsumer, outcomes }) =>
+      isConsumer ? outcomes.map(({ call }) => call) : [],
+    ),
   );
   return all.flatMap((outcome) => {
     const { call, client, isInjected, isOutOfSight = false } = outcome;
@@ -94,7 +97,7 @@ export function keptProducersIn(source: SourceFile, analysis: Analysis): KeptPro
           client,
           isInjected,
           isOutOfSight,
-          isInConsumer: ofConsumers.has(outcome),
+          isInConsumer: ofConsumers.has(call),
         };
   });
 }
@@ -120,7 +123,7 @@ function isRecoveredByCallers(
 
 function noteOn(
   { source, line, producer, client, isInConsumer, isOutOfSight }: KeptProducer,
-  isInTimer: boolean,
+  recipe: RecipeName | undefined,
   invocation: string,
 ): Note {
   const recreate = isOutOfSight
@@ -138,8 +141,7 @@ function noteOn(
     line,
     message: `A failed commit can leave ${producer} unusable, and ${fate}. ${help}`,
     ...(!isInConsumer && { recreate: producerApiOf(client) }),
-    ...((isInConsumer || !isInTimer) &&
-      recipePointer(isInConsumer ? 'consumer' : 'publisher', client, source, invocation)),
+    ...(recipe && recipePointer(recipe, client, source, invocation)),
   };
 }
 
@@ -165,8 +167,8 @@ export function keptProducerNotes(
     const file = realPathOf(first.source.path);
     const isOutOfSight = own.every((commit) => commit.isOutOfSight);
     const commitKeys = own.map(({ line }) => lineKeyOf({ file, line }));
-    const isInTimer = isReachedByTimer(commitKeys, footprints);
-    return { ...noteOn({ ...first, isOutOfSight }, isInTimer, invocation), commitKeys };
+    const recipe = first.isInConsumer ? 'consumer' : recipeForCallers(commitKeys, footprints);
+    return { ...noteOn({ ...first, isOutOfSight }, recipe, invocation), commitKeys };
   });
 }
 
