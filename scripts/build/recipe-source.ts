@@ -19,10 +19,16 @@ function blockUnder(page: string, heading: string): string {
   return code;
 }
 
+/** A shared id lets the next instance end the transaction that the previous one has left open. */
+const RELAY_ID_COMMENT = `// All instances of the relay share this id, and no other producer may use it. Only one may run at a time:
+// docs/recipes/outbox.md in eslint-plugin-kafka-transactions has a lock and the queries for PostgreSQL.`;
+
 /** A recipe as one module. In the outbox relay, the client's publisher takes the place of its import. */
 export function recipeSource(client: RunnerClient, name: RecipeName): string {
   if (name !== 'outbox') return blockUnder(RECIPE_PAGES[client], RECIPE_HEADINGS[name]);
   return blockUnder('outbox.md', 'The relay').replace(/^import .* from '\.\/publisher\.js';\n/m, () =>
-    recipeSource(client, 'publisher').replaceAll(/^export /gm, ''),
+    recipeSource(client, 'publisher')
+      .replaceAll(/^export /gm, '')
+      .replace(/^\/\/ Each instance .*/m, RELAY_ID_COMMENT),
   );
 }

@@ -1,5 +1,6 @@
 // The recipes and the runner's example programs, each paired with each client that can run it.
 
+import { moduleFormsOf } from '../../scripts/build/module-forms.js';
 import { recipeSource } from '../../scripts/build/recipe-source.js';
 import { CLIENT_RECIPE_NAMES, type RecipeName } from '../../src/cli/recipes.js';
 import { blocksUnder } from '../manual/rule-documents.js';
@@ -22,6 +23,16 @@ export const recipeFor = ({ profile }: TestClient, name: RecipeName): Program =>
   language: 'ts',
   code: recipeSource(profile as RunnerClient, name),
 });
+
+/** A recipe as JavaScript that imports the client's real package. */
+export async function printedRecipe(
+  client: TestClient,
+  name: RecipeName,
+  form: 'js' | 'cjs',
+): Promise<string> {
+  const specifier = client.name.startsWith('Confluent') ? '@confluentinc/kafka-javascript' : client.specifier;
+  return (await moduleFormsOf(recipeFor(client, name).code))[form].replace(client.specifier, specifier);
+}
 
 export const runnerProgramsFor = (client: TestClient, heading: string): Program[] =>
   blocksUnder(readDocument('docs/runner.md'), heading).filter((block) => usesClient(block, client));

@@ -86,6 +86,28 @@ describe.concurrent.each(CLIENTS)('the outbox recipe with $name', (client) => {
       }),
   );
 
+  const sendFaults = [FAULTS.produceLostOnce, FAULTS.produceLost, FAULTS.produceLate];
+
+  it.for(sampleOf(sendFaults, IS_EXTRA ? 1 : sendFaults.length))(
+    'sends a batch for several partitions once, in the order of each key: $name',
+    (fault) =>
+      Scenario.run({ partitions: 3 }, async (scenario) => {
+        // A row's value is its key, except for the rows without one.
+        const values = [...VALUES, ...VALUES, ...VALUES];
+        const table = new OutboxTable(scenario.outputTopic, [...values, 'none', 'none']);
+        table.rows = table.rows.map((row) => ({ ...row, key: values[row.id] }));
+        const expected = table.rows.map(({ id, value }) => `${id} ${value}`);
+        const byKey = (records: string[]) =>
+          VALUES.map((key) => records.filter((record) => record.endsWith(` ${key}`)));
+        const injection = await inject(scenario, fault);
+        const records = await relayAll(scenario, client, table);
+
+        expect(injection.hasStruck()).toBe(true);
+        expect(records.toSorted()).toEqual(expected.toSorted());
+        expect(byKey(records)).toEqual(byKey(expected));
+      }),
+  );
+
   const sizes = [
     { name: 'one row exceeds the limit of the topic', bytes: [1, 2 * MAX_RECORD_BYTES, 1], aside: [1] },
     { name: "one row exceeds librdkafka's own limit", bytes: [1, 1, 1_100_000, 1], aside: [2] },

@@ -1,17 +1,11 @@
 // The printed recipes as processes of their own, with the clients' default settings: their imports must load,
 // and they must end by themselves.
 
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
-import { mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import path from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { moduleFormsOf } from '../../scripts/build/module-forms.js';
 import type { RecipeName } from '../../src/cli/recipes.js';
-import { CLIENT_PACKAGES, CLIENTS } from './clients/index.js';
-import { recipeFor } from './correct-programs.js';
-import { withScenarioNames } from './harness/program.js';
+import { CLIENTS } from './clients/index.js';
+import { printedRecipe } from './correct-programs.js';
+import { startProcess } from './harness/process.js';
 import { Scenario } from './harness/scenario.js';
 import { waitUntil } from './harness/wait.js';
 
@@ -23,34 +17,11 @@ describe.concurrent.each(CLIENTS)('a process with $name', { retry: 2 }, (client)
     [name, form, main]: readonly [RecipeName, 'js' | 'cjs', string],
     meanwhile?: () => Promise<void>,
   ): Promise<{ code: number | null; log: string }> {
-    const specifier = client.name.startsWith('Confluent')
-      ? '@confluentinc/kafka-javascript'
-      : client.specifier;
-    const code = (await moduleFormsOf(recipeFor(client, name).code))[form].replace(
-      client.specifier,
-      specifier,
-    );
-    const folder = mkdtempSync(path.join(tmpdir(), 'recipe-'));
-    const file = path.join(folder, form === 'js' ? 'main.mjs' : 'main.cjs');
-    symlinkSync(CLIENT_PACKAGES, path.join(folder, 'node_modules'));
-    writeFileSync(file, withScenarioNames(`${code}\n${main}`, await scenario.startApplication()));
-    const child = spawn(process.execPath, [file], {
-      env: { ...process.env, POD_NAME: '0' },
-      stdio: ['ignore', 'ignore', 'pipe'],
-    });
-    const closed = once(child, 'close');
-    let log = '';
-    child.stderr.on('data', (chunk: Buffer) => (log += chunk.toString()));
-    try {
-      await Promise.race([meanwhile?.(), closed]);
-      await waitUntil('the process ends', () =>
-        Promise.resolve(child.exitCode !== null || child.signalCode !== null),
-      );
-      return { code: child.exitCode, log };
-    } finally {
-      child.kill('SIGKILL');
-      rmSync(folder, { recursive: true });
-    }
+    const code = await printedRecipe(client, name, form);
+    const file = form === 'js' ? 'main.mjs' : 'main.cjs';
+    const child = startProcess(await scenario.startApplication(), file, { [file]: `${code}\n${main}` });
+    await Promise.race([meanwhile?.(), child.closed]);
+    return { code: await child.exitCode(), log: child.log() };
   }
 
   it.for([

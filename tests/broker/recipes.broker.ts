@@ -9,7 +9,7 @@ import { delayNextEnd, FAULTS, inject, untilTransactionIs } from './harness/faul
 import { loadProgram } from './harness/program.js';
 import { expectRebalanceSurvived } from './harness/rebalance.js';
 import { MAX_RECORD_BYTES, Scenario } from './harness/scenario.js';
-import { runUntilCommitted, Supervisor } from './harness/workloads.js';
+import { runUntilCommitted, supervise, Supervisor } from './harness/workloads.js';
 
 type Publisher = Record<'publish' | 'close', (messages?: unknown) => Promise<void>>;
 
@@ -118,6 +118,28 @@ it.concurrent.for(clientsOf('confluent', 'rdkafka', 'platformatic'))(
 
 describe.concurrent.each(CLIENTS)('the consumer recipe on $name', (client) => {
   const program = recipeFor(client, 'consumer');
+
+  it('sets aside an output whose value, key or headers are too large, and continues', () =>
+    Scenario.run({ output: 'payments' }, async (scenario) => {
+      const { cluster } = scenario;
+      const [input, oversized] = [scenario.name('orders'), scenario.name('payments-oversized')];
+      const large = 'x'.repeat(MAX_RECORD_BYTES);
+      const records = [
+        { value: large },
+        { key: large, value: 'a' },
+        { value: 'b', headers: { large } },
+        { value: 'c' },
+      ];
+      const code = program.code.replace(/(?<=MAX_BYTES = )\w+/, String(MAX_RECORD_BYTES - 100));
+      await cluster.createTopics([{ topic: oversized }]);
+      await cluster.writeTransactions(input, [['commit', records]]);
+      await supervise(scenario, client, { ...program, code })(records.length);
+
+      expect(await scenario.delivered()).toEqual(['c']);
+      expect(await cluster.readCommitted(oversized)).toEqual(
+        [0, 1, 2].map((offset) => `${input}:0:${offset}`),
+      );
+    }));
 
   it.for(['before sendOffsets', 'before commit'] as const)('can be stopped %s', (breakpoint) =>
     Scenario.run({ output: 'payments' }, async (scenario) => {

@@ -6,6 +6,7 @@ import { recipeSource } from '../../scripts/build/recipe-source.js';
 import { CLIENT_RECIPE_NAMES, RECIPE_NAMES } from '../../src/cli/recipes.js';
 import { CLIENT_TYPES } from '../harness/client-types.js';
 import { lint } from '../harness/lint.js';
+import { POSTGRES_START_UP } from '../harness/outbox-page.js';
 import { sampleOf } from '../harness/thoroughness.js';
 import { blocksUnder, documentOf } from '../manual/rule-documents.js';
 import { RUNNER_CLIENTS, RUNNERS } from '../runner/runners.js';
@@ -68,6 +69,20 @@ it.each(RUNNER_CLIENTS)('the retry recipe for %s is reported once it retries a f
   expect(lint(code, 'example.ts').map(({ rule }) => rule)).toContain('no-replay-after-commit');
 });
 
+it.each(RUNNER_CLIENTS)(
+  'the outbox recipe for %s has no report and no note with PostgreSQL',
+  async (client) => {
+    const relay = recipeSource(client, 'outbox');
+
+    expect(relay).not.toContain('its own id');
+    expect(await checked(project({ 'relay.ts': relay, 'main.ts': POSTGRES_START_UP }))).toMatchObject({
+      reports: [],
+      notes: [],
+      errors: [],
+    });
+  },
+);
+
 it(
   "the recipes compile against the clients' own types, with the checks of `tsc --init`",
   { timeout: 120_000 },
@@ -78,6 +93,8 @@ it(
         recipeSource(client, name),
       ]),
     );
+    sources.set(path.join(root, 'tests/relay.ts'), recipeSource('kafkajs', 'outbox'));
+    sources.set(path.join(root, 'tests/main.ts'), POSTGRES_START_UP);
     const options = {
       ...CLIENT_TYPES,
       strict: true,
@@ -93,6 +110,7 @@ it(
     };
     const host = ts.createCompilerHost(options);
     host.readFile = (file) => sources.get(path.resolve(file)) ?? ts.sys.readFile(file);
+    host.fileExists = (file) => sources.has(path.resolve(file)) || ts.sys.fileExists(file);
     const diagnostics = ts.getPreEmitDiagnostics(ts.createProgram([...sources.keys()], options, host));
 
     expect(ts.formatDiagnostics(diagnostics, host)).toBe('');

@@ -1,19 +1,26 @@
 /* The outbox recipe on a virtual clock, with a fake publisher. tests/broker runs it with the clients. */
 import { EventEmitter } from 'node:events';
-import { readFileSync } from 'node:fs';
 import { compileFunction } from 'node:vm';
 import ts from 'typescript';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import { RELAY } from '../harness/outbox-page.js';
 import { OutboxTable, type Relay } from '../harness/outbox-table.js';
-import { blocksUnder } from '../manual/rule-documents.js';
 
-const page = readFileSync(new URL('../../docs/recipes/outbox.md', import.meta.url), 'utf8');
-const code = ts.transpile(blocksUnder(page, 'The relay')[0]?.code ?? '', {
+const code = ts.transpile(RELAY, {
   module: ts.ModuleKind.CommonJS,
   target: ts.ScriptTarget.ES2022,
 });
 const TOO_LARGE = Object.assign(new Error('too large'), { code: 10 });
 
+/** `setTimeout` of node:timers/promises, on the virtual clock. */
+const sleep = (delay: number, _: unknown, { signal }: { signal: AbortSignal }): Promise<void> =>
+  new Promise((resolve, reject) => {
+    signal.throwIfAborted();
+    signal.onabort = reject;
+    setTimeout(resolve, delay);
+  });
+
+/** The relay starts when the clock does, so that a test can first change the table. */
 function start(values: readonly (string | undefined)[]) {
   const table = new OutboxTable('orders', values);
   const published: string[] = [];
@@ -24,9 +31,15 @@ function start(values: readonly (string | undefined)[]) {
   });
   const [close, log, process] = [vi.fn(), vi.fn(), new EventEmitter()];
   const exports = {} as { relay: Relay };
-  const globals = { exports, process, console: { error: log }, require: () => ({ publish, close }) };
+  const globals = {
+    exports,
+    process,
+    console: { error: log },
+    require: () => ({ publish, close, setTimeout: sleep }),
+  };
   Reflect.apply(compileFunction(code, Object.keys(globals)), undefined, Object.values(globals));
-  return { table, published, publish, close, log, process, ...exports, ended: exports.relay(table) };
+  const ended = new Promise((resolve) => setTimeout(resolve)).then(() => exports.relay(table));
+  return { table, published, publish, close, log, process, ...exports, ended };
 }
 
 beforeEach(() => {
@@ -42,7 +55,7 @@ it.each(['pending', 'markSent', 'setAside'] as const)(
     const { table, published, log } = start(['a', 'large', 'b']);
     // A database may use the same error code as Kafka.
     vi.spyOn(table, method).mockRejectedValueOnce(TOO_LARGE).mockRejectedValueOnce(TOO_LARGE);
-    await vi.advanceTimersByTimeAsync(3000);
+    await vi.advanceTimersByTimeAsync(5000);
 
     expect([published, table.idsSetAside, table.rows]).toEqual([['a', 'b'], [1], []]);
     expect(log).toHaveBeenCalledTimes(2);
@@ -50,10 +63,10 @@ it.each(['pending', 'markSent', 'setAside'] as const)(
 );
 
 it('returns to full batches after an oversized row', async () => {
-  const { publish } = start(['large', ...Array<string>(199).fill('a')]);
+  const { publish } = start(['large', ...Array<string>(6000).fill('a')]);
   await vi.advanceTimersByTimeAsync(3000);
 
-  expect(publish.mock.lastCall?.[0]).toHaveLength(100);
+  expect(publish.mock.calls.at(-2)?.[0]).toHaveLength(100);
 });
 
 it('waits longer after each failure, up to 30 seconds, and sets nothing aside', async () => {
@@ -83,17 +96,25 @@ it('starts no run during a slow one, and finishes that one after SIGTERM', async
   expect(close).toHaveBeenCalledOnce();
 });
 
-it.each([{ value: undefined }, { value: [{}] }, { value: {} }, { key: 7 }, { topic: null }])(
-  'names a row with %o, and holds up its batch',
-  async (fields) => {
-    const { table, published, log } = start(['a', 'b']);
-    Object.assign(table.rows[1] ?? {}, fields);
-    await vi.advanceTimersByTimeAsync(100);
+it.each([
+  { value: undefined },
+  { value: [{}] },
+  { value: {} },
+  { key: 7 },
+  { topic: null },
+  { headers: '{"type":"created"}' },
+  { headers: ['created'] },
+  { headers: new Map([['type', 'created']]) },
+  { headers: { version: 1 } },
+  { headers: { version: null } },
+])('names a row with %o, and holds up its batch', async (fields) => {
+  const { table, published, log } = start(['a', 'b']);
+  Object.assign(table.rows[1] ?? {}, fields);
+  await vi.advanceTimersByTimeAsync(100);
 
-    expect(published).toEqual([]);
-    expect(String(log.mock.lastCall)).toMatch(/^Error: Row 1\b/);
-  },
-);
+  expect(published).toEqual([]);
+  expect(String(log.mock.lastCall)).toMatch(/^Error: Row 1\b/);
+});
 
 it.each([
   ['markSent', 'a'],
@@ -105,11 +126,54 @@ it.each([
 
   expect(publish).toHaveBeenCalledOnce();
   expect(log).toHaveBeenCalledTimes(3);
-  expect(log).toHaveBeenCalledWith(new Error('Row 0 is still pending after markSent() or setAside()'));
+  expect(log).toHaveBeenCalledWith(
+    new Error('Row 0 is still pending, and will be sent again. Make markSent() and setAside() remove it.'),
+  );
 
   table.rows = [{ id: 1, topic: 'orders', value: 'b' }];
   await vi.advanceTimersByTimeAsync(1000);
   expect(published.at(-1)).toBe('b');
+});
+
+it('sends a row again that stays pending for half a minute', async () => {
+  const { table, published } = start(['a']);
+  vi.spyOn(table, 'markSent').mockResolvedValueOnce();
+  await vi.advanceTimersByTimeAsync(32_000);
+
+  expect([published, table.rows]).toEqual([['a', 'a'], []]);
+});
+
+it('keeps binary ids apart', async () => {
+  const { table, publish } = start(['a', 'b']);
+  for (const row of table.rows) Object.assign(row, { id: Buffer.of(0xfe + row.id) });
+  await vi.advanceTimersByTimeAsync(100);
+
+  expect(publish.mock.lastCall?.[0]).toMatchObject(
+    ['fe', 'ff'].map((id) => ({ headers: { 'outbox-id': id } })),
+  );
+});
+
+it.each([undefined, null, { order: 1 }])('refuses the id %o', async (id) => {
+  const { table, published, log } = start(['a']);
+  Object.assign(table.rows[0] ?? {}, { id });
+  await vi.advanceTimersByTimeAsync(100);
+
+  expect(published).toEqual([]);
+  expect(String(log.mock.lastCall)).toContain('needs a scalar id');
+});
+
+it('narrows a refused batch down to its bad row, and ends its pause on SIGTERM', async () => {
+  const { table, publish, log, process, ended } = start(['a', 'b', 'refused', 'c']);
+  const cause = new Error('unknown topic');
+  publish.mockImplementation((messages) =>
+    messages.some(({ value }) => value === 'refused') ? Promise.reject(cause) : Promise.resolve(),
+  );
+  await vi.advanceTimersByTimeAsync(10_000);
+  process.emit('SIGTERM');
+  await ended;
+
+  expect(log).toHaveBeenLastCalledWith(new Error('Cannot publish row 2', { cause }));
+  expect(table.rows.map(({ id }) => id)).toEqual([2, 3]);
 });
 
 it('publishes a row that was set aside and has been corrected', async () => {
@@ -131,6 +195,7 @@ it('says so if pending() returns no array', async () => {
 
 it('refuses a second call', async () => {
   const { relay, table } = start([]);
+  await vi.advanceTimersByTimeAsync(100);
 
   await expect(relay(table)).rejects.toThrow('Call relay() only once');
 });

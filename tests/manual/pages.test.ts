@@ -142,7 +142,7 @@ function isWellFormed({ language, code }: Block): boolean {
       execFileSync('bash', ['-n'], { input: code });
       return true;
     default:
-      return ['text', 'groovy', 'mermaid'].includes(language);
+      return ['text', 'groovy', 'sql', 'mermaid'].includes(language);
   }
 }
 

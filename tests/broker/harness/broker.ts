@@ -33,7 +33,7 @@ const LOG_ERRORS = '-Dorg.slf4j.simpleLogger.defaultLogLevel=error';
  * A free port below the range from which the system assigns ports, so that no connection takes it while the
  * broker is down.
  */
-const freePort = (from: number): Promise<number> =>
+export const freePort = (from: number): Promise<number> =>
   eventually('a free port is found', async () => {
     const port = from + randomInt(1500);
     const server = createServer().listen(port, HOST);
@@ -59,7 +59,7 @@ controller.listener.names=CONTROLLER
 listeners=PLAINTEXT://${HOST}:${port},CONTROLLER://${HOST}:${controllerPort}
 advertised.listeners=PLAINTEXT://${HOST}:${port}
 log.dirs=${path.join(folder, 'data').replaceAll('\\', '/')}
-auto.create.topics.enable=false
+auto.create.topics.enable=true
 offsets.topic.num.partitions=1
 offsets.topic.replication.factor=${nodes.length}
 transaction.state.log.num.partitions=1

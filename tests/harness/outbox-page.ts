@@ -1,0 +1,15 @@
+/* The code blocks of the outbox recipe's page. */
+import { readFileSync } from 'node:fs';
+import { blocksUnder } from '../manual/rule-documents.js';
+
+const page = readFileSync(new URL('../../docs/recipes/outbox.md', import.meta.url), 'utf8');
+
+function codeUnder(heading: string, language: string): string {
+  const found = blocksUnder(page, heading).find((block) => block.language === language);
+  if (!found) throw new Error(`docs/recipes/outbox.md has no ${language} block under "${heading}".`);
+  return found.code;
+}
+
+export const RELAY = codeUnder('The relay', 'ts');
+export const POSTGRES_TABLE = codeUnder('With PostgreSQL', 'sql');
+export const POSTGRES_START_UP = codeUnder('With PostgreSQL', 'ts');
