@@ -111,7 +111,7 @@ const isInitAfterCommit = ({ operation, session, client, state }: OperationEvent
   profileOf(client).behaviour.initialisedBy === 'init' &&
   !(state.marks & CONDITIONAL);
 
-export const invalidOrder: Check = ({ report }) => {
+export const invalidOrder: Check = ({ m, report }) => {
   const verdicts = new Map<Site, Report | undefined>();
   const reportOf = (event: OperationEvent, detail: Refusal): Report => ({
     ...about(event),
@@ -134,7 +134,10 @@ export const invalidOrder: Check = ({ report }) => {
       if (isInitAfterCommit(event) && !mayBeSeveral(event)) report(reportOf(event, 'second-init'));
       const detail = refusalOf(event);
       if (detail && hasEnded(session) && !isEndUncertain(state)) report(reportOf(event, detail));
-      if (!verdicts.has(site) || verdicts.get(site)) verdicts.set(site, detail && reportOf(event, detail));
+      // A verdict needs all paths to the call, and the one on which it works may have been dropped.
+      if (verdicts.has(site) ? verdicts.get(site) : m.pruning.dropped.size === 0) {
+        verdicts.set(site, detail && reportOf(event, detail));
+      }
       if (operation === 'commit' || operation === 'abort') {
         state.marks = dependsOnProgress(state) ? state.marks | UNCERTAIN : state.marks & ~UNCERTAIN;
       }

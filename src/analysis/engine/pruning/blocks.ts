@@ -3,6 +3,7 @@ import { has, Status } from '../../domain/errors.js';
 import type { Site } from '../../domain/sites.js';
 import type { State } from '../../domain/state.js';
 import type { Machine } from '../machine.js';
+import { Stage } from './pruning.js';
 import { controlOutlinesOf, hasOpenTransaction, needsNoRecovery, SeenTraits } from './traits.js';
 
 /** Equal for the paths that need no recovery, and on which the same mistakes are left to find. */
@@ -14,12 +15,12 @@ function settledKeyOf(state: State): string | undefined {
 
 /** The states that have a trait which none before them has. */
 export function pruned(m: Machine, site: Site, states: State[], live: readonly number[]): State[] {
-  if (states.length < 3 || !m.pruning.isCostly) return states;
+  if (states.length < 3 || !m.pruning.hasReached(Stage.Costly)) return states;
   const seen = new SeenTraits();
   const settled = new Set<string>();
   const kept = states.filter((state) => {
     const isNew = seen.add(state, controlOutlinesOf(live.map((register) => state.registers[register])));
-    const key = isNew && m.pruning.isSevere ? settledKeyOf(state) : undefined;
+    const key = isNew && m.pruning.hasReached(Stage.Severe) ? settledKeyOf(state) : undefined;
     if (key === undefined) return isNew;
     const isFirst = !settled.has(key);
     settled.add(key);

@@ -3,7 +3,7 @@
  * multiply their costs, however few states each function keeps.
  */
 import { oncePer } from '../../../support/memoize.js';
-import type { Outcome } from '../../domain/state.js';
+import type { Outcome, State } from '../../domain/state.js';
 import type { Closure } from '../../domain/values.js';
 import type { IrFunction } from '../../ir/instructions.js';
 import { allInstructionsOf } from '../../ir/uses.js';
@@ -15,11 +15,14 @@ import {
 } from '../calls/unknown-calls.js';
 import { passesDependency } from '../entry-points/dependencies.js';
 import type { Invocation, Machine } from '../machine.js';
-import { COSTLY_STEPS, type Place } from './pruning.js';
-import { hasOpenTransaction, needsNoRecovery } from './traits.js';
+import { COSTLY_STEPS, Stage, type Place } from './pruning.js';
+import { hasOpenTransaction, needsNoRecovery, SeenTraits } from './traits.js';
 
 /** A function that takes fewer steps may be a guard such as `isHealthy()`, and is always executed. */
 const CHEAP_CALL = 60;
+
+/** How often an exhausted entry point makes a costly call. A retry needs a few calls to show. */
+const MAX_CALLS = 4;
 
 const isSpent = ({ steps, calls }: Place): boolean => steps > COSTLY_STEPS.call && steps > CHEAP_CALL * calls;
 
@@ -37,15 +40,14 @@ function canSkip(m: Machine, { fn }: Closure, call: Invocation, place: Place): b
   const { state } = call;
   const getsOnlyData = (): boolean => !receivesTrackedValue(m, call) && !passesDependency(m, call);
   if (place.isNeeded) return false;
+  if (!state.isBusy && pruning.costlyPlaces.has(fn.at) && !project.isRelevant(fn)) return getsOnlyData();
+  if (!pruning.hasReached(Stage.Costly)) return false;
   if (state.isBusy || m.previous) {
     // It cannot be the recovery if the paths without a failure make it too, and it uses no client.
     const isUnrelated = isSpent(place) && place.isRoutine && !project.isRelevant(fn);
-    const isSettled = pruning.isSevere && needsNoRecovery(state) && !hasOpenTransaction(state);
+    const isSettled =
+      pruning.hasReached(Stage.Severe) && needsNoRecovery(state) && !hasOpenTransaction(state);
     return isUnrelated && (getsOnlyData() || (isSettled && !wrapsOperation(m, call)));
-  }
-  // The call may be the one that connects a new producer, or replaces a closed one.
-  if (state.sessions.some(({ setup, isClosed }) => isClosed || setup === 'new' || setup === 'connected')) {
-    return isSpent(place) && !project.isRelevant(fn) && getsOnlyData();
   }
   if (isSpent(place)) return true;
   if (m.wiring?.has(fn) || fn.instructionCount <= CHEAP_CALL / 2) return false;
@@ -54,10 +56,22 @@ function canSkip(m: Machine, { fn }: Closure, call: Invocation, place: Place): b
   return isUseless && getsOnlyData();
 }
 
-/**
- * Calls `execute`, unless the run is costly and the call can be skipped. A path with an error is dropped at a
- * costly call if one with the same traits has made it.
- */
+/** Whether a path with an error ends at a costly call, because others like it have made that call. */
+function canDrop({ pruning }: Machine, state: State, place: Place): boolean {
+  if (state.errors.length === 0 || !isSpent(place) || !pruning.hasReached(Stage.Costly)) return false;
+  if (!(place.seen ??= new SeenTraits()).add(state, [])) return true;
+  const isSettled = pruning.hasReached(Stage.Exhausted) && needsNoRecovery(state) && place.calls > MAX_CALLS;
+  pruning.hasLostErrors ||= isSettled;
+  return isSettled;
+}
+
+function skip(m: Machine, closure: Closure, call: Invocation): Outcome[] {
+  // The function may have connected a new producer, or replaced a closed one.
+  if (m.project.isRelevant(closure.fn)) call.state.sessions = [];
+  return callUnknown(m, closure, call, false);
+}
+
+/** Calls `execute`, unless a costly run can skip the call or drop the path. */
 export function prunedCall(
   m: Machine,
   closure: Closure,
@@ -70,13 +84,10 @@ export function prunedCall(
     return execute();
   const place = pruning.placeOf(site, closure.fn);
   place.isRoutine ||= state.isRoutine && !m.previous;
-  if (pruning.isCostly) {
-    const isSkipped = canSkip(m, closure, call, place);
-    const isRepeated = (): boolean => state.errors.length > 0 && isSpent(place) && !place.seen.add(state, []);
-    if (isSkipped || isRepeated()) {
-      pruning.noteDropped(site);
-      return isSkipped ? callUnknown(m, closure, call, false) : [];
-    }
+  const isSkipped = canSkip(m, closure, call, place);
+  if (isSkipped || canDrop(m, state, place)) {
+    pruning.noteDropped(site);
+    return isSkipped ? skip(m, closure, call) : [];
   }
   const { steps } = pruning;
   const { isBusy } = state;
@@ -84,11 +95,15 @@ export function prunedCall(
   place.calls++;
   place.steps += pruning.steps - steps;
   place.isNeeded ||=
-    place.steps > COSTLY_STEPS.call &&
+    isSpent(place) &&
     outcomes.some(
       (outcome) =>
         outcome.state.errors.length === 0 &&
         ((outcome.state.isBusy && !isBusy) || returnsTrackedValue(m, outcome)),
     );
+  const isCostly =
+    pruning.hasReached(Stage.Costly) &&
+    pruning.steps - steps > Math.max(COSTLY_STEPS.minorEntryPoint, CHEAP_CALL);
+  if (isCostly && !isBusy && !place.isNeeded) pruning.costlyPlaces.add(closure.fn.at);
   return outcomes;
 }

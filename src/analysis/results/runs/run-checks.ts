@@ -294,7 +294,11 @@ function runOnce(
 
 function runWithClients(module: IrModule, environment: Environment, extraCheck?: Check): Run {
   const first = runOnce(module, environment, new Map(), { extraCheck });
-  if (first.inferred.size === 0) return first;
+  // A costly run is not repeated for calls whose client it has identified on other paths.
+  const identified = new Set(
+    first.droppedPaths.length > 0 ? Array.from(first.operations.keys(), ({ at }) => at) : [],
+  );
+  if ([...first.inferred.keys()].every((at) => identified.has(at))) return first;
   const second = runOnce(module, environment, first.inferred, { extraCheck });
   second.budget.spent += first.budget.spent;
   const clients = new Set(
