@@ -8,7 +8,7 @@ import { root } from '../root.js';
 import { measure } from './measure.js';
 import { inTemporaryFolder } from './projects.js';
 import { table } from '../table.js';
-import { senderOf, WRAPPER } from './wrapper.js';
+import { senderOf, WRAPPER } from './wrapper-sources.js';
 
 type Files = (readonly [name: string, text: string])[];
 

@@ -1,35 +1,19 @@
 // Lints files with one setup and prints the cost. It loads only the packages that the setup needs.
 
 import { readFileSync } from 'node:fs';
-import { ESLint, type Linter } from 'eslint';
-import type TypeScriptESLint from 'typescript-eslint';
+import { ESLint } from 'eslint';
 import { importPlugin } from './import-plugin.js';
 import { cpuTime, peakMemory } from './measure.js';
 
-type Config = Linter.Config;
 export interface Job {
   readonly setup: keyof typeof SETUPS;
   readonly cwd: string;
   /** The checkout whose build is measured. The default is this one. */
   readonly build?: string;
   readonly files: string[];
-  /** Includes all the files. */
-  readonly tsconfig: string;
-  /** Measure a repeated lint of the files instead of the whole process. */
-  readonly isWarm: boolean;
 }
-
-const WARM_ROUNDS = 5;
 
 const job = JSON.parse(readFileSync(0, 'utf8')) as Job;
-
-async function typed(configsOf: (tseslint: typeof TypeScriptESLint) => unknown[]): Promise<Config[]> {
-  // As on ESLint's command line: one immutable program, which is faster but cannot lint a file twice.
-  process.env['TSESTREE_SINGLE_RUN'] = String(!job.isWarm);
-  const { default: tseslint } = await import('typescript-eslint');
-  const parserOptions = { project: job.tsconfig, tsconfigRootDir: job.cwd };
-  return [...(configsOf(tseslint) as Config[]), { languageOptions: { parserOptions } }];
-}
 
 const SETUPS = {
   'no rules': () => [],
@@ -47,11 +31,6 @@ const SETUPS = {
     ];
   },
   'this plugin': async () => [(await importPlugin(job.build)).configs.strict],
-  'eslint-plugin-promise': async () => [
-    (await import('eslint-plugin-promise')).default.configs['flat/recommended'],
-  ],
-  'no-floating-promises': () =>
-    typed(({ configs }) => [configs.base, { rules: { '@typescript-eslint/no-floating-promises': 'error' } }]),
 };
 
 const hasTypeScript = job.files.some((file) => /\.[cm]?tsx?$/.test(file));
@@ -71,15 +50,9 @@ const eslint = new ESLint({
 });
 
 const messages = (await eslint.lintFiles(job.files)).flatMap((result) => result.messages);
-let time = job.isWarm ? Infinity : cpuTime();
-for (let round = 0; job.isWarm && round < WARM_ROUNDS; round++) {
-  const start = cpuTime();
-  await eslint.lintFiles(job.files);
-  time = Math.min(time, cpuTime() - start);
-}
 process.stdout.write(
   JSON.stringify({
-    time,
+    time: cpuTime(),
     memory: peakMemory(),
     reports: messages.filter(({ ruleId }) => ruleId !== null).length,
     unparsed: messages.filter(({ fatal }) => fatal).length,

@@ -7,15 +7,10 @@ import { root } from '../root.js';
 import type { Job } from './lint-process.js';
 import { measure } from './measure.js';
 import { table } from '../table.js';
-import { tsconfigFor } from './tsconfig-for.js';
 
 type Setup = Job['setup'];
 
-/**
- * In this repository, the ESLint configurations of the examples import the plugin's source, which no user's
- * does.
- */
-const SKIPPED = /^(?:\..*|eslint\.config\..*|node_modules|dist|build|coverage|.*\.min\.js|.*\.d\.[cm]?ts)$/;
+const SKIPPED = /^(?:\..*|node_modules|dist|build|coverage|.*\.min\.js|.*\.d\.[cm]?ts)$/;
 
 const sourcesIn = (folder: string): string[] =>
   readdirSync(folder, { withFileTypes: true }).flatMap((entry) => {
@@ -35,65 +30,42 @@ export function inTemporaryFolder(use: (folder: string) => string): string {
 }
 
 /** A table of what each setup costs on the source files in a folder. */
-function compare(
-  title: string,
-  cwd: string,
-  setups: readonly Setup[],
-  { rounds, isWarm = false }: { rounds: number; isWarm?: boolean },
-) {
+function compare(title: string, cwd: string, setups: readonly Setup[], rounds: number) {
   const files = sourcesIn(cwd);
   if (files.length === 0) return `${title}: no source files.\n`;
-  return inTemporaryFolder((folder) => {
-    const tsconfig = tsconfigFor(files, folder);
-    const all = ['no rules', ...setups];
-    const usages = measure(
-      'lint-process.js',
-      all.map((setup) => ({ setup, cwd, files, tsconfig, isWarm })),
-      rounds,
-    );
-    const baseline = usages[0]?.time ?? NaN;
-    return table(
-      [
-        `${title} (${files.length} linted, ${isWarm ? 'warm' : 'whole process'})`,
-        'CPU ms',
-        'Ratio',
-        'Peak MiB',
-        'Reports',
-        'Not parsed',
-      ],
-      usages.map(({ time, memory, reports, unparsed }, index) => [
-        all[index] ?? '',
-        time.toFixed(0),
-        (time / baseline).toFixed(2),
-        memory.toFixed(0),
-        String(reports),
-        String(unparsed),
-      ]),
-    );
-  });
+  const all = ['no rules', ...setups];
+  const usages = measure(
+    'lint-process.js',
+    all.map((setup) => ({ setup, cwd, files })),
+    rounds,
+  );
+  const baseline = usages[0]?.time ?? NaN;
+  return table(
+    [
+      `${title} (${files.length} linted, whole process)`,
+      'CPU ms',
+      'Ratio',
+      'Peak MiB',
+      'Reports',
+      'Not parsed',
+    ],
+    usages.map(({ time, memory, reports, unparsed }, index) => [
+      all[index] ?? '',
+      time.toFixed(0),
+      (time / baseline).toFixed(2),
+      memory.toFixed(0),
+      String(reports),
+      String(unparsed),
+    ]),
+  );
 }
-
-/** The worst case: nearly every file of the examples has transactions, and half of them have mistakes. */
-export const benchPeers = (rounds: number) =>
-  [false, true]
-    .map((isWarm) =>
-      compare(
-        'Examples',
-        join(root, 'examples'),
-        ['this plugin', 'eslint-plugin-promise', 'no-floating-promises'],
-        { rounds, isWarm },
-      ),
-    )
-    .join('\n');
 
 /** The cost of loading the plugin. A run is short, so it takes more of them. */
 export const benchStartup = (rounds: number) =>
   inTemporaryFolder((folder) => {
     writeFileSync(join(folder, 'package.json'), '{}');
     writeFileSync(join(folder, 'add.js'), 'export const add = (a, b) => a + b;\n');
-    return compare('One JavaScript file without Kafka', folder, ['empty rules', 'this plugin'], {
-      rounds: rounds * 5,
-    });
+    return compare('One JavaScript file without Kafka', folder, ['empty rules', 'this plugin'], rounds * 5);
   });
 
 /** ESLint's own sources are the project. They are copied because nothing in node_modules is linted. */
@@ -102,5 +74,5 @@ export const benchNoKafka = (rounds: number) =>
     for (const name of ['lib', 'package.json']) {
       cpSync(join(root, 'node_modules', 'eslint', name), join(folder, name), { recursive: true });
     }
-    return compare('A project without Kafka', folder, ['empty rules', 'this plugin'], { rounds });
+    return compare('A project without Kafka', folder, ['empty rules', 'this plugin'], rounds);
   });

@@ -1,9 +1,9 @@
 // Measures what the plugin costs, as ratios of CPU time. Every measurement runs in a process of its own.
 //
-//   npm run bench -- [peers] [startup] [no-kafka] [wrapper] [installed] [growth]
+//   npm run bench -- [startup] [no-kafka] [installed] [growth]
 //     [--against REVISION] [--project FOLDER]... [--typed] [--edits] [--memory] [--rounds 3]
 //
-// Without arguments it runs the six parts. --project lints a repository, or each checkout in a folder that is
+// Without arguments it runs the four parts. --project lints a repository, or each checkout in a folder that is
 // not a repository itself; it writes nothing there and runs none of its code. --typed adds a type-checked
 // lint of each. --edits and --memory measure edits of its slowest file instead of the whole lint. --against
 // compares the part `installed` with another revision or a built checkout. The exit code is 1 if a larger
@@ -18,15 +18,12 @@ import { benchEdits, benchMemory } from './edits.js';
 import { COMPILED } from './measure.js';
 import { benchGrowth } from './growth.js';
 import { benchInstalled } from './installed.js';
-import { benchNoKafka, benchPeers, benchStartup } from './projects.js';
+import { benchNoKafka, benchStartup } from './projects.js';
 import { benchRepositories, checkoutsIn } from './repositories.js';
-import { benchWrapper } from './wrapper.js';
 
 const PARTS: Readonly<Record<string, (rounds: number, against?: string) => string>> = {
-  peers: benchPeers,
   startup: benchStartup,
   'no-kafka': benchNoKafka,
-  wrapper: benchWrapper,
   installed: benchInstalled,
   growth: benchGrowth,
 };

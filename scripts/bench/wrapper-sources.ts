@@ -1,12 +1,4 @@
-// A project whose files send through a wrapper. The wrapper also offers a transaction, which none of them
-// uses.
-
-import { mkdirSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { inTemporaryFolder } from './projects.js';
-import { benchRepositories } from './repositories.js';
-
-const SENDERS = 50;
+// A wrapper that offers a transaction, and a file that only sends through it.
 
 export const WRAPPER = `import { Kafka, type ProducerRecord, type Transaction } from 'kafkajs';
 
@@ -66,26 +58,3 @@ export class ${name} {
   }
 }
 `;
-
-const mainOf = (names: readonly string[]): string => `import { Bus } from './bus';
-${names.map((name) => `import { ${name} } from './${name}';`).join('\n')}
-
-const bus = new Bus();
-await bus.connect();
-export const services = [${names.map((name) => `new ${name}(bus)`).join(', ')}];
-`;
-
-export const benchWrapper = (rounds: number): string =>
-  inTemporaryFolder((parent) => {
-    const folder = join(parent, 'unused-transaction');
-    const names = Array.from({ length: SENDERS }, (_, index) => `Service${index}`);
-    const files = {
-      'package.json': JSON.stringify({ type: 'module', dependencies: { kafkajs: '2.2.4' } }),
-      'bus.ts': WRAPPER,
-      'main.ts': mainOf(names),
-      ...Object.fromEntries(names.map((name) => [`${name}.ts`, senderOf(name)])),
-    };
-    mkdirSync(folder);
-    for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, name), text);
-    return benchRepositories([folder], rounds, false);
-  });
