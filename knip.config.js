@@ -13,7 +13,7 @@ export default {
     'tests/taxonomy/changed-row.ts',
     'tests/programs/**/*.{js,cjs,mjs,ts}',
     'scripts/bench/*-process.ts',
-    'scripts/compare/count-steps.mjs',
+    'scripts/compare/*.mjs',
     'src/deferred.ts',
     '.eslint-doc-generatorrc.js',
     'examples/*/src/**/*.{js,ts}',
@@ -24,7 +24,7 @@ export default {
   vitest: {
     config: ['vitest.config.ts', 'tests/broker/vitest.config.ts', 'tests/configs/*.vitest.config.ts'],
   },
-  ignore: ['tests/programs/**', 'tests/fixtures/services/**', 'examples/setups/**', 'examples/ci/**'],
+  ignore: ['tests/programs/**', 'tests/fixtures/*services/**', 'examples/setups/**', 'examples/ci/**'],
   // tests/ has its own manifest, but is not a workspace: an install from git would fetch its packages.
   ignoreDependencies: [...Object.keys(tests.devDependencies), 'mdast', 'ajv'],
   ignoreBinaries: ['java', 'javac', 'mvn', 'patch'],

@@ -38,7 +38,7 @@ jobs:
           node-version: 22
           cache: npm
       - run: npm ci
-      - run: npm run --silent compare -- --against HEAD~1 | tee -a "$GITHUB_STEP_SUMMARY"
+      - run: npm run --silent compare -- services repositories --against HEAD~1 | tee -a "$GITHUB_STEP_SUMMARY"
         # Naming the shell turns on pipefail.
         shell: bash
 

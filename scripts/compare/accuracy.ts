@@ -34,9 +34,9 @@ function fixTable(reports: readonly Report[]): string {
   );
 }
 
-const labelText = ({ file, line, rule }: Label): string => `${file}:${line} ${rule}`;
+export const labelText = ({ file, line, rule }: Label): string => `${file}:${line} ${rule}`;
 
-const listing = (title: string, lines: readonly string[]): string[] =>
+export const listing = (title: string, lines: readonly string[]): string[] =>
   lines.length > 0 ? [`### ${title}: ${lines.length}\n`, codeBlock('text', lines)] : [];
 
 /** Each label takes the nearest remaining report of its rule in its file. Optional labels choose last. */

@@ -12,11 +12,14 @@ export interface Label {
   readonly optional?: boolean;
 }
 
-export interface Repository {
+export interface Source {
   /** As `owner/name`. */
   readonly name: string;
   readonly url: string;
   readonly commit: string;
+}
+
+export interface Repository extends Source {
   readonly labels: readonly Label[];
 }
 
@@ -25,7 +28,7 @@ const INPUTS = ['*.[jt]s', '*.[cm][jt]s', '*.[jt]sx', '*.json', '*.yaml', '*.git
 
 /** Finds a repository in `checkouts`, or else clones it. Throws unless it has the pinned sources. */
 export function checkoutOf(
-  { name, url, commit }: Repository,
+  { name, url, commit }: Source,
   checkouts: string | undefined,
   cache = CACHE,
 ): string {

@@ -7,23 +7,30 @@ import { root } from '../root.js';
 import { repositoryAccuracy, serviceAccuracy } from './accuracy.js';
 import { codeBlock } from './code-block.js';
 import { differencesText, type Comparison } from './differences.js';
+import { largeProjectFigures } from './large-figures.js';
+import { inPatchedCopy, measureLargeProject } from './large-projects.js';
+import LARGE_PROJECTS from './large-projects.json' with { type: 'json' };
 import { checkoutOf } from './repositories.js';
 import REPOSITORIES from './repositories.json' with { type: 'json' };
 import { runCheck, type CheckRun } from './run-check.js';
 import { checkServices, VARIANTS } from './services.js';
 
-const HELP = `Usage: npm run compare -- [options] [services] [repositories] [OWNER/NAME...]
+const HELP = `Usage: npm run compare -- [options] [services] [repositories] [large] [OWNER/NAME...]
 
 Runs the working tree's \`check\`, and prints its accuracy as Markdown. By default it checks:
 
-  services       the model-written services of tests/fixtures/services; needs no network
-  repositories   the public repositories of scripts/compare/repositories.json, of which
-                 OWNER/NAME selects one. Nothing of theirs is installed or run
+  services       the model-written services of tests/fixtures; needs no network
+  repositories   the public repositories of scripts/compare/repositories.json
+  large          the public projects of scripts/compare/large-projects.json, with transactions
+                 added to a copy; also prints time and memory, so use an idle machine
+
+OWNER/NAME selects one repository or large project. Nothing of theirs is installed or run.
 
 Options:
       --against REVISION   build that revision too, and print the reports, notes and fixes
                            that differ; also accepts the folder of a built checkout
       --checkouts FOLDER   take the repositories from FOLDER/OWNER+NAME instead of cloning
+      --slips              also check each large project with each of its planted mistakes
   -h, --help               show this help
 
 Clones and builds are kept in ${CACHE}.
@@ -48,9 +55,14 @@ function selectProjects(names: readonly string[], checkouts: string | undefined)
     name: repository.name,
     check: (build) => runCheck(build, checkoutOf(repository, checkouts)),
   }));
-  const all = [{ name: 'services', check: checkServices }, ...repositories];
+  const large = LARGE_PROJECTS.map((project): Project => ({
+    name: project.name,
+    check: (build) => inPatchedCopy(project, checkouts, (cwd) => runCheck(build, cwd)),
+  }));
+  const groups = new Map(Object.entries({ repositories, large }));
+  const all = [{ name: 'services', check: checkServices }, ...repositories, ...large];
   const selected = names.flatMap((name) => {
-    const found = name === 'repositories' ? repositories : all.find((project) => project.name === name);
+    const found = groups.get(name) ?? all.find((project) => project.name === name);
     if (!found) throw new Error(`There is no project "${name}".`);
     return found;
   });
@@ -58,9 +70,9 @@ function selectProjects(names: readonly string[], checkouts: string | undefined)
 }
 
 /** Checks the projects in turn, with progress. Those that fail are printed, and left out of the result. */
-async function checkEach<T>(
-  projects: readonly Project[],
-  check: (project: Project) => Promise<T>,
+async function checkEach<P extends { readonly name: string }, T>(
+  projects: readonly P[],
+  check: (project: P) => Promise<T>,
 ): Promise<T[]> {
   const results: T[] = [];
   const failures: string[] = [];
@@ -87,9 +99,15 @@ async function printDifferences(projects: readonly Project[], oldBuild: string):
   if (comparisons.length > 0) console.log(differencesText(comparisons));
 }
 
-async function printAccuracy(projects: readonly Project[]): Promise<void> {
+async function printAccuracy(
+  projects: readonly Project[],
+  checkouts: string | undefined,
+  triesSlips: boolean,
+): Promise<void> {
+  const large = LARGE_PROJECTS.filter(({ name }) => projects.some((project) => project.name === name));
+  const others = projects.filter(({ name }) => !large.some((project) => project.name === name));
   const runs = new Map(
-    await checkEach(projects, async ({ name, check }) => [name, await check(root)] as const),
+    await checkEach(others, async ({ name, check }) => [name, await check(root)] as const),
   );
   const services = runs.get('services');
   const repositories = REPOSITORIES.flatMap((repository) => {
@@ -98,6 +116,10 @@ async function printAccuracy(projects: readonly Project[]): Promise<void> {
   });
   if (services) console.log(serviceAccuracy(VARIANTS, services));
   if (repositories.length > 0) console.log(repositoryAccuracy(repositories));
+  const largeRuns = await checkEach(large, (project) =>
+    measureLargeProject(root, project, checkouts, triesSlips),
+  );
+  if (largeRuns.length > 0) console.log(largeProjectFigures(largeRuns));
 }
 
 try {
@@ -106,12 +128,14 @@ try {
     options: {
       against: { type: 'string' },
       checkouts: { type: 'string' },
+      slips: { type: 'boolean', default: false },
       help: { type: 'boolean', short: 'h' },
     },
   });
+  if (values.slips && values.against !== undefined) throw new Error('--slips does not work with --against.');
   const projects = selectProjects(positionals, values.checkouts);
   if (values.help) console.log(HELP);
-  else if (values.against === undefined) await printAccuracy(projects);
+  else if (values.against === undefined) await printAccuracy(projects, values.checkouts, values.slips);
   else await printDifferences(projects, buildOf(values.against));
 } catch (error) {
   console.error(`compare: ${messageOf(error)}\nTry: npm run compare -- --help`);

@@ -1,5 +1,5 @@
-// The model-written services of tests/fixtures/services. Each is correct, and its slips.json lists edits that
-// plant one mistake each.
+// The model-written services of tests/fixtures. Each is correct, and its slips.json lists edits that plant
+// one mistake each.
 
 import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -24,20 +24,34 @@ export interface Variant {
   readonly slip?: Slip;
 }
 
-const SERVICES = path.join(root, 'tests/fixtures/services');
+const servicesIn = (folder: string): string[] =>
+  readdirSync(path.join(root, 'tests/fixtures', folder), { withFileTypes: true })
+    .filter((entry) => entry.isDirectory())
+    .map(({ name }) => name);
 
-export const VARIANTS: readonly Variant[] = readdirSync(SERVICES, { withFileTypes: true })
-  .filter((entry) => entry.isDirectory())
-  .flatMap(({ name: service }) => {
-    const slips = JSON.parse(readFileSync(path.join(SERVICES, service, 'slips.json'), 'utf8')) as Slip[];
+/** These have as much code around their transactions as a service in production. */
+export const LARGE_SERVICES: readonly string[] = servicesIn('large-services');
+
+const sourcesOf = (service: string): string =>
+  path.join(
+    root,
+    'tests/fixtures',
+    LARGE_SERVICES.includes(service) ? 'large-services' : 'services',
+    service,
+  );
+
+export const VARIANTS: readonly Variant[] = [...servicesIn('services'), ...LARGE_SERVICES].flatMap(
+  (service) => {
+    const slips = JSON.parse(readFileSync(path.join(sourcesOf(service), 'slips.json'), 'utf8')) as Slip[];
     return [
       { folder: service, service },
       ...slips.map((slip) => ({ folder: `${service}+${slip.name}`, service, slip })),
     ];
-  });
+  },
+);
 
 function writeVariant({ folder, service, slip }: Variant, parent: string): void {
-  cpSync(path.join(SERVICES, service), path.join(parent, folder), { recursive: true });
+  cpSync(sourcesOf(service), path.join(parent, folder), { recursive: true });
   if (!slip) return;
   const file = path.join(parent, folder, slip.file);
   const text = readFileSync(file, 'utf8').replaceAll('\r\n', '\n');
@@ -48,11 +62,14 @@ function writeVariant({ folder, service, slip }: Variant, parent: string): void 
   );
 }
 
-/** Checks all variants in one process. Each is a package of its own. */
-export async function checkServices(build: string): Promise<CheckRun> {
+/** Checks the variants in one process. Each is a package of its own. */
+export async function checkServices(
+  build: string,
+  variants: readonly Variant[] = VARIANTS,
+): Promise<CheckRun> {
   const parent = mkdtempSync(path.join(tmpdir(), 'services-'));
   try {
-    for (const variant of VARIANTS) writeVariant(variant, parent);
+    for (const variant of variants) writeVariant(variant, parent);
     return await runCheck(build, parent);
   } finally {
     rmSync(parent, { recursive: true });
