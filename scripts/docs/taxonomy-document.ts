@@ -65,17 +65,6 @@ const ROW_HEAD = [
   'Platformatic: `apiId`, class',
 ];
 
-const TRANSACTIONAL_OPERATIONS = 'init, begin, send, sendOffsets, commit, abort';
-
-function kafkaCells(row: Row): string[] {
-  return [
-    code(row.id),
-    row.protocolName === null ? '–' : `${code(row.protocolName)} (${row.protocolCode ?? ''})`,
-    row.extends === null ? '–' : code(row.extends),
-    list([...row.raisedBy]).replace(TRANSACTIONAL_OPERATIONS, 'init–abort'),
-  ];
-}
-
 function overrideCells({ clients, rows: ids, field, category, reason }: CategoryOverride): string[] {
   const errors = ids?.map(code).join(' or ') ?? 'Any';
   return [
@@ -107,7 +96,7 @@ export function taxonomyDocument(): Promise<string> {
 
 The rules take each error's category from these tables, apart from a few [overrides](#overrides). The categories are those of
 [KIP-1050](https://cwiki.apache.org/confluence/display/KAFKA/KIP-1050%3A+Consistent+error+handling+for+Transactions).
-To look up one error by any of its names, run [\`npx --no -- kafka-transactions taxonomy NAME\`](../cli.md#taxonomy).
+To look up one error by any of its names, run [\`npx --no -- kafka-transactions taxonomy NAME\`](../cli.md#taxonomy). That also prints its protocol code, its superclasses and the operations that raise it.
 
 ## Categories
 
@@ -158,12 +147,6 @@ ${table(['Client', 'Errors', 'Category', 'Reason'], CATEGORY_OVERRIDES.map(overr
   always false; its \`type\` is the name of the code, or -1 where the code has no name or several.
 - node-rdkafka's \`isFatal\`, \`isRetriable\` and \`isTxnRequiresAbort\` exist only on errors of init, sendOffsets, commit and abort.
 - Platformatic wraps a broker's \`ProtocolError\` in a \`ResponseError\` or \`MultipleErrors\`. Use \`findBy\` to find it.
-
-## Protocol codes and superclasses
-
-"init–abort" stands for ${TRANSACTIONAL_OPERATIONS}.
-
-${table(['Error', 'In the protocol', 'Extends', 'Raised by'], rows.map(kafkaCells))}
 
 ## Known issues
 

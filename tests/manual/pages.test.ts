@@ -259,9 +259,10 @@ describe('README.md', () => {
   const text = textOf('README.md');
   const section = text.slice(text.indexOf('## Three mistakes'), text.indexOf('## What to do'));
   const rules = [...section.matchAll(/\]\(docs\/rules\/(.+?)\.md\)/g)].map(([, rule = '']) => rule);
-  const [configuration, ...snippets] = blocks
+  const [resend = '', configuration, ...otherMistakes] = blocks
     .filter(({ language }) => language === 'js')
     .map(({ code }) => code);
+  const snippets = [resend, ...otherMistakes];
 
   /** An ESLint with the README's configuration, in a folder with nothing else but these files. */
   function eslintWith(files: Readonly<Record<string, string>>, fix = false): ESLint {
@@ -294,6 +295,14 @@ describe('README.md', () => {
     expect(reported).toEqual(rules.map((rule) => [`kafka-transactions/${rule}`]));
   });
 
+  it('shows the report for its first example, without the source lines', async () => {
+    const { out } = await invoked(['check'], project({ 'orders.js': resend }));
+    const report = blocks.find(({ language }) => language === 'text')?.code;
+
+    expect(report).toContain('no-transactional-send-retry');
+    expect(out.replaceAll(/^.* │.*\n/gm, '')).toContain(report);
+  });
+
   it('shows what --fix does, after which there is no report', async () => {
     const [{ before, after } = { before: '', after: '' }, ...others] = changesIn('README.md');
 
@@ -305,7 +314,7 @@ describe('README.md', () => {
 
   it('has a hook and a CI step that fail on a mistake in TypeScript, even without its parser', async () => {
     const folder = project({
-      'a.ts': snippets[0] ?? '',
+      'a.ts': resend,
       'eslint.config.mjs':
         configuration
           ?.replaceAll(/.*tseslint.*/g, '')

@@ -64,9 +64,11 @@ export interface Observer extends Partial<EngineEvents> {
   created?(event: Creation): void;
   /** A consumer is made. Also raised while code runs without findings. */
   createdConsumer?(event: Creation): void;
+  /** A method of the client is called. */
   called?(event: ClientCall): void;
   /** A method of another client is called. */
   calledForeign?(event: Omit<ClientCall, 'method' | 'producer'>, operation: Operation): void;
+  /** An operation is about to run. */
   operation?(event: OperationEvent): void;
   /** The path has gone on to other work, and the error is no longer tracked. */
   abandoned?(state: State, error: ErrorRecord, all: readonly ErrorRecord[]): void;
@@ -78,6 +80,7 @@ export interface Observer extends Partial<EngineEvents> {
   /** An operation has failed, and the state has its error. */
   raised?(state: State, error: ErrorRecord): void;
 
+  /** A path leaves its entry point. */
   exit?(exit: Exit): void;
   /** All entry points have run. */
   finish?(): void;
