@@ -88,6 +88,15 @@ function promisify(fn) {
 function promisified(fn, ...args) {
   return promisify(fn)(...args);
 }
+function callOnce(fn) {
+  let isCalled = false;
+  let result;
+  return (...args) => {
+    if (isCalled) return result;
+    isCalled = true;
+    return (result = fn(...args));
+  };
+}
 function withResolvers() {
   let resolve, reject;
   const promise = new Promise((a, b) => ([resolve, reject] = [a, b]));
@@ -113,6 +122,7 @@ export const PROMISE_MODELS: Readonly<Record<string, string>> = {
   'Promise.withResolvers': 'withResolvers',
   'util:promisify': 'promisify',
   'bluebird:promisify': 'promisify',
+  callOnce: 'callOnce',
   promisified: 'promisified',
   'timers/promises:setTimeout': 'sleep',
   'timers/promises:setImmediate': 'immediate',

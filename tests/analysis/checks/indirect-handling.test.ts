@@ -116,3 +116,17 @@ export async function rollBack(producer: Producer) {
     twins('a retry of abortable errors', program, "=== 'fatal'", "!== 'retriable'"),
   ]);
 });
+
+describe('a callback that is wrapped in once()', () => {
+  const program = (reaction: string) => `import _ from 'lodash';
+import type { Producer } from 'node-rdkafka';
+export function publish(producer: Producer) {
+  producer.beginTransaction((failure) => {
+    if (failure) process.exit(1);
+    producer.commitTransaction(5000, _.once((error) => { if (error) ${reaction}; })); ${HERE}
+  });
+}`;
+  itTellsApart('require-application-recoverable-path', [
+    twins('one that only logs', program, 'console.error(error)', 'process.exit(1)'),
+  ]);
+});
