@@ -3,12 +3,12 @@ import { cell } from '../domain/heap.js';
 import { digest, isTracked, reachable } from '../domain/reachability.js';
 import { contains } from '../domain/sites.js';
 import { returning, type Outcome } from '../domain/state.js';
-import { Flag, isNullish, nameIn, rootsOf, type Value } from '../domain/values.js';
+import { fieldNameOf, Flag, isNullish, nameIn, partsOf, rootsOf, type Value } from '../domain/values.js';
 import { allocate, appendRow, elementsOf } from '../engine/collections.js';
 import { endPath } from '../engine/limits.js';
 import type { Invocation, Machine, Native } from '../engine/machine.js';
 import { outcomesOf } from '../engine/objects.js';
-import { observe } from '../engine/promises.js';
+import { isCallResult, observe } from '../engine/promises.js';
 import { forgetWrites } from '../engine/calls/skipped-effects.js';
 import { callUnknown, isRelevant } from '../engine/calls/unknown-calls.js';
 import { isModelCode } from '../project/project.js';
@@ -58,6 +58,16 @@ export const INTRINSICS: ReadonlyMap<string, Native> = new Map<string, Native>([
   ['unknown', (m, call) => callUnknown(m, m.values.term('unknown'), call, true)],
   // Whether a value comes from code that the analysis cannot see.
   ['isUnknown', computing((m, _, value) => m.values.constant(value.kind === 'term'))],
+  // Whether unknown code has made a value from an error's message, as `errors.internal(error.message)` does.
+  [
+    'isRewordedError',
+    computing((m, _, value) =>
+      m.values.constant(
+        isCallResult(value) &&
+          partsOf(value).some((part) => part.taint !== 0 && fieldNameOf(part) === 'message'),
+      ),
+    ),
+  ],
   // Stops following the path, so that nothing after it is reported.
   ['endPath', (m, call) => endPath(m, call, 'model')],
   // Whether the calling file's package depends on an earlier major version of a package.

@@ -130,3 +130,19 @@ export function publish(producer: Producer) {
     twins('one that only logs', program, 'console.error(error)', 'process.exit(1)'),
   ]);
 });
+
+describe('an error that a package converts for async.retry', () => {
+  const program = (conversion: string) => `import async from 'async';
+import { internalError, onlyIfQueueFull } from 'toolbox';
+import type { Producer } from 'node-rdkafka';
+export function publish(producer: Producer, value, done) {
+  const send = (next) => { try { producer.produce('t', null, value); } catch (error) { return next(${conversion}); } next(); };
+  producer.beginTransaction((failure) => {
+    if (failure) process.exit(1);
+    async.retry(3, send, (error) => (error ? process.exit(1) : producer.commitTransaction(5000, done))); ${HERE}
+  });
+}`;
+  itTellsApart('no-transactional-send-retry', [
+    twins('a new error with its message', program, 'internalError(error.message)', 'onlyIfQueueFull(error)'),
+  ]);
+});

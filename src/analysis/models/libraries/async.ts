@@ -18,7 +18,7 @@ async function run(task, args) {
     outcome.values = values;
   });
   if (!outcome.values) return [value];
-  if (outcome.error) throw outcome.error;
+  if (isRewordedError(outcome.error) || outcome.error) throw outcome.error;
   // Unknown code is taken to pass one value, so that the next task still finds its callback.
   return isUnknown(outcome.values.length) ? [outcome.values[0]] : outcome.values;
 }
