@@ -137,9 +137,10 @@ import { internalError, onlyIfQueueFull } from 'toolbox';
 import type { Producer } from 'node-rdkafka';
 export function publish(producer: Producer, value, done) {
   const send = (next) => { try { producer.produce('t', null, value); } catch (error) { return next(${conversion}); } next(); };
-  producer.beginTransaction((failure) => {
+  // The report belongs on the retry, but the callback of this call is taken for a general helper.
+  producer.beginTransaction((failure) => { ${HERE}
     if (failure) process.exit(1);
-    async.retry(3, send, (error) => (error ? process.exit(1) : producer.commitTransaction(5000, done))); ${HERE}
+    async.retry(3, send, (error) => (error ? process.exit(1) : producer.commitTransaction(5000, done)));
   });
 }`;
   itTellsApart('no-transactional-send-retry', [

@@ -38,8 +38,9 @@ export function recordLostErrors({ m }: CheckContext, escapes: Map<Site, Escape>
     },
     calledUnknown(callee, { state, site: { caller } }) {
       const candidate = caller && candidates.get(caller);
-      if (caller && candidate?.callback === callee && state.errors.length > 0)
+      if (caller && candidate?.callback === callee && state.errors.length > 0) {
         escapes.set(caller, candidate.escape);
+      }
     },
   };
 }

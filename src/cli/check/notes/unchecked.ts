@@ -48,8 +48,9 @@ function importNotes(place: Place, transacting: readonly string[]): Note[] {
     if (
       path === undefined ||
       !transacting.some((one) => modulePathOf(one).endsWith(path) && areInRelatedPackages(file, one))
-    )
+    ) {
       return [];
+    }
     const target = resolveSpecifier(specifier, file, root);
     if (!isMissing(target)) return [];
     const line = lineOfImport(place, specifier);

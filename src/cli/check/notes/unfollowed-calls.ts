@@ -75,7 +75,10 @@ function pointsTo(source: Source, call: TSESTree.CallExpression, file: string, t
   );
 }
 
-/** Tests the text before the name at `offset` for what {@link pointsTo} needs, which spares parsing most files. */
+/**
+ * Tests the text before the name at `offset` for what {@link pointsTo} needs, which spares parsing most
+ * files.
+ */
 function mayPointTo(text: string, offset: number, target: string): boolean {
   if (text[offset - 1] !== '.') return text.includes(`/${parse(modulePathOf(target)).base}`);
   const words = text.slice(Math.max(0, offset - 120), offset).match(/[\w$-]+/g) ?? [];
