@@ -3,7 +3,7 @@
 //   npm run bench -- [startup] [no-kafka] [installed] [growth]
 //     [--against REVISION] [--project FOLDER]... [--typed] [--edits] [--memory] [--rounds 3]
 //
-// Without arguments it runs the four parts. --project lints a repository, or each checkout in a folder that is
+// Without arguments it runs all parts. --project lints a repository, or each checkout in a folder that is
 // not a repository itself; it writes nothing there and runs none of its code. --typed adds a type-checked
 // lint of each. --edits and --memory measure edits of its slowest file instead of the whole lint. --against
 // compares the part `installed` with another revision or a built checkout. The exit code is 1 if a larger

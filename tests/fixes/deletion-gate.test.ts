@@ -3,7 +3,12 @@
  * condition.
  */
 import { describe, expect, it } from 'vitest';
+import { analyse } from '../../src/analysis/index.js';
+import type { FixContext } from '../../src/fixes/candidate.js';
+import { isSafeDeletion } from '../../src/fixes/deletion-gate.js';
+import { removed } from '../../src/fixes/editing/change.js';
 import { messagesOf } from '../harness/lint.js';
+import { sourceOf } from '../harness/source-of.js';
 import { confluent, kafkajs, rdkafka } from '../rules/clients.js';
 
 /** A name, a part of the program, and what takes its place. */
@@ -124,6 +129,17 @@ describe('making a branch the default', () => {
   ]);
 });
 
+/** Asks the gate directly, because other conditions of an autofix would hide a gate that allows too much. */
+function mayDelete(code: string, statement: string): boolean {
+  const sourceCode = sourceOf(code);
+  const analysis = analyse(sourceCode);
+  const [finding] = analysis.findings;
+  if (!finding) throw new Error('The program has no mistake');
+  const context: Partial<FixContext> = { sourceCode, analysis, finding, parse: sourceOf };
+  const start = code.indexOf(statement);
+  return isSafeDeletion(context as FixContext, [removed([start, start + statement.length])]);
+}
+
 describe('the gate', () => {
   it.each([
     ['a log line on the console', '', "console.warn('Timed out', attempt);", true],
@@ -158,5 +174,13 @@ describe('the gate', () => {
     ],
   ])('judges the deletion of %s', (_, head, between, isAllowed) => {
     expect(hasAutofix(RETRY_RULE, head + RESEND.replace('BETWEEN', between))).toBe(isAllowed);
+  });
+
+  it.each([
+    ['a log line', "console.warn('Timed out');", true],
+    ['a metric', "metrics.increment('timeouts');", false],
+    ['a write', 'record.attempts += 1;', false],
+  ])('judges the deletion of %s by itself', (_, statement, isAllowed) => {
+    expect(mayDelete(RESEND.replace('BETWEEN', statement), statement)).toBe(isAllowed);
   });
 });
