@@ -2,11 +2,13 @@
  * In a large package, nearly every file imports its way to Kafka, if only through a file of types. These tests
  * tell the files that are close to a transaction from the others.
  */
-import { onceByKey } from '../../support/memoize.js';
+import { lazy, onceByKey } from '../../support/memoize.js';
 import { reachableFrom } from '../../support/work-list.js';
+import { perEpoch } from '../project/epoch.js';
 import { readSource } from '../project/file-system.js';
-import { sourcesNear } from '../project/package-index.js';
+import { importersOf, sourcesNear } from '../project/package-index.js';
 import { loadModule } from '../project/parse.js';
+import { hasComputedImport } from '../project/scan.js';
 import { importsClient, isBarrel } from '../project/source-files.js';
 import { reachOf } from './reach.js';
 import { dependenciesOf, isCandidate, reachesKafka } from './roots.js';
@@ -20,6 +22,8 @@ const MAX_TOP_LEVEL = 3_000;
 
 const CREATES_CLIENT = /\.(?:producer|consumer)\(|\bnew [\w$.]*(?:Kafka|Producer|Consumer)\b/;
 
+const isIndex = (file: string): boolean => isBarrel(file) || /\bindex\.\w+$/.test(file);
+
 export const isInLargePackage = (file: string, root: string): boolean =>
   sourcesNear(file, root).length > MAX_SMALL_FILES;
 
@@ -31,6 +35,30 @@ export const isDistantCaller = (file: string, root: string): boolean =>
 /** Whether a file has a very long top level, and nothing to do with Kafka. */
 export const isBulkData = (file: string, { root, parser }: ProjectScope): boolean =>
   !reachesKafka(file, root) && (loadModule(file, parser)?.main.instructionCount ?? 0) > MAX_TOP_LEVEL;
+
+/** Whether a file has a router, but no application, error handler, producer or import of a computed path. */
+const isPlainRouter = perEpoch((file): boolean => {
+  const text = readSource(file) ?? '';
+  return (
+    /\bRouter\(/.test(text) &&
+    !/\bexpress\(\)|\bnew Koa\b|\(\s*_?e(?:rr|rror)?\b[^()]*,[^()]*,[^()]*,|\bawait next\(/.test(text) &&
+    !CREATES_CLIENT.test(text) &&
+    !hasComputedImport(text)
+  );
+});
+
+/**
+ * A test of whether a file is a router that neither mounts `linted` nor is imported by it. Without it, the search
+ * for a route's error handlers would execute all routers again for each route.
+ */
+export function otherRoutersOf(linted: string, root: string): (file: string) => boolean {
+  const related = lazy(() => {
+    const passesOn = (file: string): boolean => file === linted || isPlainRouter(file) || isIndex(file);
+    const mounting = reachableFrom([linted], (file) => (passesOn(file) ? importersOf(file, root) : []));
+    return new Set([...mounting, ...dependenciesOf(linted, root)]);
+  });
+  return (file) => isPlainRouter(file) && !related().has(file);
+}
 
 /**
  * A test of whether an export of a file that depends on Kafka may be a client or a publisher. Any other import,
@@ -50,7 +78,6 @@ export const mayExportClient = perScope((scope) => {
   });
   return onceByKey((file: string): boolean => {
     if (!isInLargePackage(file, root) || importsClient(file, root)) return true;
-    const isIndex = (other: string): boolean => isBarrel(other) || /\bindex\.\w+$/.test(other);
     const near = reachableFrom([file], (at) => (at === file || isIndex(at) ? dependenciesOf(at, root) : []));
     return [...near].some(hasClient);
   });

@@ -99,7 +99,8 @@ export const mayUseRecipient = (file: string, code: string, scope: ProjectScope)
   recipientsOf(scope)(file).some(
     ({ functions, isFunction }) => isFunction || functions.some((name) => mayCall(code, name)),
   ) ||
-  (code.includes('catch') && injectableNames(scope)(file).some((name) => mayCall(code, name)));
+  (code.includes('catch') &&
+    recipientsOf(scope)(file).some(({ methods }) => methods.some((name) => mayCall(code, name))));
 
 /**
  * Whether the subject may get an object with a transacting member from `other`, and call that member or pass

@@ -1,4 +1,4 @@
-import type { SourceFile } from '../source-file.js';
+import type { ParsedFile, SourceFile } from '../source-file.js';
 
 /** A file as the analysis sees it. */
 export interface Place {
@@ -6,6 +6,8 @@ export interface Place {
   readonly file: string;
   readonly root: string;
   readonly source: SourceFile;
+  /** The file as it was analysed, if it was. */
+  readonly linted?: ParsedFile | undefined;
 }
 
 export const lineOfImport = ({ source }: Place, specifier: string): number =>

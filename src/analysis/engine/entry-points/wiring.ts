@@ -141,9 +141,11 @@ export class Wiring {
     let steps = 0;
     m.wiring = this;
     for (const module of this.files.flatMap((file) => m.project.load(file) ?? [])) {
-      m.fuel = MAX_STEPS;
+      // A long top level must run to its end, where the error handler is registered.
+      const grant = MAX_STEPS + 2 * module.main.instructionCount;
+      m.fuel = grant;
       this.#runFile(module);
-      steps += MAX_STEPS - m.fuel;
+      steps += grant - m.fuel;
     }
     m.fuel = MAX_STEPS;
     if (!this.files.includes(m.project.linted.file)) m.models.resolveServices(m);

@@ -17,7 +17,7 @@ export const COSTLY_STEPS = {
   /** The same for a distant caller, for a search for dependencies, and in a costly run. */
   minorEntryPoint: 600,
   /** All entry points of a file. */
-  run: 20_000,
+  run: 30_000,
 };
 
 /** How much of an entry point is pruned, besides its costly loops. Each stage includes those before it. */

@@ -104,7 +104,7 @@ export class UncheckedTransactions {
     const { name, text, config } = source;
     const file = realPathOf(source.path);
     const root = projectRootOf(file, realPathOf(contextOf(source).cwd));
-    const place = { name, file, root, source };
+    const place = { name, file, root, source, linted };
     const { crossFile } = settingsOf(config.settings[SETTINGS_KEY]);
     const isKafkaProject = hasClientDependency(file, root);
     const analysis = linted && analysisOf(linted.sourceCode, linted.context);

@@ -137,7 +137,7 @@ export function unfollowedCalls(
   const found: (UnfollowedCall & { readonly isCertain: boolean })[] = [];
   /** A file that is seen to call a function makes its other calls of it on paths that were not explored. */
   const traced = new Set<string>();
-  for (const [file, { source }] of files) {
+  for (const [file, { source, linted }] of files) {
     const { text } = source;
     const isCandidate =
       TRANSACTIONAL_SEND.test(text) ||
@@ -148,7 +148,7 @@ export function unfollowedCalls(
           !ambiguous.has(name) || own.some((target) => target === file || mayPointTo(text, index, target))
         );
       });
-    const parsed = isCandidate ? parseSourceFile(source) : undefined;
+    const parsed = isCandidate ? (linted ?? parseSourceFile(source)) : undefined;
     if (!parsed || 'failure' in parsed) continue;
     const { sourceCode } = parsed;
     walk(sourceCode.ast, sourceCode.visitorKeys, (node) => {

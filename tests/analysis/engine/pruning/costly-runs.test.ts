@@ -1,0 +1,141 @@
+/* A costly run drops paths, and still finds the mistakes. Work is counted, not timed. */
+import { describe, expect, it } from 'vitest';
+import { analyse } from '../../../../src/analysis/index.js';
+import { checked } from '../../../cli/checked.js';
+import { invoked } from '../../../cli/invoked.js';
+import { sourceOf } from '../../../harness/source-of.js';
+import { KAFKA_MODULE, TestProject } from '../../project/project.js';
+import { ABORT, KAFKAJS, transaction } from '../../twins.js';
+import { withCostlySteps } from './costly-steps.js';
+
+const times = (length: number, make: (n: number) => string): string =>
+  Array.from({ length }, (_, n) => make(n)).join('\n');
+
+const SEND = "await tx.send({ topic: 't', messages });";
+const publisher = (send = SEND): string => `${KAFKAJS}
+  let producer;
+  async function publish(messages) {
+    try {
+      if (!producer) { producer = make(); await producer.connect(); }
+      const tx = await producer.transaction();
+      try { ${send} } catch (error) { ${ABORT} throw error; }
+      await tx.commit();
+    } catch (error) {
+      producer = undefined;
+      throw error;
+    }
+  }`;
+
+const flags = (count: number): string => times(count, (n) => `let flag${n} = false;`);
+const toggles = (count: number): string =>
+  times(
+    count,
+    (n) =>
+      `if (flag${n}) console.log(${n}); try { await source.step${n}(); flag${n} = false; } catch { flag${n} = true; }`,
+  );
+const ATTEMPT = 'try { await publish(await source.next()); } catch (error) { console.warn(error); }';
+
+const CALLERS = {
+  'a loop': `export async function run(source) { ${flags(3)} while (source.isOpen()) { ${toggles(3)} ${ATTEMPT} } }`,
+  'a recursion': `export async function run(source) { ${flags(2)} ${toggles(2)}
+    try { await publish(await source.next()); } catch { await run(source.left()); await run(source.right()); await run(source.rest()); } }`,
+  'nested calls': `async function level0(source) { ${ATTEMPT} }
+    ${times(3, (n) => `async function level${n + 1}(source) { await level${n}(source); await level${n}(source); }`)}
+    export const run = (source) => level3(source);`,
+};
+
+describe.each(Object.entries(CALLERS))('a transaction in %s', (_, caller) => {
+  it('takes less than half of the steps, and reaches no limit', () => {
+    const source = sourceOf(`${publisher()} ${caller}`);
+    const { budget, findings, limits } = analyse(source);
+
+    expect([...findings, ...limits].map(({ kind }) => kind)).toEqual([]);
+    expect(budget.spent).toBeLessThan(withCostlySteps(Infinity, () => analyse(source).budget.spent) / 2);
+  });
+
+  it('has its resend reported', () => {
+    const { findings } = analyse(sourceOf(`${publisher(`try { ${SEND} } catch { ${SEND} }`)} ${caller}`));
+
+    expect(findings.map(({ kind }) => kind)).toContain('resend');
+  });
+});
+
+it('drops no path of a small program', () => {
+  expect(analyse(sourceOf(publisher())).prunedFunctions).toEqual([]);
+});
+
+it('joins the forks inside one expression', () => {
+  const { budget, limits } = analyse(
+    sourceOf(`${publisher()}
+    const HEX = [];
+    for (let n = 0; n < 256; n++) HEX.push(n.toString(16).padStart(2, '0'));
+    const idOf = (bytes) => ${times(16, (n) => `HEX[bytes[${n}]] +`)} '';
+    export const run = (bytes) => publish([{ key: idOf(bytes), value: '' }]);`),
+  );
+
+  expect(limits).toEqual([]);
+  expect(budget.spent).toBeLessThan(20_000);
+});
+
+it('has `explain` name the functions with dropped paths', async () => {
+  const code = `${publisher()}\n${CALLERS['a loop']}`;
+  const { out } = await invoked(['explain', 'relay.js'], new TestProject({ 'relay.js': code }).root);
+
+  expect(out.split('so reports may be missing:\n')[1]).toContain(
+    `relay.js:${publisher().split('\n').length + 1}`,
+  );
+  expect(out).not.toContain('Nothing stopped');
+});
+
+it.each([
+  ['an autofix', '', { fix: {} }],
+  [
+    'an editor fix, if paths were dropped',
+    CALLERS['a loop'],
+    { suggestions: [{ tier: 'partial', description: expect.stringContaining('too many paths') as unknown }] },
+  ],
+])('offers %s', async (_, caller, expected) => {
+  const { root } = new TestProject({
+    'relay.js': `${publisher()} ${caller}
+      const other = make();
+      await other.connect();
+      export async function cancel() {
+        try {
+          const tx = await other.transaction();
+          try { await tx.abort(); } catch { await tx.abort(); }
+        } catch { process.exit(1); }
+      }`,
+  });
+  const { reports } = await checked(root);
+
+  expect(reports.filter(({ rule }) => rule === 'no-abortable-handling-around-abort')).toMatchObject([
+    expected,
+  ]);
+});
+
+describe('a caller that runs out of steps after a checked transaction', () => {
+  /** Constructors are never skipped. `new Part0()` runs 2 ** 10 of them. */
+  const BUSYWORK = `${times(10, (n) => `class Part${n} { constructor(value) { new Part${n + 1}(value); new Part${n + 1}(value); } }`)}
+    class Part10 { constructor(value) { ${'value.size + 1;'.repeat(100)} } }`;
+  const project = (): TestProject =>
+    new TestProject({
+      'publish.js': `${KAFKA_MODULE} export async function publish(messages) { ${transaction()} }`,
+      'main.js': `import { publish } from './publish.js';
+        export async function run(messages) { await publish(messages); new Part0(messages); }
+        ${BUSYWORK}`,
+    });
+
+  it('gets a note and no error', async () => {
+    const { code, reports, notes } = await checked(project().root, 'main.js');
+
+    expect({ code, reports, notes }).toMatchObject({
+      code: 0,
+      reports: [],
+      notes: [{ line: 2, reason: 'step-limit' }],
+    });
+  });
+
+  it('fails with --error-on-unchecked', async () => {
+    expect((await checked(project().root, 'main.js', '--error-on-unchecked')).code).toBe(1);
+  });
+});

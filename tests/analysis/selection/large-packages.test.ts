@@ -1,0 +1,198 @@
+/* A large package costs little beyond its transactions and their callers. Work is counted, not timed. */
+import { readFileSync } from 'node:fs';
+import { describe, expect, it } from 'vitest';
+import { analysisOf, skipReasonOf } from '../../../src/analysis/index.js';
+import { asOneRun } from '../../../src/analysis/project/epoch.js';
+import { checked } from '../../cli/checked.js';
+import { sourceOf } from '../../harness/source-of.js';
+import { KAFKA_MODULE, TestProject } from '../project/project.js';
+import { transaction } from '../twins.js';
+
+type Files = Record<string, string>;
+
+const PUBLISHER = `${KAFKA_MODULE}
+  let tail = producer.connect();
+  async function run(messages) { ${transaction()} }
+  export function publish(messages) {
+    const result = tail.then(() => run(messages));
+    tail = result.catch(() => {});
+    return result;
+  }`;
+
+const times = <T>(length: number, make: (n: number) => T): T[] => Array.from({ length }, (_, n) => make(n));
+
+const filesOf = (count: number, name: string, make: (n: number) => string): Files =>
+  Object.fromEntries(times(count, (n) => [`${name}${n}.js`, make(n)]));
+
+const retried = (call: string): string => `try { await ${call}; } catch { await ${call}; }`;
+
+/** The steps and the findings of each file that is selected. */
+function analysed(
+  files: Files,
+  names = Object.keys(files),
+): Promise<Record<string, { steps: number; kinds: string[] }>> {
+  const project = new TestProject(files);
+  return asOneRun(() =>
+    Object.fromEntries(
+      names.flatMap((name) => {
+        const context = { filename: project.path(name), cwd: project.root, settings: {} };
+        const text = readFileSync(context.filename, 'utf8');
+        if (skipReasonOf({ text } as ReturnType<typeof sourceOf>, context)) return [];
+        const { budget, findings = [], limits = [] } = analysisOf(sourceOf(text), context) ?? {};
+        return [
+          [name, { steps: budget?.spent ?? NaN, kinds: [...findings, ...limits].map(({ kind }) => kind) }],
+        ];
+      }),
+    ),
+  );
+}
+
+/** All routes are in one import cycle with the publisher. The first three use it, and one of those retries. */
+const service = (count: number): Files => ({
+  'kafka.js': `import './routes.js'; ${PUBLISHER}`,
+  'routes.js': times(count, (n) => `import './route${n}.js';`).join('\n'),
+  'app.js': `import express from 'express';
+    const app = express();
+    ${times(count, (n) => `import r${n} from './route${n}.js'; app.use('/${n}', r${n});`).join('\n')}
+    app.use((error, request, response, next) => process.exit(1));`,
+  ...filesOf(
+    count,
+    'route',
+    (n) => `import { Router } from 'express';
+      import * as bus from '${n < 3 ? './kafka.js' : 'redis'}';
+      import './routes.js';
+      const router = Router();
+      router.post('/', async ({ body, socket }, response, next) => {
+        try {
+          ${n === 0 ? retried('bus.publish(body)') : 'await bus.publish(body);'}
+          response.send({ message: 'sent' });
+        } catch (error) {
+          console.error(error.message);
+          next(error);
+        }
+      });
+      export default router;`,
+  ),
+});
+
+describe('a service with an import cycle and many routes', () => {
+  it.each([100, 1_000])('analyses only the publisher and its callers, of %i files', async (count) => {
+    const results = await analysed(service(count));
+
+    expect(Object.keys(results)).toEqual(['kafka.js', 'route0.js', 'route1.js', 'route2.js']);
+    expect(results['route0.js']?.kinds).toContain('replay');
+    expect(results['route1.js']?.kinds).toEqual([]);
+    // The search for the error handler executes the line that mounts each router, and not the router.
+    expect(results['route1.js']?.steps).toBeLessThan(3_000 + 10 * count);
+  });
+
+  it('gets the same results in the opposite order of the files', async () => {
+    const files = service(100);
+
+    expect(await analysed(files, Object.keys(files).reverse())).toEqual(await analysed(files));
+  });
+});
+
+const PADDING = filesOf(
+  45,
+  'other',
+  () => 'export const update = (row) => row.create(row.message, row.error);',
+);
+
+it.each([
+  ['a field of its result', 'export const show = (outcome) => render(outcome.message);'],
+  ['a logger', 'export const warn = (logger) => logger.error(LIMIT);'],
+  ['a member of a package', "import redis from 'redis'; export const notify = () => redis.publish(LIMIT);"],
+  ['a method of its own', 'export class Cache { update() {} clear() { this.update(); } }'],
+])('does not select a file because a caller shares a name with %s', async (_, code) => {
+  const results = await analysed({
+    ...PADDING,
+    'kafka.js': PUBLISHER,
+    'orders.js': `import { publish } from './kafka.js';
+      export const LIMIT = 1;
+      const traced = (order) => withSpan(() => publish([order]));
+      export const orders = {
+        async update(order) { const result = await traced(order); return { message: result.message }; },
+        error: (text) => publish([text]),
+      };`,
+    'unrelated.js': `import { LIMIT } from './orders.js'; ${code}`,
+  });
+
+  expect(Object.keys(results)).toEqual(['kafka.js', 'orders.js']);
+});
+
+it('finds a retry at the end of a long chain of callers', async () => {
+  const results = await analysed(
+    {
+      ...PADDING,
+      'layer0.js': `${PUBLISHER} export const update = publish;`,
+      ...Object.fromEntries(
+        times(13, (n) => [
+          `layer${n + 1}.js`,
+          `import * as below from './layer${n}.js';
+          export async function update(rows) { ${n < 12 ? 'await below.update(rows);' : retried('below.update(rows)')} }`,
+        ]),
+      ),
+    },
+    ['layer13.js'],
+  );
+
+  expect(results['layer13.js']?.kinds).toContain('replay');
+});
+
+it.each([
+  [
+    'imported from a container',
+    `import { orders } from './main.js'; export async function handle(rows) { ${retried('orders.create(rows)')} }`,
+  ],
+  ['injected', `export async function handle(orders, rows) { ${retried('orders.create(rows)')} }`],
+])('finds a retry of a method with a common name that is %s', async (_, code) => {
+  const results = await analysed({
+    ...PADDING,
+    'kafka.js': PUBLISHER,
+    'orders.js':
+      "import { publish } from './kafka.js'; export class Orders { create(rows) { return publish(rows); } }",
+    'main.js': `import { Orders } from './orders.js'; import { handle } from './handler.js';
+      export const orders = new Orders();
+      export function start(rows) { return handle(orders, rows); }`,
+    'handler.js': code,
+  });
+
+  expect(results['handler.js']?.kinds).toContain('replay');
+});
+
+it.each([
+  ['schemas', `export const schema = {}; ${times(1_500, (n) => `schema.a${n} = field(${n});`).join('\n')}`],
+  [
+    'configuration',
+    `import './types.js'; export const schema = {}; ${times(500, (n) => `schema.a${n} = field(${n});`).join('\n')}`,
+  ],
+])('does not execute the %s for a caller', async (name, code) => {
+  const results = await analysed({
+    ...PADDING,
+    'kafka.js': PUBLISHER,
+    'types.js': "import 'kafkajs';",
+    'schema.js': code,
+    'caller.js': `import { publish } from './kafka.js'; import { schema } from './schema.js';
+      export const run = (rows) => publish(${name === 'schemas' ? 'rows.map(schema.a0)' : 'check(schema, rows)'});`,
+  });
+
+  expect(results['caller.js']?.steps).toBeLessThan(1_500);
+});
+
+it('analyses nothing and gives no note in a package where no transaction can begin', async () => {
+  const files = {
+    'consumer.js': `import Kafka from 'node-rdkafka';
+      const consumer = new Kafka.KafkaConsumer({});
+      export const done = (offset) => consumer.commit(offset);`,
+    ...filesOf(
+      20,
+      'task',
+      () =>
+        "import { done } from './consumer.js'; export const run = async (offset) => { await done(offset); };",
+    ),
+  };
+
+  expect(await analysed(files)).toEqual({});
+  expect((await checked(new TestProject(files).root)).notes).toEqual([]);
+});
