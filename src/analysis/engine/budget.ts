@@ -13,7 +13,7 @@ const STEPS = { base: 300_000, perInstruction: 200, perImportedInstruction: 600,
 /**
  * The steps of a caller: a file that begins no transaction itself. An entry point gets `search` steps to reach
  * one, and `checked` more if that transaction is analysed in its own file. Otherwise it gets its full share of
- * the budget. Once the file has spent `file` steps, the remaining entry points get a quarter of each.
+ * the budget. Once its functions have spent `file` steps, the remaining entry points get a quarter of each.
  */
 const CALLER_STEPS = {
   caller: { search: 12_000, checked: 30_000, file: 60_000 },
@@ -30,6 +30,8 @@ export class Budget {
   readonly #counted = new Set<IrFunction>();
   #total = STEPS.base;
   spent = 0;
+  /** The part of `spent` that the file's own functions have taken, without top levels and wiring files. */
+  spentByFunctions = 0;
 
   constructor(
     { functions }: IrModule,
@@ -55,7 +57,7 @@ export class Budget {
   callerGrant(stage: 'search' | 'checked'): number {
     if (this.role === 'owner') return Infinity;
     const steps = CALLER_STEPS[this.role];
-    return steps[stage] / (this.spent < steps.file ? 1 : 4);
+    return steps[stage] / (this.spentByFunctions < steps.file ? 1 : 4);
   }
 
   /**

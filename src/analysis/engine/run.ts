@@ -58,7 +58,7 @@ export function runEngine({ budget, createHost, wiringFiles, isSearch, ...parts 
     returned: new Set(),
     entered: new Set(),
     limits: [],
-    pruning: new Pruning(module.file, isSearch || budget.role === 'distant-caller'),
+    pruning: new Pruning(module.file, isSearch || (budget.role !== 'owner' && parts.project.isLarge)),
     entry: undefined,
     fuel: 0,
     reserve: 0,

@@ -56,14 +56,18 @@ it('runs an Express error handler once, although it calls next(error) too', () =
 });
 
 it.each([
-  [6, [{ file: 'main.js', line: 2, reason: 'step-limit' }]],
-  [1, []],
-])('has `check` name a search that runs out of steps, with helpers %i deep', async (depth, expected) => {
+  ['constructors', 'new Part0(producer)', [{ file: 'main.js', line: 2, reason: 'step-limit' }]],
+  ['helpers, whose repeated calls are skipped', 'step0(producer)', []],
+])('has `check` name a search only if it runs out of steps, with nested %s', async (_, work, expected) => {
+  const parts = Array.from(
+    { length: 6 },
+    (_, n) => `class Part${n} { constructor(value) { new Part${n + 1}(value); new Part${n + 1}(value); } }`,
+  );
   const { root } = new TestProject({
     'publish.js': `${KAFKA_MODULE} export async function publish(messages) { ${transaction()} }`,
     'main.js': `import { producer, publish } from './publish.js';
-      export async function run(messages) { step0(producer); await publish(messages); }
-      ${fanOut(depth, BUSYWORK)}`,
+      export async function run(messages) { ${work}; await publish(messages); }
+      ${fanOut(6, BUSYWORK)} ${parts.join(' ')} class Part6 { constructor(value) { ${BUSYWORK} } }`,
   });
   const { notes } = await checked(root);
 

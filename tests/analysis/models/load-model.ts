@@ -8,6 +8,7 @@ const INTRINSICS = {
   endPath: () => undefined,
   indexOf: () => 0,
   isOlderThan: () => false,
+  isRewordedError: () => false,
   isUnknown: () => false,
   observe: () => undefined,
   sizedLike: (list: unknown) => list,

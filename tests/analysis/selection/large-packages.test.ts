@@ -80,7 +80,7 @@ describe('a service with an import cycle and many routes', () => {
     const results = await analysed(service(count));
 
     expect(Object.keys(results)).toEqual(['kafka.js', 'route0.js', 'route1.js', 'route2.js']);
-    expect(results['route0.js']?.kinds).toContain('replay');
+    expect(results['route0.js']?.kinds).toContain('futile-retry');
     expect(results['route1.js']?.kinds).toEqual([]);
     // The search for the error handler executes the line that mounts each router, and not the router.
     expect(results['route1.js']?.steps).toBeLessThan(3_000 + 10 * count);
@@ -137,7 +137,7 @@ it('finds a retry at the end of a long chain of callers', async () => {
     ['layer13.js'],
   );
 
-  expect(results['layer13.js']?.kinds).toContain('replay');
+  expect(results['layer13.js']?.kinds).toContain('futile-retry');
 });
 
 it.each([
@@ -158,7 +158,7 @@ it.each([
     'handler.js': code,
   });
 
-  expect(results['handler.js']?.kinds).toContain('replay');
+  expect(results['handler.js']?.kinds).toContain('futile-retry');
 });
 
 it.each([

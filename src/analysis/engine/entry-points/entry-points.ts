@@ -77,6 +77,7 @@ export class EntryPoints {
     run();
     const spent = grant + (budget.left - left) - m.fuel - m.reserve;
     budget.spent += spent;
+    if (m.entry?.kind !== 'module') budget.spentByFunctions += spent;
     m.coverage.spent(spent);
     m.reserve = 0;
     m.fuel = budget.grant;

@@ -120,9 +120,9 @@ export interface RunOptions {
   readonly assumedPasses?: AssumedPasses;
 }
 
-function roleOf(project: Project, wiringFiles: readonly string[]): Role {
+function roleOf(project: Project): Role {
   if (namesBegin(project.linted.main) && !project.usesOnlyDatabase(project.linted)) return 'owner';
-  return wiringFiles.length === 0 && project.isDistantCaller ? 'distant-caller' : 'caller';
+  return project.isDistantCaller ? 'distant-caller' : 'caller';
 }
 
 function runOnce(
@@ -152,7 +152,7 @@ function runOnce(
     excluded: environment.excluded,
   });
   if (environment.changed) project.substitute(environment.changed);
-  const budget = new Budget(module, roleOf(project, wiringFiles));
+  const budget = new Budget(module, roleOf(project));
   const reports: Report[] = [];
   const operations = new Map<Site, OperationCall>();
   const continued = new Map<Site, Set<Operation>>();

@@ -37,7 +37,7 @@ const ATTEMPT = 'try { await publish(await source.next()); } catch (error) { con
 
 const CALLERS = {
   'a loop': `export async function run(source) { ${flags(3)} while (source.isOpen()) { ${toggles(3)} ${ATTEMPT} } }`,
-  'a recursion': `export async function run(source) { ${flags(2)} ${toggles(2)}
+  'a recursion': `export async function run(source) { ${flags(6)} ${toggles(6)}
     try { await publish(await source.next()); } catch { await run(source.left()); await run(source.right()); await run(source.rest()); } }`,
   'nested calls': `async function level0(source) { ${ATTEMPT} }
     ${times(3, (n) => `async function level${n + 1}(source) { await level${n}(source); await level${n}(source); }`)}
