@@ -1,6 +1,7 @@
 import { Linter, type Rule } from 'eslint';
 import { describe, expect, it } from 'vitest';
 import plugin from '../../src/index.js';
+import { withCostlySteps } from '../analysis/engine/pruning/costly-steps.js';
 import { KAFKA_MODULE, mistake, NEW_PRODUCER, TestProject, type Files } from '../analysis/project/project.js';
 
 const RULE = 'kafka-transactions/require-complete-analysis';
@@ -65,13 +66,16 @@ describe('reports the limit of', () => {
     );
   });
 
-  it('states', () => {
-    expect(limitsIn({ 'orders.js': inTransaction(branches(10)) })).toMatchObject([
+  it('states, unless pruning keeps them few', () => {
+    const files = { 'orders.js': inTransaction(branches(10)) };
+
+    expect(limitsIn(files)).toEqual([]);
+    expect(withCostlySteps(Infinity, () => limitsIn(files))).toMatchObject([
       {
         messageId: 'states',
         line: 3,
         message:
-          'This transaction has too many paths to analyse (more than 256 here), so mistakes in it may go unreported. Give each producer a function of its own.',
+          'This transaction has too many paths to analyse (more than 256 here), so mistakes in it may go unreported. Move each transaction, with its error handling, into a short function that does nothing else.',
       },
     ]);
   });

@@ -69,11 +69,14 @@ export class CleanUpAborts {
         (exit.kind === 'exit' && !isReplacedByAbortError(exit, error)) || (isSurfaced && needsAbort(error));
       // Once the producer is closed or replaced, it is enough that the error has reached a handler or unknown
       // code, even if it goes no further.
-      const isReported = isSurfaced || error.sink !== undefined || reportsStatus(fates, exit, error);
-      const isRecovered = (): boolean =>
-        has(error, Status.ClosedOrReplaced) ||
-        error.faults.every((fault) => fates.isReplacedLater(error, fault));
-      appendTo(this.#verdicts, error.abort, () => needsNoRecovery || (isReported && isRecovered()));
+      const isPassedOn = isSurfaced || error.sink !== undefined;
+      const isHandled =
+        needsNoRecovery ||
+        (has(error, Status.ClosedOrReplaced) && (isPassedOn || reportsStatus(fates, exit, error)));
+      // The flag that starts a later recovery is no status for the caller.
+      const isHandledLater = (): boolean =>
+        isPassedOn && error.faults.every((fault) => fates.isReplacedLater(error, fault));
+      appendTo(this.#verdicts, error.abort, () => isHandled || isHandledLater());
     }
   }
 

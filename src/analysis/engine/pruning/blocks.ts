@@ -4,7 +4,7 @@ import type { Site } from '../../domain/sites.js';
 import type { State } from '../../domain/state.js';
 import type { Machine } from '../machine.js';
 import { Stage } from './pruning.js';
-import { controlOutlinesOf, hasOpenTransaction, needsNoRecovery, SeenTraits } from './traits.js';
+import { controlOutlinesOf, hasOpenTransaction, needsNoRecovery, outlinesOf, SeenTraits } from './traits.js';
 
 /** Equal for the paths that need no recovery, and on which the same mistakes are left to find. */
 function settledKeyOf(state: State): string | undefined {
@@ -19,7 +19,12 @@ export function pruned(m: Machine, site: Site, states: State[], live: readonly n
   const seen = new SeenTraits();
   const settled = new Set<string>();
   const kept = states.filter((state) => {
-    const isNew = seen.add(state, controlOutlinesOf(live.map((register) => state.registers[register])));
+    const locals = live.map((register) => state.registers[register]);
+    // Any flag may decide whether a broken producer is used again.
+    const isNew = seen.add(
+      state,
+      needsNoRecovery(state) ? controlOutlinesOf(locals) : outlinesOf(m, state, locals),
+    );
     const key = isNew && m.pruning.hasReached(Stage.Severe) ? settledKeyOf(state) : undefined;
     if (key === undefined) return isNew;
     const isFirst = !settled.has(key);

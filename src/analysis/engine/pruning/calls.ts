@@ -7,6 +7,7 @@ import type { Outcome, State } from '../../domain/state.js';
 import type { Closure } from '../../domain/values.js';
 import type { IrFunction } from '../../ir/instructions.js';
 import { allInstructionsOf } from '../../ir/uses.js';
+import { isModelCode } from '../../project/project.js';
 import {
   callUnknown,
   receivesTrackedValue,
@@ -16,15 +17,19 @@ import {
 import { passesDependency } from '../entry-points/dependencies.js';
 import type { Invocation, Machine } from '../machine.js';
 import { COSTLY_STEPS, Stage, type Place } from './pruning.js';
-import { hasOpenTransaction, needsNoRecovery, SeenTraits } from './traits.js';
+import { hasOpenTransaction, needsNoRecovery, outlinesOf, SeenTraits } from './traits.js';
 
 /** A function that takes fewer steps may be a guard such as `isHealthy()`, and is always executed. */
 const CHEAP_CALL = 60;
 
-/** How often an exhausted entry point makes a costly call. A retry needs a few calls to show. */
-const MAX_CALLS = 4;
+/** How often a costly call is made before such paths end there. A retry needs a few calls to show. */
+const MAX_CALLS = { settled: 4, unrecovered: 32 };
 
 const isSpent = ({ steps, calls }: Place): boolean => steps > COSTLY_STEPS.call && steps > CHEAP_CALL * calls;
+
+/** A path on which the producer may still be broken is the likeliest to show a mistake. */
+const isProtected = (state: State, { calls }: Place): boolean =>
+  !needsNoRecovery(state) && calls <= MAX_CALLS.unrecovered;
 
 /** Whether a function creates no function and no instance, so that its result is plain data. */
 const onlyComputes = oncePer(
@@ -39,9 +44,12 @@ function canSkip(m: Machine, { fn }: Closure, call: Invocation, place: Place): b
   const { project, pruning } = m;
   const { state } = call;
   const getsOnlyData = (): boolean => !receivesTrackedValue(m, call) && !passesDependency(m, call);
-  if (place.isNeeded) return false;
+  if (place.isNeeded || isProtected(state, place)) return false;
   if (!state.isBusy && pruning.costlyPlaces.has(fn.at) && !project.isRelevant(fn)) return getsOnlyData();
   if (!pruning.hasReached(Stage.Costly)) return false;
+  // `rows.map(toMessage)` may build the records, which must have the same form on all paths.
+  const mayBuildRecords = !fn.isAsync && isModelCode(call.site.at) && !m.isMuted;
+  if (mayBuildRecords && place.steps < COSTLY_STEPS.entryPoint && !project.isRelevant(fn)) return false;
   if (state.isBusy || m.previous) {
     // It cannot be the recovery if the paths without a failure make it too, and it uses no client.
     const isUnrelated = isSpent(place) && place.isRoutine && !project.isRelevant(fn);
@@ -49,7 +57,9 @@ function canSkip(m: Machine, { fn }: Closure, call: Invocation, place: Place): b
       pruning.hasReached(Stage.Severe) && needsNoRecovery(state) && !hasOpenTransaction(state);
     return isUnrelated && (getsOnlyData() || (isSettled && !wrapsOperation(m, call)));
   }
-  if (isSpent(place)) return true;
+  // A loop around a transaction of this file is pruned between its iterations instead.
+  const isLoopBody = call.isInLoop && fn.at.file === project.linted.file && project.mayTransact(fn);
+  if (isSpent(place)) return !isLoopBody || place.calls > MAX_CALLS.unrecovered;
   if (m.wiring?.has(fn) || fn.instructionCount <= CHEAP_CALL / 2) return false;
   // A muted run looks for values, and not for transactions.
   const isUseless = project.isRelevant(fn) ? m.isMuted && project.isMereCaller(fn) : onlyComputes(fn);
@@ -57,10 +67,14 @@ function canSkip(m: Machine, { fn }: Closure, call: Invocation, place: Place): b
 }
 
 /** Whether a path with an error ends at a costly call, because others like it have made that call. */
-function canDrop({ pruning }: Machine, state: State, place: Place): boolean {
+function canDrop(m: Machine, { state, args }: Invocation, place: Place): boolean {
+  const { pruning } = m;
   if (state.errors.length === 0 || !isSpent(place) || !pruning.hasReached(Stage.Costly)) return false;
-  if (!(place.seen ??= new SeenTraits()).add(state, [])) return true;
-  const isSettled = pruning.hasReached(Stage.Exhausted) && needsNoRecovery(state) && place.calls > MAX_CALLS;
+  if (isProtected(state, place)) return false;
+  if (!(place.seen ??= new SeenTraits()).add(state, needsNoRecovery(state) ? [] : outlinesOf(m, state, args)))
+    return true;
+  const isSettled =
+    pruning.hasReached(Stage.Exhausted) && needsNoRecovery(state) && place.calls > MAX_CALLS.settled;
   pruning.hasLostErrors ||= isSettled;
   return isSettled;
 }
@@ -85,7 +99,7 @@ export function prunedCall(
   const place = pruning.placeOf(site, closure.fn);
   place.isRoutine ||= state.isRoutine && !m.previous;
   const isSkipped = canSkip(m, closure, call, place);
-  if (isSkipped || canDrop(m, state, place)) {
+  if (isSkipped || canDrop(m, call, place)) {
     pruning.noteDropped(site);
     return isSkipped ? skip(m, closure, call) : [];
   }
