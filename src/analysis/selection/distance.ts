@@ -42,6 +42,8 @@ const isPlainRouter = perEpoch((file): boolean => {
   return (
     /\bRouter\(/.test(text) &&
     !/\bexpress\(\)|\bnew Koa\b|\(\s*_?e(?:rr|rror)?\b[^()]*,[^()]*,[^()]*,|\bawait next\(/.test(text) &&
+    // A `use()` after the last route may add an imported error handler.
+    /\.(?:get|post|put|patch|delete)\(\s*['"`]\//.test(text.slice(text.lastIndexOf('.use(') + 1)) &&
     !CREATES_CLIENT.test(text) &&
     !hasComputedImport(text)
   );

@@ -1,5 +1,6 @@
 /* Recoveries and locks that are not in the handler itself, each beside a similar mistake. */
-import { describe } from 'vitest';
+import { describe, expect, it } from 'vitest';
+import { lint } from '../../harness/lint.js';
 import { HERE, itTellsApart, KAFKAJS, transaction, twins } from '../twins.js';
 
 const HEAD = `${KAFKAJS}
@@ -20,7 +21,36 @@ ${code.replace('PIECE', piece)}`;
     await db.transaction(async (trx) => { await PIECE; await publish(req.body); });
   });`);
 
+  // A known false report: the pool's size is not read from the options.
+  it('reports a database transaction that only its pool serialises', () => {
+    const code = inDatabase("trx('orders').insert(req.body)").replace(
+      'knex({})',
+      "knex({ client: 'sqlite3' })",
+    );
+
+    expect(lint(code, 'app.js').map(({ rule }) => rule)).toContain('no-concurrent-transactions');
+  });
+
+  // A known false report: `increment()` is taken for a metric.
+  it('reports a database transaction that increments one row', () => {
+    const code = inDatabase("trx('sequence').where({ id: 1 }).increment('n')");
+
+    expect(lint(code, 'app.js').map(({ rule }) => rule)).toContain('no-concurrent-transactions');
+  });
+
   itTellsApart('no-concurrent-transactions', [
+    twins(
+      'a raw statement',
+      inDatabase,
+      "trx('log').insert({})",
+      'trx.$executeRaw`UPDATE sequence SET n = n + 1`',
+    ),
+    twins(
+      'a lock in a helper',
+      inDatabase,
+      "trx('log').insert({})",
+      "(async () => trx('cursor').forUpdate().first())()",
+    ),
     twins(
       'a BullMQ worker',
       calling("new Worker('q', (job) => publish(job.data), { concurrency: PIECE });"),

@@ -5,7 +5,7 @@ import { analysisOf, skipReasonOf } from '../../../src/analysis/index.js';
 import { asOneRun } from '../../../src/analysis/project/epoch.js';
 import { checked } from '../../cli/checked.js';
 import { sourceOf } from '../../harness/source-of.js';
-import { KAFKA_MODULE, TestProject } from '../project/project.js';
+import { ATOMICALLY, KAFKA_MODULE, TestProject } from '../project/project.js';
 import { transaction } from '../twins.js';
 
 type Files = Record<string, string>;
@@ -195,4 +195,111 @@ it('analyses nothing and gives no note in a package where no transaction can beg
 
   expect(await analysed(files)).toEqual({});
   expect((await checked(new TestProject(files).root)).notes).toEqual([]);
+});
+
+const BUS =
+  "import { publish } from './kafka.js'; export class Bus { create(rows) { return publish(rows); } }";
+
+describe('a caller in a large package', () => {
+  const kindsIn = async (caller: string, files: Files = {}): Promise<string[] | undefined> =>
+    (
+      await analysed({ ...PADDING, 'kafka.js': PUBLISHER, 'bus.js': BUS, 'caller.js': caller, ...files }, [
+        'caller.js',
+      ])
+    )['caller.js']?.kinds;
+
+  it('is checked if it passes a method with a common name by reference', async () => {
+    const kinds = await kindsIn(`import express from 'express'; import { Bus } from './bus.js';
+      const bus = new Bus();
+      express().post('/', bus.create.bind(bus));`);
+
+    expect(kinds).toContain('defunct-reuse');
+  });
+
+  it('is checked if a stub has a method of the same name', async () => {
+    const kinds = await kindsIn(
+      `import { bus } from './choice.js'; export async function run(rows) { ${retried('bus.create(rows)')} }`,
+      {
+        'choice.js': `import { Bus } from './bus.js';
+        class NullBus { async create() {} }
+        export const bus = process.env.KAFKA ? new Bus() : new NullBus();`,
+      },
+    );
+
+    expect(kinds).toContain('futile-retry');
+  });
+
+  it('is checked at a later call of its own helper', async () => {
+    const kinds = await kindsIn(`import { publish } from './kafka.js';
+      async function emit(event) { await publish([event]); }
+      export async function run(order) { await emit(order.a); await emit(order.b); await emit(order.c); ${retried('emit(order.d)')} }`);
+
+    expect(kinds).toContain('futile-retry');
+  });
+
+  it('may exit in a long helper that also runs after a success', async () => {
+    const kinds = await kindsIn(`import { publish } from './kafka.js';
+      function finish(rows, status) {
+        ${times(14, (n) => `if (rows.a${n}) console.log(rows.a${n});`).join('\n')}
+        if (status === 'failed') process.exit(1);
+      }
+      export async function run(batches) {
+        for (const rows of batches) {
+          let status = 'sent';
+          try { await publish(rows); } catch { status = 'failed'; }
+          finish(rows, status);
+        }
+      }`);
+
+    expect(kinds).toEqual([]);
+  });
+
+  it('may rely on an error handler that a parent router imports', async () => {
+    const kinds = await kindsIn(
+      `import { Router } from 'express'; import { publish } from './kafka.js';
+      export const orders = Router();
+      orders.post('/', (request, response, next) => publish(request.body).catch(next));`,
+      {
+        'errors.js': 'export function onError(error, request, response, next) { process.exit(1); }',
+        'api.js': `import { Router } from 'express'; import { onError } from './errors.js';
+          export function createApi(orders) { const api = Router(); api.use(orders); api.use(onError); return api; }`,
+        'app.js': `import express from 'express'; import { orders } from './caller.js'; import { createApi } from './api.js';
+          express().use(createApi(orders));`,
+      },
+    );
+
+    expect(kinds).toEqual([]);
+  });
+
+  // A known miss: a common name is passed on by only one file that has functions of its own.
+  it('is not selected for a method with a common name that is three imports away', async () => {
+    const kinds = await kindsIn(
+      `import { bus } from './outer.js'; export async function run(rows) { ${retried('bus().create(rows)')} }`,
+      {
+        'inner.js': "import { Bus } from './bus.js'; export const make = () => new Bus();",
+        'outer.js': "import { make } from './inner.js'; export const bus = () => make();",
+      },
+    );
+
+    expect(kinds).toBeUndefined();
+  });
+});
+
+it('reports a helper that many callers pass a transaction in its own file', async () => {
+  const results = await analysed(
+    {
+      'kafka.js': KAFKA_MODULE,
+      'bus.js': `import { producer } from './kafka.js'; export ${ATOMICALLY}`,
+      'deliver.js': `export async function deliver(tx, record) { ${retried('tx.send(record)')} }`,
+      ...filesOf(
+        6,
+        'caller',
+        () => `import { atomically } from './bus.js'; import { deliver } from './deliver.js';
+        export async function run(record) { await atomically((tx) => deliver(tx, record)); }`,
+      ),
+    },
+    ['deliver.js'],
+  );
+
+  expect(results['deliver.js']?.kinds).toContain('resend');
 });

@@ -2,7 +2,11 @@
  * Recognises what may keep invocations from overlapping: a busy flag, a promise queue, a lock, or an unknown
  * wrapper.
  */
-import { looksLikeDatabaseTransaction, looksLikeReading, looksLikeWriting } from '../../domain/name-guesses.js';
+import {
+  looksLikeDatabaseTransaction,
+  looksLikeReading,
+  looksLikeWriting,
+} from '../../domain/name-guesses.js';
 import { isWithin, rootOf, type Site } from '../../domain/sites.js';
 import { newMark, type State } from '../../domain/state.js';
 import type { TermOperator } from '../../domain/term-operators.js';
@@ -166,7 +170,14 @@ export class Guards {
       if (site.chain.some((outer) => this.#databaseTransactions.has(outer))) {
         // A statement that updates a row, or selects it for an update, holds that row's lock until the end.
         const updates = [...path, textOf(call.args[0]) ?? ''].some(looksLikeWriting);
-        if (updates || this.#helpers.namesLock(call)) this.#guard(state, site, 'lock-name');
+        // So may any awaited call but a read or an insert, such as `increment()`, or a helper.
+        const statement =
+          /^\s*(\w+) /.exec(textOf(call.args[0]) ?? '')?.[1]?.toLowerCase() ?? path.at(-1) ?? '';
+        const isOther =
+          call.code?.isAwaited === true &&
+          (callee.kind === 'closure' ||
+            !(looksLikeReading(statement) || /^(?:insert|create|select)/.test(statement)));
+        if (updates || isOther || this.#helpers.namesLock(call)) this.#guard(state, site, 'lock-name');
       }
       if (name === undefined || isReading(name)) return;
       const calls = this.#calls.get(rootOf(site)) ?? { before: new Map(), after: new Map() };

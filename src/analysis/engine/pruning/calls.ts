@@ -8,6 +8,7 @@ import type { Closure } from '../../domain/values.js';
 import type { IrFunction } from '../../ir/instructions.js';
 import { allInstructionsOf } from '../../ir/uses.js';
 import { isModelCode } from '../../project/project.js';
+import { mayEscalate } from '../calls/escalation.js';
 import {
   callUnknown,
   receivesTrackedValue,
@@ -39,6 +40,8 @@ const onlyComputes = oncePer(
     ),
 );
 
+const escalatesIn = oncePer((m: Machine) => oncePer((fn: IrFunction) => mayEscalate(m, [fn])));
+
 /** Whether a call can count as an unknown call. */
 function canSkip(m: Machine, { fn }: Closure, call: Invocation, place: Place): boolean {
   const { project, pruning } = m;
@@ -51,8 +54,8 @@ function canSkip(m: Machine, { fn }: Closure, call: Invocation, place: Place): b
   const mayBuildRecords = !fn.isAsync && isModelCode(call.site.at) && !m.isMuted;
   if (mayBuildRecords && place.steps < COSTLY_STEPS.entryPoint && !project.isRelevant(fn)) return false;
   if (state.isBusy || m.previous) {
-    // It cannot be the recovery if the paths without a failure make it too, and it uses no client.
-    const isUnrelated = isSpent(place) && place.isRoutine && !project.isRelevant(fn);
+    // It is no recovery if the paths without a failure make it too, and it cannot exit, throw or use a client.
+    const isUnrelated = isSpent(place) && place.isRoutine && !project.isRelevant(fn) && !escalatesIn(m)(fn);
     const isSettled =
       pruning.hasReached(Stage.Severe) && needsNoRecovery(state) && !hasOpenTransaction(state);
     return isUnrelated && (getsOnlyData() || (isSettled && !wrapsOperation(m, call)));

@@ -31,6 +31,9 @@ export const Stage = {
   Exhausted: 3,
 } as const;
 
+/** Further chains of calls to one function share a record if they end in the same call. */
+const MAX_CHAINS = 6;
+
 /** What the running entry point has done at one call. */
 export class Place {
   steps = 0;
@@ -54,7 +57,7 @@ export class Pruning {
   /** Some error has not been followed to all the tests that it can reach. */
   hasLostErrors = false;
   #entryStart = 0;
-  readonly #places = new Map<object, Map<Location | undefined, Place>>();
+  readonly #places = new Map<object, Map<Site | Location | undefined, Place>>();
   readonly #executed = new Set<IrFunction>();
   readonly #unread: IrFunction[] = [];
   readonly #fields = new Set<string>();
@@ -86,15 +89,16 @@ export class Pruning {
   }
 
   /**
-   * The record for a function or an operation. There is one for each call in the linted file that leads to
-   * it, since each of those has its own error handling.
+   * The record for a function or an operation. There is one for each chain of calls in the linted file that
+   * leads to it, since each of those has its own error handling.
    */
   placeOf(site: Site, callee: object): Place {
     let own: Site | undefined = site;
     while (own && own.at.file !== this.linted) own = own.caller;
-    const places = this.#places.get(callee) ?? new Map<Location | undefined, Place>();
-    const place = places.get(own?.at) ?? new Place();
-    this.#places.set(callee, places.set(own?.at, place));
+    const places = this.#places.get(callee) ?? new Map<Site | Location | undefined, Place>();
+    const key = places.size < MAX_CHAINS || places.has(own) ? own : own?.at;
+    const place = places.get(key) ?? new Place();
+    this.#places.set(callee, places.set(key, place));
     return place;
   }
 

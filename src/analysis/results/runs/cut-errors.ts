@@ -33,6 +33,8 @@ export function cutErrors({ m, fates }: CheckContext): Observer {
       follow(state.errors);
     },
     finish() {
+      // A dropped path may have been the one that follows the error.
+      if (m.pruning.dropped.size > 0) return;
       for (const [at, site] of cuts) {
         if (!followed.has(at)) m.limits.push({ kind: 'recursion', site, mayHideMistake: true });
       }

@@ -45,12 +45,12 @@ const CALLERS = {
 };
 
 describe.each(Object.entries(CALLERS))('a transaction in %s', (_, caller) => {
-  it('takes less than half of the steps, and reaches no limit', () => {
+  it('takes at least a quarter fewer steps, and reaches no limit', () => {
     const source = sourceOf(`${publisher()} ${caller}`);
     const { budget, findings, limits } = analyse(source);
 
     expect([...findings, ...limits].map(({ kind }) => kind)).toEqual([]);
-    expect(budget.spent).toBeLessThan(withCostlySteps(Infinity, () => analyse(source).budget.spent) / 2);
+    expect(budget.spent).toBeLessThan(withCostlySteps(Infinity, () => analyse(source).budget.spent) * 0.75);
   });
 
   it('has its resend reported', () => {

@@ -9,16 +9,34 @@ import { STOPPED } from '../../../engine/entry-points/second-call.js';
 import type { Observer } from '../../../kafka/events.js';
 import { certainFaults } from '../../check.js';
 
+/** Whether an error is that of an abort which a broken producer would refuse. */
+const isRefusableAbort = ({ table }: ErrorRecord): boolean =>
+  table?.operation === 'abort' && profileOf(table.client).behaviour.refusesAbortWhenFatal;
+
 export class FatalAborts implements Observer {
   /** For each abort that has failed, whether every path from its failure has ended the program. */
   readonly #isFatal = new Map<Site, boolean>();
   /** The same, where a path may also have replaced the producer. */
   readonly #isRecovered = new Map<Site, boolean>();
 
+  readonly #failed = new Set<Site>();
+
+  constructor(private readonly hasDroppedPaths: () => boolean) {}
+
+  /** If all paths from an abort's failure were dropped, they may have recovered. */
+  #holds(verdicts: ReadonlyMap<Site, boolean>, abort: Site | undefined): boolean {
+    return (
+      abort !== undefined && (verdicts.get(abort) ?? (this.#failed.has(abort) && this.hasDroppedPaths()))
+    );
+  }
+
+  readonly raised: Required<Observer>['raised'] = (_, error) => {
+    if (isRefusableAbort(error)) for (const { site } of error.faults) this.#failed.add(site);
+  };
+
   #note(errors: readonly ErrorRecord[], isOver: boolean): void {
     for (const error of errors) {
-      const { table } = error;
-      if (table?.operation !== 'abort' || !profileOf(table.client).behaviour.refusesAbortWhenFatal) continue;
+      if (!isRefusableAbort(error)) continue;
       const record = (verdicts: Map<Site, boolean>, holds: boolean): void => {
         // A path that continues counts only if it is certain. One behind an undecided test, such as
         // `if (isShuttingDown) return`, may be infeasible.
@@ -47,7 +65,7 @@ export class FatalAborts implements Observer {
    * producer. The answer is final once all entry points have run.
    */
   endsProgram(abort: Site | undefined): boolean {
-    return abort !== undefined && this.#isFatal.get(abort) === true;
+    return this.#holds(this.#isFatal, abort);
   }
 
   /**
@@ -55,6 +73,6 @@ export class FatalAborts implements Observer {
    * but not a swallowed error.
    */
   preventsReuse(abort: Site | undefined): boolean {
-    return abort !== undefined && this.#isRecovered.get(abort) === true;
+    return this.#holds(this.#isRecovered, abort);
   }
 }
