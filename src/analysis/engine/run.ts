@@ -58,7 +58,11 @@ export function runEngine({ budget, createHost, wiringFiles, isSearch, ...parts 
     returned: new Set(),
     entered: new Set(),
     limits: [],
-    pruning: new Pruning(module.file, isSearch || (budget.role !== 'owner' && parts.project.isLarge)),
+    pruning: new Pruning(
+      module.file,
+      isSearch || (budget.role !== 'owner' && parts.project.isLarge),
+      !isSearch && budget.role === 'caller',
+    ),
     entry: undefined,
     fuel: 0,
     reserve: 0,

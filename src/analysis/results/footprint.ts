@@ -94,7 +94,10 @@ export function unsearchedEntries({ limits, operations, project }: Run): Locatio
   );
   for (const { site, mayHideMistake } of limits) if (mayHideMistake) entries.delete(rootOf(site));
   return [...entries].flatMap((entry) => {
-    const { at } = entry;
+    // An imported entry point runs for this file's callback, so the note belongs to this file.
+    const isOwn = ({ at }: Site): boolean => at.file === project.linted.file;
+    const sites = [entry, ...limits.flatMap(({ site }) => (rootOf(site) === entry ? site.chain : []))];
+    const { at } = sites.find(isOwn) ?? (transacting.has(entry) ? project.linted.main : entry);
     const fn = project.linted.functions.findLast((one) => contains(one.at, at));
     return transacting.has(entry) || (fn && project.isTransacting(fn)) ? at : [];
   });

@@ -6,7 +6,7 @@ import { asOneRun } from '../../../src/analysis/project/epoch.js';
 import { checked } from '../../cli/checked.js';
 import { sourceOf } from '../../harness/source-of.js';
 import { ATOMICALLY, KAFKA_MODULE, TestProject } from '../project/project.js';
-import { transaction } from '../twins.js';
+import { KAFKAJS, transaction } from '../twins.js';
 
 type Files = Record<string, string>;
 
@@ -235,6 +235,29 @@ describe('a caller in a large package', () => {
       export async function run(order) { await emit(order.a); await emit(order.b); await emit(order.c); ${retried('emit(order.d)')} }`);
 
     expect(kinds).toContain('futile-retry');
+  });
+
+  it('is checked if a costly helper builds the records again for a retry', async () => {
+    const kinds = await kindsIn(
+      `import { publish } from './kafka.js';
+      const encode = (rows) => rows.map((row) => { ${times(12, (n) => `if (row.a${n}) console.log(${n});`).join(' ')} return { value: row.id }; });
+      export async function run(rows) {
+        for (let attempt = 0; attempt < 3; attempt++) {
+          try { return await publish(encode(rows)); } catch (error) { if (attempt === 2) throw error; }
+        }
+      }`,
+      {
+        'kafka.js': `${KAFKAJS} let producer;
+        export async function publish(messages) {
+          try {
+            if (!producer) { producer = make(); await producer.connect(); }
+            ${transaction()}
+          } catch (error) { producer = undefined; throw error; }
+        }`,
+      },
+    );
+
+    expect(kinds).toContain('replay');
   });
 
   it('may exit in a long helper that also runs after a success', async () => {

@@ -73,9 +73,8 @@ export const missingOffsets: Check = ({ m, report }) => {
     },
     finish() {
       // If the analysis hit a limit or dropped paths, it may have missed the one that sends the offsets.
-      const mayBeDropped =
-        m.pruning.dropped.size > 0 && [...m.entered].some((fn) => m.project.sendsOffsets(fn));
-      if (m.limits.length > 0 || mayBeDropped) return;
+      const isPartial = m.limits.length + m.pruning.dropped.size > 0;
+      if (isPartial && [...m.entered].some((fn) => m.project.sendsOffsets(fn))) return;
       for (const [begin, { site, client, producer }] of sends) {
         if (
           committed.has(begin) &&

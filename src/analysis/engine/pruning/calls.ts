@@ -7,7 +7,6 @@ import type { Outcome, State } from '../../domain/state.js';
 import type { Closure } from '../../domain/values.js';
 import type { IrFunction } from '../../ir/instructions.js';
 import { allInstructionsOf } from '../../ir/uses.js';
-import { isModelCode } from '../../project/project.js';
 import { mayEscalate } from '../calls/escalation.js';
 import {
   callUnknown,
@@ -48,11 +47,12 @@ function canSkip(m: Machine, { fn }: Closure, call: Invocation, place: Place): b
   const { state } = call;
   const getsOnlyData = (): boolean => !receivesTrackedValue(m, call) && !passesDependency(m, call);
   if (place.isNeeded || isProtected(state, place)) return false;
+  // `encode(order)` may build the records, which must have the same form in each attempt.
+  const mayBuildRecords =
+    !fn.isAsync && !call.code?.isDiscarded && !m.isMuted && !m.previous && !project.isRelevant(fn);
+  if (mayBuildRecords && place.calls > 0 && place.steps < COSTLY_STEPS.entryPoint) return false;
   if (!state.isBusy && pruning.costlyPlaces.has(fn.at) && !project.isRelevant(fn)) return getsOnlyData();
   if (!pruning.hasReached(Stage.Costly)) return false;
-  // `rows.map(toMessage)` may build the records, which must have the same form on all paths.
-  const mayBuildRecords = !fn.isAsync && isModelCode(call.site.at) && !m.isMuted;
-  if (mayBuildRecords && place.steps < COSTLY_STEPS.entryPoint && !project.isRelevant(fn)) return false;
   if (state.isBusy || m.previous) {
     // It is no recovery if the paths without a failure make it too, and it cannot exit, throw or use a client.
     const isUnrelated = isSpent(place) && place.isRoutine && !project.isRelevant(fn) && !escalatesIn(m)(fn);
@@ -88,6 +88,17 @@ function skip(m: Machine, closure: Closure, call: Invocation): Outcome[] {
   return callUnknown(m, closure, call, false);
 }
 
+/** The last resort, which has no exceptions. Nothing is concluded from the other paths of these errors. */
+function giveUp(m: Machine, closure: Closure, call: Invocation): Outcome[] {
+  const { pruning } = m;
+  const { errors } = call.state;
+  pruning.noteDropped(call.site);
+  if (errors.length === 0) return skip(m, closure, call);
+  pruning.hasLostErrors = true;
+  for (const { faults } of errors) for (const { site } of faults) pruning.cutFaults.add(site);
+  return [];
+}
+
 /** Calls `execute`, unless a costly run can skip the call or drop the path. */
 export function prunedCall(
   m: Machine,
@@ -101,6 +112,9 @@ export function prunedCall(
     return execute();
   const place = pruning.placeOf(site, closure.fn);
   place.isRoutine ||= state.isRoutine && !m.previous;
+  if (pruning.hasGivenUp(closure.fn) && !m.previous && (state.errors.length > 0 || !state.isBusy)) {
+    return giveUp(m, closure, call);
+  }
   const isSkipped = canSkip(m, closure, call, place);
   if (isSkipped || canDrop(m, call, place)) {
     pruning.noteDropped(site);

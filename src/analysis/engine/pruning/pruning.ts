@@ -18,6 +18,8 @@ export const COSTLY_STEPS = {
   minorEntryPoint: 600,
   /** All entry points of a file. */
   run: 30_000,
+  /** An entry point that the stages have failed to bound. After twice as many in its file, a sixth of it. */
+  runaway: 24_000,
 };
 
 /** How much of an entry point is pruned, besides its costly loops. Each stage includes those before it. */
@@ -30,6 +32,9 @@ export const Stage = {
   /** Those end at the next costly call, and a call fails only in one context. */
   Exhausted: 3,
 } as const;
+
+/** A function that has taken fewer steps may be a guard, and is never given up. */
+const MIN_GIVEN_UP = 1_000;
 
 /** Further chains of calls to one function share a record if they end in the same call. */
 const MAX_CHAINS = 6;
@@ -56,7 +61,10 @@ export class Pruning {
   readonly dropped = new Set<Location>();
   /** Some error has not been followed to all the tests that it can reach. */
   hasLostErrors = false;
+  /** The failed calls of which a path was dropped although it might have recovered. */
+  readonly cutFaults = new Set<Site>();
   #entryStart = 0;
+  #stepsApart = 0;
   readonly #places = new Map<object, Map<Site | Location | undefined, Place>>();
   readonly #executed = new Set<IrFunction>();
   readonly #unread: IrFunction[] = [];
@@ -65,6 +73,8 @@ export class Pruning {
   constructor(
     private readonly linted: string,
     private isMinor: boolean,
+    /** Whether a minor run still analyses its first, short entry points on all their paths. */
+    private readonly startsExact: boolean,
   ) {}
 
   startEntryPoint(): void {
@@ -74,16 +84,28 @@ export class Pruning {
   }
 
   hasReached(stage: (typeof Stage)[keyof typeof Stage]): boolean {
+    if (this.startsExact && this.steps - this.#stepsApart < COSTLY_STEPS.entryPoint) return false;
     return (
       this.steps - this.#entryStart >= stage * COSTLY_STEPS[this.isMinor ? 'minorEntryPoint' : 'entryPoint']
+    );
+  }
+
+  /** Whether a runaway entry point has spent so much on a function that it does not execute it again. */
+  hasGivenUp(fn: IrFunction): boolean {
+    const { runaway } = COSTLY_STEPS;
+    if (this.steps - this.#entryStart < runaway / (this.steps < 2 * runaway ? 1 : 6)) return false;
+    return (
+      [...(this.#places.get(fn)?.values() ?? [])].reduce((sum, { steps }) => sum + steps, 0) > MIN_GIVEN_UP
     );
   }
 
   /** Runs code whose steps do not make the running entry point costly. */
   apart<T>(run: () => T): T {
     const spent = this.steps - this.#entryStart;
+    const own = this.steps - this.#stepsApart;
     this.#entryStart = this.steps;
     const result = run();
+    this.#stepsApart = this.steps - own;
     this.#entryStart = this.steps - spent;
     return result;
   }

@@ -28,7 +28,7 @@ import type { ClientCall, Creation, Observer, OperationEvent } from '../../kafka
 import { KafkaHost } from '../../kafka/host.js';
 import type { Assumptions } from '../../kafka/inference.js';
 import { periodicSends } from '../../kafka/periodic-sends.js';
-import { cutCallersOf, mayBeDueToCut } from './cut-callers.js';
+import { cutTestOf, mayBeDueToCut } from './cut-paths.js';
 import { cutErrors } from './cut-errors.js';
 import { requeues } from '../../kafka/records.js';
 import { modelsFor } from '../../models/index.js';
@@ -256,7 +256,7 @@ function runOnce(
   });
   observer?.finish();
   const excused: Run['excused'][number][] = [];
-  const cut = cutCallersOf(limits);
+  const isCut = cutTestOf(limits, pruning.cutFaults);
   const certain = reports.flatMap(({ unless, ...report }) => {
     const excuse = unless?.();
     if (extraCheck && typeof excuse === 'object') excused.push({ ...report, excuse });
@@ -265,7 +265,7 @@ function runOnce(
   return {
     project,
     wiringFiles,
-    reports: certain.filter((report) => !mayBeDueToCut(report, cut)),
+    reports: certain.filter((report) => !mayBeDueToCut(report, isCut)),
     droppedPaths: [...pruning.dropped],
     excused,
     limits,
@@ -284,7 +284,7 @@ function runOnce(
     resolutions,
     coverage,
     budget,
-    fates: fates.filter(({ faults }) => !faults.some(({ site }) => cut.has(rootOf(site)))),
+    fates: fates.filter(({ faults }) => !faults.some(({ site }) => isCut(site))),
     retried,
     handovers,
     assumptions,

@@ -60,6 +60,18 @@ describe.each(Object.entries(CALLERS))('a transaction in %s', (_, caller) => {
   });
 });
 
+it('gives up on nested calls that return the producer, which no stage skips', () => {
+  const { budget, findings, limits } = analyse(
+    sourceOf(`${publisher()}
+    async function level0(source) { ${ATTEMPT} return make(); }
+    ${times(12, (n) => `async function level${n + 1}(source) { await level${n}(source); return level${n}(source); }`)}
+    export const run = (source) => level12(source);`),
+  );
+
+  expect([...findings, ...limits].map(({ kind }) => kind)).toEqual([]);
+  expect(budget.spent).toBeLessThan(60_000);
+});
+
 it('drops no path of a small program', () => {
   expect(analyse(sourceOf(publisher())).prunedFunctions).toEqual([]);
 });

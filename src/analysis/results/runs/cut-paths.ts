@@ -1,0 +1,28 @@
+/*
+ * A caller that runs out of steps stops in the middle of its paths, and so may a runaway entry point. A
+ * mistake that one path has shown still stands, but nothing follows from what was not seen, such as a
+ * recovery or an `await`.
+ */
+import type { Report } from '../../checks/check.js';
+import type { FindingKind } from '../../checks/finding-kind.js';
+import { rootOf, type Site } from '../../domain/sites.js';
+import type { Limit } from '../../engine/machine.js';
+
+const SHOWN_BY_ONE_PATH: ReadonlySet<FindingKind> = new Set([
+  'resend',
+  'replay',
+  'abort-loop',
+  'abort-after-commit',
+  'missing-offsets',
+  'invalid-call',
+  'invalid-producer',
+]);
+
+/** A test of whether the paths from a site were cut off, as those of its entry point or of its failure. */
+export function cutTestOf(limits: readonly Limit[], cutFaults: ReadonlySet<Site>): (site: Site) => boolean {
+  const entries = new Set(limits.flatMap(({ site, isInCaller }) => (isInCaller ? rootOf(site).at : [])));
+  return (site) => cutFaults.has(site) || entries.has(rootOf(site).at);
+}
+
+export const mayBeDueToCut = ({ kind, site, call, fault }: Report, isCut: (site: Site) => boolean): boolean =>
+  !SHOWN_BY_ONE_PATH.has(kind) && [site, fault?.site ?? call].some(isCut);
