@@ -11,9 +11,10 @@ import type { IrFunction, IrModule } from '../ir/instructions.js';
 const STEPS = { base: 300_000, perInstruction: 200, perImportedInstruction: 600, maximum: 1_000_000 };
 
 /**
- * The steps of a caller: a file that begins no transaction itself. An entry point gets `search` steps to reach
- * one, and `checked` more if that transaction is analysed in its own file. Otherwise it gets its full share of
- * the budget. Once its functions have spent `file` steps, the remaining entry points get a quarter of each.
+ * The steps of a caller: a file that begins no transaction itself. An entry point gets `search` steps to
+ * reach one, and `checked` more if that transaction is analysed in its own file. Otherwise it gets its full
+ * share of the budget. Once its functions have spent `file` steps, the remaining entry points get a quarter
+ * of each.
  */
 const CALLER_STEPS = {
   caller: { search: 12_000, checked: 30_000, file: 60_000 },
@@ -53,7 +54,9 @@ export class Budget {
     return this.#total - this.spent;
   }
 
-  /** The steps that the next entry point of a caller may take, before or after it has reached a transaction. */
+  /**
+   * The steps that the next entry point of a caller may take, before or after it has reached a transaction.
+   */
   callerGrant(stage: 'search' | 'checked'): number {
     if (this.role === 'owner') return Infinity;
     const steps = CALLER_STEPS[this.role];

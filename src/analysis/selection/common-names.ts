@@ -18,8 +18,9 @@ const wordsOf = oncePer((_scan: object, file: string): string =>
 const fileCountsIn = oncePer((files: readonly string[]): ReadonlyMap<string, number> => {
   const counts = new Map<string, number>();
   for (const file of files.length > MAX_FILES ? files : []) {
-    for (const word of wordsOf(scanFile(file), file).split(' '))
+    for (const word of wordsOf(scanFile(file), file).split(' ')) {
       counts.set(word, (counts.get(word) ?? 0) + 1);
+    }
   }
   return counts;
 });

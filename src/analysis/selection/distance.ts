@@ -1,6 +1,6 @@
 /*
- * In a large package, nearly every file imports its way to Kafka, if only through a file of types. These tests
- * tell the files that are close to a transaction from the others.
+ * In a large package, nearly every file imports its way to Kafka, if only through a file of types. These
+ * tests tell the files that are close to a transaction from the others.
  */
 import { lazy, onceByKey } from '../../support/memoize.js';
 import { reachableFrom } from '../../support/work-list.js';
@@ -50,8 +50,8 @@ const isPlainRouter = perEpoch((file): boolean => {
 });
 
 /**
- * A test of whether a file is a router that neither mounts `linted` nor is imported by it. Without it, the search
- * for a route's error handlers would execute all routers again for each route.
+ * A test of whether a file is a router that neither mounts `linted` nor is imported by it. Without it, the
+ * search for a route's error handlers would execute all routers again for each route.
  */
 export function otherRoutersOf(linted: string, root: string): (file: string) => boolean {
   const related = lazy(() => {
@@ -63,8 +63,8 @@ export function otherRoutersOf(linted: string, root: string): (file: string) => 
 }
 
 /**
- * A test of whether an export of a file that depends on Kafka may be a client or a publisher. Any other import,
- * such as the configuration, is executed only when an error or a producer depends on it.
+ * A test of whether an export of a file that depends on Kafka may be a client or a publisher. Any other
+ * import, such as the configuration, is executed only when an error or a producer depends on it.
  */
 export const mayExportClient = perScope((scope) => {
   const { root } = scope;

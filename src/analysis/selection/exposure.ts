@@ -29,7 +29,9 @@ const CHAINING: ReadonlySet<string | undefined> = new Set(['then', 'catch', 'fin
 const KEEPING = new Set([...STORING_METHODS, 'run', 'enterWith', 'assign']);
 
 interface Exposure {
-  /** A transaction may outlive the call that has it: in a property or an outer variable, or in another file. */
+  /**
+   * A transaction may outlive the call that has it: in a property or an outer variable, or in another file.
+   */
   readonly isKept: boolean;
   /** The module begins transactions, and neither keeps, returns nor passes on any of them. */
   readonly isPrivate: boolean;
@@ -168,8 +170,9 @@ export const exposesTransaction = perScope((scope) => {
   const { root, parser } = scope;
   const next = (file: string): readonly string[] => dependenciesOf(file, root);
   return reachability(next, (file) => {
-    if (!mayExpose(file, root) && !(sharesTransaction(scope)(file) && runsTransaction(scope)(file)))
+    if (!mayExpose(file, root) && !(sharesTransaction(scope)(file) && runsTransaction(scope)(file))) {
       return false;
+    }
     // Importing such a client is not enough, since the producer may not be transactional. The file or an
     // importer must also seem to use transactions.
     if (

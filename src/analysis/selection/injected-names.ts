@@ -38,8 +38,9 @@ export const injectedNamesIn = oncePer((module: IrModule): InjectedNames => {
       case 'call':
         for (const names of [used, called]) noteMember(code.receiver, methodOf(code), names);
         if (!code.isMethod && flow.of(code.callee)) called.add(code.path.at(-1) ?? '');
-        if (STORING_METHODS.has(methodOf(code)))
+        if (STORING_METHODS.has(methodOf(code))) {
           flow.add(flow.originOf(code.receiver), flow.ofArguments(code));
+        }
         return flow.ofOperands(code);
       default:
         return flow.ofOperands(code);

@@ -16,8 +16,8 @@ export const isBuiltIn = (name: string): boolean =>
   /^(?:console|process|Promise)$/.test(name) || COMPUTING_BUILT_INS.test(name);
 
 /**
- * Where the member `name` of a receiver is defined: in an import, in this module, as for `this.flush()`, or in
- * a built-in. Undefined if it may be anywhere.
+ * Where the member `name` of a receiver is defined: in an import, in this module, as for `this.flush()`, or
+ * in a built-in. Undefined if it may be anywhere.
  *
  * @param receiver - The instruction that gives the receiver.
  */

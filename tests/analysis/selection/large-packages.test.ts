@@ -47,7 +47,9 @@ function analysed(
   );
 }
 
-/** All routes are in one import cycle with the publisher. The first three use it, and one of those retries. */
+/**
+ * All routes are in one import cycle with the publisher. The first three use it, and one of those retries.
+ */
 const service = (count: number): Files => ({
   'kafka.js': `import './routes.js'; ${PUBLISHER}`,
   'routes.js': times(count, (n) => `import './route${n}.js';`).join('\n'),

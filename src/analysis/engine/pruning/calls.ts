@@ -54,7 +54,8 @@ function canSkip(m: Machine, { fn }: Closure, call: Invocation, place: Place): b
   if (!state.isBusy && pruning.costlyPlaces.has(fn.at) && !project.isRelevant(fn)) return getsOnlyData();
   if (!pruning.hasReached(Stage.Costly)) return false;
   if (state.isBusy || m.previous) {
-    // It is no recovery if the paths without a failure make it too, and it cannot exit, throw or use a client.
+    // It is no recovery if the paths without a failure make it too, and it cannot exit, throw or use a
+    // client.
     const isUnrelated = isSpent(place) && place.isRoutine && !project.isRelevant(fn) && !escalatesIn(m)(fn);
     const isSettled =
       pruning.hasReached(Stage.Severe) && needsNoRecovery(state) && !hasOpenTransaction(state);
@@ -74,8 +75,11 @@ function canDrop(m: Machine, { state, args }: Invocation, place: Place): boolean
   const { pruning } = m;
   if (state.errors.length === 0 || !isSpent(place) || !pruning.hasReached(Stage.Costly)) return false;
   if (isProtected(state, place)) return false;
-  if (!(place.seen ??= new SeenTraits()).add(state, needsNoRecovery(state) ? [] : outlinesOf(m, state, args)))
+  if (
+    !(place.seen ??= new SeenTraits()).add(state, needsNoRecovery(state) ? [] : outlinesOf(m, state, args))
+  ) {
     return true;
+  }
   const isSettled =
     pruning.hasReached(Stage.Exhausted) && needsNoRecovery(state) && place.calls > MAX_CALLS.settled;
   pruning.hasLostErrors ||= isSettled;
@@ -108,8 +112,9 @@ export function prunedCall(
 ): Outcome[] {
   const { pruning } = m;
   const { state, site, frame, round } = call;
-  if (!frame || round || closure.fn.kind === 'constructor' || frame.closure.fn.kind === 'module')
+  if (!frame || round || closure.fn.kind === 'constructor' || frame.closure.fn.kind === 'module') {
     return execute();
+  }
   const place = pruning.placeOf(site, closure.fn);
   place.isRoutine ||= state.isRoutine && !m.previous;
   if (pruning.hasGivenUp(closure.fn) && !m.previous && (state.errors.length > 0 || !state.isBusy)) {
