@@ -248,6 +248,9 @@ const isModelObject = (state: State, value: Value): boolean =>
  */
 const LOOK_UP = /^(?:has|get|includes|indexOf|test|exec|some|every|find|findIndex|findLast|hasOwnProperty)$/;
 
+/** These have no model, so it is not known when their callbacks run, or what the promise gives afterwards. */
+const BLUEBIRD_METHODS = /^(?:tap|tapCatch|each|map|mapSeries|filter|reduce|spread|bind|delay|return)$/;
+
 /** The methods with which one table is built from another. */
 const TRAVERSAL = /^(?:map|flatMap|filter|reduce|forEach|concat|entries|keys|values|join)$/;
 
@@ -273,6 +276,8 @@ export function callMethod(m: Machine, given: Value, original: Invocation): Outc
       : endPath(m, original, 'nullish');
   }
   const call = receiver === original.receiver ? original : { ...original, receiver };
+  const isPromise = receiver.kind === 'promise' || call.state.get(receiver)?.kind === 'deferred';
+  if (isPromise && BLUEBIRD_METHODS.test(name) && call.state.isBusy) return endPath(m, call, 'model');
   const model = builtInMethod(m, call, name);
   if (model) {
     m.host.resolved(call.site, m.values.library(`.${name}`), 'library');

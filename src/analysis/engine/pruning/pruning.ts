@@ -18,8 +18,11 @@ export const COSTLY_STEPS = {
   minorEntryPoint: 600,
   /** All entry points of a file. */
   run: 30_000,
-  /** An entry point that the stages have failed to bound. After twice as many in its file, a sixth of it. */
-  runaway: 24_000,
+  /**
+   * An entry point that the stages have failed to bound. Once its file has taken half as many again, a tenth
+   * is enough.
+   */
+  runaway: 40_000,
 };
 
 /** How much of an entry point is pruned, besides its costly loops. Each stage includes those before it. */
@@ -93,7 +96,7 @@ export class Pruning {
   /** Whether a runaway entry point has spent so much on a function that it does not execute it again. */
   hasGivenUp(fn: IrFunction): boolean {
     const { runaway } = COSTLY_STEPS;
-    if (this.steps - this.#entryStart < runaway / (this.steps < 2 * runaway ? 1 : 6)) return false;
+    if (this.steps - this.#entryStart < runaway / (this.steps < 1.5 * runaway ? 1 : 10)) return false;
     return (
       [...(this.#places.get(fn)?.values() ?? [])].reduce((sum, { steps }) => sum + steps, 0) > MIN_GIVEN_UP
     );
