@@ -80,7 +80,7 @@ function followedCalls({ operations, resolutions, escapes, intended, reports }: 
 }
 
 /** The entry points with a limit that `require-complete-analysis` does not report. */
-export function unsearchedEntries({ limits, operations, project }: Run): Location[] {
+export function unsearchedEntries({ limits, unfinishedEntries, operations, project }: Run): Location[] {
   const transacting = new Set(
     [...operations.values()].filter(isOfTransaction).map(({ site }) => rootOf(site)),
   );
@@ -92,11 +92,17 @@ export function unsearchedEntries({ limits, operations, project }: Run): Locatio
       )
       .map(({ site }) => rootOf(site)),
   );
+  for (const entry of unfinishedEntries) entries.add(entry);
   for (const { site, mayHideMistake } of limits) if (mayHideMistake) entries.delete(rootOf(site));
   return [...entries].flatMap((entry) => {
     // An imported entry point runs for this file's callback, so the note belongs to this file.
     const isOwn = ({ at }: Site): boolean => at.file === project.linted.file;
-    const sites = [entry, ...limits.flatMap(({ site }) => (rootOf(site) === entry ? site.chain : []))];
+    const sites = [
+      entry,
+      ...[...operations.values(), ...limits].flatMap(({ site }) =>
+        rootOf(site) === entry ? site.chain : [],
+      ),
+    ];
     const { at } = sites.find(isOwn) ?? (transacting.has(entry) ? project.linted.main : entry);
     const fn = project.linted.functions.findLast((one) => contains(one.at, at));
     return transacting.has(entry) || (fn && project.isTransacting(fn)) ? at : [];

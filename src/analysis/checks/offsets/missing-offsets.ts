@@ -75,6 +75,8 @@ export const missingOffsets: Check = ({ m, report }) => {
       // If the analysis hit a limit or dropped paths, it may have missed the one that sends the offsets.
       const isPartial = m.limits.length + m.pruning.dropped.size > 0;
       if (isPartial && [...m.entered].some((fn) => m.project.sendsOffsets(fn))) return;
+      // A distant caller that was cut off gets a note, and no conclusion about its whole handler.
+      if (m.limits.length > 0 && m.project.isDistantCaller) return;
       for (const [begin, { site, client, producer }] of sends) {
         if (
           committed.has(begin) &&

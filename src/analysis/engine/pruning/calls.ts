@@ -3,6 +3,7 @@
  * multiply their costs, however few states each function keeps.
  */
 import { oncePer } from '../../../support/memoize.js';
+import { rootOf } from '../../domain/sites.js';
 import type { Outcome, State } from '../../domain/state.js';
 import type { Closure } from '../../domain/values.js';
 import type { IrFunction } from '../../ir/instructions.js';
@@ -99,6 +100,7 @@ function giveUp(m: Machine, closure: Closure, call: Invocation): Outcome[] {
   pruning.noteDropped(call.site);
   if (errors.length === 0) return skip(m, closure, call);
   pruning.hasLostErrors = true;
+  if (!needsNoRecovery(call.state)) pruning.unfinishedEntries.add(rootOf(call.site));
   for (const { faults } of errors) for (const { site } of faults) pruning.cutFaults.add(site);
   return [];
 }

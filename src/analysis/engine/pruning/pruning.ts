@@ -66,6 +66,8 @@ export class Pruning {
   hasLostErrors = false;
   /** The failed calls of which a path was dropped although it might have recovered. */
   readonly cutFaults = new Set<Site>();
+  /** The entry points in which such a path still had a broken producer. `check` has a note for them. */
+  readonly unfinishedEntries = new Set<Site>();
   #entryStart = 0;
   #stepsApart = 0;
   readonly #places = new Map<object, Map<Site | Location | undefined, Place>>();

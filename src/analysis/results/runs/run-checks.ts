@@ -80,6 +80,8 @@ export interface Run {
   /** The findings that a check has dropped. Only a run with an extra check keeps them. */
   readonly excused: readonly (Report & { readonly excuse: Excuse })[];
   readonly limits: readonly Limit[];
+  /** The entry points that have given up on a path with a broken producer. */
+  readonly unfinishedEntries: ReadonlySet<Site>;
   /** Where a costly run has dropped paths. */
   readonly droppedPaths: readonly Location[];
   readonly operations: ReadonlyMap<Site, OperationCall>;
@@ -266,6 +268,7 @@ function runOnce(
     project,
     wiringFiles,
     reports: certain.filter((report) => !mayBeDueToCut(report, isCut)),
+    unfinishedEntries: pruning.unfinishedEntries,
     droppedPaths: [...pruning.dropped],
     excused,
     limits,

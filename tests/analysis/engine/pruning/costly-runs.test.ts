@@ -72,6 +72,18 @@ it('gives up on nested calls that return the producer, which no stage skips', ()
   expect(budget.spent).toBeLessThan(60_000);
 });
 
+it('has `check` name a function that gives up on a broken producer', async () => {
+  const { root } = new TestProject({
+    'relay.js': `${KAFKA_MODULE}
+      export async function run(messages) { try { ${transaction()} } catch { await level14(messages); } }
+      async function level0(source) { ${'source.size + 1;'.repeat(600)} }
+      ${times(14, (n) => `async function level${n + 1}(source) { await level${n}(producer); await level${n}(producer); }`)}`,
+  });
+  const { notes } = await checked(root);
+
+  expect(notes.filter(({ reason }) => reason === 'step-limit')).toMatchObject([{ line: 3 }]);
+});
+
 it('drops no path of a small program', () => {
   expect(analyse(sourceOf(publisher())).prunedFunctions).toEqual([]);
 });
