@@ -16,7 +16,7 @@ export const MAX_ROWS = 200;
 export function noteLimit(m: Machine, kind: Limit['kind'], site: Site, state: State, fn: IrFunction): void {
   // A limit in a wiring file is reported when that file is linted itself.
   if (m.wiring) return;
-  // The reserve is released at the first transaction that no other file answers for.
+  // The reserve is released at the first transaction that is not analysed in another file.
   const isInCaller = m.reserve > 0;
   const begins = fn.at.file === m.project.linted.file && namesBegin(fn);
   m.limits.push({ kind, site, isInCaller, mayHideMistake: !isInCaller && (state.isBusy || begins) });

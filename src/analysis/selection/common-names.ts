@@ -1,6 +1,6 @@
 /*
  * Finds the names that are too common in a package to identify a function, such as `update`, `options` and
- * `error` in most services. A small package has none.
+ * `error` in most services.
  */
 import { oncePer } from '../../support/memoize.js';
 import { scanFile } from '../project/file-scan.js';

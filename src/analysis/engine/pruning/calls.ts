@@ -23,7 +23,7 @@ import { hasOpenTransaction, needsNoRecovery, outlinesOf, SeenTraits } from './t
 /** A function that takes fewer steps may be a guard such as `isHealthy()`, and is always executed. */
 const CHEAP_CALL = 60;
 
-/** How often a costly call is made before such paths end there. A retry needs a few calls to show. */
+/** How often a costly call runs before paths with an error may end there. A retry needs a few calls. */
 const MAX_CALLS = { settled: 4, unrecovered: 32 };
 
 const isSpent = ({ steps, calls }: Place): boolean => steps > COSTLY_STEPS.call && steps > CHEAP_CALL * calls;
@@ -93,7 +93,7 @@ function skip(m: Machine, closure: Closure, call: Invocation): Outcome[] {
   return callUnknown(m, closure, call, false);
 }
 
-/** The last resort, which has no exceptions. Nothing is concluded from the other paths of these errors. */
+/** Skips a call, or drops its path if that has errors. Reports that need all their paths are withheld. */
 function giveUp(m: Machine, closure: Closure, call: Invocation): Outcome[] {
   const { pruning } = m;
   const { errors } = call.state;

@@ -19,8 +19,8 @@ export const COSTLY_STEPS = {
   /** All entry points of a file. */
   run: 30_000,
   /**
-   * An entry point that the stages have failed to bound. Once its file has taken half as many again, a tenth
-   * is enough.
+   * An entry point that takes this many steps despite pruning stops executing its costly functions. Once its
+   * file has taken 1.5 times as many, that happens after a tenth of them.
    */
   runaway: 40_000,
 };
@@ -58,7 +58,7 @@ export class Place {
 export class Pruning {
   /** The steps of the run so far, muted or not. */
   steps = 0;
-  /** The loops, recursive calls and functions that have been costly. They need not become so again. */
+  /** The loops, recursive calls and functions that have been costly. They are pruned at once next time. */
   readonly costlyPlaces = new Set<Location>();
   /** The functions, loops and calls of the project in which paths were dropped. */
   readonly dropped = new Set<Location>();

@@ -3,8 +3,8 @@
  * and counters. Instead, a state is kept only if it has a new trait: a value of one variable, or a pair of a
  * fault and one flag. The number of states is then a sum, and not a product.
  *
- * All that can excuse a finding is a trait too: how far a recovery has got, the reactions to an error, and
- * the sides of the tests that may lead to a recovery. So no such path is the one that is dropped.
+ * What may excuse a finding is a trait too: how far a recovery has got, the reactions to an error, and
+ * the sides of the tests that may lead to a recovery.
  */
 import { has, Status } from '../../domain/errors.js';
 import { isTracked } from '../../domain/reachability.js';
