@@ -80,7 +80,8 @@ export class Wiring {
     const { m, entries } = this;
     const { fn } = callee;
     const calls = this.#recipients.get(fn.at.file) ?? new Set<string>();
-    this.#recipients.set(fn.at.file, calls.add(`${site.at.start} ${site.at.file}`));
+    const { start, file } = m.project.isLarge ? fn.at : site.at;
+    this.#recipients.set(fn.at.file, calls.add(`${start} ${file}`));
     if (fn.at.file !== m.project.linted.file) return;
     const known = entries.filter((entry) => entry.callee.fn === fn);
     if (
