@@ -1,9 +1,10 @@
 /*
  * The names that a file offers to its importers, and how far each one spreads through the import graph.
- * `publishInvoice` means the same everywhere. A service's `update` is recognised only near that service, or
- * every `update()` in the package would seem to run a transaction.
+ * `publishInvoice` means the same everywhere. A service's `update` is recognised only near the files that
+ * export that service, or every `update()` in the package would seem to run a transaction.
  */
 import { oncePer } from '../../support/memoize.js';
+import { Access } from './access.js';
 
 /** For each name, the bits of its `Access` and of its {@link Offer}. */
 export type Names = ReadonlyMap<string, number>;
@@ -42,6 +43,14 @@ export function unionOf(all: readonly Names[]): Names {
 }
 
 const spreads = (bits: number): boolean => (bits & Offer.Distinctive) !== 0 && (bits & Offer.Property) !== 0;
+
+const NEAR_METHOD = Access.Call | Offer.Property | Offer.Near;
+
+/** The methods with common names. They spread further only together with their object. */
+export const commonMethodsIn = oncePer(
+  (names: Names): Names =>
+    new Map([...names].filter(([, bits]) => (bits & (NEAR_METHOD | Offer.Distinctive)) === NEAR_METHOD)),
+);
 
 /** Those of its dependencies' names that a file offers to its own importers. */
 export const passedOn = oncePer((names: Names): Names => {
