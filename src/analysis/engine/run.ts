@@ -8,6 +8,7 @@ import { force, importValue, isEager, isLazy, moduleVariable, scopeOf } from './
 import { invoke, muted } from './entry-points/invoke.js';
 import type { Host, Machine } from './machine.js';
 import { Pruning } from './pruning/pruning.js';
+import { mayAffectOtherRoutes } from './servers/handler-chain.js';
 import { Summaries } from './calls/summaries.js';
 import { closureIn } from './variables.js';
 import { Wiring } from './entry-points/wiring.js';
@@ -25,18 +26,21 @@ export interface Setup extends Pick<
   readonly budget: Budget;
   /** The files that pass dependencies to the linted file, outermost first. */
   readonly wiringFiles: readonly string[];
-  /** Whether to run only those files, to learn which files receive dependencies from them. */
-  readonly isSearch: boolean;
+  /** If set, only those files run, to learn which dependencies or error handlers they provide. */
+  readonly search: Wiring['purpose'] | undefined;
   readonly createHost: (machine: Machine) => Host;
 }
 
-interface Outcome extends Pick<Machine, 'limits' | 'pruning'>, Pick<Wiring, 'handovers'> {}
+interface Outcome extends Pick<Machine, 'limits' | 'pruning'>, Pick<Wiring, 'handovers'> {
+  /** The result of a search for error handlers. */
+  readonly affectsOtherRoutes: boolean;
+}
 
 /**
  * Executes a module and all its entry points. The host receives the events; the result has the limits that
  * were reached.
  */
-export function runEngine({ budget, createHost, wiringFiles, isSearch, ...parts }: Setup): Outcome {
+export function runEngine({ budget, createHost, wiringFiles, search, ...parts }: Setup): Outcome {
   const module = parts.project.linted;
   let probes = 0;
   // Every step reads this object. With a spread and getters in its literal, V8 would make it a hash table.
@@ -60,8 +64,8 @@ export function runEngine({ budget, createHost, wiringFiles, isSearch, ...parts 
     limits: [],
     pruning: new Pruning(
       module.file,
-      isSearch || (budget.role !== 'owner' && parts.project.isLarge),
-      !isSearch && budget.role === 'caller',
+      search !== undefined || (budget.role !== 'owner' && parts.project.isLarge),
+      !search && budget.role === 'caller',
     ),
     entry: undefined,
     fuel: 0,
@@ -102,9 +106,10 @@ export function runEngine({ budget, createHost, wiringFiles, isSearch, ...parts 
   const m = engine as Machine;
   const host = createHost(m);
   Object.assign(m, { host, events: host.events });
-  const wiring = new Wiring(m, wiringFiles);
+  const wiring = new Wiring(m, wiringFiles, search);
   const entryPoints = new EntryPoints(m, module, budget, wiring);
-  if (isSearch) budget.spent += wiring.run();
+  if (search) budget.spent += wiring.run();
   else entryPoints.run();
-  return { limits: m.limits, pruning: m.pruning, handovers: wiring.handovers };
+  const affectsOtherRoutes = search === 'error-handlers' && muted(m, () => mayAffectOtherRoutes(m));
+  return { limits: m.limits, pruning: m.pruning, handovers: wiring.handovers, affectsOtherRoutes };
 }

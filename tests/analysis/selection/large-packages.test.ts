@@ -1,6 +1,7 @@
 /* A large package costs little beyond its transactions and their callers. Work is counted, not timed. */
 import { readFileSync } from 'node:fs';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { Wiring } from '../../../src/analysis/engine/entry-points/wiring.js';
 import { analysisOf, skipReasonOf } from '../../../src/analysis/index.js';
 import { asOneRun } from '../../../src/analysis/project/epoch.js';
 import { checked } from '../../cli/checked.js';
@@ -86,6 +87,28 @@ describe('a service with an import cycle and many routes', () => {
     expect(results['route1.js']?.kinds).toEqual([]);
     // The search for the error handler executes the line that mounts each router, and not the router.
     expect(results['route1.js']?.steps).toBeLessThan(3_000 + 10 * count);
+  });
+
+  it('does not execute the other routers for each route if their text leaves a handler possible', async () => {
+    const files = Object.entries(service(100)).map(([name, text]): [string, string] => [
+      name,
+      text.replace(
+        "router.post('/', ",
+        "router.use((request, response, next) => next()); router.route('/').post(",
+      ),
+    ]);
+    const runs = vi.spyOn(Wiring.prototype, 'entered');
+    onTestFinished(() => {
+      runs.mockRestore();
+    });
+
+    const results = await analysed(Object.fromEntries(files));
+
+    expect(results['route0.js']?.kinds).toContain('futile-retry');
+    expect(results['route1.js']?.kinds).toEqual([]);
+    expect(
+      runs.mock.calls.filter(([{ at, depth }]) => depth === 0 && at.file.endsWith('route50.js')),
+    ).toHaveLength(1);
   });
 
   it('gets the same results in the opposite order of the files', async () => {
@@ -296,8 +319,7 @@ describe('a caller in a large package', () => {
     expect(kinds).toEqual([]);
   });
 
-  // A known miss: a common name is passed on by only one file that has functions of its own.
-  it('is not selected for a method with a common name that is three imports away', async () => {
+  it('is checked for a method with a common name that is three imports away', async () => {
     const kinds = await kindsIn(
       `import { bus } from './outer.js'; export async function run(rows) { ${retried('bus().create(rows)')} }`,
       {
@@ -306,7 +328,7 @@ describe('a caller in a large package', () => {
       },
     );
 
-    expect(kinds).toBeUndefined();
+    expect(kinds).toContain('futile-retry');
   });
 });
 
@@ -327,4 +349,23 @@ it('reports a helper that many callers pass a transaction in its own file', asyn
   );
 
   expect(results['deliver.js']?.kinds).toContain('resend');
+});
+
+it('finds the one file among many importers that injects a publisher into a function', async () => {
+  const starter = (
+    name: string,
+  ): string => `import { publish } from './kafka.js'; import { ${name} } from './jobs.js';
+    export const start = (rows) => ${name}(publish, rows);`;
+  const results = await analysed(
+    {
+      ...PADDING,
+      'kafka.js': PUBLISHER,
+      'jobs.js': `export async function once(publish, rows) { await publish(rows); }
+        export async function twice(publish, rows) { ${retried('publish(rows)')} }`,
+      ...filesOf(9, 'starter', (n) => starter(n === 4 ? 'twice' : 'once')),
+    },
+    ['jobs.js'],
+  );
+
+  expect(results['jobs.js']?.kinds).toContain('futile-retry');
 });

@@ -20,7 +20,7 @@ import { isInProject, perScope, type ProjectScope, type Scope } from '../../sele
 import { withinStack } from '../../../support/syntax/within-stack.js';
 import { reachability } from '../../../support/work-list.js';
 import { runChecks, type Environment, type Run } from './run-checks.js';
-import { wiringOf } from './wiring.js';
+import { routerTestIn, wiringOf } from './wiring.js';
 
 /** A mistake in the settings of a producer, without the sites of the run that has found it. */
 export type SettingMistake = KindAndDetail<'invalid-producer'> &
@@ -204,7 +204,9 @@ export function runWithContracts(module: IrModule, environment: Environment, ext
         return owner !== undefined && (contractOf(owner, environment)?.transactions.has(start) ?? true);
       });
   };
-  return runChecks(module, { ...environment, hasContract }, extraCheck);
+  const mayAffectOtherRoutes = (file: string): boolean =>
+    !isInProject(environment) || routerTestIn(environment)(file);
+  return runChecks(module, { ...environment, hasContract, mayAffectOtherRoutes }, extraCheck);
 }
 
 /**

@@ -18,7 +18,7 @@ import { Coverage } from '../../engine/coverage.js';
 import type { Limit, Machine } from '../../engine/machine.js';
 import { packageHolding } from '../../engine/packages/package-calls.js';
 import { COSTLY_STEPS } from '../../engine/pruning/pruning.js';
-import { runEngine } from '../../engine/run.js';
+import { runEngine, type Setup } from '../../engine/run.js';
 import type { IrFunction, IrModule, Location } from '../../ir/instructions.js';
 import { broadcast } from '../../kafka/broadcast.js';
 import { traitsOf } from '../../engine/entry-points/entry-kinds.js';
@@ -56,8 +56,10 @@ export interface Environment extends Scope {
   readonly wiringFiles?: readonly string[] | undefined;
   /** The installed packages that an earlier run has failed to understand. */
   readonly excluded?: readonly UnreadableFile[];
-  /** The run only asks what the module hands to other files. */
-  readonly isSearch?: boolean;
+  /** The run only asks which dependencies or error handlers the module provides to other files. */
+  readonly search?: Setup['search'];
+  /** The result of that search for a router's file. Without this, each such file is executed. */
+  readonly mayAffectOtherRoutes?: (file: string) => boolean;
   /**
    * Whether an imported file's contract has the transaction of a begin. Without this, imports are executed in
    * full.
@@ -111,6 +113,7 @@ export interface Run {
   /** The errors after which the operation at a site is tried again. */
   readonly retried: ReadonlyMap<Site, ReadonlySet<ErrorVariant>>;
   readonly handovers: Handovers;
+  readonly affectsOtherRoutes: boolean;
   /** The calls whose client was inferred by an earlier run. */
   readonly assumptions: Assumptions;
   /** The run in which errors have passed the tests that are never true, if there are such tests. */
@@ -141,7 +144,8 @@ function runOnce(
     isSkipped,
     hasContract,
     wiringFiles = [],
-    isSearch = false,
+    search,
+    mayAffectOtherRoutes = () => true,
   } = environment;
   // An origin is unknown only if no import tells it, including those that lead to no client.
   const followsAll = [...assumptions.keys()].some(({ file }) => file === module.file);
@@ -151,6 +155,7 @@ function runOnce(
     root,
     parser,
     followsAll,
+    mayAffectOtherRoutes,
     excluded: environment.excluded,
   });
   if (environment.changed) project.substitute(environment.changed);
@@ -215,9 +220,9 @@ function runOnce(
   const retried = new Map<Site, Set<ErrorVariant>>();
   let host: KafkaHost | undefined;
   let observer: Required<Observer> | undefined;
-  const { limits, handovers, pruning } = runEngine({
+  const { limits, handovers, affectsOtherRoutes, pruning } = runEngine({
     wiringFiles,
-    isSearch,
+    search,
     project,
     models: modelsFor(settings),
     coverage,
@@ -290,6 +295,7 @@ function runOnce(
     fates: fates.filter(({ faults }) => !faults.some(({ site }) => isCut(site))),
     retried,
     handovers,
+    affectsOtherRoutes,
     assumptions,
     inferred: host?.inference.assumptions ?? new Map(),
   };
@@ -326,7 +332,7 @@ export function runChecks(module: IrModule, environment: Environment, extraCheck
     const excluded = [...run.project.excluded, ...run.project.unread.values()];
     return runChecks(module, { ...environment, excluded }, extraCheck);
   }
-  if (extraCheck || environment.isSearch) return run;
+  if (extraCheck || environment.search) return run;
   const runAgain = (options: RunOptions): Run => runOnce(module, environment, run.assumptions, options);
   return withAbortableRun(withIntendedRun(run, runAgain), runAgain);
 }

@@ -1,19 +1,26 @@
-/* Runs the files that may wire another, each once for each version of the project. */
+/*
+ * Runs the files that may give another a dependency or an error handler, each once for each version of the
+ * project.
+ */
 import { onceByKey } from '../../../support/memoize.js';
 import { loadModule } from '../../project/parse.js';
 import { perScope, type ProjectScope, type Subject } from '../../selection/scope.js';
 import { selectWiring } from '../../selection/wiring.js';
 import { withinStack } from '../../../support/syntax/within-stack.js';
-import { runChecks } from './run-checks.js';
+import { runChecks, type Environment, type Run } from './run-checks.js';
+
+function searchIn(file: string, search: Environment['search'], scope: ProjectScope): Run | undefined {
+  const module = loadModule(file, scope.parser);
+  return module && withinStack(() => runChecks(module, { ...scope, wiringFiles: [file], search }));
+}
 
 const handoversIn = perScope((scope) =>
-  onceByKey((file: string) => {
-    const module = loadModule(file, scope.parser);
-    return (
-      module &&
-      withinStack(() => runChecks(module, { ...scope, wiringFiles: [file], isSearch: true }).handovers)
-    );
-  }),
+  onceByKey((file: string) => searchIn(file, 'dependencies', scope)?.handovers),
+);
+
+/** A test of whether a router's file may affect the routes of other files. */
+export const routerTestIn = perScope((scope) =>
+  onceByKey((file: string): boolean => searchIn(file, 'error-handlers', scope)?.affectsOtherRoutes ?? true),
 );
 
 export const wiringOf = (subject: Subject, scope: ProjectScope): string[] =>

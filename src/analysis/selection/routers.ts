@@ -1,0 +1,49 @@
+/*
+ * Finds the routers that cannot affect a route in another file. Without this, the search for a route's error
+ * handlers would execute all routers of a large package again for each linted file.
+ */
+import { lazy } from '../../support/memoize.js';
+import { reachableFrom } from '../../support/work-list.js';
+import { perEpoch } from '../project/epoch.js';
+import { readSource } from '../project/file-system.js';
+import { importersOf } from '../project/package-index.js';
+import { hasComputedImport } from '../project/scan.js';
+import { CREATES_CLIENT, isIndex } from './distance.js';
+import { dependenciesOf } from './roots.js';
+
+/** Whether a file has a router, but no application, error handler, producer or import of a computed path. */
+const hasOnlyRouter = perEpoch((file): boolean => {
+  const text = readSource(file) ?? '';
+  return (
+    /\bRouter\(/.test(text) &&
+    !/\bexpress\(\)|\bnew Koa\b|\(\s*_?e(?:rr|rror)?\b[^()]*,[^()]*,[^()]*,|\bawait next\(/.test(text) &&
+    !CREATES_CLIENT.test(text) &&
+    !hasComputedImport(text)
+  );
+});
+
+/** An error handler is added after the routes, so a file that ends with a route need not be executed. */
+const endsWithRoute = perEpoch((file): boolean => {
+  const text = readSource(file) ?? '';
+  return /\.(?:get|post|put|patch|delete)\(\s*['"`]\//.test(text.slice(text.lastIndexOf('.use(') + 1));
+});
+
+/**
+ * A test of whether a file is a router without an error handler that neither mounts `linted` nor is imported
+ * by it.
+ *
+ * @param mayAffectOtherRoutes - Decides by executing a file, where its text does not tell.
+ */
+export function otherRoutersOf(
+  linted: string,
+  root: string,
+  mayAffectOtherRoutes: (file: string) => boolean,
+): (file: string) => boolean {
+  const related = lazy(() => {
+    const passesOn = (file: string): boolean => file === linted || hasOnlyRouter(file) || isIndex(file);
+    const mounting = reachableFrom([linted], (file) => (passesOn(file) ? importersOf(file, root) : []));
+    return new Set([...mounting, ...dependenciesOf(linted, root)]);
+  });
+  return (file) =>
+    hasOnlyRouter(file) && !related().has(file) && (endsWithRoute(file) || !mayAffectOtherRoutes(file));
+}
