@@ -37,7 +37,10 @@ function sharesOf(file: AnalysedFile, lost: ReadonlySet<string>): Share[] {
     const kept = new Set(starts.filter(({ node }) => !lost.has(`${name}:${node.loc.start.line}`)).map(keyOf));
     const inside = own.filter(({ operation }) => INSIDE_TRANSACTION.includes(operation)).map(keyOf);
     const begins = footprint.begins
-      .filter(({ calls }) => calls.some(({ at }) => kept.has(locationKey(at))))
+      .filter(
+        ({ entry, calls }) =>
+          kept.has(locationKey(entry)) || calls.some(({ at }) => kept.has(locationKey(at))),
+      )
       .map(({ at }) => locationKey(at));
     const isCovered = starts.length > 0 ? kept.size > 0 : inside.length > 0;
     return isCovered ? { file, client, begins, calls: [...kept, ...inside] } : [];
