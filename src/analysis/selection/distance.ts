@@ -8,6 +8,7 @@ import { readSource } from '../project/file-system.js';
 import { sourcesNear } from '../project/package-index.js';
 import { loadModule } from '../project/parse.js';
 import { importsClient, isBarrel } from '../project/source-files.js';
+import { Access } from './access.js';
 import { commonMethodsIn } from './offered-names.js';
 import { reachOf } from './reach.js';
 import { dependenciesOf, isCandidate, reachesKafka } from './roots.js';
@@ -46,7 +47,7 @@ export const mayExportClient = perScope((scope) => {
     return (
       transacts ||
       hasExport ||
-      whole !== 0 ||
+      (whole & ~Access.SetUp) !== 0 ||
       commonMethodsIn(names).size > 0 ||
       isCandidate(file, root) ||
       CREATES_CLIENT.test(readSource(file) ?? '')
