@@ -104,8 +104,12 @@ export function unsearchedEntries({ limits, unfinishedEntries, operations, proje
       ),
     ];
     const { at } = sites.find(isOwn) ?? (transacting.has(entry) ? project.linted.main : entry);
-    const fn = project.linted.functions.findLast((one) => contains(one.at, at));
-    return transacting.has(entry) || (fn && project.isTransacting(fn)) ? at : [];
+    // In `router.post(path, controller.create)`, the handler decides, and not the code that registers it.
+    const first = sites.find(({ caller }) => caller === entry)?.at;
+    const handler =
+      first && project.moduleOf(first.file)?.functions.find((one) => one.at === first && one.depth === 1);
+    const fn = handler ?? project.linted.functions.findLast((one) => contains(one.at, at));
+    return transacting.has(entry) || (fn && project.mayRunTransaction(fn)) ? at : [];
   });
 }
 

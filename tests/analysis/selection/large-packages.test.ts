@@ -369,3 +369,56 @@ it('finds the one file among many importers that injects a publisher into a func
 
   expect(results['jobs.js']?.kinds).toContain('futile-retry');
 });
+
+describe('a module that only loads a publisher on demand', () => {
+  const files = {
+    ...PADDING,
+    'kafka.js': PUBLISHER,
+    'jobs.js': "import './kafka.js'; export const LIMIT = 1;",
+  };
+
+  it('does not make a caller execute the models that import it', async () => {
+    const results = await analysed({
+      ...files,
+      'database.cjs': "exports.connect = async () => { await import('./jobs.js'); };",
+      'model.cjs': `const database = require('./database.cjs'); ${times(900, (n) => `exports.a${n} = field(${n});`).join('\n')}`,
+      'caller.cjs': `const { publish } = require('./kafka.js'); const model = require('./model.cjs');
+        exports.run = (rows) => publish(check(model, rows));`,
+    });
+
+    expect(results['caller.cjs']?.steps).toBeLessThan(1_500);
+  });
+
+  it('gets no note on its costly route, unlike a route that publishes', async () => {
+    const { root } = new TestProject({
+      ...files,
+      'controller.js': `import { publish } from './kafka.js';
+        export async function list(request, response) { await import('./jobs.js'); response.send(new Part0(request)); }
+        export async function store(request, response) { new Part0(request); await publish(request.body); }
+        ${times(10, (n) => `class Part${n} { constructor(value) { new Part${n + 1}(value); new Part${n + 1}(value); } }`).join('\n')}
+        class Part10 { constructor(value) { ${'value.size + 1;'.repeat(100)} } }`,
+      'routes.js': `import express from 'express'; import { list, store } from './controller.js';
+        express().get('/', list);
+        express().post('/', store);`,
+    });
+    const { notes } = await checked(root);
+
+    expect(notes.filter(({ reason }) => reason === 'step-limit')).toMatchObject([
+      { file: 'controller.js', line: 3 },
+      { file: 'routes.js', line: 3 },
+    ]);
+  });
+});
+
+it('counts a transaction once if another file registers its caller as a route', async () => {
+  const { root } = new TestProject({
+    'kafka.js': PUBLISHER,
+    'controller.js':
+      "import { publish } from './kafka.js'; export const controller = { async store({ body }) { await publish(body); } };",
+    'routes.js': `import express from 'express'; import { controller } from './controller.js';
+      express().post('/', controller.store);`,
+  });
+  const { coverage } = await checked(root);
+
+  expect(coverage.filter(({ transactions }) => transactions > 0)).toMatchObject([{ file: 'kafka.js' }]);
+});
