@@ -2,8 +2,10 @@
 import { addTo } from '../support/multimap.js';
 import type { TSESLint, TSESTree } from '@typescript-eslint/utils';
 import type { ErrorVariant } from '../clients/index.js';
+import { isNamed } from '../settings.js';
 import type { OperationCall } from './domain/errors.js';
 import { shapeOf } from './domain/values.js';
+import { isKnownLogger } from './engine/calls/logger-calls.js';
 import type { Location } from './ir/instructions.js';
 import { lowerModule, type Source } from './ir/lower.js';
 import { withinStack } from '../support/syntax/within-stack.js';
@@ -35,7 +37,8 @@ function calleeOf(nodes: Nodes, { callee, kind }: Resolution): Callee {
   const owner = callee.kind === 'term' ? shapeOf(callee.args[0]) : undefined;
   const api =
     shape?.is === 'member' ? shape : owner?.is === 'client' && kind !== 'logger' ? owner : undefined;
-  return api ? { kind: 'client', client: api.client, type: api.type } : { kind };
+  if (api) return { kind: 'client', client: api.client, type: api.type };
+  return kind === 'logger' ? { kind, isKnown: isKnownLogger(callee) } : { kind };
 }
 
 function operationsByCall({ operations }: Run, nodes: Nodes): Map<TSESTree.Node, Set<Operation>> {
@@ -114,6 +117,7 @@ function analyseTree(
       return target.kind === 'file' ? target.file : undefined;
     },
     calleesAt: (call) => (callees.get(call) ?? []).map((resolution) => calleeOf(nodes, resolution)),
+    isDeclaredLogger: (path) => isNamed(path, environment.settings.log),
   };
 }
 
@@ -147,4 +151,5 @@ export const analyseSource: typeof analyseTree = (sourceCode, ...rest) =>
     retriedErrorsOf: () => [],
     fileOf: () => undefined,
     calleesAt: () => [],
+    isDeclaredLogger: () => false,
   };

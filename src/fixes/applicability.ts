@@ -165,6 +165,10 @@ export const NEEDS_RETRIES = of(
   'editor',
   'Check that `retry.retries` is not 0, which kafkajs refuses for an idempotent producer.',
 );
+export const GUESSES_LOGGER = of(
+  'editor',
+  'Check that the calls which look like logging or metrics do nothing else.',
+);
 export const UNCOVERS_MISTAKE = of(
   'editor',
   'This uncovers another mistake: lint again and correct that too.',

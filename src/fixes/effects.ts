@@ -19,6 +19,7 @@ import type { Operation } from '../taxonomy/index.js';
 import { definitionOf, directOperationsAt, functionOf, isPromiseCall, type Code } from './calls.js';
 import type { FixContext, Source } from './candidate.js';
 import { onlyExpression } from './editing/statements.js';
+import { isTrustedLogger } from './loggers.js';
 import { isRemovableBuiltIn } from '../support/built-ins.js';
 
 export type Effect =
@@ -26,7 +27,7 @@ export type Effect =
   | Operation
   /** A log line on `console`, or on a logger from a known logging package. */
   | 'log'
-  /** A call that the analysis takes for a logger, a metric or an error reporter, perhaps only by its name. */
+  /** Any other logger, a metric or an error reporter. If the context may guess, its name is enough. */
   | 'record'
   /** A call that seems to compute a value, such as `items.map(…)` on a value of unknown type. */
   | 'compute'
@@ -221,7 +222,8 @@ export function effectsOf(
     if (
       callees.length > 0 &&
       callees.every(({ kind }) => kind === 'logger') &&
-      !CLEAN_UP_METHODS.test(name)
+      !CLEAN_UP_METHODS.test(name) &&
+      isTrustedLogger(context, call.callee)
     ) {
       return ['record'];
     }

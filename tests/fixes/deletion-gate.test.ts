@@ -135,7 +135,13 @@ function mayDelete(code: string, statement: string): boolean {
   const analysis = analyse(sourceCode);
   const [finding] = analysis.findings;
   if (!finding) throw new Error('The program has no mistake');
-  const context: Partial<FixContext> = { sourceCode, analysis, finding, parse: sourceOf };
+  const context: Partial<FixContext> = {
+    sourceCode,
+    analysis,
+    finding,
+    parse: sourceOf,
+    mayGuess: () => true,
+  };
   const start = code.indexOf(statement);
   return isSafeDeletion(context as FixContext, [removed([start, start + statement.length])]);
 }

@@ -27,7 +27,12 @@ function effectsIn(code: string): Effect[] {
   );
   const tested = nodesIn(sourceCode, sourceCode.ast).find(({ type }) => type === T.LabeledStatement);
   if (!tested) throw new Error('The program has no label');
-  const context: Partial<FixContext> = { sourceCode, analysis: analyse(sourceCode), parse: sourceOf };
+  const context: Partial<FixContext> = {
+    sourceCode,
+    analysis: analyse(sourceCode),
+    parse: sourceOf,
+    mayGuess: () => true,
+  };
   return [...effectsOf(context as FixContext, tested)].sort();
 }
 

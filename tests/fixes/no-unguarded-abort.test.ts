@@ -103,7 +103,10 @@ new RuleTester().run('fixes of no-unguarded-abort', noUnguardedAbort, {
         {
           messageId: 'unguarded',
           suggestions: [
-            { messageId: 'guard', desc: "Log the abort's error, and go on with the original one." },
+            {
+              messageId: 'guard',
+              desc: "Log the abort's error, and go on with the original one. Check that the calls which look like logging or metrics do nothing else.",
+            },
           ],
         },
       ],

@@ -14,6 +14,7 @@ export function offersOf(
   filename: string,
   only: RegExp,
   cwd = process.cwd(),
+  settings: object = {},
 ): { summary: string; output: string }[] {
   const contexts: Context[] = [];
   const spy: Rule.RuleModule = { create: (context) => (contexts.push(context as unknown as Context), {}) };
@@ -21,6 +22,7 @@ export function offersOf(
     files: ['**/*.?s'],
     languageOptions: { parser },
     plugins: { test: { rules: { spy } } },
+    settings: { 'kafka-transactions': settings },
     rules: { 'test/spy': 'error' },
   };
   const message = new Linter({ cwd })

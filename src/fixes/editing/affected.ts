@@ -54,7 +54,9 @@ export interface Declaration {
    * `noUnusedLocals` rejects an unused local or private member, such as a logger. Parameters and the names
    * beside `...rest` are exempt.
    */
-  readonly kind: 'local' | 'logger' | 'exempt';
+  readonly kind: 'local' | 'exempt';
+  /** The removed use of a private member, if it looks like logging: `this.logger.warn`. */
+  readonly logFunction?: TSESTree.Node | undefined;
 }
 
 function variableAt(source: Source, use: TSESTree.Node): Declaration | undefined {
@@ -98,7 +100,7 @@ function privateMemberAt(source: Source, { parent: access }: TSESTree.Node): Dec
   );
   const isLogger =
     access.parent.type === T.MemberExpression && LOG_LEVELS.test(memberName(access.parent) ?? '');
-  return name && { name, uses, kind: isLogger ? 'logger' : 'local' };
+  return name && { name, uses, kind: 'local', logFunction: isLogger ? access.parent : undefined };
 }
 
 /** The declarations that stay and of which a change removes a use, each with its remaining uses. */

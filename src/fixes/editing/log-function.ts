@@ -9,6 +9,7 @@ import { nodesIn, walk } from '../../support/syntax/walk.js';
 import { definitionOf } from '../calls.js';
 import type { FixContext, Source } from '../candidate.js';
 import { LOGGING_PACKAGES } from '../effects.js';
+import { isTrustedLogger } from '../loggers.js';
 import { isTested } from './dead-branch.js';
 import { fieldOf } from './fields.js';
 import { isSameCode } from './statements.js';
@@ -58,7 +59,9 @@ function logFunctionOf(context: FixContext, call: TSESTree.CallExpression): stri
   const callee = sourceCode.getText(call.callee) + (call.optional ? '?.' : '');
   if (callee.startsWith('console.')) return 'console.error';
   const { name, receiver } = calledMethod(call) ?? {};
-  if (!receiver || mayBeAbsent(sourceCode, receiver)) return undefined;
+  if (!receiver || mayBeAbsent(sourceCode, receiver) || !isTrustedLogger(context, call.callee)) {
+    return undefined;
+  }
   const isErrorLevel = name === 'error' || name === 'warn';
   // The project's own logger type may require other arguments, or lack `error`. Only a call like this one is
   // sure to compile.

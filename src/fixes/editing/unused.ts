@@ -9,6 +9,7 @@ import { isCalled, isWritten } from '../../support/syntax/usage.js';
 import { isParameter } from '../../support/syntax/variables.js';
 import { LEAVES_LOGGER, LEAVES_UNUSED, NEEDS_REVIEW, weakest, type Applicability } from '../applicability.js';
 import type { FixContext, Source } from '../candidate.js';
+import { isTrustedLogger } from '../loggers.js';
 import { doesOnly } from '../effects.js';
 import { isPureModule, loadedModuleOf, loaderOf } from '../preconditions/modules.js';
 import { affectedBy, type Declaration } from './affected.js';
@@ -219,8 +220,11 @@ export interface CleanUp {
 }
 
 /** A class's logger may stay unused, unless that breaks the project's build. */
-function safetyOfLeftover({ target }: FixContext, { kind }: Declaration): Applicability {
-  if (kind === 'logger') return target.isTyped && target.noUnusedLocals ? LEAVES_UNUSED : LEAVES_LOGGER;
+function safetyOfLeftover(context: FixContext, { kind, logFunction }: Declaration): Applicability {
+  const { target } = context;
+  if (logFunction && isTrustedLogger(context, logFunction)) {
+    return target.isTyped && target.noUnusedLocals ? LEAVES_UNUSED : LEAVES_LOGGER;
+  }
   return kind === 'local' && target.isTyped ? LEAVES_UNUSED : NEEDS_REVIEW;
 }
 

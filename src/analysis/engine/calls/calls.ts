@@ -25,10 +25,12 @@ import { endPath, ignoresTypeErrorAt } from '../limits.js';
 import {
   applySurfaceSetting,
   callLogger,
+  callNamedLogger,
   doesMoreThanLog,
   isFormatting,
   isTransport,
   passesEscalation,
+  traceLogger,
   writtenPath,
 } from './logger-calls.js';
 import { isAfterFailure, type Invocation, type Machine, type Model } from '../machine.js';
@@ -123,10 +125,12 @@ const isWorthResolving = (m: Machine, callee: Term, call: Invocation): boolean =
 function callLoggerAfterFailure(m: Machine, callee: Term, call: Invocation): Outcome[] {
   const source = sourceValueOf(m, callee);
   const resolved = { ...call, receiver: sourceValueOf(m, call.receiver) };
+  traceLogger(m, callee, source);
+  traceLogger(m, call.receiver, resolved.receiver);
   if (doesMoreThanLog(m, source, resolved)) return callValue(m, source, resolved);
   return passesEscalation(m, call)
     ? callUnknown(m, callee, { ...call, args: call.args.map((arg) => m.force(call.state, arg)) }, false)
-    : callLogger(m, callee, call);
+    : callNamedLogger(m, callee, call);
 }
 
 function callTerm(m: Machine, callee: Term, call: Invocation): Outcome[] {
@@ -149,7 +153,7 @@ function callTerm(m: Machine, callee: Term, call: Invocation): Outcome[] {
   // it runs an operation.
   if (isLogger && !wrapsOperation(m, call)) {
     const isTrusted = !isAfterFailure(m, state) || m.models.isDeclaredLogger(path);
-    return isTrusted ? callLogger(m, callee, call) : callLoggerAfterFailure(m, callee, call);
+    return isTrusted ? callNamedLogger(m, callee, call) : callLoggerAfterFailure(m, callee, call);
   }
 
   const resolved = m.isLazy(callee) && isWorthResolving(m, callee, call) ? m.force(state, callee) : callee;
