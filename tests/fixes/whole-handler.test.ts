@@ -173,3 +173,13 @@ it('gives each new setting a line where the others have one', () => {
 
   expect(offersIn(code)[0]?.output).toContain("'orders',\n  idempotent: true,\n  maxInFlightRequests: 1,\n}");
 });
+
+it('does not take `send()` for a response by its name alone', () => {
+  const descriptionWith = (call: string): string | undefined =>
+    offersIn(kafkajs(publishing(`await tx.abort(); ${call}; throw error;`)))[0]?.desc;
+
+  expect(descriptionWith('response.send(record)')).toContain('check that nothing then resends');
+  expect(descriptionWith('response.status(500).send(record)')).not.toContain(
+    'check that nothing then resends',
+  );
+});

@@ -10,6 +10,7 @@ import { isFunction } from '../../support/syntax/node-kinds.js';
 import { calledMethod, lastNameOf } from '../../support/syntax/static-name.js';
 import { unwrapped } from '../../support/syntax/unwrapped.js';
 import { isParameter } from '../../support/syntax/variables.js';
+import { nodesIn } from '../../support/syntax/walk.js';
 import {
   ASSUMES_ABORT,
   FOLLOWS_COMMIT,
@@ -47,6 +48,15 @@ export function isResponse(source: Source, statement: TSESTree.Node, error: stri
   return isParameter(source, receiver);
 }
 
+/** Like {@link isResponse}, but a name is not enough: `deadLetters.send(batch)` has no HTTP status. */
+export function isCertainResponse(source: Source, statement: TSESTree.Node, error: string): boolean {
+  const showsResponse = (node: TSESTree.Node): boolean =>
+    node.type === T.CallExpression
+      ? isParameter(source, node.callee)
+      : node.type === T.Literal && /^[2-5]\d\d$/.test(node.raw);
+  return isResponse(source, statement, error) && nodesIn(source, statement).some(showsResponse);
+}
+
 /**
  * Whether statements may run after a commit whose outcome is unknown: they only log, close the producer, and
  * pass the failure on.
@@ -71,7 +81,7 @@ function suitsFailedCommit(context: FixContext, statements: StatementList, error
     return (
       isResult ||
       doesOnly(context, statement, ...PASSIVE, 'close', 'exit') ||
-      isResponse(sourceCode, statement, error)
+      isCertainResponse(sourceCode, statement, error)
     );
   };
   return statements.every(suits);

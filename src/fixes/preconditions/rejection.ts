@@ -31,7 +31,7 @@ import {
   type Applicability,
 } from '../applicability.js';
 import type { FixContext } from '../candidate.js';
-import { isResponse } from './after-abort.js';
+import { isCertainResponse } from './after-abort.js';
 import { bound, isGivenToConsumer } from './consumers.js';
 import { localCallee, reaches } from '../calls.js';
 import { doesOnly, mayDo, PASSIVE } from '../effects.js';
@@ -91,7 +91,7 @@ function arrivalAt(context: Search, handler: TSESTree.Node | null | undefined): 
   return statements.every(
     (one) =>
       doesOnly(context, one, ...PASSIVE, 'abort', 'close', 'exit') ||
-      isResponse(context.sourceCode, one, error),
+      isCertainResponse(context.sourceCode, one, error),
   )
     ? SAFE
     : RUNS_RECOVERY;

@@ -14,7 +14,7 @@ import { replaced, spanOf, type Change, type Edit } from '../editing/change.js';
 import { decided, withoutTest } from '../editing/dead-branch.js';
 import { deleted } from '../editing/removal.js';
 import { isRethrow, removedWithLine, statementsAfter, statementsBefore } from '../editing/statements.js';
-import { isResponse } from '../preconditions/after-abort.js';
+import { isCertainResponse } from '../preconditions/after-abort.js';
 import { operationsIn } from '../calls.js';
 import { doesOnly, PASSIVE } from '../effects.js';
 import { attemptOf, errorOf, safetyOfReaching } from '../preconditions/handlers.js';
@@ -94,7 +94,9 @@ export function forcedGuard(context: FixContext, handler: Handler, repetition: T
       applicability: weakest(
         safetyOfReaching(
           context,
-          code.filter((one) => !isResponse(sourceCode, one, lastNameOf(errorOf(handler) ?? handler) ?? '')),
+          code.filter(
+            (one) => !isCertainResponse(sourceCode, one, lastNameOf(errorOf(handler) ?? handler) ?? ''),
+          ),
         ),
         closes ? RUNS_RECOVERY : SAFE,
       ),
