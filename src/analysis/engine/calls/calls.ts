@@ -255,6 +255,14 @@ const LOOK_UP = /^(?:has|get|includes|indexOf|test|exec|some|every|find|findInde
 /** These have no model, so it is not known when their callbacks run, or what the promise gives afterwards. */
 const BLUEBIRD_METHODS = /^(?:tap|tapCatch|each|map|mapSeries|filter|reduce|spread|bind|delay|return)$/;
 
+/** Whether a call is on a promise, which may wait for an operation or have failed in one. */
+function mayChainOperation({ state, receiver }: Invocation): boolean {
+  if (!state.isBusy) return false;
+  return receiver.kind === 'promise'
+    ? receiver.isRejected || state.pending.length > 0
+    : state.get(receiver)?.kind === 'deferred';
+}
+
 /** The methods with which one table is built from another. */
 const TRAVERSAL = /^(?:map|flatMap|filter|reduce|forEach|concat|entries|keys|values|join)$/;
 
@@ -280,8 +288,7 @@ export function callMethod(m: Machine, given: Value, original: Invocation): Outc
       : endPath(m, original, 'nullish');
   }
   const call = receiver === original.receiver ? original : { ...original, receiver };
-  const isPromise = receiver.kind === 'promise' || call.state.get(receiver)?.kind === 'deferred';
-  if (isPromise && BLUEBIRD_METHODS.test(name) && call.state.isBusy) return endPath(m, call, 'model');
+  if (BLUEBIRD_METHODS.test(name) && mayChainOperation(call)) return endPath(m, call, 'model');
   const model = builtInMethod(m, call, name);
   if (model) {
     m.host.resolved(call.site, m.values.library(`.${name}`), 'library');

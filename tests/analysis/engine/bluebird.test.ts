@@ -1,0 +1,27 @@
+import { expect, it } from 'vitest';
+import { lint } from '../../harness/lint.js';
+import { KAFKA_MODULE } from '../project/project.js';
+
+const rulesAfter = (call: string): unknown[] =>
+  lint(
+    `${KAFKA_MODULE}
+    import Bluebird from 'bluebird';
+    export async function publish(ids, record) {
+      const tx = await producer.transaction();
+      try { await ${call}; await tx.commit(); } catch (error) { await tx.abort(); throw error; }
+    }`,
+    'program.js',
+  ).map(({ rule }) => rule);
+
+it.each([
+  'Bluebird.resolve().delay(100)',
+  'Bluebird.resolve(ids).map((id) => load(id))',
+  'Bluebird.resolve(ids).each(() => tx.send(record))',
+])('checks the code after %s', (call) => {
+  expect(rulesAfter(call)).toContain('no-abort-after-commit');
+});
+
+// A known miss: Bluebird's own methods have no model, so a path ends where one is chained to an operation.
+it('does not check the code after a tap() on a send', () => {
+  expect(rulesAfter('Bluebird.resolve(tx.send(record)).tap(() => {})')).toEqual([]);
+});
