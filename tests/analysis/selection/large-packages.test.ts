@@ -319,6 +319,42 @@ describe('a caller in a large package', () => {
     expect(kinds).toEqual([]);
   });
 
+  it.each(['api.use(after[0])', 'api.use(...after)'])(
+    'may rely on an error handler that is injected into `%s`',
+    async (use) => {
+      const kinds = await kindsIn(
+        `import { Router } from 'express'; import { publish } from './kafka.js';
+      export const orders = Router();
+      orders.post('/', (request, response, next) => publish(request.body).catch(next));`,
+        {
+          'list.js': "import { orders } from './caller.js'; export const routers = [orders];",
+          'api.js': `import { Router } from 'express'; import { routers } from './list.js';
+          export function createApi(after) { const api = Router(); for (const one of routers) api.use(one); ${use}; return api; }`,
+          'app.js': `import express from 'express'; import { createApi } from './api.js';
+          express().use(createApi([(error, request, response, next) => process.exit(1)]));`,
+        },
+      );
+
+      expect(kinds).toEqual([]);
+    },
+  );
+
+  // A known miss: one call stands for all that inject into the constructor, and that one has no `audit`.
+  it('is not checked with a publisher that only one of its creators supplies', async () => {
+    const creator = (options: string): string =>
+      `import { Bus } from './bus.js'; import { Job } from './caller.js'; export const job = new Job({ ${options} });`;
+    const kinds = await kindsIn(
+      `export class Job {
+        constructor({ bus, audit }) { this.bus = bus; this.audit = audit; }
+        async run(rows) { await this.bus.create(rows); }
+        async record(rows) { if (this.audit) { ${retried('this.audit.create(rows)')} } }
+      }`,
+      { 'a.js': creator('bus: new Bus(), audit: new Bus()'), 'z.js': creator('bus: new Bus()') },
+    );
+
+    expect(kinds).toEqual([]);
+  });
+
   it('is checked for a method with a common name that is three imports away', async () => {
     const kinds = await kindsIn(
       `import { bus } from './outer.js'; export async function run(rows) { ${retried('bus().create(rows)')} }`,

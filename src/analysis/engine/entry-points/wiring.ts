@@ -38,7 +38,7 @@ export class Wiring {
 
   constructor(
     private readonly m: Machine,
-    private readonly files: readonly string[],
+    readonly files: readonly string[],
     /** The same kind of run finds the error handlers that other files register. */
     readonly purpose: 'dependencies' | 'error-handlers' = 'dependencies',
   ) {}
