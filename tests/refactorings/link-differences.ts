@@ -17,6 +17,7 @@ export const LINK_DIFFERENCES: readonly LinkDifference[] = [
       'incorrect/no-abortable-handling-around-abort/claim-scoring-abort-handling.ts': '-abortable-test',
       'incorrect/no-abortable-handling-around-abort/grid-switching.ts': '-abortable-test',
       'incorrect/no-abortable-handling-around-abort/noise-complaints.mjs': '-abortable-test',
+      'incorrect/no-abortable-handling-around-abort/raced-abort-twice.js': '-abort-loop',
       'incorrect/no-concurrent-transactions/loyalty-config.mjs': '-invalid-producer',
       'incorrect/no-concurrent-transactions/orders-router.js': '-concurrent -defunct-reuse',
       'incorrect/no-dead-error-check/barrel-constants.ts': '-dead-test',
@@ -45,6 +46,8 @@ export const LINK_DIFFERENCES: readonly LinkDifference[] = [
       'incorrect/no-transactional-send-retry/loyalty-points.ts': '-resend',
       'incorrect/no-transactional-send-retry/mail-merge.ts': '-invalid-order',
       'incorrect/no-transactional-send-retry/payslips.ts': '-resend',
+      'incorrect/no-transactional-send-retry/subclass-super-produce.js': '-resend',
+      'incorrect/require-application-recoverable-path/bluebird-from-callback.js': '-swallowed',
       'incorrect/require-application-recoverable-path/mortgage-offers.ts': '-swallowed',
       'incorrect/require-next-offset/insurance-quotes.ts': '-defunct-reuse -raw-offset',
       'incorrect/require-next-offset/port-pilots.ts': '-dead-test',
@@ -63,6 +66,15 @@ export const LINK_DIFFERENCES: readonly LinkDifference[] = [
     },
   },
   {
+    links: ['a function that imports on demand'],
+    cause:
+      "False reports: the loader hides that the client is Confluent's, so code that only it allows is reported.",
+    programs: {
+      'correct/disposal/confluent-state.ts': '+left-open',
+      'correct/lifecycle/dirty-flag-rebuild.mjs': '+abort-after-commit',
+    },
+  },
+  {
     links: ['defined properties of exports'],
     cause:
       'A getter that `Object.defineProperty` installs gives an unknown value in place of a number or a string.',
@@ -72,8 +84,8 @@ export const LINK_DIFFERENCES: readonly LinkDifference[] = [
     },
   },
   {
-    links: ['defined properties of exports', 'assigned properties', 'class fields'],
-    cause: 'The report is right. It is the named import that loses it: see differences.ts.',
+    links: ['defined properties of exports'],
+    cause: 'The report is right. The other links lose it: see differences.ts.',
     programs: {
       'incorrect/no-futile-retry/marble-runs.js': '+futile-retry',
     },

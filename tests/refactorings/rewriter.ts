@@ -40,7 +40,7 @@ export class Rewriter {
     if (node === replaced) return text;
     let printed = '';
     let [at] = node.range;
-    const parts = childrenOf(node, this.source.visitorKeys);
+    const parts = this.#parts(node).flatMap((part) => [...decoratorsBefore(part), part]);
     for (const part of parts.sort((a, b) => a.range[0] - b.range[0] || b.range[1] - a.range[1])) {
       // The key and the value of `{ a }` are the same text.
       if (part.range[0] < at) continue;
@@ -94,6 +94,15 @@ export class Rewriter {
     return childrenOf(node, this.source.visitorKeys);
   }
 }
+
+/** The decorators that stand before `export`, and so outside the range of their statement. */
+const decoratorsBefore = (node: Node): Node[] =>
+  'declaration' in node && node.declaration?.type === T.ClassDeclaration
+    ? childDecoratorsOf(node.declaration).filter(({ range }) => range[0] < node.range[0])
+    : [];
+
+/** Only TypeScript's parser sets this field. */
+const childDecoratorsOf = ({ decorators = [] }: { decorators?: Node[] }): Node[] => decorators;
 
 const isIn = (inner: Node, outer: Node): boolean =>
   outer.range[0] <= inner.range[0] && inner.range[1] <= outer.range[1];
