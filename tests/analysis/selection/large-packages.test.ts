@@ -241,6 +241,19 @@ describe('a caller in a large package', () => {
     expect(kinds).toContain('defunct-reuse');
   });
 
+  it('is checked if it gives an imported handler to an imported consumer', async () => {
+    const kinds = await kindsIn(
+      "import { consumer, eachMessage } from './handler.js'; await consumer.run({ eachMessage });",
+      {
+        'handler.js': `import { Kafka } from 'kafkajs'; import { publish } from './kafka.js';
+        export const consumer = new Kafka({ brokers: [] }).consumer({ groupId: 'a' });
+        export async function eachMessage({ message }) { await publish([message]); }`,
+      },
+    );
+
+    expect(kinds).toContain('defunct-reuse');
+  });
+
   it('is checked if a stub has a method of the same name', async () => {
     const kinds = await kindsIn(
       `import { bus } from './choice.js'; export async function run(rows) { ${retried('bus.create(rows)')} }`,
