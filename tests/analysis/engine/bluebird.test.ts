@@ -21,7 +21,10 @@ it.each([
   expect(rulesAfter(call)).toContain('no-abort-after-commit');
 });
 
-// A known miss: Bluebird's own methods have no model, so a path ends where one is chained to an operation.
-it('does not check the code after a tap() on a send', () => {
-  expect(rulesAfter('Bluebird.resolve(tx.send(record)).tap(() => {})')).toEqual([]);
+// Known misses: Bluebird's own methods have no model, so a path ends at one while an operation is pending.
+it.each([
+  'Bluebird.resolve(tx.send(record)).tap(() => {})',
+  'Promise.all([tx.send(record), Bluebird.resolve().delay(5)])',
+])('does not check the code after %s', (call) => {
+  expect(rulesAfter(call)).toEqual([]);
 });

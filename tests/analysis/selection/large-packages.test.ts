@@ -225,6 +225,10 @@ it('analyses nothing and gives no note in a package where no transaction can beg
 const BUS =
   "import { publish } from './kafka.js'; export class Bus { create(rows) { return publish(rows); } }";
 
+const HANDLER = `import { Kafka } from 'kafkajs'; import { publish } from './kafka.js';
+  export const consumer = new Kafka({ brokers: [] }).consumer({ groupId: 'a' });
+  export async function eachMessage({ message }) { await publish([message]); }`;
+
 describe('a caller in a large package', () => {
   const kindsIn = async (caller: string, files: Files = {}): Promise<string[] | undefined> =>
     (
@@ -241,13 +245,29 @@ describe('a caller in a large package', () => {
     expect(kinds).toContain('defunct-reuse');
   });
 
-  it('is checked if it gives an imported handler to an imported consumer', async () => {
+  it.each([
+    ['an imported consumer', 'await consumer.run({ eachMessage });'],
+    [
+      'its own wrapper',
+      'async function consume(options) { await consumer.run(options); } await consume({ eachMessage });',
+    ],
+  ])('is checked if it gives an imported handler to %s', async (_, code) => {
+    const kinds = await kindsIn(`import { consumer, eachMessage } from './handler.js'; ${code}`, {
+      'handler.js': HANDLER,
+    });
+
+    expect(kinds).toContain('defunct-reuse');
+  });
+
+  it('is checked if it passes on a handler that it gets under a common name', async () => {
     const kinds = await kindsIn(
-      "import { consumer, eachMessage } from './handler.js'; await consumer.run({ eachMessage });",
+      `import { Kafka } from 'kafkajs';
+      const consumer = new Kafka({ brokers: [] }).consumer({ groupId: 'b' });
+      export async function consume({ update }) { await consumer.run({ eachMessage: update }); }`,
       {
-        'handler.js': `import { Kafka } from 'kafkajs'; import { publish } from './kafka.js';
-        export const consumer = new Kafka({ brokers: [] }).consumer({ groupId: 'a' });
-        export async function eachMessage({ message }) { await publish([message]); }`,
+        'handler.js': HANDLER,
+        'main.js': `import { eachMessage } from './handler.js'; import { consume } from './caller.js';
+          await consume({ update: eachMessage });`,
       },
     );
 
