@@ -372,6 +372,35 @@ describe('a caller in a large package', () => {
     },
   );
 
+  describe('with an error handler that is added before its route, and so never runs', () => {
+    const kindsIfMountedFrom = (file: string): Promise<string[] | undefined> =>
+      kindsIn(
+        `import { Router } from 'express'; import { publish } from './kafka.js';
+        const orders = Router();
+        orders.post('/', (request, response, next) => publish(request.body).catch(next));
+        export const routes = [{ path: '/orders', router: orders }];`,
+        {
+          'table.js': "import { routes as orders } from './caller.js'; export const routes = [...orders];",
+          'api.js': `import { Router } from 'express'; import { routes } from './${file}';
+            export const api = Router();
+            for (const { path, router } of routes) api.use(path, router);`,
+          'app.js': `import express from 'express'; import { api } from './api.js';
+            const app = express();
+            app.use((error, request, response, next) => process.exit(1));
+            app.use(api);`,
+        },
+      );
+
+    it('is reported if the parent router imports the route', async () => {
+      expect(await kindsIfMountedFrom('caller.js')).toContain('defunct-reuse');
+    });
+
+    // A known miss: the parent counts as an unrelated router, so the order of route and handler is unknown.
+    it('is not reported if the parent router gets the route from a table in another file', async () => {
+      expect(await kindsIfMountedFrom('table.js')).toEqual([]);
+    });
+  });
+
   // A known miss: one call stands for all that inject into the constructor, and that one has no `audit`.
   it('is not checked with a publisher that only one of its creators supplies', async () => {
     const creator = (options: string): string =>

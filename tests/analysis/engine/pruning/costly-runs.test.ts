@@ -84,6 +84,41 @@ it('has `check` name a function that gives up on a broken producer', async () =>
   expect(notes.filter(({ reason }) => reason === 'step-limit')).toMatchObject([{ line: 3 }]);
 });
 
+describe('a retry in the last handler of a dispatcher', () => {
+  function checkDispatcher(handlers: number): ReturnType<typeof checked> {
+    const saves = times(6, (n) => `if (event.a${n}) await database.save${n}(event);`);
+    const once = 'await publish([event]);';
+    const twice = `try { ${once} } catch { ${once} }`;
+    const { root } = new TestProject({
+      'publish.js': `${KAFKA_MODULE}
+        let tail = producer.connect();
+        export function publish(messages) {
+          const result = tail.then(async () => { ${transaction()} });
+          tail = result.catch(() => {});
+          return result;
+        }`,
+      'main.js': `import { publish } from './publish.js';
+        export async function dispatch(event) {
+          switch (event.type) { ${times(handlers, (n) => `case ${n}: return handle${n}(event);`)} }
+        }
+        ${times(handlers, (n) => `async function handle${n}(event) { ${saves} ${n === handlers - 1 ? twice : once} }`)}`,
+    });
+    return checked(root, 'main.js');
+  }
+
+  it('is reported among 10 handlers', async () => {
+    expect((await checkDispatcher(10)).reports).toMatchObject([{ rule: 'no-futile-retry' }]);
+  });
+
+  // A known miss: all branches share the steps of one caller, which run out before the last one.
+  it('gets only a note among 120 handlers', async () => {
+    expect(await checkDispatcher(120)).toMatchObject({
+      reports: [],
+      notes: [{ line: 2, reason: 'step-limit' }],
+    });
+  });
+});
+
 it('drops no path of a small program', () => {
   expect(analyse(sourceOf(publisher())).prunedFunctions).toEqual([]);
 });
