@@ -251,6 +251,10 @@ describe('a caller in a large package', () => {
       'its own wrapper',
       'async function consume(options) { await consumer.run(options); } await consume({ eachMessage });',
     ],
+    [
+      'its own wrapper, in a variable',
+      'const consume = (options) => consumer.run(options); const all = { eachMessage }; await consume(all);',
+    ],
   ])('is checked if it gives an imported handler to %s', async (_, code) => {
     const kinds = await kindsIn(`import { consumer, eachMessage } from './handler.js'; ${code}`, {
       'handler.js': HANDLER,
