@@ -1,6 +1,6 @@
 repos:
   - repo: REPOSITORY_URL
-    rev: 8778b37b9ef172f79cb8e0fdb7207f6549cc6545
+    rev: cc5196ba13c05f1b24aec2ff4b9ae7c76e95e4fb
     hooks:
       - id: kafka-transactions
         args: [--fix]
