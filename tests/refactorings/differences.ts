@@ -11,11 +11,6 @@ const READS_ERRORS: Difference = {
 
 /** The known limits of the analysis: the programs whose findings a change alters. */
 export const DIFFERENCES: Readonly<Record<string, Difference>> = {
-  'correct/error-tests/check-for-consumer-error.ts': {
-    changes: { 'try-to-chain': '+dead-test' },
-    cause:
-      'Outside of a `try` block, the call that makes the input is not taken to throw, so only errors of the producer reach the test.',
-  },
   'correct/libraries/crop-yields-async-retry-bail-kafkajs.ts': {
     changes: { 'normalise-error': '+left-open' },
     cause: 'The promise of async-retry is taken to reject although a later attempt has opened a transaction.',
@@ -92,6 +87,11 @@ export const DIFFERENCES: Readonly<Record<string, Difference>> = {
     changes: { 'move-helpers': '-unguarded-abort' },
     cause:
       'Methods that are assigned to the prototype of an imported constructor are not entered on an instance.',
+  },
+  'incorrect/no-unguarded-abort/tram-delays.ts': {
+    changes: { 'try-to-chain': '-dead-test' },
+    cause:
+      "The `catch()` on a function's promise also gets the application's own errors, and one of those may be named `ResponseError`.",
   },
   'incorrect/require-application-recoverable-path/waste-pickups.js': {
     changes: { 'move-helpers': '-swallowed' },
