@@ -64,6 +64,27 @@ function bindingsIn(clause: readonly string[]): { name: string; alias: string }[
 const isCompiledStar = (before: readonly Token[]): boolean =>
   before.slice(-6).some(({ text }) => /^__(?:exportStar|reExport|export)$/.test(text));
 
+const IMPORT_TAG = /@import\s[^'"@]*['"][^'"\n]*['"]/g;
+const IMPORT_TYPE = /\b(?:import|require)\s*\(\s*['"][^'"\n]*['"]/g;
+
+/** The types of a JSDoc comment: the text between the outer braces after each tag. */
+function typesIn(comment: string): string[] {
+  const types: string[] = [];
+  let [start, depth] = [0, 0];
+  for (const { 0: sign, index } of comment.matchAll(/@\w+(?: +[\w$.]+)?\s*\{|[{}]/g)) {
+    if (sign.startsWith('@')) [start, depth] = [index, 1];
+    else if (depth > 0 && (depth += sign === '{' ? 1 : -1) === 0) types.push(comment.slice(start, index));
+  }
+  return types;
+}
+
+/** The imports of a comment's `@import` tags and types. Its prose and its examples import nothing. */
+function importsInJsDoc(comment: string): ScannedImport[] {
+  const text = comment.replace(/^[ \t]*\*/gm, '');
+  const inTypes = typesIn(text).flatMap((type) => type.match(IMPORT_TYPE) ?? []);
+  return [...(text.match(IMPORT_TAG) ?? []), ...inTypes].flatMap((code) => importsIn(code).imports);
+}
+
 /** @param isInstalled - Whether the text may be build output, whose module syntax the parser will restore. */
 export function importsIn(source: string, isInstalled = false): ScannedImports {
   const imports: ScannedImport[] = [];
@@ -72,7 +93,7 @@ export function importsIn(source: string, isInstalled = false): ScannedImports {
   let before: Token[] = [];
   for (const token of end === undefined ? [] : tokensOf(source)) {
     if (token.kind === 'comment') {
-      if (hasTypeTag(token.text)) imports.push(...importsIn(token.text.replace(/^\W+|^\s*\*/gm, '')).imports);
+      if (hasTypeTag(token.text)) imports.push(...importsInJsDoc(token.text));
     } else if (token.kind === 'string' && isSpecifierAfter(before)) {
       const specifier = copyOf(token.text.slice(1, -1));
       const { keyword, clause = [] } = before.at(-1)?.text === 'from' ? clauseOf(before) : {};

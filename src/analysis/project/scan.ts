@@ -28,7 +28,7 @@ const DECORATION = /\.decorate(?:Request)?(?:<[^(]*>)?\(\s*['"`]([\w$]+)|\bapp\.
 export const copyOf = (part: string): string => Buffer.from(part).toString();
 
 /** Whether a JSDoc comment gives a type. */
-export const hasTypeTag = (comment: string): boolean => /@(?:import\b|\w+\s*\{)/.test(comment);
+export const hasTypeTag = (comment: string): boolean => /@(?:import\b|\w+(?: +[\w$.]+)?\s*\{)/.test(comment);
 
 /** Whether what looks like a comment may start inside a template or a string, and go on into code. */
 function mayLeaveLiteral(comment: string, text: string, start: number): boolean {
