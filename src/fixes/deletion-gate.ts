@@ -11,6 +11,7 @@ import { calledMethod } from '../support/syntax/static-name.js';
 import { assigneeOf, isMutated, isWritten } from '../support/syntax/usage.js';
 import { variableOf } from '../support/syntax/variables.js';
 import { childrenOf, nodesIn } from '../support/syntax/walk.js';
+import { directOperationsAt } from './calls.js';
 import type { FixContext } from './candidate.js';
 import { childrenTouchedBy } from './editing/affected.js';
 import { inOrder, isKept, type Change } from './editing/change.js';
@@ -72,9 +73,27 @@ export function isSafeDeletion(
     return declaration !== undefined && isDeleted(declaration);
   }
 
+  /**
+   * TypeScript infers types from dead code too. Without `return 'retried'` or `status = 'retried'`, a
+   * comparison with that value no longer compiles.
+   */
+  function mayAffectType(node: TSESTree.Node): boolean {
+    if (node.type === T.AssignmentExpression) return !isDeletedVariable(node.left) && !isRepeat(node.right);
+    if (node.type !== T.ReturnStatement && node.type !== T.YieldExpression) return false;
+    return !!node.argument && !isRepeat(node.argument);
+  }
+
+  /** The repeated call has the type of the first one, which stays. */
+  const isRepeat = (value: TSESTree.Node): boolean =>
+    directOperationsAt(context, value.type === T.AwaitExpression ? value.argument : value).has(
+      finding.operation,
+    );
+
   function mayDelete(node: TSESTree.Node): boolean {
     if (isFunction(node) && node.parent.type !== T.CallExpression) return true;
-    if (deadCode.some((branch) => contains(branch, node))) return true;
+    if (deadCode.some((branch) => contains(branch, node))) {
+      return !context.target.isTyped || !nodesIn(sourceCode, node).some(mayAffectType);
+    }
     const loaded = loadedModuleOf(sourceCode, node);
     if (loaded !== undefined) return isPureModule(context, loaded);
     if (hasType(node, IMPORT_SYNTAX)) return true;

@@ -119,7 +119,7 @@ export function effectsOf(
   context: FixContext,
   code: TSESTree.Node,
   source: Source = context.sourceCode,
-  isIgnored?: (node: TSESTree.Node) => boolean,
+  isIgnored?: (node: TSESTree.Node, source: Source) => boolean,
 ): ReadonlySet<Effect> {
   const effects = new Set<Effect>();
   const active = new Set<TSESTree.Node>();
@@ -134,7 +134,7 @@ export function effectsOf(
 
   function visit(node: TSESTree.Node, frame: Frame): void {
     // Defining a function has no effect. Its body counts only where it is called.
-    if (isFunction(node) || isIgnored?.(node)) return;
+    if (isFunction(node) || isIgnored?.(node, frame.source)) return;
     const delay = delayOf(frame.source, node);
     if (delay) effects.add('sleep');
     else if (node.type === T.CallExpression) visitCall(node, frame);

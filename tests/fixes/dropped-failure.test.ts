@@ -66,13 +66,23 @@ const summaryOf = (code: string): string | undefined =>
 
 it.each([
   ['the producer is cleared, whatever its name', exported({ afterClose: 'sender = undefined;' })],
-  ['a loop only sends', exported({ send: `for (const record of pending) { ${SEND} }` })],
+  [
+    'a loop over an array only sends',
+    exported({ send: `for (const record of [first, second]) { ${SEND} }` }),
+  ],
   ['its class is only exported', `export class Orders { async publish${publishing()} }`],
 ])('removing a resend is an autofix if %s', (_, code) => {
   expect(summaryOf(code)).toBe('autofix');
 });
 
 it.each([
+  ['a loop may consume an iterator', exported({ send: `for (const record of pending) { ${SEND} }` })],
+  ['a spread may consume an iterator', exported({ before: 'record = { messages: [...pending] };' })],
+  ['a pattern may consume an iterator', exported({ before: 'const [first] = pending;' })],
+  [
+    'a helper may consume an iterator',
+    `const take = () => Array.from(pending); ${exported({ before: 'record = take();' })}`,
+  ],
   ["a buffer has a producer's name", exported({ before: 'pendingForKafka = [];' })],
   ["an unknown class has a producer's name", exported({ before: 'new BatchProducer(pending);' })],
   ["a buffer has a logger's name", exported({ before: 'record = eventLog.drain();' })],

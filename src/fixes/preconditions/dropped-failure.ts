@@ -22,9 +22,12 @@ import { calledMethod } from '../../support/syntax/static-name.js';
 import { childrenOf } from '../../support/syntax/walk.js';
 import { operationsIn } from '../calls.js';
 import type { FixContext, Source } from '../candidate.js';
-import { effectsOf } from '../effects.js';
+import { effectsOf, type Effect } from '../effects.js';
 import { isCalledOnlyByName, mentionsOf } from './callers.js';
+import { mayConsumeIterable } from './iteration.js';
 import { managesProducer } from './producers.js';
+
+const DISCARDING: readonly Effect[] = ['unknown', 'record', 'write', 'exit'];
 
 const ancestorsInFunction = (source: Source, node: TSESTree.Node): TSESTree.Node[] =>
   source.getAncestors(node).filter((outer) => enclosingFunction(outer) === enclosingFunction(node));
@@ -68,8 +71,12 @@ export function mayDropFailure(context: FixContext): boolean {
    * call that only has a logger's name, such as `eventLog.drain()`.
    */
   function mayDiscardInput(code: TSESTree.Node): boolean {
-    const effects = effectsOf(context, code, sourceCode, isHarmless);
-    return effects.has('unknown') || effects.has('record') || effects.has('write') || effects.has('exit');
+    let mayConsume = false;
+    const effects = effectsOf(context, code, sourceCode, (node, source) => {
+      mayConsume ||= mayConsumeIterable(source, node);
+      return isHarmless(node);
+    });
+    return DISCARDING.some((effect) => effects.has(effect)) || mayConsume;
   }
 
   /** Whether a `try` around the whole retry has a handler after which its function may go on to such code. */

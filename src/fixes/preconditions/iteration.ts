@@ -1,0 +1,62 @@
+/*
+ * Iterating over a generator or a cursor consumes it, so its records are lost if the transaction then fails:
+ *
+ *   for (const record of outbox) await producer.send(record);
+ */
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
+import { hasType } from '../../support/syntax/node-kinds.js';
+import { calledMethod, lastNameOf } from '../../support/syntax/static-name.js';
+import { unwrapped } from '../../support/syntax/unwrapped.js';
+import { globalPathOf, resolved, variableOf } from '../../support/syntax/variables.js';
+import type { Source } from '../candidate.js';
+
+const ITERATING_FUNCTIONS = /^(?:Array\.from(?:Async)?|Set|Map|Object\.(?:fromEntries|groupBy))$/;
+const ARRAY_FUNCTIONS = /^(?:Array\.(?:from|of)|Object\.(?:keys|values|entries))$/;
+/** On an array, these return another array, or an iterator that leaves it unchanged. */
+const ARRAY_METHODS = /^(?:map|flatMap|filter|slice|concat|entries|keys|values)$/;
+
+function isArrayType(type: TSESTree.TypeNode | undefined): boolean {
+  if (type?.type === T.TSTypeOperator) return isArrayType(type.typeAnnotation);
+  if (type?.type === T.TSTypeReference) return /^(?:Readonly)?Array$/.test(lastNameOf(type.typeName) ?? '');
+  return type !== undefined && hasType(type, [T.TSArrayType, T.TSTupleType]);
+}
+
+function isKnownArray(source: Source, expression: TSESTree.Node): boolean {
+  const name = variableOf(source, unwrapped(expression))?.identifiers[0];
+  if (name?.parent.type === T.RestElement || isArrayType(name?.typeAnnotation?.typeAnnotation)) return true;
+  const value = resolved(source, expression);
+  if (value.type !== T.CallExpression) return value.type === T.ArrayExpression;
+  if (ARRAY_FUNCTIONS.test(globalPathOf(source, value.callee) ?? '')) return true;
+  const method = calledMethod(value);
+  return (
+    method !== undefined &&
+    ARRAY_METHODS.test(method.name) &&
+    value.range[1] <= expression.range[1] &&
+    isKnownArray(source, method.receiver)
+  );
+}
+
+function iterableOf(source: Source, node: TSESTree.Node): TSESTree.Node | null | undefined {
+  switch (node.type) {
+    case T.ForOfStatement:
+      return node.right;
+    case T.SpreadElement:
+      return node.parent.type === T.ObjectExpression ? undefined : node.argument;
+    case T.VariableDeclarator:
+      return node.id.type === T.ArrayPattern ? node.init : undefined;
+    case T.AssignmentExpression:
+      return node.left.type === T.ArrayPattern ? node.right : undefined;
+    case T.CallExpression:
+    case T.NewExpression:
+      if (ITERATING_FUNCTIONS.test(globalPathOf(source, node.callee) ?? '')) return node.arguments[0];
+      return calledMethod(node)?.name === 'forEach' ? calledMethod(node)?.receiver : undefined;
+    default:
+      return undefined;
+  }
+}
+
+/** Whether a node iterates over a value that is not known to be an array. */
+export function mayConsumeIterable(source: Source, node: TSESTree.Node): boolean {
+  const iterable = iterableOf(source, node);
+  return !!iterable && !isKnownArray(source, iterable);
+}

@@ -1,0 +1,107 @@
+/*
+ * Searches a project for the importers that a package's index does not have: other packages, scripts without
+ * an extension, components, and computed paths such as `require(join(__dirname, name))`.
+ *
+ * Some fixes are safe only if nothing calls their function, so in case of doubt a file counts as imported.
+ */
+import { basename, dirname, extname, join, parse, resolve } from 'node:path';
+import { perEpoch } from '../../analysis/project/epoch.js';
+import { MAX_SCANNED_BYTES } from '../../analysis/project/file-scan.js';
+import { entriesIn, isFile, isInside, readSource } from '../../analysis/project/file-system.js';
+import { isIgnored, listsFor, type IgnoreList } from '../../analysis/project/ignore-lists.js';
+import { MAX_INDEXED_FILES } from '../../analysis/project/package-index.js';
+import { dependenciesIn, manifestIn, packageFolderOf } from '../../analysis/project/resolution/manifest.js';
+import { withoutComments } from '../../analysis/project/scan.js';
+import { importedFiles } from '../../analysis/project/source-files.js';
+import { hasTestName, isTestFolder } from '../../analysis/project/test-files.js';
+
+const SOURCE_FILE = /(?<!\.d)\.(?:[cm]?[jt]sx?|vue|svelte|astro)$/;
+const GENERATED = /^(?:node_modules|dist|coverage|\.git|\.yarn|\.pnp\..*)$/;
+
+/** A `require` or an `import()` of anything but one literal. The group is the rest of its line. */
+const COMPUTED_IMPORT =
+  /(?:\brequire|(?<![\w$.])import)\s*\((?!\s*(?:(?:['"][^'"]*['"]|`[^`$]*`)\s*[,)]|\)))(?=\s*(.{0,300}))/g;
+/** Functions and packages that load all the files of a folder. */
+const FOLDER_IMPORT =
+  /\b(?:require\.context|import\.meta\.glob)\b|['"](?:require-(?:all|dir|directory)|@fastify\/autoload)['"]/;
+
+const mayBeCode = (file: string): boolean =>
+  SOURCE_FILE.test(file) ||
+  basename(dirname(file)) === 'bin' ||
+  (extname(file) === '' && readSource(file)?.startsWith('#!') === true);
+
+/** The code of all packages below a root, without tests. The search ends once the list is too long. */
+const codeFilesIn = perEpoch((root): readonly string[] => {
+  const files: string[] = [];
+  function addFrom(folder: string, outer: readonly IgnoreList[]): void {
+    const lists = listsFor(folder, outer);
+    for (const entry of files.length > MAX_INDEXED_FILES ? [] : entriesIn(folder)) {
+      const name = entry.replace(/\/$/, '');
+      const [path, isFolder] = [join(folder, name), name !== entry];
+      const isTest = isFolder ? isTestFolder(name) : hasTestName(name);
+      if (isTest || GENERATED.test(name) || isIgnored(path, isFolder, lists)) continue;
+      if (isFolder) addFrom(path, lists);
+      else if (mayBeCode(path)) files.push(path);
+    }
+  }
+  addFrom(root, []);
+  return files;
+});
+
+/** The arguments of a file's computed imports. One that is not known is empty. */
+const computedPathsIn = perEpoch((file): readonly string[] => {
+  const pathsIn = (code: string): string[] =>
+    FOLDER_IMPORT.test(code) ? [''] : Array.from(code.matchAll(COMPUTED_IMPORT), ([, path = '']) => path);
+  const text = readSource(file, MAX_SCANNED_BYTES) ?? '';
+  return pathsIn(text).length > 0 ? pathsIn(withoutComments(text)) : [];
+});
+
+/** False if a computed path starts with another folder, as `'./locales/' + name` does, or is of JSON. */
+function mayLeadTo(file: string, argument: string, loader: string): boolean {
+  const folder = /^['"`](\.[\w./-]*\/)/.exec(argument)?.[1];
+  // A build's output folder may hold the compiled file.
+  const isElsewhere =
+    folder !== undefined &&
+    !/\/(?:dist|build|lib|out)\//.test(folder) &&
+    !isInside(resolve(dirname(loader), folder), file);
+  return !isElsewhere && !/^[^)?]*\.json['"`]\s*\)/.test(argument);
+}
+
+/**
+ * Whether a file has a relative path that ends in a name, and that is no import of another source. Examples
+ * are `require('../dist/bus')`, and `load('./bus.cjs')` after `createRequire`.
+ */
+function hasPathTo(name: string, other: string, root: string): boolean {
+  const isNamesake = (path: string): boolean => parse(path).name === name || basename(path) === name;
+  const paths = readSource(other)?.match(/(?<=['"`])\.\.?\/[\w./-]+(?=['"`])/g) ?? [];
+  return (
+    paths.some(isNamesake) &&
+    !importedFiles(other, root).some((target) => isNamesake(target) && codeFilesIn(root).includes(target))
+  );
+}
+
+export function mayHaveUnindexedImporter(file: string, root: string): boolean {
+  // Nothing can load a text that exists only in the linter.
+  if (!isFile(file)) return false;
+  const ownPackage = packageFolderOf(dirname(file), root);
+  const packageName = manifestIn(ownPackage)?.['name'];
+
+  function mayLoadFile(other: string): boolean {
+    if (importedFiles(other, root).includes(file)) return true;
+    const otherPackage = packageFolderOf(dirname(other), root);
+    if (typeof packageName === 'string' && dependenciesIn(otherPackage).has(packageName)) return true;
+    // To build a path into the package `plugins/mail`, a file must be in one of those folders, or name one.
+    const mayReachPackage =
+      isInside(ownPackage, other) ||
+      dirname(other) === dirname(ownPackage) ||
+      [ownPackage, dirname(ownPackage)].some((folder) => readSource(other)?.includes(basename(folder)));
+    return (
+      mayReachPackage &&
+      (computedPathsIn(other).some((argument) => mayLeadTo(file, argument, other)) ||
+        hasPathTo(parse(file).name, other, root))
+    );
+  }
+
+  const files = codeFilesIn(root);
+  return files.length > MAX_INDEXED_FILES || files.some((other) => other !== file && mayLoadFile(other));
+}
