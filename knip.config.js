@@ -24,7 +24,13 @@ export default {
   vitest: {
     config: ['vitest.config.ts', 'tests/broker/vitest.config.ts', 'tests/configs/*.vitest.config.ts'],
   },
-  ignore: ['tests/programs/**', 'tests/fixtures/*services/**', 'examples/setups/**', 'examples/ci/**'],
+  ignore: [
+    'tests/programs/**',
+    'tests/fixtures/*services/**',
+    'tests/fixtures/projects/**',
+    'examples/setups/**',
+    'examples/ci/**',
+  ],
   // tests/ has its own manifest, but is not a workspace: an install from git would fetch its packages.
   ignoreDependencies: [...Object.keys(tests.devDependencies), 'mdast', 'ajv'],
   ignoreBinaries: ['java', 'javac', 'mvn', 'patch'],

@@ -9,7 +9,7 @@ import type { LazyShape, Shape } from '../domain/values.js';
 import type { Import, IrModule } from '../ir/instructions.js';
 import { neverReturnsWith, type TypeExpression } from '../ir/type-expression.js';
 import { isInstalledDeclaration } from '../project/installed/installed-wrappers.js';
-import type { Export } from '../project/project.js';
+import { isEsModule, type Export } from '../project/project.js';
 import type { Machine } from './machine.js';
 
 const LISTS: ReadonlySet<string> = new Set([
@@ -112,6 +112,16 @@ function combine(parts: readonly Shape[]): Shape | undefined {
     : parts[0];
 }
 
+/**
+ * Whether a type may name a class that a CommonJS file of the project exports, as in
+ * `module.exports = { Ledger }`. Without a name, the class is `module.exports` itself.
+ */
+function isCommonJsClass({ project }: Machine, file: string, name: string | undefined): boolean {
+  const isNeeded = !project.isInstalled(file) && /\.c?js$/.test(file) && project.reachesClient(file, name);
+  const module = isNeeded ? project.load(file) : undefined;
+  return module !== undefined && !isEsModule(module) && !module.types.has(name ?? '');
+}
+
 function importedType(
   m: Machine,
   module: IrModule,
@@ -128,7 +138,11 @@ function importedType(
       : { is: 'library', name: `${path.reduce(memberName, `${target.name}:`)}()` };
   }
   const [first, ...others] = path;
-  if (target.kind !== 'file' || first === undefined) return undefined;
+  if (target.kind !== 'file') return undefined;
+  if (others.length === 0 && isCommonJsClass(m, target.file, first)) {
+    return { is: 'instance', file: module.file, name: first ?? 'default', specifier };
+  }
+  if (first === undefined) return undefined;
   const found =
     m.project.findDeclaredType(target.file, first) ??
     (m.project.reachesClient(target.file, first) || looksLikeLoggerType(first)

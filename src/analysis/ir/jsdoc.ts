@@ -112,10 +112,18 @@ const importTagsOf = (comment: string): TypeTag[] =>
       })),
   );
 
+/** Adds the field of `@property {T} name` to the `@typedef` before it. */
+function addProperty(tags: TypeTag[], name: string | undefined, type: TypeExpression): void {
+  const typedef = tags.at(-1);
+  if (typedef?.tag !== 'typedef' || name === undefined) return;
+  const fields = new Map(typedef.type.is === 'object' ? typedef.type.fields : []).set(name, type);
+  tags[tags.length - 1] = { ...typedef, type: { is: 'object', fields } };
+}
+
 /** Reads the type tags of a comment's text. */
 export function typeTagsOf(comment: string): TypeTag[] {
   const tags = importTagsOf(comment);
-  const opening = /@(param|arg|argument|type|returns?|typedef)\s*\{/g;
+  const opening = /@(param|arg|argument|type|returns?|typedef|prop(?:erty)?)\s*\{/g;
   for (let match = opening.exec(comment); match; match = opening.exec(comment)) {
     let depth = 1;
     let end = opening.lastIndex;
@@ -127,6 +135,10 @@ export function typeTagsOf(comment: string): TypeTag[] {
     const text = comment.slice(opening.lastIndex, end - 1).replace(/\n\s*\*/g, ' ');
     const name = /^\s*\[?\s*([A-Za-z_$][\w$.]*)/.exec(comment.slice(end))?.[1];
     const word = match[1] as string;
+    if (word.startsWith('prop')) {
+      addProperty(tags, name, parseTypeText(text));
+      continue;
+    }
     tags.push({
       tag: word === 'type' || word === 'typedef' ? word : word.startsWith('return') ? 'returns' : 'param',
       name,

@@ -29,10 +29,16 @@ export const implementationsIn = perProject((port, root): ReadonlyMap<string, Im
   );
   /**
    * Do not follow imports through the interface's own file: every implementation imports it, so it cannot
-   * tell them apart.
+   * tell them apart. Another implementation counts only if it is imported directly, as by a decorator. A
+   * longer chain of imports may lead there through shared types or settings.
    */
-  const uses = ({ file }: Implementation, test: (used: string) => boolean): boolean =>
-    [...reachableFrom([file], (at) => providersFor(at, root).filter((next) => next !== port))].some(test);
+  const uses = ({ file, bases }: (typeof classes)[number], test: (used: string) => boolean): boolean => {
+    const isSibling = (other: string): boolean =>
+      classes.some((one) => one.file === other && one.bases.some((base) => bases.includes(base)));
+    const importsOf = (at: string): string[] =>
+      providersFor(at, root).filter((next) => next !== port && (at === file || !isSibling(next)));
+    return [...reachableFrom([file], importsOf)].some(test);
+  };
   const narrowings: ((one: (typeof classes)[number]) => boolean)[] = [
     (one) => uses(one, (used) => importsClient(used, root)),
     (one) => uses(one, (used) => scanFile(used).spelling.isKafkaLike),

@@ -65,6 +65,9 @@ const recipientsOf = perScope((scope) =>
   }),
 );
 
+export const isRecipient = (file: string, importer: string, scope: ProjectScope): boolean =>
+  recipientsOf(scope)(importer).some((recipient) => recipient.file === file);
+
 /**
  * The names under which a module can call the transacting functions of its recipients, including local names
  * of imports.

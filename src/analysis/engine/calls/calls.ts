@@ -20,6 +20,7 @@ import { passesDependency } from '../entry-points/dependencies.js';
 import { errorsIn } from '../error-flow.js';
 import { noteErrorHook } from '../packages/error-hooks.js';
 import { isUnderContract } from './imported-calls.js';
+import { lazyFileOf } from '../imports.js';
 import { nameOf } from '../keys.js';
 import { endPath, ignoresTypeErrorAt } from '../limits.js';
 import {
@@ -112,10 +113,17 @@ function makesTransactionValue(
   );
 }
 
+/** Whether a call creates a service that may get its publisher later, as in `service.setBus(bus)`. */
+function createsRecipient(m: Machine, callee: Term, { site, code }: Invocation): boolean {
+  const file = code && !code.isDiscarded && !code.isAwaited ? lazyFileOf(m, callee) : undefined;
+  return file !== undefined && m.project.mayReceivePublisher(file, site.at.file);
+}
+
 const isWorthResolving = (m: Machine, callee: Term, call: Invocation): boolean =>
   (mayReact(m, call) && !wasSkipped(m, callee, call)) ||
   receivesTrackedValue(m, call) ||
   passesDependency(m, call) ||
+  createsRecipient(m, callee, call) ||
   passesTable(m, call) ||
   // A bundler may put its helpers in a file of their own.
   isPackageSetUp(m, call) ||

@@ -4,6 +4,7 @@
  * that may perform an operation and was never reached.
  */
 import type { OperationCall } from '../../domain/errors.js';
+import { contentsOf } from '../../domain/heap.js';
 import { capturedCells, reachable } from '../../domain/reachability.js';
 import { contains, Site } from '../../domain/sites.js';
 import { State } from '../../domain/state.js';
@@ -26,7 +27,7 @@ import { cellOf, closureIn } from '../variables.js';
 import { hasUnknownBase, isPlatformHandler, isSupervised } from './workers.js';
 import type { Wiring } from './wiring.js';
 import { placeOfErrorCallback } from './error-callbacks.js';
-import { instructionsOf } from '../../ir/uses.js';
+import { instructionsOf, isConstructorFunction } from '../../ir/uses.js';
 
 /**
  * The most times that one function is queued as an entry point, with different captured values or receivers.
@@ -44,8 +45,8 @@ export class EntryPoints {
   /** Methods that become entry points only if no analysed code calls them. */
   readonly #reserve: Entry[] = [];
   /**
-   * Template methods: functions of imported base classes that reach a transaction and call a method that this
-   * module overrides. They are treated as this module's functions.
+   * Template methods: functions of imported base classes that call a method which this module overrides,
+   * where either of the two reaches a transaction. They are treated as this module's functions.
    */
   readonly #templates = new Set<IrFunction>();
   /** The running entry point has not reached a transaction yet. */
@@ -269,26 +270,30 @@ export class EntryPoints {
    */
   #overrideCalledBy(state: State, template: Value, receiver: Value | undefined): Pick<Entry, 'at'> {
     if (template.kind !== 'closure' || !this.#templates.has(template.fn)) return {};
+    const overrides: IrFunction[] = [];
     for (let at = receiver && state.get(receiver); at; at = at.prototype && state.get(at.prototype)) {
       for (const [name, method] of at.fields) {
-        if (
-          method.kind === 'closure' &&
-          method.fn.at.file === this.module.file &&
-          template.fn.names.has(name)
-        ) {
-          return { at: method.fn.at };
-        }
+        const isOwn = method.kind === 'closure' && method.fn.at.file === this.module.file;
+        if (isOwn && template.fn.names.has(name)) overrides.push(method.fn);
       }
     }
-    return {};
+    const override = overrides.find((fn) => this.m.project.mayTransact(fn)) ?? overrides[0];
+    return override ? { at: override.at } : {};
   }
 
-  #addTemplates(state: State, prototype: Value): void {
+  #addTemplates(state: State, constructor: IrFunction, prototype: Value): void {
     const { project } = this.m;
     const own = state.get(prototype);
     const base = own?.prototype && state.get(own.prototype)?.fields.get('constructor');
     if (base?.kind !== 'closure' || base.fn.at.file === this.module.file) return;
-    const hooks = [...(own?.fields.keys() ?? [])].filter((name) => name !== 'constructor');
+    // An override is a method, or a function in a field: `report = () => …`.
+    const overrides = [
+      ...contentsOf(own).flatMap((method) => (method.kind === 'closure' ? method.fn : [])),
+      ...this.module.functions.filter(({ parent }) => parent === constructor),
+    ].filter((fn) => fn !== constructor && project.mayTransact(fn));
+    const transacting = overrides.flatMap(({ name }) => name ?? []);
+    if (transacting.length > 0) project.receive(base.fn.at.file, transacting);
+    const hooks = [...(own?.fields.keys() ?? []), ...transacting].filter((name) => name !== 'constructor');
     for (const fn of project.moduleOf(base.fn.at.file)?.functions ?? []) {
       if (hooks.some((name) => fn.names.has(name)) && project.isTransacting(fn)) this.#templates.add(fn);
     }
@@ -298,12 +303,10 @@ export class EntryPoints {
   #isClass(state: State, value: Value): boolean {
     if (value.kind !== 'closure' || value.fn.at.file !== this.module.file) return false;
     const prototype = state.get(value)?.fields.get('prototype');
-    if (prototype) this.#addTemplates(state, prototype);
-    return (
-      prototype !== undefined &&
-      [...reachable(this.m.values, state, [prototype], 'data'), value].some((method) =>
-        this.#isOwn(state, method),
-      )
+    if (!prototype) return isConstructorFunction(value.fn, this.module) && this.#isOwn(state, value);
+    this.#addTemplates(state, value.fn, prototype);
+    return [...reachable(this.m.values, state, [prototype], 'data'), value].some((method) =>
+      this.#isOwn(state, method),
     );
   }
 
