@@ -36,6 +36,7 @@ export type ExcuseReason =
   | 'lock-name'
   | 'several-producers'
   | 'heartbeat'
+  | 'duplicate-test'
   | 'rewind'
   | 'dead-letter'
   | 'no-retries'

@@ -6,8 +6,8 @@
  */
 import { oncePer } from '../../support/memoize.js';
 import { addTo } from '../../support/multimap.js';
-import { has, Status, type ErrorRecord } from '../domain/errors.js';
-import { isWithin, type Site } from '../domain/sites.js';
+import { has, Status, type ErrorRecord, type Fault } from '../domain/errors.js';
+import { contains, isWithin, type Site } from '../domain/sites.js';
 import type { State } from '../domain/state.js';
 import {
   fieldNameOf,
@@ -19,9 +19,10 @@ import {
   type Term,
   type Value,
 } from '../domain/values.js';
-import type { Machine } from '../engine/machine.js';
+import { stackOf, type Machine } from '../engine/machine.js';
 import { isTakenFrom } from '../engine/queues.js';
-import type { Location } from '../ir/instructions.js';
+import type { IrFunction, Location } from '../ir/instructions.js';
+import { isModelCode } from '../project/project.js';
 import type { Observer, OperationEvent } from './events.js';
 
 interface Change {
@@ -31,7 +32,11 @@ interface Change {
 
 /** What the paths without a failure do after a commit. */
 class Successes {
-  readonly loops = new Set<Location>();
+  readonly loops = new Set<Site>();
+  /** For each test of a loop, whether it always ends the loop then, as `while (!isSent)` does. */
+  readonly loopTests = new Map<Site, boolean>();
+  /** The functions that call themselves, and send again. */
+  readonly recursions = new Set<IrFunction>();
   readonly timers = new Set<Location>();
   readonly pauses = new Set<Site>();
   /** For each begin, the records that were committed just before it. */
@@ -48,8 +53,14 @@ const successesOf = oncePer<Machine, [], Successes>(() => new Successes());
 const followsCommit = ({ isRoutine, sessions }: State): boolean =>
   isRoutine && sessions.some(({ phase }) => phase === 'committed');
 
+/** The functions that are on the stack of an operation twice. */
+const recursionsAt = ({ invocation }: OperationEvent): IrFunction[] =>
+  stackOf(invocation.frame)
+    .map(({ closure }) => closure.fn)
+    .filter((fn, depth, all) => !isModelCode(fn.at) && all.indexOf(fn) < depth);
+
 export function periodicSends(m: Machine): Observer {
-  const { loops, timers, pauses, committed, sent, tests, changes } = successesOf(m);
+  const { loops, loopTests, recursions, timers, pauses, committed, sent, tests, changes } = successesOf(m);
   const noteChange = (state: State, site: Site, change: Change): void => {
     if (state.errors.some((error) => error.table && !has(error, Status.Restarted))) {
       changes.set(site, undefined);
@@ -64,7 +75,11 @@ export function periodicSends(m: Machine): Observer {
     retained(state, value, _target, site) {
       noteChange(state, site, { args: [value] });
     },
-    branched(state, test, _code, site) {
+    branched(state, test, { loopExit, yes, no }, site) {
+      if (followsCommit(state) && loopExit && !state.isEnteringLoop) {
+        const exits = test.kind === 'constant' && test.flags === 0 && (test.value ? yes : no) === loopExit;
+        loopTests.set(site, exits && loopTests.get(site) !== false);
+      }
       // `while (!signal.aborted)` waits for a shutdown, and says nothing about the records.
       if (followsCommit(state) && !partsOf(test).some((part) => fieldNameOf(part) === 'aborted')) {
         tests.set(site, test);
@@ -75,7 +90,7 @@ export function periodicSends(m: Machine): Observer {
         isRoutine &&
         sessions.some(({ phase, begin }) => phase === 'committed' && begin && isWithin(begin, loop))
       ) {
-        loops.add(loop.at);
+        loops.add(loop);
       }
     },
     scheduled(state, timer) {
@@ -83,9 +98,11 @@ export function periodicSends(m: Machine): Observer {
       timers.add(timer.at);
       pauses.add(timer);
     },
-    operation({ state, site, operation, session, payload }) {
+    operation(event) {
+      const { state, site, operation, session, payload } = event;
       if (!state.isRoutine) return;
       if (payload) addTo(sent, site, payload);
+      for (const fn of payload ? recursionsAt(event) : []) recursions.add(fn);
       if (operation === 'begin' && session.phase === 'committed') {
         for (const earlier of session.payloads) addTo(committed, site, earlier);
       }
@@ -157,9 +174,48 @@ export function isPeriodic(error: ErrorRecord, { m, site, session, payload }: Op
   const isAttempt = error.table !== undefined && has(error, Status.Counted);
   return (
     !isAttempt &&
-    loops.has(error.loop.at) &&
+    [...loops].some(({ at }) => at === error.loop?.at) &&
     committed.get(session.begin)?.has(payload) === true &&
     sent.get(site)?.size === 1 &&
     !advancesOnSuccess(m, error.loop, payload)
+  );
+}
+
+function continuesAfterSuccess(m: Machine, loop: Site): boolean {
+  const { loops, loopTests } = successesOf(m);
+  const loopOf = (test: Site): Site | undefined =>
+    [...loops]
+      .filter((around) => around.caller === test.caller && isWithin(test, around))
+      .sort((a, b) => b.at.start - a.at.start)[0];
+  return loops.has(loop) && ![...loopTests].some(([test, exits]) => exits && loopOf(test) === loop);
+}
+
+/**
+ * Like {@link isPeriodic}, for a repeated call whose records cannot be compared. It is enough that a success
+ * leads to the call too.
+ *
+ * @param sendsElements - The call goes through a list, which a second call starts from the beginning.
+ */
+export function isRepeatedAfterSuccess(
+  event: OperationEvent,
+  error: ErrorRecord,
+  fault: Fault,
+  sendsElements: boolean,
+): boolean {
+  const { m, site } = event;
+  const { loop } = error;
+  const { loops, sent, recursions, pauses } = successesOf(m);
+  const callsItself = (fn: IrFunction): boolean =>
+    recursions.has(fn) || [...pauses].some(({ chain }) => chain.some(({ at }) => contains(fn.at, at)));
+  // A supervisor starts a heartbeat's loop again.
+  const isRestarted = (inner: Site): boolean =>
+    isWithin(fault.site, inner) &&
+    (loop ? isWithin(inner, loop) : !isWithin(site, inner)) &&
+    continuesAfterSuccess(m, inner);
+  return (
+    (loop && isWithin(site, loop) ? continuesAfterSuccess(m, loop) : sent.has(site)) ||
+    isNextTick(m, error, site) ||
+    (!loop && recursionsAt(event).some(callsItself)) ||
+    (!sendsElements && [...loops].some(isRestarted))
   );
 }

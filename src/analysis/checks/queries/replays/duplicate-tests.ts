@@ -1,0 +1,66 @@
+/*
+ * Finds a test that may prevent a duplicate, because it asks other code about the records first:
+ *
+ *   catch { if (!(await wasPublished(order.id))) await publish(order); }
+ */
+import { hasAged, type ErrorRecord, type Fault } from '../../../domain/errors.js';
+import type { Site } from '../../../domain/sites.js';
+import type { Fact } from '../../../domain/state.js';
+import { nameIn, partsOf, type Value } from '../../../domain/values.js';
+import type { Machine } from '../../../engine/machine.js';
+import type { Observer, OperationEvent } from '../../../kafka/events.js';
+import { sourcesOf } from './record-sources.js';
+import { isEncoded, operandsOf } from './unknown-results.js';
+
+/**
+ * What a test has asked about since an error: `id` in `await wasPublished(id)` and in `tried.has(id)`. A
+ * `new Promise` that other code settles may be about any of the failed records.
+ */
+function subjectsOf(m: Machine, test: Value, error: ErrorRecord): readonly Value[] {
+  if (test.kind !== 'term') return [];
+  if (['has', 'includes'].includes(nameIn(test, 'method') ?? '')) return test.args.slice(1);
+  return test.roots
+    .filter((root) => root.op === 'await' && hasAged(error, root) && !isEncoded(m, root))
+    .flatMap((answer) =>
+      m.awaited.get(answer)?.kind === 'object'
+        ? error.faults.flatMap(({ payloads }) => payloads)
+        : operandsOf(m, answer),
+    );
+}
+
+export class DuplicateTests {
+  /** For each failed commit, the tests that follow it, with their subjects. */
+  readonly #tests = new Map<Site, Map<Site, readonly Value[]>>();
+  /** For each repeated send, the conditions that hold on all paths to it. */
+  readonly #conditions = new Map<Site, readonly Fact[]>();
+
+  constructor(private readonly m: Machine) {}
+
+  readonly tookSide: NonNullable<Observer['tookSide']> = ({ errors, facts }, test, _side, _code, site) => {
+    for (const error of errors.filter(({ table }) => table?.operation === 'commit')) {
+      // The fact is the test without its negations.
+      const subjects = subjectsOf(this.m, facts.findLast((fact) => fact.site === site)?.term ?? test, error);
+      for (const fault of subjects.length > 0 ? error.faults : []) {
+        const tests = this.#tests.get(fault.site) ?? new Map<Site, readonly Value[]>();
+        this.#tests.set(fault.site, tests.set(site, subjects));
+      }
+    }
+  };
+
+  /** Records a path to a repeated send. The result gives the test before it, once all paths have run. */
+  before(event: OperationEvent, fault: Fault, isRoutine: (test: Site) => boolean): () => Site | undefined {
+    const { m, site, state, payload = m.values.undefined } = event;
+    const holdsHere = (known: Fact): boolean =>
+      state.facts.some((fact) => fact.site === known.site && fact.holds === known.holds);
+    this.#conditions.set(site, this.#conditions.get(site)?.filter(holdsHere) ?? state.facts);
+    const sources = sourcesOf(event, payload);
+    const isGuard = (test: Site): boolean =>
+      !isRoutine(test) || this.#conditions.get(site)?.some((fact) => fact.site === test) === true;
+    return () =>
+      [...(this.#tests.get(fault.site) ?? [])].find(
+        ([test, subjects]) =>
+          isGuard(test) &&
+          subjects.some((subject) => partsOf(subject).some((part) => sources.includes(part))),
+      )?.[0];
+  }
+}

@@ -1,0 +1,95 @@
+/*
+ * Tells a call that makes its records from its inputs from one that reads its work anew:
+ *
+ *   const publish = async (order) => emit(await registry.encode(id, order));
+ *   const relay = async (shop) => emit(await db.pending(shop));
+ *
+ * Whatever a call awaits, or gets from a function without arguments, is new unless it looks like encoding.
+ */
+import { reachableFrom } from '../../../../support/work-list.js';
+import { hasAged, type ErrorRecord } from '../../../domain/errors.js';
+import { contentsOf } from '../../../domain/heap.js';
+import { looksLikeFetching, looksLikeStamp } from '../../../domain/name-guesses.js';
+import { Flag, hasFlag, nameIn, ownersOf, type Term, type Value } from '../../../domain/values.js';
+import { recomputationsOf } from '../../../engine/calls/repeated-computations.js';
+import type { Frame } from '../../../engine/machine.js';
+import type { OperationEvent } from '../../../kafka/events.js';
+import { bodyOf } from '../../../kafka/records.js';
+import { isModelCode } from '../../../project/project.js';
+import type { Inputs } from './same-inputs.js';
+import { calleePathOf, isEncoded, operandsOf } from './unknown-results.js';
+
+/** What a value is computed from, itself included. The search does not go into `inputs`. */
+export function sourcesOf({ m, state }: OperationEvent, value: Value, inputs?: ReadonlySet<Value>): Value[] {
+  const sources = reachableFrom([value], (part) => {
+    if (inputs?.has(part)) return [];
+    if (part.kind === 'term') return part.op === 'await' ? operandsOf(m, part) : part.args;
+    return m.shared.has(part) ? [] : contentsOf(state.get(part));
+  });
+  return [...sources].filter(({ kind }) => kind !== 'constant');
+}
+
+export const isElement = (value: Value): boolean =>
+  value.kind === 'term' && ['element', 'index', 'part', 'entry'].includes(value.op);
+
+/** Whether the path has obtained a value since the error, so that the first call may have had another. */
+function isReadAnew({ m }: OperationEvent, error: ErrorRecord, source: Term): boolean {
+  if (source.op === 'taken' || source.op === 'consumed') return hasAged(error, source);
+  // The summary of a deep term keeps only the operator of a root.
+  if (source.op === 'deep') return source.name !== 'element' && hasAged(error, source);
+  if (source.op !== 'await' && source.op !== 'call') return false;
+  const name = calleePathOf(m, source).at(-1) ?? '';
+  return hasAged(error, source) && !isEncoded(m, source) && !looksLikeStamp(name);
+}
+
+/** Whether a send's records derive from the inputs of a repeated call, and from nothing that may be new. */
+export function isMadeFrom(
+  event: OperationEvent,
+  error: ErrorRecord,
+  call: Frame,
+  { data, counters }: Inputs,
+): boolean {
+  const { m, state, payload = m.values.undefined } = event;
+  if (sourcesOf(event, payload, data).some((source) => counters.has(source))) return false;
+  const sources = sourcesOf(event, bodyOf(m.values, event), data);
+  const computed = sources.filter((source): source is Term => source.kind === 'term' && !data.has(source));
+  const outlivesCall = (value: Value): boolean =>
+    data.has(value) ||
+    m.shared.has(value) ||
+    state.get(value)?.isOpen === true ||
+    hasFlag(value, Flag.Shared);
+  // `queue.shift()`
+  const isDrained = ({ op, args: [list] }: Term): boolean =>
+    op === 'removed' &&
+    list !== undefined &&
+    sources.includes(list) &&
+    !isElement(list) &&
+    ownersOf(list).some(outlivesCall);
+  // `items[cursor.position++]`
+  const isKeptPosition = (root: Term): boolean =>
+    root.op === 'counter' && [...call.inherited.values()].some((object) => contentsOf(object).includes(root));
+  return (
+    !computed.some((source) => isReadAnew(event, error, source)) &&
+    !computed.some((source) => isElement(source) && source.roots.some(isKeptPosition)) &&
+    !error.aged.some(isDrained) &&
+    (sources.some((source) => data.has(source) && nameIn(source, 'library') === undefined) ||
+      // A join keeps only those sources that can change. If it has none, the inputs are what remains.
+      (data.size > 0 &&
+        computed.some(({ op }) => op === 'join' || op === 'deep') &&
+        !sources.some((source) => hasFlag(source, Flag.Shared))))
+  );
+}
+
+/**
+ * Whether records that look the same have been fetched again: by a call such as `readFileSync(path)`, or by
+ * an `await` in another attempt of a retry library.
+ */
+export function isFetchedAgain(event: OperationEvent, error: ErrorRecord): boolean {
+  const { m } = event;
+  const isLibraryRetry = error.loop !== undefined && isModelCode(error.loop.at);
+  return sourcesOf(event, bodyOf(m.values, event)).some((source) =>
+    source.kind === 'term' && source.op === 'await'
+      ? isLibraryRetry && isReadAnew(event, error, source)
+      : recomputationsOf(m).get(source) === true && looksLikeFetching(calleePathOf(m, source).at(-1) ?? ''),
+  );
+}

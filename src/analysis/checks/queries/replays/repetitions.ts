@@ -1,0 +1,174 @@
+/*
+ * Decides whether a send repeats the work of a commit. Either it has the same symbolic records, or a function
+ * that was on the commit's stack has been called again:
+ *
+ *   await publish(order).catch(() => publish(order));
+ *
+ * That call must have unchanged inputs, make its records from them, and be due to the failure. It then does
+ * not matter how the publisher encodes, groups, validates or locks.
+ */
+import { addTo } from '../../../../support/multimap.js';
+import { nestingOf, Reason, type Doubt } from '../../../domain/doubts.js';
+import { has, Status, type ErrorRecord, type Fault, type OperationCall } from '../../../domain/errors.js';
+import type { Site } from '../../../domain/sites.js';
+import type { Heap } from '../../../domain/state.js';
+import { nameIn, type Value } from '../../../domain/values.js';
+import { hasWrites } from '../../../engine/calls/skipped-effects.js';
+import { stackOf, type Frame, type Machine } from '../../../engine/machine.js';
+import type { Location } from '../../../ir/instructions.js';
+import type { Observer, OperationEvent } from '../../../kafka/events.js';
+import { isPeriodic, isRepeatedAfterSuccess } from '../../../kafka/periodic-sends.js';
+import { hasSameTopics, isAged, isSamePayload, stringsSentBy } from '../../../kafka/records.js';
+import { relationOf } from '../../../kafka/transitions.js';
+import { isModelCode } from '../../../project/project.js';
+import { excuseAt, type Excuse } from '../../excuse.js';
+import { hasChanged, wholeObjectsIn } from './changed-objects.js';
+import { DuplicateTests } from './duplicate-tests.js';
+import { isElement, isFetchedAgain, isMadeFrom, sourcesOf } from './record-sources.js';
+import { sameInputsOf } from './same-inputs.js';
+
+export interface Repetition {
+  /** The error as it was when the work was started again. */
+  readonly error: ErrorRecord;
+  /** Why the repetition may be right. Final once all entry points have run. */
+  readonly excuse: () => Excuse | undefined;
+}
+
+interface Commit {
+  readonly frame: Frame | undefined;
+  readonly heap: Heap;
+  readonly begin: Site | undefined;
+}
+
+/** The doubts that a publisher's connection flag and its lock cause in any call. */
+const PUBLISHER_DOUBTS = Reason.SharedFlag | Reason.Unsettled;
+
+export class Repetitions {
+  /** A failed commit is known by its call, and a successful one by its site. */
+  readonly #commits = new WeakMap<OperationCall | Site, Commit>();
+  /** For each begin, the constant strings in its records. */
+  readonly #strings = new Map<Site | undefined, Set<string>>();
+  /** The undecided tests and the unknown calls of the paths without a failure. */
+  readonly #routine = new Set<Location>();
+  /** For each failed call, the objects that may have changed since, as in `job.fail()` or `fill(job)`. */
+  readonly #touched = new Map<Site, Set<Value>>();
+  /** For each call, the elements of its `for await` loops. A second call gets other ones. */
+  readonly #streamed = new Map<Site | undefined, Set<Value>>();
+  readonly #tests: DuplicateTests;
+  readonly observer: Observer;
+
+  constructor(private readonly m: Machine) {
+    this.#tests = new DuplicateTests(m);
+    this.observer = {
+      tookSide: this.#tests.tookSide,
+      branched: ({ isRoutine }, test, _code, site) => {
+        if (isRoutine && test.kind !== 'constant') this.#routine.add(site.at);
+      },
+      calledUnknown: (callee, { state, receiver, args, code, site }) => {
+        if (!code?.isDiscarded) return;
+        if (state.isRoutine) this.#routine.add(site.at);
+        for (const fault of state.errors.flatMap(({ faults }) => faults)) {
+          if (receiver.kind !== 'constant' && !this.#routine.has(site.at))
+            addTo(this.#touched, fault.site, receiver);
+          if (callee.kind !== 'closure' || !hasWrites(m, callee)) continue;
+          for (const arg of args) if (arg.kind === 'object') addTo(this.#touched, fault.site, arg);
+        }
+      },
+      awaited: (_state, value, { site }) => {
+        if (nameIn(value, 'element') !== undefined && !isModelCode(site.at))
+          addTo(this.#streamed, site.caller, value);
+      },
+    };
+  }
+
+  noteOperation(event: OperationEvent): void {
+    const { operation, call, site, invocation, state, payload } = event;
+    for (const text of payload ? stringsSentBy(event) : []) addTo(this.#strings, call.begin, text);
+    if (operation !== 'commit') return;
+    const commit = { frame: invocation.frame, heap: state.snapshot(), begin: call.begin };
+    this.#commits.set(call, commit).set(site, commit);
+  }
+
+  /** How a send repeats the work of the commit that has failed with, or succeeded before, a fault. */
+  find(event: OperationEvent, error: ErrorRecord, fault: Fault): Repetition | undefined {
+    const { site, payload } = event;
+    const commit = this.#commits.get(fault.call ?? fault.commit ?? fault.site);
+    const hasSameRecords =
+      !fault.doubt && relationOf(error, event) === 'same-work' && isSamePayload(payload, error, fault);
+    const found = hasSameRecords
+      ? { error, excuse: () => undefined }
+      : fault.call && commit && this.#repeatedCall(event, error, fault, commit);
+    if (!found || isFetchedAgain(event, error)) return undefined;
+    if (commit && this.#hasOtherContent(event, fault, commit)) return undefined;
+    const test = this.#tests.before(event, fault, ({ at }) => this.#routine.has(at));
+    return {
+      error: found.error,
+      excuse: () =>
+        found.excuse() ??
+        excuseAt(isPeriodic(error, event) && (error.loop ?? site), 'heartbeat') ??
+        excuseAt(test(), 'duplicate-test'),
+    };
+  }
+
+  /** Whether the records have changed since a commit, in a way that their symbolic values do not show. */
+  #hasOtherContent(event: OperationEvent, { site }: Fault, { heap, begin }: Commit): boolean {
+    const { m, state, payload = m.values.undefined } = event;
+    const sent = wholeObjectsIn(m, [payload]);
+    const [before, now] = [[...(this.#strings.get(begin) ?? [])], stringsSentBy(event)];
+    return (
+      hasChanged(state, heap, sent) ||
+      [...(this.#touched.get(site) ?? [])].some((object) => sent.has(object)) ||
+      // `headers: { type: 'cancelled' }` has replaced `{ type: 'held' }`. An added header changes nothing.
+      (before.some((text) => !now.includes(text)) && now.some((text) => !before.includes(text)))
+    );
+  }
+
+  #repeatedCall(
+    event: OperationEvent,
+    error: ErrorRecord,
+    fault: Fault,
+    commit: Commit,
+  ): Repetition | undefined {
+    const { m, state, site, payload, invocation } = event;
+    if (!payload || !has(error, Status.Restarted) || !hasSameTopics(payload, fault)) return undefined;
+    const failed = stackOf(commit.frame);
+    const calls = stackOf(invocation.frame).filter((frame) => !failed.includes(frame));
+    for (const second of calls) {
+      const first = failed.findLast(({ closure }) => closure.fn === second.closure.fn);
+      const atCall = second.errors.find(({ bit }) => bit === error.bit);
+      if (!first || !atCall || !has(atCall, Status.Caught) || isAged(payload, atCall)) continue;
+      if (this.#mayDependOnFailure(fault, atCall, [first.site, second.site])) continue;
+      const inputs = sameInputsOf(m, first, second, atCall);
+      if (!inputs || !isMadeFrom(event, error, second, inputs)) continue;
+      if (hasChanged(state, commit.heap, wholeObjectsIn(m, inputs.data))) continue;
+      const elements = sourcesOf(event, payload).filter(isElement);
+      if (calls.some((call) => elements.some((element) => this.#streamed.get(call.site)?.has(element))))
+        continue;
+      const isRoutine = (): boolean => isRepeatedAfterSuccess(event, atCall, fault, elements.length > 0);
+      return { error: atCall, excuse: () => excuseAt(isRoutine() && (atCall.loop ?? site), 'heartbeat') };
+    }
+    return undefined;
+  }
+
+  /**
+   * Whether a fault has passed an undecided test that may detect the failure. A test inside the repeated
+   * function does not if it is undecided without a failure too, as that of a batch's size is.
+   */
+  #mayDependOnFailure({ doubt, site }: Fault, atCall: ErrorRecord, calls: readonly Site[]): boolean {
+    if ((doubt?.reasons ?? 0) & ~(PUBLISHER_DOUBTS | Reason.Progress | Reason.Escape)) return true;
+    const isHarmless = ({ reason, site: test }: Doubt): boolean =>
+      (reason & PUBLISHER_DOUBTS) !== 0 ||
+      (calls.some((call) => test.chain.includes(call)) &&
+        (reason === Reason.Escape || this.#routine.has(test.at)));
+    // A deeply nested doubt keeps its reasons, but not their places. Those before the call must be known.
+    const hasAllPlaces = ({ doubt: earlier }: Fault): boolean =>
+      nestingOf(earlier).reduce(
+        (left, { reason }) => left & ~reason,
+        (earlier?.reasons ?? 0) & ~PUBLISHER_DOUBTS,
+      ) === 0;
+    return (
+      !nestingOf(doubt).every(isHarmless) ||
+      !atCall.faults.some((fault) => fault.site === site && hasAllPlaces(fault))
+    );
+  }
+}

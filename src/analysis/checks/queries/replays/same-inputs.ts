@@ -1,0 +1,176 @@
+/* Compares the arguments, captured values and receivers of two calls, each in the heap of its time. */
+import type { ErrorRecord } from '../../../domain/errors.js';
+import { contentsOf, type HeapObject } from '../../../domain/heap.js';
+import { capturedCells, isTracked } from '../../../domain/reachability.js';
+import {
+  Flag,
+  hasFlag,
+  nameIn,
+  untyped,
+  type Closure,
+  type Term,
+  type Value,
+} from '../../../domain/values.js';
+import { codeOf } from '../../../engine/calls/repeated-computations.js';
+import type { Frame, Machine } from '../../../engine/machine.js';
+import { DELIVERY_FIELDS, isAged } from '../../../kafka/records.js';
+import { isModelCode } from '../../../project/project.js';
+
+export interface Inputs {
+  /** The unknown values and the objects that both calls get. */
+  readonly data: ReadonlySet<Value>;
+  /** The counters that differ, such as the number of the attempt. The records must not depend on them. */
+  readonly counters: ReadonlySet<Value>;
+}
+
+/** Gives `id` for `String(id)`, `id.toString()` and `${id}`. */
+function unconverted(given: Value): Value {
+  const value = untyped(given);
+  if (value.kind !== 'term') return value;
+  const isConversion =
+    nameIn(value, 'built-in') === 'String' ||
+    nameIn(value, 'method') === 'toString' ||
+    value.op === 'template';
+  const [operand, other] = value.args.filter((arg) => arg.kind !== 'constant' || (arg.value ?? '') !== '');
+  return isConversion && operand && !other ? unconverted(operand) : value;
+}
+
+const isCounter = (term: Term): boolean =>
+  term.op === 'counter' ||
+  (term.op === 'join' && hasFlag(term, Flag.Counter)) ||
+  ((term.op === '+' || term.op === 'operator') &&
+    term.args.some((arg) => arg.kind === 'constant' && typeof arg.value === 'number'));
+
+/** Whether a term is equal only to itself, because its operator and arguments do not determine it. */
+function isSymbol(term: Term): boolean {
+  const { op, args, roots } = term;
+  if (op !== 'element' && roots.includes(term)) return true;
+  return args.length === 0 ? op !== 'volatile' && op !== 'function' : op === 'join' || op === 'deep';
+}
+
+/** A term's name. The digest of a closure is named after its place, for which this gives its code. */
+function nameOrCodeOf(m: Machine, { op, name }: Term): string {
+  const module = op === 'function' ? m.project.moduleOf(name.slice(0, name.lastIndexOf(':'))) : undefined;
+  const fn = module?.functions.findLast(({ at }) => `${at.file}:${at.start}` === name);
+  return fn ? codeOf(fn, m) : name;
+}
+
+const argumentsOf = ({ closure, args, parameters }: Frame): readonly Value[] =>
+  closure.fn.restIndex === undefined ? parameters : args;
+
+class Comparison implements Inputs {
+  readonly data = new Set<Value>();
+  readonly counters = new Set<Value>();
+  readonly #visited = new Set<string>();
+
+  constructor(
+    private readonly m: Machine,
+    private readonly first: Frame,
+    private readonly second: Frame,
+    private readonly error: ErrorRecord,
+  ) {}
+
+  areSameLists(a: readonly Value[], b: readonly Value[]): boolean {
+    return a.length === b.length && a.every((value, index) => this.#areSame(value, b[index]));
+  }
+
+  #areSame(a: Value = this.m.values.undefined, b: Value = this.m.values.undefined): boolean {
+    const pair = `${a.id} ${b.id}`;
+    if (this.#visited.has(pair)) return true;
+    this.#visited.add(pair);
+    if (a.kind === 'closure' && b.kind === 'closure') return this.#areSameClosures(a, b);
+    if (a.kind === 'object' && b.kind === 'object') return this.#areSameObjects(a, b);
+    if (a.kind === 'promise' && b.kind === 'promise') return this.#areSame(a.value, b.value);
+    if (a.kind === 'bound' && b.kind === 'bound') {
+      return this.areSameLists([a.target, a.receiver, ...a.args], [b.target, b.receiver, ...b.args]);
+    }
+    // Another producer does not change the input, but passing the error does.
+    if ([a, b].some((value) => value.kind === 'term' && isTracked(value))) return b.taint === 0;
+    if (b.kind !== 'term') return a === b;
+    const isTimestamp = hasFlag(b, Flag.Volatile) && b.roots.length === 0;
+    if (a.kind === 'term' && this.#areComputedAlike(a, b) && (isTimestamp || !isAged(b, this.error))) {
+      if (!isTimestamp || b.args.length > 0) this.data.add(untyped(b));
+      return true;
+    }
+    this.counters.add(b);
+    return isCounter(b);
+  }
+
+  #areComputedAlike(left: Value, right: Value | undefined): boolean {
+    const [a, b] = [unconverted(left), right && unconverted(right)];
+    if (a === b) return true;
+    if (a.kind === 'object' && b?.kind === 'object') return this.#areSame(a, b);
+    return (
+      a.kind === 'term' &&
+      b?.kind === 'term' &&
+      !isSymbol(a) &&
+      a.op === b.op &&
+      (a.name === b.name || nameOrCodeOf(this.m, a) === nameOrCodeOf(this.m, b)) &&
+      a.args.length === b.args.length &&
+      a.args.every((arg, index) => this.#areComputedAlike(arg, b.args[index]))
+    );
+  }
+
+  #areSameClosures(a: Closure, b: Closure): boolean {
+    const { m } = this;
+    if (a.fn !== b.fn && codeOf(a.fn, m) !== codeOf(b.fn, m)) return false;
+    const capturedBy = (closure: Closure, { inherited }: Frame): (Value | undefined)[] =>
+      capturedCells(m.values, closure).map((cell) =>
+        m.shared.has(cell) ? undefined : inherited.get(cell)?.items[0],
+      );
+    const [before, now] = [capturedBy(a, this.first), capturedBy(b, this.second)];
+    return [...a.fn.captures].every(({ writeCount }, index) => {
+      // `lastError`, and the variables of a retry library, belong to the attempt.
+      const isOfAttempt = writeCount > 1 && (isModelCode(a.fn.at) || (now[index]?.taint ?? 0) !== 0);
+      return isOfAttempt || this.#areSame(before[index], now[index]);
+    });
+  }
+
+  /** Whether an object is an instance of a class that publishes. Its fields are its state, and no input. */
+  #isService(object: HeapObject): boolean {
+    const { m, second } = this;
+    const prototype =
+      object.prototype && (m.shared.get(object.prototype) ?? second.inherited.get(object.prototype));
+    return (
+      prototype !== undefined &&
+      [object, prototype]
+        .flatMap(contentsOf)
+        .some((part) => part.kind === 'closure' && m.project.isRelevant(part.fn))
+    );
+  }
+
+  #areSameObjects(a: Value, b: Value): boolean {
+    const [before, now] = [this.first.inherited.get(a), this.second.inherited.get(b)];
+    if (!before || !now || now.kind === 'patch') return a === b;
+    if (before.kind !== now.kind || before.prototype !== now.prototype) return false;
+    if (now.kind === 'deferred' || (a === b && this.#isService(now))) return true;
+    if (now.isOpen && now.kind !== 'record' && a !== b) return false;
+    if (!this.m.shared.has(b)) this.data.add(b);
+    return (
+      this.areSameLists(before.items, now.items) &&
+      [...before.fields.keys(), ...now.fields.keys()].every(
+        (name) => DELIVERY_FIELDS.has(name) || this.#areSame(before.fields.get(name), now.fields.get(name)),
+      )
+    );
+  }
+}
+
+/**
+ * The inputs of two calls of one function; undefined if they may differ.
+ *
+ * @param error - The first call's error, as it was at the second call.
+ */
+export function sameInputsOf(
+  m: Machine,
+  first: Frame,
+  second: Frame,
+  error: ErrorRecord,
+): Inputs | undefined {
+  const inputsOf = (frame: Frame): Value[] => [
+    frame.closure,
+    frame.closure.fn.kind === 'arrow' ? m.values.undefined : frame.receiver,
+    ...argumentsOf(frame),
+  ];
+  const comparison = new Comparison(m, first, second, error);
+  return comparison.areSameLists(inputsOf(first), inputsOf(second)) ? comparison : undefined;
+}

@@ -1,0 +1,42 @@
+/* Relates what a second attempt computes to what the first one did, so that their records can be compared. */
+import { oncePer } from '../../../support/memoize.js';
+import { addTo } from '../../../support/multimap.js';
+import { has, Status } from '../../domain/errors.js';
+import { contains } from '../../domain/sites.js';
+import type { State } from '../../domain/state.js';
+import type { Value } from '../../domain/values.js';
+import type { IrFunction } from '../../ir/instructions.js';
+import { printFunction } from '../../ir/print.js';
+import type { Machine } from '../machine.js';
+
+/** For each symbolic result of a call, whether a path with an error has computed it too. */
+export const recomputationsOf = oncePer<Machine, [], Map<Value, boolean>>(() => new Map());
+
+/** A text that is equal for two copies of a function's source. */
+export const codeOf = oncePer((fn: IrFunction, { project }: Machine): string => {
+  const module = project.moduleOf(fn.at.file);
+  if (!module) return `${fn.at.file}:${fn.at.start}`;
+  const bodies = module.functions
+    .filter(({ at }) => contains(fn.at, at))
+    .map((inner) => printFunction(inner, module).replace(/@\d+|line \d+$|^ +\d+|\^/gm, ''));
+  return [...fn.names, ...bodies].join();
+});
+
+const skippedCallbacks = oncePer<Machine, [], Map<Value, Set<IrFunction>>>(() => new Map());
+
+/**
+ * Whether the callback of `orders.map(toMessage)` is skipped. It is outside a transaction, and then also in a
+ * second attempt, which would otherwise get another value for the same list.
+ */
+export function skipsCallback(m: Machine, state: State, items: Value, fn: IrFunction): boolean {
+  if (!state.isBusy) {
+    addTo(skippedCallbacks(m), items, fn);
+    return true;
+  }
+  return (
+    state.errors.some((error) => !has(error, Status.Restarted)) &&
+    [...(skippedCallbacks(m).get(items) ?? [])].some(
+      (skipped) => skipped === fn || codeOf(skipped, m) === codeOf(fn, m),
+    )
+  );
+}

@@ -1,0 +1,140 @@
+import { ABORT, HERE, itTellsApart, KAFKAJS, twins, type Twins } from '../../twins.js';
+
+const PUBLISHER = `${KAFKAJS}
+import { db, registry, sleep } from 'infrastructure';
+async function emit(topic, messages) {
+  const producer = make();
+  try {
+    await producer.connect();
+    const tx = await producer.transaction();
+    try { await tx.send({ topic, messages }); } catch (error) { ${ABORT} throw error; }
+    await tx.commit();
+  } finally { await producer.disconnect(); }
+}
+const publish = async (event, topic = 'events') => emit(topic, [{ value: await registry.encode(1, event) }]);`;
+
+const retried = (attempt: string): string => `${PUBLISHER}
+const seen = new Set();
+async function attempt(job) { ${attempt} }
+export async function run(job) {
+  ${HERE} for (let count = 0; count < 3; count++) {
+    try { return await attempt(job); } catch (error) { console.error(error); }
+  }
+}`;
+
+const handled = (handler: string): string => `${PUBLISHER}
+export async function run(job) {
+  try { await publish(job); } catch (error) { ${HERE} ${handler} }
+}`;
+
+const caller = (body: string): string => `${PUBLISHER}
+export async function run(job, count = 0) { ${HERE} ${body} }`;
+
+const table: Twins[] = [
+  twins(
+    'an encoded input, unlike a query',
+    retried,
+    'await publish(await registry.serialize(job));',
+    'await publish(await db.pending(job));',
+  ),
+  twins(
+    'a conversion, unlike a measurement',
+    retried,
+    'await publish(job.toJSON());',
+    'await publish([job.id, job.measure()]);',
+  ),
+  twins(
+    'a computation, unlike a synchronous read',
+    retried,
+    'await publish(db.rowOf(job));',
+    'await publish(db.readSync(job));',
+  ),
+  twins(
+    'the first item, unlike the next one',
+    retried,
+    'await publish(job.items[0]);',
+    'await publish(job.items[job.position++]);',
+  ),
+  twins('a list, unlike a queue', retried, 'await publish(job.slice(1));', 'await publish(job.shift());'),
+  twins(
+    'a list, unlike a stream',
+    retried,
+    'for (const item of job) await publish(item);',
+    'for await (const item of job) await publish(item);',
+  ),
+  twins(
+    'a cache, unlike a set of attempts',
+    retried,
+    'if (!seen.has(job.id)) seen.add(job.id); await publish(job);',
+    'if (seen.has(job.id)) return; seen.add(job.id); await publish(job);',
+  ),
+  twins(
+    'a validation, unlike a test for a duplicate',
+    retried,
+    'if (await registry.validate(job)) await publish(job);',
+    'if (await db.isUnpublished(job.id)) await publish(job);',
+  ),
+  twins(
+    'a count, unlike a status',
+    handled,
+    'job.attempts++; await publish(job);',
+    "job.status = 'failed'; await publish(job);",
+  ),
+  twins(
+    'a pause, unlike a method of the input',
+    handled,
+    'await sleep(5); await publish(job);',
+    'job.fail(); await publish(job);',
+  ),
+  twins(
+    'the same topic, unlike dead letters',
+    handled,
+    "await publish(job, 'events');",
+    "await publish(job, 'dead');",
+    // A known miss: an argument is not compared with the parameter's default value.
+    'incorrect',
+  ),
+  twins(
+    'a test of the connection, unlike one of the records',
+    handled,
+    'if (await db.ping()) await publish(job);',
+    'if (await db.lacks(job.id)) await publish(job);',
+  ),
+  twins(
+    'a copy of a callback, unlike another',
+    (field) =>
+      caller(
+        `try { await publish(job.map((row) => row.id)); } catch { await publish(job.map((row) => row.${field})); }`,
+      ),
+    'id',
+    'name',
+  ),
+  twins(
+    'a loop that a success ends, unlike a heartbeat',
+    (end) =>
+      caller(
+        `let isSent = false; while (!isSent) try { await publish(job); ${end} } catch { await sleep(1); }`,
+      ),
+    'isSent = true;',
+    'await sleep(9);',
+  ),
+  twins(
+    'a recursion, unlike one that also follows a success',
+    (next) =>
+      caller(
+        `try { await publish(job); } catch (error) { if (count > 2) throw error; return run(job, count + 1); } ${next}`,
+      ),
+    '',
+    'return run(job);',
+  ),
+  // A known miss: a look-up that only adds to the input cannot be told from one that fetches the work.
+  twins(
+    'an input with data from a query',
+    retried,
+    'await publish([job, await db.ownerOf(job)]);',
+    'await publish([job, await db.pending(job)]);',
+    'incorrect',
+  ),
+];
+
+itTellsApart('no-replay-after-commit', table, ['no-futile-retry']);
