@@ -1,13 +1,4 @@
-// Measures what the plugin costs, as ratios of CPU time. Every measurement runs in a process of its own.
-//
-//   npm run bench -- [startup] [no-kafka] [installed] [growth]
-//     [--against REVISION] [--project FOLDER]... [--typed] [--edits] [--memory] [--rounds 3]
-//
-// Without arguments it runs all parts. --project lints a repository, or each checkout in a folder that is
-// not a repository itself; it writes nothing there and runs none of its code. --typed adds a type-checked
-// lint of each. --edits and --memory measure edits of its slowest file instead of the whole lint. --against
-// compares the part `installed` with another revision or a built checkout. The exit code is 1 if a larger
-// program loses findings or takes over a minute.
+// `npm run bench`.
 
 import { availableParallelism } from 'node:os';
 import { parseArgs } from 'node:util';
@@ -28,30 +19,79 @@ const PARTS: Readonly<Record<string, (rounds: number, against?: string) => strin
   growth: benchGrowth,
 };
 
-const { values, positionals } = parseArgs({
-  allowPositionals: true,
-  options: {
-    project: { type: 'string', multiple: true },
-    against: { type: 'string' },
-    typed: { type: 'boolean', default: false },
-    edits: { type: 'boolean', default: false },
-    memory: { type: 'boolean', default: false },
-    rounds: { type: 'string', default: '3' },
-  },
-});
-const unknown = positionals.find((name) => !Object.hasOwn(PARTS, name));
-if (unknown !== undefined) {
-  throw new RangeError(`Unknown part "${unknown}". The parts are ${Object.keys(PARTS).join(', ')}.`);
+const HELP = `Usage: npm run bench -- [options] [startup] [no-kafka] [installed] [growth]
+
+Measures what the plugin costs, as ratios of CPU time. Every measurement runs in a process of
+its own. Without a part or --project, it runs all parts:
+
+  startup     one file without Kafka
+  no-kafka    a project without Kafka
+  installed   projects with many installed packages, or with a large wrapper
+  growth      a generated file at ten times its size
+
+Options:
+      --project FOLDER     lint a repository, or each checkout in a folder; writes nothing there
+                           and runs none of its code; can be repeated
+      --typed              with --project: add a type-checked lint
+      --edits              with --project: measure edits of the slowest file, not the whole lint
+      --memory             with --project: measure the live heap during such edits
+      --against REVISION   compare the part "installed" with that revision or built checkout
+      --rounds NUMBER      how often to measure (default: 3)
+  -h, --help               show this help
+
+Exit codes:
+  0  everything was measured
+  1  a measurement failed, or a larger program lost findings or took over a minute
+  2  invalid usage, or the revision could not be built`;
+
+interface Options {
+  readonly values: Readonly<Record<'typed' | 'edits' | 'memory', boolean>>;
+  readonly positionals: readonly string[];
+  readonly rounds: number;
+  readonly checkouts: string[] | undefined;
+  readonly against: string | undefined;
 }
-const rounds = Number(values.rounds);
-if (!Number.isSafeInteger(rounds) || rounds < 1) {
-  throw new RangeError(`--rounds must be a positive integer: ${values.rounds}`);
+
+/** Exits after --help or an invalid argument. */
+function readOptions(): Options {
+  try {
+    const { values, positionals } = parseArgs({
+      allowPositionals: true,
+      options: {
+        project: { type: 'string', multiple: true },
+        against: { type: 'string' },
+        typed: { type: 'boolean', default: false },
+        edits: { type: 'boolean', default: false },
+        memory: { type: 'boolean', default: false },
+        rounds: { type: 'string', default: '3' },
+        help: { type: 'boolean', short: 'h' },
+      },
+    });
+    if (values.help) {
+      console.log(HELP);
+      process.exit(0);
+    }
+    const unknown = positionals.find((name) => !Object.hasOwn(PARTS, name));
+    if (unknown !== undefined) {
+      throw new RangeError(`Unknown part "${unknown}". The parts are ${Object.keys(PARTS).join(', ')}.`);
+    }
+    const rounds = Number(values.rounds);
+    if (!Number.isSafeInteger(rounds) || rounds < 1) {
+      throw new RangeError(`--rounds must be a positive integer: ${values.rounds}`);
+    }
+    for (const flag of ['typed', 'edits', 'memory'] as const) {
+      if (values[flag] && !values.project) throw new RangeError(`--${flag} needs --project.`);
+    }
+    const checkouts = values.project?.flatMap(checkoutsIn);
+    const against = values.against && buildOf(values.against);
+    return { values, positionals, rounds, checkouts, against };
+  } catch (error) {
+    console.error(`bench: ${error instanceof Error ? error.message : String(error)}\n\n${HELP}`);
+    process.exit(2);
+  }
 }
-for (const flag of ['typed', 'edits', 'memory'] as const) {
-  if (values[flag] && !values.project) throw new RangeError(`--${flag} needs --project.`);
-}
-const checkouts = values.project?.flatMap(checkoutsIn);
-const against = values.against && buildOf(values.against);
+
+const { values, positionals, rounds, checkouts, against } = readOptions();
 
 // A loader for TypeScript would add its own cost to every measured process.
 await build({
