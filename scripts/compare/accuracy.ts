@@ -7,7 +7,7 @@ import type { Label, Repository } from './repositories.js';
 import type { CheckRun } from './run-check.js';
 import type { Variant } from './services.js';
 
-const MAIN_RULES = [
+export const MAIN_RULES = [
   'no-transactional-send-retry',
   'no-abortable-handling-around-abort',
   'require-application-recoverable-path',

@@ -3,7 +3,7 @@
 import path from 'node:path';
 import { notePlace } from '../../src/cli/check/result.js';
 import { table } from '../table.js';
-import { labelText, listing, matchLabels } from './accuracy.js';
+import { labelText, listing, MAIN_RULES, matchLabels } from './accuracy.js';
 import type { LargeRun } from './large-projects.js';
 
 const rowOf = (run: LargeRun): string[] => [
@@ -22,21 +22,31 @@ const scoreOf = ({ project: { labels, cwd }, reports }: LargeRun): ReturnType<ty
     reports,
   );
 
+function kindOfSlip(rule: string): string {
+  if (MAIN_RULES.includes(rule)) return 'Main mistakes';
+  return rule === 'no-replay-after-commit' ? 'Retries in a caller' : 'Other slips';
+}
+
+function slipCounts(slips: LargeRun['slips']): string[] {
+  return [...new Set(slips.map(({ rule }) => kindOfSlip(rule)))].map((kind) => {
+    const planted = slips.filter(({ rule }) => kindOfSlip(rule) === kind);
+    return `${kind} found: ${planted.filter(({ isFound }) => isFound).length} of ${planted.length}\n`;
+  });
+}
+
 export function largeProjectFigures(runs: readonly LargeRun[]): string {
   const list = (title: string, select: (run: LargeRun) => readonly string[]): string[] =>
     listing(
       title,
       runs.flatMap((run) => select(run).map((line) => `${run.project.name}: ${line}`)),
     );
-  const slips = runs.flatMap((run) => run.slips);
-  const found = slips.filter(({ isFound }) => isFound);
   return [
     '## Large projects\n',
     table(
       ['Project', 'Seconds', 'Ratio to parsing', 'Peak MiB', 'Steps', 'Reports', 'Notes'],
       runs.map(rowOf),
     ),
-    ...(slips.length > 0 ? [`Slips found: ${found.length} of ${slips.length}\n`] : []),
+    ...slipCounts(runs.flatMap((run) => run.slips)),
     ...list('Missed slips', (run) => run.slips.filter(({ isFound }) => !isFound).map(({ name }) => name)),
     ...list('Missed mistakes', (run) => scoreOf(run).missed.map(({ file, rule }) => `${file} ${rule}`)),
     ...list('Further reports', (run) => scoreOf(run).further.map(labelText)),

@@ -25,7 +25,7 @@ export interface LargeRun extends MeasuredRun {
   readonly project: LargeProject;
   readonly parseSeconds: number;
   /** Empty unless the slips were tried. */
-  readonly slips: readonly { readonly name: string; readonly isFound: boolean }[];
+  readonly slips: readonly { readonly name: string; readonly rule: string; readonly isFound: boolean }[];
 }
 
 /** Also accepts sources without `.git`. Only their patched files can then be verified. */
@@ -85,7 +85,7 @@ export async function measureLargeProject(
   for (const slip of triesSlips ? project.slips : []) {
     const patches = [...project.patches, slip];
     const after = await inPatchedCopy({ ...project, patches }, checkouts, (cwd) => runCheck(build, cwd));
-    slips.push({ name: slip.name, isFound: hasNewReport(slip.rule, run, after) });
+    slips.push({ name: slip.name, rule: slip.rule, isFound: hasNewReport(slip.rule, run, after) });
   }
   return { ...run, project, slips };
 }

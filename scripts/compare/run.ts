@@ -30,7 +30,8 @@ Options:
       --against REVISION   build that revision too, and print the reports, notes and fixes
                            that differ; also accepts the folder of a built checkout
       --checkouts FOLDER   take the repositories from FOLDER/OWNER+NAME instead of cloning
-      --slips              also check each large project with each of its planted mistakes
+      --slips              also check each large project with each of its planted mistakes, and
+                           count those of the three main rules and the retries separately
   -h, --help               show this help
 
 Clones and builds are kept in ${CACHE}.

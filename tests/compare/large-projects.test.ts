@@ -47,12 +47,27 @@ it('measures a patched copy, and counts a slip only for a new report', async () 
       .slice(3),
   ).toEqual([
     '| owner/name |     3.0 |              1.5 |      100 | 1,000 |       1 |     0 |',
-    'Slips found: 1 of 2',
+    'Other slips found: 1 of 2',
     '### Missed slips: 1',
     '```text',
     'owner/name: harmless',
     '```',
     '',
+  ]);
+});
+
+it('counts the main mistakes and the retries separately', () => {
+  const slips = [
+    { name: 'resend', rule: 'no-transactional-send-retry', isFound: true },
+    { name: 'swallowed error', rule: 'require-application-recoverable-path', isFound: false },
+    { name: 'retry', rule: 'no-replay-after-commit', isFound: true },
+  ];
+  const cost = { seconds: 1, parseSeconds: 1, peakMiB: 1, steps: 1 };
+  const run = { ...cost, project: PROJECT, reports: [], notes: [], errors: [], slips };
+
+  expect(largeProjectFigures([run, run]).match(/.* found: .*/g)).toEqual([
+    'Main mistakes found: 2 of 4',
+    'Retries in a caller found: 2 of 2',
   ]);
 });
 
