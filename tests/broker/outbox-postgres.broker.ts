@@ -2,7 +2,7 @@
 
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { moduleFormsOf } from '../../scripts/build/module-forms.js';
-import { POSTGRES_START_UP, POSTGRES_TABLE } from '../harness/outbox-page.js';
+import { POSTGRES_INSERT, POSTGRES_START_UP, POSTGRES_TABLE } from '../harness/outbox-page.js';
 import { sampleOf } from '../harness/thoroughness.js';
 import { CLIENTS, IS_EXTRA } from './clients/index.js';
 import { printedRecipe } from './correct-programs.js';
@@ -16,6 +16,13 @@ const MAIN = (await moduleFormsOf(POSTGRES_START_UP)).js.replace("'pg'", `'${imp
 
 const BATCH_SIZE = 100;
 const NUMBERS = Array.from({ length: 250 }, (_, index) => String(index + 1));
+
+const COPY_AND_RENAME = `
+  LOCK outbox;
+  CREATE TABLE copied (LIKE outbox INCLUDING ALL);
+  INSERT INTO copied OVERRIDING SYSTEM VALUE TABLE outbox;
+  DROP TABLE outbox;
+  ALTER TABLE copied RENAME TO outbox`;
 
 /** Withholds the response to the next commit, so that a batch is committed and not yet marked as sent. */
 function holdNextCommit(scenario: Scenario): { reached: () => Promise<void>; release: () => void } {
@@ -50,16 +57,16 @@ describe.concurrent.each(clients)('the outbox relay with PostgreSQL and $name', 
     waitUntil('no row is pending', async () => !(await hasRows('outbox WHERE NOT set_aside')));
 
   /** Starts an instance, and waits until it has the lock or has asked for it. */
-  async function startInstance(scenario: Scenario, name: string): Promise<Process> {
+  async function startInstance(scenario: Scenario, name: string, main = MAIN): Promise<Process> {
     const files = {
       'package.json': '{ "type": "module" }',
-      'main.js': MAIN,
+      'main.js': main,
       'relay.js': await printedRecipe(client, 'outbox', 'js'),
     };
     const env = { DATABASE_URL: database.url, PGAPPNAME: scenario.name(name) };
     const instance = startProcess(await scenario.startApplication(), 'main.js', files, env);
     await waitUntil(`the ${name} instance has started`, async () => {
-      const sessions = `pg_stat_activity WHERE application_name = '${env.PGAPPNAME}' AND query ~ 'outbox'`;
+      const sessions = `pg_stat_activity WHERE application_name = '${env.PGAPPNAME}' AND query ~ 'lock|outbox'`;
       if (!(await hasRows(sessions))) throw new Error(instance.log());
       return true;
     });
@@ -82,10 +89,11 @@ describe.concurrent.each(clients)('the outbox relay with PostgreSQL and $name', 
 
   const IN_TURN = { concurrent: false };
 
-  it('sends each row once and in order if the active instance gets SIGTERM', IN_TURN, () =>
+  it('sends each row once and in order through a migration and a SIGTERM', IN_TURN, () =>
     Scenario.run({}, async (scenario) => {
       const { active, standby, release } = await startTwoInstances(scenario);
-      // Without the lock, the standby would now read the same batch.
+      await database.query(COPY_AND_RENAME);
+      // Without the lock, or with one that depends on the table, the standby would now read the same batch.
       const now = new Date().toISOString();
       await waitUntil('the standby has polled again', () =>
         hasRows(`pg_stat_activity WHERE application_name ~ 'standby' AND query_start > '${now}'`),
@@ -120,6 +128,48 @@ describe.concurrent.each(clients)('the outbox relay with PostgreSQL and $name', 
     }),
   );
 
+  // Other systems have no TCP_USER_TIMEOUT.
+  it.runIf(process.platform === 'linux')('loses the lock if it freezes during a large read', IN_TURN, () =>
+    Scenario.run({}, async (scenario) => {
+      await scenario.cluster.liftRecordLimit(scenario.outputTopic);
+      const main = MAIN.replace("tcp_user_timeout = '2min'", "tcp_user_timeout = '2s'");
+      const frozen = await startInstance(scenario, 'frozen', main);
+      await startInstance(scenario, 'standby');
+      const values = NUMBERS.slice(0, 12);
+      await database.transaction(async (session) => {
+        // Together, these rows exceed the buffers of both sockets.
+        await session.query(
+          'INSERT INTO outbox (topic, payload, headers) SELECT $1, unnest($2::jsonb[]), $3',
+          [scenario.outputTopic, values, { padding: 'x'.repeat(800_000) }],
+        );
+        await session.query('LOCK outbox');
+        await waitUntil('a poll waits for the table', () => hasRows('pg_locks WHERE NOT granted'));
+        frozen.kill('SIGSTOP');
+      });
+      await untilAllSent();
+      frozen.kill('SIGCONT');
+
+      expect(await frozen.exitCode(), frozen.log()).toBe(1);
+      expect(await scenario.delivered()).toEqual(values);
+    }),
+  );
+
+  it('makes the second insert for a key wait until the first is committed', IN_TURN, async () => {
+    let second: Promise<unknown> | undefined;
+    await database.transaction(async (session) => {
+      await session.query(POSTGRES_INSERT.replaceAll(/BEGIN;|COMMIT;/g, ''));
+      second = database.query(POSTGRES_INSERT);
+      await waitUntil('it waits or has committed', () =>
+        hasRows('pg_locks WHERE NOT granted UNION ALL SELECT FROM outbox'),
+      );
+
+      expect(await hasRows('outbox')).toBe(false);
+    });
+    await second;
+
+    expect(await database.query('SELECT FROM outbox')).toHaveLength(2);
+  });
+
   it('names each bad row, and continues once it is corrected', IN_TURN, () =>
     Scenario.run({}, async (scenario) => {
       const topic = scenario.outputTopic;
@@ -141,7 +191,7 @@ describe.concurrent.each(clients)('the outbox relay with PostgreSQL and $name', 
 
       // The broker would create this topic if the producer asked it to.
       await insert(scenario.name('misspelt'), null, null);
-      await untilLogged('Cannot publish row 3\n');
+      await untilLogged(`Cannot publish row 3 to ${scenario.name('misspelt')}\n`);
       await database.query('UPDATE outbox SET topic = $1', [topic]);
       await untilAllSent();
 

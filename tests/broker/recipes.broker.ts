@@ -65,18 +65,36 @@ describe.concurrent.each(
 describe.concurrent.each(CLIENTS)('the retry recipe on $name', MAY_STALL, (client) => {
   const deliveredBy = publishedBy(client, 'retry');
 
-  it.for([FAULTS.produceLost, FAULTS.produceLate, FAULTS.recordTooLarge])(
+  it.for([FAULTS.produceLost, FAULTS.produceLate])(
     'commits the records once, in the same call, after: $name',
     async (fault) => {
       const delivered = await deliveredBy(async ({ publish }, scenario) => {
         await publish(recordsOf('first'));
         const injection = await inject(scenario, fault);
-        await publish(recordsOf('a', 'b'.padEnd(fault.recordBytes ?? 0)));
+        await publish(recordsOf('a', 'b'));
 
         expect(injection.hasStruck()).toBe(true);
       });
 
       expect(delivered).toEqual(['first', 'a', 'b']);
+    },
+  );
+
+  // librdkafka refuses the larger record itself.
+  it.for([2 * MAX_RECORD_BYTES, 1_100_000])(
+    'does not retry a record of %i bytes, and says what to do',
+    async (size) => {
+      const subject = client.profile === 'rdkafka' ? 'A record' : 'messages[1]';
+      const delivered = await deliveredBy(async ({ publish }, scenario) => {
+        await expect(publish(recordsOf('a', 'x'.repeat(size), 'b'))).rejects.toMatchObject({
+          message: `${subject} is too large, so nothing was committed. Shrink or omit it.`,
+          cause: expect.anything() as unknown,
+        });
+        expect(scenario.calls.filter(({ operation }) => operation === 'begin')).toHaveLength(1);
+        await publish(recordsOf('a', 'b'));
+      });
+
+      expect(delivered).toEqual(['a', 'b']);
     },
   );
 
@@ -91,6 +109,32 @@ describe.concurrent.each(CLIENTS)('the retry recipe on $name', MAY_STALL, (clien
     expect(delivered).toEqual(['a', 'b', 'c']);
   });
 });
+
+// kafkajs keeps a connection whose request has timed out, so its retries and the abort time out too.
+it.concurrent.for(clientsOf('kafkajs'))(
+  'the retry recipe on $name commits the queued calls once and closes, although a connection goes silent',
+  MAY_STALL,
+  async (client) => {
+    const delivered = await publishedBy(
+      client,
+      'retry',
+    )(async ({ publish, close }, scenario) => {
+      scenario.intercept = (api) => {
+        if (api !== 'Produce') return undefined;
+        scenario.intercept = () => undefined;
+        return { kind: 'delay-response', until: new Promise(() => undefined) };
+      };
+      await Promise.all([publish(recordsOf('a', 'b')), publish(recordsOf('c')), close()]);
+
+      expect(scenario.calls.filter(({ failed }) => failed)).toMatchObject([
+        { operation: 'send' },
+        { operation: 'abort' },
+      ]);
+    });
+
+    expect(delivered).toEqual(['a', 'b', 'c']);
+  },
+);
 
 // kafkajs does not repeat a commit request.
 it.concurrent.for(clientsOf('confluent', 'rdkafka', 'platformatic'))(

@@ -4,7 +4,6 @@
 import { describe, expect, it } from 'vitest';
 import { CLIENTS } from './clients/index.js';
 import { CORRECT_PROGRAMS, recipeFor } from './correct-programs.js';
-import { FAULTS, inject } from './harness/faults.js';
 import { loadProgram } from './harness/program.js';
 import { Scenario } from './harness/scenario.js';
 import { supervise } from './harness/workloads.js';
@@ -14,6 +13,12 @@ const BINARY = Buffer.from([0xff, 0, 1]);
 const AN_HOUR_AGO = String(Date.now() - 3_600_000);
 
 const outputOf = ({ cluster, outputTopic }: Scenario) => cluster.committedRecords(outputTopic);
+
+async function refuseOldRecordsUntilAbort(scenario: Scenario): Promise<void> {
+  const { cluster, outputTopic } = scenario;
+  await cluster.replaceSettings(outputTopic, [{ name: 'message.timestamp.before.max.ms', value: '600000' }]);
+  scenario.once('before abort', () => cluster.replaceSettings(outputTopic, []));
+}
 
 // A stall of the machine can fail a good call.
 describe.concurrent.each(
@@ -35,9 +40,8 @@ describe.concurrent.each(
     Scenario.run({ partitions: 3 }, async (scenario) => {
       const publish = await start(scenario);
       // The second attempt must send the same as the first.
-      const fault = recipe === 'retry' ? FAULTS.recordTooLarge : undefined;
-      const injection = fault && (await inject(scenario, fault));
-      const value = 'a'.padEnd(fault?.recordBytes ?? 0);
+      if (recipe === 'retry') await refuseOldRecordsUntilAbort(scenario);
+      const value = 'a';
       const headers = { type: 'created', trace: bytes('7') };
       await publish([
         { partition: 0, key: 'k', value, headers, timestamp: toTimestamp(AN_HOUR_AGO) },
@@ -45,7 +49,7 @@ describe.concurrent.each(
         { partition: 2, value: BINARY },
       ]);
 
-      if (injection) expect(injection.hasStruck()).toBe(true);
+      if (recipe === 'retry') expect(scenario.calls.some(({ failed }) => failed)).toBe(true);
       expect((await outputOf(scenario)).sort((a, b) => a.partition - b.partition)).toMatchObject([
         {
           partition: 0,

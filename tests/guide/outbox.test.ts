@@ -172,7 +172,7 @@ it('narrows a refused batch down to its bad row, and ends its pause on SIGTERM',
   process.emit('SIGTERM');
   await ended;
 
-  expect(log).toHaveBeenLastCalledWith(new Error('Cannot publish row 2', { cause }));
+  expect(log).toHaveBeenLastCalledWith(new Error('Cannot publish row 2 to orders', { cause }));
   expect(table.rows.map(({ id }) => id)).toEqual([2, 3]);
 });
 

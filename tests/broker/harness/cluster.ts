@@ -82,8 +82,12 @@ export class Cluster {
     await waitUntil(`${topic}-${partition} has a new leader`, async () => (await leader()) !== old);
   }
 
-  async liftRecordLimit(topic: string): Promise<void> {
-    const resources = [{ type: ConfigResourceTypes.TOPIC, name: topic, configEntries: [] }];
+  liftRecordLimit(topic: string): Promise<void> {
+    return this.replaceSettings(topic, []);
+  }
+
+  async replaceSettings(topic: string, configEntries: kafkajs.IResourceConfigEntry[]): Promise<void> {
+    const resources = [{ type: ConfigResourceTypes.TOPIC, name: topic, configEntries }];
     await this.administer((admin) => admin.alterConfigs({ validateOnly: false, resources }));
   }
 

@@ -16,6 +16,8 @@ export interface Postgres {
   readonly url: string;
   /** Runs a statement on a connection of its own, and returns the rows. */
   query(sql: string, values?: unknown[]): Promise<unknown[]>;
+  /** Runs `work` in a transaction on a connection of its own, and commits it. */
+  transaction(work: (session: pg.Client) => Promise<void>): Promise<void>;
   /** Closes all connections, shuts down, and starts again with the same port and data. */
   restart(): Promise<void>;
   /** Ends the server and deletes its data. */
@@ -70,15 +72,18 @@ export async function startPostgres(): Promise<Postgres> {
   const port = await freePort(30_000);
   const url = `postgres://tests:${password}@${HOST}:${port}/postgres`;
 
-  async function query(sql: string, values?: unknown[]): Promise<unknown[]> {
+  async function withSession<T>(use: (session: pg.Client) => Promise<T>): Promise<T> {
     const client = new pg.Client(url);
     await client.connect();
     try {
-      return (await client.query<object>(sql, values)).rows;
+      return await use(client);
     } finally {
       await client.end();
     }
   }
+
+  const query = (sql: string, values?: unknown[]): Promise<unknown[]> =>
+    withSession(async (session) => (await session.query<object>(sql, values)).rows);
 
   async function start(): Promise<void> {
     const args = ['-D', 'data', '-h', HOST, '-p', String(port), '--unix-socket-directories=', '--fsync=off'];
@@ -100,6 +105,12 @@ export async function startPostgres(): Promise<Postgres> {
   return {
     url,
     query,
+    transaction: (work) =>
+      withSession(async (session) => {
+        await session.query('BEGIN');
+        await work(session);
+        await session.query('COMMIT');
+      }),
     restart: () => shutDown().then(start),
     async stop() {
       await shutDown();
