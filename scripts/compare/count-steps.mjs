@@ -1,5 +1,6 @@
-// Loaded before a build's command line. Adds up the steps of its analyses, including those that verify fixes,
-// and writes the sum to file descriptor 3. Writes nothing for a build that does not count steps.
+// Loaded before a build's command line. Adds up the steps of its analyses, including those that verify fixes
+// and the searches for injected publishers, and writes the sum to file descriptor 3.
+// Writes nothing for a build that does not count steps.
 
 import { existsSync, writeSync } from 'node:fs';
 import { createRequire } from 'node:module';
@@ -17,6 +18,6 @@ if (analyseSource) {
     return analysis;
   };
   process.on('exit', () => {
-    if (!Number.isNaN(steps)) writeSync(3, String(steps));
+    if (!Number.isNaN(steps)) writeSync(3, String(steps + (core.stepsOfSearches?.() ?? 0)));
   });
 }

@@ -11,5 +11,5 @@ export { mayUseRecipient } from './selection/recipients.js';
 export { checkedTypesOf } from './project/type-checker.js';
 export { analyseSource } from './analyse.js';
 export { reachesRoot } from './results/runs/contracts.js';
-export { wiringOf } from './results/runs/wiring.js';
+export { stepsOfSearches, wiringOf } from './results/runs/wiring.js';
 export { explainSource } from './results/map/explain.js';

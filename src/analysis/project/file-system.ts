@@ -70,12 +70,24 @@ export const realPathOf = perEpoch((path): string => {
   return dirname(path) === path ? path : join(realPathOf(dirname(path)), basename(path));
 });
 
+/** The selection reads a file many times. The kept texts are dropped when they exceed this length. */
+const MAX_KEPT_LENGTH = 16_000_000;
+
+const keptTexts = perEpoch(() => ({ byFile: new Map<string, string>(), length: 0 }));
+
 /** The text of a file; undefined if it is missing, too large or binary. */
 export function readSource(file: string, maxBytes = MAX_FILE_BYTES): string | undefined {
   try {
     if ((versionOf(file)?.size ?? Infinity) > maxBytes) return undefined;
+    const kept = keptTexts('');
+    const known = kept.byFile.get(file);
+    if (known !== undefined) return known;
     const text = readFileSync(file, 'utf8').replace(/^\uFEFF/, '');
-    return text.includes('\0') ? undefined : text;
+    if (text.includes('\0')) return undefined;
+    if (kept.length > MAX_KEPT_LENGTH) [kept.byFile, kept.length] = [new Map<string, string>(), 0];
+    kept.byFile.set(file, text);
+    kept.length += text.length;
+    return text;
   } catch {
     return undefined;
   }

@@ -44,18 +44,24 @@ function commentOffsetsIn(text: string): Set<number> {
   return offsets;
 }
 
+/** Several steps of the selection ask for the same text in a row. */
+let lastStripped = { text: '', code: '' };
+
 /**
  * A text without most of its comments. Those that give a type stay. The lexer runs only if dropping one could
  * drop code.
  */
 export function withoutComments(text: string): string {
+  if (text === lastStripped.text) return lastStripped.code;
   let offsets: Set<number> | undefined;
-  return text.replace(COMMENT, (comment: string, start: number) => {
+  const code = text.replace(COMMENT, (comment: string, start: number) => {
     const isCode =
       mayLeaveLiteral(comment, text, start) &&
       !(offsets ??= commentOffsetsIn(text)).has(start + comment.indexOf('/'));
     return isCode || hasTypeTag(comment) ? comment : '';
   });
+  lastStripped = { text, code };
+  return code;
 }
 
 /**

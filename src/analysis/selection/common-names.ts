@@ -3,22 +3,15 @@
  * `error` in most services.
  */
 import { oncePer } from '../../support/memoize.js';
-import { scanFile } from '../project/file-scan.js';
-import { readSource } from '../project/file-system.js';
-import { sourcesNear } from '../project/package-index.js';
+import { relatedFilesNear, wordsOf } from './related-code.js';
 
-/** A name is common if more files than this have it. */
+/** A name is common if more files than this have it, among those that can reach a transaction. */
 const MAX_FILES = 12;
-
-/** The distinct words of a file. They are kept as long as its scan, and so until the file changes. */
-const wordsOf = oncePer((_scan: object, file: string): string =>
-  [...new Set(readSource(file)?.match(/[A-Za-z_$][\w$]*/g))].join(' '),
-);
 
 const fileCountsIn = oncePer((files: readonly string[]): ReadonlyMap<string, number> => {
   const counts = new Map<string, number>();
   for (const file of files.length > MAX_FILES ? files : []) {
-    for (const word of wordsOf(scanFile(file), file).split(' ')) {
+    for (const word of wordsOf(file).distinct.split(' ')) {
       counts.set(word, (counts.get(word) ?? 0) + 1);
     }
   }
@@ -30,4 +23,4 @@ export const isLogLevel = (name: string): boolean => /^(?:log|trace|debug|info|w
 
 /** Whether a name is common in the package of a file. */
 export const isCommonName = (name: string, file: string, root: string): boolean =>
-  (fileCountsIn(sourcesNear(file, root)).get(name) ?? 0) > MAX_FILES;
+  (fileCountsIn(relatedFilesNear(file, root)).get(name) ?? 0) > MAX_FILES;

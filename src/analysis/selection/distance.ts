@@ -2,30 +2,44 @@
  * In a large package, nearly every file imports its way to Kafka, if only through a file of types. These
  * tests tell the files that are close to a transaction from the others.
  */
-import { onceByKey } from '../../support/memoize.js';
+import { onceByKey, oncePer } from '../../support/memoize.js';
 import { reachableFrom } from '../../support/work-list.js';
+import type { IrModule } from '../ir/instructions.js';
+import { instructionsOf } from '../ir/uses.js';
 import { readSource } from '../project/file-system.js';
-import { sourcesNear } from '../project/package-index.js';
+import { isInOversizedPackage } from '../project/package-index.js';
 import { loadModule } from '../project/parse.js';
 import { importsClient, isBarrel } from '../project/source-files.js';
 import { Access } from './access.js';
 import { commonMethodsIn } from './offered-names.js';
 import { reachOf } from './reach.js';
+import { relatedFilesNear, wordsOf } from './related-code.js';
 import { dependenciesOf, isCandidate, reachesKafka } from './roots.js';
 import { perScope, type ProjectScope } from './scope.js';
 
-/** A package with more source files than this is large. */
+/** A package is large if more of its files than this can reach a transaction. */
 const MAX_SMALL_FILES = 40;
+
+/** Fewer files cost as much if they are long: it is also large if they exceed both of these. */
+const MAX_SMALL_CODE = { files: 5, words: 6_000 };
 
 /** A top level with more instructions than this holds schemas or the like. */
 const MAX_TOP_LEVEL = 3_000;
+const MAX_TOP_LEVEL_CALLS = 1_000;
 
 export const CREATES_CLIENT = /\.(?:producer|consumer)\(|\bnew [\w$.]*(?:Kafka|Producer|Consumer)\b/;
 
 export const isIndex = (file: string): boolean => isBarrel(file) || /\bindex\.\w+$/.test(file);
 
+const isMuchCode = oncePer(
+  (files: readonly string[]): boolean =>
+    files.length > MAX_SMALL_FILES ||
+    (files.length > MAX_SMALL_CODE.files &&
+      files.reduce((sum, file) => sum + wordsOf(file).count, 0) > MAX_SMALL_CODE.words),
+);
+
 export const isInLargePackage = (file: string, root: string): boolean =>
-  sourcesNear(file, root).length > MAX_SMALL_FILES;
+  isInOversizedPackage(file, root) || isMuchCode(relatedFilesNear(file, root));
 
 /** Whether a file is in a large package, and imports no file with a transaction directly. */
 export const isDistantCaller = (file: string, root: string): boolean =>
@@ -35,6 +49,17 @@ export const isDistantCaller = (file: string, root: string): boolean =>
 /** Whether a file has a very long top level, and nothing to do with Kafka. */
 export const isBulkData = (file: string, { root, parser }: ProjectScope): boolean =>
   !reachesKafka(file, root) && (loadModule(file, parser)?.main.instructionCount ?? 0) > MAX_TOP_LEVEL;
+
+const isMostlyCalls = oncePer(
+  ({ main, functions }: IrModule): boolean =>
+    instructionsOf([main], 'call').length > Math.max(MAX_TOP_LEVEL_CALLS, 20 * functions.length),
+);
+
+/** Whether such a file has few functions, and builds its values with calls such as `Type.String()`. */
+export function hasOnlySchemas(file: string, scope: ProjectScope): boolean {
+  const module = isBulkData(file, scope) ? loadModule(file, scope.parser) : undefined;
+  return module !== undefined && isMostlyCalls(module);
+}
 
 /**
  * A test of whether an export of a file that depends on Kafka may be a client or a publisher. Any other

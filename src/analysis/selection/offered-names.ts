@@ -16,6 +16,8 @@ export const Offer = {
   Distinctive: 64,
   /** An importer passes it on once more, as a file that creates the services does. */
   Near: 128,
+  /** One bit for each further file that may pass it on, where that is limited. See {@link passedOnNearby}. */
+  Hops: 256 | 512 | 1024,
 } as const;
 
 export const NO_NAMES: Names = new Map();
@@ -58,3 +60,17 @@ export const passedOn = oncePer((names: Names): Names => {
   const kept = [...names].filter(([, bits]) => spreads(bits) || bits & Offer.Near);
   return new Map(kept.map(([name, bits]) => [name, spreads(bits) ? bits : bits & ~Offer.Near]));
 });
+
+/**
+ * The same for a very large package, where a name passes through at most three files that do not define it.
+ * An import cycle would otherwise take `transform` to every file, and each unrelated `transform` would add
+ * more names.
+ */
+export const passedOnNearby = oncePer(
+  (names: Names): Names =>
+    new Map(
+      [...passedOn(names)]
+        .filter(([, bits]) => bits & Offer.Hops)
+        .map(([name, bits]) => [name, (bits & ~Offer.Hops) | ((bits >> 1) & Offer.Hops)]),
+    ),
+);

@@ -2,11 +2,11 @@
  * Finds the routers that cannot affect a route in another file. Without this, the search for a route's error
  * handlers would execute all routers of a large package again for each linted file.
  */
-import { lazy } from '../../support/memoize.js';
+import { lazy, oncePer } from '../../support/memoize.js';
 import { reachableFrom } from '../../support/work-list.js';
 import { perEpoch } from '../project/epoch.js';
 import { readSource } from '../project/file-system.js';
-import { importersOf } from '../project/package-index.js';
+import { importersOf, sourcesNear } from '../project/package-index.js';
 import { hasComputedImport } from '../project/scan.js';
 import { CREATES_CLIENT, isIndex } from './distance.js';
 import { dependenciesOf } from './roots.js';
@@ -21,6 +21,16 @@ const hasOnlyRouter = perEpoch((file): boolean => {
     !hasComputedImport(text)
   );
 });
+
+/** In a small package with at most this many routers, the search executes them all. */
+const MAX_EXECUTED_ROUTERS = 20;
+
+const routerCountIn = oncePer((sources: readonly string[]): number => sources.filter(hasOnlyRouter).length);
+
+export function hasManyRouters(file: string, root: string): boolean {
+  const sources = sourcesNear(file, root);
+  return sources.length > MAX_EXECUTED_ROUTERS && routerCountIn(sources) > MAX_EXECUTED_ROUTERS;
+}
 
 /** An error handler is added after the routes, so a file that ends with a route need not be executed. */
 const endsWithRoute = perEpoch((file): boolean => {

@@ -118,10 +118,11 @@ describe('a service with an import cycle and many routes', () => {
   });
 });
 
+/** These files can reach the transaction, so they make the package large and their names common. */
 const PADDING = filesOf(
   45,
   'other',
-  () => 'export const update = (row) => row.create(row.message, row.error);',
+  () => "import './kafka.js'; export const update = (row) => row.create(row.message, row.error);",
 );
 
 it.each([

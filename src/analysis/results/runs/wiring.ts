@@ -9,9 +9,16 @@ import { selectWiring } from '../../selection/wiring.js';
 import { withinStack } from '../../../support/syntax/within-stack.js';
 import { runChecks, type Environment, type Run } from './run-checks.js';
 
+let steps = 0;
+
+/** The steps of all searches in this process. Files share a search, so it is part of no file's budget. */
+export const stepsOfSearches = (): number => steps;
+
 function searchIn(file: string, search: Environment['search'], scope: ProjectScope): Run | undefined {
   const module = loadModule(file, scope.parser);
-  return module && withinStack(() => runChecks(module, { ...scope, wiringFiles: [file], search }));
+  const run = module && withinStack(() => runChecks(module, { ...scope, wiringFiles: [file], search }));
+  steps += run?.budget.spent ?? 0;
+  return run;
 }
 
 const handoversIn = perScope((scope) =>

@@ -1,0 +1,50 @@
+/*
+ * Limits the search for injected publishers in a package. Which files may be executed depends only on the
+ * import graph, and so not on which files are linted, or in which order.
+ */
+import { oncePer } from '../../support/memoize.js';
+import { appendTo } from '../../support/multimap.js';
+import { perProject } from '../project/epoch.js';
+import { sourcesNear } from '../project/package-index.js';
+import { importsClient } from '../project/source-files.js';
+import { dependenciesOf, isCandidate, reachesCandidate, reachesKafka } from './roots.js';
+import { reachableFrom } from '../../support/work-list.js';
+
+/** The most files of a package that the search executes. Each runs once, with a limit on its steps. */
+export const MAX_SEARCHED_FILES = 200;
+
+/** For each file, the length of its shortest chain of imports to a transaction or a client, plus one. */
+function distancesOf(files: readonly string[], root: string): Map<string, number> {
+  const importers = new Map<string, string[]>();
+  const distances = new Map<string, number>();
+  reachableFrom(files, (file) => {
+    if (isCandidate(file, root) || importsClient(file, root)) distances.set(file, 1);
+    const dependencies = dependenciesOf(file, root).filter((next) => reachesKafka(next, root));
+    for (const dependency of dependencies) appendTo(importers, dependency, file);
+    return dependencies;
+  });
+  for (const [file, distance] of distances) {
+    for (const importer of importers.get(file) ?? []) {
+      if (!distances.has(importer)) distances.set(importer, distance + 1);
+    }
+  }
+  return distances;
+}
+
+/** The files that construct a service are close to its publisher and have many imports, so those are kept. */
+const excludedAmong = oncePer((sources: readonly string[], root: string): ReadonlySet<string> => {
+  const files = sources.filter((file) => reachesKafka(file, root));
+  if (files.length <= MAX_SEARCHED_FILES) return new Set();
+  const distances = distancesOf(files, root);
+  const scoreOf = (file: string): number =>
+    dependenciesOf(file, root).length / 2 ** (distances.get(file) ?? Infinity);
+  const groupOf = (file: string): number => (reachesCandidate(file, root) ? 0 : 1);
+  files.sort((a, b) => groupOf(a) - groupOf(b) || scoreOf(b) - scoreOf(a));
+  return new Set(files.slice(MAX_SEARCHED_FILES));
+});
+
+export const isBeyondSearchLimit = (file: string, root: string): boolean =>
+  excludedAmong(sourcesNear(file, root), root).has(file);
+
+/** The files that the limit has kept out of the search for a file's dependencies. `check` has a note for them. */
+export const unsearchedImportersOf = perProject(() => new Set<string>());
