@@ -20,7 +20,7 @@ import { isComponent } from '../../component-file.js';
 import { contextOf, parseSourceFile, type ParsedFile, type SourceFile } from '../../source-file.js';
 import { decoratorNotes } from './unchecked-decorators.js';
 import { silentPackageNotes } from './unchecked-packages.js';
-import { lineOfImport, type Place } from '../place.js';
+import type { Place } from '../place.js';
 import { notePlace, UNCHECKED, type Note } from '../result.js';
 import {
   causeOfImport,
@@ -37,27 +37,10 @@ import {
   type Cause,
   lostInPackage,
 } from './unchecked-causes.js';
-import { areInRelatedPackages, modulePathOf, unfollowedCalls } from './unfollowed-calls.js';
+import { unfollowedCalls } from './unfollowed-calls.js';
 import { unreadableWrapperNotes } from './unreadable-wrappers.js';
-
-/** The unresolved imports that, after their alias, spell the path of a file with a transaction. */
-function importNotes(place: Place, transacting: readonly string[]): Note[] {
-  const { name, file, root } = place;
-  return scanFile(file).imports.flatMap(({ specifier }) => {
-    const path = /^[^./][^/]*(\/.+)/.exec(modulePathOf(specifier))?.[1];
-    if (
-      path === undefined ||
-      !transacting.some((one) => modulePathOf(one).endsWith(path) && areInRelatedPackages(file, one))
-    ) {
-      return [];
-    }
-    const target = resolveSpecifier(specifier, file, root);
-    if (!isMissing(target)) return [];
-    const line = lineOfImport(place, specifier);
-    const cause = unresolvedImport('This file is not checked for what it does with', specifier, target);
-    return { kind: UNCHECKED, file: name, line, ...cause };
-  });
-}
+import { unresolvedImportNotes } from './unresolved-imports.js';
+import { unsearchedImporterNotes } from './unsearched-importers.js';
 
 /** Whether a file is the target, imports it, or is imported by it, as a base class is. */
 const isLinkedTo = ({ file, root }: Place, target: string): boolean =>
@@ -215,10 +198,8 @@ export class UncheckedTransactions {
     ];
     if (begins.length > 0) {
       const isUnnoted = (name: string): boolean => !notes.some(({ file }) => file === name);
-      const transacting = [...new Set(begins.map(({ entry }) => entry.file))];
-      notes.push(
-        ...this.#importers.flatMap((place) => (isUnnoted(place.name) ? importNotes(place, transacting) : [])),
-      );
+      const unnoted = [...this.#places.values()].filter(({ name }) => isUnnoted(name) && !isComponent(name));
+      notes.push(...unresolvedImportNotes(unnoted, begins));
       const sources = new Map(this.#importers.map((place) => [place.file, place]));
       const calls = unfollowedCalls(sources, begins, followed).flatMap(({ at, name, target }) =>
         this.#note(at, (place) =>
@@ -227,7 +208,7 @@ export class UncheckedTransactions {
       );
       notes.push(...calls.filter(({ file }) => isUnnoted(file)));
     }
-    notes.push(...this.#decorators);
+    notes.push(...this.#decorators, ...unsearchedImporterNotes(this.#importers));
     notes.push(...silentPackageNotes(this.#places, begins, followed, [...unreadable.values(), ...notes]));
     return [...unreadable.values(), ...new Map(notes.map((note) => [notePlace(note), note])).values()];
   }

@@ -1,0 +1,129 @@
+/*
+ * Finds the imports that lead to no file, but seem to name a file of the project that runs a transaction. The
+ * importer then calls that transaction without being checked. Other unresolved imports get no note.
+ */
+import { isBuiltin } from 'node:module';
+import { dirname } from 'node:path';
+import { findWrapper } from '../../../analysis/kafka/wrappers.js';
+import { declaredExportsOf, scanFile } from '../../../analysis/project/file-scan.js';
+import type { ScannedImport } from '../../../analysis/project/import-scan.js';
+import {
+  manifestIn,
+  packageFolderOf,
+  splitSpecifier,
+} from '../../../analysis/project/resolution/manifest.js';
+import { installedFolderOf, isOwnPath } from '../../../analysis/project/resolution/packages.js';
+import { declaredRange } from '../../../analysis/project/resolution/project-root.js';
+import { resolveSpecifier, type Target } from '../../../analysis/project/resolution/resolver.js';
+import { mayCall, mentions, withoutComments } from '../../../analysis/project/scan.js';
+import type { Begin } from '../../../analysis/result.js';
+import { isClientPackage } from '../../../clients/packages.js';
+import { SETTINGS_KEY, settingsOf } from '../../../settings.js';
+import { onceByKey } from '../../../support/memoize.js';
+import { addTo, appendTo } from '../../../support/multimap.js';
+import { contextOf } from '../../source-file.js';
+import { lineOfImport, type Place } from '../place.js';
+import { UNCHECKED, type Note } from '../result.js';
+import { isMissing, unresolvedImport } from './unchecked-causes.js';
+import { areInRelatedPackages, modulePathOf } from './unfollowed-calls.js';
+
+/** A file of the project that runs a transaction. */
+interface Publisher {
+  readonly file: string;
+  readonly packageName: unknown;
+  /** The names of its functions that lead to the transaction. */
+  readonly functions: readonly string[];
+}
+
+function publishersIn(begins: readonly Begin[], root: string): Publisher[] {
+  const functions = new Map(begins.map(({ entry }) => [entry.file, new Set<string>()]));
+  for (const { at, caller } of begins.flatMap(({ calls }) => calls)) {
+    if (caller !== undefined) addTo(functions, at.file, caller);
+  }
+  return [...functions]
+    .filter(([file]) => isOwnPath(file, root))
+    .map(([file, names]) => ({
+      file,
+      packageName: manifestIn(packageFolderOf(dirname(file), root))?.['name'],
+      functions: [...names],
+    }));
+}
+
+/** The publishers that an import could stand for. There are none for a relative path or a real package. */
+function candidatesFor(
+  specifier: string,
+  target: Target,
+  file: string,
+  publishers: readonly Publisher[],
+): Publisher[] {
+  const name = splitSpecifier(specifier)?.name;
+  const isAbsent =
+    target.kind === 'package'
+      ? name !== undefined && !target.unread && !isBuiltin(specifier) && !isClientPackage(target.name)
+      : isMissing(target);
+  if (!isAbsent || specifier.startsWith('.')) return [];
+  const members = publishers.filter(({ packageName }) => name !== undefined && packageName === name);
+  if (target.kind !== 'package' || name === undefined) return members.length > 0 ? members : [...publishers];
+  if (members.length === 0 && declaredRange(file, name) !== undefined) return [];
+  if (installedFolderOf(name, dirname(file)) !== undefined) return [];
+  // An alias such as `@app/kafka` looks like a package that nobody has declared.
+  return members.length > 0 ? members : publishers.filter(() => specifier.includes('/'));
+}
+
+/**
+ * Whether an import spells the publisher's path after an alias, as `$lib/server/orders` does. Its package's
+ * name, its file's name or one of its exports count only if the importer also uses a transacting function.
+ */
+function seemsToName(
+  { specifier, names = [] }: ScannedImport,
+  target: Target,
+  place: Place,
+  publisher: Publisher,
+): boolean {
+  const { file, packageName, functions } = publisher;
+  const [request, path] = [modulePathOf(specifier), modulePathOf(file)];
+  const afterAlias = /^[^./][^/]*(\/.+)/.exec(request)?.[1];
+  const spellsPath = path.endsWith(afterAlias ?? request.replace(/^[@#~$]?/, '/'));
+  const isNamed =
+    spellsPath || specifier === packageName || names.some((name) => mentions(declaredExportsOf(file), name));
+  if (!isNamed || file === place.file) return false;
+  if (splitSpecifier(specifier)?.name !== (packageName ?? '') && !areInRelatedPackages(place.file, file))
+    return false;
+  if (spellsPath && afterAlias !== undefined && isMissing(target)) return true;
+  const code = withoutComments(place.source.text);
+  return functions.some((name) => mayCall(code, name));
+}
+
+/** One note for each alias or package, at its first import, because one change resolves all of them. */
+export function unresolvedImportNotes(places: readonly Place[], begins: readonly Begin[]): Note[] {
+  const publishersOf = onceByKey((root: string) => publishersIn(begins, root));
+  const byAlias = new Map<string, { place: Place; specifier: string; target: Target }[]>();
+  for (const place of places.toSorted((a, b) => (a.name < b.name ? -1 : 1))) {
+    const { file, root, source } = place;
+    const settings = settingsOf(source.config.settings[SETTINGS_KEY]);
+    for (const imported of settings.crossFile ? scanFile(file).imports : []) {
+      const { specifier } = imported;
+      const target = resolveSpecifier(specifier, file, root);
+      const hidesCaller = candidatesFor(specifier, target, file, publishersOf(root)).some((publisher) =>
+        seemsToName(imported, target, place, publisher),
+      );
+      if (hidesCaller && !findWrapper(settings, specifier, file, contextOf(source).cwd)) {
+        const alias = splitSpecifier(specifier)?.name ?? specifier.replace(/\/.*/, '');
+        appendTo(byAlias, alias, { place, specifier, target });
+      }
+    }
+  }
+  return [...byAlias.values()].flatMap((imports) => {
+    const others = new Set(imports.map(({ place }) => place)).size - 1;
+    const subject =
+      others === 0
+        ? 'This file is not checked for what it does with'
+        : `This file and ${others} more are not checked for what they do with imports such as`;
+    return imports.slice(0, 1).map(({ place, specifier, target }) => ({
+      kind: UNCHECKED,
+      file: place.name,
+      line: lineOfImport(place, specifier),
+      ...unresolvedImport(subject, specifier, target),
+    }));
+  });
+}
