@@ -55,6 +55,9 @@ export function outlinesOf(m: Machine, { heap }: State, locals: Locals): string[
 /** A counter alternates between zero and an unknown value, and is not paired with each fault. */
 const isFlag = (outline: string): boolean => !outline.endsWith(':0') && !outline.endsWith(':?');
 
+/** In an open transaction, a local counter is paired too, because of `if (sent > 0) await tx.commit()`. */
+const isLocal = (outline: string): boolean => outline.startsWith('r');
+
 export const isConstant = (outline: string): boolean => /:(?:0|=\d+)$/.test(outline);
 
 const typestateOf = ({ producer, phase, isClosed, setup = 'initialised', isEscaped }: Session): string =>
@@ -94,7 +97,7 @@ export class SeenTraits {
       `${pending.length > 0} ${errors.map(({ status }) => status).join()}`,
       ...sessions.map(typestateOf),
       ...recoveryBranches.map(({ site, side }) => `${site.id}/${String(side)}`),
-      ...(isOwnError ? [] : outlines.filter(isFlag)),
+      ...(isOwnError ? [] : outlines.filter((outline) => isFlag(outline) || (isOpen && isLocal(outline)))),
     ];
     const news = [this.#add(`value ${isOpen}`, outlines), this.#add(stage, [...traits, `marks ${marks}`])];
     for (const { call, doubt, handler, reactions, mask } of errors.flatMap(({ faults }) => faults)) {

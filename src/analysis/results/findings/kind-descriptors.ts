@@ -87,11 +87,15 @@ export const DESCRIPTORS: { readonly [Kind in FindingKind]: Descriptor<Kind> } =
       'abortable-test',
       'replay',
     ],
-    isSupersededAt: ({ node, detail }, other) =>
-      contains(other.node, node) &&
-      (other.kind === 'floating'
-        ? other.detail !== 'unhandled'
-        : other.kind === 'missing-rewind' && (other.node !== node || detail === 'skipped')),
+    isSupersededAt({ node, detail, operation, remote }, other) {
+      if (!contains(other.node, node)) return false;
+      if (other.kind === 'floating') return other.detail !== 'unhandled';
+      // Of several sends with one handler, a pruned run may follow only some to the commit.
+      if (other.kind === 'commit-after-failed-send') {
+        return other.node === node && !remote && (operation === 'send' || operation === 'sendOffsets');
+      }
+      return other.kind === 'missing-rewind' && (other.node !== node || detail === 'skipped');
+    },
   },
   'abort-after-commit': {
     lastStep: 'the abort follows the commit',

@@ -198,3 +198,58 @@ describe('a caller that runs out of steps after a checked transaction', () => {
     expect((await checked(project().root, 'main.js', '--error-on-unchecked')).code).toBe(1);
   });
 });
+
+describe('a transaction that only some paths through its loops reach', () => {
+  const relay = (work: string): string => `export async function run(feed) {
+    for await (const event of feed) {
+      const messages = [];
+      let lag = null;
+      for (const [name, rows] of [${times(8, (n) => `['kind${n}', event.rows${n}],`)}]) {
+        for (const row of rows) {
+          if (row.time) lag = Date.now() - row.time;
+          messages.push({ value: JSON.stringify({ name, row }) });
+        }
+      }
+      if (!messages.length) continue;
+      ${work}
+      console.log(lag);
+    }
+  }`;
+
+  it.each([
+    [
+      'in the same function',
+      `const producer = make(); await producer.connect(); ${transaction(`try { ${SEND} } catch { ${SEND} }`)}`,
+      'resend',
+    ],
+    ['in a helper', 'await publish(messages).catch(() => publish(messages));', 'replay'],
+  ])('is checked %s', (_, work, kind) => {
+    const { findings } = withCostlySteps(0, () => analyse(sourceOf(`${publisher()} ${relay(work)}`)));
+
+    expect(findings.map((finding) => finding.kind)).toContain(kind);
+  });
+});
+
+it('keeps the path on which a counter leads from a failed send to the commit', () => {
+  const source = sourceOf(`${KAFKAJS}
+    export async function run(source, batches) {
+      const producer = make();
+      await producer.connect();
+      const tx = await producer.transaction();
+      let sent = 0;
+      try {
+        for (const messages of batches) {
+          if (source.isWanted(messages)) { ${SEND} sent += 1; }
+          await tx.sendOffsets(source.offsets());
+        }
+      } catch (error) {
+        console.warn(error);
+      }
+      if (sent > 0) await tx.commit();
+    }`);
+  const kindsWith = (steps: number): string[] =>
+    withCostlySteps(steps, () => analyse(source)).findings.map(({ kind }) => kind);
+
+  for (const steps of [100, 200, 400]) expect(kindsWith(steps)).toEqual(kindsWith(Infinity));
+  expect(kindsWith(Infinity)).toContain('commit-after-failed-send');
+});

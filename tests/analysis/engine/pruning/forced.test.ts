@@ -19,6 +19,25 @@ describe('with pruning forced on for every run', () => {
     expect(reports.map(({ rule, line }) => `${rule} ${line}`)).toEqual([]);
   });
 
+  it('loses only the reports in lost-reports.txt', async () => {
+    const lost: string[] = [];
+    let total = 0;
+    for (const { name, text } of labelledPrograms.filter(({ labels }) => labels.length > 0)) {
+      const reportsWith = (steps: number): string[] =>
+        withCostlySteps(steps, () => lint(text, path.basename(name))).map(
+          ({ rule, line }) => `${name}:${line} ${rule}`,
+        );
+      const [all, forced] = [reportsWith(Infinity), reportsWith(0)];
+      total += all.length;
+      lost.push(...all.filter((report) => !forced.includes(report)));
+    }
+    // The total is not in the file, so that a new program changes that only if it loses a report.
+    console.info(`Forced pruning loses ${lost.length} of ${total} reports.`);
+    const summary = `Forced pruning loses ${lost.length} reports on the labelled programs:`;
+
+    await expect([summary, ...lost.sort(), ''].join('\n')).toMatchFileSnapshot('lost-reports.txt');
+  }, 600_000);
+
   it.each(readdirSync(SERVICES).filter((name) => !name.includes('.')))('%s gains no report', (service) => {
     const cwd = path.join(SERVICES, service);
     const names = globSync('**', { cwd });

@@ -1,0 +1,73 @@
+/*
+ * Keeps pruning from dropping every path to a transaction. Traits are compared one by one, so the state with
+ * the second table and a non-empty list shows nothing new here, although no other state gets to the begin:
+ *
+ *   for (const table of [orders, refunds]) for (const row of table) messages.push(row);
+ *   if (messages.length === 0) return;
+ *   const tx = await producer.transaction();
+ *
+ * The dropped states without a failure are therefore kept aside. They are resumed if their function ends
+ * without having reached such a call.
+ */
+import { oncePer } from '../../../support/memoize.js';
+import type { State } from '../../domain/state.js';
+import type { Block, Instruction, IrFunction } from '../../ir/instructions.js';
+import { BEGIN_METHODS, CLIENT_METHODS } from '../../selection/relevance.js';
+import type { Machine } from '../machine.js';
+
+/** The steps for which a function keeps all such states. The call may really be unreachable. */
+const MAX_RESUMED_STEPS = 20_000;
+
+/** Whether an instruction begins a transaction, or calls a function of the project that may. */
+function mayBegin({ project }: Machine, fn: IrFunction, code: Instruction): boolean {
+  const name = code.op === 'call' ? code.path.at(-1) : undefined;
+  if (name === undefined) return false;
+  if (BEGIN_METHODS.includes(name) || BEGIN_METHODS.includes(`${name}()`)) return true;
+  return !CLIENT_METHODS.includes(name) && project.isRelevantName(fn, name);
+}
+
+/** The blocks of each function that have such a call, and that the run has not executed yet. */
+const unreachedBlocksIn = oncePer((m: Machine) =>
+  oncePer((fn: IrFunction): Set<Block> => {
+    const blocks = m.project.mayTransact(fn) ? fn.blocks : [];
+    return new Set(blocks.filter(({ instructions }) => instructions.some((code) => mayBegin(m, fn, code))));
+  }),
+);
+
+/** The states that one activation of a function has kept aside. */
+export class UnreachedTransactions {
+  readonly #dropped: [Block, State][] = [];
+  #resumedUntil = 0;
+
+  private constructor(
+    private readonly m: Machine,
+    private readonly unreached: Set<Block>,
+  ) {}
+
+  static in(m: Machine, fn: IrFunction): UnreachedTransactions | undefined {
+    if (m.isMuted || m.previous || fn.at.file !== m.project.linted.file) return undefined;
+    const unreached = unreachedBlocksIn(m)(fn);
+    return unreached.size > 0 ? new UnreachedTransactions(m, unreached) : undefined;
+  }
+
+  noteReached(block: Block): void {
+    this.unreached.delete(block);
+  }
+
+  /** The states that run a block, given those that pruning has kept. */
+  select(block: Block, all: State[], kept: State[]): State[] {
+    if (kept.length === all.length || this.unreached.size === 0) return kept;
+    const dropped = all.filter((state) => state.isRoutine && !state.isBusy && !kept.includes(state));
+    if (this.m.pruning.steps < this.#resumedUntil) return [...kept, ...dropped];
+    for (const state of dropped) this.#dropped.push([block, state.fork()]);
+    return kept;
+  }
+
+  /** The states to resume, once no others are left. Each function gets one attempt. */
+  takeResumed(): [Block, State][] {
+    if (this.#resumedUntil > 0) this.unreached.clear();
+    if (this.unreached.size === 0 || this.#dropped.length === 0) return [];
+    this.#resumedUntil = this.m.pruning.steps + MAX_RESUMED_STEPS;
+    return this.#dropped.splice(0);
+  }
+}
