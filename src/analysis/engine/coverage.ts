@@ -4,6 +4,15 @@ import type { State } from '../domain/state.js';
 import type { VariantTable } from '../domain/variants.js';
 import type { IrFunction, Location } from '../ir/instructions.js';
 
+/** Why an entry point was not analysed on all its paths. */
+export type Gap =
+  /** Paths that resemble others were dropped. */
+  | 'pruned'
+  /** As a result, some error was not followed to all the tests that it can reach. */
+  | 'lost-errors'
+  /** It has reached a limit. */
+  | 'cut';
+
 /** What one entry point, or a module's top level, reaches. */
 export interface Reach {
   /** The functions that it executes. */
@@ -12,6 +21,7 @@ export interface Reach {
   readonly registers: Set<IrFunction>;
   /** The sites whose failure makes it throw after a successful commit. */
   readonly lateFailures: Set<Site>;
+  readonly gaps: Set<Gap>;
   steps: number;
 }
 
@@ -57,6 +67,16 @@ export class Coverage {
     this.#reachOf(isMuted ? this.main : this.#current).calls.add(fn);
   }
 
+  /** @param isMuted - As for {@link called}. */
+  noteGap(gap: Gap, isMuted: boolean, entry = this.#current): void {
+    this.#reachOf(isMuted ? this.main : entry).gaps.add(gap);
+  }
+
+  /** Whether an entry point has a gap, or the top level whose state it starts from. */
+  hasGap(gap: Gap, entry = this.#current): boolean {
+    return [entry, this.main].some((fn) => this.entries.get(fn)?.gaps.has(gap));
+  }
+
   registered(fn: IrFunction): void {
     this.#reachOf(this.#current).registers.add(fn);
   }
@@ -87,7 +107,13 @@ export class Coverage {
     if (!reach) {
       this.entries.set(
         fn,
-        (reach = { calls: new Set(), registers: new Set(), lateFailures: new Set(), steps: 0 }),
+        (reach = {
+          calls: new Set(),
+          registers: new Set(),
+          lateFailures: new Set(),
+          gaps: new Set(),
+          steps: 0,
+        }),
       );
     }
     return reach;

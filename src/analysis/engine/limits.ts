@@ -19,16 +19,17 @@ export function noteLimit(m: Machine, kind: Limit['kind'], site: Site, state: St
   // The reserve is released at the first transaction that is not analysed in another file.
   const isInCaller = m.reserve > 0;
   const begins = fn.at.file === m.project.linted.file && namesBegin(fn);
-  m.limits.push({ kind, site, isInCaller, mayHideMistake: !isInCaller && (state.isBusy || begins) });
+  addLimit(m, { kind, site, isInCaller, mayHideMistake: !isInCaller && (state.isBusy || begins) });
 }
 
-/** Whether each error has been followed to all the tests that it can reach. */
-export const hasFollowedAllErrors = (m: Machine): boolean =>
-  m.limits.length === 0 && !m.pruning.hasLostErrors;
+export function addLimit(m: Machine, limit: Limit, entry?: IrFunction): void {
+  m.limits.push(limit);
+  m.coverage.noteGap('cut', m.isMuted, entry);
+}
 
 /** Records that an error is looked up in a table that was too large to evaluate. */
 export function noteOversizedTable(m: Machine, { errors }: State, site: Site): void {
-  if (errors.some(({ table }) => table)) m.limits.push({ kind: 'rows', site, mayHideMistake: true });
+  if (errors.some(({ table }) => table)) addLimit(m, { kind: 'rows', site, mayHideMistake: true });
 }
 
 /**

@@ -66,6 +66,9 @@ export function runEngine({ budget, createHost, wiringFiles, search, ...parts }:
       module.file,
       search !== undefined || (budget.role !== 'owner' && parts.project.isLarge),
       !search && budget.role === 'caller',
+      (gap) => {
+        m.coverage.noteGap(gap, m.isMuted);
+      },
     ),
     entry: undefined,
     fuel: 0,

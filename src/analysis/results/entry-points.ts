@@ -32,11 +32,12 @@ export function entryPointsOf({ coverage, fates, project, consumers }: Run, node
   const consuming = new Set(consumers.values());
   const nodesOf = (functions: Iterable<IrFunction>): Set<TSESTree.Node> =>
     new Set([...functions].flatMap(({ at }) => nodes.get(at) ?? []));
-  return [...coverage.entries].map(([fn, { calls, registers, lateFailures, steps }]) => ({
+  return [...coverage.entries].map(([fn, { calls, registers, lateFailures, steps, gaps }]) => ({
     node: fn === project.linted.main ? undefined : nodes.get(fn.at),
     calls: nodesOf(calls),
     registers: nodesOf(registers),
     steps,
+    gaps,
     outcomes: outcomes.get(fn) ?? [],
     isConsumer: consuming.has(fn),
     lateFailures: Array.from(lateFailures, ({ chain }) => chain.flatMap(({ at }) => nodes.get(at) ?? [])),

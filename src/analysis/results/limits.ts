@@ -2,6 +2,8 @@
 import { userSite } from '../checks/queries/places.js';
 import { isOfTransaction } from '../domain/errors.js';
 import { contains, rootOf } from '../domain/sites.js';
+import type { Gap } from '../engine/coverage.js';
+import { gapsAt } from '../engine/gaps.js';
 import { MAX_CALL_DEPTH, MAX_ROWS, MAX_STATES } from '../engine/limits.js';
 import type { Location } from '../ir/instructions.js';
 import { MAX_FILE_BYTES } from '../project/file-system.js';
@@ -33,6 +35,15 @@ export function prunedFunctionsOf({ droppedPaths, intended, project }: Run): Loc
       at,
   );
   return [...new Set(functions)].sort((a, b) => a.file.localeCompare(b.file, 'en') || a.start - b.start);
+}
+
+export function gapsAtNode(run: Run, { range: [start, end] }: TSESTree.Node): Set<Gap> {
+  const at = { file: run.project.linted.file, start, end };
+  const gaps = gapsAt(run, at);
+  if (run.intended && gapsAt(run.intended, at).has('pruned')) gaps.add('pruned');
+  // Any entry point may need a file that was not loaded.
+  if (run.project.limits.length > 0) gaps.add('cut');
+  return gaps;
 }
 
 export function limitsOf(run: Run, nodes: Nodes, ast: TSESTree.Program): ReachedLimit[] {

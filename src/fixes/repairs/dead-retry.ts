@@ -50,7 +50,7 @@ export function withoutDeadRetry(context: FixContext): Repair[] {
   // A helper that runs any callback may get errors that do pass the test.
   if (!contains(handler.parent, call) || directOperationsAt(context, call).size === 0) return [];
   const removal = removalAround(context, deadTest);
-  return removal && context.analysis.complete
+  return removal && !context.analysis.gapsAt(deadTest).has('cut')
     ? [{ change: removal.change, autofix: { is: 'remove-branch', deadCode: removal.dropped ?? [] } }]
     : [];
 }

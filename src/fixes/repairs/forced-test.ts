@@ -139,7 +139,7 @@ export function forcedDeadTest(context: FixContext): Repair[] {
     (decision && isPure(decision.test)
       ? decided(sourceCode, decision.test, decision.side, isPure)
       : undefined);
-  return removal && analysis.complete
+  return removal && !analysis.gapsAt(finding.node).has('cut')
     ? [{ change: removal.change, autofix: { is: 'remove-branch', deadCode: removal.dropped ?? [] } }]
     : [];
 }

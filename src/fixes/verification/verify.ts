@@ -4,6 +4,7 @@
  */
 import { analyse, usesTypes } from '../../analysis/index.js';
 import type { Analysis, EntryPoint } from '../../analysis/result.js';
+import type { Gap } from '../../analysis/engine/coverage.js';
 import { oncePer } from '../../support/memoize.js';
 import type { FindingKind } from '../../analysis/checks/finding-kind.js';
 import {
@@ -18,7 +19,7 @@ import {
 } from '../applicability.js';
 import { endsAsAutofix } from '../autofixes.js';
 import type { Context, Proposal, Source } from '../candidate.js';
-import { ChangedText, isConsistent } from '../editing/change.js';
+import { ChangedText, isConsistent, type ToOld } from '../editing/change.js';
 import { compareFindings } from './compare-findings.js';
 import { safetyOfKeptProducer } from './dead-producers.js';
 import { safetyForCallers } from './other-files.js';
@@ -106,15 +107,22 @@ function verifyIn(scope: Scope, proposal: Proposal, baseline: Baseline, context:
   const was = breakagesOf(scope.entryPoints, (offset) => offset);
   const now = breakagesOf(after.entryPoints, toOld);
   const redelivered = redeliveriesOf(scope.entryPoints, baseline.source, (offset) => offset);
+  const gaps = [
+    ...resolves.flatMap(({ node }) => [...baseline.analysis.gapsAt(node)]),
+    ...newGaps(baseline.analysis, after, toOld),
+  ];
+  const hasCutCaller = [baseline.analysis, after].some(({ limits }) =>
+    limits.some(({ isInCaller }) => isInCaller),
+  );
   const inFile = weakest(
-    isResolved ? safeIf(!isWorse && wasSeen && baseline.analysis.complete) : UNRESOLVED,
+    isResolved ? safeIf(!isWorse && wasSeen && !gaps.includes('cut')) : UNRESOLVED,
     safetyOfBreakages(was, now),
     resolves.some(({ kind }) => kind === 'left-open') ? safetyOfNewAbort(was, now) : SAFE,
     ...resolves.map((finding) => safetyOfFailure(finding, after, toOld)),
     safeIf(resolves.every((one) => endsAsAutofix(one, outcomesOf(one, after, toOld)))),
     safetyOfRedeliveries(resolves, redelivered, redeliveriesOf(after.entryPoints, source, toOld)),
     safetyOfKeptProducer(resolves, after, source),
-    [baseline.analysis, after].some(hasDroppedPaths) ? PATHS_DROPPED : SAFE,
+    gaps.includes('pruned') || (gaps.includes('cut') && hasCutCaller) ? PATHS_DROPPED : SAFE,
   );
   const applicability =
     inFile.tier === 'none'
@@ -127,8 +135,14 @@ function verifyIn(scope: Scope, proposal: Proposal, baseline: Baseline, context:
   return { applicability, newKinds, unrecovered: unrecoveredCalls(now), cost };
 }
 
-const hasDroppedPaths = ({ prunedFunctions, limits }: Analysis): boolean =>
-  prunedFunctions.length > 0 || limits.some(({ isInCaller }) => isInCaller);
+/** The gaps that entry points have only after a change. */
+const newGaps = (before: Analysis, after: Analysis, toOld: ToOld): Gap[] =>
+  after.entryPoints.flatMap(({ node, gaps }) => {
+    const start = node && toOld(node.range[0]);
+    return [...gaps].filter(
+      (gap) => !before.entryPoints.some((old) => old.node?.range[0] === start && old.gaps.has(gap)),
+    );
+  });
 
 /** Findings that a limit hides are not gone. */
 const reachesNewLimit = (before: Analysis, after: Analysis): boolean =>

@@ -16,6 +16,7 @@
 import { reachable } from '../../domain/reachability.js';
 import type { Site } from '../../domain/sites.js';
 import type { Value } from '../../domain/values.js';
+import type { IrFunction } from '../../ir/instructions.js';
 import { derivesFrom, isDelivered } from '../../kafka/batches.js';
 import { clusterOf } from '../../kafka/creations.js';
 import type { Creation, OperationEvent } from '../../kafka/events.js';
@@ -24,7 +25,8 @@ import type { Check } from '../check.js';
 export const missingOffsets: Check = ({ m, report }) => {
   /** For each begin, its first send of a consumed record. */
   const sends = new Map<Site, OperationEvent>();
-  const committed = new Set<Site>();
+  /** The entry point of each begin whose transaction is committed. */
+  const committed = new Map<Site, IrFunction>();
   /**
    * The begins whose transactions may get offsets, and the producers that get some in a transaction whose
    * begin was not seen.
@@ -42,6 +44,13 @@ export const missingOffsets: Check = ({ m, report }) => {
     return (
       target !== undefined && sources.length > 0 && sources.every((source) => source && source !== target)
     );
+  };
+  const mayHaveMissedOffsets = (entry: IrFunction | undefined): boolean => {
+    const isCut = m.coverage.hasGap('cut', entry);
+    // A distant caller that was cut off gets a note, and no conclusion about its whole handler.
+    if (isCut && m.project.isDistantCaller) return true;
+    const isPartial = isCut || m.coverage.hasGap('pruned', entry);
+    return isPartial && [...m.entered].some((fn) => m.project.sendsOffsets(fn));
   };
   return {
     created: (creation) => producers.set(creation.created, { ...creation, state: creation.state.fork() }),
@@ -62,7 +71,7 @@ export const missingOffsets: Check = ({ m, report }) => {
         withOffsets.add(begin ?? producer);
       }
       if (!begin || !state.isRoutine) return;
-      if (operation === 'commit') committed.add(begin);
+      if (operation === 'commit') committed.set(begin, m.coverage.current);
       if (
         operation === 'send' &&
         !sends.has(begin) &&
@@ -72,14 +81,10 @@ export const missingOffsets: Check = ({ m, report }) => {
       }
     },
     finish() {
-      // If the analysis hit a limit or dropped paths, it may have missed the one that sends the offsets.
-      const isPartial = m.limits.length + m.pruning.dropped.size > 0;
-      if (isPartial && [...m.entered].some((fn) => m.project.sendsOffsets(fn))) return;
-      // A distant caller that was cut off gets a note, and no conclusion about its whole handler.
-      if (m.limits.length > 0 && m.project.isDistantCaller) return;
       for (const [begin, { site, client, producer }] of sends) {
         if (
           committed.has(begin) &&
+          !mayHaveMissedOffsets(committed.get(begin)) &&
           !withOffsets.has(begin) &&
           !withOffsets.has(producer) &&
           !isMirror(producers.get(producer))

@@ -16,7 +16,7 @@ import { fieldNameOf, type Term, type Value } from '../../domain/values.js';
 import { maskOf, type VariantTable } from '../../domain/variants.js';
 import { isHandledForFramework } from '../../engine/servers/error-handlers.js';
 import type { Machine } from '../../engine/machine.js';
-import { hasFollowedAllErrors } from '../../engine/limits.js';
+import { hasFollowedErrorsTo } from '../../engine/gaps.js';
 import type { Location } from '../../ir/instructions.js';
 import { unknownVariants } from '../../kafka/effects.js';
 import type { AssumedPasses } from '../../kafka/error-tests.js';
@@ -110,10 +110,10 @@ export function errorBranches({ m, tests }: CheckContext, branches: Map<string, 
       }
     },
     finish() {
-      // The analysis may have missed the error that passes a test.
-      if (!hasFollowedAllErrors(m)) return;
       const live = new Set([...records.values()].flatMap((one) => (one.canBeTrue ? [...one.tests] : [])));
       for (const [site, { condition, tests: places, handlers, canBeTrue, followsSend }] of records) {
+        // The analysis may have missed the error that passes the test.
+        if (!hasFollowedErrorsTo(m, site.at)) continue;
         const key = branchKey(site);
         const seesOtherErrors = [...handlers].some((handler) => handler && m.ownErrorHandlers.has(handler));
         const isNeverTrue =

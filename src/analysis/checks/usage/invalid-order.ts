@@ -135,7 +135,7 @@ export const invalidOrder: Check = ({ m, report }) => {
       const detail = refusalOf(event);
       if (detail && hasEnded(session) && !isEndUncertain(state)) report(reportOf(event, detail));
       // A verdict needs all paths to the call, and the one on which it works may have been dropped.
-      if (verdicts.has(site) ? verdicts.get(site) : m.pruning.dropped.size === 0) {
+      if (verdicts.has(site) ? verdicts.get(site) : !m.coverage.hasGap('pruned')) {
         verdicts.set(site, detail && reportOf(event, detail));
       }
       if (operation === 'commit' || operation === 'abort') {

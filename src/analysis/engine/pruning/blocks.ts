@@ -29,7 +29,7 @@ export function pruned(m: Machine, site: Site, states: State[], live: readonly n
     if (key === undefined) return isNew;
     const isFirst = !settled.has(key);
     settled.add(key);
-    m.pruning.hasLostErrors ||= !isFirst && state.errors.some(({ table }) => table);
+    if (!isFirst && state.errors.some(({ table }) => table)) m.pruning.noteGap('lost-errors');
     return isFirst;
   });
   if (kept.length < states.length) m.pruning.noteDropped(site);

@@ -83,7 +83,7 @@ function canDrop(m: Machine, { state, args }: Invocation, place: Place): boolean
   }
   const isSettled =
     pruning.hasReached(Stage.Exhausted) && needsNoRecovery(state) && place.calls > MAX_CALLS.settled;
-  pruning.hasLostErrors ||= isSettled;
+  if (isSettled) pruning.noteGap('lost-errors');
   return isSettled;
 }
 
@@ -99,7 +99,7 @@ function giveUp(m: Machine, closure: Closure, call: Invocation): Outcome[] {
   const { errors } = call.state;
   pruning.noteDropped(call.site);
   if (errors.length === 0) return skip(m, closure, call);
-  pruning.hasLostErrors = true;
+  pruning.noteGap('lost-errors');
   if (!needsNoRecovery(call.state)) pruning.unfinishedEntries.add(rootOf(call.site));
   for (const { faults } of errors) for (const { site } of faults) pruning.cutFaults.add(site);
   return [];

@@ -3,6 +3,7 @@ import type { Site } from '../../domain/sites.js';
 import type { IrFunction, Location } from '../../ir/instructions.js';
 import { consultedFieldsOf } from '../../ir/uses.js';
 import { isModelCode } from '../../project/project.js';
+import type { Gap } from '../coverage.js';
 import type { SeenTraits } from './traits.js';
 
 /** The steps after which something is costly. Tests change them, to force or disable pruning. */
@@ -60,10 +61,8 @@ export class Pruning {
   steps = 0;
   /** The loops, recursive calls and functions that have been costly. They are pruned at once next time. */
   readonly costlyPlaces = new Set<Location>();
-  /** The functions, loops and calls of the project in which paths were dropped. */
+  /** The functions, loops and calls of the project in which paths were dropped, for `explain`. */
   readonly dropped = new Set<Location>();
-  /** Some error has not been followed to all the tests that it can reach. */
-  hasLostErrors = false;
   /** The failed calls of which a path was dropped although it might have recovered. */
   readonly cutFaults = new Set<Site>();
   /** The entry points in which such a path still had a broken producer. `check` has a note for them. */
@@ -80,6 +79,8 @@ export class Pruning {
     private isMinor: boolean,
     /** Whether a minor run still analyses its first, short entry points on all their paths. */
     private readonly startsExact: boolean,
+    /** Adds to the record of the running entry point. */
+    readonly noteGap: (gap: Gap) => void,
   ) {}
 
   startEntryPoint(): void {
@@ -130,6 +131,7 @@ export class Pruning {
   }
 
   noteDropped(site: Site): void {
+    this.noteGap('pruned');
     this.dropped.add((site.chain.findLast(({ at }) => !isModelCode(at)) ?? site).at);
   }
 

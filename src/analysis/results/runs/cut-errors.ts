@@ -6,14 +6,15 @@ import type { CheckContext } from '../../checks/check.js';
 import { userSite } from '../../checks/queries/places.js';
 import { has, Status, type ErrorRecord } from '../../domain/errors.js';
 import type { Site } from '../../domain/sites.js';
-import type { Location } from '../../ir/instructions.js';
+import { addLimit } from '../../engine/limits.js';
+import type { IrFunction, Location } from '../../ir/instructions.js';
 import type { Observer } from '../../kafka/events.js';
 
 const operationsOf = ({ table, faults }: ErrorRecord): Location[] =>
   table ? faults.map(({ site }) => userSite(site).at) : [];
 
 export function cutErrors({ m, fates }: CheckContext): Observer {
-  const cuts = new Map<Location, Site>();
+  const cuts = new Map<Location, { readonly site: Site; readonly entry: IrFunction }>();
   const followed = new Set<Location>();
   const follow = (errors: readonly ErrorRecord[]): void => {
     for (const at of errors.flatMap(operationsOf)) followed.add(at);
@@ -24,7 +25,7 @@ export function cutErrors({ m, fates }: CheckContext): Observer {
       const [error] = errors;
       if (reason !== 'recursion' || !error || has(error, Status.ClosedOrReplaced | Status.Surfaced)) return;
       if (error.faults.some((fault) => fates.signalOf(fault))) return;
-      for (const at of operationsOf(error)) cuts.set(at, site);
+      for (const at of operationsOf(error)) cuts.set(at, { site, entry: m.coverage.current });
     },
     operation({ state, operation }) {
       follow(state.errors.filter(({ table }) => operation !== 'abort' || table?.operation === 'abort'));
@@ -33,10 +34,10 @@ export function cutErrors({ m, fates }: CheckContext): Observer {
       follow(state.errors);
     },
     finish() {
-      // A dropped path may have been the one that follows the error.
-      if (m.pruning.dropped.size > 0) return;
-      for (const [at, site] of cuts) {
-        if (!followed.has(at)) m.limits.push({ kind: 'recursion', site, mayHideMistake: true });
+      for (const [at, { site, entry }] of cuts) {
+        // A dropped path may have been the one that follows the error.
+        if (followed.has(at) || m.coverage.hasGap('pruned', entry)) continue;
+        addLimit(m, { kind: 'recursion', site, mayHideMistake: true }, entry);
       }
     },
   };

@@ -5,7 +5,9 @@
 import { profileOf } from '../../../../clients/index.js';
 import { has, Status, type ErrorRecord } from '../../../domain/errors.js';
 import type { Site } from '../../../domain/sites.js';
+import type { Coverage } from '../../../engine/coverage.js';
 import { STOPPED } from '../../../engine/entry-points/second-call.js';
+import type { IrFunction } from '../../../ir/instructions.js';
 import type { Observer } from '../../../kafka/events.js';
 import { certainFaults } from '../../check.js';
 
@@ -19,19 +21,23 @@ export class FatalAborts implements Observer {
   /** The same, where a path may also have replaced the producer. */
   readonly #isRecovered = new Map<Site, boolean>();
 
-  readonly #failed = new Set<Site>();
+  /** The entry point of each abort that has failed. */
+  readonly #failed = new Map<Site, IrFunction>();
 
-  constructor(private readonly hasDroppedPaths: () => boolean) {}
+  constructor(private readonly coverage: Coverage) {}
 
   /** If all paths from an abort's failure were dropped, they may have recovered. */
   #holds(verdicts: ReadonlyMap<Site, boolean>, abort: Site | undefined): boolean {
+    const entry = abort && this.#failed.get(abort);
     return (
-      abort !== undefined && (verdicts.get(abort) ?? (this.#failed.has(abort) && this.hasDroppedPaths()))
+      abort !== undefined &&
+      (verdicts.get(abort) ?? (entry !== undefined && this.coverage.hasGap('pruned', entry)))
     );
   }
 
   readonly raised: Required<Observer>['raised'] = (_, error) => {
-    if (isRefusableAbort(error)) for (const { site } of error.faults) this.#failed.add(site);
+    if (!isRefusableAbort(error)) return;
+    for (const { site } of error.faults) this.#failed.set(site, this.coverage.current);
   };
 
   #note(errors: readonly ErrorRecord[], isOver: boolean): void {

@@ -1,0 +1,45 @@
+/*
+ * Tells whether a run may have missed paths to some code. Each entry point has its own record of that, so a
+ * costly `relay()` withholds no report or fix in a `start()` that it never calls.
+ */
+import { oncePer } from '../../support/memoize.js';
+import type { IrFunction, IrModule, Location } from '../ir/instructions.js';
+import { relevanceOf } from '../selection/relevance.js';
+import type { Gap } from './coverage.js';
+import type { Machine } from './machine.js';
+
+type Place = Pick<Location, 'file' | 'start' | 'end'>;
+
+const callersOf = oncePer((fn: IrFunction, module: IrModule): readonly IrFunction[] =>
+  [...relevanceOf(module, [], [fn]).functions].filter((caller) => caller !== module.main),
+);
+
+/**
+ * The functions of a module around a place, and those that may call them, judging by names. Empty for the top
+ * level and for other files.
+ */
+export function functionsLeadingTo(module: IrModule, { file, start, end }: Place): readonly IrFunction[] {
+  const around = module.functions.findLast(
+    ({ at }) => at.file === file && at.start <= start && end <= at.end,
+  );
+  return around && around !== module.main ? callersOf(around, module) : [];
+}
+
+/** The gaps of the entry points that execute a place, or might have without their gaps. */
+export function gapsAt({ coverage, project }: Pick<Machine, 'coverage' | 'project'>, at: Place): Set<Gap> {
+  const incomplete = [...coverage.entries].filter(([, { gaps }]) => gaps.size > 0);
+  const leading = incomplete.length > 0 ? functionsLeadingTo(project.linted, at) : [];
+  const reaching = incomplete.filter(
+    ([entry, { calls }]) =>
+      leading.length === 0 ||
+      entry === project.linted.main ||
+      leading.some((fn) => fn === entry || calls.has(fn)),
+  );
+  return new Set(reaching.flatMap(([, { gaps }]) => [...gaps]));
+}
+
+/** Whether each error that can reach a test has been followed there. */
+export function hasFollowedErrorsTo(m: Machine, test: Location): boolean {
+  const gaps = gapsAt(m, test);
+  return !gaps.has('cut') && !gaps.has('lost-errors');
+}
