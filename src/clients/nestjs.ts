@@ -7,14 +7,14 @@ import type { ApiType, ModuleShape, TypeExports } from './profile.js';
  * Sources: paths in @nestjs/microservices 12.1.1.
  */
 
-/** client/client-kafka.js. Closing it closes its producer. */
+/** client/client-kafka.js. In versions 9 to 12, `close()` disconnects its producer and forgets it. */
 const CLIENT = {
   kind: 'context',
   members: {
     producer: { is: 'value', type: 'producer' },
     consumer: { is: 'value', type: 'consumer' },
     connect: { ...promise(), returns: 'producer' },
-    close: { ...promise(), operation: 'close' },
+    close: { ...promise(), operation: 'close', role: 'discard' },
     createClient: { ...promise(), returns: 'kafka' },
     unwrap: { ...sync, returns: 'kafka' },
     commitOffsets: { ...promise(), role: 'consumer-commit' },

@@ -52,7 +52,12 @@ export function isDelivered({ entry }: Machine, value: Value): boolean {
   if (op === 'consumed' || (isBatchHandler(entry) && isBatchRecords(value))) return true;
   if (op === 'element') return shape?.is === 'client' && typeOf(shape.client, shape.type).isRecord === true;
   if (op === 'parameter') return shape?.is === 'record' && entry?.shapes?.includes(shape) === true;
-  const owner = ownerOf(value, 'message');
+  return isPayloadField(entry, value, 'message');
+}
+
+/** Whether a value is the field of that name of what `eachMessage` receives. */
+export function isPayloadField(entry: Entry | undefined, value: Value, name: string): boolean {
+  const owner = ownerOf(value, name);
   const payload = owner && untyped(owner);
   return traitsOf(entry).consumes === true && payload?.kind === 'term' && payload.op === 'parameter';
 }

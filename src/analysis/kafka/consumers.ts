@@ -1,10 +1,11 @@
 /* What the settings of a consumer say about how it calls its handlers and commits its offsets. */
 import type { ClientId } from '../../clients/index.js';
-import type { State } from '../domain/state.js';
+import { returning, type Outcome, type State } from '../domain/state.js';
 import type { Value } from '../domain/values.js';
 import { traitsOf, type EntryKind } from '../engine/entry-points/entry-kinds.js';
-import type { Entry, Machine } from '../engine/machine.js';
-import { derivesFrom, isBatchHandler, isDelivered } from './batches.js';
+import { markStopped } from '../engine/entry-points/second-call.js';
+import type { Entry, Invocation, Machine } from '../engine/machine.js';
+import { derivesFrom, isBatchHandler, isDelivered, isPayloadField } from './batches.js';
 import type { OperationEvent } from './events.js';
 import { firstSetting, settingIn, type Setting } from './settings-reader.js';
 
@@ -40,6 +41,16 @@ export function isConsuming({ m, client, operation, invocation }: OperationEvent
     traitsOf(m.entry).overlap !== 'requests' &&
     !invocation.frame?.closure.fn.names.has('fetchOffsets')
   );
+}
+
+/**
+ * The `pause()` that `eachMessage` receives. It does not rewind: once the handler returns, its record counts
+ * as consumed. See `processEachMessage` in kafkajs, and `#pauseInternal` in Confluent's client.
+ */
+export function callPayloadPause(m: Machine, callee: Value, call: Invocation): Outcome[] | undefined {
+  if (!isPayloadField(m.entry, callee, 'pause')) return undefined;
+  markStopped(m, call, false);
+  return [returning(call.state, m.values.library('resumeConsumer'))];
 }
 
 interface AutoCommit {

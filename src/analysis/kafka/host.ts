@@ -33,6 +33,7 @@ import {
   RECORD,
 } from './api.js';
 import { ClientCalls, impliedCall } from './client-calls.js';
+import { callPayloadPause } from './consumers.js';
 import { Creations } from './creations.js';
 import { lastingVariants } from './effects.js';
 import type { ErrorTests } from './error-tests.js';
@@ -261,6 +262,7 @@ export class KafkaHost implements Host {
     const member = memberOf(shape);
     if (!member || shape?.is !== 'member' || receiver?.kind !== 'term') {
       return (
+        callPayloadPause(this.m, callee, invocation) ??
         this.#callOverridden(callee, invocation) ??
         this.#callForeign(callee, invocation) ??
         this.#callInferred(callee, invocation)

@@ -21,7 +21,8 @@ import { returning, throwing, type Outcome, type State } from '../domain/state.j
 import { partsOf, type Term, type Value, type Values } from '../domain/values.js';
 import { endPath } from '../engine/limits.js';
 import type { Operation } from '../../taxonomy/index.js';
-import type { OperationEvent } from './events.js';
+import { kindOf } from './api.js';
+import type { ClientCall, OperationEvent } from './events.js';
 import { isNextTick, isPeriodic } from './periodic-sends.js';
 import { isRefetched, isResent, isSameWork } from './records.js';
 
@@ -57,6 +58,12 @@ export const isOnProducer = (error: ErrorRecord, producer: Value): boolean =>
  */
 export const isRenewal = ({ operation, session, client }: OperationEvent): boolean =>
   operation === 'init' && session.isClosed && profileOf(client).behaviour.renewedByReconnect;
+
+/** Whether a call is the `connect()` with which an owner replaces the producer that it has discarded. */
+export const isRenewalByOwner = ({ name, receiver, producer, invocation }: ClientCall): boolean =>
+  name === 'connect' &&
+  kindOf(receiver) === 'context' &&
+  invocation.state.sessionOf(producer)?.renewal === 'due';
 
 /** Whether a new value is only a wait, or a time or random number in the handler, as for jitter. */
 const isBackoff = ({ op, site }: Term, { handler }: Fault): boolean =>
@@ -176,11 +183,13 @@ function canFail({ state, operation, session }: OperationEvent): boolean {
 }
 
 function nextSession(
-  { operation, session, site, payload }: OperationEvent,
+  { operation, session, site, payload, method }: OperationEvent,
   result: 'success' | 'failure',
   handle: Value,
 ): Session {
-  if (operation === 'close') return { ...session, isClosed: true };
+  if (operation === 'close') {
+    return { ...session, isClosed: true, renewal: method.role === 'discard' ? 'due' : undefined };
+  }
   if (operation === 'init') {
     return { ...session, setup: session.setup && result === 'success' ? 'initialised' : undefined };
   }

@@ -18,6 +18,7 @@ import type { IrFunction } from '../ir/instructions.js';
 import { instructionsOf } from '../ir/uses.js';
 import { valuesOf } from './collections.js';
 import { computing } from './intrinsics.js';
+import { answerForClientError } from './type-tests.js';
 import { COMPUTING_BUILT_INS } from '../../support/built-ins.js';
 import { looksLikeTypeTest } from '../domain/name-guesses.js';
 import { OWN_ERROR } from '../domain/errors.js';
@@ -292,13 +293,13 @@ const NATIVES: ReadonlyMap<string, Native> = new Map([
   ['unknown.bind', computing((m, { receiver, args }, self) => m.values.bound(receiver, self, args.slice(1)))],
 ]);
 
-/** A package's `isError()` or `isString()`. The error of a client is an `Error`. */
+/** A package's `isError()` or `isString()`. */
 const typeTest = (name: string): Native =>
-  computing((m, call, value) =>
-    value.kind === 'term' && value.op === 'error' && value.taint !== OWN_ERROR
-      ? m.values.constant(/is(?:Error|Object)$/.test(name))
-      : pureFunction(name)(m, call),
-  );
+  computing((m, call, value) => {
+    const isClientError = value.kind === 'term' && value.op === 'error' && value.taint !== OWN_ERROR;
+    const answer = isClientError ? answerForClientError(name) : undefined;
+    return answer === undefined ? pureFunction(name)(m, call) : m.values.constant(answer);
+  });
 
 export function findBuiltIn(name: string): Native | undefined {
   if (looksLikeTypeTest(name)) return typeTest(name);

@@ -14,6 +14,7 @@ const rulesAfter = (call: string): unknown[] =>
   ).map(({ rule }) => rule);
 
 it.each([
+  'Bluebird.resolve(tx.send(record)).tap(() => {})',
   'Bluebird.resolve().delay(100)',
   'Bluebird.resolve(ids).map((id) => load(id))',
   'Bluebird.resolve(ids).each(() => tx.send(record))',
@@ -21,9 +22,9 @@ it.each([
   expect(rulesAfter(call)).toContain('no-abort-after-commit');
 });
 
-// Known misses: Bluebird's own methods have no model, so a path ends at one while an operation is pending.
+// Known misses: Bluebird's other methods have no model, so a path ends at one while an operation is pending.
 it.each([
-  'Bluebird.resolve(tx.send(record)).tap(() => {})',
+  'Bluebird.resolve(tx.send(record)).delay(5)',
   'Promise.all([tx.send(record), Bluebird.resolve().delay(5)])',
 ])('does not check the code after %s', (call) => {
   expect(rulesAfter(call)).toEqual([]);

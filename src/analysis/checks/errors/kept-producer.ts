@@ -78,7 +78,7 @@ export const keptProducer: Check = (context) => {
       if (operation !== 'begin' || runner || isArgument(producer, errors[0]?.faults[0]?.site)) return;
       // A producer that is still closed, or was replaced and not connected again, is left to
       // half-recovery.ts.
-      if (session.isClosed) return;
+      if (session.isClosed || session.renewal === 'done') return;
       for (const error of errors) {
         const isStale = has(error, Status.Replaced) && session.phase === 'unknown';
         if (!error.table || error.producer !== producer || isStale) continue;

@@ -5,6 +5,8 @@
 import {
   looksLikeDatabaseTransaction,
   looksLikeReading,
+  looksLikeReadOrInsert,
+  looksLikeSerialDatabase,
   looksLikeWriting,
 } from '../../domain/name-guesses.js';
 import { isWithin, rootOf, type Site } from '../../domain/sites.js';
@@ -161,8 +163,7 @@ export class Guards {
       this.#helpers.noteCall(callee, call);
       const name = libraryNameOf(callee);
       const path = call.code?.path ?? [];
-      // SQLite runs one transaction at a time.
-      if (isWrapper && name && !/sqlite/i.test(name) && looksLikeDatabaseTransaction(path)) {
+      if (isWrapper && name && !looksLikeSerialDatabase(name) && looksLikeDatabaseTransaction(path)) {
         this.#databaseTransactions.add(site);
         return;
       }
@@ -171,12 +172,9 @@ export class Guards {
         // A statement that updates a row, or selects it for an update, holds that row's lock until the end.
         const updates = [...path, textOf(call.args[0]) ?? ''].some(looksLikeWriting);
         // So may any awaited call but a read or an insert, such as `increment()`, or a helper.
-        const statement =
-          /^\s*(\w+) /.exec(textOf(call.args[0]) ?? '')?.[1]?.toLowerCase() ?? path.at(-1) ?? '';
         const isOther =
           call.code?.isAwaited === true &&
-          (callee.kind === 'closure' ||
-            !(looksLikeReading(statement) || /^(?:insert|create|select)/.test(statement)));
+          (callee.kind === 'closure' || !looksLikeReadOrInsert(path, textOf(call.args[0])));
         if (updates || isOther || this.#helpers.namesLock(call)) this.#guard(state, site, 'lock-name');
       }
       if (name === undefined || isReading(name)) return;

@@ -261,7 +261,16 @@ const isModelObject = (state: State, value: Value): boolean =>
 const LOOK_UP = /^(?:has|get|includes|indexOf|test|exec|some|every|find|findIndex|findLast|hasOwnProperty)$/;
 
 /** These have no model, so it is not known when their callbacks run, or what the promise gives afterwards. */
-const BLUEBIRD_METHODS = /^(?:tap|tapCatch|each|map|mapSeries|filter|reduce|spread|bind|delay|return)$/;
+const BLUEBIRD_METHODS = /^(?:each|map|mapSeries|filter|reduce|spread|bind|delay|return)$/;
+
+/** Bluebird's `tap`, `tapCatch`, or `catch` with filters. Their models take the handler first. */
+function callBluebirdHandler(m: Machine, call: Invocation, name: string): Outcome[] | undefined {
+  const { state, receiver, args } = call;
+  if (name === 'catch' ? args.length < 2 : !name.startsWith('tap')) return undefined;
+  const isPromise = receiver.kind === 'promise' || state.get(receiver)?.kind === 'deferred';
+  const model = isPromise ? m.models.find(`bluebird#${name}`) : undefined;
+  return model && callModel(m, model, { ...call, args: [...args.slice(-1), ...args.slice(0, -1)] });
+}
 
 /** Whether a call is on a promise, which may wait for an operation or have failed in one. */
 function mayChainOperation({ state, receiver }: Invocation): boolean {
@@ -297,6 +306,8 @@ export function callMethod(m: Machine, given: Value, original: Invocation): Outc
   }
   const call = receiver === original.receiver ? original : { ...original, receiver };
   if (BLUEBIRD_METHODS.test(name) && mayChainOperation(call)) return endPath(m, call, 'model');
+  const handled = callBluebirdHandler(m, call, name);
+  if (handled) return handled;
   const model = builtInMethod(m, call, name);
   if (model) {
     m.host.resolved(call.site, m.values.library(`.${name}`), 'library');

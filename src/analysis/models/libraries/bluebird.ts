@@ -1,6 +1,9 @@
 import { sameNames, type Library } from './library.js';
 
-/** The static functions give native promises, on which most of Bluebird's own methods are unknown calls. */
+/**
+ * The static functions give native promises. The methods follow finally.js and catch_filter.js of version
+ * 3.7.2.
+ */
 export const BLUEBIRD: Library = {
   source: `
 function resolve(value) {
@@ -36,6 +39,32 @@ async function thenThrow(error) {
   await this;
   throw error;
 }
+async function tap(handler) {
+  const value = await this;
+  await handler(value);
+  return value;
+}
+function matches(error, filter) {
+  if (isUnknown(filter) || isClass(filter)) return error instanceof filter;
+  if (typeof filter === 'function') return filter(error);
+  for (const [key, value] of Object.entries(filter)) if (error[key] !== value) return false;
+  return true;
+}
+async function filteredCatch(handler, ...filters) {
+  try {
+    return await this;
+  } catch (error) {
+    if (!isGiven(filters[0])) return await handler(error);
+    for (const filter of filters) if (matches(error, filter)) return await handler(error);
+    throw error;
+  }
+}
+function tapCatch(handler, ...filters) {
+  return filteredCatch.call(this, async (error) => {
+    await handler(error);
+    throw error;
+  }, ...filters);
+}
 async function delay(milliseconds, value) {
   return await value;
 }
@@ -52,6 +81,8 @@ async function delay(milliseconds, value) {
       'fromCallback',
     ]),
     ...sameNames('unknown.', ['thenReturn', 'thenThrow']),
+    ...sameNames('bluebird#', ['tap', 'tapCatch']),
+    'bluebird#catch': 'filteredCatch',
     'bluebird:fromNode': 'fromCallback',
     'bluebird:try': 'attempt',
   },

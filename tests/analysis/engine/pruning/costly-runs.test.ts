@@ -148,9 +148,10 @@ it('has `explain` name the functions with dropped paths', async () => {
 
 it.each([
   ['an autofix', '', { fix: {} }],
+  ['an autofix, if paths were dropped in another function', CALLERS['a loop'], { fix: {} }],
   [
-    'an editor fix, if paths were dropped',
-    CALLERS['a loop'],
+    'an editor fix, if paths were dropped in a caller',
+    CALLERS['a loop'].replace('while', 'await cancel(); while'),
     { suggestions: [{ tier: 'partial', description: expect.stringContaining('too many paths') as unknown }] },
   ],
 ])('offers %s', async (_, caller, expected) => {

@@ -19,7 +19,7 @@ import {
 } from '../../../engine/entry-points/second-call.js';
 import { mayReact } from '../../../engine/calls/unknown-calls.js';
 import type { Observer, OperationEvent } from '../../../kafka/events.js';
-import { isRenewal } from '../../../kafka/transitions.js';
+import { isRenewal, isRenewalByOwner } from '../../../kafka/transitions.js';
 import { isModelCode } from '../../../project/project.js';
 import { FailureState } from './failure-state.js';
 import { completesRecovery, isGivingUp, mayBeRefusal } from './producer-defects.js';
@@ -215,9 +215,12 @@ export class ProducerUses {
         state.marks |= IS_RENEWED;
       }
     },
-    called: ({ name, producer, invocation }) => {
+    called: (call) => {
+      const { name, producer, invocation } = call;
       for (const error of this.m.previous && name === 'connect' ? this.#previous : []) {
-        if (error.producer === producer) this.#add(invocation.state, error, 'reconnects', invocation.site);
+        if (error.producer !== producer) continue;
+        if (isRenewalByOwner(call)) invocation.state.marks |= IS_RENEWED;
+        else this.#add(invocation.state, error, 'reconnects', invocation.site);
       }
     },
     operation: this.#noteOperation,
