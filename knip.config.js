@@ -13,6 +13,7 @@ export default {
     'tests/taxonomy/changed-row.ts',
     'tests/programs/**/*.{js,cjs,mjs,ts}',
     'scripts/bench/*-process.ts',
+    'scripts/build/typescript-parser.mjs',
     'scripts/compare/*.mjs',
     'src/deferred.ts',
     '.eslint-doc-generatorrc.js',

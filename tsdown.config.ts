@@ -7,7 +7,7 @@ import { defineConfig, type Rolldown, type UserConfig } from 'tsdown';
  * The packages of which `dist/vendor` has a copy. As dependencies they would have to agree with the project's
  * ESLint, parser and TypeScript, and a package manager would add those to projects that have none.
  */
-const vendored = { linter: 'eslint/universal', 'typescript-parser': '@typescript-eslint/parser' };
+const vendored = { linter: 'eslint/universal', 'typescript-parser': './scripts/build/typescript-parser.mjs' };
 
 /** Writes the licences of the packages in a bundle beside it. */
 const licences = (bundle: string): Rolldown.Plugin => ({

@@ -12,7 +12,7 @@ import { MAX_FILE_BYTES, readSource, versionOf } from './file-system.js';
 import { generatedKindOf } from './generated-code.js';
 import { installedPackageOf } from './installed/installed-paths.js';
 import { obstacleIn } from './installed/installed-wrappers.js';
-import { typescriptParser } from './typescript-parser.js';
+import { typescriptTreeParser } from './typescript-parser.js';
 
 /** The part of an ESLint parser that gives a syntax tree. */
 export interface Parser {
@@ -72,7 +72,7 @@ function parseSource(text: string, file: string, parser: Parser | undefined): TS
   const attempts = [
     () => (/\.[cm]?js$/.test(file) ? parseJavaScript(text) : undefined),
     () => parseWith(parser && withoutScopes(parser), text, file),
-    () => parseWith(typescriptParser, text, file),
+    () => parseWith(typescriptTreeParser, text, file),
   ];
   for (const attempt of attempts) {
     try {
