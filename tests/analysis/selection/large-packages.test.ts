@@ -206,6 +206,21 @@ it.each([
   expect(results['caller.js']?.steps).toBeLessThan(1_500);
 });
 
+it.each(['schema.js', 'types.js'])(
+  'does not execute the schemas that a small package takes from %s',
+  async (file) => {
+    const results = await analysed({
+      'kafka.js': PUBLISHER,
+      'types.js': "export * from './schema.js';",
+      'schema.js': times(1_500, (n) => `export const a${n} = field(${n});`).join('\n'),
+      'caller.js': `import { publish } from './kafka.js'; import { a0 } from './${file}';
+      export const run = (rows) => publish(rows.map(a0));`,
+    });
+
+    expect(results['caller.js']?.steps).toBeLessThan(1_500);
+  },
+);
+
 it('analyses nothing and gives no note in a package where no transaction can begin', async () => {
   const files = {
     'consumer.js': `import Kafka from 'node-rdkafka';
