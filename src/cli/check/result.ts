@@ -113,6 +113,8 @@ export interface Note extends Partial<RecipePointer> {
   readonly setting?: 'modules' | 'types' | 'crossFile';
   /** See {@link Report.recreate}. */
   readonly recreate?: ProducerApi;
+  /** Equal for the notes on several handlers of one producer. Not printed. */
+  readonly producerKey?: string;
   /** For a kept producer: the commits after which it is kept. Not printed. */
   readonly commitKeys?: readonly string[];
 }

@@ -181,7 +181,7 @@ function callTerm(m: Machine, callee: Term, call: Invocation): Outcome[] {
  * Recovers a path such as `['logger', 'error']` from a function's term. It is needed when the function is
  * passed as a value or called through an alias.
  */
-function pathOfTerm(term: Value | undefined): readonly string[] {
+export function pathOfTerm(term: Value | undefined): readonly string[] {
   if (term?.kind !== 'term') return [];
   if (term.op === 'typed') return pathOfTerm(term.args[0]);
   if (term.op === 'field') return [...pathOfTerm(term.args[0]), term.name];

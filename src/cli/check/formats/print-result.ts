@@ -24,7 +24,7 @@ interface PrintOptions {
   readonly color?: boolean | undefined;
 }
 
-const INTERNAL_FIELDS: readonly string[] = ['commitKeys', 'exitingConsumer', 'hasNoKnownFix'];
+const INTERNAL_FIELDS: readonly string[] = ['commitKeys', 'exitingConsumer', 'hasNoKnownFix', 'producerKey'];
 
 const withoutInternals = (key: string, value: unknown): unknown =>
   INTERNAL_FIELDS.includes(key) ? undefined : value;

@@ -16,7 +16,7 @@ export const uncheckedIn = ({ notes }: CheckResult): number =>
   notes.filter(({ kind }) => kind === UNCHECKED).length;
 
 const keptProducersIn = (notes: CheckResult['notes']): number =>
-  notes.filter(({ kind }) => kind === KEPT_PRODUCER).length;
+  new Set(notes.filter(({ kind }) => kind === KEPT_PRODUCER).map((note) => note.producerKey ?? note)).size;
 
 const transactionsIn = (coverage: readonly FileCoverage[]): number =>
   coverage.reduce((sum, { transactions }) => sum + transactions, 0);

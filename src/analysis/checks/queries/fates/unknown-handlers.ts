@@ -1,0 +1,62 @@
+/*
+ * Finds the failures that are handled only if an unknown call handles them:
+ *
+ *   catch { statsClient.incr('failed'); }
+ *   catch (error) { tracker.submit(error); }
+ */
+import { addTo } from '../../../../support/multimap.js';
+import { has, Status, type ErrorRecord, type Fault } from '../../../domain/errors.js';
+import { looksLikeRejection } from '../../../domain/name-guesses.js';
+import type { Site } from '../../../domain/sites.js';
+import { nameIn, untyped, type Value } from '../../../domain/values.js';
+import { pathOfTerm } from '../../../engine/calls/calls.js';
+import { writtenPath } from '../../../engine/calls/logger-calls.js';
+import { isOnRequest } from '../../../engine/entry-points/invoke.js';
+import type { Machine } from '../../../engine/machine.js';
+import { reactionsTo } from '../../../engine/reactions.js';
+import type { Observer } from '../../../kafka/events.js';
+
+export interface UnknownCall {
+  readonly site: Site;
+  /** As the settings `log` and `surface` spell it, such as `statsClient.incr`. */
+  readonly name: string;
+}
+
+/** `callback(error)` and a route's `response.sendStatus(503)` tell the caller, as a rethrow does. */
+const answersCaller = ({ entry }: Machine, callee: Value): boolean =>
+  nameIn(untyped(callee), 'parameter') !== undefined || (entry?.kind === 'request' && isOnRequest(callee));
+
+export class UnknownHandlers {
+  readonly #calls = new Map<Site, UnknownCall>();
+  /** For each failed operation, the places that pass its error on. */
+  readonly #recipients = new Map<Site, Set<Site>>();
+
+  constructor(private readonly m: Machine) {}
+
+  readonly observer: Observer = {
+    calledUnknown: (callee, call) => {
+      const { state, site } = call;
+      if (state.errors.length === 0 || answersCaller(this.m, callee)) return;
+      const path = writtenPath(call) ?? pathOfTerm(callee);
+      if (this.m.models.isSurfacing(path) || looksLikeRejection(path)) return;
+      const name = path.filter((part) => part && part !== 'this').join('.');
+      this.#calls.set(site, { site, name });
+    },
+    step: ({ errors }, taint, kind, site) => {
+      if (kind !== 'passes-on') return;
+      for (const { bit, faults } of errors) {
+        for (const fault of bit & taint ? faults : []) addTo(this.#recipients, fault.site, site);
+      }
+    },
+  };
+
+  /** The first unknown call that a failure leads to, unless it has any other effect. */
+  onlyHandlerOf(error: ErrorRecord, fault: Fault): UnknownCall | undefined {
+    const isSurfaced = has(error, Status.Surfaced);
+    const recipients = isSurfaced ? this.#recipients.get(fault.site) : [];
+    if (!recipients) return undefined;
+    const sites = [...recipients, ...reactionsTo(this.m, fault).map(({ site }) => site)];
+    const calls = sites.map((site) => this.#calls.get(site));
+    return calls.includes(undefined) ? undefined : calls[0];
+  }
+}
