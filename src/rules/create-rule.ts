@@ -15,6 +15,7 @@ import {
   wordingWith,
   type Wording,
 } from './messages/diagnostics.js';
+import { findingRelativeTo } from './messages/relative-places.js';
 import { exampleOf, wordsOf } from './messages/wording.js';
 import { adviceText, type Advice } from './messages/remedies.js';
 
@@ -140,7 +141,13 @@ export function createRule<
             const { fix = null, suggest = [] } = offer ?? {};
             const loc = headOf(finding.node, sourceCode);
             const { messageId, data, ...texts } = messageOf(finding);
-            recordDiagnostic(sourceCode, { rule: name, start: loc.start, finding, ...texts });
+            recordDiagnostic(sourceCode, {
+              rule: name,
+              start: loc.start,
+              finding,
+              ...texts,
+              relativeTo: (folder) => messageOf(findingRelativeTo(folder, finding)),
+            });
             context.report({
               loc,
               messageId,

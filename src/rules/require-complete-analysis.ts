@@ -4,6 +4,7 @@ import { documentationUrl } from '../documentation-url.js';
 import { AST_NODE_TYPES as T } from '../support/syntax/estree.js';
 import { headOf, type Rule } from './create-rule.js';
 import { joined, recordDiagnostic, templatesOf, wordingWith, type Wording } from './messages/diagnostics.js';
+import { placeRelativeTo } from './messages/relative-places.js';
 
 const name = 'require-complete-analysis';
 
@@ -49,6 +50,17 @@ const MESSAGES: Record<ReachedLimit['kind'], Wording> = {
   },
 };
 
+const placeholdersOf = ({ maximum, remote }: ReachedLimit): Record<string, string | undefined> => ({
+  maximum: maximum?.toLocaleString('en-US'),
+  place: remote ? `in ${remote.file}:${remote.line}` : 'here',
+  file: remote?.file,
+});
+
+function textsOf(limit: ReachedLimit): Wording & { readonly message: string } {
+  const wording = wordingWith(MESSAGES[limit.kind], placeholdersOf(limit));
+  return { ...wording, message: joined(wording) };
+}
+
 export const requireCompleteAnalysis: Rule = {
   name,
   meta: {
@@ -68,19 +80,18 @@ export const requireCompleteAnalysis: Rule = {
       : {
           'Program:exit'() {
             const { sourceCode } = context;
-            for (const { kind, maximum, node, remote, isInCaller } of analysisOf(sourceCode, context)
-              ?.limits ?? []) {
+            for (const limit of analysisOf(sourceCode, context)?.limits ?? []) {
+              const { kind, node, remote, isInCaller } = limit;
               if (isInCaller) continue;
               const head = node.type === T.Program ? undefined : headOf(node, sourceCode);
               const start = head?.start ?? { line: 1, column: 0 };
-              const data = {
-                maximum: maximum?.toLocaleString('en-US'),
-                place: remote ? `in ${remote.file}:${remote.line}` : 'here',
-                file: remote?.file,
-              };
-              const wording = wordingWith(MESSAGES[kind], data);
-              recordDiagnostic(sourceCode, { rule: name, start, message: joined(wording), ...wording });
-              context.report({ loc: head ?? start, messageId: kind, data });
+              recordDiagnostic(sourceCode, {
+                rule: name,
+                start,
+                ...textsOf(limit),
+                relativeTo: (folder) => textsOf({ ...limit, remote: placeRelativeTo(folder, remote) }),
+              });
+              context.report({ loc: head ?? start, messageId: kind, data: placeholdersOf(limit) });
             }
           },
         },

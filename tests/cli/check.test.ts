@@ -267,8 +267,11 @@ it('check gives the reports and the fixes of ESLint with strict', async () => {
   for (const { filePath, messages, output } of expected) {
     const name = path.relative(folder, filePath);
     expect(read(folder, name)).toBe(output ?? files[name]);
+    // ESLint's paths start at the linted file, and those of `check` at the working directory.
+    const rebased = (message: string): string =>
+      message.replaceAll(/[\w./-]+\.[jt]s(?=:\d)/g, (other) => path.posix.join(path.dirname(name), other));
     expect(reports.filter(({ file }) => file === name)).toMatchObject(
-      messages.map(({ line, column, message }) => ({ line, column, message })),
+      messages.map(({ line, column, message }) => ({ line, column, message: rebased(message) })),
     );
   }
 });

@@ -3,6 +3,7 @@ import type { Finding } from '../../analysis/result.js';
 import { readSource, realPathOf } from '../../analysis/project/file-system.js';
 import type { Rule } from '../../rules/create-rule.js';
 import { diagnosticOf } from '../../rules/messages/diagnostics.js';
+import { placeRelativeTo } from '../../rules/messages/relative-places.js';
 import { adviceText, remediesOf } from '../../rules/messages/remedies.js';
 import { rules, type RuleName } from '../../rules/index.js';
 import { relativePath } from '../../support/relative-path.js';
@@ -41,7 +42,10 @@ export function reportOf(
   });
   const finding = own && diagnostic?.finding;
   const { suggest = [], refusal, hasNoKnownFix } = (finding && own.offerFor?.(finding)) ?? {};
-  const help = diagnostic?.help ?? '';
+  const cwd = realPathOf(file.configuration.cwd);
+  const texts = diagnostic?.relativeTo?.(cwd) ?? diagnostic;
+  const cause = placeRelativeTo(cwd, finding?.remote);
+  const help = texts?.help ?? '';
   const remedies = remediesOf(help);
   const recreate = finding && apiToRecreate(finding, remedies);
   return {
@@ -52,10 +56,10 @@ export function reportOf(
     endColumn,
     rule,
     severity: message.severity === 2 ? 'error' : 'warning',
-    message: message.message,
-    problem: diagnostic?.problem ?? message.message,
+    message: texts?.message ?? message.message,
+    problem: texts?.problem ?? message.message,
     help: adviceText(help),
-    ...(finding?.remote && { cause: `${finding.remote.file}:${finding.remote.line}` }),
+    ...(cause && { cause: `${cause.file}:${cause.line}` }),
     source: linted.sourceCode.lines[line - 1] ?? '',
     trace: finding ? traceOf(own, finding, file, linted) : [],
     ...(finding && recipePointerFor(finding, remedies, file, invocation)),

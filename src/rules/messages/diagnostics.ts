@@ -20,6 +20,8 @@ export interface Diagnostic extends Wording {
   /** The text that ESLint reports. */
   readonly message: string;
   readonly finding?: Finding;
+  /** The same texts, with the paths of other files relative to a folder. */
+  readonly relativeTo?: (folder: string) => Wording & { readonly message: string };
 }
 
 type Data = Readonly<Record<string, Advice | undefined>>;

@@ -47,7 +47,7 @@ export function remoteLocationOf(
   { file, line }: Pick<Location, 'file' | 'line'>,
 ): RemoteLocation | undefined {
   if (isInstalledFor(linted, file)) return { file: importPathOf(file), line };
-  return file === linted ? undefined : { file: relativePath(file, dirname(linted)), line };
+  return file === linted ? undefined : { file: relativePath(file, dirname(linted)), path: file, line };
 }
 
 function failureOf({ earlier, fault }: Report): Finding['failure'] {
