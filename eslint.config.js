@@ -9,7 +9,7 @@ const LAYERS = [
   ['support'],
   ['taxonomy'],
   ['clients'],
-  ['settings.ts'],
+  ['settings.ts', 'analysis/coverage-limits.ts'],
   ['analysis/ir'],
   ['analysis/project'],
   ['analysis/selection'],

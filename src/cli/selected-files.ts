@@ -1,5 +1,5 @@
 /* Reads all the files that the arguments of a command name. */
-import { MAX_SCANNED_BYTES } from '../analysis/project/file-scan.js';
+import { MAX_SCANNED_BYTES } from '../analysis/coverage-limits.js';
 import { readSource } from '../analysis/project/file-system.js';
 import { mentionsKafkaApi } from '../clients/looks-like-kafka.js';
 import type { Configuration } from './configuration.js';

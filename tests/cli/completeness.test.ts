@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { MAX_FILE_BYTES } from '../../src/analysis/project/file-system.js';
+import { MAX_FILE_BYTES } from '../../src/analysis/coverage-limits.js';
 import { invoked } from './invoked.js';
 import { mapJson } from './map-json.js';
 import { project } from './project.js';

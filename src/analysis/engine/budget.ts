@@ -2,34 +2,15 @@
  * Limits the cost of analysing one file. It is counted in steps: executed instructions, and the states, heaps
  * and faults that joins compare.
  */
+import { CALLER_STEPS, FILE_STEPS, MIN_GRANT } from '../coverage-limits.js';
 import type { IrFunction, IrModule } from '../ir/instructions.js';
-
-/**
- * The steps of a file: a base, and a share for each instruction, up to a maximum. Imported instructions have
- * a larger share, because only the functions that are executed count.
- */
-const STEPS = { base: 300_000, perInstruction: 200, perImportedInstruction: 600, maximum: 1_000_000 };
-
-/**
- * The steps of a caller: a file that begins no transaction itself. An entry point gets `search` steps to
- * reach one, and `checked` more if that transaction is analysed in its own file. Otherwise it gets its full
- * share of the budget. Once its functions have spent `file` steps, the remaining entry points get a quarter
- * of each.
- */
-const CALLER_STEPS = {
-  caller: { search: 12_000, checked: 30_000, file: 60_000 },
-  'distant-caller': { search: 4_000, checked: 4_000, file: 12_000 },
-};
 
 /** An owner begins a transaction itself. A distant caller is an indirect one in a large package. */
 export type Role = 'owner' | keyof typeof CALLER_STEPS;
 
-/** What an entry point gets even after others have used up the budget. */
-const MIN_GRANT = 2_000;
-
 export class Budget {
   readonly #counted = new Set<IrFunction>();
-  #total = STEPS.base;
+  #total = FILE_STEPS.base;
   spent = 0;
   /** The part of `spent` that the file's own functions have taken, without top levels and wiring files. */
   spentByFunctions = 0;
@@ -38,14 +19,14 @@ export class Budget {
     { functions }: IrModule,
     readonly role: Role,
   ) {
-    for (const fn of functions) this.include(fn, STEPS.perInstruction);
+    for (const fn of functions) this.include(fn, FILE_STEPS.perInstruction);
   }
 
   /** Adds the share of a function, once. Returns the number of steps that were added. */
-  include(fn: IrFunction, perInstruction = STEPS.perImportedInstruction): number {
+  include(fn: IrFunction, perInstruction = FILE_STEPS.perImportedInstruction): number {
     if (this.#counted.has(fn)) return 0;
     this.#counted.add(fn);
-    const steps = Math.min(STEPS.maximum - this.#total, perInstruction * fn.instructionCount);
+    const steps = Math.min(FILE_STEPS.maximum - this.#total, perInstruction * fn.instructionCount);
     this.#total += steps;
     return steps;
   }

@@ -1,5 +1,6 @@
 /* Lists and iteration. A list is exact, or a summary of the values that its elements may have. */
 
+import { MAX_ROWS } from '../coverage-limits.js';
 import { heapObject, type HeapObject } from '../domain/heap.js';
 import { digest, isTracked } from '../domain/reachability.js';
 import type { Site } from '../domain/sites.js';
@@ -8,7 +9,6 @@ import { Flag, hasFlag, rootsOf, shapeOf, union, type Ref, type Term, type Value
 import type { Location } from '../ir/instructions.js';
 import { isModelCode } from '../project/project.js';
 import { age, hasIsolatedFailure, markBounded, undoAging } from './error-flow.js';
-import { MAX_ROWS } from './limits.js';
 import { isAfterFailure, type Machine, type Position } from './machine.js';
 import { itemShape } from './shapes.js';
 import { isSetUp } from './tables/tables.js';

@@ -1,10 +1,10 @@
 /* Property keys, and reading a property whose key is not a constant. */
+import { MAX_ROWS } from '../coverage-limits.js';
 import { heapObject, type HeapObject } from '../domain/heap.js';
 import type { Outcome, State } from '../domain/state.js';
 import { Flag, shapeOf, type Value } from '../domain/values.js';
 import { allocate, elementsOf } from './collections.js';
 import { age } from './error-flow.js';
-import { MAX_ROWS } from './limits.js';
 import type { Machine, Position } from './machine.js';
 import { isTableCode, resolveTable } from './tables/tables.js';
 import { forkOver } from './variables.js';

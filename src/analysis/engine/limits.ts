@@ -6,12 +6,6 @@ import type { IrFunction } from '../ir/instructions.js';
 import { namesBegin } from '../selection/relevance.js';
 import type { Invocation, Limit, Machine, PathEnd } from './machine.js';
 
-/** The most states that one block keeps apart. */
-export const MAX_STATES = 256;
-export const MAX_CALL_DEPTH = 64;
-/** The most rows of a table that a loop goes through one by one. Kafka has about 130 error codes. */
-export const MAX_ROWS = 200;
-
 /** @param fn - The function that the path would have executed. */
 export function noteLimit(m: Machine, kind: Limit['kind'], site: Site, state: State, fn: IrFunction): void {
   // A limit in a wiring file is reported when that file is linted itself.

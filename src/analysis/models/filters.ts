@@ -2,6 +2,7 @@
  * `ROWS.filter((row) => row.code === error.code)`. As a loop, it would take each error that has found its row
  * through all later rows.
  */
+import { MAX_ROWS } from '../coverage-limits.js';
 import { variantsOf } from '../domain/errors.js';
 import { heapObject } from '../domain/heap.js';
 import { returning, type Outcome, type State } from '../domain/state.js';
@@ -9,7 +10,6 @@ import type { Value } from '../domain/values.js';
 import { allocate } from '../engine/collections.js';
 import { assume } from '../engine/conditions.js';
 import { errorsIn } from '../engine/error-flow.js';
-import { MAX_ROWS } from '../engine/limits.js';
 import { noteChoice } from '../engine/tables/look-ups.js';
 import { innerCall, type Invocation, type Machine, type Native } from '../engine/machine.js';
 import { hasWrites } from '../engine/calls/skipped-effects.js';

@@ -3,6 +3,7 @@
  * make an editor read all others again.
  */
 import type { ClientId } from '../../clients/index.js';
+import { MAX_SCANNED_BYTES } from '../coverage-limits.js';
 import { installedPackageOf } from './installed/installed-paths.js';
 import { spellingOf, type Spelling } from './spelling.js';
 import { derivedClassesIn, type DerivedClass } from './derived-classes.js';
@@ -19,8 +20,6 @@ import {
   withoutEvidentComments,
 } from './scan.js';
 
-/** A dependency that is larger than this is not even scanned. */
-export const MAX_SCANNED_BYTES = 20_000_000;
 const MAX_KEPT_SCANS = 50_000;
 
 interface Scan extends ScannedImports {

@@ -4,10 +4,9 @@
  */
 import { lstatSync, readdirSync, readFileSync, realpathSync, type Stats } from 'node:fs';
 import { basename, dirname, isAbsolute, join, relative, sep } from 'node:path';
+import { MAX_FILE_BYTES } from '../coverage-limits.js';
 import { observed, perEpoch } from './epoch.js';
 
-/** A dependency that is larger than this is not parsed. */
-export const MAX_FILE_BYTES = 1_000_000;
 /**
  * The coarsest step of a file system's clock (FAT). Within it, a second write may leave a file's times as
  * they are.

@@ -2,8 +2,7 @@
  * Recognises the output of build tools. A mistake cannot be corrected there, and analysing an inlined client
  * takes minutes.
  */
-
-export const MAX_SOURCE_BYTES = 2_000_000;
+import { MAX_SOURCE_BYTES } from '../coverage-limits.js';
 
 /** The lines that bundlers write, each after a part of it that is quick to search for. */
 const BUNDLER_MARKS = Object.entries({

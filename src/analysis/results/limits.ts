@@ -1,13 +1,18 @@
 /* Places the limits that an analysis has reached in the linted file. */
+import {
+  MAX_CALL_DEPTH,
+  MAX_FILE_BYTES,
+  MAX_LOADED_FILES,
+  MAX_ROWS,
+  MAX_STATES,
+} from '../coverage-limits.js';
 import { userSite } from '../checks/queries/places.js';
 import { isOfTransaction } from '../domain/errors.js';
 import { contains, rootOf } from '../domain/sites.js';
 import type { Gap } from '../engine/coverage.js';
 import { gapsAt } from '../engine/gaps.js';
-import { MAX_CALL_DEPTH, MAX_ROWS, MAX_STATES } from '../engine/limits.js';
 import type { Location } from '../ir/instructions.js';
-import { MAX_FILE_BYTES } from '../project/file-system.js';
-import { MAX_FILES, type FileLimit } from '../project/project.js';
+import type { FileLimit } from '../project/project.js';
 import { namesBegin } from '../selection/relevance.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
 import { nodeOf, remoteLocationOf, type Nodes } from './findings/findings.js';
@@ -21,7 +26,7 @@ const MAXIMA = {
   steps: undefined,
   rows: MAX_ROWS,
   recursion: undefined,
-  files: MAX_FILES,
+  files: MAX_LOADED_FILES,
   size: MAX_FILE_BYTES,
 };
 

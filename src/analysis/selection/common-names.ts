@@ -3,14 +3,12 @@
  * `error` in most services.
  */
 import { oncePer } from '../../support/memoize.js';
+import { MAX_FILES_WITH_NAME } from '../coverage-limits.js';
 import { relatedFilesNear, wordsOf } from './related-code.js';
-
-/** A name is common if more files than this have it, among those that can reach a transaction. */
-const MAX_FILES = 12;
 
 const fileCountsIn = oncePer((files: readonly string[]): ReadonlyMap<string, number> => {
   const counts = new Map<string, number>();
-  for (const file of files.length > MAX_FILES ? files : []) {
+  for (const file of files.length > MAX_FILES_WITH_NAME ? files : []) {
     for (const word of wordsOf(file).distinct.split(' ')) {
       counts.set(word, (counts.get(word) ?? 0) + 1);
     }
@@ -23,4 +21,4 @@ export const isLogLevel = (name: string): boolean => /^(?:log|trace|debug|info|w
 
 /** Whether a name is common in the package of a file. */
 export const isCommonName = (name: string, file: string, root: string): boolean =>
-  (fileCountsIn(relatedFilesNear(file, root)).get(name) ?? 0) > MAX_FILES;
+  (fileCountsIn(relatedFilesNear(file, root)).get(name) ?? 0) > MAX_FILES_WITH_NAME;

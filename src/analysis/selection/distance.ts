@@ -4,6 +4,12 @@
  */
 import { onceByKey, oncePer } from '../../support/memoize.js';
 import { reachableFrom } from '../../support/work-list.js';
+import {
+  MAX_SMALL_CODE,
+  MAX_SMALL_FILES,
+  MAX_TOP_LEVEL_CALLS,
+  MAX_TOP_LEVEL_INSTRUCTIONS,
+} from '../coverage-limits.js';
 import type { IrModule } from '../ir/instructions.js';
 import { instructionsOf } from '../ir/uses.js';
 import { readSource } from '../project/file-system.js';
@@ -16,16 +22,6 @@ import { reachOf } from './reach.js';
 import { relatedFilesNear, wordsOf } from './related-code.js';
 import { dependenciesOf, isCandidate, reachesKafka } from './roots.js';
 import { perScope, type ProjectScope } from './scope.js';
-
-/** A package is large if more of its files than this can reach a transaction. */
-const MAX_SMALL_FILES = 40;
-
-/** Fewer files cost as much if they are long: it is also large if they exceed both of these. */
-const MAX_SMALL_CODE = { files: 5, words: 6_000 };
-
-/** A top level with more instructions than this holds schemas or the like. */
-const MAX_TOP_LEVEL = 3_000;
-const MAX_TOP_LEVEL_CALLS = 1_000;
 
 export const CREATES_CLIENT = /\.(?:producer|consumer)\(|\bnew [\w$.]*(?:Kafka|Producer|Consumer)\b/;
 
@@ -48,7 +44,8 @@ export const isDistantCaller = (file: string, root: string): boolean =>
 
 /** Whether a file has a very long top level, and nothing to do with Kafka. */
 export const isBulkData = (file: string, { root, parser }: ProjectScope): boolean =>
-  !reachesKafka(file, root) && (loadModule(file, parser)?.main.instructionCount ?? 0) > MAX_TOP_LEVEL;
+  !reachesKafka(file, root) &&
+  (loadModule(file, parser)?.main.instructionCount ?? 0) > MAX_TOP_LEVEL_INSTRUCTIONS;
 
 const isMostlyCalls = oncePer(
   ({ main, functions }: IrModule): boolean =>

@@ -2,6 +2,7 @@
  * Resolves an interface or abstract class to its only implementation that uses Kafka. Other implementations,
  * such as an in-memory one, are ignored.
  */
+import { MAX_IMPLEMENTATIONS } from '../coverage-limits.js';
 import { perProject } from '../project/epoch.js';
 import { scanFile } from '../project/file-scan.js';
 import { isInstalledDeclaration } from '../project/installed/installed-wrappers.js';
@@ -14,12 +15,6 @@ export interface Implementation {
   /** The name of the class. */
   readonly name: string;
 }
-
-/**
- * A type with more implementations than this, such as an interface for command handlers, is not resolved to
- * any of them.
- */
-const MAX_ALTERNATIVES = 4;
 
 /** The implementation of each exported type of a file that has one, by the type's name. */
 export const implementationsIn = perProject((port, root): ReadonlyMap<string, Implementation> => {
@@ -49,7 +44,7 @@ export const implementationsIn = perProject((port, root): ReadonlyMap<string, Im
     types.flatMap((type) => {
       const [only, another] = narrowings.reduce(
         (left, isKept) =>
-          left.length > 1 && left.length <= MAX_ALTERNATIVES && left.some(isKept)
+          left.length > 1 && left.length <= MAX_IMPLEMENTATIONS && left.some(isKept)
             ? left.filter(isKept)
             : left,
         classes.filter(({ bases }) => bases.includes(type)),

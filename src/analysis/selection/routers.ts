@@ -4,6 +4,7 @@
  */
 import { lazy, oncePer } from '../../support/memoize.js';
 import { reachableFrom } from '../../support/work-list.js';
+import { MAX_EXECUTED_ROUTERS } from '../coverage-limits.js';
 import { perEpoch } from '../project/epoch.js';
 import { readSource } from '../project/file-system.js';
 import { importersOf, sourcesNear } from '../project/package-index.js';
@@ -21,9 +22,6 @@ const hasOnlyRouter = perEpoch((file): boolean => {
     !hasComputedImport(text)
   );
 });
-
-/** In a small package with at most this many routers, the search executes them all. */
-const MAX_EXECUTED_ROUTERS = 20;
 
 const routerCountIn = oncePer((sources: readonly string[]): number => sources.filter(hasOnlyRouter).length);
 

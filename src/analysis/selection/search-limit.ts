@@ -4,14 +4,12 @@
  */
 import { oncePer } from '../../support/memoize.js';
 import { appendTo } from '../../support/multimap.js';
+import { MAX_SEARCHED_FILES } from '../coverage-limits.js';
 import { perProject } from '../project/epoch.js';
 import { sourcesNear } from '../project/package-index.js';
 import { importsClient } from '../project/source-files.js';
 import { dependenciesOf, isCandidate, reachesCandidate, reachesKafka } from './roots.js';
 import { reachableFrom } from '../../support/work-list.js';
-
-/** The most files of a package that the search executes. Each runs once, with a limit on its steps. */
-export const MAX_SEARCHED_FILES = 200;
 
 /** For each file, the length of its shortest chain of imports to a transaction or a client, plus one. */
 function distancesOf(files: readonly string[], root: string): Map<string, number> {

@@ -5,11 +5,10 @@
  * Some fixes are safe only if nothing calls their function, so in case of doubt a file counts as imported.
  */
 import { basename, dirname, extname, join, parse, resolve } from 'node:path';
+import { MAX_INDEXED_FILES, MAX_SCANNED_BYTES } from '../../analysis/coverage-limits.js';
 import { perEpoch } from '../../analysis/project/epoch.js';
-import { MAX_SCANNED_BYTES } from '../../analysis/project/file-scan.js';
 import { entriesIn, isFile, isInside, readSource } from '../../analysis/project/file-system.js';
 import { isIgnored, listsFor, type IgnoreList } from '../../analysis/project/ignore-lists.js';
-import { MAX_INDEXED_FILES } from '../../analysis/project/package-index.js';
 import { dependenciesIn, manifestIn, packageFolderOf } from '../../analysis/project/resolution/manifest.js';
 import { withoutComments } from '../../analysis/project/scan.js';
 import { importedFiles } from '../../analysis/project/source-files.js';

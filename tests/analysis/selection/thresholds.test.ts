@@ -1,10 +1,9 @@
 /* The limits of the selection count only code that can reach a transaction. */
 import { describe, expect, it } from 'vitest';
+import { MAX_INDEXED_FILES, MAX_SEARCHED_FILES } from '../../../src/analysis/coverage-limits.js';
 import { stepsOfSearches } from '../../../src/analysis/core.js';
 import { skipReasonOf } from '../../../src/analysis/index.js';
-import { MAX_INDEXED_FILES } from '../../../src/analysis/project/package-index.js';
 import { isInLargePackage } from '../../../src/analysis/selection/distance.js';
-import { MAX_SEARCHED_FILES } from '../../../src/analysis/selection/search-limit.js';
 import { checked } from '../../cli/checked.js';
 import { sourceOf } from '../../harness/source-of.js';
 import { KAFKA_MODULE, TestProject } from '../project/project.js';

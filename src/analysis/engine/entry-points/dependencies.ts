@@ -3,15 +3,13 @@
  * and so is every function of that file that mentions one of the publisher's methods.
  */
 import { appendTo } from '../../../support/multimap.js';
+import { MAX_SEARCHED_PARTS } from '../../coverage-limits.js';
 import { capturedCells } from '../../domain/reachability.js';
 import type { State } from '../../domain/state.js';
 import { shapeOf, textOf, type Closure, type Value } from '../../domain/values.js';
 import { isModelCode } from '../../project/project.js';
 import { reachableFrom } from '../../../support/work-list.js';
 import type { Invocation, Machine } from '../machine.js';
-
-/** The most fields, items and captured variables that one search visits. */
-const MAX_PARTS = 200;
 
 const CLIENT_SHAPES: ReadonlySet<string | undefined> = new Set(['client', 'member', 'runner']);
 
@@ -70,7 +68,7 @@ export function transactingMembersOf(m: Machine, state: State, root: Value): str
         ? m.project.isTransacting(value.fn)
         : exported.length > 0 || CLIENT_SHAPES.has(shapeOf(value)?.is);
     if (isTransacting) found.push(value);
-    if (isTransacting || value.kind === 'term' || holders.size >= MAX_PARTS) return [];
+    if (isTransacting || value.kind === 'term' || holders.size >= MAX_SEARCHED_PARTS) return [];
     const parts = partsOf(m, state, value).filter(([, part]) => part.kind !== 'constant');
     for (const [name, part] of parts) {
       appendTo(holders, part, { name, holder: value });

@@ -3,6 +3,7 @@
  * exports, the methods of its classes, the functions that it gives to unknown code, and any other function
  * that may perform an operation and was never reached.
  */
+import { MAX_ACTIVATIONS } from '../../coverage-limits.js';
 import type { OperationCall } from '../../domain/errors.js';
 import { contentsOf } from '../../domain/heap.js';
 import { capturedCells, reachable } from '../../domain/reachability.js';
@@ -28,11 +29,6 @@ import { hasUnknownBase, isPlatformHandler, isSupervised } from './workers.js';
 import type { Wiring } from './wiring.js';
 import { placeOfErrorCallback } from './error-callbacks.js';
 import { instructionsOf, isConstructorFunction } from '../../ir/uses.js';
-
-/**
- * The most times that one function is queued as an entry point, with different captured values or receivers.
- */
-const MAX_ACTIVATIONS = 3;
 
 const closureOf = (value: Value): Closure | undefined =>
   value.kind === 'bound' ? closureOf(value.target) : value.kind === 'closure' ? value : undefined;

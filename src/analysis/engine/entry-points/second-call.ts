@@ -8,6 +8,7 @@
  * failures lead to a new producer.
  */
 import { oncePer } from '../../../support/memoize.js';
+import { MAX_OPTIONAL_STEPS, MAX_SECOND_CALLS } from '../../coverage-limits.js';
 import { has, Status, type ErrorRecord } from '../../domain/errors.js';
 import { sharedContents } from '../../domain/reachability.js';
 import type { Session } from '../../domain/sessions.js';
@@ -36,17 +37,6 @@ export function markStopped(m: Machine, { state, site }: Invocation, isDueToFail
 
 /** After an error, the path has changed something that the next call can read. */
 export const WROTE_FAILURE_STATE = newMark();
-
-/**
- * The most states from which one entry point runs again with its old producer. As many more may have a new
- * one.
- */
-const MAX_STATES = 6;
-
-/**
- * No further call that may never happen is started once those of an entry point have taken this many steps.
- */
-const MAX_OPTIONAL_STEPS = 1_500;
 
 /** Equal for states that the next call cannot tell apart. */
 function sharedKey(state: State): string {
@@ -84,7 +74,7 @@ function withinLimit(starts: readonly Start[]): Start[] {
     certain.filter((start) => !hasReplaced(start)),
     certain.filter(hasReplaced),
     starts.filter((start) => !certain.includes(start)),
-  ].flatMap((group) => group.slice(0, MAX_STATES));
+  ].flatMap((group) => group.slice(0, MAX_SECOND_CALLS));
 }
 
 /** The different states from which the entry point runs again. */

@@ -4,6 +4,7 @@
  * producer or a publisher becomes an entry point with that argument, so that its mistakes are reported in its
  * own file.
  */
+import { MAX_DEPENDENCY_SETS, MAX_WIRING_STEPS, MAX_WIRING_TABLE_STEPS } from '../../coverage-limits.js';
 import { isActive } from '../../domain/sessions.js';
 import type { State } from '../../domain/state.js';
 import type { Closure, Value } from '../../domain/values.js';
@@ -13,13 +14,6 @@ import { scopeOf } from '../imports.js';
 import type { Entry, Invocation, Machine } from '../machine.js';
 import { publish } from '../shared-state.js';
 import { closureIn } from '../variables.js';
-
-/** The steps that one wiring file may take. */
-const MAX_STEPS = 15_000;
-/** The further steps that all wiring files together may take to build tables. */
-const MAX_TABLE_STEPS = 40_000;
-/** The most sets of dependencies with which one function becomes an entry point. */
-const MAX_ENTRIES = 2;
 
 /** The names with which a function attaches something to a framework. */
 const FRAMEWORK_MEMBERS = {
@@ -85,7 +79,7 @@ export class Wiring {
     if (fn.at.file !== m.project.linted.file) return;
     const known = entries.filter((entry) => entry.callee.fn === fn);
     if (
-      known.length >= MAX_ENTRIES ||
+      known.length >= MAX_DEPENDENCY_SETS ||
       known.some((entry) => args.every((arg, at) => arg === entry.args?.[at]))
     ) {
       return;
@@ -131,7 +125,7 @@ export class Wiring {
 
   /** Gives the running file more steps, for a table. */
   extend(steps: number): void {
-    if (this.#tableSteps + steps > MAX_TABLE_STEPS) return;
+    if (this.#tableSteps + steps > MAX_WIRING_TABLE_STEPS) return;
     this.#tableSteps += steps;
     this.m.fuel += steps;
   }
@@ -143,14 +137,14 @@ export class Wiring {
     m.wiring = this;
     for (const module of this.files.flatMap((file) => m.project.load(file) ?? [])) {
       // A long top level must run to its end, where the error handler is registered.
-      const grant = MAX_STEPS + 2 * module.main.instructionCount;
+      const grant = MAX_WIRING_STEPS + 2 * module.main.instructionCount;
       m.fuel = grant;
       this.#runFile(module);
       steps += grant - m.fuel;
     }
-    m.fuel = MAX_STEPS;
+    m.fuel = MAX_WIRING_STEPS;
     if (!this.files.includes(m.project.linted.file)) m.models.resolveServices(m);
     m.wiring = undefined;
-    return steps + this.#tableSteps + MAX_STEPS - m.fuel;
+    return steps + this.#tableSteps + MAX_WIRING_STEPS - m.fuel;
   }
 }

@@ -3,6 +3,7 @@
  * multiply their costs, however few states each function keeps.
  */
 import { oncePer } from '../../../support/memoize.js';
+import { COSTLY_STEPS } from '../../coverage-limits.js';
 import { rootOf } from '../../domain/sites.js';
 import type { Outcome, State } from '../../domain/state.js';
 import type { Closure } from '../../domain/values.js';
@@ -17,7 +18,7 @@ import {
 } from '../calls/unknown-calls.js';
 import { passesDependency } from '../entry-points/dependencies.js';
 import type { Invocation, Machine } from '../machine.js';
-import { COSTLY_STEPS, Stage, type Place } from './pruning.js';
+import { Stage, type Place } from './pruning.js';
 import { hasOpenTransaction, needsNoRecovery, outlinesOf, SeenTraits } from './traits.js';
 
 /** A function that takes fewer steps may be a guard such as `isHealthy()`, and is always executed. */

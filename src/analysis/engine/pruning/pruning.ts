@@ -1,30 +1,11 @@
 /* Counts the work of a run, to tell how much it prunes, and records where it has dropped paths. */
+import { COSTLY_STEPS } from '../../coverage-limits.js';
 import type { Site } from '../../domain/sites.js';
 import type { IrFunction, Location } from '../../ir/instructions.js';
 import { consultedFieldsOf } from '../../ir/uses.js';
 import { isModelCode } from '../../project/project.js';
 import type { Gap } from '../coverage.js';
 import type { SeenTraits } from './traits.js';
-
-/** The steps after which something is costly. Tests change them, to force or disable pruning. */
-export const COSTLY_STEPS = {
-  /** One execution of a loop or a recursion. */
-  loop: 2_000,
-  loopInTransaction: 6_000,
-  /** All executions of one call, in an entry point that is costly itself. */
-  call: 300,
-  /** An entry point goes on to the next {@link Stage} each time that it has taken this many steps. */
-  entryPoint: 5_000,
-  /** The same for a caller in a large package, for a search for dependencies, and in a costly run. */
-  minorEntryPoint: 600,
-  /** All entry points of a file. */
-  run: 30_000,
-  /**
-   * An entry point that takes this many steps despite pruning stops executing its costly functions. Once its
-   * file has taken 1.5 times as many, that happens after a tenth of them.
-   */
-  runaway: 40_000,
-};
 
 /** How much of an entry point is pruned, besides its costly loops. Each stage includes those before it. */
 export const Stage = {

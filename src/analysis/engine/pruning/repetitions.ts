@@ -1,10 +1,10 @@
 /* Prunes a costly loop or recursion: a state starts another iteration only if it has a new trait. */
+import { COSTLY_STEPS } from '../../coverage-limits.js';
 import { isActive } from '../../domain/sessions.js';
 import { isWithin, type Site } from '../../domain/sites.js';
 import type { State } from '../../domain/state.js';
 import { isModelCode } from '../../project/project.js';
 import type { Machine } from '../machine.js';
-import { COSTLY_STEPS } from './pruning.js';
 import { isConstant, outlinesOf, SeenTraits, type Locals } from './traits.js';
 
 /** One execution of a loop, or the recursive calls that one activation makes at one site. */

@@ -2,6 +2,7 @@
  * Runs a loop over a constant table row by row. Each iteration, called a round, keeps its own states and has
  * its own sites, so that `CODES.map((code) => ({ code }))` gives a separate object for each code.
  */
+import { MAX_ROWS } from '../../coverage-limits.js';
 import { isTracked } from '../../domain/reachability.js';
 import type { Site } from '../../domain/sites.js';
 import type { State } from '../../domain/state.js';
@@ -10,7 +11,6 @@ import type { Block, Instruction } from '../../ir/instructions.js';
 import type { Loop } from '../../ir/loop-shapes.js';
 import { isModelCode } from '../../project/project.js';
 import { MAX_UNROLLED, oversized, pairsOf } from '../collections.js';
-import { MAX_ROWS } from '../limits.js';
 import type { Frame, Machine, Position, Round } from '../machine.js';
 import { holdsError, isTable, noteRows, resolveTable } from './tables.js';
 import { isRelevant } from '../calls/unknown-calls.js';

@@ -3,24 +3,22 @@ import { join, resolve } from 'node:path';
 import { mentionsProducer } from '../../../clients/looks-like-kafka.js';
 import { CLIENT_PACKAGES, isClientPackage } from '../../../clients/packages.js';
 import { reachableFrom } from '../../../support/work-list.js';
+import { MAX_FILE_BYTES, MAX_INSTALLED_FILES, MAX_SCANNED_BYTES } from '../../coverage-limits.js';
 import { stringsOf } from '../resolution/config-file.js';
 import { perEpoch } from '../epoch.js';
-import { MAX_SCANNED_BYTES, scanFile } from '../file-scan.js';
-import { entriesIn, isFile, isInside, MAX_FILE_BYTES, readSource, versionOf } from '../file-system.js';
+import { scanFile } from '../file-scan.js';
+import { entriesIn, isFile, isInside, readSource, versionOf } from '../file-system.js';
 import { isMinified } from '../generated-code.js';
 import { installedPackageOf } from './installed-paths.js';
 import { dependenciesIn, manifestIn, mappedTargets } from '../resolution/manifest.js';
 import { findFirst, findModule, isDeclaration } from '../resolution/source-paths.js';
 import { NEST_TRANSPORT, requiresClient, wrapsClient } from './wrapper-manifests.js';
 
-/** The most files that are searched from one entry: of a wrapper, and of a package that only may be one. */
-const MAX_SEARCHED_FILES = { wrapper: 500, other: 100 };
-
 /** An entry of a package, and the scripts that it leads to by relative imports. */
 export const filesBehind = perEpoch((entry): readonly string[] => {
   const folder = installedPackageOf(entry);
   if (folder === undefined) return [entry];
-  const limit = MAX_SEARCHED_FILES[wrapsClient(folder) ? 'wrapper' : 'other'];
+  const limit = MAX_INSTALLED_FILES[wrapsClient(folder) ? 'wrapper' : 'other'];
   let count = 0;
   const files = reachableFrom([entry], (file) =>
     (count++ < limit && obstacleIn(file) !== 'too-large' ? scanFile(file).imports : []).flatMap(

@@ -1,8 +1,8 @@
 /* What can be known of a package that Yarn's Plug'n'Play keeps in an archive. */
 import { join } from 'node:path';
 import { isClientPackage } from '../../../clients/packages.js';
+import { MAX_SCANNED_BYTES } from '../../coverage-limits.js';
 import { perEpoch } from '../epoch.js';
-import { MAX_SCANNED_BYTES } from '../file-scan.js';
 import { foldersUpTo, isFile, readSource } from '../file-system.js';
 import { splitSpecifier } from './manifest.js';
 import { NEST_TRANSPORT } from '../installed/wrapper-manifests.js';

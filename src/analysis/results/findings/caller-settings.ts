@@ -9,6 +9,7 @@
  */
 import { withinStack } from '../../../support/syntax/within-stack.js';
 import { reachableFrom } from '../../../support/work-list.js';
+import { MAX_SETTINGS_IMPORTERS } from '../../coverage-limits.js';
 import type { Report } from '../../checks/check.js';
 import { importersOf } from '../../project/package-index.js';
 import { loadModule } from '../../project/parse.js';
@@ -17,20 +18,14 @@ import { isInProject, type ProjectScope } from '../../selection/scope.js';
 import { contractOf, type SettingMistake } from '../runs/contracts.js';
 import type { Environment, Run } from '../runs/run-checks.js';
 
-/**
- * How many of a file's nearest importers are asked. A mistake that only a further one reveals is reported at
- * its call.
- */
-const MAX_IMPORTERS = 10;
-
 function mistakesSeenByImporters(file: string, scope: ProjectScope): SettingMistake[] {
   const importers: string[] = [];
   reachableFrom([file], (reached) => {
     if (reached !== file) importers.push(reached);
-    return importers.length < MAX_IMPORTERS ? importersOf(reached, scope.root) : [];
+    return importers.length < MAX_SETTINGS_IMPORTERS ? importersOf(reached, scope.root) : [];
   });
   return importers
-    .slice(0, MAX_IMPORTERS)
+    .slice(0, MAX_SETTINGS_IMPORTERS)
     .flatMap((importer) => {
       const module = loadModule(importer, scope.parser);
       return (module && withinStack(() => contractOf(module, scope)?.settingMistakes)) ?? [];

@@ -3,6 +3,7 @@
  * changes.
  */
 import { onceByKey } from '../../../support/memoize.js';
+import { MAX_STEPS_TO_REFINE } from '../../coverage-limits.js';
 import type { Check, Report } from '../../checks/check.js';
 import type { FindingKind, KindAndDetail } from '../../checks/finding-kind.js';
 import { userSite } from '../../checks/queries/places.js';
@@ -166,11 +167,6 @@ export function sharedRun(module: IrModule, text: string, environment: Environme
   known.contract ??= contractFrom(run);
   return run;
 }
-
-/**
- * A file whose client was inferred is run again for the exact one only if it has taken fewer steps than this.
- */
-const MAX_STEPS_TO_REFINE = 10_000;
 
 const hasTransaction = ({ operations }: Run): boolean => [...operations.values()].some(isOfTransaction);
 

@@ -1,5 +1,5 @@
 /* Why a transaction was not checked, and what helps. */
-import { MAX_FILE_BYTES } from '../../../analysis/project/file-system.js';
+import { MAX_FILE_BYTES } from '../../../analysis/coverage-limits.js';
 import { importPathOf, packageNameOf } from '../../../analysis/project/installed/installed-paths.js';
 import type { Obstacle, UnreadableFile } from '../../../analysis/project/installed/installed-wrappers.js';
 import type { Target } from '../../../analysis/project/resolution/resolver.js';

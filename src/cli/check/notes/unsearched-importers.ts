@@ -1,7 +1,8 @@
 /* Tells where the search for injected publishers has reached its limit. */
 import { dirname } from 'node:path';
+import { MAX_SEARCHED_FILES } from '../../../analysis/coverage-limits.js';
 import { packageFolderOf } from '../../../analysis/project/resolution/manifest.js';
-import { MAX_SEARCHED_FILES, unsearchedImportersOf } from '../../../analysis/selection/search-limit.js';
+import { unsearchedImportersOf } from '../../../analysis/selection/search-limit.js';
 import { appendTo } from '../../../support/multimap.js';
 import { relativePath } from '../../../support/relative-path.js';
 import type { Place } from '../place.js';
