@@ -1,6 +1,10 @@
 // Runs the runners on three brokers while leaders move and brokers fail, and lets Apache's Java consumer say
 // what was committed.
 //
+// It first moves the partition leaders six times. It then kills a leader, kills the coordinator and shuts
+// down the next coordinator. After each part, it fails if a record is lost or duplicated, an aborted one is
+// committed, a call is committed in part, or a process does not exit.
+//
 //   --runners FOLDER   test the files FOLDER/CLIENT/transaction-runner.ts, such as edited runners
 
 import { execFile } from 'node:child_process';

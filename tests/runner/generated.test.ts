@@ -1,6 +1,10 @@
 // Seeded property tests of the kafkajs runner on the real producer, and of the core that all runners share.
 // SEED and RUNS choose other cases. RUNNER names a printed kafkajs runner to test in place of the current
 // one.
+//
+// They generate records, partitioners, wrappers, faults, deadlines and overlapping calls. Every call must
+// settle. If it commits, each record must be there once; if it aborts, none; and if it is in doubt, all or
+// none.
 
 import path from 'node:path';
 import { pathToFileURL } from 'node:url';

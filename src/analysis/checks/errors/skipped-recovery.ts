@@ -3,7 +3,8 @@
  *
  * Reports a function that recovers from some failures, but that an unknown error can leave with its producer
  * in use. The two paths may differ by a test of the error, by the operation that failed, or by a missing
- * `await` that bypasses the `catch`.
+ * `await` that bypasses the `catch`. In `try { return tx.commit() }`, the bypassed `catch` is executed once,
+ * to see whether it would have recovered.
  *
  * A function that replaces its producer shows that the recovery is its job, so its callers need not be known.
  * One that only closes the producer or exits for the errors that it lists is reported only when another

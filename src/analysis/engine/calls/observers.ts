@@ -6,6 +6,9 @@
  *   try { await transact(record); } catch (error) { events.emit('warning', error); }
  *
  * Whatever is not understood counts as observed.
+ *
+ * Listeners are found through the emitter's references in the IR (project/references.ts), because the engine
+ * may never run the code that adds them.
  */
 import { oncePer } from '../../../support/memoize.js';
 import { isWithin, type Site } from '../../domain/sites.js';

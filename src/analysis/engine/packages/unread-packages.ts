@@ -2,6 +2,8 @@
  * Notices that an installed wrapper was not understood, from what executing it gives. No helper is known by
  * its name here. The file is then analysed again with the whole package as unknown code (see run-checks.ts),
  * and `check` names the package.
+ *
+ * For example, an import must have a value, and `__decorate(…, Bus.prototype, 'send')` must replace `send`.
  */
 import { mentionsProducer } from '../../../clients/looks-like-kafka.js';
 import { oncePer } from '../../../support/memoize.js';

@@ -1,6 +1,9 @@
 /*
  * Runs a loop over a constant table row by row. Each iteration, called a round, keeps its own states and has
  * its own sites, so that `CODES.map((code) => ({ code }))` gives a separate object for each code.
+ *
+ * Beyond the limit on rows, a flagged unknown value stands for the table. The limit is reported only if an
+ * error is tested against that value.
  */
 import { MAX_ROWS } from '../../coverage-limits.js';
 import { isTracked } from '../../domain/reachability.js';

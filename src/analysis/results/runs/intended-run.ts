@@ -2,6 +2,8 @@
  * A test that is never true can hide one of the three main mistakes: correcting it would start a resend, for
  * example. A module with such a test therefore runs a second time, as its author meant it. That run adds the
  * main mistakes, and says what the branch behind each test would do.
+ *
+ * The run is repeated once if it reaches a further such test.
  */
 import type { Report } from '../../checks/check.js';
 import { deadBranches, type DeadBranch } from '../../checks/queries/dead-branches.js';

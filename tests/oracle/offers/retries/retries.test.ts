@@ -1,3 +1,7 @@
+// Generates the mistakes that have an autofix, for each client. It also checks that fixed TypeScript compiles
+// under `strict` and `noUnusedLocals`, and that an effect planted in a retry, such as a metric, either
+// survives the autofix or prevents it.
+
 import { createPatch } from 'diff';
 import { expect, it } from 'vitest';
 import { IS_EXHAUSTIVE } from '../../../harness/thoroughness.js';

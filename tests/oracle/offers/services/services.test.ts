@@ -1,3 +1,6 @@
+// Runs whole kafkajs services before and after each fix. The scenarios have bad input, lost responses, an
+// outage, a rebalance, fencing, overlapping calls and a shutdown. It compares the committed records, each
+// caller's result, exits and open connections.
 // SEED and RUNS choose other services.
 
 import { inspect } from 'node:util';

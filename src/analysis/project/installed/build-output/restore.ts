@@ -2,6 +2,9 @@
  * Undoes what a compiler does to a source file, for targets from ES2016 on. The rest of the analysis then
  * sees the syntax that the author wrote. Only the tree changes, so each position is still one in the
  * installed file.
+ *
+ * For example, `__awaiter` becomes `async` again. Other helpers, such as those that define a namespace's
+ * getters, are executed.
  */
 import { basename } from 'node:path';
 import type { TSESTree } from '../../../../support/syntax/estree.js';
