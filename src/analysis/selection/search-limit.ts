@@ -44,5 +44,5 @@ const excludedAmong = oncePer((sources: readonly string[], root: string): Readon
 export const isBeyondSearchLimit = (file: string, root: string): boolean =>
   excludedAmong(sourcesNear(file, root), root).has(file);
 
-/** The files that the limit has kept out of the search for a file's dependencies. `check` has a note for them. */
+/** The files that the limit has kept out of the search for a file's dependencies. `check` notes them. */
 export const unsearchedImportersOf = perProject(() => new Set<string>());

@@ -87,8 +87,9 @@ function seemsToName(
   const isNamed =
     spellsPath || specifier === packageName || names.some((name) => mentions(declaredExportsOf(file), name));
   if (!isNamed || file === place.file) return false;
-  if (splitSpecifier(specifier)?.name !== (packageName ?? '') && !areInRelatedPackages(place.file, file))
+  if (splitSpecifier(specifier)?.name !== (packageName ?? '') && !areInRelatedPackages(place.file, file)) {
     return false;
+  }
   if (spellsPath && afterAlias !== undefined && isMissing(target)) return true;
   const code = withoutComments(place.source.text);
   return functions.some((name) => mayCall(code, name));
