@@ -29,7 +29,7 @@ export interface Session {
   /** A branch on the progress of the work could not be decided, so that this path may not be a real one. */
   readonly doubt: Doubt | undefined;
   readonly isClosed: boolean;
-  /** An owner such as NestJS's `ClientKafka` creates a new producer at the `connect()` after its `close()`. */
+  /** An owner such as NestJS's `ClientKafka` creates a new producer on `close()` and `connect()`. */
   readonly renewal?: 'due' | 'done' | undefined;
   /**
    * The set-up stage of a producer that was created on this path, before its first transaction; undefined if

@@ -110,9 +110,9 @@ describe('a promise as a busy flag', () => {
     const state = { running: null };
     let running;
     async function relay() {
-      const messages = await readRows();
+      let messages;
+      try { messages = await readRows(); } catch (error) { console.warn('no rows'); throw error; }
       try { ${HERE} ${transaction()} } catch { process.exit(1); }
-      try { JSON.parse(messages[0]); } finally { console.log('done'); }
     }
     setInterval(() => { ${tick} }, 500);`;
   const run = (flag: string, method = 'finally'): string =>
