@@ -50,7 +50,7 @@ export const VARIANTS: readonly Variant[] = [...servicesIn('services'), ...LARGE
   },
 );
 
-function writeVariant({ folder, service, slip }: Variant, parent: string): void {
+export function writeVariant({ folder, service, slip }: Variant, parent: string): void {
   cpSync(sourcesOf(service), path.join(parent, folder), { recursive: true });
   if (!slip) return;
   const file = path.join(parent, folder, slip.file);

@@ -36,12 +36,15 @@ export class Coverage {
   readonly routineBranches = new Set<Location>();
   /** The entry points that a timer or a scheduler calls, whatever else calls them too. */
   readonly scheduled = new Set<IrFunction>();
+  /** The entry points that were left out because they can do no harm. */
+  readonly harmless = new Set<IrFunction>();
   #current: IrFunction;
 
   /** @param isSkipped - Whether to leave out the entry point of the function at a location. */
   constructor(
     private readonly main: IrFunction,
     private readonly isSkipped?: (at: Location) => boolean,
+    private readonly isNeeded?: (fn: IrFunction, isRegistered: boolean) => boolean,
   ) {
     this.#current = main;
   }
@@ -49,6 +52,13 @@ export class Coverage {
   /** The function of the entry point that is running. */
   get current(): IrFunction {
     return this.#current;
+  }
+
+  /** Whether a caller's entry point is left out because it can do no harm. */
+  skipsAsHarmless(fn: IrFunction, isRegistered: boolean): boolean {
+    const isHarmless = fn.at.file === this.main.at.file && this.isNeeded?.(fn, isRegistered) === false;
+    if (isHarmless) this.harmless.add(fn);
+    return isHarmless;
   }
 
   /** Starts an entry point. False if it is skipped. */

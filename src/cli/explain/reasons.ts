@@ -56,7 +56,7 @@ export const REASONS: Readonly<Record<StopReason, (callee: string | undefined) =
   lock: () => 'this may be a lock, a queue or a busy flag',
   'lock-name': (callee) => `${callee ?? 'this'} may take a lock, judging only by names`,
   'several-producers': () => 'each call may get another of several producers',
-  'duplicate-test': 'this test may find out whether the records were written',
+  'duplicate-test': () => 'this test may find out whether the records were written',
   heartbeat: () => 'a success is followed by the same records too, so this counts as a heartbeat',
   rewind: () => 'this may move the consumer, or keep it from delivering the wrong record',
   'dead-letter': () => 'this send counts as a dead letter for the failed record',

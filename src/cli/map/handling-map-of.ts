@@ -1,6 +1,6 @@
 import { resolve } from 'node:path';
 import type { TSESLint } from '@typescript-eslint/utils';
-import { analyse, isFileSkipped, usesTypes, type FileContext } from '../../analysis/index.js';
+import { analyse, skipReasonOf, usesTypes, type FileContext } from '../../analysis/index.js';
 import type { Position } from '../../analysis/timeline-result.js';
 import { realPathOf } from '../../analysis/project/file-system.js';
 import { hasClientDependency } from '../../analysis/project/resolution/packages.js';
@@ -22,9 +22,11 @@ export function handlingMapOf(sourceCode: Readonly<TSESLint.SourceCode>, context
   const placeAt = ({ file, line, column }: Position): Place =>
     file === undefined ? { line, column } : { file: nameOf(file), line, column };
 
-  const analysis = isFileSkipped(sourceCode, context)
-    ? undefined
-    : analyse(sourceCode, context, { types: usesTypes(context), timelines: true });
+  const skipped = skipReasonOf(sourceCode, context);
+  const analysis =
+    skipped && skipped !== 'harmless-caller'
+      ? undefined
+      : analyse(sourceCode, context, { types: usesTypes(context), timelines: true });
   const { transactions = [], limits: whileRecording = [] } = analysis?.timelines ?? {};
   const reached = [...(analysis?.limits ?? []), ...whileRecording].map((limit) =>
     mapLimitOf(limit, realFile, nameOf),

@@ -324,9 +324,13 @@ export class EntryPoints {
   #enter(entry: Entry): void {
     const { m } = this;
     const fn = this.#functionOf(entry);
-    if (!fn || !m.coverage.begin(fn)) return;
+    if (!fn) return;
     const site = entry.at ? new Site(entry.at).child(fn, fn.at) : new Site(fn.at);
     const isNew = fn.kind === 'constructor' || this.#isClass(new State(m.shared), entry.callee);
+    // A constructor, and a function that receives a dependency, set up the other entry points.
+    const isSetUp = isNew || entry.args !== undefined;
+    if ((!isSetUp && m.coverage.skipsAsHarmless(fn, entry.kind !== 'exported')) || !m.coverage.begin(fn))
+      return;
     if (entry.receiver) this.#openReceiver(entry.receiver, fn);
     m.entry = entry;
     this.#withFuel(() => {

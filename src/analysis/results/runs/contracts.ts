@@ -17,9 +17,12 @@ import { loadModule } from '../../project/parse.js';
 import type { Project } from '../../selection/project.js';
 import { rollsBack } from '../../selection/relevance.js';
 import { dependenciesOf, isCandidate } from '../../selection/roots.js';
-import { isInProject, perScope, type ProjectScope, type Scope } from '../../selection/scope.js';
+import { isInProject, perScope, type ProjectScope, type Scope, type Subject } from '../../selection/scope.js';
 import { withinStack } from '../../../support/syntax/within-stack.js';
 import { reachability } from '../../../support/work-list.js';
+import { demandOf } from '../callers/demand.js';
+import { Publishers } from '../callers/publishers.js';
+import { obligationsIn, type Obligations } from '../callers/obligations.js';
 import { runChecks, type Environment, type Run } from './run-checks.js';
 import { routerTestIn, wiringOf } from './wiring.js';
 
@@ -30,6 +33,8 @@ export type SettingMistake = KindAndDetail<'invalid-producer'> &
 /** What a file has settled by itself, in terms that hold for every caller. */
 interface Contract {
   readonly hasTransaction: boolean;
+  /** What it leaves to its callers. */
+  readonly obligations: Obligations;
   /** The offsets of its calls that begin a transaction, perhaps through an adapter, which it also ends. */
   readonly transactions: ReadonlySet<number>;
   /** The mistakes that it reports, or that one of its own imports does. */
@@ -77,6 +82,7 @@ function contractFrom(run: Run): Contract {
   );
   return {
     hasTransaction: hasTransaction(run),
+    obligations: obligationsIn(run),
     transactions: new Set(begins),
     mistakes: new Set(reports.flatMap(keysOf)),
     unknownSettings: new Set(Array.from(run.unknownSettings.keys(), ({ start }) => start)),
@@ -118,6 +124,25 @@ function isRoot(file: string, scope: ProjectScope): boolean {
   return withinStack(() => contractOf(module, scope)?.hasTransaction) ?? true;
 }
 
+export const publishersIn = perScope(
+  (scope): Publishers =>
+    new Publishers(scope, {
+      hasTransaction: (file) => isRoot(file, scope),
+      obligationsOf: (module, isSkipped) =>
+        withinStack(() =>
+          isSkipped
+            ? obligationsIn(runWithContracts(module, { ...scope, isSkipped }))
+            : contractOf(module, scope)?.obligations,
+        ),
+    }),
+);
+
+/** Whether no function of a file can break what its publishers leave to their callers. */
+export function isHarmlessCaller(subject: Subject, scope: ProjectScope): boolean {
+  const demand = demandOf(subject, publishersIn(scope));
+  return demand?.isNeeded !== undefined && demand.hazards.length === 0;
+}
+
 /** A test of whether a file has a Kafka transaction, or depends on one that has. */
 export const reachesRoot = perScope((scope) =>
   reachability(
@@ -151,6 +176,7 @@ const haveSameLocations = ({ locations }: IrModule, { locations: others }: IrMod
  * it may be of an equal module.
  */
 export function sharedRun(module: IrModule, text: string, environment: Environment): Run {
+  const { timelines } = environment;
   const isShared =
     !environment.isSkipped &&
     !environment.wiringFiles &&
@@ -160,7 +186,9 @@ export function sharedRun(module: IrModule, text: string, environment: Environme
   const known = resultsIn(environment)(module.file);
   loadModule(module.file, environment.parser, module);
   const run =
-    known.run && haveSameLocations(known.run.project.linted, module)
+    known.run &&
+    !(timelines && known.run.demand?.isNeeded) &&
+    haveSameLocations(known.run.project.linted, module)
       ? known.run
       : runInProject(module, text, environment);
   known.run = undefined;
@@ -208,10 +236,14 @@ export function runWithContracts(module: IrModule, environment: Environment, ext
 /**
  * The same, and if need be with what its importers hand to it, unless the environment has the wiring already.
  */
-export function runInProject(module: IrModule, text: string, environment: Environment): Run {
+export function runInProject(module: IrModule, text: string, given: Environment): Run {
+  const subject = { file: module.file, text, lower: () => module };
+  // The map shows harmless callers too, and a fix is verified on a function that it may have made harmless.
+  const isFiltered = !given.timelines && !given.isSkipped && isInProject(given);
+  const environment = { ...given, demand: isFiltered ? demandOf(subject, publishersIn(given)) : undefined };
   const first = runWithContracts(module, environment);
   if (environment.wiringFiles || !isInProject(environment) || !needsWiring(first)) return first;
-  const wiringFiles = wiringOf({ file: module.file, text, lower: () => module }, environment);
+  const wiringFiles = wiringOf(subject, environment);
   if (wiringFiles.length === 0) return first;
   const wired = runWithContracts(module, { ...environment, wiringFiles });
   wired.budget.spent += first.budget.spent;

@@ -126,20 +126,10 @@ export const unknownDecorator = (name: string, library: string): Cause => ({
   message: `What \`@${name}\` does with this method's sends is not checked, because '${library}' is not analysed. Make sure that it does not call the method again after an error, or drop the error.`,
 });
 
-/** `target` is the place of the function that the call is spelled like; undefined for a send. */
-export const unfollowedCall = (name: string, target: string | undefined, hasImport = false): Cause => ({
+export const untracedSend = (name: string): Cause => ({
   reason: 'unfollowed-call',
-  message:
-    target === undefined
-      ? `This \`${name}()\` is not checked, because it was not traced to a transaction. Give its receiver the client's transaction type, in TypeScript or JSDoc.`
-      : `This \`${name}()\` seems to run the transaction at ${target}, but was not traced there, so its callback and its error handling are not checked. ${hasImport ? 'Make sure that this code neither drops its error nor repeats it after a failed commit.' : "Import the function, or declare the receiver's class in TypeScript or JSDoc."}`,
+  message: `This \`${name}()\` is not checked, because it was not traced to a transaction. Give its receiver the client's transaction type, in TypeScript or JSDoc.`,
 });
-
-export const STEP_LIMIT: Cause = {
-  reason: 'step-limit',
-  message:
-    'This code leads to a transaction through more code than the analysis follows for one caller, so its error handling is not fully checked. Make sure that it does not repeat the call after an error, and that the function with the transaction replaces its producer or exits.',
-};
 
 /** @param isRecovered - The wrapped function replaces its producer after a failure, or exits. */
 export const unknownWrapper = (isRecovered: boolean): Cause => ({

@@ -1,6 +1,6 @@
 /* Names the transactions that a run could not check. */
 import type { FileLine } from '../../../analysis/explanation.js';
-import { analysisOf } from '../../../analysis/index.js';
+import { analysisOf, concernOfCalls } from '../../../analysis/index.js';
 import { isInstalledFor } from '../../../analysis/project/installed/installed-paths.js';
 import { splitSpecifier } from '../../../analysis/project/resolution/manifest.js';
 import { lineKeyOf, locationKey } from '../../../analysis/results/line-key.js';
@@ -18,6 +18,12 @@ import { SETTINGS_KEY, settingsOf } from '../../../settings.js';
 import type { Operation } from '../../../taxonomy/index.js';
 import { isComponent } from '../../component-file.js';
 import { contextOf, parseSourceFile, type ParsedFile, type SourceFile } from '../../source-file.js';
+import {
+  stepLimitNotes,
+  untracedCallNotes,
+  type CallerNote,
+  type CheckedFiles,
+} from './unchecked-callers.js';
 import { decoratorNotes } from './unchecked-decorators.js';
 import { silentPackageNotes } from './unchecked-packages.js';
 import type { Place } from '../place.js';
@@ -27,8 +33,7 @@ import {
   COMPONENT,
   isMissing,
   lostTransaction,
-  STEP_LIMIT,
-  unfollowedCall,
+  untracedSend,
   UNKNOWN_CALLBACK,
   UNKNOWN_ORIGIN,
   unknownWrapper,
@@ -172,6 +177,36 @@ export class UncheckedTransactions {
     return notes;
   }
 
+  readonly #files: CheckedFiles = { has: (file) => this.#places.has(file), spell: (at) => this.#spell(at) };
+
+  #callerNotes(notes: readonly CallerNote[]): Note[] {
+    return notes.flatMap(({ at, cause }) => this.#note(at, () => cause));
+  }
+
+  #untracedCallNotes(
+    begins: readonly Begin[],
+    followed: ReadonlySet<string>,
+    isUnnoted: (name: string) => boolean,
+  ): Note[] {
+    const sources = new Map(this.#importers.map((place) => [place.file, place]));
+    const all = unfollowedCalls(sources, begins, followed).filter(({ at }) =>
+      isUnnoted(sources.get(at.file)?.name ?? ''),
+    );
+    const harmful = all.flatMap(({ at, name, target }) => {
+      const source = sources.get(at.file)?.source;
+      const concern = target && source && concernOfCalls(name, target.file, contextOf(source));
+      return concern ? { at, concern, callee: { name, at: target } } : [];
+    });
+    const isLinked = (file: string, target: string): boolean => {
+      const place = sources.get(file);
+      return place !== undefined && isLinkedTo(place, target);
+    };
+    return this.#callerNotes([
+      ...all.flatMap(({ at, name, target }) => (target ? [] : { at, cause: untracedSend(name) })),
+      ...untracedCallNotes(harmful, this.#files, isLinked),
+    ]);
+  }
+
   notes(footprints: readonly Footprint[]): Note[] {
     const begins = footprints.flatMap((one) => one.begins);
     const followed = new Set(footprints.flatMap((one) => [...one.followed]));
@@ -194,22 +229,22 @@ export class UncheckedTransactions {
         footprints.flatMap(({ commits }) => commits),
         hasNote,
       ),
-      ...footprints.flatMap(({ unsearched }) => unsearched.flatMap((at) => this.#note(at, () => STEP_LIMIT))),
     ];
+    const cut = footprints.flatMap(({ unsearched }) => unsearched);
+    notes.push(...this.#callerNotes(stepLimitNotes(cut, this.#files)));
     if (begins.length > 0) {
-      const isUnnoted = (name: string): boolean => !notes.some(({ file }) => file === name);
+      const isUnnoted = (name: string): boolean =>
+        !notes.some(({ file }) => file === name) &&
+        !cut.some(({ at }) => this.#places.get(at.file)?.name === name);
       const unnoted = [...this.#places.values()].filter(({ name }) => isUnnoted(name) && !isComponent(name));
       notes.push(...unresolvedImportNotes(unnoted, begins));
-      const sources = new Map(this.#importers.map((place) => [place.file, place]));
-      const calls = unfollowedCalls(sources, begins, followed).flatMap(({ at, name, target }) =>
-        this.#note(at, (place) =>
-          unfollowedCall(name, target && this.#spell(target), target && isLinkedTo(place, target.file)),
-        ),
-      );
-      notes.push(...calls.filter(({ file }) => isUnnoted(file)));
+      notes.push(...this.#untracedCallNotes(begins, followed, isUnnoted));
     }
     notes.push(...this.#decorators, ...unsearchedImporterNotes(this.#importers));
     notes.push(...silentPackageNotes(this.#places, begins, followed, [...unreadable.values(), ...notes]));
-    return [...unreadable.values(), ...new Map(notes.map((note) => [notePlace(note), note])).values()];
+    // The notes on a function's callers share its place, but each asks for another check.
+    const keyOf = (note: Note): string =>
+      notePlace(note) + (note.reason === 'step-limit' ? note.message : '');
+    return [...unreadable.values(), ...new Map(notes.map((note) => [keyOf(note), note])).values()];
   }
 }

@@ -9,6 +9,9 @@ import {
   manifestIn,
   packageFolderOf,
 } from '../../../analysis/project/resolution/manifest.js';
+import { resolveSpecifier } from '../../../analysis/project/resolution/resolver.js';
+import { dependenciesOf } from '../../../analysis/selection/roots.js';
+import { reachableFrom } from '../../../support/work-list.js';
 import { locationKey } from '../../../analysis/results/line-key.js';
 import { isCommonName, isLogLevel } from '../../../analysis/selection/common-names.js';
 import type { Begin } from '../../../analysis/result.js';
@@ -52,7 +55,9 @@ function spellsFile(word: string, file: string): boolean {
   const base = letters(parse(file).name);
   return (
     name.length > 2 &&
-    !/^(?:producer|consumer|client|transaction|console|logger)$/.test(name) &&
+    !/^(?:producer|consumer|client|transaction|console|logger|service|manager|handler|controller|repository|helper|utils?)$/.test(
+      name,
+    ) &&
     (base.endsWith(name) || base === `${name}service`)
   );
 }
@@ -85,13 +90,27 @@ function mayPointTo(text: string, offset: number, target: string): boolean {
   return words.slice(-4).some((word) => /[Bb]us$/.test(word) || spellsFile(word, target));
 }
 
-/** Whether two files are in one package, or in two of which one depends on the other. */
-export function areInRelatedPackages(file: string, other: string): boolean {
+/** Whether a file is in the package of another, or in one that depends on it. */
+function mayUsePackageOf(file: string, other: string): boolean {
   const folderOf = (path: string): string => packageFolderOf(dirname(path), parse(path).root);
-  const dependsOn = (folder: string, dependency: string): boolean =>
-    dependenciesIn(folder).has(String(manifestIn(dependency)?.['name']));
-  const [first, second] = [folderOf(file), folderOf(other)];
-  return first === second || dependsOn(first, second) || dependsOn(second, first);
+  const [user, owner] = [folderOf(file), folderOf(other)];
+  return user === owner || dependenciesIn(user).has(String(manifestIn(owner)?.['name']));
+}
+
+export const areInRelatedPackages = (file: string, other: string): boolean =>
+  mayUsePackageOf(file, other) || mayUsePackageOf(other, file);
+
+/**
+ * Whether a callee that comes from an import may be a function of `target`. It is not if the import is a file
+ * of the project that neither leads there, nor is a registry that `target` imports.
+ */
+function mayProvide(specifier: string | undefined, file: string, target: string, root: string): boolean {
+  const origin = specifier === undefined ? undefined : resolveSpecifier(specifier, file, root);
+  return (
+    origin?.kind !== 'file' ||
+    dependenciesOf(target, root).includes(origin.file) ||
+    reachableFrom([origin.file], (at) => dependenciesOf(at, root)).has(target)
+  );
 }
 
 function declaredName(node: TSESTree.Node): string | undefined {
@@ -137,7 +156,7 @@ export function unfollowedCalls(
   const found: (UnfollowedCall & { readonly isCertain: boolean })[] = [];
   /** A file that is seen to call a function makes its other calls of it on paths that were not explored. */
   const traced = new Set<string>();
-  for (const [file, { source, linted }] of files) {
+  for (const [file, { source, linted, root }] of files) {
     const { text } = source;
     const isCandidate =
       TRANSACTIONAL_SEND.test(text) ||
@@ -162,7 +181,11 @@ export function unfollowedCalls(
       }
       const at = { file, line: node.loc.start.line };
       const { receiver } = calledMethod(node) ?? {};
-      const related = own.filter((target) => areInRelatedPackages(file, target.file));
+      const related = own.filter(
+        (target) =>
+          mayUsePackageOf(file, target.file) &&
+          mayProvide(importedFrom(sourceCode, node), file, target.file, root),
+      );
       const others = related.filter((target) => target.file !== file);
       const named = related.find((target) => pointsTo(sourceCode, node, file, target.file));
       if (receiver && TRANSACTIONAL_SEND.test(`${spelledName(receiver)}.${name}(`)) {

@@ -57,7 +57,7 @@ export class Repetitions {
   readonly #tests: DuplicateTests;
   readonly observer: Observer;
 
-  constructor(private readonly m: Machine) {
+  constructor(m: Machine) {
     this.#tests = new DuplicateTests(m);
     this.observer = {
       tookSide: this.#tests.tookSide,

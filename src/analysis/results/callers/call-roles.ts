@@ -1,0 +1,56 @@
+/* The calls of a module that may run a transaction, through an import or through an injected publisher. */
+import { onceByKey } from '../../../support/memoize.js';
+import type { IrModule } from '../../ir/instructions.js';
+import { providersOfImport } from '../../project/source-files.js';
+import { Access, callRolesOfNames, type CallRoles } from '../../selection/access.js';
+import { isCommonName, isLogLevel } from '../../selection/common-names.js';
+import { injectedNamesIn } from '../../selection/injected-names.js';
+import { importedAccess, reachOf } from '../../selection/reach.js';
+import { injectableNames, recipientFunctionsIn } from '../../selection/recipients.js';
+import { perScope, type ProjectScope } from '../../selection/scope.js';
+
+const injectableBy = perScope((scope) => onceByKey((file: string) => new Set(injectableNames(scope)(file))));
+
+export function callRolesIn(module: IrModule, importers: readonly string[], scope: ProjectScope): CallRoles {
+  const { file, functions, main } = module;
+  const { used, called } = injectedNamesIn(module);
+  // A function that an importer passes may have any name here.
+  const getsFunction = importers.some((importer) =>
+    [...reachOf(importer, scope).passed].some(
+      (passed) =>
+        typeof passed !== 'string' && providersOfImport(passed, importer, scope.root).includes(file),
+    ),
+  );
+  const parameters = new Set(functions.flatMap(({ parameterNames }) => parameterNames));
+  const offered = importers.map(injectableBy(scope));
+  // A function may be passed on without being called, as in `retry(publish)`. Any other value is data then.
+  const isFunction = (name: string): boolean =>
+    !isCommonName(name, file, scope.root) &&
+    importers.some(
+      (importer) =>
+        (reachOf(importer, scope).names.get(name) ?? 0) & Access.Call ||
+        reachOf(importer, scope).passed.has(name),
+    );
+  const isOffered = (name: string): boolean => offered.some((names) => names.has(name));
+  const isInjected = (name: string): boolean =>
+    called.has(name)
+      ? isOffered(name) || (getsFunction && parameters.has(name))
+      : used.has(name) && isOffered(name) && isFunction(name);
+  // The file may itself give a publisher to a service, and call that.
+  const isOfRecipient = (name: string): boolean =>
+    injectableBy(scope)(file).has(name) && !reachOf(file, scope).names.has(name);
+  const names = [...main.names].filter(
+    (name) => !isLogLevel(name) && name !== 'resolve' && name !== 'reject',
+  );
+  const injected = callRolesOfNames(module, names.filter(isInjected));
+  const ofRecipients = callRolesOfNames(
+    module,
+    [...names.filter(isOfRecipient), ...recipientFunctionsIn(module, scope)],
+    'any-owner',
+  );
+  const roles = new Map(importedAccess(scope)(module).calls);
+  for (const [call, role] of [...injected, ...ofRecipients]) {
+    roles.set(call, role | (roles.get(call) ?? 0));
+  }
+  return roles;
+}

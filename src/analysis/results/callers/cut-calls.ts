@@ -1,0 +1,51 @@
+/* What the user has to check where a caller has used up its steps. */
+import { isOfTransaction } from '../../domain/errors.js';
+import { contains, rootOf } from '../../domain/sites.js';
+import type { IrFunction, Location } from '../../ir/instructions.js';
+import type { UncheckedCall } from '../../result.js';
+import type { Run } from '../runs/run-checks.js';
+import type { Hazard } from './hazards.js';
+import { Obligation } from './obligations.js';
+
+/** The named function of the project around a place. */
+const functionAround = ({ project }: Run, at: Location): IrFunction | undefined =>
+  project.moduleOf(at.file)?.functions.findLast((fn) => fn.name !== undefined && contains(fn.at, at));
+
+/** A test of the error that is never true loses no record, so it is not worth a note. */
+const isWorthNoting = ({ kind, obligations }: Hazard): boolean =>
+  kind === 'repeat' || kind === 'wrapper'
+    ? (obligations & Obligation.HandleErrors) !== 0
+    : kind === 'recovery' || kind === 'overlap';
+
+/**
+ * The calls that can do harm, are known to lead to a transaction, and were not followed to their end.
+ *
+ * @param entries - The entry points that were cut.
+ */
+export function cutCallsOf(run: Run, entries: readonly Location[]): UncheckedCall[] {
+  const { demand, coverage, consumers } = run;
+  const sites = [...run.operations.values()].filter(isOfTransaction).map(({ site }) => site);
+  const reaches = [...coverage.entries].map(([{ at }, { calls }]) => ({ at, calls }));
+  const isFinished = (fn: IrFunction): boolean => coverage.entries.has(fn) && !entries.includes(fn.at);
+  return entries.flatMap((entry): UncheckedCall[] => {
+    const reached = sites.find(
+      (site) => rootOf(site).at === entry || site.chain.some(({ at }) => at === entry),
+    );
+    const publisher = reached && functionAround(run, reached.at);
+    if (!demand) return [{ at: entry, concern: 'recovery', callee: publisher }];
+    if (reached && consumers.has(rootOf(reached)))
+      return [{ at: entry, concern: 'offsets', callee: publisher }];
+    const executed = reaches.find(({ at }) => at === entry)?.calls;
+    return demand.hazards.filter(isWorthNoting).flatMap(({ kind, use }) => {
+      const { call, fn } = use;
+      const registers = contains(call.at, entry);
+      if (!registers && !(executed?.has(fn) && (kind === 'recovery' || !isFinished(fn)))) return [];
+      const site = registers ? reached : sites.find(({ chain }) => chain.some(({ at }) => at === call.at));
+      const known = [use, ...demand.layer.callbackUsesOf(use)].flatMap(
+        (inner) => demand.layer.publisherBehind(inner) ?? [],
+      );
+      const callee = known[0] ?? (site && functionAround(run, site.at));
+      return (callee ?? site) ? { at: call.at, concern: kind, callee } : [];
+    });
+  });
+}

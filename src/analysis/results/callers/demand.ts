@@ -1,0 +1,131 @@
+/*
+ * Decides which functions of a caller are executed: those with a hazard, their callers and their callbacks.
+ * The others can add no finding.
+ */
+import { oncePer } from '../../../support/memoize.js';
+import { contains } from '../../domain/sites.js';
+import type { IrFunction, IrModule } from '../../ir/instructions.js';
+import { instructionsOf } from '../../ir/uses.js';
+import { readSource } from '../../project/file-system.js';
+import { mayCall, withoutComments } from '../../project/scan.js';
+import { namesClient } from '../../project/source-files.js';
+import { spellingOf } from '../../project/spelling.js';
+import { callRolesOfNames } from '../../selection/access.js';
+import { relevanceOf } from '../../selection/relevance.js';
+import { isCandidate, reachesCandidate } from '../../selection/roots.js';
+import type { Subject } from '../../selection/scope.js';
+import { surroundingsOf } from '../../selection/surroundings.js';
+import { callRolesIn } from './call-roles.js';
+import { hazardsOf, type Hazard } from './hazards.js';
+import { Layer } from './layers.js';
+import { Obligation, OPEN_ENDED } from './obligations.js';
+import type { Publishers } from './publishers.js';
+import { usesAmong } from './uses.js';
+
+/** Tests turn the filter off, to compare the reports. */
+export const CALLER_FILTER = { isOn: true };
+
+export interface Demand {
+  readonly layer: Layer;
+  readonly hazards: readonly Hazard[];
+  /** Whether to execute an entry point. Without this, all are executed. */
+  readonly isNeeded?: (fn: IrFunction, isRegistered: boolean) => boolean;
+}
+
+/** Code that handles a consumer's records, or has a producer or its settings, has rules of its own. */
+const HAS_OWN_RULES =
+  /\b[eE]ach(?:Message|Batch)|\.(?:consumer?|producer)\(|@(?:Event|Message)Pattern|transactional[._]?[iI]d/;
+const LIFECYCLE_METHODS = ['producer', 'connect', 'initTransactions', 'disconnect', 'close'];
+
+/** Whether a module creates, connects or closes a publisher that it imports. */
+function managesPublisher(layer: Layer): boolean {
+  const { module, publishers, uses } = layer;
+  return instructionsOf(layer.importsPublisher ? module.functions : [], 'call').some((call) => {
+    const [first = '', member] = call.path;
+    const file = layer.providersOf(first).find((provider) => publishers.has(provider));
+    const publisher = file === undefined ? undefined : publishers.moduleOf(file);
+    if (!publisher || call.isThrown || uses.some((use) => use.call === call)) return false;
+    const name = member ? call.path.at(-1) : module.imports.get(first)?.name;
+    return (
+      call.form === 'new' ||
+      name === undefined ||
+      name === 'default' ||
+      relevanceOf(publisher, LIFECYCLE_METHODS).names.has(name)
+    );
+  });
+}
+
+/** Whether an imported base class is a publisher, or may call a method of the module that publishes. */
+function isCalledByBase(layer: Layer, code: string): boolean {
+  const callsOverride = (base: string): boolean =>
+    layer.publishers.has(base) ||
+    layer.uses.some(({ fn }) => fn.name !== undefined && mayCall(readSource(base) ?? '', fn.name));
+  return [...code.matchAll(/\bextends\s+([\w$]+)/g)].some(([, name]) =>
+    layer.providersOf(name).some(callsOverride),
+  );
+}
+
+/** Whether a module may do harm in a way that its calls do not show. */
+function mayHaveOtherHazards(layer: Layer, code: string): boolean {
+  const { operates, hasBoundary, begins, isDatabaseLike } = spellingOf(code);
+  return (
+    (begins && !isDatabaseLike) ||
+    (layer.uses.length === 0 && (layer.allObligations & OPEN_ENDED) !== 0) ||
+    ((operates || hasBoundary) && (layer.allObligations & Obligation.TakePart) !== 0) ||
+    HAS_OWN_RULES.test(code) ||
+    managesPublisher(layer) ||
+    isCalledByBase(layer, code)
+  );
+}
+
+const demandsOf = oncePer((publishers: Publishers) =>
+  oncePer((module: IrModule, text: string): Demand => {
+    const { file, functions } = module;
+    const { scope } = publishers;
+    const { imports, providers, importers } = surroundingsOf(file, text, scope.root);
+    const uses = usesAmong(functions, callRolesIn(module, importers, scope));
+    const sources = [...providers, ...importers].filter((other) => reachesCandidate(other, scope.root));
+    const layer = new Layer(module, uses, sources, publishers);
+    const hazards = hazardsOf(layer);
+    if (
+      hazards.some(({ kind }) => kind === 'recovery') ||
+      namesClient(imports, file, scope.root) ||
+      mayHaveOtherHazards(layer, withoutComments(text))
+    ) {
+      return { layer, hazards };
+    }
+    const callers = relevanceOf(
+      module,
+      [],
+      hazards.map(({ use }) => use.fn),
+    ).functions;
+    // A hazard such as `setInterval(flush)` may register any function.
+    const isNeeded = (fn: IrFunction, isRegistered: boolean): boolean =>
+      callers.has(fn) ||
+      hazards.some(({ use }) => use.passes && (isRegistered || contains(use.call.at, fn.at)));
+    return { layer, hazards, isNeeded };
+  }),
+);
+
+/** Undefined if a file has a transaction itself, or may get one from the settings or the type checker. */
+export function demandOf({ file, text, lower }: Subject, publishers: Publishers): Demand | undefined {
+  const { settings, root } = publishers.scope;
+  const isFiltered = CALLER_FILTER.isOn && !settings.types && settings.modules.length === 0;
+  const isCaller =
+    isFiltered && !isCandidate(file, root) && !spellingOf(withoutComments(text)).identifiesClient;
+  const module = isCaller ? lower() : undefined;
+  return module && demandsOf(publishers)(module, text);
+}
+
+/** The first hazard that a saved file would have if its calls of a name ran a function of `target`. */
+export function hazardOfName(
+  name: string,
+  file: string,
+  target: string,
+  publishers: Publishers,
+): Hazard | undefined {
+  const module = publishers.moduleOf(file);
+  if (!module) return undefined;
+  const uses = usesAmong(module.functions, callRolesOfNames(module, [name], 'any-owner'));
+  return hazardsOf(new Layer(module, uses, [target], publishers)).find(({ kind }) => kind !== 'start-up');
+}

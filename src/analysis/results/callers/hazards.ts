@@ -1,0 +1,82 @@
+/*
+ * Finds, without executing a caller, the calls with which it can break an obligation. A wrong answer would
+ * hide a mistake, so any doubt counts as a hazard.
+ */
+import { lazy } from '../../../support/memoize.js';
+import type { Decorator } from '../../ir/instructions.js';
+import { isReturnedAtOnce } from '../../ir/uses.js';
+import { isNonBlockingMiddleware } from '../../models/frameworks.js';
+import { readSource } from '../../project/file-system.js';
+import { relevanceOf } from '../../selection/relevance.js';
+import { functionsTestingErrors } from './error-tests.js';
+import type { Layer } from './layers.js';
+import { Obligation, OPEN_ENDED } from './obligations.js';
+import { callsParameterOnce, mayBeRepeated, passesToUnknownCode } from './repeats.js';
+import { callsAfter, isLocalCall, isLogging, type Use } from './uses.js';
+
+export type HazardKind = 'repeat' | 'recovery' | 'wrapper' | 'overlap' | 'error-test' | 'start-up';
+
+export interface Hazard {
+  readonly kind: HazardKind;
+  readonly use: Use;
+  readonly obligations: number;
+}
+
+const NAMES_KAFKA_ERROR = /KafkaJS|ERR__|fenc|retriable|abortable|isFatal|TIMED_OUT|_EPOCH/i;
+
+/** Whether a call is of a wrapper in the project that does not retry. */
+function isHarmlessWrapper({ call, name, runs }: Use, layer: Layer): boolean {
+  if (runs) return false;
+  const imported = layer.providersOf(call.path[0]).flatMap((file) => layer.publishers.moduleOf(file) ?? []);
+  const verdicts = [...imported, ...(isLocalCall(call) ? [layer.module] : [])].flatMap((module) =>
+    module.functions.flatMap((fn) => (fn.name === name ? callsParameterOnce(fn, module) : [])),
+  );
+  return verdicts.length > 0 && !verdicts.includes(false);
+}
+
+export function hazardsOf(layer: Layer): Hazard[] {
+  const { module, uses } = layer;
+  const sourcesOf = (name: string | undefined): string[] =>
+    layer.providersOf(name).map((file) => readSource(file) ?? '');
+  const mayClassify = (name: string): boolean => sourcesOf(name).some((text) => NAMES_KAFKA_ERROR.test(text));
+  const testing = lazy(
+    () => relevanceOf(module, [], [...functionsTestingErrors(module, mayClassify)]).functions,
+  );
+  // A decorator of the project wraps its method by assigning the descriptor's `value`.
+  const mayWrap = ({ specifier, name }: Decorator): boolean =>
+    sourcesOf(name).length > 0
+      ? sourcesOf(name).some((text) => /\.value\b|\.(?:apply|call)\(/.test(text))
+      : !isNonBlockingMiddleware(`${specifier}:`);
+  const hasRegisteredClass = module.functions.some(
+    ({ kind, decorators }) => kind === 'constructor' && decorators.some(({ name }) => name !== 'Injectable'),
+  );
+  function kindOf(use: Use, obligations: number): HazardKind | undefined {
+    const { call, block, fn, passes, runs } = use;
+    const seesErrors = (obligations & Obligation.HandleErrors) !== 0;
+    // The file's own code may fail after the commit, and cause a retry too.
+    const mayFail =
+      seesErrors ||
+      passes ||
+      layer.calleesOf(use).some((callee) => callee.module === module) ||
+      callsAfter(use).some((later) => later.path.join() !== call.path.join() && !isLogging(later));
+    if (obligations & OPEN_ENDED) return 'recovery';
+    if (mayFail && mayBeRepeated(use, uses)) return 'repeat';
+    if (passesToUnknownCode(use) && !isHarmlessWrapper(use, layer)) return 'wrapper';
+    if (mayFail && fn.decorators.some(mayWrap)) return 'wrapper';
+    const isInTurn =
+      !passes &&
+      fn.decorators.length === 0 &&
+      !hasRegisteredClass &&
+      (call.isAwaited || isReturnedAtOnce(call, fn));
+    if (obligations & Obligation.Serialise && !isInTurn) return 'overlap';
+    if (seesErrors && (block.handler !== undefined || (runs && !call.isAwaited)) && testing().has(fn))
+      return 'error-test';
+    // A script may publish before it has connected.
+    return runs && fn.depth === 0 && layer.importsPublisher ? 'start-up' : undefined;
+  }
+  return uses.flatMap((use) => {
+    const obligations = layer.obligationsOf(use);
+    const kind = kindOf(use, obligations);
+    return kind ? { kind, use, obligations } : [];
+  });
+}

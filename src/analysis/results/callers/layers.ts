@@ -1,0 +1,141 @@
+/*
+ * Finds what a call leaves to its caller. The publisher's contract has the obligations, and each function in
+ * between can discharge some, as this one does with `HandleErrors`:
+ *
+ *   async function audit(event) { try { await publish(event); } catch (error) { logger.error(error); } }
+ *
+ * Callees are found by name, in the nearest imports. A call of anything else has the obligations of all
+ * publishers that its file can reach.
+ */
+import { onceByKey, oncePer } from '../../../support/memoize.js';
+import { contains } from '../../domain/sites.js';
+import type { IrFunction, IrModule } from '../../ir/instructions.js';
+import { providersOfImport } from '../../project/source-files.js';
+import { importedAccess } from '../../selection/reach.js';
+import { ALL_OBLIGATIONS, combined, Obligation } from './obligations.js';
+import type { Callee, Publishers } from './publishers.js';
+import { hidesErrors, isLocalCall, usesAmong, type Use } from './uses.js';
+
+const layersOf = oncePer((publishers: Publishers) =>
+  oncePer((module: IrModule): Layer => {
+    const uses = usesAmong(module.functions, importedAccess(publishers.scope)(module).calls);
+    return new Layer(module, uses, publishers.importsOf(module.file), publishers);
+  }),
+);
+
+/** A module that calls a publisher, directly or not. */
+export class Layer {
+  /** The obligations of all publishers that it can reach. */
+  readonly allObligations: number;
+  readonly importsPublisher: boolean;
+  /** The obligations of each function. One that is being computed has all, which ends a recursion. */
+  readonly #known = new Map<IrFunction, number>();
+
+  /** @param sources - The files from which it may get a publisher. */
+  constructor(
+    readonly module: IrModule,
+    readonly uses: readonly Use[],
+    private readonly sources: readonly string[],
+    readonly publishers: Publishers,
+  ) {
+    this.allObligations = publishers.obligationsOfFiles(publishers.behind(sources));
+    this.importsPublisher = sources.some((file) => publishers.has(file));
+  }
+
+  /** The project's files that provide an imported name. */
+  providersOf(name = ''): string[] {
+    const imported = this.module.imports.get(name);
+    return imported ? providersOfImport(imported, this.module.file, this.publishers.scope.root) : [];
+  }
+
+  #nearestFunctions(name: string, start: readonly string[]): Callee[] {
+    const { functionsOf, importsOf } = this.publishers;
+    const seen = new Set([this.module.file]);
+    for (let files = start; files.length > 0; files = files.flatMap((file) => importsOf(file))) {
+      files = [...new Set(files)].filter((file) => !seen.has(file));
+      const found = files.flatMap((file) => functionsOf(file).filter(({ fn }) => fn.name === name));
+      if (found.length > 0) return found;
+      for (const file of files) seen.add(file);
+    }
+    return [];
+  }
+
+  readonly #methodsNamed = onceByKey((name: string) => this.#nearestFunctions(name, this.sources));
+
+  /** The functions that a call may run. */
+  readonly calleesOf = oncePer(({ call, name }: Use): Callee[] => {
+    const { module } = this;
+    const [first = '', member] = call.path;
+    const imported = module.imports.get(first);
+    if (imported)
+      return this.#nearestFunctions(member ? name : (imported.name ?? name), this.providersOf(first));
+    const own = isLocalCall(call) ? module.functions.filter((fn) => fn.name === name) : [];
+    return own.length > 0 ? own.map((fn) => ({ module, fn })) : this.#methodsNamed(name);
+  });
+
+  #usesIn({ at }: IrFunction): Use[] {
+    return this.uses.filter(({ call }) => contains(at, call.at));
+  }
+
+  /** The uses in the functions that are written as arguments of a call. */
+  callbackUsesOf({ call, fn }: Use): Use[] {
+    return this.uses.filter((inner) => inner.fn.parent === fn && contains(call.at, inner.call.at));
+  }
+
+  #layerOf(module: IrModule): Layer {
+    return module === this.module ? this : layersOf(this.publishers)(module);
+  }
+
+  obligationsOf(use: Use, known = this.#known): number {
+    const inner = use.runs ? [] : this.callbackUsesOf(use);
+    if (inner.length > 0) return combined(inner.map((other) => this.obligationsOf(other, known)));
+    const callees = use.passes ? [] : this.calleesOf(use);
+    const ofCallee = ({ module, fn }: Callee): number => {
+      if (this.publishers.has(module.file)) return this.publishers.obligationsOfFunction(fn, module);
+      return module === this.module
+        ? this.#leftBy(fn, known)
+        : this.#layerOf(module).#leftToImporters(fn, known);
+    };
+    return callees.length > 0 ? combined(callees.map(ofCallee)) : this.allObligations;
+  }
+
+  #leftBy(fn: IrFunction, known: Map<IrFunction, number>): number {
+    if (!known.has(fn)) {
+      known.set(fn, this.allObligations);
+      const left = this.#usesIn(fn).map(
+        (use) =>
+          this.obligationsOf(use, known) & ~(hidesErrors(use, this.module) ? Obligation.HandleErrors : 0),
+      );
+      if (left.length > 0) known.set(fn, combined(left));
+    }
+    return known.get(fn) ?? this.allObligations;
+  }
+
+  /** A publisher's direct caller may lock, recover or supply the sends. Its own run shows that. */
+  #leftToImporters(fn: IrFunction, known: Map<IrFunction, number>): number {
+    const inherited = this.#leftBy(fn, known);
+    const mayDischarge = (inherited & ~Obligation.HandleErrors) !== 0 && this.importsPublisher;
+    const own = mayDischarge ? this.publishers.contracts.obligationsOf(this.module) : undefined;
+    return inherited & (own?.get(fn.at.start) ?? ALL_OBLIGATIONS);
+  }
+
+  /**
+   * The publisher's function to which a call is known to lead. Each call on the way must be of the only
+   * function of its name in the caller's file or direct imports.
+   */
+  publisherBehind(use: Use, visited = new Set<IrFunction>()): IrFunction | undefined {
+    const { path } = use.call;
+    const [callee, other] = path.length <= (path[0] === 'this' ? 3 : 2) ? this.calleesOf(use) : [];
+    if (!callee || other || visited.has(callee.fn)) return undefined;
+    const { module, fn } = callee;
+    if (module !== this.module && !this.publishers.importsOf(this.module.file).includes(module.file))
+      return undefined;
+    if (this.publishers.has(module.file)) return fn;
+    const layer = this.#layerOf(module);
+    for (const inner of layer.#usesIn(fn)) {
+      const found = layer.publisherBehind(inner, visited.add(fn));
+      if (found) return found;
+    }
+    return undefined;
+  }
+}

@@ -1,0 +1,78 @@
+/* The files with a transaction, and what their functions leave to callers. */
+import { onceByKey, oncePer } from '../../../support/memoize.js';
+import { reachableFrom } from '../../../support/work-list.js';
+import { contains } from '../../domain/sites.js';
+import type { IrFunction, IrModule, Location } from '../../ir/instructions.js';
+import { loadModule } from '../../project/parse.js';
+import { isOwnPath } from '../../project/resolution/packages.js';
+import { importedAccess, reachOf } from '../../selection/reach.js';
+import { dependenciesOf, reachesCandidate } from '../../selection/roots.js';
+import type { ProjectScope } from '../../selection/scope.js';
+import { ALL_OBLIGATIONS, combined, type Obligations } from './obligations.js';
+
+/** What only executing a module can tell. */
+export interface Contracts {
+  readonly hasTransaction: (file: string) => boolean;
+  /** With `isSkipped`, this takes another run. Undefined if the module cannot be analysed. */
+  readonly obligationsOf: (
+    module: IrModule,
+    isSkipped?: (at: Location) => boolean,
+  ) => Obligations | undefined;
+}
+
+export interface Callee {
+  readonly module: IrModule;
+  readonly fn: IrFunction;
+}
+
+export class Publishers {
+  constructor(
+    readonly scope: ProjectScope,
+    readonly contracts: Contracts,
+  ) {}
+
+  readonly has = onceByKey((file: string): boolean => this.contracts.hasTransaction(file));
+
+  /** The imports of a file that may lead to a publisher. */
+  readonly importsOf = onceByKey((file: string): string[] =>
+    dependenciesOf(file, this.scope.root).filter((other) => reachesCandidate(other, this.scope.root)),
+  );
+
+  /** The publishers among some files and all that they import. */
+  behind(files: readonly string[]): string[] {
+    return [...reachableFrom(files, this.importsOf)].filter((file) => this.has(file));
+  }
+
+  /** Undefined for an installed package, which has no contract. */
+  moduleOf(file: string): IrModule | undefined {
+    return isOwnPath(file, this.scope.root) ? loadModule(file, this.scope.parser) : undefined;
+  }
+
+  /** The functions of a file that may run a transaction. */
+  readonly functionsOf = onceByKey((file: string): Callee[] => {
+    const module = reachOf(file, this.scope).transacts ? this.moduleOf(file) : undefined;
+    return module ? importedAccess(this.scope)(module).functions.map((fn) => ({ module, fn })) : [];
+  });
+
+  /** The obligations that any function of some publishers leaves. */
+  obligationsOfFiles(files: readonly string[]): number {
+    const ofFile = (file: string): number => {
+      const module = this.moduleOf(file);
+      const byEntry = module && this.contracts.obligationsOf(module);
+      return byEntry?.size ? combined(byEntry.values()) : ALL_OBLIGATIONS;
+    };
+    return files.length === 0 ? ALL_OBLIGATIONS : combined(files.map(ofFile));
+  }
+
+  /** A method that only ran through another one is run alone, since that other one may lock or recover. */
+  readonly obligationsOfFunction = oncePer((fn: IrFunction, module: IrModule): number => {
+    const byEntry = this.contracts.obligationsOf(module);
+    if (!byEntry) return ALL_OBLIGATIONS;
+    const isOtherEntry = (at: Location): boolean => byEntry.has(at.start) && !contains(at, fn.at);
+    return (
+      byEntry.get(fn.at.start) ??
+      this.contracts.obligationsOf(module, isOtherEntry)?.get(fn.at.start) ??
+      this.obligationsOfFiles([module.file])
+    );
+  });
+}

@@ -1,0 +1,75 @@
+/* Decides from the control flow alone whether a call may be made again after a failure. */
+import { oncePer } from '../../../support/memoize.js';
+import { reachableFrom } from '../../../support/work-list.js';
+import { contains } from '../../domain/sites.js';
+import type { Block, Call, IrFunction, IrModule } from '../../ir/instructions.js';
+import { getsElement, instructionsOf, isInspected, isReturnedAtOnce } from '../../ir/uses.js';
+import { callRolesOfNames } from '../../selection/access.js';
+import { keyName } from '../../selection/flow.js';
+import { calleeNameOf, callsAfter, callsIn, isLocalCall, successorsOf, usesAmong, type Use } from './uses.js';
+
+/** The built-ins, routers, schedulers and tracers that do not call a function again because it has failed. */
+const CALLS_ONCE =
+  /^(?:Promise|then|finally|all|allSettled|map|flatMap|forEach|bind|stringify|nextTick|get|post|put|patch|delete|use|route|register|scheduleJob|Worker|startActiveSpan)$/;
+
+/** Whether a call gives a transacting function to code that may retry it, or run it for a consumer. */
+export function passesToUnknownCode({ call, fn, passes, runs, name }: Use): boolean {
+  if (!passes || runs) return passes;
+  // A consumer emits its records as 'data'.
+  if (name === 'on' || name === 'once')
+    return /^(?:data|message)$/.test(keyName(call.args[0]?.value) ?? 'data');
+  // An undeclared function, such as `describe`, is unknown code, which is assumed not to retry.
+  const isGlobal =
+    call.path.length === 1 && instructionsOf([fn], 'global').some((code) => code.name === name);
+  return name === 'setInterval' || !(isGlobal || CALLS_ONCE.test(name));
+}
+
+/** @param uses - All uses in the module. */
+export function mayBeRepeated(use: Use, uses: readonly Use[]): boolean {
+  const { call, block, fn, name } = use;
+  // The next element of a list is other work.
+  const withSameWork = (from: Block): Block[] =>
+    from.terminator.op === 'next' && getsElement(call, from.terminator, fn)
+      ? [from.terminator.done]
+      : successorsOf(from);
+  const later = callsAfter(use, withSameWork);
+  const afterSuccess = callsAfter(use, (from) => withSameWork(from).filter((next) => next !== from.handler));
+  // A later statement may fail too, after the commit has succeeded.
+  const handlers = [...reachableFrom([block], withSameWork)].flatMap(({ handler }) => handler ?? []);
+  const afterFailure = callsIn(reachableFrom(handlers, withSameWork));
+  const useOf = (other: Call): Use | undefined => uses.find((known) => known.call === other);
+  // Two functions of this file, or a callback, may well do the same work under different names.
+  const isOwn = (other: Use): boolean =>
+    other.passes || (isLocalCall(other.call) && uses.some((known) => known.fn.name === other.name));
+  const isAlike = (other: Use | undefined): boolean =>
+    other !== undefined && (other.name === name || isOwn(other) || isOwn(use));
+  const requeues = (other: Call): boolean =>
+    (block.isInLoop ? /^(?:emit|unshift|push|concat|splice)$/ : /^(?:emit|unshift)$/).test(
+      calleeNameOf(other),
+    );
+  const mayRetry = (other: Call): boolean =>
+    afterSuccess.includes(other) ? isAlike(useOf(other)) : useOf(other) !== undefined || requeues(other);
+  if (afterFailure.some(mayRetry)) return true;
+  // The failure may be in a result, or in a promise that is awaited later.
+  const isStored = !call.isAwaited && !call.isDiscarded && !isReturnedAtOnce(call, fn);
+  if (isStored || isInspected(call, fn))
+    return later.some((other) => isAlike(useOf(other)) || requeues(other));
+  // A loop may test it before the next call, or a function of this file may have recorded it.
+  const mayRecord = uses.some(
+    (known) => known.fn.name === name && (known.block.handler ?? !known.call.isAwaited),
+  );
+  return (
+    (!call.isDiscarded && later.includes(call)) ||
+    (mayRecord && later.some((other) => useOf(other)?.name === name))
+  );
+}
+
+/** Whether a wrapper such as `withSpan(name, task)` calls a parameter, and never again after a failure. */
+export const callsParameterOnce = oncePer((wrapper: IrFunction, module: IrModule): boolean => {
+  const functions = module.functions.filter(({ at }) => contains(wrapper.at, at));
+  const called = instructionsOf(functions, 'call').flatMap(({ path }) =>
+    path.length === 1 && wrapper.parameterNames.includes(path[0]) ? path : [],
+  );
+  const uses = called.length > 0 ? usesAmong(functions, callRolesOfNames(module, called)) : [];
+  return uses.length > 0 && !uses.some((use) => passesToUnknownCode(use) || mayBeRepeated(use, uses));
+});

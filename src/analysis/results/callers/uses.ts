@@ -1,0 +1,89 @@
+/* The calls of a module that may run a transaction, with their places in its control flow. */
+import { reachableFrom } from '../../../support/work-list.js';
+import { looksLikeLogging } from '../../domain/name-guesses.js';
+import { contains } from '../../domain/sites.js';
+import type { Block, Call, IrFunction, IrModule } from '../../ir/instructions.js';
+import { instructionsOf } from '../../ir/uses.js';
+import { CallRole, type CallRoles } from '../../selection/access.js';
+
+export interface Use {
+  readonly call: Call;
+  readonly block: Block;
+  readonly fn: IrFunction;
+  /** The last name of the callee. */
+  readonly name: string;
+  /** The callee may run a transaction by itself. */
+  readonly runs: boolean;
+  /** It gets a function that may run one. */
+  readonly passes: boolean;
+}
+
+export const calleeNameOf = ({ path }: Call): string => path.at(-1) ?? '';
+
+/** Whether a call is spelled `publish()` or `this.publish()`. */
+export const isLocalCall = ({ path }: Call): boolean => path.length === (path[0] === 'this' ? 2 : 1);
+
+export const callsIn = (blocks: Iterable<Block>): Call[] =>
+  [...blocks].flatMap(({ instructions }) => instructions.filter((code) => code.op === 'call'));
+
+export const usesAmong = (functions: readonly IrFunction[], roles: CallRoles): Use[] =>
+  functions.flatMap((fn) =>
+    fn.blocks.flatMap((block) =>
+      callsIn([block]).flatMap((call) => {
+        const role = roles.get(call) ?? 0;
+        const [runs, passes] = [(role & CallRole.Runs) !== 0, (role & CallRole.Passes) !== 0];
+        // The call that applies a decorator has no name. Decorators are judged at their methods.
+        const isDecoration = !runs && call.path.join('') === '' && fn.depth === 0;
+        return role === 0 || isDecoration ? [] : { call, block, fn, name: calleeNameOf(call), runs, passes };
+      }),
+    ),
+  );
+
+/** The blocks that may follow, including the handler. */
+export function successorsOf({ terminator: end, handler }: Block): Block[] {
+  const handlers = handler ? [handler] : [];
+  if (end.op === 'jump' || end.op === 'repeat') return [end.target, ...handlers];
+  if (end.op === 'branch') return [end.yes, end.no, ...handlers];
+  if (end.op === 'next') return [end.body, end.done, ...handlers];
+  return end.op === 'resume' ? [...end.targets, ...handlers] : handlers;
+}
+
+/** The calls that may follow a use in its function. */
+export const callsAfter = ({ call, block }: Use, next = successorsOf): Call[] => [
+  ...callsIn([block]).slice(callsIn([block]).indexOf(call) + 1),
+  ...callsIn(reachableFrom(next(block), next)),
+];
+
+export const isLogging = ({ path, isOperand = false }: Call): boolean => isOperand || looksLikeLogging(path);
+
+/** Whether a block neither throws, assigns a field or an outer variable, nor calls more than a logger. */
+const onlyLogs = ({ instructions, terminator }: Block, { depth }: IrFunction): boolean =>
+  terminator.op !== 'throw' &&
+  instructions.every((code) =>
+    code.op === 'call'
+      ? isLogging(code)
+      : code.op !== 'store' && !(code.op === 'write' && code.variable.depth < depth),
+  );
+
+const returnsNothing = ({ blocks }: IrFunction): boolean =>
+  blocks.every(
+    ({ terminator: end }) =>
+      end.op !== 'return' || (typeof end.value === 'object' && end.value.constant === undefined),
+  );
+
+/** Whether the callers of a function cannot learn that a call in it has failed, because it only logs that. */
+export function hidesErrors({ call, block, fn }: Use, { functions }: IrModule): boolean {
+  if (call.isAwaited) {
+    const handling = [...reachableFrom(block.handler ? [block.handler] : [], successorsOf)];
+    const isQuiet = (next: Block): boolean => next.index <= block.index || onlyLogs(next, fn);
+    return handling.length > 0 && handling.every(isQuiet) && returnsNothing(fn);
+  }
+  const chained = instructionsOf([fn], 'call').find(
+    (other) => other !== call && other.at.start === call.at.start && contains(other.at, call.at),
+  );
+  const handler =
+    chained && calleeNameOf(chained) === 'catch' && functions.find(({ at }) => at === chained.args[0]?.at);
+  return handler
+    ? chained.isDiscarded === true && handler.blocks.every((next) => onlyLogs(next, handler))
+    : false;
+}

@@ -1,0 +1,81 @@
+/* Words the notes on callers that can do harm, and were not fully checked. */
+import type { FileLine } from '../../../analysis/explanation.js';
+import type { Concern, UncheckedCall } from '../../../analysis/result.js';
+import { lineKeyOf } from '../../../analysis/results/line-key.js';
+import { appendTo } from '../../../support/multimap.js';
+import type { Cause } from './unchecked-causes.js';
+
+const NO_REPEAT = 'Make sure that a call is not repeated after a failed commit.';
+
+const CHECKS: Readonly<Record<Concern, string>> = {
+  repeat: NO_REPEAT,
+  wrapper: NO_REPEAT,
+  recovery: 'Make sure that each error leads to a new producer or an exit.',
+  overlap: 'Make sure that two calls cannot overlap.',
+  offsets: 'Make sure that the consumed offsets are sent in the transaction, or that duplicates do no harm.',
+  'error-test': "Make sure that the tests of the error match the client's errors.",
+  'start-up': 'Make sure that the producer is connected first.',
+};
+
+const LIST = new Intl.ListFormat('en-GB');
+
+export interface CallerNote {
+  readonly at: FileLine;
+  readonly cause: Cause;
+}
+
+/** The files of a run of `check`. */
+export interface CheckedFiles {
+  readonly has: (file: string) => boolean;
+  readonly spell: (at: FileLine) => string;
+}
+
+/** Groups the calls of each function that need the same check. The group's note is at that function. */
+function groupsOf<Call extends UncheckedCall>(
+  calls: readonly Call[],
+  files: CheckedFiles,
+): { readonly first: Call; readonly at: FileLine; readonly places: string[] }[] {
+  const groups = new Map<string, Call[]>();
+  for (const call of calls.filter(({ at }) => files.has(at.file))) {
+    appendTo(groups, `${lineKeyOf(call.callee?.at ?? call.at)} ${CHECKS[call.concern]}`, call);
+  }
+  return [...groups.values()].flatMap((group) => {
+    const [first] = group;
+    const places = [...new Set(group.map(({ at }) => files.spell(at)))].sort(
+      new Intl.Collator('en', { numeric: true }).compare,
+    );
+    const shared =
+      places.length > 1 && first?.callee && files.has(first.callee.at.file) ? first.callee.at : undefined;
+    return first ? { first, at: shared ?? first.at, places } : [];
+  });
+}
+
+export const stepLimitNotes = (calls: readonly UncheckedCall[], files: CheckedFiles): CallerNote[] =>
+  groupsOf(calls, files).map(({ first: { callee, concern }, at, places }) => {
+    const target = callee && `the transaction of \`${callee.name ?? ''}()\``;
+    const problem =
+      target === undefined
+        ? 'This code runs more code than the analysis follows, so it is not fully checked.'
+        : places.length === 1
+          ? `This code leads to ${target}, but runs more code than the analysis follows, so it is not fully checked.`
+          : `${places.length} calls that lead to ${target} are not fully checked, because they run more code than the analysis follows: ${LIST.format(places)}.`;
+    return { at, cause: { reason: 'step-limit', message: `${problem} ${CHECKS[concern]}` } };
+  });
+
+/** @param isLinked - Whether an import already connects a call's file with the function's. */
+export const untracedCallNotes = (
+  calls: readonly (UncheckedCall & { readonly callee: { readonly name: string } })[],
+  files: CheckedFiles,
+  isLinked: (file: string, target: string) => boolean,
+): CallerNote[] =>
+  groupsOf(calls, files).map(({ first, at, places }) => {
+    const { callee, concern } = first;
+    const problem =
+      places.length === 1
+        ? `This \`${callee.name}()\` seems to run the transaction at ${files.spell(callee.at)}, but was not traced there, so its callback and its error handling are not checked.`
+        : `${places.length} calls of \`${callee.name}()\` seem to run this transaction, but were not traced here, so they are not checked: ${LIST.format(places)}.`;
+    const help = isLinked(first.at.file, callee.at.file)
+      ? CHECKS[concern]
+      : "Import the function, or declare the receiver's class in TypeScript or JSDoc.";
+    return { at, cause: { reason: 'unfollowed-call', message: `${problem} ${help}` } };
+  });
