@@ -10,7 +10,7 @@ export { subjectOf } from './selection/subject.js';
 export { mayUseRecipient } from './selection/recipients.js';
 export { checkedTypesOf } from './project/type-checker.js';
 export { analyseSource } from './analyse.js';
-export { hazardOfName } from './results/callers/demand.js';
+export { hazardOfUntraced } from './results/callers/demand.js';
 export { wiringCandidatesOf } from './selection/wiring.js';
 export { isHarmlessCaller, publishersIn, reachesRoot } from './results/runs/contracts.js';
 export { stepsOfSearches, wiringOf } from './results/runs/wiring.js';

@@ -2,8 +2,11 @@
  * Resolves a call: to a client, to the settings, to the project's source, to a library model, to a logger, or
  * to unknown code.
  */
+import { looksLikeAssertion } from '../../domain/name-guesses.js';
 import { returning, type Outcome, type State } from '../../domain/state.js';
 import {
+  Flag,
+  hasFlag,
   isFunction,
   isNullish,
   libraryNameOf,
@@ -198,7 +201,21 @@ export function callValue(m: Machine, callee: Value, call: Invocation): Outcome[
   return withoutImpossibleReturns(m, callee, call, outcomes);
 }
 
+/**
+ * Whether a path with an error asserts something else, as in `assertValid(brokers.length > 0)` before a new
+ * producer is made. That is assumed to hold, since a path does not fail twice.
+ */
+const isUnrelatedAssertion = (m: Machine, { state, code, args }: Invocation): boolean =>
+  state.errors.length > 0 &&
+  code?.isDiscarded === true &&
+  !code.isAwaited &&
+  args[0]?.kind === 'term' &&
+  looksLikeAssertion(code.path) &&
+  !hasFlag(args[0], Flag.Counter) &&
+  !receivesTrackedValue(m, { state, args });
+
 function dispatch(m: Machine, callee: Value, call: Invocation): Outcome[] {
+  if (isUnrelatedAssertion(m, call)) return [returning(call.state, m.values.undefined)];
   switch (callee.kind) {
     case 'closure': {
       const execute = call.isNew ? construct : callClosure;

@@ -4,18 +4,11 @@ import { contains, rootOf } from '../../domain/sites.js';
 import type { IrFunction, Location } from '../../ir/instructions.js';
 import type { UncheckedCall } from '../../result.js';
 import type { Run } from '../runs/run-checks.js';
-import type { Hazard } from './hazards.js';
-import { Obligation } from './obligations.js';
+import { isWorthNoting } from './hazards.js';
 
 /** The named function of the project around a place. */
 const functionAround = ({ project }: Run, at: Location): IrFunction | undefined =>
   project.moduleOf(at.file)?.functions.findLast((fn) => fn.name !== undefined && contains(fn.at, at));
-
-/** A test of the error that is never true loses no record, so it is not worth a note. */
-const isWorthNoting = ({ kind, obligations }: Hazard): boolean =>
-  kind === 'repeat' || kind === 'wrapper'
-    ? (obligations & Obligation.HandleErrors) !== 0
-    : kind === 'recovery' || kind === 'overlap';
 
 /**
  * The calls that can do harm, are known to lead to a transaction, and were not followed to their end.

@@ -16,7 +16,7 @@ import { isCandidate, reachesCandidate } from '../../selection/roots.js';
 import type { Subject } from '../../selection/scope.js';
 import { surroundingsOf } from '../../selection/surroundings.js';
 import { callRolesIn } from './call-roles.js';
-import { hazardsOf, type Hazard } from './hazards.js';
+import { hazardsOf, isWorthNoting, type Hazard } from './hazards.js';
 import { Layer } from './layers.js';
 import { Obligation, OPEN_ENDED } from './obligations.js';
 import type { Publishers } from './publishers.js';
@@ -117,15 +117,29 @@ export function demandOf({ file, text, lower }: Subject, publishers: Publishers)
   return module && demandsOf(publishers)(module, text);
 }
 
-/** The first hazard that a saved file would have if its calls of a name ran a function of `target`. */
-export function hazardOfName(
-  name: string,
+/** A call that was not traced, and the file of the function that it is spelled like. */
+export interface UntracedCall {
+  readonly name: string;
+  readonly line: number;
+  readonly target: string;
+}
+
+/** How an untraced call in a saved file could do harm: by itself, or through the function around it. */
+export function hazardOfUntraced(
+  { name, line, target }: UntracedCall,
   file: string,
-  target: string,
   publishers: Publishers,
 ): Hazard | undefined {
   const module = publishers.moduleOf(file);
   if (!module) return undefined;
   const uses = usesAmong(module.functions, callRolesOfNames(module, [name], 'any-owner'));
-  return hazardsOf(new Layer(module, uses, [target], publishers)).find(({ kind }) => kind !== 'start-up');
+  const own = uses.filter((use) => use.name === name && use.call.at.line === line);
+  const callers = relevanceOf(
+    module,
+    [],
+    own.map(({ fn }) => fn),
+  ).names;
+  return hazardsOf(new Layer(module, uses, [target], publishers))
+    .filter(isWorthNoting)
+    .find(({ use }) => callers.has(use.name) || own.some(({ call }) => contains(use.call.at, call.at)));
 }

@@ -80,3 +80,9 @@ export function hazardsOf(layer: Layer): Hazard[] {
     return kind ? { kind, use, obligations } : [];
   });
 }
+
+/** Whether a hazard that was not checked may lose or duplicate records. A dead test of the error does not. */
+export const isWorthNoting = ({ kind, obligations }: Hazard): boolean =>
+  kind === 'repeat' || kind === 'wrapper'
+    ? (obligations & Obligation.HandleErrors) !== 0
+    : kind === 'recovery' || kind === 'overlap';

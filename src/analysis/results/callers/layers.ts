@@ -14,7 +14,7 @@ import { providersOfImport } from '../../project/source-files.js';
 import { importedAccess } from '../../selection/reach.js';
 import { ALL_OBLIGATIONS, combined, Obligation } from './obligations.js';
 import type { Callee, Publishers } from './publishers.js';
-import { hidesErrors, isLocalCall, usesAmong, type Use } from './uses.js';
+import { hidesErrors, isLocalCall, readsResult, usesAmong, type Use } from './uses.js';
 
 const layersOf = oncePer((publishers: Publishers) =>
   oncePer((module: IrModule): Layer => {
@@ -96,7 +96,8 @@ export class Layer {
         ? this.#leftBy(fn, known)
         : this.#layerOf(module).#leftToImporters(fn, known);
     };
-    return callees.length > 0 ? combined(callees.map(ofCallee)) : this.allObligations;
+    const inResult = readsResult(use) ? this.allObligations & Obligation.HandleErrors : 0;
+    return callees.length > 0 ? combined(callees.map(ofCallee)) | inResult : this.allObligations;
   }
 
   #leftBy(fn: IrFunction, known: Map<IrFunction, number>): number {
@@ -130,7 +131,7 @@ export class Layer {
     const { module, fn } = callee;
     if (module !== this.module && !this.publishers.importsOf(this.module.file).includes(module.file))
       return undefined;
-    if (this.publishers.has(module.file)) return fn;
+    if (this.publishers.has(module.file)) return fn.kind === 'constructor' ? undefined : fn;
     const layer = this.#layerOf(module);
     for (const inner of layer.#usesIn(fn)) {
       const found = layer.publisherBehind(inner, visited.add(fn));

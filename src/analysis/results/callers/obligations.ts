@@ -5,6 +5,7 @@ import { GUARDED } from '../../checks/queries/guards.js';
 import { isOfTransaction } from '../../domain/errors.js';
 import { rootOf, type Site } from '../../domain/sites.js';
 import type { IrFunction } from '../../ir/instructions.js';
+import { kindOf } from '../../kafka/api.js';
 import type { Observer } from '../../kafka/events.js';
 import { isLibraryModel } from '../../models/index.js';
 import type { FateRecord } from '../runs/producer-fates.js';
@@ -35,26 +36,39 @@ export const combined = (sets: Iterable<number>): number => [...sets].reduce((al
 export interface OperationContext {
   /** The function of the entry point. */
   readonly entry: IrFunction;
-  /** Some path has passed what may be a lock or a queue. */
+  /** Some path has passed what may be a lock or a queue, or it is reached only after an error. */
   readonly isGuarded: boolean;
+  /** The entry point has connected NestJS's client first, which replaces a producer that was closed. */
+  readonly connectsOwner: boolean;
 }
 
-export const recordContexts = ({ m }: CheckContext, contexts: Map<Site, OperationContext>): Observer => ({
-  operation({ state, site }) {
-    if (contexts.get(site)?.isGuarded) return;
-    const isQueued = m.entry?.kind === 'worker' || site.chain.some(({ at }) => isLibraryModel(at));
-    const isGuarded = isQueued || (state.errors.length === 0 && (state.marks & GUARDED) !== 0);
-    contexts.set(site, { entry: m.coverage.current, isGuarded });
-  },
-});
+export function recordContexts({ m }: CheckContext, contexts: Map<Site, OperationContext>): Observer {
+  const guarded = new Map<Site, boolean>();
+  const connecting = new Set<IrFunction>();
+  return {
+    called({ name, receiver, invocation }) {
+      if (name === 'connect' && kindOf(receiver) === 'context' && invocation.state.isRoutine)
+        connecting.add(m.coverage.current);
+    },
+    operation({ state, site }) {
+      const entry = m.coverage.current;
+      const isQueued = m.entry?.kind === 'worker' || site.chain.some(({ at }) => isLibraryModel(at));
+      if (state.errors.length === 0)
+        guarded.set(site, guarded.get(site) === true || isQueued || (state.marks & GUARDED) !== 0);
+      const isGuarded = guarded.get(site) ?? true;
+      contexts.set(site, { entry, isGuarded, connectsOwner: connecting.has(entry) });
+    },
+  };
+}
 
 const RECOVERIES: readonly Fate[] = ['exits', 'replaced', 'discarded'];
 
-function obligationsAfter({ fate, faults }: FateRecord, { assumptions }: Run): number {
+function obligationsAfter({ fate, faults }: FateRecord, { assumptions, contexts }: Run): number {
   // Callers do not follow the failed abort of another file's transaction.
   if (fate === 'exits' || faults.every(({ call }) => call?.table.operation === 'abort')) return 0;
   // The replacement of a producer of unknown origin, such as a global one, cannot be seen.
-  const isRecovered = RECOVERIES.includes(fate) || (fate === 'closed' && assumptions.size > 0);
+  const isRenewed = assumptions.size > 0 || faults.every(({ site }) => contexts.get(site)?.connectsOwner);
+  const isRecovered = RECOVERIES.includes(fate) || (fate === 'closed' && isRenewed);
   return Obligation.HandleErrors | (isRecovered ? 0 : Obligation.Recover);
 }
 

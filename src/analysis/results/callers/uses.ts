@@ -3,7 +3,7 @@ import { reachableFrom } from '../../../support/work-list.js';
 import { looksLikeLogging } from '../../domain/name-guesses.js';
 import { contains } from '../../domain/sites.js';
 import type { Block, Call, IrFunction, IrModule } from '../../ir/instructions.js';
-import { instructionsOf } from '../../ir/uses.js';
+import { instructionsOf, isPassedOn } from '../../ir/uses.js';
 import { CallRole, type CallRoles } from '../../selection/access.js';
 
 export interface Use {
@@ -65,25 +65,27 @@ const onlyLogs = ({ instructions, terminator }: Block, { depth }: IrFunction): b
       : code.op !== 'store' && !(code.op === 'write' && code.variable.depth < depth),
   );
 
-const returnsNothing = ({ blocks }: IrFunction): boolean =>
-  blocks.every(
-    ({ terminator: end }) =>
-      end.op !== 'return' || (typeof end.value === 'object' && end.value.constant === undefined),
+/** Whether a call's result is kept or tested. It may then tell of a failure that the callee has caught. */
+export const readsResult = ({ call, fn }: Use): boolean =>
+  !call.isDiscarded && (!isPassedOn(call, fn) || chainedTo(call, fn)?.path.at(-1) === 'then');
+
+/** The call of `then` or `catch` on a call's result. */
+const chainedTo = (call: Call, fn: IrFunction): Call | undefined =>
+  instructionsOf([fn], 'call').find(
+    (other) => other !== call && other.at.start === call.at.start && contains(other.at, call.at),
   );
 
-/** Whether the callers of a function cannot learn that a call in it has failed, because it only logs that. */
+/** Whether a function only logs the errors of a call, so that nothing but its result can tell of them. */
 export function hidesErrors({ call, block, fn }: Use, { functions }: IrModule): boolean {
   if (call.isAwaited) {
     const handling = [...reachableFrom(block.handler ? [block.handler] : [], successorsOf)];
     const isQuiet = (next: Block): boolean => next.index <= block.index || onlyLogs(next, fn);
-    return handling.length > 0 && handling.every(isQuiet) && returnsNothing(fn);
+    return handling.length > 0 && handling.every(isQuiet);
   }
-  const chained = instructionsOf([fn], 'call').find(
-    (other) => other !== call && other.at.start === call.at.start && contains(other.at, call.at),
-  );
+  const chained = chainedTo(call, fn);
   const handler =
     chained && calleeNameOf(chained) === 'catch' && functions.find(({ at }) => at === chained.args[0]?.at);
   return handler
-    ? chained.isDiscarded === true && handler.blocks.every((next) => onlyLogs(next, handler))
+    ? handler.blocks.every((next) => onlyLogs(next, handler)) && chainedTo(chained, fn) === undefined
     : false;
 }

@@ -17,7 +17,14 @@ const CHECKS: Readonly<Record<Concern, string>> = {
   'start-up': 'Make sure that the producer is connected first.',
 };
 
-const LIST = new Intl.ListFormat('en-GB');
+const MAX_LISTED = 10;
+
+const listed = (places: readonly string[]): string =>
+  new Intl.ListFormat('en-GB').format(
+    places.length > MAX_LISTED
+      ? [...places.slice(0, MAX_LISTED), `${places.length - MAX_LISTED} more`]
+      : places,
+  );
 
 export interface CallerNote {
   readonly at: FileLine;
@@ -58,7 +65,7 @@ export const stepLimitNotes = (calls: readonly UncheckedCall[], files: CheckedFi
         ? 'This code runs more code than the analysis follows, so it is not fully checked.'
         : places.length === 1
           ? `This code leads to ${target}, but runs more code than the analysis follows, so it is not fully checked.`
-          : `${places.length} calls that lead to ${target} are not fully checked, because they run more code than the analysis follows: ${LIST.format(places)}.`;
+          : `${places.length} calls that lead to ${target} are not fully checked, because they run more code than the analysis follows: ${listed(places)}.`;
     return { at, cause: { reason: 'step-limit', message: `${problem} ${CHECKS[concern]}` } };
   });
 
@@ -73,7 +80,7 @@ export const untracedCallNotes = (
     const problem =
       places.length === 1
         ? `This \`${callee.name}()\` seems to run the transaction at ${files.spell(callee.at)}, but was not traced there, so its callback and its error handling are not checked.`
-        : `${places.length} calls of \`${callee.name}()\` seem to run this transaction, but were not traced here, so they are not checked: ${LIST.format(places)}.`;
+        : `${places.length} calls of \`${callee.name}()\` seem to run this transaction, but were not traced here, so they are not checked: ${listed(places)}.`;
     const help = isLinked(first.at.file, callee.at.file)
       ? CHECKS[concern]
       : "Import the function, or declare the receiver's class in TypeScript or JSDoc.";

@@ -1,6 +1,6 @@
 /* Names the transactions that a run could not check. */
 import type { FileLine } from '../../../analysis/explanation.js';
-import { analysisOf, concernOfCalls } from '../../../analysis/index.js';
+import { analysisOf, concernOfUntraced } from '../../../analysis/index.js';
 import { isInstalledFor } from '../../../analysis/project/installed/installed-paths.js';
 import { splitSpecifier } from '../../../analysis/project/resolution/manifest.js';
 import { lineKeyOf, locationKey } from '../../../analysis/results/line-key.js';
@@ -194,7 +194,10 @@ export class UncheckedTransactions {
     );
     const harmful = all.flatMap(({ at, name, target }) => {
       const source = sources.get(at.file)?.source;
-      const concern = target && source && concernOfCalls(name, target.file, contextOf(source));
+      const concern =
+        target &&
+        source &&
+        concernOfUntraced({ name, line: at.line, target: target.file }, contextOf(source));
       return concern ? { at, concern, callee: { name, at: target } } : [];
     });
     const isLinked = (file: string, target: string): boolean => {
