@@ -1,14 +1,19 @@
 /* What the user has to check where a caller has used up its steps. */
 import { isOfTransaction } from '../../domain/errors.js';
-import { contains, rootOf } from '../../domain/sites.js';
+import { contains, rootOf, type Site } from '../../domain/sites.js';
 import type { IrFunction, Location } from '../../ir/instructions.js';
 import type { UncheckedCall } from '../../result.js';
+import { namesBegin } from '../../selection/relevance.js';
 import type { Run } from '../runs/run-checks.js';
 import { isWorthNoting } from './hazards.js';
 
-/** The named function of the project around a place. */
-const functionAround = ({ project }: Run, at: Location): IrFunction | undefined =>
-  project.moduleOf(at.file)?.functions.findLast((fn) => fn.name !== undefined && contains(fn.at, at));
+/** The function through which a call enters the file that has an operation. */
+function publisherOf({ project }: Run, { at: { file }, chain }: Site): IrFunction | undefined {
+  const { functions = [] } = project.moduleOf(file) ?? {};
+  return chain
+    .map(({ at }) => functions.findLast((fn) => fn.name !== undefined && contains(fn.at, at)))
+    .find((fn) => fn !== undefined && fn.kind !== 'constructor');
+}
 
 /**
  * The calls that can do harm, are known to lead to a transaction, and were not followed to their end.
@@ -24,8 +29,9 @@ export function cutCallsOf(run: Run, entries: readonly Location[]): UncheckedCal
     const reached = sites.find(
       (site) => rootOf(site).at === entry || site.chain.some(({ at }) => at === entry),
     );
-    const publisher = reached && functionAround(run, reached.at);
-    if (!demand) return [{ at: entry, concern: 'recovery', callee: publisher }];
+    const publisher = reached && publisherOf(run, reached);
+    const hasTransaction = reached !== undefined || namesBegin(run.project.linted.main);
+    if (!demand) return hasTransaction ? [{ at: entry, concern: 'recovery', callee: publisher }] : [];
     if (reached && consumers.has(rootOf(reached)))
       return [{ at: entry, concern: 'offsets', callee: publisher }];
     const executed = reaches.find(({ at }) => at === entry)?.calls;
@@ -37,7 +43,7 @@ export function cutCallsOf(run: Run, entries: readonly Location[]): UncheckedCal
       const known = [use, ...demand.layer.callbackUsesOf(use)].flatMap(
         (inner) => demand.layer.publisherBehind(inner) ?? [],
       );
-      const callee = known[0] ?? (site && functionAround(run, site.at));
+      const callee = known[0] ?? (site && publisherOf(run, site));
       return (callee ?? site) ? { at: call.at, concern: kind, callee } : [];
     });
   });

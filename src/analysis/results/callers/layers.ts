@@ -115,7 +115,9 @@ export class Layer {
   /** A publisher's direct caller may lock, recover or supply the sends. Its own run shows that. */
   #leftToImporters(fn: IrFunction, known: Map<IrFunction, number>): number {
     const inherited = this.#leftBy(fn, known);
-    const mayDischarge = (inherited & ~Obligation.HandleErrors) !== 0 && this.importsPublisher;
+    const mayDischarge =
+      (inherited & ~Obligation.HandleErrors) !== 0 &&
+      this.uses.some((use) => this.calleesOf(use).some(({ module }) => this.publishers.has(module.file)));
     const own = mayDischarge ? this.publishers.contracts.obligationsOf(this.module) : undefined;
     return inherited & (own?.get(fn.at.start) ?? ALL_OBLIGATIONS);
   }

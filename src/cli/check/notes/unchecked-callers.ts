@@ -62,10 +62,10 @@ export const stepLimitNotes = (calls: readonly UncheckedCall[], files: CheckedFi
     const target = callee && `the transaction of \`${callee.name ?? ''}()\``;
     const problem =
       target === undefined
-        ? 'This code runs more code than the analysis follows, so it is not fully checked.'
+        ? 'This code is not fully checked, because it has more steps than the analysis follows.'
         : places.length === 1
-          ? `This code leads to ${target}, but runs more code than the analysis follows, so it is not fully checked.`
-          : `${places.length} calls that lead to ${target} are not fully checked, because they run more code than the analysis follows: ${listed(places)}.`;
+          ? `This code leads to ${target}, but has more steps than the analysis follows, so it is not fully checked.`
+          : `${places.length} calls that lead to ${target} are not fully checked, because they have more steps than the analysis follows: ${listed(places)}.`;
     return { at, cause: { reason: 'step-limit', message: `${problem} ${CHECKS[concern]}` } };
   });
 

@@ -1,4 +1,4 @@
-import { ABORT, HERE, itTellsApart, KAFKAJS, twins, type Twins } from '../../twins.js';
+import { ABORT, HERE, itTellsApart, KAFKAJS, transaction, twins, type Twins } from '../../twins.js';
 
 const PUBLISHER = `${KAFKAJS}
 import { db, registry, sleep } from 'infrastructure';
@@ -126,6 +126,19 @@ const table: Twins[] = [
       ),
     '',
     'return run(job);',
+  ),
+  twins(
+    'a retry whose new producer has its settings asserted',
+    (next) => `${KAFKAJS}
+let producer = make();
+await producer.connect();
+function assertValid(condition) { if (!condition) throw new Error('invalid'); }
+async function publish(messages) {
+  try { ${transaction()} } catch (error) { assertValid(process.env.BROKERS); producer = make(); await producer.connect(); throw error; }
+}
+export async function run(job, other) { ${HERE} try { await publish(job); } catch { await publish(${next}); } }`,
+    'job',
+    'other',
   ),
   // A known miss: a look-up that only adds to the input cannot be told from one that fetches the work.
   twins(
