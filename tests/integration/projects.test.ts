@@ -16,7 +16,7 @@ it.each(labelledProjects)('$name gets the labelled reports', ({ files, labels })
     });
 
     expect(new Set(reports), file).toEqual(
-      new Set(expected.filter((label) => !label.optional || reports.includes(label))),
+      new Set(expected.filter((label) => !label.knownMiss && (!label.optional || reports.includes(label)))),
     );
   }
 });

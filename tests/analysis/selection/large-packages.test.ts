@@ -523,7 +523,6 @@ describe('a module that only loads a publisher on demand', () => {
 
     expect(notes.filter(({ reason }) => reason === 'step-limit')).toMatchObject([
       { file: 'controller.js', line: 3 },
-      { file: 'routes.js', line: 3 },
     ]);
   });
 });

@@ -33,9 +33,8 @@ export function callRolesIn(module: IrModule, importers: readonly string[], scop
     );
   const isOffered = (name: string): boolean => offered.some((names) => names.has(name));
   const isInjected = (name: string): boolean =>
-    called.has(name)
-      ? isOffered(name) || (getsFunction && parameters.has(name))
-      : used.has(name) && isOffered(name) && isFunction(name);
+    (getsFunction && parameters.has(name)) ||
+    (isOffered(name) && (called.has(name) || (used.has(name) && isFunction(name))));
   // The file may itself give a publisher to a service, and call that.
   const isOfRecipient = (name: string): boolean =>
     injectableBy(scope)(file).has(name) && !reachOf(file, scope).names.has(name);

@@ -16,7 +16,7 @@ import { isCandidate, reachesCandidate } from '../../selection/roots.js';
 import type { Subject } from '../../selection/scope.js';
 import { surroundingsOf } from '../../selection/surroundings.js';
 import { callRolesIn } from './call-roles.js';
-import { hazardsOf, isWorthNoting, type Hazard } from './hazards.js';
+import { hazardsOf, isWorthNoting, NAMES_KAFKA_ERROR, type Hazard } from './hazards.js';
 import { Layer } from './layers.js';
 import { Obligation, OPEN_ENDED } from './obligations.js';
 import type { Publishers } from './publishers.js';
@@ -73,6 +73,7 @@ function mayHaveOtherHazards(layer: Layer, code: string): boolean {
     (layer.uses.length === 0 && (layer.allObligations & OPEN_ENDED) !== 0) ||
     ((operates || hasBoundary) && (layer.allObligations & Obligation.TakePart) !== 0) ||
     HAS_OWN_RULES.test(code) ||
+    (layer.uses.length > 0 && NAMES_KAFKA_ERROR.test(code)) ||
     managesPublisher(layer) ||
     isCalledByBase(layer, code)
   );

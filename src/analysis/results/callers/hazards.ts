@@ -12,7 +12,7 @@ import { functionsTestingErrors } from './error-tests.js';
 import type { Layer } from './layers.js';
 import { Obligation, OPEN_ENDED } from './obligations.js';
 import { callsParameterOnce, mayBeRepeated, passesToUnknownCode } from './repeats.js';
-import { callsAfter, isLocalCall, isLogging, type Use } from './uses.js';
+import { callsAfter, isLocalCall, isLogging, mayEndErrors, type Use } from './uses.js';
 
 export type HazardKind = 'repeat' | 'recovery' | 'wrapper' | 'overlap' | 'error-test' | 'start-up';
 
@@ -22,7 +22,7 @@ export interface Hazard {
   readonly obligations: number;
 }
 
-const NAMES_KAFKA_ERROR = /KafkaJS|ERR__|fenc|retriable|abortable|isFatal|TIMED_OUT|_EPOCH/i;
+export const NAMES_KAFKA_ERROR = /KafkaJS|ERR__|fenc|retriable|abortable|isFatal|TIMED_OUT|_EPOCH/i;
 
 /** Whether a call is of a wrapper in the project that does not retry. */
 function isHarmlessWrapper({ call, name, runs }: Use, layer: Layer): boolean {
@@ -60,7 +60,15 @@ export function hazardsOf(layer: Layer): Hazard[] {
       layer.calleesOf(use).some((callee) => callee.module === module) ||
       callsAfter(use).some((later) => later.path.join() !== call.path.join() && !isLogging(later));
     if (obligations & OPEN_ENDED) return 'recovery';
-    if (mayFail && mayBeRepeated(use, uses)) return 'repeat';
+    if (
+      mayFail &&
+      mayBeRepeated(
+        use,
+        uses,
+        layer.calleesOf(use).some(({ fn: callee }) => mayEndErrors(callee)),
+      )
+    )
+      return 'repeat';
     if (passesToUnknownCode(use) && !isHarmlessWrapper(use, layer)) return 'wrapper';
     if (mayFail && fn.decorators.some(mayWrap)) return 'wrapper';
     const isInTurn =

@@ -86,26 +86,28 @@ export class Layer {
     return module === this.module ? this : layersOf(this.publishers)(module);
   }
 
-  obligationsOf(use: Use, known = this.#known): number {
+  /** @param caller - The module whose hazards are being computed. */
+  obligationsOf(use: Use, caller: Layer = this): number {
     const inner = use.runs ? [] : this.callbackUsesOf(use);
-    if (inner.length > 0) return combined(inner.map((other) => this.obligationsOf(other, known)));
+    if (inner.length > 0) return combined(inner.map((other) => this.obligationsOf(other, caller)));
     const callees = use.passes ? [] : this.calleesOf(use);
     const ofCallee = ({ module, fn }: Callee): number => {
       if (this.publishers.has(module.file)) return this.publishers.obligationsOfFunction(fn, module);
       return module === this.module
-        ? this.#leftBy(fn, known)
-        : this.#layerOf(module).#leftToImporters(fn, known);
+        ? this.#leftBy(fn, caller)
+        : this.#layerOf(module).#leftToImporters(fn, caller);
     };
     const inResult = readsResult(use) ? this.allObligations & Obligation.HandleErrors : 0;
     return callees.length > 0 ? combined(callees.map(ofCallee)) | inResult : this.allObligations;
   }
 
-  #leftBy(fn: IrFunction, known: Map<IrFunction, number>): number {
+  #leftBy(fn: IrFunction, caller: Layer): number {
+    const known = caller.#known;
     if (!known.has(fn)) {
       known.set(fn, this.allObligations);
       const left = this.#usesIn(fn).map(
         (use) =>
-          this.obligationsOf(use, known) & ~(hidesErrors(use, this.module) ? Obligation.HandleErrors : 0),
+          this.obligationsOf(use, caller) & ~(hidesErrors(use, this.module) ? Obligation.HandleErrors : 0),
       );
       if (left.length > 0) known.set(fn, combined(left));
     }
@@ -113,10 +115,12 @@ export class Layer {
   }
 
   /** A publisher's direct caller may lock, recover or supply the sends. Its own run shows that. */
-  #leftToImporters(fn: IrFunction, known: Map<IrFunction, number>): number {
-    const inherited = this.#leftBy(fn, known);
+  #leftToImporters(fn: IrFunction, caller: Layer): number {
+    const inherited = this.#leftBy(fn, caller);
     const mayDischarge =
       (inherited & ~Obligation.HandleErrors) !== 0 &&
+      // In a cycle, each of two runs would wait for the other.
+      this.publishers.isAbove(caller.module.file, this.module.file) &&
       this.uses.some((use) => this.calleesOf(use).some(({ module }) => this.publishers.has(module.file)));
     const own = mayDischarge ? this.publishers.contracts.obligationsOf(this.module) : undefined;
     return inherited & (own?.get(fn.at.start) ?? ALL_OBLIGATIONS);

@@ -38,6 +38,13 @@ export class Publishers {
     dependenciesOf(file, this.scope.root).filter((other) => reachesCandidate(other, this.scope.root)),
   );
 
+  readonly #allImportsOf = onceByKey((file: string) => reachableFrom([file], this.importsOf));
+
+  /** Whether a file imports another, directly or not, and the two are in no cycle. */
+  isAbove(file: string, other: string): boolean {
+    return this.#allImportsOf(file).has(other) && !this.#allImportsOf(other).has(file);
+  }
+
   /** The publishers among some files and all that they import. */
   behind(files: readonly string[]): string[] {
     return [...reachableFrom(files, this.importsOf)].filter((file) => this.has(file));

@@ -1,6 +1,7 @@
 /* Decides from the control flow alone whether a call may be made again after a failure. */
 import { oncePer } from '../../../support/memoize.js';
 import { reachableFrom } from '../../../support/work-list.js';
+import { looksLikeLogging } from '../../domain/name-guesses.js';
 import { contains } from '../../domain/sites.js';
 import type { Block, Call, IrFunction, IrModule } from '../../ir/instructions.js';
 import { getsElement, instructionsOf, isInspected, isReturnedAtOnce } from '../../ir/uses.js';
@@ -24,12 +25,28 @@ export function passesToUnknownCode({ call, fn, passes, runs, name }: Use): bool
   return name === 'setInterval' || !(isGlobal || CALLS_ONCE.test(name));
 }
 
-/** @param uses - All uses in the module. */
-export function mayBeRepeated(use: Use, uses: readonly Use[]): boolean {
+/** Whether one of two calls gets all the variables that the other one gets. */
+function haveLikeArguments(first: Call, second: Call, fn: IrFunction): boolean {
+  const [a = [], b = []] = [first, second].map(({ args }) =>
+    instructionsOf([fn], 'read').flatMap(({ at, variable }) =>
+      args.some((arg) => contains(arg.at, at)) ? variable : [],
+    ),
+  );
+  return a.every((variable) => b.includes(variable)) || b.every((variable) => a.includes(variable));
+}
+
+/**
+ * @param uses - All uses in the module.
+ * @param mayRecord - The callee catches errors, and may record them where its caller looks.
+ */
+export function mayBeRepeated(use: Use, uses: readonly Use[], mayRecord = true): boolean {
   const { call, block, fn, name } = use;
-  // The next element of a list is other work.
+  const onSuccess = reachableFrom([block], (from) =>
+    successorsOf(from).filter((next) => next !== from.handler),
+  );
+  // The next element of a list is other work, unless a success ends the loop.
   const withSameWork = (from: Block): Block[] =>
-    from.terminator.op === 'next' && getsElement(call, from.terminator, fn)
+    from.terminator.op === 'next' && onSuccess.has(from) && getsElement(call, from.terminator, fn)
       ? [from.terminator.done]
       : successorsOf(from);
   const later = callsAfter(use, withSameWork);
@@ -42,7 +59,8 @@ export function mayBeRepeated(use: Use, uses: readonly Use[]): boolean {
   const isOwn = (other: Use): boolean =>
     other.passes || (isLocalCall(other.call) && uses.some((known) => known.fn.name === other.name));
   const isAlike = (other: Use | undefined): boolean =>
-    other !== undefined && (other.name === name || isOwn(other) || isOwn(use));
+    other !== undefined &&
+    (other.name === name || haveLikeArguments(call, other.call, fn) || isOwn(other) || isOwn(use));
   const requeues = (other: Call): boolean =>
     (block.isInLoop ? /^(?:emit|unshift|push|concat|splice)$/ : /^(?:emit|unshift)$/).test(
       calleeNameOf(other),
@@ -54,10 +72,7 @@ export function mayBeRepeated(use: Use, uses: readonly Use[]): boolean {
   const isStored = !call.isAwaited && !call.isDiscarded && !isReturnedAtOnce(call, fn);
   if (isStored || isInspected(call, fn))
     return later.some((other) => isAlike(useOf(other)) || requeues(other));
-  // A loop may test it before the next call, or a function of this file may have recorded it.
-  const mayRecord = uses.some(
-    (known) => known.fn.name === name && (known.block.handler ?? !known.call.isAwaited),
-  );
+  // A loop may test it before the next call, or the callee may have recorded it.
   return (
     (!call.isDiscarded && later.includes(call)) ||
     (mayRecord && later.some((other) => useOf(other)?.name === name))
@@ -67,9 +82,12 @@ export function mayBeRepeated(use: Use, uses: readonly Use[]): boolean {
 /** Whether a wrapper such as `withSpan(name, task)` calls a parameter, and never again after a failure. */
 export const callsParameterOnce = oncePer((wrapper: IrFunction, module: IrModule): boolean => {
   const functions = module.functions.filter(({ at }) => contains(wrapper.at, at));
-  const called = instructionsOf(functions, 'call').flatMap(({ path }) =>
-    path.length === 1 && wrapper.parameterNames.includes(path[0]) ? path : [],
+  const names = wrapper.parameterNames.filter((name) => name !== undefined);
+  if (names.length < wrapper.parameters.length || wrapper.restIndex !== undefined) return false;
+  const uses = usesAmong(functions, callRolesOfNames(module, names)).filter(
+    ({ call, runs }) => runs || !looksLikeLogging(call.path),
   );
-  const uses = called.length > 0 ? usesAmong(functions, callRolesOfNames(module, called)) : [];
-  return uses.length > 0 && !uses.some((use) => passesToUnknownCode(use) || mayBeRepeated(use, uses));
+  return (
+    uses.some(({ runs }) => runs) && !uses.some((use) => passesToUnknownCode(use) || mayBeRepeated(use, uses))
+  );
 });

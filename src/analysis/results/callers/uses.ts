@@ -2,8 +2,8 @@
 import { reachableFrom } from '../../../support/work-list.js';
 import { looksLikeLogging } from '../../domain/name-guesses.js';
 import { contains } from '../../domain/sites.js';
-import type { Block, Call, IrFunction, IrModule } from '../../ir/instructions.js';
-import { instructionsOf, isPassedOn } from '../../ir/uses.js';
+import type { Block, Call, Instruction, IrFunction, IrModule, Terminator } from '../../ir/instructions.js';
+import { allInstructionsOf, instructionsOf, isPassedOn } from '../../ir/uses.js';
 import { CallRole, type CallRoles } from '../../selection/access.js';
 
 export interface Use {
@@ -56,14 +56,13 @@ export const callsAfter = ({ call, block }: Use, next = successorsOf): Call[] =>
 
 export const isLogging = ({ path, isOperand = false }: Call): boolean => isOperand || looksLikeLogging(path);
 
-/** Whether a block neither throws, assigns a field or an outer variable, nor calls more than a logger. */
-const onlyLogs = ({ instructions, terminator }: Block, { depth }: IrFunction): boolean =>
+/** Whether an instruction assigns a field or an outer variable. */
+const isVisibleWrite = (code: Instruction | Terminator, { depth }: IrFunction): code is Instruction =>
+  code.op === 'store' || (code.op === 'write' && code.variable.depth < depth);
+
+const onlyLogs = ({ instructions, terminator }: Block, fn: IrFunction): boolean =>
   terminator.op !== 'throw' &&
-  instructions.every((code) =>
-    code.op === 'call'
-      ? isLogging(code)
-      : code.op !== 'store' && !(code.op === 'write' && code.variable.depth < depth),
-  );
+  instructions.every((code) => (code.op === 'call' ? isLogging(code) : !isVisibleWrite(code, fn)));
 
 /** Whether a call's result is kept or tested. It may then tell of a failure that the callee has caught. */
 export const readsResult = ({ call, fn }: Use): boolean =>
@@ -79,8 +78,11 @@ const chainedTo = (call: Call, fn: IrFunction): Call | undefined =>
 export function hidesErrors({ call, block, fn }: Use, { functions }: IrModule): boolean {
   if (call.isAwaited) {
     const handling = [...reachableFrom(block.handler ? [block.handler] : [], successorsOf)];
+    const recordsSuccess = allInstructionsOf(fn).some(
+      (code) => isVisibleWrite(code, fn) && code.at.start > call.at.start,
+    );
     const isQuiet = (next: Block): boolean => next.index <= block.index || onlyLogs(next, fn);
-    return handling.length > 0 && handling.every(isQuiet);
+    return handling.length > 0 && handling.every(isQuiet) && !recordsSuccess;
   }
   const chained = chainedTo(call, fn);
   const handler =
@@ -89,3 +91,13 @@ export function hidesErrors({ call, block, fn }: Use, { functions }: IrModule): 
     ? handler.blocks.every((next) => onlyLogs(next, handler)) && chainedTo(chained, fn) === undefined
     : false;
 }
+
+/** Whether a function may return normally after it has caught an error. */
+export const mayEndErrors = ({ names, blocks }: IrFunction): boolean =>
+  names.has('catch') ||
+  [
+    ...reachableFrom(
+      blocks.flatMap(({ handler }) => handler ?? []),
+      successorsOf,
+    ),
+  ].some(({ terminator }) => terminator.op === 'return');

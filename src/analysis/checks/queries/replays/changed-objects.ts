@@ -4,10 +4,16 @@
  *   try { await publish(job); } catch { job.status = 'failed'; await publish(job); }
  */
 import { reachableFrom } from '../../../../support/work-list.js';
-import type { HeapObject } from '../../../domain/heap.js';
-import { isTracked } from '../../../domain/reachability.js';
+import type { Fault } from '../../../domain/errors.js';
+import type { Site } from '../../../domain/sites.js';
+import { addTo } from '../../../../support/multimap.js';
+import { hasWrites } from '../../../engine/calls/skipped-effects.js';
+import type { Location } from '../../../ir/instructions.js';
+import type { Observer } from '../../../kafka/events.js';
+import { contentsOf, type HeapObject } from '../../../domain/heap.js';
+import { digest, isTracked } from '../../../domain/reachability.js';
 import type { Heap, State } from '../../../domain/state.js';
-import { Flag, hasFlag, nameIn, ownersOf, type Value } from '../../../domain/values.js';
+import { Flag, hasFlag, isNullish, nameIn, ownersOf, type Value } from '../../../domain/values.js';
 import { recomputationsOf } from '../../../engine/calls/repeated-computations.js';
 import type { Machine } from '../../../engine/machine.js';
 import { DELIVERY_FIELDS } from '../../../kafka/records.js';
@@ -43,3 +49,72 @@ export const hasChanged = (state: State, earlier: Heap, objects: ReadonlySet<Val
       ownersOf(address).some((owner) => objects.has(owner)) &&
       hasNewContent(earlier.get(address), now),
   );
+
+/** Whether records hold what has been stored in shared state since, as after `this.status = 'degraded'`. */
+export function hasNewSharedValue(state: State, earlier: Heap, sent: ReadonlySet<Value>): boolean {
+  return [...state.heap].some(([address, now]) => {
+    if (!state.shared.has(address)) return false;
+    const before = contentsOf(earlier.get(address));
+    const isNew = (value: Value): boolean =>
+      !before.includes(value) &&
+      !isNullish(value) &&
+      !isClientOrFunction(value) &&
+      !hasFlag(value, Flag.Counter | Flag.Volatile | Flag.Shared);
+    return contentsOf(now).some(
+      (value) => isNew(value) && (sent.has(value) || (sent.has(address) && now.kind !== 'patch')),
+    );
+  });
+}
+
+/** The ids of the constants among some values and their operands. */
+const constantsIn = (values: readonly Value[]): number[] =>
+  values
+    .flatMap((value) => (value.kind === 'term' ? value.args : value))
+    .flatMap(({ kind, id }) => (kind === 'constant' ? id : []));
+
+/** Records the objects that unknown code may have changed after each failure. */
+export class UnknownChanges {
+  /** The arguments of each call on the paths without a failure. Repeating such a call changes nothing. */
+  readonly #routine = new Map<Location, Set<string>>();
+  /** `job` in `job.fail()` and in `job.errors.push(text)`. */
+  readonly #likely = new Map<Site, Set<Value>>();
+  /** `job` in `set(job, 'status', 'failed')`, which looks like `audit(job)`. */
+  readonly #possible = new Map<Site, Set<Value>>();
+
+  constructor(private readonly m: Machine) {}
+
+  #add(changes: Map<Site, Set<Value>>, { errors }: State, objects: readonly Value[]): void {
+    for (const { site } of errors.flatMap(({ faults }) => faults)) {
+      for (const object of objects) if (object.kind !== 'constant') addTo(changes, site, object);
+    }
+  }
+
+  readonly calledUnknown: NonNullable<Observer['calledUnknown']> = (
+    callee,
+    { state, receiver, args, code, site },
+  ) => {
+    const { m } = this;
+    if (!code?.isDiscarded) return;
+    if (state.errors.length > 0 && callee.kind === 'closure' && hasWrites(m, callee)) {
+      this.#add(
+        this.#likely,
+        state,
+        args.filter(({ kind }) => kind === 'object'),
+      );
+    }
+    const key = constantsIn(args.map((arg) => digest(m.values, state, arg, 1))).join();
+    if (state.isRoutine) addTo(this.#routine, site.at, key);
+    if (this.#routine.get(site.at)?.has(key)) return;
+    this.#add(this.#likely, state, ownersOf(receiver));
+    this.#add(this.#possible, state, args.slice(0, 1));
+  };
+
+  /** Whether one of the objects has probably been changed since a fault. */
+  areLikely({ site }: Fault, objects: ReadonlySet<Value>): boolean {
+    return [...(this.#likely.get(site) ?? [])].some((object) => objects.has(object));
+  }
+
+  arePossible({ site }: Fault, objects: ReadonlySet<Value>): boolean {
+    return [...(this.#possible.get(site) ?? [])].some((object) => objects.has(object));
+  }
+}

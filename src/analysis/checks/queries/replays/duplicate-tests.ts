@@ -4,13 +4,14 @@
  *   catch { if (!(await wasPublished(order.id))) await publish(order); }
  */
 import { hasAged, type ErrorRecord, type Fault } from '../../../domain/errors.js';
+import { looksLikeDeliveryTest } from '../../../domain/name-guesses.js';
 import type { Site } from '../../../domain/sites.js';
 import type { Fact } from '../../../domain/state.js';
-import { nameIn, partsOf, type Value } from '../../../domain/values.js';
+import { nameIn, partsOf, rootsOf, type Value } from '../../../domain/values.js';
 import type { Machine } from '../../../engine/machine.js';
 import type { Observer, OperationEvent } from '../../../kafka/events.js';
 import { sourcesOf } from './record-sources.js';
-import { isEncoded, operandsOf } from './unknown-results.js';
+import { calleePathOf, isEncoded, operandsOf } from './unknown-results.js';
 
 /**
  * What a test has asked about since an error: `id` in `await wasPublished(id)` and in `tried.has(id)`. A
@@ -28,9 +29,20 @@ function subjectsOf(m: Machine, test: Value, error: ErrorRecord): readonly Value
     );
 }
 
+interface Test {
+  readonly subjects: readonly Value[];
+  /** It is named like a search for the records. */
+  readonly isEvident: boolean;
+}
+
+const isEvidentIn = (m: Machine, test: Value): boolean =>
+  rootsOf(test).some(
+    (root) => m.awaited.get(root)?.kind === 'object' || looksLikeDeliveryTest(calleePathOf(m, root)),
+  );
+
 export class DuplicateTests {
   /** For each failed commit, the tests that follow it, with their subjects. */
-  readonly #tests = new Map<Site, Map<Site, readonly Value[]>>();
+  readonly #tests = new Map<Site, Map<Site, Test>>();
   /** For each repeated send, the conditions that hold on all paths to it. */
   readonly #conditions = new Map<Site, readonly Fact[]>();
 
@@ -41,14 +53,23 @@ export class DuplicateTests {
       // The fact is the test without its negations.
       const subjects = subjectsOf(this.m, facts.findLast((fact) => fact.site === site)?.term ?? test, error);
       for (const fault of subjects.length > 0 ? error.faults : []) {
-        const tests = this.#tests.get(fault.site) ?? new Map<Site, readonly Value[]>();
-        this.#tests.set(fault.site, tests.set(site, subjects));
+        const tests = this.#tests.get(fault.site) ?? new Map<Site, Test>();
+        this.#tests.set(fault.site, tests.set(site, { subjects, isEvident: isEvidentIn(this.m, test) }));
       }
     }
   };
 
-  /** Records a path to a repeated send. The result gives the test before it, once all paths have run. */
-  before(event: OperationEvent, fault: Fault, isRoutine: (test: Site) => boolean): () => Site | undefined {
+  /**
+   * Records a path to a repeated send. The result gives the test before it, once all paths have run.
+   *
+   * @param hasSameRecords - The duplicate is certain, so a test that may only limit the retries is no excuse.
+   */
+  before(
+    event: OperationEvent,
+    fault: Fault,
+    hasSameRecords: boolean,
+    isRoutine: (test: Site) => boolean,
+  ): () => Site | undefined {
     const { m, site, state, payload = m.values.undefined } = event;
     const holdsHere = (known: Fact): boolean =>
       state.facts.some((fact) => fact.site === known.site && fact.holds === known.holds);
@@ -58,7 +79,8 @@ export class DuplicateTests {
       !isRoutine(test) || this.#conditions.get(site)?.some((fact) => fact.site === test) === true;
     return () =>
       [...(this.#tests.get(fault.site) ?? [])].find(
-        ([test, subjects]) =>
+        ([test, { subjects, isEvident }]) =>
+          (isEvident || !hasSameRecords) &&
           isGuard(test) &&
           subjects.some((subject) => partsOf(subject).some((part) => sources.includes(part))),
       )?.[0];

@@ -10,12 +10,13 @@ import { reachableFrom } from '../../../../support/work-list.js';
 import { hasAged, type ErrorRecord } from '../../../domain/errors.js';
 import { contentsOf } from '../../../domain/heap.js';
 import { looksLikeFetching, looksLikeStamp } from '../../../domain/name-guesses.js';
-import { Flag, hasFlag, nameIn, ownersOf, type Term, type Value } from '../../../domain/values.js';
+import { Flag, hasFlag, nameIn, ownersOf, partsOf, type Term, type Value } from '../../../domain/values.js';
 import { recomputationsOf } from '../../../engine/calls/repeated-computations.js';
 import type { Frame } from '../../../engine/machine.js';
 import type { OperationEvent } from '../../../kafka/events.js';
 import { bodyOf } from '../../../kafka/records.js';
 import { isModelCode } from '../../../project/project.js';
+import { wholeObjectsIn } from './changed-objects.js';
 import type { Inputs } from './same-inputs.js';
 import { calleePathOf, isEncoded, operandsOf } from './unknown-results.js';
 
@@ -82,12 +83,18 @@ export function isMadeFrom(
 
 /**
  * Whether records that look the same have been fetched again: by a call such as `readFileSync(path)`, or by
- * an `await` in another attempt of a retry library.
+ * an `await` in another attempt of a retry library. The latter does not count if it only adds to an argument.
  */
 export function isFetchedAgain(event: OperationEvent, error: ErrorRecord): boolean {
   const { m } = event;
-  const isLibraryRetry = error.loop !== undefined && isModelCode(error.loop.at);
-  return sourcesOf(event, bodyOf(m.values, event)).some((source) =>
+  const body = bodyOf(m.values, event);
+  const parts = partsOf(body);
+  const addsToArgument =
+    [...wholeObjectsIn(m, [body])].some(
+      (part) => nameIn(part, 'parameter') !== undefined && parts.includes(part),
+    ) && !parts.some((part) => isElement(part) && ownersOf(part).some((owner) => m.awaited.has(owner)));
+  const isLibraryRetry = error.loop !== undefined && isModelCode(error.loop.at) && !addsToArgument;
+  return sourcesOf(event, body).some((source) =>
     source.kind === 'term' && source.op === 'await'
       ? isLibraryRetry && isReadAnew(event, error, source)
       : recomputationsOf(m).get(source) === true && looksLikeFetching(calleePathOf(m, source).at(-1) ?? ''),

@@ -12,8 +12,7 @@ import { nestingOf, Reason, type Doubt } from '../../../domain/doubts.js';
 import { has, Status, type ErrorRecord, type Fault, type OperationCall } from '../../../domain/errors.js';
 import type { Site } from '../../../domain/sites.js';
 import type { Heap } from '../../../domain/state.js';
-import { nameIn, type Value } from '../../../domain/values.js';
-import { hasWrites } from '../../../engine/calls/skipped-effects.js';
+import { nameIn, textOf, type Value } from '../../../domain/values.js';
 import { stackOf, type Frame, type Machine } from '../../../engine/machine.js';
 import type { Location } from '../../../ir/instructions.js';
 import type { Observer, OperationEvent } from '../../../kafka/events.js';
@@ -22,7 +21,7 @@ import { hasSameTopics, isAged, isSamePayload, stringsSentBy } from '../../../ka
 import { relationOf } from '../../../kafka/transitions.js';
 import { isModelCode } from '../../../project/project.js';
 import { excuseAt, type Excuse } from '../../excuse.js';
-import { hasChanged, wholeObjectsIn } from './changed-objects.js';
+import { hasChanged, hasNewSharedValue, UnknownChanges, wholeObjectsIn } from './changed-objects.js';
 import { DuplicateTests } from './duplicate-tests.js';
 import { isElement, isFetchedAgain, isMadeFrom, sourcesOf } from './record-sources.js';
 import { sameInputsOf } from './same-inputs.js';
@@ -43,37 +42,32 @@ interface Commit {
 /** The doubts that a publisher's connection flag and its lock cause in any call. */
 const PUBLISHER_DOUBTS = Reason.SharedFlag | Reason.Unsettled;
 
+/** Whether two calls differ as `move(job, 'done')` and `move(job, 'failed')` do. Their callees may not. */
+const hasOtherStrings = (first: Frame, second: Frame): boolean =>
+  first.parameters.some((value, index) => textOf(value) !== undefined && value !== second.parameters[index]);
+
 export class Repetitions {
   /** A failed commit is known by its call, and a successful one by its site. */
   readonly #commits = new WeakMap<OperationCall | Site, Commit>();
   /** For each begin, the constant strings in its records. */
   readonly #strings = new Map<Site | undefined, Set<string>>();
-  /** The undecided tests and the unknown calls of the paths without a failure. */
+  /** The undecided tests of the paths without a failure. */
   readonly #routine = new Set<Location>();
-  /** For each failed call, the objects that may have changed since, as in `job.fail()` or `fill(job)`. */
-  readonly #touched = new Map<Site, Set<Value>>();
   /** For each call, the elements of its `for await` loops. A second call gets other ones. */
   readonly #streamed = new Map<Site | undefined, Set<Value>>();
+  readonly #changes: UnknownChanges;
   readonly #tests: DuplicateTests;
   readonly observer: Observer;
 
   constructor(m: Machine) {
+    this.#changes = new UnknownChanges(m);
     this.#tests = new DuplicateTests(m);
     this.observer = {
       tookSide: this.#tests.tookSide,
       branched: ({ isRoutine }, test, _code, site) => {
         if (isRoutine && test.kind !== 'constant') this.#routine.add(site.at);
       },
-      calledUnknown: (callee, { state, receiver, args, code, site }) => {
-        if (!code?.isDiscarded) return;
-        if (state.isRoutine) this.#routine.add(site.at);
-        for (const fault of state.errors.flatMap(({ faults }) => faults)) {
-          if (receiver.kind !== 'constant' && !this.#routine.has(site.at))
-            addTo(this.#touched, fault.site, receiver);
-          if (callee.kind !== 'closure' || !hasWrites(m, callee)) continue;
-          for (const arg of args) if (arg.kind === 'object') addTo(this.#touched, fault.site, arg);
-        }
-      },
+      calledUnknown: this.#changes.calledUnknown,
       awaited: (_state, value, { site }) => {
         if (nameIn(value, 'element') !== undefined && !isModelCode(site.at))
           addTo(this.#streamed, site.caller, value);
@@ -100,7 +94,7 @@ export class Repetitions {
       : fault.call && commit && this.#repeatedCall(event, error, fault, commit);
     if (!found || isFetchedAgain(event, error)) return undefined;
     if (commit && this.#hasOtherContent(event, fault, commit)) return undefined;
-    const test = this.#tests.before(event, fault, ({ at }) => this.#routine.has(at));
+    const test = this.#tests.before(event, fault, hasSameRecords, ({ at }) => this.#routine.has(at));
     return {
       error: found.error,
       excuse: () =>
@@ -111,13 +105,13 @@ export class Repetitions {
   }
 
   /** Whether the records have changed since a commit, in a way that their symbolic values do not show. */
-  #hasOtherContent(event: OperationEvent, { site }: Fault, { heap, begin }: Commit): boolean {
+  #hasOtherContent(event: OperationEvent, fault: Fault, { heap, begin }: Commit): boolean {
     const { m, state, payload = m.values.undefined } = event;
     const sent = wholeObjectsIn(m, [payload]);
     const [before, now] = [[...(this.#strings.get(begin) ?? [])], stringsSentBy(event)];
     return (
       hasChanged(state, heap, sent) ||
-      [...(this.#touched.get(site) ?? [])].some((object) => sent.has(object)) ||
+      this.#changes.areLikely(fault, sent) ||
       // `headers: { type: 'cancelled' }` has replaced `{ type: 'held' }`. An added header changes nothing.
       (before.some((text) => !now.includes(text)) && now.some((text) => !before.includes(text)))
     );
@@ -131,10 +125,14 @@ export class Repetitions {
   ): Repetition | undefined {
     const { m, state, site, payload, invocation } = event;
     if (!payload || !has(error, Status.Restarted) || !hasSameTopics(payload, fault)) return undefined;
+    const sent = wholeObjectsIn(m, [payload]);
+    if (this.#changes.arePossible(fault, sent) || hasNewSharedValue(state, commit.heap, sent))
+      return undefined;
     const failed = stackOf(commit.frame);
     const calls = stackOf(invocation.frame).filter((frame) => !failed.includes(frame));
     for (const second of calls) {
       const first = failed.findLast(({ closure }) => closure.fn === second.closure.fn);
+      if (first && hasOtherStrings(first, second)) return undefined;
       const atCall = second.errors.find(({ bit }) => bit === error.bit);
       if (!first || !atCall || !has(atCall, Status.Caught) || isAged(payload, atCall)) continue;
       if (this.#mayDependOnFailure(fault, atCall, [first.site, second.site])) continue;
