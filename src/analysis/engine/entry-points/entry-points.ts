@@ -329,8 +329,9 @@ export class EntryPoints {
     const isNew = fn.kind === 'constructor' || this.#isClass(new State(m.shared), entry.callee);
     // A constructor, and a function that receives a dependency, set up the other entry points.
     const isSetUp = isNew || entry.args !== undefined;
-    if ((!isSetUp && m.coverage.skipsAsHarmless(fn, entry.kind !== 'exported')) || !m.coverage.begin(fn))
+    if ((!isSetUp && m.coverage.skipsAsHarmless(fn, entry.kind !== 'exported')) || !m.coverage.begin(fn)) {
       return;
+    }
     if (entry.receiver) this.#openReceiver(entry.receiver, fn);
     m.entry = entry;
     this.#withFuel(() => {

@@ -32,8 +32,9 @@ export function cutCallsOf(run: Run, entries: readonly Location[]): UncheckedCal
     const publisher = reached && publisherOf(run, reached);
     const hasTransaction = reached !== undefined || namesBegin(run.project.linted.main);
     if (!demand) return hasTransaction ? [{ at: entry, concern: 'recovery', callee: publisher }] : [];
-    if (reached && consumers.has(rootOf(reached)))
+    if (reached && consumers.has(rootOf(reached))) {
       return [{ at: entry, concern: 'offsets', callee: publisher }];
+    }
     const executed = reaches.find(({ at }) => at === entry)?.calls;
     return demand.hazards.filter(isWorthNoting).flatMap(({ kind, use }) => {
       const { call, fn } = use;

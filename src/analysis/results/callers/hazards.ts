@@ -7,6 +7,7 @@ import type { Decorator } from '../../ir/instructions.js';
 import { isReturnedAtOnce } from '../../ir/uses.js';
 import { isNonBlockingMiddleware } from '../../models/frameworks.js';
 import { readSource } from '../../project/file-system.js';
+import type { Concern } from '../../result.js';
 import { relevanceOf } from '../../selection/relevance.js';
 import { functionsTestingErrors } from './error-tests.js';
 import type { Layer } from './layers.js';
@@ -14,10 +15,8 @@ import { Obligation, OPEN_ENDED } from './obligations.js';
 import { callsParameterOnce, mayBeRepeated, passesToUnknownCode } from './repeats.js';
 import { callsAfter, isLocalCall, isLogging, mayEndErrors, type Use } from './uses.js';
 
-export type HazardKind = 'repeat' | 'recovery' | 'wrapper' | 'overlap' | 'error-test' | 'start-up';
-
 export interface Hazard {
-  readonly kind: HazardKind;
+  readonly kind: Concern;
   readonly use: Use;
   readonly obligations: number;
 }
@@ -50,7 +49,7 @@ export function hazardsOf(layer: Layer): Hazard[] {
   const hasRegisteredClass = module.functions.some(
     ({ kind, decorators }) => kind === 'constructor' && decorators.some(({ name }) => name !== 'Injectable'),
   );
-  function kindOf(use: Use, obligations: number): HazardKind | undefined {
+  function kindOf(use: Use, obligations: number): Concern | undefined {
     const { call, block, fn, passes, runs } = use;
     const seesErrors = (obligations & Obligation.HandleErrors) !== 0;
     // The file's own code may fail after the commit, and cause a retry too.
@@ -67,8 +66,9 @@ export function hazardsOf(layer: Layer): Hazard[] {
         uses,
         layer.calleesOf(use).some(({ fn: callee }) => mayEndErrors(callee)),
       )
-    )
+    ) {
       return 'repeat';
+    }
     if (passesToUnknownCode(use) && !isHarmlessWrapper(use, layer)) return 'wrapper';
     if (mayFail && fn.decorators.some(mayWrap)) return 'wrapper';
     const isInTurn =
@@ -77,8 +77,9 @@ export function hazardsOf(layer: Layer): Hazard[] {
       !hasRegisteredClass &&
       (call.isAwaited || isReturnedAtOnce(call, fn));
     if (obligations & Obligation.Serialise && !isInTurn) return 'overlap';
-    if (seesErrors && (block.handler !== undefined || (runs && !call.isAwaited)) && testing().has(fn))
+    if (seesErrors && (block.handler !== undefined || (runs && !call.isAwaited)) && testing().has(fn)) {
       return 'error-test';
+    }
     // A script may publish before it has connected.
     return runs && fn.depth === 0 && layer.importsPublisher ? 'start-up' : undefined;
   }

@@ -67,8 +67,9 @@ export class Layer {
     const { module } = this;
     const [first = '', member] = call.path;
     const imported = module.imports.get(first);
-    if (imported)
+    if (imported) {
       return this.#nearestFunctions(member ? name : (imported.name ?? name), this.providersOf(first));
+    }
     const own = isLocalCall(call) ? module.functions.filter((fn) => fn.name === name) : [];
     return own.length > 0 ? own.map((fn) => ({ module, fn })) : this.#methodsNamed(name);
   });
@@ -135,8 +136,9 @@ export class Layer {
     const [callee, other] = path.length <= (path[0] === 'this' ? 3 : 2) ? this.calleesOf(use) : [];
     if (!callee || other || visited.has(callee.fn)) return undefined;
     const { module, fn } = callee;
-    if (module !== this.module && !this.publishers.importsOf(this.module.file).includes(module.file))
+    if (module !== this.module && !this.publishers.importsOf(this.module.file).includes(module.file)) {
       return undefined;
+    }
     if (this.publishers.has(module.file)) return fn.kind === 'constructor' ? undefined : fn;
     const layer = this.#layerOf(module);
     for (const inner of layer.#usesIn(fn)) {

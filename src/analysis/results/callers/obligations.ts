@@ -47,14 +47,16 @@ export function recordContexts({ m }: CheckContext, contexts: Map<Site, Operatio
   const connecting = new Set<IrFunction>();
   return {
     called({ name, receiver, invocation }) {
-      if (name === 'connect' && kindOf(receiver) === 'context' && invocation.state.isRoutine)
+      if (name === 'connect' && kindOf(receiver) === 'context' && invocation.state.isRoutine) {
         connecting.add(m.coverage.current);
+      }
     },
     operation({ state, site }) {
       const entry = m.coverage.current;
       const isQueued = m.entry?.kind === 'worker' || site.chain.some(({ at }) => isLibraryModel(at));
-      if (state.errors.length === 0)
+      if (state.errors.length === 0) {
         guarded.set(site, guarded.get(site) === true || isQueued || (state.marks & GUARDED) !== 0);
+      }
       const isGuarded = guarded.get(site) ?? true;
       contexts.set(site, { entry, isGuarded, connectsOwner: connecting.has(entry) });
     },

@@ -17,8 +17,9 @@ const CALLS_ONCE =
 export function passesToUnknownCode({ call, fn, passes, runs, name }: Use): boolean {
   if (!passes || runs) return passes;
   // A consumer emits its records as 'data'.
-  if (name === 'on' || name === 'once')
+  if (name === 'on' || name === 'once') {
     return /^(?:data|message)$/.test(keyName(call.args[0]?.value) ?? 'data');
+  }
   // An undeclared function, such as `describe`, is unknown code, which is assumed not to retry.
   const isGlobal =
     call.path.length === 1 && instructionsOf([fn], 'global').some((code) => code.name === name);
@@ -70,8 +71,9 @@ export function mayBeRepeated(use: Use, uses: readonly Use[], mayRecord = true):
   if (afterFailure.some(mayRetry)) return true;
   // The failure may be in a result, or in a promise that is awaited later.
   const isStored = !call.isAwaited && !call.isDiscarded && !isReturnedAtOnce(call, fn);
-  if (isStored || isInspected(call, fn))
+  if (isStored || isInspected(call, fn)) {
     return later.some((other) => isAlike(useOf(other)) || requeues(other));
+  }
   // A loop may test it before the next call, or the callee may have recorded it.
   return (
     (!call.isDiscarded && later.includes(call)) ||

@@ -69,8 +69,9 @@ export class Repetitions {
       },
       calledUnknown: this.#changes.calledUnknown,
       awaited: (_state, value, { site }) => {
-        if (nameIn(value, 'element') !== undefined && !isModelCode(site.at))
+        if (nameIn(value, 'element') !== undefined && !isModelCode(site.at)) {
           addTo(this.#streamed, site.caller, value);
+        }
       },
     };
   }
@@ -126,8 +127,9 @@ export class Repetitions {
     const { m, state, site, payload, invocation } = event;
     if (!payload || !has(error, Status.Restarted) || !hasSameTopics(payload, fault)) return undefined;
     const sent = wholeObjectsIn(m, [payload]);
-    if (this.#changes.arePossible(fault, sent) || hasNewSharedValue(state, commit.heap, sent))
+    if (this.#changes.arePossible(fault, sent) || hasNewSharedValue(state, commit.heap, sent)) {
       return undefined;
+    }
     const failed = stackOf(commit.frame);
     const calls = stackOf(invocation.frame).filter((frame) => !failed.includes(frame));
     for (const second of calls) {
@@ -140,8 +142,9 @@ export class Repetitions {
       if (!inputs || !isMadeFrom(event, error, second, inputs)) continue;
       if (hasChanged(state, commit.heap, wholeObjectsIn(m, inputs.data))) continue;
       const elements = sourcesOf(event, payload).filter(isElement);
-      if (calls.some((call) => elements.some((element) => this.#streamed.get(call.site)?.has(element))))
+      if (calls.some((call) => elements.some((element) => this.#streamed.get(call.site)?.has(element)))) {
         continue;
+      }
       const isRoutine = (): boolean => isRepeatedAfterSuccess(event, atCall, fault, elements.length > 0);
       return { error: atCall, excuse: () => excuseAt(isRoutine() && (atCall.loop ?? site), 'heartbeat') };
     }
