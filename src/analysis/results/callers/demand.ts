@@ -140,7 +140,7 @@ export function hazardOfUntraced(
     [],
     own.map(({ fn }) => fn),
   ).names;
-  return hazardsOf(new Layer(module, uses, [target], publishers))
+  return hazardsOf(new Layer(module, uses, [target, ...publishers.importsOf(file)], publishers))
     .filter(isWorthNoting)
     .find(({ use }) => callers.has(use.name) || own.some(({ call }) => contains(use.call.at, call.at)));
 }

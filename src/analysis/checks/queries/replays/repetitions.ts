@@ -10,9 +10,10 @@
 import { addTo } from '../../../../support/multimap.js';
 import { nestingOf, Reason, type Doubt } from '../../../domain/doubts.js';
 import { has, Status, type ErrorRecord, type Fault, type OperationCall } from '../../../domain/errors.js';
+import { digest } from '../../../domain/reachability.js';
 import type { Site } from '../../../domain/sites.js';
 import type { Heap } from '../../../domain/state.js';
-import { nameIn, textOf, type Value } from '../../../domain/values.js';
+import { nameIn, partsOf, textOf, type Value } from '../../../domain/values.js';
 import { stackOf, type Frame, type Machine } from '../../../engine/machine.js';
 import type { Location } from '../../../ir/instructions.js';
 import type { Observer, OperationEvent } from '../../../kafka/events.js';
@@ -108,7 +109,12 @@ export class Repetitions {
   /** Whether the records have changed since a commit, in a way that their symbolic values do not show. */
   #hasOtherContent(event: OperationEvent, fault: Fault, { heap, begin }: Commit): boolean {
     const { m, state, payload = m.values.undefined } = event;
-    const sent = wholeObjectsIn(m, [payload]);
+    // A path on which the publisher takes `JSON.stringify(job)` for null has it only in the call's arguments.
+    const serialised = stackOf(event.invocation.frame)
+      .flatMap(({ args, errors }) => (errors.length > 0 ? args : []))
+      .flatMap((arg) => partsOf(digest(m.values, state, arg)))
+      .filter((part) => nameIn(part, 'built-in') === 'JSON.stringify');
+    const sent = wholeObjectsIn(m, [payload, ...serialised]);
     const [before, now] = [[...(this.#strings.get(begin) ?? [])], stringsSentBy(event)];
     return (
       hasChanged(state, heap, sent) ||
