@@ -53,7 +53,7 @@ export const LINK_DIFFERENCES: readonly LinkDifference[] = [
       'incorrect/require-next-offset/port-pilots.ts': '-dead-test',
       'incorrect/valid-transactional-producer/bingo-numbers.ts': '-invalid-producer',
       'incorrect/valid-transactional-producer/sea-charts.mjs': '-invalid-producer',
-      'known-misses/weather-alerts.mjs': '-abortable-test',
+      'incorrect/no-replay-after-commit/weather-alerts.mjs': '-abortable-test',
     },
   },
   {
