@@ -46,10 +46,13 @@ it('a generic wrapper does not seem to run the transaction', async () => {
     ...SERVICE,
     'wrap.js':
       'export function wrapAsync(handler) { return (request, response, next) => handler(request, response).catch(next); }',
-    'orders.js': `import express from 'express'; import { wrapAsync } from './wrap.js'; import { publishOrder } from './bus.js';
-express().post('/orders', wrapAsync((request) => publishOrder(request.body)));`,
+    'orders.js': `import express from 'express'; import { wrapAsync } from './wrap.js'; import { create } from './controller.js';
+express().post('/orders', wrapAsync(create));`,
+    'controller.js':
+      "import { publishOrder } from './bus.js'; export const create = (request) => publishOrder(request.body);",
     'users.js': `import express from 'express'; import { wrapAsync } from './wrap.js';
-express().get('/users', wrapAsync(async (request, response) => response.json([])));`,
+express().get('/users', wrapAsync(async (request, response) => response.json([])));
+express().get('/roles', wrapAsync(async (request, response) => response.json([])));`,
   });
 
   expect(notes).toEqual([]);

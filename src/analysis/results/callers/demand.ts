@@ -37,14 +37,15 @@ const HAS_OWN_RULES =
   /\b[eE]ach(?:Message|Batch)|\.(?:consumer?|producer)\(|@(?:Event|Message)Pattern|transactional[._]?[iI]d/;
 const LIFECYCLE_METHODS = ['producer', 'connect', 'initTransactions', 'disconnect', 'close'];
 
-/** Whether a module creates, connects or closes a publisher that it imports. */
+/** Whether a module creates, configures, connects or closes a publisher that it imports. */
 function managesPublisher(layer: Layer): boolean {
   const { module, publishers, uses } = layer;
   return instructionsOf(layer.importsPublisher ? module.functions : [], 'call').some((call) => {
     const [first = '', member] = call.path;
     const file = layer.providersOf(first).find((provider) => publishers.has(provider));
     const publisher = file === undefined ? undefined : publishers.moduleOf(file);
-    if (!publisher || call.isThrown || uses.some((use) => use.call === call)) return false;
+    if (!publisher || call.isThrown) return false;
+    if (uses.some((use) => use.call === call)) return publishers.contracts.hasUnknownSettings(publisher);
     const name = member ? call.path.at(-1) : module.imports.get(first)?.name;
     return (
       call.form === 'new' ||

@@ -13,6 +13,8 @@ import { ALL_OBLIGATIONS, combined, type Obligations } from './obligations.js';
 /** What only executing a module can tell. */
 export interface Contracts {
   readonly hasTransaction: (file: string) => boolean;
+  /** Whether a module creates a producer from settings that its callers may decide. */
+  readonly hasUnknownSettings: (module: IrModule) => boolean;
   /** With `isSkipped`, this takes another run. Undefined if the module cannot be analysed. */
   readonly obligationsOf: (
     module: IrModule,

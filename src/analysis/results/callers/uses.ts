@@ -3,7 +3,7 @@ import { reachableFrom } from '../../../support/work-list.js';
 import { looksLikeLogging } from '../../domain/name-guesses.js';
 import { contains } from '../../domain/sites.js';
 import type { Block, Call, Instruction, IrFunction, IrModule, Terminator } from '../../ir/instructions.js';
-import { allInstructionsOf, instructionsOf, isPassedOn } from '../../ir/uses.js';
+import { allInstructionsOf, instructionsOf, isPassedOn, isUnused } from '../../ir/uses.js';
 import { CallRole, type CallRoles } from '../../selection/access.js';
 
 export interface Use {
@@ -66,7 +66,9 @@ const onlyLogs = ({ instructions, terminator }: Block, fn: IrFunction): boolean 
 
 /** Whether a call's result is kept or tested. It may then tell of a failure that the callee has caught. */
 export const readsResult = ({ call, fn }: Use): boolean =>
-  !call.isDiscarded && (!isPassedOn(call, fn) || chainedTo(call, fn)?.path.at(-1) === 'then');
+  !call.isDiscarded &&
+  !isUnused(call, fn) &&
+  (!isPassedOn(call, fn) || chainedTo(call, fn)?.path.at(-1) === 'then');
 
 /** The call of `then` or `catch` on a call's result. */
 const chainedTo = (call: Call, fn: IrFunction): Call | undefined =>

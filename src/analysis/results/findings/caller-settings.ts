@@ -15,7 +15,7 @@ import { importersOf } from '../../project/package-index.js';
 import { loadModule } from '../../project/parse.js';
 import type { Project } from '../../selection/project.js';
 import { isInProject, type ProjectScope } from '../../selection/scope.js';
-import { contractOf, type SettingMistake } from '../runs/contracts.js';
+import { contractOf, settingMistakesIn, type SettingMistake } from '../runs/contracts.js';
 import type { Environment, Run } from '../runs/run-checks.js';
 
 function mistakesSeenByImporters(file: string, scope: ProjectScope): SettingMistake[] {
@@ -28,7 +28,7 @@ function mistakesSeenByImporters(file: string, scope: ProjectScope): SettingMist
     .slice(0, MAX_SETTINGS_IMPORTERS)
     .flatMap((importer) => {
       const module = loadModule(importer, scope.parser);
-      return (module && withinStack(() => contractOf(module, scope)?.settingMistakes)) ?? [];
+      return (module && withinStack(() => settingMistakesIn(scope)(module))) ?? [];
     })
     .filter(({ at }) => at.file === file);
 }

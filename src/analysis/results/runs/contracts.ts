@@ -2,7 +2,7 @@
  * What the analysis of a dependency alone tells its importers. Each result is computed once, until a file
  * changes.
  */
-import { onceByKey } from '../../../support/memoize.js';
+import { onceByKey, oncePer } from '../../../support/memoize.js';
 import { MAX_STEPS_TO_REFINE } from '../../coverage-limits.js';
 import type { Check, Report } from '../../checks/check.js';
 import type { FindingKind, KindAndDetail } from '../../checks/finding-kind.js';
@@ -128,6 +128,8 @@ export const publishersIn = perScope(
   (scope): Publishers =>
     new Publishers(scope, {
       hasTransaction: (file) => isRoot(file, scope),
+      hasUnknownSettings: (module) =>
+        withinStack(() => contractOf(module, scope))?.unknownSettings.size !== 0,
       obligationsOf: (module, isSkipped) =>
         withinStack(() =>
           isSkipped
@@ -135,6 +137,18 @@ export const publishersIn = perScope(
             : contractOf(module, scope)?.obligations,
         ),
     }),
+);
+
+/** The mistakes in a producer's settings that a module reveals, if only through a harmless call. */
+export const settingMistakesIn = perScope((scope) =>
+  oncePer((module: IrModule): readonly SettingMistake[] => {
+    const text = readSource(module.file) ?? '';
+    const demand = demandOf({ file: module.file, text, lower: () => module }, publishersIn(scope));
+    const contract = demand?.isNeeded
+      ? contractFrom(runInProject(module, text, { ...scope, isSkipped: () => false }))
+      : contractOf(module, scope);
+    return contract?.settingMistakes ?? [];
+  }),
 );
 
 /** Whether no function of a file can break what its publishers leave to their callers. */
