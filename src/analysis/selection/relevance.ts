@@ -95,3 +95,10 @@ export function relevanceOf(
   });
   return { functions, names };
 }
+
+/** Whether a module does more than call a method: it has a handler or a callback on the way there. */
+export const mayHandleErrorsOf = (method: string, module: IrModule): boolean =>
+  [...relevanceOf(module, [method]).functions].some(
+    ({ depth, names, blocks }) =>
+      depth > 1 || (depth === 1 && (names.has('catch') || blocks.some(({ handler }) => handler))),
+  );

@@ -12,6 +12,7 @@ import { State } from '../../domain/state.js';
 import type { Closure, Value } from '../../domain/values.js';
 import type { IrFunction, IrModule, Location } from '../../ir/instructions.js';
 import { isModelCode } from '../../project/project.js';
+import { mayHandleErrorsOf } from '../../selection/relevance.js';
 import { costlyMainsOf } from '../calls/allowances.js';
 import type { Budget } from '../budget.js';
 import { withGlobalMiddleware } from '../servers/global-middleware.js';
@@ -287,10 +288,13 @@ export class EntryPoints {
       ...contentsOf(own).flatMap((method) => (method.kind === 'closure' ? method.fn : [])),
       ...this.module.functions.filter(({ parent }) => parent === constructor),
     ].filter((fn) => fn !== constructor && project.mayTransact(fn));
-    const transacting = overrides.flatMap(({ name }) => name ?? []);
+    const baseModule = project.moduleOf(base.fn.at.file);
+    const transacting = overrides.flatMap(({ name }) =>
+      name !== undefined && baseModule && mayHandleErrorsOf(name, baseModule) ? name : [],
+    );
     if (transacting.length > 0) project.receive(base.fn.at.file, transacting);
     const hooks = [...(own?.fields.keys() ?? []), ...transacting].filter((name) => name !== 'constructor');
-    for (const fn of project.moduleOf(base.fn.at.file)?.functions ?? []) {
+    for (const fn of baseModule?.functions ?? []) {
       if (hooks.some((name) => fn.names.has(name)) && project.isTransacting(fn)) this.#templates.add(fn);
     }
   }
