@@ -4,11 +4,6 @@ interface Difference {
   readonly cause: string;
 }
 
-const READS_ERRORS: Difference = {
-  changes: { 'unrelated properties': '-dead-test' },
-  cause: 'A file that reads a property named `errors` may search nested errors, which are not followed.',
-};
-
 /** The known limits of the analysis: the programs whose findings a change alters. */
 export const DIFFERENCES: Readonly<Record<string, Difference>> = {
   'correct/libraries/crop-yields-async-retry-bail-kafkajs.ts': {
@@ -67,10 +62,6 @@ export const DIFFERENCES: Readonly<Record<string, Difference>> = {
     changes: { 'extract-predicate': '+abort-loop -abortable-test' },
     cause: 'A helper may be a general classifier, so the same rule reports the second abort instead.',
   },
-  'incorrect/no-dead-error-check/blood-bank.js': READS_ERRORS,
-  'incorrect/no-dead-error-check/curling-ends.ts': READS_ERRORS,
-  'incorrect/no-operation-outside-transaction/sensors.ts': READS_ERRORS,
-  'incorrect/valid-transactional-producer/greenhouse-control.js': READS_ERRORS,
   'incorrect/no-futile-retry/marble-runs.js': {
     changes: { 'move-helpers': '-futile-retry' },
     cause: 'A function that only initialises a producer does not make its importer pass the gate.',
