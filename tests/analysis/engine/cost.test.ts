@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { analyse, skipReasonOf } from '../../../src/analysis/index.js';
 import type { Analysis } from '../../../src/analysis/result.js';
-import { KAFKA_MODULE, TestProject } from '../project/project.js';
+import { KAFKA_MODULE, NEW_PRODUCER, TestProject } from '../project/project.js';
 import { sourceOf } from '../../harness/source-of.js';
 
 const times = (count: number, part: (index: number) => string): string =>
@@ -22,6 +22,36 @@ const TRANSACTION = `const tx = await producer.transaction();
   await tx.commit();`;
 const LATE_ABORT = `const tx = await producer.transaction();
   try { await tx.send(input); await tx.commit(); } catch (error) { ${ABORT} throw error; }`;
+
+describe('a set-up whose promise is cached', () => {
+  const connecting = (uses: number): string => `class Connection {
+      ready = null;
+      async connect() {
+        if (this.isConnected) return;
+        try {
+          this.producer = ${NEW_PRODUCER};
+          await this.producer.connect();
+          await createTopics();
+          this.isConnected = true;
+        } catch (error) { console.error(error); throw error; }
+      }
+      async check() { if (!this.ready) this.ready = this.connect(); return this.ready; }
+    }
+    const connection = new Connection();
+    export async function run(input) {
+      await connection.check();
+      const tx = await connection.producer.transaction();
+      try {
+        ${times(uses, () => 'await connection.check();')}
+        await tx.send(input);
+      } catch (error) { ${ABORT} throw error; }
+      await tx.commit();
+    }`;
+
+  it('is not executed again at each use', () => {
+    expect(stepsOf(connecting(3)) / stepsOf(connecting(1))).toBeLessThan(1.5);
+  });
+});
 
 describe('a closed call', () => {
   /** Each hook doubles the paths that reach the call. */

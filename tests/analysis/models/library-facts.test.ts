@@ -132,6 +132,12 @@ describe('a promise as a busy flag', () => {
       `running ??= ${run('running', 'then')}`,
     ),
     twins(
+      'a promise that may be rejected and is not tested',
+      timer,
+      'running = relay().finally(() => { running = null; });',
+      'running ??= relay().finally(() => { running = null; });',
+    ),
+    twins(
       'a field that is not tested',
       timer,
       `state.running = ${run('state.running')}`,
