@@ -140,6 +140,15 @@ export async function run(job, other) { ${HERE} try { await publish(job); } catc
     'job',
     'other',
   ),
+  ...['return registry.encode(1, await db.pending(job));', 'return db.pending(job);'].map((query) =>
+    twins(
+      `a helper that encodes, unlike one with the same name and \`${query}\``,
+      (body) => `${retried('await publish(await serializeJob(job));')}
+async function serializeJob(job) { ${body} }`,
+      'await registry.connect(); return registry.encode(1, job);',
+      query,
+    ),
+  ),
   // A known miss: a look-up that only adds to the input cannot be told from one that fetches the work.
   twins(
     'an input with data from a query',

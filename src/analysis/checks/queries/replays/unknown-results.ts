@@ -1,7 +1,9 @@
 /* What is known of the unknown call that has given a value, such as `await registry.encode(id, order)`. */
-import { looksLikeEncoding } from '../../../domain/name-guesses.js';
+import { looksLikeEncoding, looksLikeFetching } from '../../../domain/name-guesses.js';
 import { ownersOf, untyped, type Value } from '../../../domain/values.js';
+import { functionsIn, nodesIn, sourceValueOf } from '../../../engine/calls/reached-code.js';
 import type { Machine } from '../../../engine/machine.js';
+import type { Node } from '../../../project/references.js';
 
 /** The callee, followed by the arguments. Empty if the value is not the result of a call. */
 function callOf(m: Machine, value: Value): readonly Value[] {
@@ -20,7 +22,23 @@ function nameOf(value: Value): string {
 export const calleePathOf = (m: Machine, value: Value): string[] =>
   ownersOf(callOf(m, value)[0]).map(nameOf).filter(Boolean).reverse();
 
-export const isEncoded = (m: Machine, value: Value): boolean => looksLikeEncoding(calleePathOf(m, value));
+/** Whether an instruction may get new data, as `await db.pending(shop)` and `return readRows()` do. */
+function mayFetch({ models }: Machine, { code, fn, users }: Node): boolean {
+  if (code.op !== 'call' || code.isDiscarded || looksLikeEncoding(code.path)) return false;
+  if (looksLikeFetching(code.path.at(-1) ?? '') && code.path[0] !== 'Promise') return true;
+  const isWaitedFor = code.isAwaited || (fn.isAsync && users.some((user) => user.code.op === 'return'));
+  return isWaitedFor && !models.isGlobal(code.path[0] ?? '');
+}
+
+/** Whether the callee is named like an encoder, and its body, if it can be read, fetches nothing. */
+export function isEncoded(m: Machine, value: Value): boolean {
+  const [callee] = callOf(m, value);
+  return (
+    callee !== undefined &&
+    looksLikeEncoding(calleePathOf(m, value)) &&
+    !functionsIn(sourceValueOf(m, callee)).some((fn) => nodesIn(m, fn).some((node) => mayFetch(m, node)))
+  );
+}
 
 /** The arguments of the call, or the receiver of `order.serialize()`. */
 export function operandsOf(m: Machine, value: Value): readonly Value[] {
