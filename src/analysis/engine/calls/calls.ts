@@ -2,11 +2,8 @@
  * Resolves a call: to a client, to the settings, to the project's source, to a library model, to a logger, or
  * to unknown code.
  */
-import { looksLikeAssertion } from '../../domain/name-guesses.js';
 import { returning, type Outcome, type State } from '../../domain/state.js';
 import {
-  Flag,
-  hasFlag,
   isFunction,
   isNullish,
   libraryNameOf,
@@ -18,6 +15,7 @@ import {
 import type { IrModule } from '../../ir/instructions.js';
 import { isModelCode } from '../../project/project.js';
 import { withoutImpossibleReturns } from '../process-exit.js';
+import { assumePassing, isUnrelatedAssertion } from './assertions.js';
 import { callClosure, construct } from './closure-calls.js';
 import { passesDependency } from '../entry-points/dependencies.js';
 import { errorsIn } from '../error-flow.js';
@@ -201,23 +199,10 @@ export function callValue(m: Machine, callee: Value, call: Invocation): Outcome[
   return withoutImpossibleReturns(m, callee, call, outcomes);
 }
 
-/**
- * Whether a path with an error asserts something else, as in `assertValid(brokers.length > 0)` before a new
- * producer is made. That is assumed to hold, since a path does not fail twice.
- */
-const isUnrelatedAssertion = (m: Machine, { state, code, args }: Invocation): boolean =>
-  state.errors.length > 0 &&
-  code?.isDiscarded === true &&
-  !code.isAwaited &&
-  args[0]?.kind === 'term' &&
-  looksLikeAssertion(code.path) &&
-  !hasFlag(args[0], Flag.Counter) &&
-  !receivesTrackedValue(m, { state, args });
-
 function dispatch(m: Machine, callee: Value, call: Invocation): Outcome[] {
-  if (isUnrelatedAssertion(m, call)) return [returning(call.state, m.values.undefined)];
   switch (callee.kind) {
     case 'closure': {
+      if (isUnrelatedAssertion(m, callee, call)) return assumePassing(callClosure(m, callee, call));
       const execute = call.isNew ? construct : callClosure;
       return entersPackage(m, callee, call)
         ? callPackage(m, callee, call, (one) => execute(m, callee, one))

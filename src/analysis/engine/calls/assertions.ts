@@ -1,0 +1,42 @@
+/* Recognises a call that only checks a condition, such as `assertValid(brokers.length > 0)`. */
+import { oncePer } from '../../../support/memoize.js';
+import type { Outcome } from '../../domain/state.js';
+import { Flag, hasFlag, type Closure } from '../../domain/values.js';
+import type { IrFunction } from '../../ir/instructions.js';
+import { allInstructionsOf, instructionsOf } from '../../ir/uses.js';
+import type { Invocation, Machine } from '../machine.js';
+import { receivesTrackedValue } from './unknown-calls.js';
+
+/** Whether a function does nothing but test its parameters, and then return or throw a new error. */
+const isAssertion = oncePer((fn: IrFunction): boolean => {
+  const codes = allInstructionsOf(fn);
+  return (
+    !fn.isAsync &&
+    ['branch', 'throw', 'call'].every((op) => codes.some((code) => code.op === op)) &&
+    !codes.some(({ op }) => op === 'load' || op === 'store') &&
+    instructionsOf([fn], 'call').every(({ isThrown }) => isThrown === true) &&
+    [...fn.captures].every(({ writers }) => writers.length === 0)
+  );
+});
+
+/**
+ * Whether a path with an error asserts something else, such as the settings of a new producer. That is
+ * assumed to hold, since a path does not fail twice. A count or a deadline may be what ends a retry.
+ */
+export const isUnrelatedAssertion = (
+  m: Machine,
+  { fn }: Closure,
+  { state, code, args }: Invocation,
+): boolean =>
+  state.errors.length > 0 &&
+  code?.isDiscarded === true &&
+  args[0]?.kind === 'term' &&
+  isAssertion(fn) &&
+  !args.some((arg) => hasFlag(arg, Flag.Counter | Flag.Volatile)) &&
+  !receivesTrackedValue(m, { state, args });
+
+/** Drops the outcomes in which an assertion throws, unless it always does. */
+export function assumePassing(outcomes: Outcome[]): Outcome[] {
+  const passing = outcomes.filter(({ isThrow }) => !isThrow);
+  return passing.length > 0 ? passing : outcomes;
+}
