@@ -149,6 +149,23 @@ async function serializeJob(job) { ${body} }`,
       query,
     ),
   ),
+  twins(
+    'an encoder that looks up its schema, unlike one that looks up the work',
+    (body) => `${retried('await publish(await serializeJob(job));')}
+async function serializeJob(job) { ${body} }`,
+    "return registry.encode(await db.idFor('jobs'), job).finish();",
+    'return registry.encode(1, await db.pending(job)).finish();',
+  ),
+  twins(
+    'a retry library around an encoder with a look-up',
+    (call) => `${PUBLISHER}
+import pRetry from 'p-retry';
+async function serializeJob(job) { return registry.encode(await db.idFor(job.type), job); }
+const attempt = async (job) => emit('jobs', [{ value: await ${call}(job) }]);
+export const run = (job) => ${HERE} pRetry(() => attempt(job), { retries: 3 });`,
+    'serializeJob',
+    'db.pending',
+  ),
   // A known miss: a look-up that only adds to the input cannot be told from one that fetches the work.
   twins(
     'an input with data from a query',

@@ -18,7 +18,7 @@ import { bodyOf } from '../../../kafka/records.js';
 import { isModelCode } from '../../../project/project.js';
 import { wholeObjectsIn } from './changed-objects.js';
 import type { Inputs } from './same-inputs.js';
-import { calleePathOf, isEncoded, operandsOf } from './unknown-results.js';
+import { calleePathOf, isEncoded, isFetchedByEncoder, operandsOf } from './unknown-results.js';
 
 /** What a value is computed from, itself included. The search does not go into `inputs`. */
 export function sourcesOf({ m, state }: OperationEvent, value: Value, inputs?: ReadonlySet<Value>): Value[] {
@@ -71,6 +71,7 @@ export function isMadeFrom(
     root.op === 'counter' && [...call.inherited.values()].some((object) => contentsOf(object).includes(root));
   return (
     !computed.some((source) => isReadAnew(event, error, source)) &&
+    !computed.some((source) => hasAged(error, source) && isFetchedByEncoder(m, source)) &&
     !computed.some((source) => isElement(source) && source.roots.some(isKeptPosition)) &&
     !error.aged.some(isDrained) &&
     (sources.some((source) => data.has(source) && nameIn(source, 'library') === undefined) ||

@@ -22,21 +22,24 @@ function nameOf(value: Value): string {
 export const calleePathOf = (m: Machine, value: Value): string[] =>
   ownersOf(callOf(m, value)[0]).map(nameOf).filter(Boolean).reverse();
 
-/** Whether an instruction may get new data, as `await db.pending(shop)` and `return readRows()` do. */
-function mayFetch({ models }: Machine, { code, fn, users }: Node): boolean {
+export const isEncoded = (m: Machine, value: Value): boolean => looksLikeEncoding(calleePathOf(m, value));
+
+/** Whether an instruction may get data for an input, as `await db.pending(shop)` does. */
+function mayFetch({ models }: Machine, { code, fn, sources, users }: Node): boolean {
   if (code.op !== 'call' || code.isDiscarded || looksLikeEncoding(code.path)) return false;
+  if (!code.args.some(({ value }) => sources.has(value))) return false;
   if (looksLikeFetching(code.path.at(-1) ?? '') && code.path[0] !== 'Promise') return true;
   const isWaitedFor = code.isAwaited || (fn.isAsync && users.some((user) => user.code.op === 'return'));
   return isWaitedFor && !models.isGlobal(code.path[0] ?? '');
 }
 
-/** Whether the callee is named like an encoder, and its body, if it can be read, fetches nothing. */
-export function isEncoded(m: Machine, value: Value): boolean {
+/** Whether the callee is named like an encoder, but its body fetches data. */
+export function isFetchedByEncoder(m: Machine, value: Value): boolean {
   const [callee] = callOf(m, value);
   return (
     callee !== undefined &&
-    looksLikeEncoding(calleePathOf(m, value)) &&
-    !functionsIn(sourceValueOf(m, callee)).some((fn) => nodesIn(m, fn).some((node) => mayFetch(m, node)))
+    isEncoded(m, value) &&
+    functionsIn(sourceValueOf(m, callee)).some((fn) => nodesIn(m, fn).some((node) => mayFetch(m, node)))
   );
 }
 
