@@ -96,9 +96,13 @@ export function relevanceOf(
   return { functions, names };
 }
 
+const PROMISE_METHODS = ['then', 'catch', 'all', 'allSettled', 'any', 'race'];
+
 /** Whether a module does more than call a method: it has a handler or a callback on the way there. */
 export const mayHandleErrorsOf = (method: string, module: IrModule): boolean =>
   [...relevanceOf(module, [method]).functions].some(
     ({ depth, names, blocks }) =>
-      depth > 1 || (depth === 1 && (names.has('catch') || blocks.some(({ handler }) => handler))),
+      depth > 1 ||
+      (depth === 1 &&
+        (PROMISE_METHODS.some((name) => names.has(name)) || blocks.some(({ handler }) => handler))),
   );

@@ -74,9 +74,9 @@ export function mayBeRepeated(use: Use, uses: readonly Use[], mayRecord = true):
   if (isStored || isInspected(call, fn)) {
     return later.some((other) => isAlike(useOf(other)) || requeues(other));
   }
-  // A loop may test it before the next call, or the callee may have recorded it.
+  // A loop or a callback may test it before the next call, or the callee may have recorded it.
   return (
-    (!call.isDiscarded && later.includes(call)) ||
+    (!call.isDiscarded && later.some((other) => other === call || useOf(other)?.passes === true)) ||
     (mayRecord && later.some((other) => useOf(other)?.name === name))
   );
 }
