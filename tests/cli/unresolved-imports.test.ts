@@ -18,7 +18,7 @@ async function notesIn(files: Record<string, string>): Promise<string[]> {
 }
 
 const ADVICE =
-  'for which no file was found. Map it in the `paths` of tsconfig.json, generate that file if your framework does so, or describe the module in the setting `modules`.';
+  'for which no file was found. Map it in the `paths` of tsconfig.json, or generate that file if your framework does so. Use the setting `modules` only if it exports a client, a producer or a function that passes a transaction to a callback.';
 
 it.each([
   ['@shop/bus', 'workspace:*'],

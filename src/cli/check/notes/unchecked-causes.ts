@@ -82,7 +82,7 @@ export const unresolvedImport = (subject: string, specifier: string, target: Tar
   message:
     target.kind === 'unresolved' && target.reason === 'outside-root'
       ? `${subject} '${specifier}', which is outside the project. Describe it in the setting \`modules\`.`
-      : `${subject} '${specifier}', for which no file was found. Map it in the \`paths\` of tsconfig.json, generate that file if your framework does so, or describe the module in the setting \`modules\`.`,
+      : `${subject} '${specifier}', for which no file was found. Map it in the \`paths\` of tsconfig.json, or generate that file if your framework does so. Use the setting \`modules\` only if it exports a client, a producer or a function that passes a transaction to a callback.`,
 });
 
 export const isMissing = (target: Target): boolean =>
