@@ -4,13 +4,20 @@ import type { Site } from '../../domain/sites.js';
 import type { State } from '../../domain/state.js';
 import type { Machine } from '../machine.js';
 import { Stage } from './pruning.js';
-import { controlOutlinesOf, hasOpenTransaction, needsNoRecovery, outlinesOf, SeenTraits } from './traits.js';
+import {
+  controlOutlinesOf,
+  hasFailedCommit,
+  hasOpenTransaction,
+  needsNoRecovery,
+  outlinesOf,
+  SeenTraits,
+} from './traits.js';
 
 /** Equal for the paths that need no recovery, and on which the same mistakes are left to find. */
 function settledKeyOf(state: State): string | undefined {
   const [first] = state.errors;
   if (!first || !needsNoRecovery(state)) return undefined;
-  return `${first.table?.operation === 'commit'} ${has(first, Status.Caught)} ${!first.table && hasOpenTransaction(state)}`;
+  return `${hasFailedCommit(state)} ${has(first, Status.Caught)} ${!first.table && hasOpenTransaction(state)}`;
 }
 
 /** The states that have a trait which none before them has. */

@@ -19,13 +19,16 @@ import {
 import { passesDependency } from '../entry-points/dependencies.js';
 import type { Invocation, Machine } from '../machine.js';
 import { Stage, type Place } from './pruning.js';
-import { hasOpenTransaction, needsNoRecovery, outlinesOf, SeenTraits } from './traits.js';
+import { hasFailedCommit, hasOpenTransaction, needsNoRecovery, outlinesOf, SeenTraits } from './traits.js';
 
 /** A function that takes fewer steps may be a guard such as `isHealthy()`, and is always executed. */
 const CHEAP_CALL = 60;
 
-/** How often a costly call runs before paths with an error may end there. A retry needs a few calls. */
-const MAX_CALLS = { settled: 4, unrecovered: 32 };
+/**
+ * How often a costly call runs before paths with an error may end there. The paths of other failures get to a
+ * retry first, so that of a failed commit needs more.
+ */
+const MAX_CALLS = { settled: 4, afterCommit: 32, unrecovered: 32 };
 
 const isSpent = ({ steps, calls }: Place): boolean => steps > COSTLY_STEPS.call && steps > CHEAP_CALL * calls;
 
@@ -83,7 +86,9 @@ function canDrop(m: Machine, { state, args }: Invocation, place: Place): boolean
     return true;
   }
   const isSettled =
-    pruning.hasReached(Stage.Exhausted) && needsNoRecovery(state) && place.calls > MAX_CALLS.settled;
+    pruning.hasReached(Stage.Exhausted) &&
+    needsNoRecovery(state) &&
+    place.calls > MAX_CALLS[hasFailedCommit(state) ? 'afterCommit' : 'settled'];
   if (isSettled) pruning.noteGap('lost-errors');
   return isSettled;
 }

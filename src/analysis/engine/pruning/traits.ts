@@ -67,6 +67,9 @@ const typestateOf = ({ producer, phase, isClosed, setup = 'initialised', isEscap
 export const needsNoRecovery = ({ errors }: State): boolean =>
   errors.every((error) => !error.table || has(error, Status.ClosedOrReplaced));
 
+/** Such a path can still show a replay, even if it has a new producer. */
+export const hasFailedCommit = ({ errors }: State): boolean => errors[0]?.table?.operation === 'commit';
+
 export const hasOpenTransaction = ({ sessions }: Pick<State, 'sessions'>): boolean =>
   sessions.some(({ phase, isClosed }) => phase === 'open' && !isClosed);
 
