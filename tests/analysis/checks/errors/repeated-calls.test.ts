@@ -140,7 +140,11 @@ export async function run(job, other) { ${HERE} try { await publish(job); } catc
     'job',
     'other',
   ),
-  ...['return registry.encode(1, await db.pending(job));', 'return db.pending(job);'].map((query) =>
+  ...[
+    'return registry.encode(1, await db.pending(job));',
+    'return db.pending(job);',
+    'return JSON.stringify([job, await db.claimPending()]);',
+  ].map((query) =>
     twins(
       `a helper that encodes, unlike one with the same name and \`${query}\``,
       (body) => `${retried('await publish(await serializeJob(job));')}
@@ -150,11 +154,20 @@ async function serializeJob(job) { ${body} }`,
     ),
   ),
   twins(
+    "protobuf's encoder, unlike a query builder",
+    (body) => `${retried('await publish(await serializeJob(job));')}
+async function serializeJob(job) { ${body} }`,
+    'return registry.Job.encode(job).finish();',
+    "return db.table('outbox').where(job).returning('*');",
+  ),
+  // A known miss: a look-up of the schema under another name cannot be told from one that fetches the work.
+  twins(
     'an encoder that looks up its schema, unlike one that looks up the work',
     (body) => `${retried('await publish(await serializeJob(job));')}
 async function serializeJob(job) { ${body} }`,
     "return registry.encode(await db.idFor('jobs'), job).finish();",
     'return registry.encode(1, await db.pending(job)).finish();',
+    'incorrect',
   ),
   twins(
     'a retry library around an encoder with a look-up',

@@ -24,10 +24,11 @@ export const calleePathOf = (m: Machine, value: Value): string[] =>
 
 export const isEncoded = (m: Machine, value: Value): boolean => looksLikeEncoding(calleePathOf(m, value));
 
-/** Whether an instruction may get data for an input, as `await db.pending(shop)` does. */
-function mayFetch({ models }: Machine, { code, fn, sources, users }: Node): boolean {
-  if (code.op !== 'call' || code.isDiscarded || looksLikeEncoding(code.path)) return false;
-  if (!code.args.some(({ value }) => sources.has(value))) return false;
+/** Whether an instruction may get new data, as `await db.pending(shop)` does. */
+function mayFetch({ models }: Machine, { code, fn, users }: Node): boolean {
+  if (code.op !== 'call' || code.isDiscarded) return false;
+  // `Order.encode(order).finish()` encodes too.
+  if ([code.path, code.path.slice(0, -1)].some(looksLikeEncoding)) return false;
   if (looksLikeFetching(code.path.at(-1) ?? '') && code.path[0] !== 'Promise') return true;
   const isWaitedFor = code.isAwaited || (fn.isAsync && users.some((user) => user.code.op === 'return'));
   return isWaitedFor && !models.isGlobal(code.path[0] ?? '');
