@@ -10,7 +10,7 @@ const RULE = 'require-application-recoverable-path';
 const service = (handler: string, rest = ''): string =>
   project({
     'app.js': `${KAFKAJS} await producer.connect(); import { submit, BaseError } from 'tracker';
-      export async function lend(messages, context, done) {
+      export async function lend(messages, context, done, res) {
         try { await publish(messages); } catch (error) {
           ${handler}
         }
@@ -55,6 +55,7 @@ it.each([
   'process.exit(1);',
   'done(error);',
   'context.job.reject(error);',
+  'res.status(500).json(error);',
   'return false;',
   'await producer.disconnect();',
 ])('has no note if the handler continues with `%s`', async (rest) => {

@@ -6,7 +6,7 @@
  */
 import { addTo } from '../../../../support/multimap.js';
 import { has, Status, type ErrorRecord, type Fault } from '../../../domain/errors.js';
-import { looksLikeRejection } from '../../../domain/name-guesses.js';
+import { looksLikeAnswer } from '../../../domain/name-guesses.js';
 import type { Site } from '../../../domain/sites.js';
 import { nameIn, untyped, type Value } from '../../../domain/values.js';
 import { pathOfTerm } from '../../../engine/calls/calls.js';
@@ -38,7 +38,7 @@ export class UnknownHandlers {
       const { state, site } = call;
       if (state.errors.length === 0 || answersCaller(this.m, callee)) return;
       const path = writtenPath(call) ?? pathOfTerm(callee);
-      if (this.m.models.isSurfacing(path) || looksLikeRejection(path)) return;
+      if (this.m.models.isSurfacing(path) || looksLikeAnswer(path)) return;
       const name = path.filter((part) => part && part !== 'this').join('.');
       this.#calls.set(site, { site, name });
     },
