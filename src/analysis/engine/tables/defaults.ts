@@ -2,7 +2,7 @@
  * Finds where a classifier supplies its default, such as the right side of
  * `TABLE[error.code] ?? 'abortable'`. Only the trace uses it.
  */
-import type { Fault } from '../../domain/errors.js';
+import { has, Status, type Fault } from '../../domain/errors.js';
 import { isWithin, type Site } from '../../domain/sites.js';
 import type { State } from '../../domain/state.js';
 import { isImportedConstant, isNullish, type Value } from '../../domain/values.js';
@@ -23,7 +23,11 @@ function noteDefault(state: State, value: Value, site: Site, isOwnTest: (test: S
     const last = choices.findLast(({ side }) => side !== undefined);
     return last?.side === false && !last.fallback && isOwnTest(last.site);
   };
-  const errors = errorsWhere(state, ({ faults }) => faults.some(isUnmatched));
+  // Once another transaction has begun, a default belongs to its records.
+  const errors = errorsWhere(
+    state,
+    (error) => !has(error, Status.Restarted) && error.faults.some(isUnmatched),
+  );
   updateFaults(state, errors, (fault) => {
     if (!isUnmatched(fault)) return {};
     const fallback = { site, mask: fault.mask };
