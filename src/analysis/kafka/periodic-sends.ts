@@ -13,6 +13,7 @@ import {
   fieldNameOf,
   Flag,
   hasFlag,
+  isNullish,
   libraryNameOf,
   ownersOf,
   partsOf,
@@ -160,6 +161,12 @@ function advancesOnSuccess(m: Machine, loop: Site, payload: Term): boolean {
   );
 }
 
+/** Whether payloads differ only in a null, as on the two sides of `value === null ? null : encode(value)`. */
+const areOneRecord = (payloads: readonly Term[]): boolean =>
+  payloads.some((full) =>
+    payloads.every(({ args }) => args.every((arg, index) => arg === full.args[index] || isNullish(arg))),
+  );
+
 /**
  * Whether the send that follows an error would also have followed a success. Final once the entry point has
  * run.
@@ -176,7 +183,7 @@ export function isPeriodic(error: ErrorRecord, { m, site, session, payload }: Op
     !isAttempt &&
     [...loops].some(({ at }) => at === error.loop?.at) &&
     committed.get(session.begin)?.has(payload) === true &&
-    sent.get(site)?.size === 1 &&
+    areOneRecord([...(sent.get(site) ?? [])]) &&
     !advancesOnSuccess(m, error.loop, payload)
   );
 }

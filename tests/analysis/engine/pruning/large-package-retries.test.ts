@@ -30,6 +30,10 @@ it.each([
       ...manifest,
       ...Object.fromEntries(others),
       'bus.js': recipe.out,
+      'heartbeat.js': caller(`while (true) {
+        try { await publish([{ value: JSON.stringify({ value, at: Date.now() }) }]); } catch (error) { console.error(error); }
+        await new Promise((resolve) => setTimeout(resolve, 1000));
+      }`),
       'loop.js': loop('[{ value }]'),
       'new-work.js': loop('await db.pending()'),
       'recursion.js': caller(
@@ -38,8 +42,9 @@ it.each([
     }),
   );
 
-  expect(reports.map(({ file, rule }) => `${file} ${rule}`)).toEqual([
-    'loop.js no-replay-after-commit',
-    'recursion.js no-replay-after-commit',
-  ]);
+  expect
+    .soft(reports.map(({ file, rule }) => `${file} ${rule}`))
+    .toEqual(['loop.js no-replay-after-commit', 'recursion.js no-replay-after-commit']);
+  // The recipe's `topic = 'orders'` is a default of the record, and has no place in the error's trace.
+  expect(JSON.stringify(reports)).not.toContain('the error gets this default');
 });
