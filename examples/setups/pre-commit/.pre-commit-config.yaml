@@ -1,6 +1,6 @@
 repos:
   - repo: REPOSITORY_URL
-    rev: cc5196ba13c05f1b24aec2ff4b9ae7c76e95e4fb
+    rev: bb8b33116894f0578d03c2d5339f965860ba7c9c
     hooks:
       - id: kafka-transactions
         args: [--fix]
