@@ -1,6 +1,6 @@
 repos:
   - repo: REPOSITORY_URL
-    rev: bb8b33116894f0578d03c2d5339f965860ba7c9c
+    rev: b62a58ed74e6836a3fdc3591797b4badc0fd2933
     hooks:
       - id: kafka-transactions
         args: [--fix]
