@@ -5,9 +5,20 @@
 import { basename, dirname, relative, sep } from 'node:path';
 import { isInside } from './file-system.js';
 import { projectRootOf } from './resolution/project-root.js';
+import { withoutComments } from './scan.js';
 
 const TEST_NAME = /(?:(?:^|[._-])(?:test|spec)|\.(?:tests|e2e|cy))\.[cm]?[jt]sx?$/;
 const TEST_FOLDER = /^(?:tests?|spec|e2e|__(?:tests?|mocks|fixtures)__)$/;
+
+/** People also give these names, such as `test.ts` and `kafka-test.js`, to their scratch files. */
+const SCRATCH_NAME = /(?:^|[_-])test\.[cm]?[jt]sx?$/;
+const TEST_IMPORT =
+  /\b(?:from|import|require)[\s(]*['"](?:(?:node|bun):test|(?:node:)?assert|@jest|@playwright|@japa|@hapi\/lab|@nestjs\/testing|vitest|mocha|jasmine|qunit|ava|tape?|uvu|chai|should|sinon|supertest)['"/]/;
+/** Not `pattern.test(text)`, or the `test()` with which a script calls its own function. */
+const TEST_CALL =
+  /(?<![\w$.])(?:(?:describe|suite|it|(?:Deno\.|QUnit\.)?test)(?:\.\w+)*\(\s*['"`[]|(?:describe|expect|assert\w*|(?:before|after)(?:Each|All))\(|(?:assert|jest|vi)\.\w)/;
+
+const usesTestFramework = (code: string): boolean => TEST_IMPORT.test(code) || TEST_CALL.test(code);
 
 export const hasTestName = (file: string): boolean => TEST_NAME.test(basename(file));
 
@@ -17,11 +28,12 @@ const hasTestFolder = (path: string): boolean => path.split(sep).some(isTestFold
 
 /**
  * Whether a file is a test, or lies in a folder of tests. Only folders below the project's root and the
- * working directory count, so that a project can itself be kept in a folder named `test`. Both arguments are
- * real paths.
+ * working directory count, so that a project can itself be kept in a folder named `test`. `file` and `cwd`
+ * are real paths.
  */
-export function isTestFile(file: string, cwd: string): boolean {
-  if (hasTestName(file)) return true;
+export function isTestFile(file: string, text: string, cwd: string): boolean {
+  if (SCRATCH_NAME.test(basename(file)) ? usesTestFramework(withoutComments(text)) : hasTestName(file))
+    return true;
   const folder = dirname(file);
   return (
     hasTestFolder(isInside(cwd, file) ? relative(cwd, folder) : folder) &&
