@@ -7,6 +7,7 @@ import { endingWith, rethrown } from '../editing/rethrow.js';
 import { defaultRecovery } from '../repairs/default-recovery.js';
 import { errorToCallback } from '../repairs/error-to-callback.js';
 import { withRecoveryFlag } from '../repairs/recovery-flag.js';
+import { throwBesideResend } from '../repairs/throw-beside-resend.js';
 import { wholeHandler, type WholeHandlerIds } from './no-abort-after-commit/whole-handler.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
 import { IN_DOUBT, PASSES_WORK_ON, RECONNECTS, weakest } from '../applicability.js';
@@ -31,6 +32,8 @@ export function rethrowFixes(context: FixContext): Candidate<MessageIds>[] {
   const { node, detail, error } = context.finding;
   // A rethrow would remove the report, and the next call would still connect the broken producer.
   if (detail === 'reconnected') return [];
+  // The callers rely on the status for some errors, and only the user knows for which.
+  if (detail === 'status') return [];
   if (detail === 'unawaited') return withAwait(context, node);
   // The default branch keeps its own statements, so it would both release and destroy a pool's producer.
   const isPooled = context.analysis.allFindings.some((one) => one.detail === 'pooled' && one.error === error);
@@ -39,7 +42,7 @@ export function rethrowFixes(context: FixContext): Candidate<MessageIds>[] {
   );
   if (detail === 'skipped' || detail === 'other-operation') return defaults;
   const others = isFunction(node) ? fromFunction(context, node) : rethrown(context, node);
-  return [...wholeHandler(context), ...defaults, ...others];
+  return [...wholeHandler(context), ...defaults, ...throwBesideResend(context), ...others];
 }
 
 /** Awaits the promise that a `try` returns, so that its `catch` gets the error. */

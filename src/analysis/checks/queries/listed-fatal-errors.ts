@@ -1,0 +1,51 @@
+/*
+ * Finds the handlers that rethrow, close the producer or exit only for the fatal errors that they list:
+ *
+ *   catch (error) { if (error instanceof ProducerFencedException) throw error; return false; }
+ *
+ * Their result does not tell the caller to recover, because that is what the throw is for.
+ */
+import { appendTo } from '../../../support/multimap.js';
+import { categoryDoc, categoryOf, isRowId, SKIPPED_RECOVERY } from '../../../taxonomy/index.js';
+import type { Fault } from '../../domain/errors.js';
+import { errorNamedIn } from '../../domain/named-tests.js';
+import { isWithin, type Site } from '../../domain/sites.js';
+import type { Fact, State } from '../../domain/state.js';
+import { isSubset, overlap, without } from '../../domain/variants.js';
+import { shapelessVariants, unknownVariants, variantsOfMistake } from '../../kafka/effects.js';
+import { soleError } from './fates/recoveries.js';
+
+const [FATAL] = SKIPPED_RECOVERY.categories;
+
+/** Whether a path has passed a test such as `isFenced(error)`, which the analysis cannot evaluate. */
+function namesFatalError({ term, holds }: Fact): boolean {
+  const name = holds ? (errorNamedIn(term)?.exception ?? '') : '';
+  return isRowId(name) ? categoryOf(name, 'commit') === FATAL : name === categoryDoc(FATAL).baseException;
+}
+
+export class ListedFatalErrors {
+  /** For each handler, the faults for which it has thrown, closed or exited. */
+  readonly #escalated = new Map<Site | undefined, Fault[]>();
+
+  /** Records a throw, a close or an exit. */
+  noteEscalation(state: State, site: Site): void {
+    for (const fault of soleError(state)?.faults ?? []) {
+      const { handler, doubt } = fault;
+      if (handler && isWithin(site, handler) && (!doubt || state.facts.some(namesFatalError))) {
+        appendTo(this.#escalated, handler, fault);
+      }
+    }
+  }
+
+  /** Whether a fault is the unknown error, and its handler escalates only some other fatal errors. */
+  omits({ call, site, mask, handler }: Fault): boolean {
+    if (!call) return false;
+    const unknown = mask & unknownVariants(call.table);
+    const fatal = without(variantsOfMistake(call.table, SKIPPED_RECOVERY), shapelessVariants(call.table));
+    const faults = this.#escalated.get(handler)?.filter((other) => other.site === site) ?? [];
+    const maskOf = (some: readonly Fault[]): bigint => some.reduce((all, other) => all | other.mask, 0n);
+    // `if (error instanceof KafkaJSError) throw error` leaves only the application's own errors.
+    const coversClient = isSubset(fatal, maskOf(faults.filter(({ doubt }) => !doubt)));
+    return overlap(maskOf(faults), fatal) && !isSubset(unknown, maskOf(faults)) && !coversClient;
+  }
+}

@@ -1,0 +1,35 @@
+/* The callback of `send(record, callback)` in the Java client's API. */
+import { looksLikeErrorFirst } from '../domain/name-guesses.js';
+import type { Outcome } from '../domain/state.js';
+import type { Closure } from '../domain/values.js';
+import { onCatch } from '../engine/error-flow.js';
+import { activationOf } from '../models/events.js';
+import type { Invocation, Machine } from '../engine/machine.js';
+import { callBack } from './listeners.js';
+
+/**
+ * Calls the callback with each outcome of the send. A failure is followed only to the end of the callback:
+ * the commit raises it again, so a callback that only logs it is correct.
+ */
+export function completeJavaSend(
+  m: Machine,
+  callback: Closure,
+  call: Invocation,
+  outcomes: readonly Outcome[],
+): Outcome[] {
+  const { site } = call;
+  const isErrorFirst = looksLikeErrorFirst(callback.fn.parameterNames);
+  return outcomes.flatMap(({ state, value, isThrow }) => {
+    if (isThrow) onCatch(m, state, value, activationOf(callback, site));
+    const error = isThrow ? value : m.values.constant(null);
+    const metadata = isThrow ? m.values.term('result', [], { site }) : value;
+    const after = callBack(
+      m,
+      callback,
+      { ...call, state },
+      isErrorFirst ? [error, metadata] : [metadata, error],
+      metadata,
+    );
+    return isThrow ? [] : after;
+  });
+}

@@ -1,0 +1,54 @@
+/*
+ * The first step for a handler that resends after some errors and swallows the others:
+ *
+ *   if (error instanceof TimeoutException) await producer.send(record);
+ *   else console.error(error);
+ *
+ * Removing the resend first would swallow the timeout too. So the default branch gets a `throw`, after which
+ * the resend has its usual fix.
+ */
+import { contains } from '../../support/syntax/enclosing.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
+import { alwaysLeaves, isJump } from '../../support/syntax/exits.js';
+import type { Candidate, FixContext } from '../candidate.js';
+import { defaultOf } from '../editing/default-of.js';
+import { layoutOf } from '../editing/layout.js';
+import { thrownAt } from '../editing/rethrow.js';
+import { passesWorkOn, safetyOfPropagating } from '../preconditions/handlers.js';
+
+const firstBranchOf = (
+  statement: TSESTree.Statement,
+): TSESTree.IfStatement | TSESTree.SwitchCase | undefined =>
+  statement.type === T.SwitchStatement
+    ? statement.cases[0]
+    : statement.type === T.IfStatement
+      ? statement
+      : undefined;
+
+const isBareExit = (statement: TSESTree.Statement): boolean =>
+  statement.type === T.ReturnStatement ? !statement.argument : isJump(statement);
+
+export function throwBesideResend(context: FixContext): Candidate<'rethrow'>[] {
+  const { sourceCode, analysis } = context;
+  const handler = context.finding.node;
+  if (handler.type !== T.CatchClause || handler.param?.type !== T.Identifier) return [];
+  const { name } = handler.param;
+  const { body } = handler.body;
+  const choice = body.find((statement) =>
+    analysis.findings.some(({ kind, node }) => kind === 'resend' && contains(statement, node)),
+  );
+  const branch = choice && firstBranchOf(choice);
+  if (!branch) return [];
+  const { statements, add } = defaultOf(sourceCode, branch);
+  const last = statements.at(-1);
+  const exit = last && alwaysLeaves(last) ? last : undefined;
+  // The throw must not skip statements at the end of the handler, or replace a result.
+  if (![choice, last].includes(body.at(-1)) || (exit && !isBareExit(exit))) return [];
+  const path = [...body.slice(0, body.indexOf(choice)), ...statements];
+  if (path.some((statement) => passesWorkOn(context, handler, statement))) return [];
+  const change = exit
+    ? [thrownAt(sourceCode, exit, name)]
+    : add([`throw ${name}${layoutOf(sourceCode).semicolon}`]);
+  const applicability = safetyOfPropagating(context, handler);
+  return [{ change, applicability, messageId: 'rethrow', data: { name }, raisesAt: handler.parent }];
+}
