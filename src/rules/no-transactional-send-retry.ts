@@ -44,6 +44,7 @@ const MESSAGE_IDS = {
   commit: 'commit',
   flush: 'flush',
   race: 'race',
+  unproven: 'unproven',
   'never-true': 'neverTrue',
 } as const;
 
@@ -64,6 +65,11 @@ export const noTransactionalSendRetry = createRule({
     handler: {
       problem:
         'This resends the records of {{call}} in the same transaction after {{error}}, which can duplicate them.',
+      help: '{{advice}}',
+    },
+    unproven: {
+      problem:
+        'This sends again in the same transaction after {{error}} from {{call}}, which can duplicate records.',
       help: '{{advice}}',
     },
     offsets: {

@@ -34,8 +34,10 @@ function withoutResend(context: FixContext): Candidate<MessageIds>[] {
 }
 
 export function resendFixes(context: FixContext): Candidate<MessageIds>[] {
-  // A flush may be repeated, so only a retry helper around both it and the sends is removed, in the editor.
   const { detail, node } = context.finding;
+  // The send may carry other records, which deleting it would lose.
+  if (detail === 'unproven') return [];
+  // A flush may be repeated, so only a retry helper around both it and the sends is removed, in the editor.
   if (detail === 'flush') {
     const repairs = node.type === T.CallExpression ? finished(context, withoutHelper(context, node)) : [];
     return named('sendOnce', limited(repairs, weakest(OTHER_WORK, safetyForFullQueue(context))));

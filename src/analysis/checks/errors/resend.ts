@@ -2,8 +2,8 @@
  * Rule: no-transactional-send-retry
  *
  * Reports records that are sent again in the same transaction, after a retriable error of a send, flush,
- * sendOffsets or commit, or after a timer has won a race against a send. Resending only the failed part of a
- * batch is not detected.
+ * sendOffsets or commit, or after a timer has won a race against a send. A send that only a failed send leads
+ * to counts too, unless its records are known to be others.
  *
  * Reported:
  *   await tx.send(record).catch(() => tx.send(record));
@@ -21,7 +21,8 @@ import { retriableStateVariants, variantsOfMistake } from '../../kafka/effects.j
 import type { OperationEvent } from '../../kafka/events.js';
 import { hasAdvanced, isResent, repeatsOverdueSend } from '../../kafka/records.js';
 import { isNextRound, relationOf } from '../../kafka/transitions.js';
-import { about, certainOrAssumedFaults, reportFault, type Check } from '../check.js';
+import { about, certainOrAssumedFaults, reportFault, type Check, type CheckContext } from '../check.js';
+import { FurtherSends } from '../queries/further-sends.js';
 import { divergence, outsideHelper, repetitionOf } from '../queries/places.js';
 
 /**
@@ -33,16 +34,48 @@ const MAY_RESUME = newStatus();
 const resentVariants = (table: VariantTable): bigint =>
   variantsOfMistake(table, RESEND) | retriableStateVariants(table);
 
-/** The faults of a failed send whose records are sent again. */
-function failedSends(event: OperationEvent, error: ErrorRecord, table: VariantTable): Fault[] {
-  if (relationOf(error, event) !== 'retry') return [];
+/** The faults of a failed send after which no record may be sent again. */
+function retriableFaults(error: ErrorRecord, table: VariantTable): Fault[] {
   // A resend is wrong whichever errors an undecided test lets through, unless one of them may be a full local
   // queue, where nothing was sent.
   const mayBeFullQueue = (variantsOf(error) & table.beforeSend) !== 0n;
   const ignoredDoubts = Reason.SharedFlag | Reason.Progress | (mayBeFullQueue ? 0 : Reason.ErrorTest);
-  return certainOrAssumedFaults(error, resentVariants(table), ignoredDoubts).filter((fault) =>
-    isResent(event, error, fault),
-  );
+  return certainOrAssumedFaults(error, resentVariants(table), ignoredDoubts);
+}
+
+/** The faults of a failed send whose records are sent again. */
+const failedSends = (event: OperationEvent, error: ErrorRecord, table: VariantTable): Fault[] =>
+  relationOf(error, event) === 'retry'
+    ? retriableFaults(error, table).filter((fault) => isResent(event, error, fault))
+    : [];
+
+/** Reports a send that only a failed send leads to, although its records are not known to be the same. */
+function reportFurtherSend(
+  context: CheckContext,
+  sends: FurtherSends,
+  event: OperationEvent,
+  error: ErrorRecord,
+): void {
+  const { m } = context;
+  const { site } = event;
+  if (error.table?.operation !== 'send' || relationOf(error, event) !== 'continuation') return;
+  // An undecided test may select only the application's own errors, after which the transaction can go on.
+  const mayBeOwnError = ({ doubt, handler }: Fault): boolean =>
+    ((doubt?.reasons ?? 0) & Reason.ErrorTest) !== 0 &&
+    handler !== undefined &&
+    m.ownErrorHandlers.has(handler);
+  for (const fault of retriableFaults(error, error.table)) {
+    if (!sends.mayRepeat(event, error, fault)) continue;
+    reportFault(context, fault, {
+      kind: 'resend',
+      detail: 'unproven',
+      site: repetitionOf(m, error, fault, site),
+      offender: site,
+      related: fault.site,
+      isGuessed: true,
+      unless: () => sends.alsoFollowsSuccess(site, error, fault) || mayBeOwnError(fault),
+    });
+  }
 }
 
 /**
@@ -82,7 +115,11 @@ function laterCallOf(error: ErrorRecord): 'flush' | 'offsets' | 'commit' | undef
 export const resend: Check = (context) => {
   /** The sends that repeat a fixed record even if nothing fails, as a loop that produces ten pings does. */
   const repeating = new Set<Site>();
+  const sends = new FurtherSends();
   return {
+    repeated(state, loop) {
+      sends.noteIteration(state, loop);
+    },
     branched(state, test, { loopExit }) {
       const testsProgress = test.kind !== 'constant' && hasFlag(test, PROGRESS | Flag.Shared);
       if (loopExit || !testsProgress) return;
@@ -92,6 +129,7 @@ export const resend: Check = (context) => {
     operation(event) {
       const { state, site, operation, payload } = event;
       if (operation !== 'send') return;
+      sends.noteSend(event);
       const { overdue, payloads } = event.session;
       const repeatsFixedRecord = payload?.roots.length === 0 && payloads.includes(payload);
       if (state.isRoutine && repeatsFixedRecord) repeating.add(site);
@@ -109,6 +147,7 @@ export const resend: Check = (context) => {
         const { table } = error;
         if (!table || error.abort) continue;
         const later = laterCallOf(error);
+        if (!later) reportFurtherSend(context, sends, event, error);
         const faults = later ? failedLaterCalls(event, error, table) : failedSends(event, error, table);
         for (const fault of faults) {
           reportFault(context, fault, {

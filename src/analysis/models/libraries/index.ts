@@ -7,6 +7,7 @@ import { ES_TOOLKIT } from './es-toolkit.js';
 import { EXPONENTIAL_BACKOFF } from './exponential-backoff.js';
 import { GENERIC_POOL } from './generic-pool.js';
 import type { Library } from './library.js';
+import { MEMBERSHIP } from './membership.js';
 import { NEVERTHROW } from './neverthrow.js';
 import { NODE_RETRY } from './node-retry.js';
 import { NODE } from './node.js';
@@ -26,6 +27,7 @@ export const LIBRARIES: readonly Library[] = [
   ES_TOOLKIT,
   EXPONENTIAL_BACKOFF,
   GENERIC_POOL,
+  MEMBERSHIP,
   NEVERTHROW,
   NODE_RETRY,
   NODE,

@@ -1,7 +1,7 @@
 import { sameNames, type Library } from './library.js';
 
 const OPERATORS = {
-  ...sameNames('', ['retry', 'catchError', 'map', 'tap', 'finalize']),
+  ...sameNames('', ['retry', 'catchError', 'map', 'tap', 'finalize', 'timeout']),
   mergeMap: 'flatMap',
   concatMap: 'flatMap',
   switchMap: 'flatMap',
@@ -145,12 +145,29 @@ function finalize(callback) {
     }
   });
 }
+// A timeout does not cancel the operation, so it is modelled as one that succeeds too late.
+function timeout(config) {
+  return operator(async (source) => {
+    const pending = subscribe(source);
+    const item = await pending;
+    if (!choose()) return item;
+    giveUp(pending);
+    if (!isUnknown(config) && typeof config === 'object' && config.with) return await subscribe(config.with());
+    throw new TimeoutError();
+  });
+}
+class TimeoutError extends Error {
+  constructor() {
+    super();
+    this.name = 'TimeoutError';
+  }
+}
 function timer() {
   return of(0);
 }
 `,
   exports: {
-    ...sameNames('rxjs:', ['from', 'defer', 'of', 'throwError', 'timer']),
+    ...sameNames('rxjs:', ['from', 'defer', 'of', 'throwError', 'timer', 'TimeoutError']),
     ...Object.fromEntries(
       Object.entries(OPERATORS).flatMap(([name, model]) => [
         [`rxjs:${name}`, model],

@@ -1,12 +1,12 @@
 /*
  * Finds the failures that are handled only if an unknown call handles them:
  *
- *   catch { statsClient.incr('failed'); }
+ *   catch { status.update('failed'); }
  *   catch (error) { tracker.submit(error); }
  */
 import { addTo } from '../../../../support/multimap.js';
 import { has, Status, type ErrorRecord, type Fault } from '../../../domain/errors.js';
-import { looksLikeAnswer } from '../../../domain/name-guesses.js';
+import { looksLikeAnswer, looksLikeRecovery } from '../../../domain/name-guesses.js';
 import type { Site } from '../../../domain/sites.js';
 import { nameIn, untyped, type Value } from '../../../domain/values.js';
 import { pathOfTerm } from '../../../engine/calls/calls.js';
@@ -18,7 +18,7 @@ import type { Observer } from '../../../kafka/events.js';
 
 export interface UnknownCall {
   readonly site: Site;
-  /** As the settings `log` and `surface` spell it, such as `statsClient.incr`. */
+  /** As the settings `log` and `surface` spell it, such as `tracker.submit`. */
   readonly name: string;
 }
 
@@ -38,7 +38,8 @@ export class UnknownHandlers {
       const { state, site } = call;
       if (state.errors.length === 0 || answersCaller(this.m, callee)) return;
       const path = writtenPath(call) ?? pathOfTerm(callee);
-      if (this.m.models.isSurfacing(path) || looksLikeAnswer(path)) return;
+      if (this.m.models.isSurfacing(path) || looksLikeAnswer(path) || looksLikeRecovery(path.at(-1) ?? ''))
+        return;
       const name = path.filter((part) => part && part !== 'this').join('.');
       this.#calls.set(site, { site, name });
     },

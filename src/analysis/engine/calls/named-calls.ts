@@ -1,0 +1,36 @@
+/* Unknown calls in an error handler that are judged by their names: they test, record or recover. */
+import { looksLikeClassifier, looksLikeRecording, looksLikeRecovery } from '../../domain/name-guesses.js';
+import { isErrorPath, isFunction, textOf, type Term, type Value } from '../../domain/values.js';
+import { isOnRequest } from '../entry-points/invoke.js';
+import type { Invocation, Machine } from '../machine.js';
+
+/** The result of a call such as `isAbortable(error)`, which only tests the error and does not surface it. */
+export function verdictOf(
+  m: Machine,
+  callee: Term,
+  call: Invocation,
+  path: readonly string[],
+): Term | undefined {
+  const [error = call.receiver, other] = call.args;
+  const name = path.at(-1) ?? '';
+  if (other || !isErrorPath(error) || call.code?.isDiscarded || !looksLikeClassifier(name)) return undefined;
+  const verdict = m.values.term('verdict', [error, callee], { name });
+  m.events.tested(call.state, verdict, call.site, false);
+  return verdict;
+}
+
+const isText = (value: Value | undefined): boolean =>
+  textOf(value) !== undefined || (value?.kind === 'term' && (value.op === 'template' || value.op === '+'));
+
+/** Whether a call such as `statsClient.incr('failed')` only records a failure. */
+export function onlyRecords(m: Machine, callee: Term, call: Invocation, path: readonly string[]): boolean {
+  const { state, args, code, isNew } = call;
+  if (state.errors.length === 0 || isNew || args.some(isFunction) || m.models.isSurfacing(path)) return false;
+  // A route's `ctx.error('text')` may be its response.
+  const mayAnswer = m.entry?.kind === 'request' && isOnRequest(callee);
+  return looksLikeRecording(path, isText(args[0]) && !mayAnswer, code?.isDiscarded === false);
+}
+
+/** Whether a call such as `restartApplication()` may recover, even if it comes from a package. */
+export const mayRecover = ({ state }: Invocation, path: readonly string[]): boolean =>
+  state.errors.length > 0 && looksLikeRecovery(path.at(-1) ?? '');

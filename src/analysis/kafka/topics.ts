@@ -1,0 +1,61 @@
+/* Tells a send to another topic, such as a dead letter, from one that may repeat a failed send. */
+import { looksLikeDeadLetter } from '../domain/name-guesses.js';
+import { digest } from '../domain/reachability.js';
+import { fieldNameOf, libraryNameOf, partsOf, textOf, untyped, type Value } from '../domain/values.js';
+import { spreadsOf } from '../engine/object-literals.js';
+import type { OperationEvent } from './events.js';
+import { inputsOf } from './records.js';
+
+/** The topic of a send, or else the unknown value that holds it. */
+export interface Destination {
+  readonly is: 'topic' | 'record';
+  readonly value: Value;
+}
+
+function destinationIn(event: OperationEvent, record: Value): Destination {
+  const { m, state } = event;
+  const object = record.kind === 'object' ? state.get(record) : undefined;
+  const topic = object?.fields.get('topic');
+  if (topic) return { is: 'topic', value: untyped(topic) };
+  // Platformatic's messages and kafkajs's batches name the topic in each element.
+  const list =
+    object && (spreadsOf(object)[0] ?? object.fields.get('messages') ?? object.fields.get('topicMessages'));
+  const inner = (list && state.get(list)?.items[0]) ?? list ?? record;
+  const innerTopic = state.get(inner)?.fields.get('topic');
+  return innerTopic
+    ? { is: 'topic', value: untyped(innerTopic) }
+    : { is: 'record', value: untyped(inputsOf(m, digest(m.values, state, inner))) };
+}
+
+export function destinationOf(event: OperationEvent): Destination | undefined {
+  const [first, second] = event.invocation.args;
+  const startsWithTopic = second !== undefined && second.kind !== 'closure' && first?.kind !== 'object';
+  return first && (startsWithTopic ? { is: 'topic', value: untyped(first) } : destinationIn(event, first));
+}
+
+const nameOf = (callee: Value | undefined): string =>
+  callee?.kind === 'closure'
+    ? (callee.fn.name ?? '')
+    : (libraryNameOf(callee) ?? (callee?.kind === 'term' ? callee.name : ''));
+
+/** The strings, variables and fields that a value is computed from. Any of them may be its topic. */
+function sourcesOf(value: Value): Value[] {
+  if (value.kind !== 'term') return textOf(value) === undefined ? [] : [value];
+  const [first, ...others] = value.args;
+  if (!first) return value.op === 'volatile' ? [] : [value];
+  if (value.op === 'field') return [value];
+  const isCall = (value.op === 'call' || value.op === 'new') && !value.site;
+  const isPart = value.op === 'index' || value.op === 'part';
+  if (isCall && looksLikeDeadLetter(nameOf(first))) return [first];
+  return (isCall || value.op === 'built-in' ? others : isPart ? [first] : value.args).flatMap(sourcesOf);
+}
+
+/** Whether nothing suggests that a send goes to another topic than a failed one. */
+export function hasSameDestination(next: Destination, failed: Destination): boolean {
+  if (next.is === 'topic') {
+    const isCopied = fieldNameOf(next.value) === 'topic' && partsOf(next.value).includes(failed.value);
+    return next.value === failed.value || isCopied;
+  }
+  const [sources, known] = [sourcesOf(next.value), sourcesOf(failed.value)];
+  return sources.length > 0 && sources.every((source) => known.includes(source));
+}
