@@ -19,9 +19,9 @@ const service = (handler: string, rest = ''): string =>
       async function publish(messages) { ${transaction()} } ${rest}`,
   });
 
-const COUNT = "context.statsClient.incr('failed');";
+const UPDATE = "context.status.update('failed');";
 const CALLS = [
-  [COUNT, 'context.statsClient.incr', 6],
+  [UPDATE, 'context.status.update', 6],
   ['submit({ error });', 'submit', 6],
   ['try { throw new Failure(error.message); } catch {}', 'BaseError', 9],
 ] as const;
@@ -59,16 +59,16 @@ it.each([
   'return false;',
   'await producer.disconnect();',
 ])('has no note if the handler continues with `%s`', async (rest) => {
-  expect((await checked(service(COUNT + rest))).notes).toEqual([]);
+  expect((await checked(service(UPDATE + rest))).notes).toEqual([]);
 });
 
 it('has no note if the rule is off', async () => {
-  expect((await checked(service(COUNT), '--rule', `${RULE}: off`)).notes).toEqual([]);
+  expect((await checked(service(UPDATE), '--rule', `${RULE}: off`)).notes).toEqual([]);
 });
 
 it('counts the producer of two handlers once', async () => {
   const other = 'export const renew = async (messages) => { await publish(messages).catch(submit); };';
-  const { out } = await invoked(['check', '--format', 'concise'], service(COUNT, other));
+  const { out } = await invoked(['check', '--format', 'concise'], service(UPDATE, other));
 
   expect(out.match(/This handler swallows/g)).toHaveLength(2);
   expect(out).toContain('1 producer may stay unusable');

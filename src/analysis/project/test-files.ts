@@ -3,9 +3,9 @@
  * NestJS.
  */
 import { basename, dirname, relative, sep } from 'node:path';
+import { withoutAllComments } from './comments.js';
 import { isInside } from './file-system.js';
 import { projectRootOf } from './resolution/project-root.js';
-import { withoutComments } from './scan.js';
 
 const TEST_NAME = /(?:(?:^|[._-])(?:test|spec)|\.(?:tests|e2e|cy))\.[cm]?[jt]sx?$/;
 const TEST_FOLDER = /^(?:tests?|spec|e2e|__(?:tests?|mocks|fixtures)__)$/;
@@ -32,7 +32,7 @@ const hasTestFolder = (path: string): boolean => path.split(sep).some(isTestFold
  * are real paths.
  */
 export function isTestFile(file: string, text: string, cwd: string): boolean {
-  if (SCRATCH_NAME.test(basename(file)) ? usesTestFramework(withoutComments(text)) : hasTestName(file))
+  if (SCRATCH_NAME.test(basename(file)) ? usesTestFramework(withoutAllComments(text)) : hasTestName(file))
     return true;
   const folder = dirname(file);
   return (

@@ -1,0 +1,58 @@
+/* An unknown call that is a handler's only effect is judged by its name. */
+import { expect, it } from 'vitest';
+import { SWALLOWED } from '../analysis/main-rules.js';
+import { transaction } from '../analysis/twins.js';
+import { checked, KAFKAJS } from './checked.js';
+import { project } from './project.js';
+
+async function verdictOn(handler: string, settings = {}) {
+  const folder = project({
+    'reporter.ts': 'export class Crashes { report(error) { console.error(error); process.exit(1); } }',
+    'app.ts': `${KAFKAJS} await producer.connect();
+      import { app, restartApplication, trackMetric, sleep } from 'runtime'; import { Crashes } from './reporter';
+      export async function lend(messages, ctx, done, exitingReporter: Crashes) {
+        try { ${transaction()} } catch (error) { ${handler} }
+      }`,
+  });
+  const { reports, notes } = await checked(folder, '--settings', JSON.stringify(settings));
+  return [...reports.map(({ rule }) => rule), ...notes.map(() => 'note')];
+}
+
+it.each([
+  "ctx.error('failed', { error });",
+  'ctx.error(`failed: ${error.message}`);',
+  "ctx.statsClient.incr('failed');",
+  "ctx.metricsService.recordFailure('publish');",
+  'ctx.error(error);',
+  "ctx.node.error('failed', error);",
+  'ctx.errorReporter.report({ error });',
+  "trackMetric('failed', error);",
+  'await sleep(100);',
+])('reports `%s`', async (handler) => {
+  expect(await verdictOn(handler)).toEqual([SWALLOWED]);
+});
+
+it.each([
+  'restartApplication();',
+  'restartApplication(error);',
+  'await app.shutdown();',
+  "ctx.error('failed'); ctx.requestRestart();",
+  "done(new Error('failed'));",
+  'exitingReporter.report(error);',
+])('accepts `%s`', async (handler) => {
+  expect(await verdictOn(handler)).toEqual([]);
+});
+
+it.each([
+  'ctx.subscriber.error(error);',
+  "ctx.program.error('failed');",
+  'ctx.breaker.recordFailure();',
+  'ctx.healthReporter.report(error);',
+])('has a note for `%s`', async (handler) => {
+  expect(await verdictOn(handler)).toEqual(['note']);
+});
+
+it('lets the settings override a name', async () => {
+  expect(await verdictOn("ctx.error('failed');", { surface: ['ctx.error'] })).toEqual([]);
+  expect(await verdictOn('restartApplication();', { log: ['restartApplication'] })).toEqual([SWALLOWED]);
+});

@@ -1,0 +1,32 @@
+/* A handler that resends and swallows is fixed in two steps. */
+import { expect, it } from 'vitest';
+import { javaTransaction, mainRulesIn, RESEND } from '../analysis/main-rules.js';
+import { offersOf } from './offered.js';
+
+const AGAIN = 'await producer.send(record); await producer.commitTransaction();';
+const IF = `if (e instanceof TimeoutException) { ${AGAIN}`;
+const SWITCH = `switch (e.name) { case 'TimeoutException': ${AGAIN} break;`;
+const squeezed = (code = ''): string => code.replaceAll(/\s+/g, ' ');
+
+it.each([
+  [`${IF} } else { console.error(e); }`, `${IF} } else { console.error(e); throw e; }`],
+  [`${IF} }`, `${IF} } else { throw e; }`],
+  [`${IF} return; } console.error(e);`, `${IF} return; } console.error(e); throw e;`],
+  [`${SWITCH} default: console.error(e); }`, `${SWITCH} default: console.error(e); throw e; }`],
+  [`${SWITCH} default: console.error(e); break; }`, `${SWITCH} default: console.error(e); throw e; }`],
+  [`${SWITCH} }`, `${SWITCH} default: throw e; }`],
+])('first throws in the default of `%s`', (before, after) => {
+  const [first] = offersOf(javaTransaction(before), 'program.js', /recoverable/);
+  const [second] = offersOf(first?.output ?? '', 'program.js', /send-retry/);
+
+  expect(first?.summary).toMatch(/^\w+: Rethrow `e`\./);
+  expect(squeezed(first?.output)).toBe(squeezed(javaTransaction(after)));
+  expect(mainRulesIn(first?.output ?? '')).toEqual([RESEND]);
+  expect(second && mainRulesIn(second.output)).toEqual([]);
+});
+
+it('does not skip the end of the handler', () => {
+  const code = javaTransaction(`${IF} } else { console.error(e); } console.log('done');`);
+
+  expect(offersOf(code, 'program.js', /recoverable/).filter(({ output }) => output !== code)).toEqual([]);
+});
