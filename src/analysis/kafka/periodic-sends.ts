@@ -161,6 +161,12 @@ function advancesOnSuccess(m: Machine, loop: Site, payload: Term): boolean {
   );
 }
 
+/** Whether only a success calls a method of what is sent, as in `await row.markSent()`. */
+const isChangedBySuccess = (m: Machine, payload: Term): boolean =>
+  [...successesOf(m).changes.values()].some(
+    (change) => change?.receiver !== undefined && partsOf(payload).includes(change.receiver),
+  );
+
 /** Whether payloads differ only in a null, as on the two sides of `value === null ? null : encode(value)`. */
 const areOneRecord = (payloads: readonly Term[]): boolean =>
   payloads.some((full) =>
@@ -175,8 +181,7 @@ export function isPeriodic(error: ErrorRecord, { m, site, session, payload }: Op
   if (!payload || areFromState(m, payload)) return false;
   const { loops, committed, sent } = successesOf(m);
   if (!error.loop) {
-    // A timer is not followed after a success, so only the clock shows that its records are made anew.
-    return isNextTick(m, error, site) && readsClock(payload);
+    return isNextTick(m, error, site) && (readsClock(payload) || !isChangedBySuccess(m, payload));
   }
   const isAttempt = error.table !== undefined && has(error, Status.Counted);
   return (

@@ -13,7 +13,7 @@ import type { Observer } from '../../../kafka/events.js';
 import { contentsOf, type HeapObject } from '../../../domain/heap.js';
 import { digest, isTracked } from '../../../domain/reachability.js';
 import type { Heap, State } from '../../../domain/state.js';
-import { Flag, hasFlag, isNullish, nameIn, ownersOf, type Value } from '../../../domain/values.js';
+import { Flag, hasFlag, isNullish, nameIn, ownersOf, untyped, type Value } from '../../../domain/values.js';
 import { recomputationsOf } from '../../../engine/calls/repeated-computations.js';
 import type { Machine } from '../../../engine/machine.js';
 import { DELIVERY_FIELDS } from '../../../kafka/records.js';
@@ -29,6 +29,12 @@ export const wholeObjectsIn = (m: Machine, values: Iterable<Value>): Set<Value> 
 
 const isClientOrFunction = (value: Value | undefined): boolean => value?.taint === 0 && isTracked(value);
 
+/** `(job.attempts ?? 0) + 1` counts, as `job.attempts++` does. */
+const isCount = (value: Value): boolean =>
+  value.kind === 'term' &&
+  (value.op === '+' || nameIn(value, 'operator') === '-') &&
+  value.args.some((arg) => arg.kind === 'constant' && arg.value === 1);
+
 /** A new count of attempts, timestamp or producer does not make another record. */
 const hasNewContent = (before: HeapObject | undefined, now: HeapObject): boolean =>
   [...now.fields].some(
@@ -36,6 +42,7 @@ const hasNewContent = (before: HeapObject | undefined, now: HeapObject): boolean
       value !== before?.fields.get(name) &&
       !DELIVERY_FIELDS.has(name) &&
       !hasFlag(value, Flag.Counter | Flag.Volatile) &&
+      !isCount(value) &&
       nameIn(value, 'join') === undefined &&
       ![value, before?.fields.get(name)].some(isClientOrFunction),
   );
@@ -78,6 +85,8 @@ export class UnknownChanges {
   readonly #routine = new Map<Location, Set<string>>();
   /** `job` in `job.fail()` and in `job.errors.push(text)`. */
   readonly #likely = new Map<Site, Set<Value>>();
+  /** `job` in `job.fail()`, which may assign any of its fields. */
+  readonly #receivers = new Map<Site, Set<Value>>();
   /** `job` in `set(job, 'status', 'failed')`, which looks like `audit(job)`. */
   readonly #possible = new Map<Site, Set<Value>>();
 
@@ -106,12 +115,19 @@ export class UnknownChanges {
     if (state.isRoutine) addTo(this.#routine, site.at, key);
     if (this.#routine.get(site.at)?.has(key)) return;
     this.#add(this.#likely, state, ownersOf(receiver));
+    this.#add(this.#receivers, state, [untyped(receiver)]);
     this.#add(this.#possible, state, args.slice(0, 1));
   };
 
   /** Whether one of the objects has probably been changed since a fault. */
   areLikely({ site }: Fault, objects: ReadonlySet<Value>): boolean {
     return [...(this.#likely.get(site) ?? [])].some((object) => objects.has(object));
+  }
+
+  /** Whether a value is a field of an object that has had a method called since a fault. */
+  mayBeAssigned({ site }: Fault, field: Value): boolean {
+    const owner = nameIn(field, 'field') === undefined ? undefined : ownersOf(field)[1];
+    return owner !== undefined && this.#receivers.get(site)?.has(untyped(owner)) === true;
   }
 
   arePossible({ site }: Fault, objects: ReadonlySet<Value>): boolean {

@@ -9,16 +9,17 @@
 import { reachableFrom } from '../../../../support/work-list.js';
 import { hasAged, type ErrorRecord } from '../../../domain/errors.js';
 import { contentsOf } from '../../../domain/heap.js';
-import { looksLikeFetching, looksLikeStamp } from '../../../domain/name-guesses.js';
+import { looksLikeStamp } from '../../../domain/name-guesses.js';
+import type { Heap } from '../../../domain/state.js';
 import { Flag, hasFlag, nameIn, ownersOf, partsOf, type Term, type Value } from '../../../domain/values.js';
 import { recomputationsOf } from '../../../engine/calls/repeated-computations.js';
-import type { Frame } from '../../../engine/machine.js';
+import { stackOf, type Frame } from '../../../engine/machine.js';
 import type { OperationEvent } from '../../../kafka/events.js';
 import { bodyOf } from '../../../kafka/records.js';
 import { isModelCode } from '../../../project/project.js';
 import { wholeObjectsIn } from './changed-objects.js';
 import type { Inputs } from './same-inputs.js';
-import { calleePathOf, isEncoded, isFetchedByEncoder, operandsOf } from './unknown-results.js';
+import { calleePathOf, isEncoded, isFetched, isFetchedByEncoder, operandsOf } from './unknown-results.js';
 
 /** What a value is computed from, itself included. The search does not go into `inputs`. */
 export function sourcesOf({ m, state }: OperationEvent, value: Value, inputs?: ReadonlySet<Value>): Value[] {
@@ -28,6 +29,19 @@ export function sourcesOf({ m, state }: OperationEvent, value: Value, inputs?: R
     return m.shared.has(part) ? [] : contentsOf(state.get(part));
   });
   return [...sources].filter(({ kind }) => kind !== 'constant');
+}
+
+/**
+ * The sources of a send's records, without those that an argument already held when the heap was `earlier`.
+ * `publish({ state: job.state })` reads the field again, and `publish(event)` does not.
+ */
+export function valuesReadSince(event: OperationEvent, earlier: Heap): Value[] {
+  const { m, state, invocation } = event;
+  const copied = [invocation, ...stackOf(invocation.frame).filter(({ errors }) => errors.length > 0)]
+    .flatMap(({ args }) => args)
+    .filter((arg) => arg.kind === 'object' && earlier.get(arg) === state.get(arg))
+    .flatMap((arg) => sourcesOf(event, arg));
+  return sourcesOf(event, bodyOf(m.values, event)).filter((source) => !copied.includes(source));
 }
 
 export const isElement = (value: Value): boolean =>
@@ -98,6 +112,6 @@ export function isFetchedAgain(event: OperationEvent, error: ErrorRecord): boole
   return sourcesOf(event, body).some((source) =>
     source.kind === 'term' && source.op === 'await'
       ? isLibraryRetry && isReadAnew(event, error, source)
-      : recomputationsOf(m).get(source) === true && looksLikeFetching(calleePathOf(m, source).at(-1) ?? ''),
+      : recomputationsOf(m).get(source) === true && isFetched(m, source),
   );
 }

@@ -24,7 +24,7 @@ import { isModelCode } from '../../../project/project.js';
 import { excuseAt, type Excuse } from '../../excuse.js';
 import { hasChanged, hasNewSharedValue, UnknownChanges, wholeObjectsIn } from './changed-objects.js';
 import { DuplicateTests } from './duplicate-tests.js';
-import { isElement, isFetchedAgain, isMadeFrom, sourcesOf } from './record-sources.js';
+import { isElement, isFetchedAgain, isMadeFrom, sourcesOf, valuesReadSince } from './record-sources.js';
 import { sameInputsOf } from './same-inputs.js';
 
 export interface Repetition {
@@ -119,6 +119,7 @@ export class Repetitions {
     return (
       hasChanged(state, heap, sent) ||
       this.#changes.areLikely(fault, sent) ||
+      valuesReadSince(event, heap).some((value) => this.#changes.mayBeAssigned(fault, value)) ||
       // `headers: { type: 'cancelled' }` has replaced `{ type: 'held' }`. An added header changes nothing.
       (before.some((text) => !now.includes(text)) && now.some((text) => !before.includes(text)))
     );

@@ -84,8 +84,10 @@ class Comparison implements Inputs {
     if (a.kind === 'bound' && b.kind === 'bound') {
       return this.areSameLists([a.target, a.receiver, ...a.args], [b.target, b.receiver, ...b.args]);
     }
-    // Another producer does not change the input, but passing the error does.
-    if ([a, b].some((value) => value.kind === 'term' && isTracked(value))) return b.taint === 0;
+    // Another producer does not change the input, but a value that is derived from an error does.
+    if ([a, b].some((value) => value.kind === 'term' && isTracked(value))) {
+      return a.taint === 0 && b.taint === 0;
+    }
     if (b.kind !== 'term') return a === b;
     const isTimestamp = hasFlag(b, Flag.Volatile) && b.roots.length === 0;
     if (a.kind === 'term' && this.#areComputedAlike(a, b) && (isTimestamp || !isAged(b, this.error))) {

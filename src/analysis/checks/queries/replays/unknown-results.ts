@@ -1,9 +1,16 @@
 /* What is known of the unknown call that has given a value, such as `await registry.encode(id, order)`. */
-import { looksLikeEncoding, looksLikeFetching } from '../../../domain/name-guesses.js';
+import { COMPUTING_BUILT_INS } from '../../../../support/built-ins.js';
+import { looksLikeEncoding, looksLikeFetching, looksLikeStamp } from '../../../domain/name-guesses.js';
 import { ownersOf, untyped, type Value } from '../../../domain/values.js';
-import { functionsIn, nodesIn, sourceValueOf } from '../../../engine/calls/reached-code.js';
+import {
+  functionsIn,
+  functionsNamed,
+  mayReach,
+  nodesIn,
+  sourceValueOf,
+} from '../../../engine/calls/reached-code.js';
 import type { Machine } from '../../../engine/machine.js';
-import type { Node } from '../../../project/references.js';
+import { keyOf, type Node } from '../../../project/references.js';
 
 /** The callee, followed by the arguments. Empty if the value is not the result of a call. */
 function callOf(m: Machine, value: Value): readonly Value[] {
@@ -42,6 +49,39 @@ export function isFetchedByEncoder(m: Machine, value: Value): boolean {
     isEncoded(m, value) &&
     functionsIn(sourceValueOf(m, callee)).some((fn) => nodesIn(m, fn).some((node) => mayFetch(m, node)))
   );
+}
+
+/** The methods of arrays and strings that return an equal value each time. */
+const PURE_METHODS = /^(?:map|flatMap|filter|reduce|slice|concat|join|split|trim|replace|includes|getTime)$/;
+
+/** Whether an instruction may read or change state. The project's callees are judged by their own code. */
+function mayUseState(m: Machine, { code, sources }: Node): boolean {
+  if (code.op === 'read') {
+    return code.variable.name === 'this' || (code.variable.isCaptured && code.variable.writeCount > 1);
+  }
+  if (code.op === 'load') {
+    // `totals[id]` and `gauges.level` may change, unlike a field of a parameter or `EventType.Closed`.
+    const owner = sources.get(code.object)?.code;
+    const isOuter = owner?.op === 'import' || (owner?.op === 'read' && owner.variable.depth === 0);
+    return isOuter && !/^[A-Z]/.test(keyOf(code.key) ?? '');
+  }
+  if (code.op !== 'call') return code.op === 'step';
+  const name = code.path.at(-1) ?? '';
+  return !(
+    COMPUTING_BUILT_INS.test(code.path[0] ?? '') ||
+    PURE_METHODS.test(name) ||
+    looksLikeEncoding(code.path) ||
+    looksLikeStamp(name) ||
+    functionsNamed(m, code).length > 0
+  );
+}
+
+/** Whether the callee is named like a query, unless its body only computes a value from its arguments. */
+export function isFetched(m: Machine, value: Value): boolean {
+  const [callee] = callOf(m, value);
+  if (!callee || !looksLikeFetching(calleePathOf(m, value).at(-1) ?? '')) return false;
+  const functions = functionsIn(sourceValueOf(m, callee));
+  return functions.length === 0 || mayReach(m, functions, (node) => mayUseState(m, node));
 }
 
 /** The arguments of the call, or the receiver of `order.serialize()`. */
