@@ -26,8 +26,7 @@ const CHEAP_CALL = 60;
 
 /**
  * How often a costly call runs before paths with an error may end there. The paths of other failures get to a
- * retry first, so that of a failed commit needs more. Only a direct caller gets them: in a distant one,
- * different records can look alike.
+ * retry first, so that of a failed commit needs more.
  */
 const MAX_CALLS = { settled: 4, afterCommit: 32, unrecovered: 32 };
 
@@ -89,7 +88,7 @@ function canDrop(m: Machine, { state, args }: Invocation, place: Place): boolean
   const isSettled =
     pruning.hasReached(Stage.Exhausted) &&
     needsNoRecovery(state) &&
-    place.calls > MAX_CALLS[pruning.startsExact && hasFailedCommit(state) ? 'afterCommit' : 'settled'];
+    place.calls > MAX_CALLS[hasFailedCommit(state) ? 'afterCommit' : 'settled'];
   if (isSettled) pruning.noteGap('lost-errors');
   return isSettled;
 }

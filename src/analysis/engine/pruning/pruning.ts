@@ -59,7 +59,7 @@ export class Pruning {
     private readonly linted: string,
     private isMinor: boolean,
     /** Whether a minor run still analyses its first, short entry points on all their paths. */
-    readonly startsExact: boolean,
+    private readonly startsExact: boolean,
     /** Adds to the record of the running entry point. */
     readonly noteGap: (gap: Gap) => void,
   ) {}
