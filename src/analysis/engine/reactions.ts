@@ -29,7 +29,7 @@ function literalsOf(value: Value, depth: number): string {
 
 /**
  * Records an effect. Two effects are the same if they have the same callee (or the same site, without a
- * callee) and the same constants in `parts`.
+ * callee), as many `parts` and the same constants in them. So `done(error)` differs from `done()`.
  */
 export function noteEffect(
   m: Machine,
@@ -40,7 +40,7 @@ export function noteEffect(
   callee?: Value,
 ): void {
   const subject = callee ? `value ${callee.id}` : `site ${site.id}`;
-  const key = `${subject}:${parts.map((part) => literalsOf(digest(m.values, state, part, 2), 2)).join()}`;
+  const key = `${subject}:${parts.length}:${parts.map((part) => literalsOf(digest(m.values, state, part, 2), 2)).join()}`;
   if (state.isRoutine) m.routine.add(key);
   if (state.errors.length === 0 || m.routine.has(key)) return;
   // A later path without an error may have the same effect, so `reactionsTo` decides at the end.
