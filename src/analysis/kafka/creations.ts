@@ -79,11 +79,11 @@ export class Creations {
   }
 
   construct(client: ClientId, member: ClassMember, invocation: Invocation): Outcome[] {
-    const { state, site, args } = invocation;
+    const { state, site, args, rest } = invocation;
     const { values } = this.m;
     const shape = clientShape(client, member.constructs);
     const created = values.term('resource', [], { site, shape });
-    const settings = args[0] ?? values.undefined;
+    const settings = args[0] ?? rest ?? values.undefined;
     this.#inherited.set(created, settings);
     if (shape.is !== 'client') return [returning(state, created)];
     const { operation, producerSettings: path } = member;
@@ -91,7 +91,7 @@ export class Creations {
       ...creationBy(invocation, created),
       client: shape.client,
       settings: [settings],
-      topicSettings: args.slice(1, 2),
+      topicSettings: rest && args.length < 2 ? [rest] : args.slice(1, 2),
       path: path ?? [],
     };
     if (kindOf(created) === 'consumer') this.observer.createdConsumer(creation);
