@@ -36,7 +36,7 @@ export class Coverage {
   readonly routineBranches = new Set<Location>();
   /** The entry points that a timer or a scheduler calls, whatever else calls them too. */
   readonly scheduled = new Set<IrFunction>();
-  /** The entry points that were left out because they can do no harm. */
+  /** The entry points that were left out because they have no hazard. */
   readonly harmless = new Set<IrFunction>();
   #current: IrFunction;
 
@@ -54,7 +54,7 @@ export class Coverage {
     return this.#current;
   }
 
-  /** Whether a caller's entry point is left out because it can do no harm. */
+  /** Whether a caller's entry point is left out because it has no hazard. */
   skipsAsHarmless(fn: IrFunction, isRegistered: boolean): boolean {
     const isHarmless = fn.at.file === this.main.at.file && this.isNeeded?.(fn, isRegistered) === false;
     if (isHarmless) this.harmless.add(fn);
