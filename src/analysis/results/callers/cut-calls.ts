@@ -2,10 +2,12 @@
 import { isOfTransaction } from '../../domain/errors.js';
 import { contains, rootOf, type Site } from '../../domain/sites.js';
 import type { IrFunction, Location } from '../../ir/instructions.js';
-import type { UncheckedCall } from '../../result.js';
+import type { Concern, UncheckedCall } from '../../result.js';
 import { namesBegin } from '../../selection/relevance.js';
 import type { Run } from '../runs/run-checks.js';
 import { isWorthNoting } from './hazards.js';
+import type { Layer } from './layers.js';
+import { combined, Obligation, OPEN_ENDED } from './obligations.js';
 
 /** The function through which a call enters the file that has an operation. */
 function publisherOf({ project }: Run, { at: { file }, chain }: Site): IrFunction | undefined {
@@ -13,6 +15,17 @@ function publisherOf({ project }: Run, { at: { file }, chain }: Site): IrFunctio
   return chain
     .map(({ at }) => functions.findLast((fn) => fn.name !== undefined && contains(fn.at, at)))
     .find((fn) => fn !== undefined && fn.kind !== 'constructor');
+}
+
+/**
+ * What the operations that a run has reached leave to check. A hazard assumes the worst of each call that it
+ * cannot resolve, while their call chains may show a layer that recovers.
+ */
+function concernAt(sites: readonly Site[], layer: Layer): Concern | undefined {
+  const left = combined(sites.map((site) => layer.obligationsAlong(site)));
+  if (left & OPEN_ENDED) return 'recovery';
+  if (left & Obligation.Serialise) return 'overlap';
+  return left & Obligation.HandleErrors ? 'repeat' : undefined;
 }
 
 /**
@@ -45,7 +58,8 @@ export function cutCallsOf(run: Run, entries: readonly Location[]): UncheckedCal
         (inner) => demand.layer.publisherBehind(inner) ?? [],
       );
       const callee = known[0] ?? (site && publisherOf(run, site));
-      return (callee ?? site) ? { at: call.at, concern: kind, callee } : [];
+      const concern = kind === 'recovery' && site ? concernAt(sites, demand.layer) : kind;
+      return (callee ?? site) && concern ? { at: call.at, concern, callee } : [];
     });
   });
 }

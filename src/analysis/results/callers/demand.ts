@@ -1,6 +1,6 @@
 /*
  * Decides which functions of a caller are executed: those with a hazard, their callers and their callbacks.
- * The others can add no finding.
+ * The others are assumed to add no finding.
  */
 import { oncePer } from '../../../support/memoize.js';
 import { contains } from '../../domain/sites.js';
@@ -73,6 +73,7 @@ function mayHaveOtherHazards(layer: Layer, code: string): boolean {
     (begins && !isDatabaseLike) ||
     (layer.uses.length === 0 && (layer.allObligations & OPEN_ENDED) !== 0) ||
     ((operates || hasBoundary) && (layer.allObligations & Obligation.TakePart) !== 0) ||
+    (hasBoundary && !isDatabaseLike && layer.isUsedByPublisher()) ||
     HAS_OWN_RULES.test(code) ||
     (layer.uses.length > 0 && NAMES_KAFKA_ERROR.test(code)) ||
     managesPublisher(layer) ||
@@ -141,7 +142,10 @@ export function hazardOfUntraced(
     [],
     own.map(({ fn }) => fn),
   ).names;
-  return hazardsOf(new Layer(module, uses, [target, ...publishers.importsOf(file)], publishers))
+  const layer = new Layer(module, uses, [target, ...publishers.importsOf(file)], publishers);
+  // If the callee leaves nothing to do, the hazards of the function around it are those of other calls.
+  if (own.every((use) => layer.obligationsOf(use) === 0)) return undefined;
+  return hazardsOf(layer)
     .filter(isWorthNoting)
     .find(({ use }) => callers.has(use.name) || own.some(({ call }) => contains(use.call.at, call.at)));
 }

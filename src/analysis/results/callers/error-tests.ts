@@ -29,6 +29,7 @@ export function functionsTestingErrors(
         return given && !DESCRIPTIVE_FIELDS.has(keyName(code.key)) ? KIND : 0;
       case 'call': {
         if (given && mayClassify(code.path[0] ?? '')) found.add(fn);
+        if (/^(?:includes|has)$/.test(methodOf(code) ?? '') && given & KIND) found.add(fn);
         const handler = methodOf(code) === 'catch' ? code.args[0] : code.args.slice(1).at(-1);
         // The last of several arguments may be an error-first callback, or the second one of `then`.
         if (handler && methodOf(code) !== undefined) flow.passTo(handler.value, ERROR, 0);
@@ -36,6 +37,8 @@ export function functionsTestingErrors(
         return given && !code.isAwaited ? KIND : 0;
       }
       case 'prim':
+        // A comparison need not decide a branch: `return { isTooLarge: error.code === 10 }`.
+        if (given & KIND && /^[!=]==?$/.test(code.operator)) found.add(fn);
         return code.operator === 'nullish' ? 0 : given;
       case 'branch':
         if (given & KIND) found.add(fn);

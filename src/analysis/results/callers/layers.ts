@@ -8,10 +8,13 @@
  * publishers that its file can reach.
  */
 import { onceByKey, oncePer } from '../../../support/memoize.js';
-import { contains } from '../../domain/sites.js';
+import { reachableFrom } from '../../../support/work-list.js';
+import { contains, type Site } from '../../domain/sites.js';
 import type { IrFunction, IrModule } from '../../ir/instructions.js';
+import { isModelCode } from '../../project/project.js';
 import { providersOfImport } from '../../project/source-files.js';
 import { importedAccess } from '../../selection/reach.js';
+import { dependenciesOf } from '../../selection/roots.js';
 import { ALL_OBLIGATIONS, combined, Obligation } from './obligations.js';
 import type { Callee, Publishers } from './publishers.js';
 import { hidesErrors, isLocalCall, readsResult, usesAmong, type Use } from './uses.js';
@@ -40,6 +43,14 @@ export class Layer {
   ) {
     this.allObligations = publishers.obligationsOfFiles(publishers.behind(sources));
     this.importsPublisher = sources.some((file) => publishers.has(file));
+  }
+
+  /** Whether a publisher imports the module, directly or not, and so may leave a part of its work to it. */
+  isUsedByPublisher(): boolean {
+    const { publishers, sources, module } = this;
+    return reachableFrom(publishers.behind(sources), (file) =>
+      dependenciesOf(file, publishers.scope.root),
+    ).has(module.file);
   }
 
   /** The project's files that provide an imported name. */
@@ -127,6 +138,17 @@ export class Layer {
     return inherited & (own?.get(fn.at.start) ?? ALL_OBLIGATIONS);
   }
 
+  /** The obligations that none of the functions on the way to an operation discharges. */
+  obligationsAlong({ chain }: Site): number {
+    return chain.reduce((left, { at }) => {
+      const isOwn = at.file === this.module.file;
+      const module = isOwn ? this.module : isModelCode(at) ? undefined : this.publishers.moduleOf(at.file);
+      const layer = module && !this.publishers.has(at.file) ? this.#layerOf(module) : undefined;
+      const use = layer?.uses.find(({ call }) => call.at.start === at.start && call.at.end === at.end);
+      return layer && use ? left & layer.obligationsOf(use, this) : left;
+    }, ALL_OBLIGATIONS);
+  }
+
   /**
    * The publisher's function to which a call is known to lead. Each call on the way must be of the only
    * function of its name in the caller's file or direct imports.
@@ -139,7 +161,9 @@ export class Layer {
     if (module !== this.module && !this.publishers.importsOf(this.module.file).includes(module.file)) {
       return undefined;
     }
-    if (this.publishers.has(module.file)) return fn.kind === 'constructor' ? undefined : fn;
+    if (this.publishers.has(module.file)) {
+      return fn.kind !== 'constructor' && this.publishers.hasTransaction(callee) ? fn : undefined;
+    }
     const layer = this.#layerOf(module);
     for (const inner of layer.#usesIn(fn)) {
       const found = layer.publisherBehind(inner, visited.add(fn));

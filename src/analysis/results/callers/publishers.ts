@@ -6,6 +6,7 @@ import type { IrFunction, IrModule, Location } from '../../ir/instructions.js';
 import { loadModule } from '../../project/parse.js';
 import { isOwnPath } from '../../project/resolution/packages.js';
 import { importedAccess, reachOf } from '../../selection/reach.js';
+import { BEGIN_METHODS, relevanceOf } from '../../selection/relevance.js';
 import { dependenciesOf, reachesCandidate } from '../../selection/roots.js';
 import type { ProjectScope } from '../../selection/scope.js';
 import { ALL_OBLIGATIONS, combined, type Obligations } from './obligations.js';
@@ -73,15 +74,26 @@ export class Publishers {
     return files.length === 0 ? ALL_OBLIGATIONS : combined(files.map(ofFile));
   }
 
-  /** A method that only ran through another one is run alone, since that other one may lock or recover. */
-  readonly obligationsOfFunction = oncePer((fn: IrFunction, module: IrModule): number => {
+  /**
+   * The obligations of a function that was seen to work on a transaction. A method that only ran through
+   * another one is run alone, since that other one may lock or recover.
+   */
+  readonly #seenObligationsOf = oncePer((fn: IrFunction, module: IrModule): number | undefined => {
     const byEntry = this.contracts.obligationsOf(module);
     if (!byEntry) return ALL_OBLIGATIONS;
     const isOtherEntry = (at: Location): boolean => byEntry.has(at.start) && !contains(at, fn.at);
-    return (
-      byEntry.get(fn.at.start) ??
-      this.contracts.obligationsOf(module, isOtherEntry)?.get(fn.at.start) ??
-      this.obligationsOfFiles([module.file])
-    );
+    return byEntry.get(fn.at.start) ?? this.contracts.obligationsOf(module, isOtherEntry)?.get(fn.at.start);
   });
+
+  obligationsOfFunction(fn: IrFunction, module: IrModule): number {
+    return this.#seenObligationsOf(fn, module) ?? this.obligationsOfFiles([module.file]);
+  }
+
+  /** Whether a function leads to a transaction, and does not just have its words, as `timer.abort()` has. */
+  hasTransaction({ fn, module }: Callee): boolean {
+    return (
+      relevanceOf(module, BEGIN_METHODS).functions.has(fn) ||
+      this.#seenObligationsOf(fn, module) !== undefined
+    );
+  }
 }

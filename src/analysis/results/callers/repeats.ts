@@ -7,7 +7,7 @@ import type { Block, Call, IrFunction, IrModule } from '../../ir/instructions.js
 import { getsElement, instructionsOf, isInspected, isReturnedAtOnce } from '../../ir/uses.js';
 import { callRolesOfNames } from '../../selection/access.js';
 import { keyName } from '../../selection/flow.js';
-import { calleeNameOf, callsAfter, callsIn, isLocalCall, successorsOf, usesAmong, type Use } from './uses.js';
+import { calleeNameOf, callsAfter, callsIn, successorsOf, usesAmong, type Use } from './uses.js';
 
 /** The built-ins, routers, schedulers and tracers that do not call a function again because it has failed. */
 const CALLS_ONCE =
@@ -24,16 +24,6 @@ export function passesToUnknownCode({ call, fn, passes, runs, name }: Use): bool
   const isGlobal =
     call.path.length === 1 && instructionsOf([fn], 'global').some((code) => code.name === name);
   return name === 'setInterval' || !(isGlobal || CALLS_ONCE.test(name));
-}
-
-/** Whether one of two calls gets all the variables that the other one gets. */
-function haveLikeArguments(first: Call, second: Call, fn: IrFunction): boolean {
-  const [a = [], b = []] = [first, second].map(({ args }) =>
-    instructionsOf([fn], 'read').flatMap(({ at, variable }) =>
-      args.some((arg) => contains(arg.at, at)) ? variable : [],
-    ),
-  );
-  return a.every((variable) => b.includes(variable)) || b.every((variable) => a.includes(variable));
 }
 
 /**
@@ -56,23 +46,18 @@ export function mayBeRepeated(use: Use, uses: readonly Use[], mayRecord = true):
   const handlers = [...reachableFrom([block], withSameWork)].flatMap(({ handler }) => handler ?? []);
   const afterFailure = callsIn(reachableFrom(handlers, withSameWork));
   const useOf = (other: Call): Use | undefined => uses.find((known) => known.call === other);
-  // Two functions of this file, or a callback, may well do the same work under different names.
-  const isOwn = (other: Use): boolean =>
-    other.passes || (isLocalCall(other.call) && uses.some((known) => known.fn.name === other.name));
-  const isAlike = (other: Use | undefined): boolean =>
-    other !== undefined &&
-    (other.name === name || haveLikeArguments(call, other.call, fn) || isOwn(other) || isOwn(use));
   const requeues = (other: Call): boolean =>
     (block.isInLoop ? /^(?:emit|unshift|push|concat|splice)$/ : /^(?:emit|unshift)$/).test(
       calleeNameOf(other),
     );
+  // Any two calls may send the same records, whatever their names and arguments. The engine compares them.
   const mayRetry = (other: Call): boolean =>
-    afterSuccess.includes(other) ? isAlike(useOf(other)) : useOf(other) !== undefined || requeues(other);
+    useOf(other) !== undefined || (!afterSuccess.includes(other) && requeues(other));
   if (afterFailure.some(mayRetry)) return true;
   // The failure may be in a result, or in a promise that is awaited later.
   const isStored = !call.isAwaited && !call.isDiscarded && !isReturnedAtOnce(call, fn);
   if (isStored || isInspected(call, fn)) {
-    return later.some((other) => isAlike(useOf(other)) || requeues(other));
+    return later.some((other) => useOf(other) !== undefined || requeues(other));
   }
   // A loop or a callback may test it before the next call, or the callee may have recorded it.
   return (
