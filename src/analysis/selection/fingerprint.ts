@@ -1,12 +1,15 @@
 /* Hashes the files on which the findings of other files can depend. */
 import { readdirSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { dirname, join, resolve } from 'node:path';
+import { CLIENT_PACKAGES } from '../../clients/packages.js';
 import { relativePath } from '../../support/relative-path.js';
 import { refresh } from '../project/epoch.js';
-import { readSource, realPathOf, versionOf } from '../project/file-system.js';
+import { foldersUpTo, readSource, realPathOf, versionOf } from '../project/file-system.js';
 import { installedPackageOf } from '../project/installed/installed-paths.js';
-import { manifestIn } from '../project/resolution/manifest.js';
-import { projectRootOf } from '../project/resolution/project-root.js';
+import { fieldsOf } from '../project/resolution/config-file.js';
+import { manifestIn, packageFolderOf } from '../project/resolution/manifest.js';
+import { installedFolderOf } from '../project/resolution/packages.js';
+import { declaredRange, projectRootOf } from '../project/resolution/project-root.js';
 import { filesUsedBy, inputsOf } from './inputs.js';
 import { appendTo } from '../../support/multimap.js';
 
@@ -28,10 +31,25 @@ function installedVersionOf(file: string): unknown {
   return folder && manifestIn(folder)?.['version'];
 }
 
+/** The declared ranges and the installed version of each client, as the files of a folder see them. */
+function clientVersionsIn(folder: string): string {
+  const manifest = [...foldersUpTo(folder)].map(manifestIn).find(Boolean);
+  return JSON.stringify(
+    CLIENT_PACKAGES.map((name) => {
+      const installed = installedFolderOf(name, folder);
+      return [
+        declaredRange(join(folder, 'package.json'), name),
+        fieldsOf(manifest?.['peerDependencies'])?.[name],
+        installed && manifestIn(installed)?.['version'],
+      ];
+    }),
+  );
+}
+
 /**
  * A hash of the project's files and installed wrappers that transactional code imports, directly or
- * indirectly, or that inject its publisher. Used as the setting `fingerprint`, it invalidates ESLint's cache
- * when one of them changes.
+ * indirectly, or that inject its publisher, and of the clients' versions. Used as the setting `fingerprint`,
+ * it invalidates ESLint's cache when one of them changes.
  *
  * @param folder - The folder with the linted files. The default is the working directory.
  * @throws Error when the folder cannot be read.
@@ -48,7 +66,11 @@ export function fingerprint(folder = '.'): string {
   // Loaded here, because a top-level import of `node:crypto` would slow down every start of the plugin.
   const hash = process.getBuiltinModule('node:crypto').createHash('sha256');
   for (const [root, files] of byRoot) {
-    for (const file of [...inputsOf(files, root)].sort()) {
+    const inputs = [...inputsOf(files, root)].sort();
+    for (const folder of new Set([...files, ...inputs].map((file) => packageFolderOf(dirname(file), root)))) {
+      hash.update(nameOf(folder) + clientVersionsIn(folder));
+    }
+    for (const file of inputs) {
       hash.update(
         JSON.stringify([
           nameOf(file),

@@ -5,7 +5,7 @@ import { ESLint } from 'eslint';
 import { describe, expect, it } from 'vitest';
 import plugin from '../../../src/index.js';
 import { blocksUnder } from '../../manual/rule-documents.js';
-import { ATOMICALLY, caller, KAFKA_MODULE, TestProject } from './project.js';
+import { ATOMICALLY, caller, KAFKA_MODULE, MANIFEST, TestProject } from './project.js';
 
 const HELPER = `import { producer } from './kafka.js'; export ${ATOMICALLY}`;
 const FILES = {
@@ -33,6 +33,24 @@ describe('fingerprint()', () => {
       { 'jsconfig.json': '{ "compilerOptions": { "paths": { "@/*": ["./*"] } } }' },
     ],
     ['an importer that may hand the helper something', true, { 'orders.js': `${FILES['orders.js']}\n` }],
+    ["a client's declared version", true, { 'package.json': '{ "dependencies": { "kafkajs": "^1.0.0" } }' }],
+    ["a client's installed version", true, { 'node_modules/kafkajs/package.json': '{ "version": "2.2.4" }' }],
+    [
+      "a client's range as a peer",
+      true,
+      { 'package.json': JSON.stringify({ ...MANIFEST, peerDependencies: { kafkajs: '*' } }) },
+    ],
+    [
+      "a nested package's client",
+      true,
+      { 'api/package.json': '{ "dependencies": { "kafkajs": "1" } }', 'api/index.js': '' },
+    ],
+    [
+      "the project's own version",
+      false,
+      { 'package.json': JSON.stringify({ ...MANIFEST, version: '2.0.0' }) },
+    ],
+    ['a new folder without transactions', false, { 'web/index.js': '' }],
     ['a file that nothing imports', false, { 'unrelated.js': `${FILES['unrelated.js']}\n` }],
     ['a file that only code without transactions imports', false, { 'other.js': '\n' }],
   ])('changes with %s: %s', (_, changes, files) => {
