@@ -2,7 +2,12 @@
 
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { moduleFormsOf } from '../../scripts/build/module-forms.js';
-import { POSTGRES_INSERT, POSTGRES_START_UP, POSTGRES_TABLE } from '../harness/outbox-page.js';
+import {
+  POSTGRES_INSERT,
+  POSTGRES_MIGRATION,
+  POSTGRES_START_UP,
+  POSTGRES_TABLE,
+} from '../harness/outbox-page.js';
 import { sampleOf } from '../harness/thoroughness.js';
 import { CLIENTS, IS_EXTRA } from './clients/index.js';
 import { printedRecipe } from './correct-programs.js';
@@ -16,13 +21,6 @@ const MAIN = (await moduleFormsOf(POSTGRES_START_UP)).js.replace("'pg'", `'${imp
 
 const BATCH_SIZE = 100;
 const NUMBERS = Array.from({ length: 250 }, (_, index) => String(index + 1));
-
-const COPY_AND_RENAME = `
-  LOCK outbox;
-  CREATE TABLE copied (LIKE outbox INCLUDING ALL);
-  INSERT INTO copied OVERRIDING SYSTEM VALUE TABLE outbox;
-  DROP TABLE outbox;
-  ALTER TABLE copied RENAME TO outbox`;
 
 /** Withholds the response to the next commit, so that a batch is committed and not yet marked as sent. */
 function holdNextCommit(scenario: Scenario): { reached: () => Promise<void>; release: () => void } {
@@ -92,7 +90,7 @@ describe.concurrent.each(clients)('the outbox relay with PostgreSQL and $name', 
   it('sends each row once and in order through a migration and a SIGTERM', IN_TURN, () =>
     Scenario.run({}, async (scenario) => {
       const { active, standby, release } = await startTwoInstances(scenario);
-      await database.query(COPY_AND_RENAME);
+      await database.query(POSTGRES_MIGRATION);
       // Without the lock, or with one that depends on the table, the standby would now read the same batch.
       const now = new Date().toISOString();
       await waitUntil('the standby has polled again', () =>

@@ -13,4 +13,5 @@ function codeUnder(heading: string, language: string, index = 0): string {
 export const RELAY = codeUnder('The relay', 'ts');
 export const POSTGRES_TABLE = codeUnder('With PostgreSQL', 'sql');
 export const POSTGRES_INSERT = codeUnder('With PostgreSQL', 'sql', 1);
+export const POSTGRES_MIGRATION = codeUnder('With PostgreSQL', 'sql', 2);
 export const POSTGRES_START_UP = codeUnder('With PostgreSQL', 'ts');
