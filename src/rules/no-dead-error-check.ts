@@ -1,7 +1,8 @@
 import type { Finding } from '../analysis/result.js';
-import { liveTest } from '../fixes/rules/no-dead-error-check.js';
+import { liveTest, type Advised } from '../fixes/rules/no-dead-error-check.js';
 import { createRule, type Message } from './create-rule.js';
 import { branchAdvice, flagAdvice, tableAdvice, valueAdvice } from './messages/dead-check-advice.js';
+import { adviceText } from './messages/remedies.js';
 
 function messageOf(
   finding: Finding,
@@ -34,6 +35,12 @@ function messageOf(
       advice: advice ?? valueAdvice(finding, property, isNumber ? Number(spelling) : spelling),
     },
   };
+}
+
+function advisedFor(finding: Finding): Advised {
+  const help = adviceText(messageOf(finding).data?.['advice'] ?? '');
+  if (help.startsWith('Remove')) return 'removal';
+  return help.includes('or remove') ? 'either' : 'correction';
 }
 
 export const noDeadErrorCheck = createRule({
@@ -84,5 +91,6 @@ export const noDeadErrorCheck = createRule({
   },
   kinds: ['dead-test'],
   message: messageOf,
-  candidates: (context) => (context.finding.detail === 'runner' ? [] : liveTest(context)),
+  candidates: (context) =>
+    context.finding.detail === 'runner' ? [] : liveTest(context, advisedFor(context.finding)),
 });

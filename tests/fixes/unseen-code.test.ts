@@ -69,8 +69,8 @@ it.each([
 });
 
 it.each([
-  ["return 'retried';", 'app.ts', 'unsafe'],
-  ["status = 'retried';", 'app.ts', 'unsafe'],
+  ["return 'retried';", 'app.ts', 'editor'],
+  ["status = 'retried';", 'app.ts', 'editor'],
   ['', 'app.ts', 'autofix'],
   ["return 'retried';", 'app.js', 'autofix'],
 ])('gives the removal of a branch with `%s` in %s the tier %s', (statement, file, tier) => {

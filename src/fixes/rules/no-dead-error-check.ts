@@ -4,9 +4,19 @@ import { isAlternative } from '../../support/syntax/alternatives.js';
 import { closeNames } from '../../support/syntax/close-names.js';
 import { enclosingCatch } from '../../support/syntax/enclosing.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
+import { alwaysLeaves } from '../../support/syntax/exits.js';
+import { hasType } from '../../support/syntax/node-kinds.js';
 import { memberName } from '../../support/syntax/static-name.js';
+import { nodesIn } from '../../support/syntax/walk.js';
 import { isRowId, rowByProtocolCode, rowByProtocolName, type RowId } from '../../taxonomy/index.js';
-import { RUNS_RECOVERY, SAFE, UNCOVERS_MISTAKE, UNRESOLVED, weakest } from '../applicability.js';
+import {
+  MAY_BE_INTENDED,
+  RUNS_RECOVERY,
+  SAFE,
+  UNCOVERS_MISTAKE,
+  UNRESOLVED,
+  weakest,
+} from '../applicability.js';
 import { safetyForOtherFiles } from '../preconditions/callers.js';
 import { limited, named, type Candidate, type FixContext } from '../candidate.js';
 import { inserted, replaced } from '../editing/change.js';
@@ -19,8 +29,11 @@ import { hasTrait } from '../kind-traits.js';
 
 type MessageIds = 'spell' | 'askCause' | 'find' | 'table' | 'removeTest';
 
+/** What the report's help asks for. */
+export type Advised = 'removal' | 'correction' | 'either';
+
 /** Rewrites an error test that is never true to what it was meant to test, or removes it. */
-export function liveTest(context: FixContext): Candidate<MessageIds>[] {
+export function liveTest(context: FixContext, advised: Advised): Candidate<MessageIds>[] {
   const { finding } = context;
   // Correcting the test would start a resend or a second abort.
   if (finding.detail === 'repeats') return removal(context);
@@ -37,12 +50,36 @@ export function liveTest(context: FixContext): Candidate<MessageIds>[] {
         safetyForOtherFiles(context),
       ),
     ),
-    ...removal(context),
+    ...limited(removal(context), isDispensable(context, advised) ? SAFE : MAY_BE_INTENDED),
   ];
 }
 
 const withoutDeadTest = (context: FixContext): Removal | undefined =>
   withoutTest(context.sourceCode, context.finding.node, (test) => doesOnly(context, test, 'compute'));
+
+/**
+ * Whether a dead test selects nothing that the program needs. Otherwise it may lead to a retry: by a jump, by
+ * its result, or by avoiding one, as in `if (isTimeout) log(error); else throw error`.
+ */
+function isDispensable(context: FixContext, advised: Advised): boolean {
+  if (advised === 'removal') return true;
+  const { sourceCode } = context;
+  const dropped = withoutDeadTest(context)?.dropped;
+  // It is one of several alternatives, so its branch stays.
+  if (!dropped) return advised === 'either';
+  const has = (code: TSESTree.Node, types: readonly T[]): boolean =>
+    nodesIn(sourceCode, code).some((node) => hasType(node, types));
+  const isQuiet = (branch: TSESTree.Node): boolean => {
+    const choice = branch.parent?.type === T.SwitchCase ? branch.parent.parent : branch.parent;
+    const jumps = [T.ContinueStatement, T.ReturnStatement];
+    if (choice?.type === T.IfStatement) jumps.push(T.BreakStatement);
+    else if (choice?.type !== T.SwitchStatement) return false;
+    return dropped.some((code) => has(code, [T.ThrowStatement]) && alwaysLeaves(code))
+      ? !has(branch, jumps)
+      : !has(choice, [...jumps, T.ThrowStatement, T.AssignmentExpression]);
+  };
+  return dropped.length > 0 && dropped.every(isQuiet);
+}
 
 /**
  * The value that a test compares with. A finding is at a whole comparison, or at the value itself in a `case`

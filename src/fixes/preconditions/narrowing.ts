@@ -1,0 +1,143 @@
+/*
+ * TypeScript narrows a variable to the values that can reach a use. A fix that removes one of them can
+ * therefore break code that it does not touch:
+ *
+ *   let how: 'first' | 'retried' = 'first';
+ *   try { await send(); } catch { how = 'retried'; await send(); }
+ *   return how === 'retried'; // Without the retry, the two sides have no overlap.
+ *
+ * The same holds for the inferred result of a function that loses a `return`.
+ */
+import { contains, enclosingCatch, enclosingFunction } from '../../support/syntax/enclosing.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
+import { hasType, isAbsentValue, isLoop } from '../../support/syntax/node-kinds.js';
+import { unwrapped } from '../../support/syntax/unwrapped.js';
+import { variableOf } from '../../support/syntax/variables.js';
+import { nodesIn } from '../../support/syntax/walk.js';
+import type { FixContext, Source } from '../candidate.js';
+import { isKept, namesWrittenBy, type Change } from '../editing/change.js';
+import { siblingsAfter } from '../editing/statements.js';
+
+interface Definition {
+  readonly target: TSESTree.Node;
+  /** Null for a declaration without a value. */
+  readonly value: TSESTree.Node | null;
+}
+
+function definitionAt(node: TSESTree.Node): Definition | undefined {
+  if (node.type === T.VariableDeclarator) return { target: node.id, value: node.init };
+  return node.type === T.AssignmentExpression && /^(?:\?\?|\|\||&&)?=$/.test(node.operator)
+    ? { target: node.left, value: node.right }
+    : undefined;
+}
+
+/** The types that an assignment does not narrow. */
+const WIDE_TYPES = [T.TSNumberKeyword, T.TSStringKeyword, T.TSUnknownKeyword, T.TSAnyKeyword, T.TSArrayType];
+
+/** Whether a declaration such as `let delay = 100` or `let error: unknown` gives a type that stays as it is. */
+function hasFixedType({ target, value }: Definition): boolean {
+  if (target.parent?.type !== T.VariableDeclarator || target.type !== T.Identifier) return false;
+  const type = target.typeAnnotation?.typeAnnotation;
+  if (!value) return hasType(type, [T.TSUnknownKeyword, T.TSAnyKeyword]);
+  return type
+    ? hasType(type, WIDE_TYPES)
+    : value.type === T.Literal && ['number', 'string'].includes(typeof value.value);
+}
+
+/** Whether a value can select one member of a union: `'first'`, `Attempt.First` or `{ kind: 'sent' }`. */
+const isLiteralLike = (value: TSESTree.Node | null): boolean =>
+  !value ||
+  isAbsentValue(value) ||
+  hasType(unwrapped(value), [T.Literal, T.MemberExpression, T.ObjectExpression]);
+
+/** Whether a use can fail with a narrower type. It is compared, has a member read, or is copied for that. */
+function needsWideType(use: TSESTree.Node): boolean {
+  const { parent } = use;
+  if (parent?.type === T.BinaryExpression) return ![parent.left, parent.right].some(isAbsentValue);
+  if (parent?.type === T.MemberExpression) return parent.object === use;
+  if (parent?.type === T.CallExpression) return parent.callee === use;
+  return hasType(parent, [
+    T.SwitchStatement,
+    T.TSNonNullExpression,
+    T.TSAsExpression,
+    T.VariableDeclarator,
+    T.SpreadElement,
+    T.ForOfStatement,
+  ]);
+}
+
+/** Whether a use is a part of a result whose type is inferred. */
+function isInferredResult(use: TSESTree.Node): boolean {
+  const { parent } = use;
+  if (parent && hasType(parent, [T.Property, T.ObjectExpression])) return isInferredResult(parent);
+  return parent?.type === T.ReturnStatement && !enclosingFunction(use)?.returnType;
+}
+
+/** Whether an assignment is deleted, or stays in a handler that no longer leads to the same code. */
+function isCutOff(source: Source, target: TSESTree.Node, change: Change): boolean {
+  if (!isKept(target, change)) return true;
+  const handler = enclosingCatch(target);
+  if (!handler) return false;
+  const edits = change.filter(({ range }) => range[0] < handler.range[1] && handler.range[0] < range[1]);
+  return (
+    namesWrittenBy(edits).has('throw') ||
+    nodesIn(source, handler).some((node) => node.type === T.IfStatement && !isKept(node, change)) ||
+    source.getAncestors(handler).some((node) => isLoop(node) && !isKept(node, change))
+  );
+}
+
+/** Whether code is in a handler, or gives up after the handler's loop, so that a fix moves it there. */
+function endsUpIn(source: Source, handler: TSESTree.Node, code: TSESTree.Node): boolean {
+  const loop = source.getAncestors(handler).findLast(isLoop);
+  const rest = loop ? siblingsAfter(loop) : [];
+  const givingUp = rest.at(-1)?.type === T.ThrowStatement ? rest : [];
+  return [handler, ...givingUp].some((node) => contains(node, code));
+}
+
+function narrowsVariable(source: Source, nodes: readonly TSESTree.Node[], change: Change): boolean {
+  const keyOf = (node: TSESTree.Node): unknown =>
+    node.type === T.MemberExpression ? source.getText(node) : variableOf(source, node);
+  const definitions = nodes.flatMap((node) => definitionAt(node) ?? []);
+  const lost = definitions.filter(({ target }) => keyOf(target) && isCutOff(source, target, change));
+  return lost.some(({ target, value }) => {
+    const isSame = (node: TSESTree.Node): boolean =>
+      node.type === target.type && keyOf(node) === keyOf(target);
+    const others = definitions.filter((other) => isSame(other.target) && !lost.includes(other));
+    const keepsType = (other: Definition): boolean =>
+      hasFixedType(other) ||
+      !isLiteralLike(other.value) ||
+      (!!value && !!other.value && source.getText(other.value) === source.getText(value));
+    if (others.length === 0 || others.some(keepsType)) return false;
+    const isUnassigned = others.every((other) => !other.value);
+    const handler = isKept(target, change) ? enclosingCatch(target) : undefined;
+    return nodes
+      .filter((node) => isSame(node) && isKept(node, change))
+      .filter((use) => !definitions.some((definition) => definition.target === use))
+      .filter((use) => !(handler && use.range[0] > target.range[0] && endsUpIn(source, handler, use)))
+      .some((use) => isUnassigned || needsWideType(use) || isInferredResult(use));
+  });
+}
+
+/** Whether a function with an inferred result loses a literal one, as in `return 'retried'`. */
+function narrowsResult(source: Source, nodes: readonly TSESTree.Node[], change: Change): boolean {
+  const results = nodes.flatMap((node) => (node.type === T.ReturnStatement ? (node.argument ?? []) : []));
+  const kept = results.filter((result) => isKept(result, change)).map((result) => source.getText(result));
+  return results.some(
+    (result) =>
+      isInferredResult(result) &&
+      isLiteralLike(result) &&
+      // A lone `true` widens to `boolean`, and any type may be compared with null.
+      !/^(?:true|false|null|undefined)$/.test(source.getText(result)) &&
+      !kept.includes(source.getText(result)),
+  );
+}
+
+/** Whether a change may narrow a type on which the remaining code depends. */
+export function mayNarrowType({ sourceCode: source, target, finding }: FixContext, change: Change): boolean {
+  if (!target.isTyped) return false;
+  const units = new Set([finding.node, finding.call].map(enclosingFunction));
+  return [...units].some((unit) => {
+    const nodes = nodesIn(source, unit ?? source.ast).filter((node) => enclosingFunction(node) === unit);
+    return narrowsVariable(source, nodes, change) || narrowsResult(source, nodes, change);
+  });
+}
