@@ -1,134 +1,115 @@
-/* Notes, reports and explanations say only what the analysis knows, and do not hide what it has lost. */
-import { describe, expect, it } from 'vitest';
-import { transaction } from '../analysis/twins.js';
-import { checked, CORRECT, KAFKAJS } from './checked.js';
+/* A note does not warn of what the program has taken care of. */
+import { expect, it } from 'vitest';
+import { TestProject, type Files } from '../analysis/project/project.js';
+import { KAFKAJS, transaction } from '../analysis/twins.js';
 import { invoked } from './invoked.js';
-import { project } from './project.js';
 
-const MANIFEST = '{ "dependencies": { "kafkajs": "2", "node-rdkafka": "3" } }';
-const EXITING = `try { ${transaction()} } catch { process.exit(1); }`;
+async function notesOn(files: Files): Promise<string> {
+  const { out } = await invoked(['check', '-f', 'json'], new TestProject(files).root);
+  return (JSON.parse(out) as { notes: { message: string }[] }).notes.map(({ message }) => message).join('\n');
+}
 
-const folderOf = (files: Record<string, string>): string => project({ 'package.json': MANIFEST, ...files });
-const outputOf = async (files: Record<string, string>): Promise<string> =>
-  (await invoked(['check', '-f', 'concise'], folderOf(files))).out;
+const BUS = `${KAFKAJS}
+export async function publish(messages) {
+  const producer = make();
+  try { await producer.connect(); ${transaction()} } finally { await producer.disconnect(); }
+}`;
 
-describe("an operation's callback", () => {
-  const committing = (commit: string) => ({
-    'a.ts': `import type { Producer } from 'node-rdkafka';
-import { toPromise, once } from 'toolbox';
-export function publish(producer: Producer, done) {
-  producer.beginTransaction((error) => {
-    if (error) return done(error);
-    ${commit};
+const QUEUED_BUS = `${BUS.replace('export async function publish', 'async function write')}
+let tail = Promise.resolve();
+export function publish(messages) { const result = tail.then(() => write(messages)); tail = result.catch(() => {}); return result; }`;
+
+/** Statements with more paths than the analysis of a caller follows. */
+const COSTLY = Array.from(
+  { length: 150 },
+  (_, index) =>
+    `if (job.kind === ${index}) for (const host of job.hosts) result.reply = await remote.ask${index}(host, options(job)).catch(() => remote.ask(host));`,
+).join('\n');
+
+const costlyCaller = (imports: string, body: string): string => `import remote from 'probes'; ${imports}
+function options(job) { const all = {}; ${[0, 1, 2, 3, 4, 5, 6, 7].map((n) => `if (job.flag${n}) all.mode${n} = 'on';`).join(' ')} return all; }
+export async function probe(job) {
+  const result = {};
+  for (let count = 0; count < 3; count++) try { ${body} return; } catch (error) { console.error(error); }
+}`;
+
+it('does not take the abort of an AbortController for a transaction', async () => {
+  const notes = await notesOn({
+    'bus.js': `${BUS}
+export function deadline(ms) { const timer = new AbortController(); setTimeout(() => timer.abort(), ms); return timer.signal; }`,
+    'probe.js': costlyCaller(
+      "import { deadline, publish } from './bus.js';",
+      `await remote.ping(deadline(5));\n${COSTLY}\nawait publish(await remote.next());`,
+    ),
   });
-}`,
-  });
 
-  it.each([
-    'toPromise((callback) => producer.commitTransaction(5000, callback))',
-    'toPromise(producer.commitTransaction.bind(producer))',
-    'producer.commitTransaction(5000, once(done))',
-  ])('is unknown in %s', async (commit) => {
-    const out = await outputOf(committing(commit));
-
-    expect(out).toContain('note: a.ts:6: Th');
-    expect(out).toContain('Checked no transactions');
-  });
-
-  it.each(['done', 'console.error'])('needs no note if it is %s', async (callback) => {
-    const out = await outputOf(committing(`producer.commitTransaction(5000, ${callback})`));
-
-    expect(out).not.toContain('not checked');
-    expect(out).toContain('Checked 1 transaction');
-  });
+  expect(notes).toContain('the transaction of `publish()`');
+  expect(notes).not.toContain('deadline');
 });
 
-it.each(
-  Object.entries<Record<string, string>>({
-    'a call that is reported as invalid': {
-      'a.js': `${KAFKAJS}export async function publish() { await producer.beginTransaction(); await producer.commitTransaction(); }`,
-    },
-    'a callback that does not use the transaction': {
-      'a.js': `${KAFKAJS}import { watch, stream } from 'toolbox';
-export async function publish() { try { ${transaction('watch(() => stream.close());')} } catch { process.exit(1); } }`,
-    },
-    'a function that only registers the transaction': {
-      'a.js': `${KAFKAJS}export const plugin = { register(server) { server.method('audit', async (messages) => { ${EXITING} }); } };`,
-      'b.js': "import { server } from 'toolbox'; await server.register({});",
-    },
-    'an unrelated package': {
-      'one/package.json': MANIFEST,
-      'one/orders.js': CORRECT,
-      'two/package.json': MANIFEST,
-      'two/b.js': "import '@/orders'; export const place = (orders) => orders.publish(1);",
-    },
-    'a handler whose outermost wrapper exits': {
-      'a.js': `export const handlerOf = (producer) =>\n async ({ batch: { messages } }) => { ${transaction()} };`,
-      'wrappers.js': `export const timed = (next) =>\n async (payload) => { await next(payload); };
-export const exiting = (next) =>\n (payload) => next(payload).catch(() => process.exit(1));`,
-      'main.js': `${KAFKAJS}import { handlerOf } from './a.js'; import { timed, exiting } from './wrappers.js';
-await producer.connect();
-await new Kafka({}).consumer({}).run({ eachBatch: exiting(timed(handlerOf(producer))) });`,
-    },
-    'a method that is called by its name': {
-      'journal.js': `import { Producer } from 'node-rdkafka';
-export const producer = new Producer({ 'transactional.id': 't' });
-const call = (name) => new Promise((resolve) => producer[name]((error) => (error ? process.exit(1) : resolve())));
-export async function append() { await call('beginTransaction'); await call('commitTransaction'); }`,
-      'b.js': "import { append } from './journal.js'; export const add = () => append();",
-    },
-  }),
-)('gives no note on %s', async (_, files) => {
-  expect((await checked(folderOf(files))).notes).toEqual([]);
-});
-
-it('leaves the recovery to a base class only if that calls the method', async () => {
-  const calling = (method: string) =>
-    outputOf({
-      'base.js': `export class Ticker { async turn() { try { await this.${method}(); } catch { process.exit(1); } } }`,
-      'a.js': `import { Kafka } from 'kafkajs'; import { Ticker } from './base.js';
-export class Pump extends Ticker {
-  async tick(messages) {
-    this.producer ??= new Kafka({}).producer({ transactionalId: 't', idempotent: true, maxInFlightRequests: 1 });
-    await this.producer.connect();
-    try { ${transaction(undefined, 'this.producer')} }
-    catch (error) { if (error.type !== 'MESSAGE_TOO_LARGE') throw error; this.producer = undefined; }
-  }
+it.each(['run = (messages) => this.report(messages).catch(() => this.reset());', ''])(
+  'knows whether a base class calls a field that is an arrow function: `%s`',
+  async (member) => {
+    const notes = await notesOn({
+      'base.js': `export class Base { ${member} }`,
+      'report.js': `${KAFKAJS}
+import { Base } from './base.js';
+export class Report extends Base {
+  producer = make();
+  reset = () => { this.producer = make(); };
+  write = async (messages) => { await this.producer.connect(); ${transaction(undefined, 'this.producer')} };
+  report = (messages) => this.write(messages);
 }`,
     });
-  const out = await calling('tick');
 
-  expect(out).toContain('No problems');
-  expect(out).not.toContain('Import the function');
-  expect(await calling('other')).toContain('require-application-recoverable-path');
+    expect(notes.includes('A failed commit can leave')).toBe(member === '');
+  },
+);
+
+it('accepts a handler that passes a new error to a wrapped callback', async () => {
+  const app = `${KAFKAJS}
+import { errors, once } from 'toolbox';
+const producer = make();
+await producer.connect();
+export async function write(messages, callback) {
+  const context = { finish: once(callback) };
+  try { ${transaction()} } catch (error) { process.nextTick(() => context.finish(errors.Internal.describe(error.message))); }
+}`;
+
+  expect(await notesOn({ 'app.js': app })).toBe('');
 });
 
 it.each([
-  ['catch { response.sendStatus(500); }', true],
-  ['catch (error) { throw error; }', false],
-  ['finally { response.end(); }', false],
-])('names a handler only if it ends the error: %s', async (handler, isNamed) => {
-  const out = await outputOf({
-    'a.js': `${KAFKAJS}import express from 'express'; await producer.connect();
-express().post('/', async ({ body: messages }, response) => { try { ${transaction()} }
-${handler} });`,
+  ['.catch((error) => console.error(error))', false],
+  ['', true],
+])('notes an untraced call only if it can fail: `publish(text)%s`', async (handler, isNoted) => {
+  const notes = await notesOn({
+    'bus.js': QUEUED_BUS,
+    'log.js': `import { publish } from './bus.js';
+export async function emitActionLog(text) { return publish(text)${handler}; }
+export async function retry(text) { try { await emitActionLog(text); await text.save(); } catch { await emitActionLog('failed'); } }`,
+    'entities.js': `import { publish } from './bus.js';
+async function createAll(context, rows) { await context.emitActionLog('start'); await publish(rows); }
+export async function create(context, rows) { try { await createAll(context, rows); } catch { await createAll(context, []); } }`,
   });
 
-  expect(out).toContain('The next call gets this producer');
-  expect(/The handler .*?\./.exec(out)?.[0]).toBe(
-    isNamed ? 'The handler on line 7 does not recover.' : undefined,
-  );
+  expect(notes.includes('emitActionLog')).toBe(isNoted);
 });
 
 it.each([
-  ['die()', true],
-  ['await new Promise(() => {})', true],
-  ['process.kill(process.pid)', true],
-  ['process.exit(1)', false],
-])('explains whether the exit in %s is assumed', async (exit, isAssumed) => {
-  const text = `${CORRECT.replace('process.exit(1)', exit)}function die(): never { console.error('bye'); }`;
-  const { out } = await invoked(['explain', 'a.ts'], folderOf({ 'a.ts': text }));
+  ['reset();', false],
+  ['', true],
+])('asks a costly caller to recover only if no layer does: `%s`', async (recovery, isAsked) => {
+  const notes = await notesOn({
+    'bus.js': `${KAFKAJS}
+let producer = make();
+export const reset = () => { producer = make(); };
+export async function publish(messages) { await producer.connect(); ${transaction()} }`,
+    'layer.js': `import { publish, reset } from './bus.js';
+export async function announce(text) { try { await publish(text); } catch (error) { ${recovery} throw error; } }`,
+    'probe.js': `${costlyCaller("import { announce } from './layer.js';", `await report(await remote.next());\n${COSTLY}`)}
+async function report(text) { await announce(text); remote.register(announce); }`,
+  });
 
-  expect(/a\.ts:8 .*the process is assumed to exit here/.test(out)).toBe(isAssumed);
-  expect(out.includes('Nothing stopped')).toBe(!isAssumed);
+  expect(notes.includes('each error leads to a new producer')).toBe(isAsked);
 });

@@ -22,9 +22,17 @@ export interface UnknownCall {
   readonly name: string;
 }
 
+/** Whether unknown code has made a function from the caller's callback, as `once(callback)` does. */
+const wrapsCallback = (callee: Value): boolean =>
+  callee.kind === 'term' &&
+  callee.op === 'call' &&
+  callee.args.some((arg) => looksLikeAnswer([nameIn(untyped(arg), 'parameter') ?? '']));
+
 /** `callback(error)` and a route's `response.sendStatus(503)` tell the caller, as a rethrow does. */
 const answersCaller = ({ entry }: Machine, callee: Value): boolean =>
-  nameIn(untyped(callee), 'parameter') !== undefined || (entry?.kind === 'request' && isOnRequest(callee));
+  nameIn(untyped(callee), 'parameter') !== undefined ||
+  wrapsCallback(callee) ||
+  (entry?.kind === 'request' && isOnRequest(callee));
 
 export class UnknownHandlers {
   readonly #calls = new Map<Site, UnknownCall>();
