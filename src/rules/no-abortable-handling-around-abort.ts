@@ -91,8 +91,9 @@ export const noAbortableHandlingAroundAbort = createRule({
     // The example shows best why a second abort is useless if it is an error that no abort can repair.
     const about = REPEATED_ABORT.categories.filter((category) => !leavesProducerUsable(category));
     const when = `if ${breaksOnFailedSend(finding.client) ? 'a send or ' : ''}the abort has failed`;
+    const unless = finding.mayBeRecoveredByCaller ? ', unless a caller does that' : '';
     const data = {
-      andRecover: finding.isRecovered ? '' : advice`, and ${wordsOf(finding).recover} ${when}`,
+      andRecover: finding.isRecovered ? '' : advice`, and ${wordsOf(finding).recover} ${when}${unless}`,
       ifResumable: ifResumable(finding),
     };
     return messageId === 'again' || messageId === 'anyClient'

@@ -2,6 +2,8 @@
 import type { Report } from '../../checks/check.js';
 import type { TestRecord } from '../../checks/errors/error-checks.js';
 import { rootOf, type Site } from '../../domain/sites.js';
+import { importersOf } from '../../project/package-index.js';
+import type { FateRecord } from '../runs/producer-fates.js';
 import type { Run } from '../runs/run-checks.js';
 
 /**
@@ -15,10 +17,46 @@ export function recreatesProducer({ fates, intended }: Run, { call }: Report): b
   );
 }
 
-/** Whether every path on which the call of a report fails replaces the producer, or exits. */
-export function isRecovered({ fates }: Run, { call }: Report): boolean {
+/**
+ * The paths on which the call of a report fails. Those of an abort include the failures that lead to it,
+ * since its own error is often only logged. If no path gets past the abort, a failed commit shows
+ * what the code around the transaction does.
+ */
+function fatesAfter({ fates, operations }: Run, { call, operation }: Report): FateRecord[] {
   const own = fates.filter(({ faults }) => faults.some(({ site }) => site === call));
-  return own.length > 0 && own.every(({ fate }) => fate === 'replaced' || fate === 'exits');
+  if (operation !== 'abort') return own;
+  const begin = operations.get(call)?.begin?.at;
+  const ofTransaction = fates.filter(({ faults }) =>
+    faults.some((fault) => begin && fault.begin?.at === begin),
+  );
+  const aborted = [...own, ...ofTransaction.filter(({ isAborted }) => isAborted)];
+  return aborted.length > 0
+    ? aborted
+    : ofTransaction.filter(({ faults }) => faults[0]?.call?.table.operation === 'commit');
+}
+
+/** A closed client of NestJS gets a new producer from the `connect()` with which the next call starts. */
+const recovers = ({ contexts }: Run, { fate, faults, mayRecoverLater = false }: FateRecord): boolean =>
+  fate === 'replaced' ||
+  fate === 'exits' ||
+  mayRecoverLater ||
+  (fate === 'closed' && faults.every(({ site }) => contexts.get(site)?.connectsOwner));
+
+/** Whether every path on which the call of a report fails leads to a new producer or an exit. */
+export function isRecovered(run: Run, report: Report): boolean {
+  const own = fatesAfter(run, report);
+  return own.length > 0 && own.every((record) => recovers(run, record));
+}
+
+/** Whether the paths that keep the producer pass their errors on, in a file that another one imports. */
+export function mayBeRecoveredByCaller(run: Run, report: Report): boolean {
+  const { project } = run;
+  return (
+    report.operation === 'abort' &&
+    fatesAfter(run, report).every((record) => record.isFailure || recovers(run, record)) &&
+    project.root !== undefined &&
+    importersOf(project.linted.file, project.root).length > 0
+  );
 }
 
 /** The tests that some errors pass, in the handlers that reach the test at a site. */
