@@ -177,11 +177,15 @@ const areOneRecord = (payloads: readonly Term[]): boolean =>
  * Whether the send that follows an error would also have followed a success. Final once the entry point has
  * run.
  */
-export function isPeriodic(error: ErrorRecord, { m, site, session, payload }: OperationEvent): boolean {
+export function isPeriodic(error: ErrorRecord, event: OperationEvent): boolean {
+  const { m, site, session, payload } = event;
   if (!payload || areFromState(m, payload)) return false;
   const { loops, committed, sent } = successesOf(m);
   if (!error.loop) {
-    return isNextTick(m, error, site) && (readsClock(payload) || !isChangedBySuccess(m, payload));
+    // A timer is not followed after a success. It must run the same function again, unlike the one in
+    // `setTimeout(() => isSent || publish(order))`.
+    const isNextBeat = (): boolean => recursionsAt(event).length > 0 && !isChangedBySuccess(m, payload);
+    return isNextTick(m, error, site) && (readsClock(payload) || isNextBeat());
   }
   const isAttempt = error.table !== undefined && has(error, Status.Counted);
   return (

@@ -57,6 +57,7 @@ itTellsApart(
     ...[
       'try { await publish(job.text); } catch {} setTimeout(beat, 60_000);',
       'try { await publish(job.text); } catch {} finally { setTimeout(beat, 60_000); }',
+      'return publish(job.text).catch(console.error).then(() => setTimeout(() => beat(), 60_000));',
     ].map((beat) => twins(`a retry by timer, unlike \`${beat}\``, timer, RETRY_BY_TIMER, beat)),
     twins(
       'a timer whose input only a success changes, unlike a heartbeat',
