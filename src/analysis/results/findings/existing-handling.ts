@@ -2,7 +2,6 @@
 import type { Report } from '../../checks/check.js';
 import type { TestRecord } from '../../checks/errors/error-checks.js';
 import { rootOf, type Site } from '../../domain/sites.js';
-import { importersOf } from '../../project/package-index.js';
 import type { FateRecord } from '../runs/producer-fates.js';
 import type { Run } from '../runs/run-checks.js';
 
@@ -50,12 +49,10 @@ export function isRecovered(run: Run, report: Report): boolean {
 
 /** Whether the paths that keep the producer pass their errors on, in a file that another one imports. */
 export function mayBeRecoveredByCaller(run: Run, report: Report): boolean {
-  const { project } = run;
   return (
     report.operation === 'abort' &&
     fatesAfter(run, report).every((record) => record.isFailure || recovers(run, record)) &&
-    project.root !== undefined &&
-    importersOf(project.linted.file, project.root).length > 0
+    run.project.hasImporters()
   );
 }
 
