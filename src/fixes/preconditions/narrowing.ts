@@ -34,7 +34,7 @@ function definitionAt(node: TSESTree.Node): Definition | undefined {
 /** The types that an assignment does not narrow. */
 const WIDE_TYPES = [T.TSNumberKeyword, T.TSStringKeyword, T.TSUnknownKeyword, T.TSAnyKeyword, T.TSArrayType];
 
-/** Whether a declaration such as `let delay = 100` or `let error: unknown` gives a type that stays as it is. */
+/** Whether a declaration such as `let delay = 100` or `let error: unknown` gives a fixed type. */
 function hasFixedType({ target, value }: Definition): boolean {
   if (target.parent?.type !== T.VariableDeclarator || target.type !== T.Identifier) return false;
   const type = target.typeAnnotation?.typeAnnotation;
