@@ -89,8 +89,8 @@ it.each([
 export async function emitActionLog(text) { return publish(text)${handler}; }
 export async function retry(text) { try { await emitActionLog(text); await text.save(); } catch { await emitActionLog('failed'); } }`,
     'entities.js': `import { publish } from './bus.js';
-async function createAll(context, rows) { await context.emitActionLog('start'); await publish(rows); }
-export async function create(context, rows) { try { await createAll(context, rows); } catch { await createAll(context, []); } }`,
+async function createAll(context, rows) { await context.emitActionLog('start'); await publish(rows); return rows; }
+export async function create(context, rows) { try { return (await createAll(context, rows)).length; } catch { await createAll(context, []); } }`,
   });
 
   expect(notes.includes('emitActionLog')).toBe(isNoted);
