@@ -13,6 +13,8 @@ import { observed, perEpoch } from './epoch.js';
  */
 const CLOCK_STEP_MS = 2000;
 
+const MAX_CHECKSUMS = 50_000;
+
 interface FileEntry {
   readonly kind: 'file';
   /** Identifies the content. */
@@ -26,11 +28,27 @@ interface PathEntry {
   readonly stamp: string;
 }
 
+/** The checksums of the files that were read within a clock step of their last change. */
+const checksums = new Map<
+  string,
+  { readonly times: string; readonly stamp: string; readonly isFinal: boolean }
+>();
+
+/**
+ * A file that has just changed is identified by its checksum too. It keeps that stamp as it ages, or one save
+ * would look like two. The checksum is taken once more after the clock step, to see any second write.
+ */
 function stampOf(file: string, { mtimeMs, ctimeMs, size }: Stats): string {
-  const stamp = `${mtimeMs} ${ctimeMs} ${size}`;
-  if (Math.abs(Date.now() - ctimeMs) > CLOCK_STEP_MS || size > MAX_FILE_BYTES) return stamp;
+  const times = `${mtimeMs} ${ctimeMs} ${size}`;
+  const isFinal = Math.abs(Date.now() - ctimeMs) > CLOCK_STEP_MS;
+  const known = checksums.get(file);
+  if (size > MAX_FILE_BYTES || (isFinal && known?.times !== times)) return times;
+  if (isFinal && known?.isFinal) return known.stamp;
   // Not imported: loading it would add to every start.
-  return `${stamp} ${process.getBuiltinModule('node:zlib').crc32(readFileSync(file))}`;
+  const stamp = `${times} ${process.getBuiltinModule('node:zlib').crc32(readFileSync(file))}`;
+  if (checksums.size >= MAX_CHECKSUMS) checksums.clear();
+  checksums.set(file, { times, stamp, isFinal });
+  return stamp;
 }
 
 const entryOf = observed(
