@@ -6,7 +6,7 @@ import { CALLER_STEPS, FILE_STEPS, MIN_GRANT } from '../coverage-limits.js';
 import type { IrFunction, IrModule } from '../ir/instructions.js';
 
 /** An owner begins a transaction itself. A distant caller is an indirect one in a large package. */
-export type Role = 'owner' | keyof typeof CALLER_STEPS;
+export type Role = 'owner' | 'caller' | 'distant-caller';
 
 export class Budget {
   readonly #counted = new Set<IrFunction>();
@@ -18,6 +18,7 @@ export class Budget {
   constructor(
     { functions }: IrModule,
     readonly role: Role,
+    private readonly isInLargePackage = false,
   ) {
     for (const fn of functions) this.include(fn, FILE_STEPS.perInstruction);
   }
@@ -40,7 +41,8 @@ export class Budget {
    */
   callerGrant(stage: 'search' | 'checked'): number {
     if (this.role === 'owner') return Infinity;
-    const steps = CALLER_STEPS[this.role];
+    const steps =
+      CALLER_STEPS[this.role === 'caller' && this.isInLargePackage ? 'caller-in-large-package' : this.role];
     return steps[stage] / (this.spentByFunctions < steps.file ? 1 : 4);
   }
 
