@@ -8,6 +8,7 @@ import { injectedNamesIn } from '../../selection/injected-names.js';
 import { importedAccess, reachOf } from '../../selection/reach.js';
 import { injectableNames, recipientFunctionsIn } from '../../selection/recipients.js';
 import { perScope, type ProjectScope } from '../../selection/scope.js';
+import { unrelatedCallTest } from '../../selection/unrelated-imports.js';
 
 const injectableBy = perScope((scope) => onceByKey((file: string) => new Set(injectableNames(scope)(file))));
 
@@ -48,7 +49,8 @@ export function callRolesIn(module: IrModule, importers: readonly string[], scop
     'any-owner',
   );
   const roles = new Map(importedAccess(scope)(module).calls);
-  for (const [call, role] of [...injected, ...ofRecipients]) {
+  const isUnrelated = unrelatedCallTest(module, new Map([...roles, ...injected]), scope.root);
+  for (const [call, role] of [...injected, ...[...ofRecipients].filter(([other]) => !isUnrelated(other))]) {
     roles.set(call, role | (roles.get(call) ?? 0));
   }
   return roles;
