@@ -6,6 +6,8 @@ import { ownerOf } from './member-owners.js';
 
 interface InjectedNames {
   readonly used: ReadonlySet<string | undefined>;
+  /** Those that are members, and not only the names of parameters. */
+  readonly members: ReadonlySet<string | undefined>;
   /** Those that it calls. */
   readonly called: ReadonlySet<string | undefined>;
 }
@@ -16,9 +18,9 @@ interface InjectedNames {
  */
 export const injectedNamesIn = oncePer((module: IrModule): InjectedNames => {
   const called = new Set<string>();
-  const used = new Set(module.functions.flatMap(({ parameterNames }) => parameterNames));
+  const members = new Set<string>();
   const flow = new Flow(module);
-  const noteMember = (receiver: Operand, name: string | undefined, names = used): void => {
+  const noteMember = (receiver: Operand, name: string | undefined, names = members): void => {
     if (name && flow.of(receiver) && !ownerOf(flow.makerOf(receiver), name, module)) names.add(name);
   };
   for (const { parameters } of module.functions) flow.add(parameters, 1);
@@ -36,7 +38,7 @@ export const injectedNamesIn = oncePer((module: IrModule): InjectedNames => {
         flow.add(fn, flow.of(code.value));
         return 0;
       case 'call':
-        for (const names of [used, called]) noteMember(code.receiver, methodOf(code), names);
+        for (const names of [members, called]) noteMember(code.receiver, methodOf(code), names);
         if (!code.isMethod && flow.of(code.callee)) called.add(code.path.at(-1) ?? '');
         if (STORING_METHODS.has(methodOf(code))) {
           flow.add(flow.originOf(code.receiver), flow.ofArguments(code));
@@ -46,5 +48,6 @@ export const injectedNamesIn = oncePer((module: IrModule): InjectedNames => {
         return flow.ofOperands(code);
     }
   });
-  return { used, called };
+  const parameters = module.functions.flatMap(({ parameterNames }) => parameterNames);
+  return { used: new Set([...parameters, ...members]), members, called };
 });

@@ -66,7 +66,7 @@ export const inputsOf = (files: readonly string[], root: string): Set<string> =>
 export function dependenceOn(
   changed: ReadonlySet<string>,
   root: string,
-): (file: string, wiring?: () => readonly string[]) => boolean {
+): (file: string, wiring?: () => readonly string[] | undefined) => boolean {
   const importsChanged = reachability(
     (file: string) => dependenciesOf(file, root),
     (file) =>
@@ -82,5 +82,5 @@ export function dependenceOn(
         changed.has(one),
       )) ||
     (surroundingsOf(file, readSource(file) ?? '', root).importers.some(mayInjectChanged) &&
-      (wiring?.().some(mayInjectChanged) ?? true));
+      (wiring?.()?.some(mayInjectChanged) ?? true));
 }
