@@ -12,6 +12,6 @@ export { checkedTypesOf } from './project/type-checker.js';
 export { analyseSource } from './analyse.js';
 export { hazardOfUntraced } from './results/callers/demand.js';
 export { wiringCandidatesOf } from './selection/wiring.js';
-export { isHarmlessCaller, publishersIn, reachesRoot } from './results/runs/contracts.js';
+export { injectorsOf, isHarmlessCaller, publishersIn, reachesRoot } from './results/runs/contracts.js';
 export { stepsOfSearches, wiringOf } from './results/runs/wiring.js';
 export { explainSource } from './results/map/explain.js';

@@ -6,7 +6,7 @@ import type { Configuration } from '../configuration.js';
 import { findFiles } from '../find-files.js';
 import { listedByGit } from '../git-files.js';
 import type { Selection } from '../selected-files.js';
-import { contextOf, readSourceFile, type SourceFile } from '../source-file.js';
+import { contextOf, readSourceFile, reasonNotToParse, type SourceFile } from '../source-file.js';
 
 /**
  * A test for the files that are no part of the next commit. If git knows none of the changed files, this is
@@ -19,7 +19,7 @@ function draftTest(cwd: string, changed: ReadonlySet<string>): (path: string) =>
   return (path) => isCommit && !tracked.has(realPathOf(path));
 }
 
-/** Yields the other files of the working directory whose reports may depend on the selected ones. */
+/** Yields the other files of the working directory that are analysed and depend on the selected ones. */
 export async function* dependentsOf(
   { paths, excluded }: Selection,
   configuration: Configuration,
@@ -39,6 +39,7 @@ export async function* dependentsOf(
       continue;
     }
     const file = await readSourceFile(path, configuration);
-    if ('text' in file && isDependent(file.text, contextOf(file))) yield file;
+    // `isDependent` may execute the file's importers, so it comes last.
+    if ('text' in file && !reasonNotToParse(file) && isDependent(file.text, contextOf(file))) yield file;
   }
 }

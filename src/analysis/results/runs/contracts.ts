@@ -9,6 +9,7 @@ import type { FindingKind, KindAndDetail } from '../../checks/finding-kind.js';
 import { userSite } from '../../checks/queries/places.js';
 import { isOfTransaction } from '../../domain/errors.js';
 import type { Site } from '../../domain/sites.js';
+import type { Value } from '../../domain/values.js';
 import type { IrModule, Location } from '../../ir/instructions.js';
 import { scanFile } from '../../project/file-scan.js';
 import { readSource } from '../../project/file-system.js';
@@ -33,6 +34,8 @@ export type SettingMistake = KindAndDetail<'invalid-producer'> &
 /** What a file has settled by itself, in terms that hold for every caller. */
 interface Contract {
   readonly hasTransaction: boolean;
+  /** Whether it is analysed without the values that its importers pass. */
+  readonly isSelfContained: boolean;
   /** What it leaves to its callers. */
   readonly obligations: Obligations;
   /** The offsets of its calls that begin a transaction, perhaps through an adapter, which it also ends. */
@@ -82,6 +85,7 @@ function contractFrom(run: Run): Contract {
   );
   return {
     hasTransaction: hasTransaction(run),
+    isSelfContained: run.wiringFiles.length === 0 && !needsWiring(run),
     obligations: obligationsIn(run),
     transactions: new Set(begins),
     mistakes: new Set(reports.flatMap(keysOf)),
@@ -157,6 +161,17 @@ export function isHarmlessCaller(subject: Subject, scope: ProjectScope): boolean
   return demand?.isNeeded !== undefined && demand.hazards.length === 0;
 }
 
+/**
+ * The importers whose arguments can change the findings of a saved file; undefined if those of any importer
+ * can. A publisher with its own producer needs no search, since importers can only pass it settings.
+ */
+export function injectorsOf(subject: Subject, scope: ProjectScope): string[] | undefined {
+  const module = isCandidate(subject.file, scope.root) ? subject.lower() : undefined;
+  const contract = module && withinStack(() => contractOf(module, scope));
+  if (!contract?.isSelfContained) return wiringOf(subject, scope);
+  return contract.unknownSettings.size > 0 ? undefined : [];
+}
+
 /** A test of whether a file has a Kafka transaction, or depends on one that has. */
 export const reachesRoot = perScope((scope) =>
   reachability(
@@ -221,12 +236,20 @@ function hasIdentifiedTransaction({ operations, assumptions }: Run): boolean {
   return [...operations.values()].some((call) => isOfTransaction(call) && !inferred.has(call.table.client));
 }
 
+const isGlobal = (value: Value | undefined): boolean =>
+  value?.kind === 'term' && (value.op === 'typed' ? isGlobal(value.args[0]) : value.op === 'global');
+
+/** No importer passes a producer that is a global variable. */
+const hasOnlyGlobalProducers = ({ operations }: Run): boolean =>
+  [...operations.values()].every(({ producer }) => isGlobal(producer));
+
 /**
  * A run that reaches a transaction by itself holds for all callers, which says more than a run with the
  * arguments of one.
  */
 const needsWiring = (run: Run): boolean =>
-  !hasTransaction(run) || (run.assumptions.size > 0 && run.budget.spent < MAX_STEPS_TO_REFINE);
+  !hasTransaction(run) ||
+  (run.assumptions.size > 0 && run.budget.spent < MAX_STEPS_TO_REFINE && !hasOnlyGlobalProducers(run));
 
 /** Runs the checks on a module, with what is known of its dependencies. */
 export function runWithContracts(module: IrModule, environment: Environment, extraCheck?: Check): Run {
