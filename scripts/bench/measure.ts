@@ -7,6 +7,8 @@ export const COMPILED = join(import.meta.dirname, '../../.cache/bench');
 export interface Usage {
   /** CPU time in milliseconds. */
   readonly time: number;
+  /** Elapsed time in milliseconds. */
+  readonly elapsed?: number;
   /** Peak memory in MiB. */
   readonly memory: number;
   readonly reports: number;

@@ -1,5 +1,6 @@
 // `npm run bench`.
 
+import { statSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { parseArgs } from 'node:util';
 import { ESLint } from 'eslint';
@@ -9,6 +10,7 @@ import { benchEdits, benchMemory } from './edits.js';
 import { COMPILED } from './measure.js';
 import { benchGrowth } from './growth.js';
 import { benchInstalled } from './installed.js';
+import { benchLarge } from './large.js';
 import { benchNoKafka, benchStartup } from './projects.js';
 import { benchRepositories, checkoutsIn } from './repositories.js';
 
@@ -19,15 +21,19 @@ const PARTS: Readonly<Record<string, (rounds: number, against?: string) => strin
   growth: benchGrowth,
 };
 
-const HELP = `Usage: npm run bench -- [options] [startup] [no-kafka] [installed] [growth]
+const LARGE_PARTS = ['hook', 'caller'] as const;
+
+const HELP = `Usage: npm run bench -- [options] [startup] [no-kafka] [installed] [growth] [hook] [caller]
 
 Measures what the plugin costs, as ratios of CPU time. Every measurement runs in a process of
-its own. Without a part or --project, it runs all parts:
+its own. Without a part or --project, it runs the first four:
 
   startup     one file without Kafka
   no-kafka    a project without Kafka
   installed   projects with many installed packages, or with a large wrapper
   growth      a generated file at ten times its size
+  hook        check --dependents on one file, in three large public projects
+  caller      an edit of a publisher's caller, in three large public projects
 
 Options:
       --project FOLDER     lint a repository, or each checkout in a folder; writes nothing there
@@ -35,7 +41,9 @@ Options:
       --typed              with --project: add a type-checked lint
       --edits              with --project: measure edits of the slowest file, not the whole lint
       --memory             with --project: measure the live heap during such edits
-      --against REVISION   compare the part "installed" with that revision or built checkout
+      --against REVISION   compare "installed", "hook" and "caller" with that revision or built
+                           checkout
+      --checkouts FOLDER   take the large projects from FOLDER/OWNER+NAME instead of cloning
       --rounds NUMBER      how often to measure (default: 3)
   -h, --help               show this help
 
@@ -49,6 +57,7 @@ interface Options {
   readonly positionals: readonly string[];
   readonly rounds: number;
   readonly checkouts: string[] | undefined;
+  readonly sources: string | undefined;
   readonly against: string | undefined;
 }
 
@@ -60,6 +69,7 @@ function readOptions(): Options {
       options: {
         project: { type: 'string', multiple: true },
         against: { type: 'string' },
+        checkouts: { type: 'string' },
         typed: { type: 'boolean', default: false },
         edits: { type: 'boolean', default: false },
         memory: { type: 'boolean', default: false },
@@ -71,9 +81,10 @@ function readOptions(): Options {
       console.log(HELP);
       process.exit(0);
     }
-    const unknown = positionals.find((name) => !Object.hasOwn(PARTS, name));
+    const parts = [...Object.keys(PARTS), ...LARGE_PARTS];
+    const unknown = positionals.find((name) => !parts.includes(name));
     if (unknown !== undefined) {
-      throw new RangeError(`Unknown part "${unknown}". The parts are ${Object.keys(PARTS).join(', ')}.`);
+      throw new RangeError(`Unknown part "${unknown}". The parts are ${parts.join(', ')}.`);
     }
     const rounds = Number(values.rounds);
     if (!Number.isSafeInteger(rounds) || rounds < 1) {
@@ -82,16 +93,20 @@ function readOptions(): Options {
     for (const flag of ['typed', 'edits', 'memory'] as const) {
       if (values[flag] && !values.project) throw new RangeError(`--${flag} needs --project.`);
     }
+    const sources = values.checkouts;
+    if (sources !== undefined && !statSync(sources, { throwIfNoEntry: false })?.isDirectory()) {
+      throw new RangeError(`--checkouts: "${sources}" is not a folder.`);
+    }
     const checkouts = values.project?.flatMap(checkoutsIn);
     const against = values.against && buildOf(values.against);
-    return { values, positionals, rounds, checkouts, against };
+    return { values, positionals, rounds, checkouts, sources, against };
   } catch (error) {
     console.error(`bench: ${error instanceof Error ? error.message : String(error)}\n\n${HELP}`);
     process.exit(2);
   }
 }
 
-const { values, positionals, rounds, checkouts, against } = readOptions();
+const { values, positionals, rounds, checkouts, sources, against } = readOptions();
 
 // A loader for TypeScript would add its own cost to every measured process.
 await build({
@@ -111,6 +126,9 @@ for (const [name, part] of Object.entries(PARTS)) {
   if (isAll || positionals.includes(name)) {
     process.stdout.write(`\n${part(rounds, against)}`);
   }
+}
+for (const part of LARGE_PARTS.filter((name) => positionals.includes(name))) {
+  process.stdout.write(`\n${await benchLarge(part, { rounds, against, sources })}`);
 }
 if (checkouts && values.edits) process.stdout.write(`\n${benchEdits(checkouts, rounds)}`);
 if (checkouts && values.memory) process.stdout.write(`\n${benchMemory(checkouts)}`);

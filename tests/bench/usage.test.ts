@@ -5,6 +5,7 @@ import { root } from '../../scripts/root.js';
 it.for([
   ['--help', 0, 'stdout', /^Usage: npm run bench/],
   ['--rounds=0', 2, 'stderr', /^bench: --rounds must be a positive integer: 0\n\nUsage: npm run bench/m],
+  ['--checkouts=missing', 2, 'stderr', /^bench: --checkouts: "missing" is not a folder/m],
 ] as const)('bench %s prints the usage and exits with %i', ([argument, status, stream, text]) => {
   const args = ['scripts/launch.mjs', 'scripts/bench/run.ts', argument];
   const result = spawnSync(process.execPath, args, { cwd: root, encoding: 'utf8' });
