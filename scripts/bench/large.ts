@@ -8,7 +8,7 @@ import { table } from '../table.js';
 import { measure, type Usage } from './measure.js';
 import { withRange } from './statistics.js';
 
-/** For each project, a file without Kafka that many others depend on, and a costly caller of the publisher. */
+/** For each project, a widely imported file without Kafka, and a costly caller of the publisher. */
 export const CASES = {
   hook: {
     'PostHog/plugin-server': 'src/utils/status.ts',
@@ -22,7 +22,7 @@ export const CASES = {
   },
 };
 
-/** The plugin takes a checksum of each file that is younger than this, which a real checkout does not need. */
+/** The plugin takes a checksum of each file that is younger than this, unlike in a real checkout. */
 const SETTLING_MS = 2000;
 
 /** For each round, the cost with this build and then with the other. */
