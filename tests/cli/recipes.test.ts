@@ -238,10 +238,10 @@ describe('the help of check', () => {
     expect(await pointersIn({ 'a.ts': code })).toContainEqual([rule, 'publisher --client kafkajs']);
   });
 
-  // A known miss: the analysis takes the disconnect for the recovery, although the next call gets that
-  // producer.
-  it('names no recipe if the producer is disconnected and kept', async () => {
-    expect(await pointersIn({ 'a.ts': DISCONNECTING })).toEqual([]);
+  it('names the publisher if the producer is disconnected and kept', async () => {
+    expect(await pointersIn({ 'a.ts': DISCONNECTING })).toEqual([
+      ['no-defunct-producer-reuse', 'publisher --client kafkajs'],
+    ]);
   });
 
   it.each(RUNNER_CLIENTS)('names the consumer of the client that was found: %s', async (client) => {

@@ -3,6 +3,7 @@
  * without their comments. The thresholds of the selection count only this, so other code changes no report.
  */
 import { oncePer } from '../../support/memoize.js';
+import { withoutAllComments } from '../project/comments.js';
 import { scanFile } from '../project/file-scan.js';
 import { readSource } from '../project/file-system.js';
 import { sourcesNear } from '../project/package-index.js';
@@ -16,9 +17,6 @@ const relatedAmong = oncePer((sources: readonly string[], root: string): readonl
 export const relatedFilesNear = (file: string, root: string): readonly string[] =>
   relatedAmong(sourcesNear(file, root), root);
 
-/** Strings and escapes are matched too, so that the slashes in `'http://host'` start no comment. */
-const STRING_OR_COMMENT = /(\\.|'(?:[^'\\\n]|\\.)*'|"(?:[^"\\\n]|\\.)*"|`[^`\n]*`)|\/\/.*|\/\*[^]*?\*\//g;
-
 interface Words {
   readonly count: number;
   /** Separated by spaces. */
@@ -26,10 +24,7 @@ interface Words {
 }
 
 const wordsByScan = oncePer((_scan: object, file: string): Words => {
-  const words =
-    readSource(file)
-      ?.replace(STRING_OR_COMMENT, '$1 ')
-      .match(/[A-Za-z_$][\w$]*/g) ?? [];
+  const words = withoutAllComments(readSource(file) ?? '').match(/[A-Za-z_$][\w$]*/g) ?? [];
   return { count: words.length, distinct: [...new Set(words)].join(' ') };
 });
 

@@ -31,9 +31,7 @@ describe('test files', () => {
     'src/orders.test.js',
     'src/orders.spec.ts',
     'src/orders.e2e-spec.ts',
-    'src/orders_test.mjs',
     'src/orders.cy.ts',
-    'test.js',
     'test/orders.js',
     'packages/orders/tests/support/producer.js',
     'src/__tests__/orders.js',
@@ -44,6 +42,14 @@ describe('test files', () => {
 
     expect(project.lint(file)).toEqual([]);
     expect(project.lint(file, { testFiles: true })).toEqual(MISTAKE);
+  });
+
+  it.each(['src/orders_test.mjs', 'test.js'])('%s is one only if it uses a test framework', (file) => {
+    const project = new TestProject({ [file]: `${WRONG} it('places an order', place);` });
+
+    expect(project.lint(file)).toEqual([]);
+    expect(project.lint(file, { testFiles: true })).toEqual(MISTAKE);
+    expect(project.lint(file, {}, WRONG)).toEqual(MISTAKE);
   });
 
   it.each(['src/contest.js', 'src/latest/orders.js', 'src/test-drives/orders.js', 'src/test.service.ts'])(
