@@ -22,7 +22,7 @@ import {
   markBoundedBy,
 } from './error-flow.js';
 import { isAfterFailure, type Machine, type Position } from './machine.js';
-import { successorsOf } from './operators.js';
+import { incrementedValuesOf } from './operators.js';
 import { isTestOfBuffer } from './queues.js';
 
 const isNumeric = (test: Value): boolean =>
@@ -79,7 +79,7 @@ function atLoopTest(code: Branch, test: Value, [yes, no]: readonly [State, State
 const steppedRootsOf = (m: Machine, test: Value): readonly Term[] =>
   test.kind === 'term' && ['!', '<'].includes(test.op)
     ? test.args.flatMap((operand) => steppedRootsOf(m, operand))
-    : [...rootsOf(test), ...rootsOf(successorsOf(m).get(test) ?? test)];
+    : [...rootsOf(test), ...rootsOf(incrementedValuesOf(m).get(test) ?? test)];
 
 /** Whether a test reads a counter that has changed since the error: it counts attempts, not progress. */
 function countsAttempts(m: Machine, error: ErrorRecord, test: Value, site: Site): boolean {

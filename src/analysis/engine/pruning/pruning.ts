@@ -59,7 +59,7 @@ export class Pruning {
     private readonly linted: string,
     private isMinor: boolean,
     /** Whether a minor run still analyses its first, short entry points on all their paths. */
-    private readonly startsExact: boolean,
+    private readonly delaysPruning: boolean,
     /** Adds to the record of the running entry point. */
     readonly noteGap: (gap: Gap) => void,
   ) {}
@@ -71,7 +71,7 @@ export class Pruning {
   }
 
   hasReached(stage: (typeof Stage)[keyof typeof Stage]): boolean {
-    if (this.startsExact && this.steps - this.#stepsApart < COSTLY_STEPS.entryPoint) return false;
+    if (this.delaysPruning && this.steps - this.#stepsApart < COSTLY_STEPS.entryPoint) return false;
     return (
       this.steps - this.#entryStart >= stage * COSTLY_STEPS[this.isMinor ? 'minorEntryPoint' : 'entryPoint']
     );

@@ -23,7 +23,8 @@ export const Obligation = {
   TakePart: 8,
 } as const;
 
-export const ALL_OBLIGATIONS = 15;
+export const ALL_OBLIGATIONS =
+  Obligation.HandleErrors | Obligation.Serialise | Obligation.Recover | Obligation.TakePart;
 
 /** With one of these, nearly any code in a caller can matter. */
 export const OPEN_ENDED = Obligation.Recover | Obligation.TakePart;

@@ -1,17 +1,13 @@
 /* Decides from the control flow alone whether a call may be made again after a failure. */
 import { oncePer } from '../../../support/memoize.js';
 import { reachableFrom } from '../../../support/work-list.js';
-import { looksLikeLogging } from '../../domain/name-guesses.js';
+import { looksLikeCallingOnce, looksLikeLogging } from '../../domain/name-guesses.js';
 import { contains } from '../../domain/sites.js';
 import type { Block, Call, IrFunction, IrModule } from '../../ir/instructions.js';
 import { getsElement, instructionsOf, isInspected, isReturnedAtOnce } from '../../ir/uses.js';
 import { callRolesOfNames } from '../../selection/access.js';
 import { keyName } from '../../selection/flow.js';
-import { calleeNameOf, callsAfter, callsIn, successorsOf, usesAmong, type Use } from './uses.js';
-
-/** The built-ins, routers, schedulers and tracers that do not call a function again because it has failed. */
-const CALLS_ONCE =
-  /^(?:Promise|then|finally|all|allSettled|map|flatMap|forEach|bind|stringify|nextTick|get|post|put|patch|delete|use|route|register|scheduleJob|Worker|startActiveSpan)$/;
+import { calleeNameOf, callsAfter, callsIn, successorsWithHandlerOf, usesAmong, type Use } from './uses.js';
 
 /** Whether a call gives a transacting function to code that may retry it, or run it for a consumer. */
 export function passesToUnknownCode({ call, fn, passes, runs, name }: Use): boolean {
@@ -23,7 +19,7 @@ export function passesToUnknownCode({ call, fn, passes, runs, name }: Use): bool
   // An undeclared function, such as `describe`, is unknown code, which is assumed not to retry.
   const isGlobal =
     call.path.length === 1 && instructionsOf([fn], 'global').some((code) => code.name === name);
-  return name === 'setInterval' || !(isGlobal || CALLS_ONCE.test(name));
+  return name === 'setInterval' || !(isGlobal || looksLikeCallingOnce(name));
 }
 
 /**
@@ -33,13 +29,13 @@ export function passesToUnknownCode({ call, fn, passes, runs, name }: Use): bool
 export function mayBeRepeated(use: Use, uses: readonly Use[], mayRecord = true): boolean {
   const { call, block, fn, name } = use;
   const onSuccess = reachableFrom([block], (from) =>
-    successorsOf(from).filter((next) => next !== from.handler),
+    successorsWithHandlerOf(from).filter((next) => next !== from.handler),
   );
   // The next element of a list is other work, unless a success ends the loop.
   const withSameWork = (from: Block): Block[] =>
     from.terminator.op === 'next' && onSuccess.has(from) && getsElement(call, from.terminator, fn)
       ? [from.terminator.done]
-      : successorsOf(from);
+      : successorsWithHandlerOf(from);
   const later = callsAfter(use, withSameWork);
   const afterSuccess = callsAfter(use, (from) => withSameWork(from).filter((next) => next !== from.handler));
   // A later statement may fail too, after the commit has succeeded.

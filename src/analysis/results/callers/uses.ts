@@ -3,6 +3,7 @@ import { reachableFrom } from '../../../support/work-list.js';
 import { looksLikeLogging } from '../../domain/name-guesses.js';
 import { contains } from '../../domain/sites.js';
 import type { Block, Call, Instruction, IrFunction, IrModule, Terminator } from '../../ir/instructions.js';
+import { successorsOf } from '../../ir/liveness.js';
 import { allInstructionsOf, instructionsOf, isPassedOn, isUnused } from '../../ir/uses.js';
 import { CallRole, type CallRoles } from '../../selection/access.js';
 
@@ -39,17 +40,11 @@ export const usesAmong = (functions: readonly IrFunction[], roles: CallRoles): U
     ),
   );
 
-/** The blocks that may follow, including the handler. */
-export function successorsOf({ terminator: end, handler }: Block): Block[] {
-  const handlers = handler ? [handler] : [];
-  if (end.op === 'jump' || end.op === 'repeat') return [end.target, ...handlers];
-  if (end.op === 'branch') return [end.yes, end.no, ...handlers];
-  if (end.op === 'next') return [end.body, end.done, ...handlers];
-  return end.op === 'resume' ? [...end.targets, ...handlers] : handlers;
-}
+export const successorsWithHandlerOf = (block: Block): Block[] =>
+  successorsOf(block).concat(block.handler ?? []);
 
 /** The calls that may follow a use in its function. */
-export const callsAfter = ({ call, block }: Use, next = successorsOf): Call[] => [
+export const callsAfter = ({ call, block }: Use, next = successorsWithHandlerOf): Call[] => [
   ...callsIn([block]).slice(callsIn([block]).indexOf(call) + 1),
   ...callsIn(reachableFrom(next(block), next)),
 ];
@@ -79,7 +74,7 @@ const chainedTo = (call: Call, fn: IrFunction): Call | undefined =>
 /** Whether a function only logs the errors of a call, so that nothing but its result can tell of them. */
 export function hidesErrors({ call, block, fn }: Use, { functions }: IrModule): boolean {
   if (call.isAwaited) {
-    const handling = [...reachableFrom(block.handler ? [block.handler] : [], successorsOf)];
+    const handling = [...reachableFrom(block.handler ? [block.handler] : [], successorsWithHandlerOf)];
     const recordsSuccess = allInstructionsOf(fn).some(
       (code) => isVisibleWrite(code, fn) && code.at.start > call.at.start,
     );
@@ -100,6 +95,6 @@ export const mayEndErrors = ({ names, blocks }: IrFunction): boolean =>
   [
     ...reachableFrom(
       blocks.flatMap(({ handler }) => handler ?? []),
-      successorsOf,
+      successorsWithHandlerOf,
     ),
   ].some(({ terminator }) => terminator.op === 'return');
