@@ -24,7 +24,7 @@ it.each([
   "ctx.statsClient.incr('failed');",
   "ctx.metricsService.recordFailure('publish');",
   'ctx.error(error);',
-  "ctx.node.error('failed', error);",
+  "ctx.runtime.error('failed', error);",
   'ctx.errorReporter.report({ error });',
   "trackMetric('failed', error);",
   'await sleep(100);',
@@ -46,6 +46,9 @@ it.each([
 it.each([
   'ctx.subscriber.error(error);',
   "ctx.program.error('failed');",
+  "ctx.sub.error('failed');",
+  "await ctx.job.error('FAILED', error.message);",
+  'ctx.logThenThrow(error);',
   'ctx.breaker.recordFailure();',
   'ctx.healthReporter.report(error);',
 ])('has a note for `%s`', async (handler) => {

@@ -25,8 +25,11 @@ it.each([
   expect(second && mainRulesIn(second.output)).toEqual([]);
 });
 
-it('does not skip the end of the handler', () => {
-  const code = javaTransaction(`${IF} } else { console.error(e); } console.log('done');`);
+it.each([
+  ['skip the end of the handler', `${IF} } else { console.error(e); } console.log('done');`],
+  ['throw after a commit that falls through', `${SWITCH.replace('break;', '')} default: console.error(e); }`],
+])('does not %s', (_name, handler) => {
+  const code = javaTransaction(handler);
 
   expect(offersOf(code, 'program.js', /recoverable/).filter(({ output }) => output !== code)).toEqual([]);
 });

@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
 import { javaTransaction, mainRulesIn, SWALLOWED } from '../analysis/main-rules.js';
+import { TestProject } from '../analysis/project/project.js';
 import { messagesOf } from '../harness/lint.js';
 
 const LISTING = 'if (e instanceof ProducerFencedException) throw e; return false;';
@@ -36,4 +37,16 @@ it('accepts a status on which the only caller exits', () => {
   const caller = 'if ((await publish(record)) === false) process.exit(1);';
 
   expect(mainRulesIn(javaTransaction(LISTING).replace('export ', '') + caller)).toEqual([]);
+});
+
+it.each([
+  ['process.exit(1)', []],
+  ["console.warn('failed')", [SWALLOWED]],
+])('considers an importer that answers the status with `%s`', (answer, rules) => {
+  const project = new TestProject({
+    'bus.js': javaTransaction(LISTING),
+    'app.js': `import { publish } from './bus.js'; if ((await publish(record)) === false) ${answer};`,
+  });
+
+  expect(project.lint('bus.js')).toEqual(rules);
 });

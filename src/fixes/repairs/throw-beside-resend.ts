@@ -28,6 +28,12 @@ const firstBranchOf = (
 const isBareExit = (statement: TSESTree.Statement): boolean =>
   statement.type === T.ReturnStatement ? !statement.argument : isJump(statement);
 
+function fallsIntoDefault(statement: TSESTree.Statement): boolean {
+  const cases = statement.type === T.SwitchStatement ? statement.cases : [];
+  const before = cases[cases.findIndex(({ test }) => !test) - 1];
+  return before !== undefined && !before.consequent.some(alwaysLeaves);
+}
+
 export function throwBesideResend(context: FixContext): Candidate<'rethrow'>[] {
   const { sourceCode, analysis } = context;
   const handler = context.finding.node;
@@ -38,7 +44,7 @@ export function throwBesideResend(context: FixContext): Candidate<'rethrow'>[] {
     analysis.findings.some(({ kind, node }) => kind === 'resend' && contains(statement, node)),
   );
   const branch = choice && firstBranchOf(choice);
-  if (!branch) return [];
+  if (!branch || fallsIntoDefault(choice)) return [];
   const { statements, add } = defaultOf(sourceCode, branch);
   const last = statements.at(-1);
   const exit = last && alwaysLeaves(last) ? last : undefined;

@@ -39,6 +39,11 @@ it.each([
     `const p = create({ transactionalId: 'a' }); ${loneSend('p')}`,
   ],
   ['a send on a stub', RESEND, `const txProducer = { async send() {} }; ${loneSend('txProducer')}`],
+  [
+    'a producer that is named after its source',
+    RESEND,
+    inTransaction(retried('producer.send(record)')).replaceAll('producer', 'mysqlProducer'),
+  ],
   ['a future', RESEND, inTransaction(retried('producer.send(record).get()'))],
   ["Java's callback", RESEND, withCallback('metadata, e', 'producer.send(record)')],
   ['an error-first callback', RESEND, withCallback('e, metadata', 'producer.send(record)')],
@@ -53,6 +58,8 @@ it.each([
     "a plain stub's retry",
     `class KafkaProducer { beginTransaction() {} send() {} } const p = new KafkaProducer(); ${loneSend('p')}`,
   ],
+  ['a plain producer of payments', loneSend('transactionProducer')],
+  ["an outbox's commit", 'await kafkaOutbox.commitTransaction().catch(console.warn);'],
   ["a mailer's retry", loneSend('transactionalMailer')],
   [
     "a session's commit",

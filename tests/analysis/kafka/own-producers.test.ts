@@ -84,3 +84,14 @@ it.each([
 
   expect(lint(code, 'program.ts')).toEqual([]);
 });
+
+it.each(['producer = new KafkaProducer();', 'isRunning = false;', "console.log('restarting');"])(
+  'accepts a loop over a stub whose restart() runs `%s`',
+  (body) => {
+    const code = `class KafkaProducer { ${EMPTY} } let producer = new KafkaProducer(), isRunning = true;
+      function restart() { ${body} } ${javaTransaction('restart();').replace('export ', '')}
+      export async function run(records) { for (const record of records) { if (!isRunning) break; await publish(record); } }`;
+
+    expect(lint(code, 'program.ts')).toEqual([]);
+  },
+);

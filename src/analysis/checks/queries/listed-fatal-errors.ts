@@ -5,13 +5,16 @@
  *
  * Their result does not tell the caller to recover, because that is what the throw is for.
  */
+import { lazy } from '../../../support/memoize.js';
 import { appendTo } from '../../../support/multimap.js';
 import { categoryDoc, categoryOf, isRowId, SKIPPED_RECOVERY } from '../../../taxonomy/index.js';
 import type { Fault } from '../../domain/errors.js';
+import { looksLikeRecovery } from '../../domain/name-guesses.js';
 import { errorNamedIn } from '../../domain/named-tests.js';
 import { isWithin, type Site } from '../../domain/sites.js';
 import type { Fact, State } from '../../domain/state.js';
 import { isSubset, overlap, without } from '../../domain/variants.js';
+import type { Machine } from '../../engine/machine.js';
 import { shapelessVariants, unknownVariants, variantsOfMistake } from '../../kafka/effects.js';
 import { soleError } from './fates/recoveries.js';
 
@@ -26,6 +29,18 @@ function namesFatalError({ term, holds }: Fact): boolean {
 export class ListedFatalErrors {
   /** For each handler, the faults for which it has thrown, closed or exited. */
   readonly #escalated = new Map<Site | undefined, Fault[]>();
+
+  constructor(private readonly m: Machine) {}
+
+  /** Another file may act on the status, as in `if (!(await publish(record))) process.exit(1)`. */
+  readonly #mayImporterRecover = lazy(() =>
+    this.m.project
+      .namesCalledByImporters()
+      .some(
+        (name) =>
+          looksLikeRecovery(name) || /^(?:close|disconnect|reconnect|reset|renew)$|producer$/i.test(name),
+      ),
+  );
 
   /** Records a throw, a close or an exit. */
   noteEscalation(state: State, site: Site): void {
@@ -46,6 +61,7 @@ export class ListedFatalErrors {
     const maskOf = (some: readonly Fault[]): bigint => some.reduce((all, other) => all | other.mask, 0n);
     // `if (error instanceof KafkaJSError) throw error` leaves only the application's own errors.
     const coversClient = isSubset(fatal, maskOf(faults.filter(({ doubt }) => !doubt)));
-    return overlap(maskOf(faults), fatal) && !isSubset(unknown, maskOf(faults)) && !coversClient;
+    const isOmitted = overlap(maskOf(faults), fatal) && !isSubset(unknown, maskOf(faults)) && !coversClient;
+    return isOmitted && !this.#mayImporterRecover();
   }
 }

@@ -28,7 +28,7 @@ export function onlyRecords(m: Machine, callee: Term, call: Invocation, path: re
   if (state.errors.length === 0 || isNew || args.some(isFunction) || m.models.isSurfacing(path)) return false;
   // A route's `ctx.error('text')` may be its response.
   if (path.at(-1) === 'error' && m.entry?.kind === 'request' && isOnRequest(callee)) return false;
-  return looksLikeRecording(path, isText(args[0]) && code?.isDiscarded === true);
+  return looksLikeRecording(path, isText(args[0]) || code?.isDiscarded === true);
 }
 
 /** Whether a call such as `restartApplication()` may recover, even if it comes from a package. */

@@ -1,4 +1,5 @@
 /* What a program already does, so that the advice of a finding does not ask for it. */
+import { breaksOnFailedSend } from '../../../clients/possible-clients.js';
 import type { Report } from '../../checks/check.js';
 import type { TestRecord } from '../../checks/errors/error-checks.js';
 import { rootOf, type Site } from '../../domain/sites.js';
@@ -21,9 +22,10 @@ export function recreatesProducer({ fates, intended }: Run, { call }: Report): b
  * since its own error is often only logged. If no path gets past the abort, a failed commit shows
  * what the code around the transaction does.
  */
-function fatesAfter({ fates, operations }: Run, { call, operation }: Report): FateRecord[] {
+function fatesAfter({ fates, operations }: Run, { call, operation, client }: Report): FateRecord[] {
   const own = fates.filter(({ faults }) => faults.some(({ site }) => site === call));
-  if (operation !== 'abort') return own;
+  // With most clients, it is right to keep the producer after a successful abort.
+  if (operation !== 'abort' || (own.length > 0 && !breaksOnFailedSend(client))) return own;
   const begin = operations.get(call)?.begin?.at;
   const ofTransaction = fates.filter(({ faults }) =>
     faults.some((fault) => begin && fault.begin?.at === begin),

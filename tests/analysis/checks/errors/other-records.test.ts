@@ -83,6 +83,24 @@ itTellsApart(
       'job.lease',
       'job',
     ),
+    twins(
+      "a job's data after a method call, unlike its state",
+      (field) =>
+        caller(
+          `const send = () => publish(job.${field}); try { await send(); } catch { await job.save(); await send(); }`,
+        ),
+      'data',
+      'state',
+    ),
+    // A known miss: the timer also runs after a success, and the flag that then stops it is not considered.
+    twins(
+      'a timer that stops once it has sent, unlike a heartbeat',
+      (test) =>
+        `let isSent = false; ${timer(`${test} try { await publish(job.text); isSent = true; } catch {} setTimeout(beat, 10);`)}`,
+      'if (isSent) return;',
+      '',
+      'incorrect',
+    ),
     ...['(job.attempts ?? 0) + 1', '1 + (job.attempts || 0)', 'job.attempts - 1'].map((count) =>
       twins(
         `\`${count}\`, unlike a reversal`,

@@ -11,6 +11,7 @@ import { hasWrites } from '../../../engine/calls/skipped-effects.js';
 import type { Location } from '../../../ir/instructions.js';
 import type { Observer } from '../../../kafka/events.js';
 import { contentsOf, type HeapObject } from '../../../domain/heap.js';
+import { looksLikeFixedField } from '../../../domain/name-guesses.js';
 import { digest, isTracked } from '../../../domain/reachability.js';
 import type { Heap, State } from '../../../domain/state.js';
 import { Flag, hasFlag, isNullish, nameIn, ownersOf, untyped, type Value } from '../../../domain/values.js';
@@ -126,7 +127,8 @@ export class UnknownChanges {
 
   /** Whether a value is a field of an object that has had a method called since a fault. */
   mayBeAssigned({ site }: Fault, field: Value): boolean {
-    const owner = nameIn(field, 'field') === undefined ? undefined : ownersOf(field)[1];
+    const name = nameIn(field, 'field');
+    const owner = name === undefined || looksLikeFixedField(name) ? undefined : ownersOf(field)[1];
     return owner !== undefined && this.#receivers.get(site)?.has(untyped(owner)) === true;
   }
 
