@@ -66,8 +66,9 @@ export function mayRecover(functions: readonly IrFunction[]): boolean {
     const isInHandler = handlers.some(({ at }) => contains(at, code.at));
     if (code.op === 'store') return isInHandler;
     const name = code.path.at(-1) ?? '';
-    if (looksLikeRecovery(name) || /^(?:catch|close|(?:dis|re)connect|initTransactions)$/.test(name))
+    if (looksLikeRecovery(name) || /^(?:catch|close|(?:dis|re)connect|initTransactions)$/.test(name)) {
       return true;
+    }
     return isInHandler && !code.isThrown && !isBuiltIn(code) && !looksLikeLogging(code.path);
   });
 }

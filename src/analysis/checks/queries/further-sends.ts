@@ -50,8 +50,9 @@ export class FurtherSends {
   ): boolean {
     const next = this.#destinations.get(payload);
     const failed = this.#destinations.get(fault.call?.payload);
-    if (!next || !failed || has(error, Status.Restarted) || errorsIn(m, state, invocation.args) !== 0)
+    if (!next || !failed || has(error, Status.Restarted) || errorsIn(m, state, invocation.args) !== 0) {
       return false;
+    }
     const isInHandler = site.at !== fault.site.at && fault.handler && isWithin(site, fault.handler);
     return (isInHandler === true || !hasMovedOn(error)) && hasSameDestination(next, failed);
   }
@@ -59,8 +60,9 @@ export class FurtherSends {
   /** Whether a send would also run if the failed one had succeeded. Final once all entry points have run. */
   alsoFollowsSuccess(send: Site, { loop }: ErrorRecord, { site }: Fault): boolean {
     if (!this.#routine.has(site)) return true;
-    if (send !== site)
+    if (send !== site) {
       return this.#routine.has(send) || (send.at === site.at && this.#repeatedCalls.has(site.at));
+    }
     return this.#repeatedCalls.has(site.at) && (!loop || this.#routine.has(loop));
   }
 }

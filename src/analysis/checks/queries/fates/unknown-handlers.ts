@@ -46,8 +46,9 @@ export class UnknownHandlers {
       const { state, site } = call;
       if (state.errors.length === 0 || answersCaller(this.m, callee)) return;
       const path = writtenPath(call) ?? pathOfTerm(callee);
-      if (this.m.models.isSurfacing(path) || looksLikeAnswer(path) || looksLikeRecovery(path.at(-1) ?? ''))
+      if (this.m.models.isSurfacing(path) || looksLikeAnswer(path) || looksLikeRecovery(path.at(-1) ?? '')) {
         return;
+      }
       const name = path.filter((part) => part && part !== 'this').join('.');
       this.#calls.set(site, { site, name });
     },
