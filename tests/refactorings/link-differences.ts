@@ -48,7 +48,6 @@ export const LINK_DIFFERENCES: readonly LinkDifference[] = [
       'incorrect/no-transactional-send-retry/payslips.ts': '-resend',
       'incorrect/no-transactional-send-retry/subclass-super-produce.js': '-resend',
       'incorrect/require-application-recoverable-path/bluebird-from-callback.js': '-swallowed',
-      'incorrect/require-application-recoverable-path/mortgage-offers.ts': '-swallowed',
       'incorrect/require-next-offset/insurance-quotes.ts': '-defunct-reuse -raw-offset',
       'incorrect/require-next-offset/port-pilots.ts': '-dead-test',
       'incorrect/valid-transactional-producer/bingo-numbers.ts': '-invalid-producer',

@@ -126,19 +126,21 @@ describe('a member of an import', () => {
 
 describe('a name does not spread', () => {
   it.each([
-    ["from a database's builder", 'export const save = (db) => db.transaction().execute(write);'],
+    ["from a database's builder", 'export const save = (db) => db.transaction().execute(write);', true],
+    // Known needless work. Without this flow, a file that gets a local publisher can be skipped.
     [
-      'from the error that `catch` gets',
+      'except from the error that `catch` gets',
       `const limited = limit(publish);
        export const send = (messages) => limited(messages).catch((error) => { last.save = error; });`,
+      false,
     ],
-  ])('%s', (_, code) => {
+  ])('%s', (_, code, isSkipped) => {
     const project = projectOf({
       'store.js': `${IMPORT} export const bus = { transaction: publish }; ${code}`,
       'user.js': `import * as store from './store.js'; export async function use(db) { ${retried('store.save(db)')} }`,
     });
 
-    expect(skipReasonOf(...inputOf(project, 'user.js'))).toBe('transaction-not-used');
+    expect(skipReasonOf(...inputOf(project, 'user.js')) === 'transaction-not-used').toBe(isSkipped);
   });
 
   it('from a worker through a container with a re-export', () => {
