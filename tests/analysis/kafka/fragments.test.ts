@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import { lint } from '../../harness/lint.js';
 import { mainRulesIn, RESEND, SECOND_ABORT, SWALLOWED } from '../main-rules.js';
+import { TestProject } from '../project/project.js';
 
 const retried = (send: string): string =>
   `try { ${send}; } catch (e) { if (e instanceof TimeoutException) ${send}; else throw e; }`;
@@ -79,4 +80,18 @@ it('is known to miss a recursive retry inside map() on a producer of unknown ori
     }`;
 
   expect(mainRulesIn(code)).toEqual([]);
+});
+
+it('is silent on the transaction of an imported object whose class is no client', () => {
+  const project = new TestProject({
+    'package.json': '{}',
+    'bus.js': "import { Bus } from './missing.js'; export const bus = new Bus();",
+    'main.js': `import { bus } from './bus.js';
+      export async function add(record) {
+        const tx = await bus.transaction();
+        try { await tx.send(record); await tx.commit(); } catch (e) { if (e.type === 'PRODUCER_FENCED') throw e; }
+      }`,
+  });
+
+  expect(project.lint('main.js')).toEqual([]);
 });
