@@ -139,15 +139,15 @@ export class Layer {
   }
 
   /** The obligations that none of the functions on the way to an operation discharges. */
-  obligationsAlong({ chain }: Site): number {
-    return chain.reduce((left, { at }) => {
+  readonly obligationsAlong = oncePer(({ chain }: Site): number =>
+    chain.reduce((left, { at }) => {
       const isOwn = at.file === this.module.file;
       const module = isOwn ? this.module : isModelCode(at) ? undefined : this.publishers.moduleOf(at.file);
       const layer = module && !this.publishers.has(at.file) ? this.#layerOf(module) : undefined;
       const use = layer?.uses.find(({ call }) => call.at.start === at.start && call.at.end === at.end);
       return layer && use ? left & layer.obligationsOf(use, this) : left;
-    }, ALL_OBLIGATIONS);
-  }
+    }, ALL_OBLIGATIONS),
+  );
 
   /**
    * The publisher's function to which a call is known to lead. Each call on the way must be of the only
