@@ -48,13 +48,6 @@ export const isStub = (functions: readonly IrFunction[]): boolean =>
 export const hasThrow = (functions: readonly IrFunction[]): boolean =>
   functions.flatMap(allInstructionsOf).some(({ op }) => op === 'throw');
 
-/** Whether a function at most logs. */
-export const doesNothing = (fn: IrFunction): boolean =>
-  allInstructionsOf(fn).every((code) => {
-    if (code.op === 'call') return looksLikeLogging(code.path);
-    return code.op === 'write' ? code.variable.depth >= fn.depth : code.op !== 'store' && code.op !== 'throw';
-  });
-
 /**
  * Whether some functions may recover by themselves, unlike the Java client. They restart something, or have a
  * handler that does more than log and translate its error.

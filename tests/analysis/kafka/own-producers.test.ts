@@ -80,12 +80,12 @@ it.each([
   'producer = new KafkaProducer();',
 ])('accepts `%s` as the recovery of a stub', (recovery) => {
   const code = `class KafkaProducer { ${EMPTY} restart() {} close() {} } let producer = new KafkaProducer();
-    function restartApplication() { console.log('restarting'); } ${javaTransaction(recovery)}`;
+    declare function restartApplication(): void; ${javaTransaction(recovery)}`;
 
   expect(lint(code, 'program.ts')).toEqual([]);
 });
 
-it.each(['producer = new KafkaProducer();', 'isRunning = false;', "console.log('restarting');"])(
+it.each(['producer = new KafkaProducer();', 'isRunning = false;'])(
   'accepts a loop over a stub whose restart() runs `%s`',
   (body) => {
     const code = `class KafkaProducer { ${EMPTY} } let producer = new KafkaProducer(), isRunning = true;
@@ -95,3 +95,9 @@ it.each(['producer = new KafkaProducer();', 'isRunning = false;', "console.log('
     expect(lint(code, 'program.ts')).toEqual([]);
   },
 );
+
+it('judges a readable restart() by its body, which only logs', () => {
+  const code = `${instanceOf('KafkaProducer', EMPTY)} function restart() { console.log('restarting'); }`;
+
+  expect(mainRulesIn(code + javaTransaction('restart();'))).toEqual([SWALLOWED]);
+});
