@@ -109,3 +109,25 @@ it.each([
 ])('sees no resend in %s', (_name, work) => {
   expect(mainRulesIn(program(work))).not.toContain(RESEND);
 });
+
+const OFFSETS = "await tx.sendOffsets({ consumerGroupId: 'g', topics: config.topics });";
+const untilOffsetsAreSent = (sends: string): string =>
+  `for (;;) { ${sends} try { ${OFFSETS} break; } catch (e) { if (!e.retriable) throw e; } }`;
+
+it.each([
+  ['one record', `await tx.send(${TIMED});`],
+  ['each record', `for (const record of messages) await tx.send(${TIMED});`],
+])("reports a retry of the offsets that repeats %s with a library's clock", (_name, sends) => {
+  expect(mainRulesIn(program(untilOffsetsAreSent(sends)))).toContain(RESEND);
+});
+
+it.each([
+  ['takes the next page', untilOffsetsAreSent("await tx.send({ topic: 'a', messages: cursor.next() });")],
+  ['fetches again', untilOffsetsAreSent("await tx.send({ topic: 'a', messages: await chunk() });")],
+  [
+    'also repeats after a success',
+    `while (cursor.isOpen()) { await tx.send(${TIMED}); try { ${OFFSETS} } catch (e) { if (!e.retriable) throw e; } }`,
+  ],
+])('sees no resend after failed offsets in a loop that %s', (_name, work) => {
+  expect(mainRulesIn(program(work))).not.toContain(RESEND);
+});

@@ -49,7 +49,7 @@ const failedSends = (event: OperationEvent, error: ErrorRecord, table: VariantTa
     ? retriableFaults(error, table).filter((fault) => isResent(event, error, fault))
     : [];
 
-/** Reports a send that only a failed send leads to, although its records are not known to be the same. */
+/** Reports a send that only a failed call leads to, although its records are not known to be the same. */
 function reportFurtherSend(
   context: CheckContext,
   sends: FurtherSends,
@@ -58,7 +58,11 @@ function reportFurtherSend(
 ): void {
   const { m } = context;
   const { site } = event;
-  if (error.table?.operation !== 'send' || relationOf(error, event) !== 'continuation') return;
+  const later = laterCallOf(error);
+  const isCovered = later
+    ? later === 'offsets' && !mayResume(event, error)
+    : error.table?.operation === 'send';
+  if (!error.table || !isCovered || relationOf(error, event) !== 'continuation') return;
   // An undecided test may select only the application's own errors, after which the transaction can go on.
   const mayBeOwnError = ({ doubt, handler }: Fault): boolean =>
     ((doubt?.reasons ?? 0) & Reason.ErrorTest) !== 0 &&
@@ -88,16 +92,21 @@ function continuesAfter(error: ErrorRecord, event: OperationEvent): boolean {
 }
 
 /**
+ * Whether the records of a repeated send may be new: an index may continue where it stopped, or the next
+ * input may produce a record that looks the same.
+ */
+const mayResume = ({ payload }: OperationEvent, error: ErrorRecord): boolean =>
+  !payload ||
+  hasFlag(payload, Flag.Counter) ||
+  (hasAdvanced(error) && payload.roots.length === 0) ||
+  has(error, MAY_RESUME);
+
+/**
  * The faults of a failed flush, sendOffsets or commit after which records that the transaction already has
  * are sent again.
  */
 function failedLaterCalls(event: OperationEvent, error: ErrorRecord, table: VariantTable): Fault[] {
-  const { payload } = event;
-  if (!payload || !continuesAfter(error, event)) return [];
-  // The records may be new: an index may continue where it stopped, or the next input may produce a record
-  // that looks the same.
-  const mayBeNew = hasFlag(payload, Flag.Counter) || (hasAdvanced(error) && payload.roots.length === 0);
-  if (mayBeNew || has(error, MAY_RESUME)) return [];
+  if (!continuesAfter(error, event) || mayResume(event, error)) return [];
   return certainOrAssumedFaults(error, resentVariants(table), Reason.ErrorTest).filter((fault) =>
     isResent(event, error, fault),
   );
@@ -147,7 +156,7 @@ export const resend: Check = (context) => {
         const { table } = error;
         if (!table || error.abort) continue;
         const later = laterCallOf(error);
-        if (!later) reportFurtherSend(context, sends, event, error);
+        reportFurtherSend(context, sends, event, error);
         const faults = later ? failedLaterCalls(event, error, table) : failedSends(event, error, table);
         for (const fault of faults) {
           reportFault(context, fault, {

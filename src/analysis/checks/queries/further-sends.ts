@@ -1,14 +1,14 @@
 /*
- * Finds the sends that run only because a send of the same transaction has failed, and whose records are
+ * Finds the sends that run only because a call of the same transaction has failed, and whose records are
  * known neither to be the same nor to be others:
  *
  *   catch { for (const page of pagesOf(messages)) await tx.send({ topic, messages: page }); }
  */
 import { addTo } from '../../../support/multimap.js';
-import { has, Status, type ErrorRecord, type Fault } from '../../domain/errors.js';
+import { has, hasAged, Status, type ErrorRecord, type Fault } from '../../domain/errors.js';
 import { isWithin, type Site } from '../../domain/sites.js';
 import type { State } from '../../domain/state.js';
-import type { Term } from '../../domain/values.js';
+import { libraryNameOf, ownersOf, type Term } from '../../domain/values.js';
 import { errorsIn } from '../../engine/error-flow.js';
 import type { Location } from '../../ir/instructions.js';
 import type { OperationEvent } from '../../kafka/events.js';
@@ -18,6 +18,16 @@ import { destinationOf, hasSameDestination, type Destination } from '../../kafka
 /** Whether a path has taken the next element of a loop or a queue since the error. */
 const hasMovedOn = (error: ErrorRecord): boolean =>
   hasAdvanced(error) || error.aged.some(({ op }) => op === 'removed' || op === 'taken');
+
+/** Whether a value is returned at once by a package, as `DateTime.utc().toISO()` is. */
+const isLibraryResult = (root: Term): boolean =>
+  root.op === 'call' && ownersOf(root).some((owner) => libraryNameOf(owner) !== undefined);
+
+/** Whether a send repeats one of a failed transaction, except for what it has asked a package again. */
+const isRestamped = (payload: Term, error: ErrorRecord, { payloads }: Fault): boolean =>
+  payloads.includes(payload) &&
+  !hasMovedOn(error) &&
+  payload.roots.every((root) => !hasAged(error, root) || isLibraryResult(root));
 
 export class FurtherSends {
   readonly #destinations = new Map<Term | undefined, Destination | undefined>();
@@ -48,6 +58,7 @@ export class FurtherSends {
     error: ErrorRecord,
     fault: Fault,
   ): boolean {
+    if (error.table?.operation !== 'send') return payload !== undefined && isRestamped(payload, error, fault);
     const next = this.#destinations.get(payload);
     const failed = this.#destinations.get(fault.call?.payload);
     if (!next || !failed || has(error, Status.Restarted) || errorsIn(m, state, invocation.args) !== 0) {
@@ -57,8 +68,9 @@ export class FurtherSends {
     return (isInHandler === true || !hasMovedOn(error)) && hasSameDestination(next, failed);
   }
 
-  /** Whether a send would also run if the failed one had succeeded. Final once all entry points have run. */
-  alsoFollowsSuccess(send: Site, { loop }: ErrorRecord, { site }: Fault): boolean {
+  /** Whether a send would also run if the failed call had succeeded. Final once all entry points have run. */
+  alsoFollowsSuccess(send: Site, { loop, table }: ErrorRecord, { site }: Fault): boolean {
+    if (table?.operation !== 'send') return !loop || this.#routine.has(loop);
     if (!this.#routine.has(site)) return true;
     if (send !== site) {
       return this.#routine.has(send) || (send.at === site.at && this.#repeatedCalls.has(site.at));
