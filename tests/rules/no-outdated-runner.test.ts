@@ -60,13 +60,13 @@ describe('no-outdated-runner', () => {
     expect(reportsOn(text)).toEqual([]);
   });
 
-  it('has the table of faults on its page', () => {
-    const rows = documentOf('no-outdated-runner').matchAll(/^\| `(\w+)` +\| (.*?) +\| (.*?) +\|$/gm);
+  it('lists the faulty versions on its page', () => {
+    const rows = documentOf('no-outdated-runner').matchAll(/^\| `(\w+)` +\| (.*?) +\|$/gm);
 
     expect(
-      [...rows].flatMap(([, client, versions = '', fault]) =>
-        versions.split(', ').map((version) => [client, version, fault]),
+      [...rows].flatMap(([, client, versions = '']) =>
+        versions.split(', ').map((version) => [client, version]),
       ),
-    ).toEqual(RUNNER_FAULTS);
+    ).toEqual(RUNNER_FAULTS.map(([client, version]) => [client, version]));
   });
 });
