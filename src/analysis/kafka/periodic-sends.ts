@@ -177,7 +177,7 @@ const areOneRecord = (payloads: readonly Term[]): boolean =>
  * Whether the send that follows an error would also have followed a success. Final once the entry point has
  * run.
  */
-export function isPeriodic(error: ErrorRecord, event: OperationEvent): boolean {
+export function isPeriodicSend(error: ErrorRecord, event: OperationEvent): boolean {
   const { m, site, session, payload } = event;
   if (!payload || areFromState(m, payload)) return false;
   const { loops, committed, sent } = successesOf(m);
@@ -207,12 +207,12 @@ function continuesAfterSuccess(m: Machine, loop: Site): boolean {
 }
 
 /**
- * Like {@link isPeriodic}, for a repeated call whose records cannot be compared. It is enough that a success
+ * Like {@link isPeriodicSend}, for a repeated call whose records cannot be compared. It is enough that a success
  * leads to the call too.
  *
  * @param sendsElements - The call goes through a list, which a second call starts from the beginning.
  */
-export function isRepeatedAfterSuccess(
+export function isPeriodicCall(
   event: OperationEvent,
   error: ErrorRecord,
   fault: Fault,

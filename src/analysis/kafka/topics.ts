@@ -1,19 +1,25 @@
 /* Tells a send to another topic, such as a dead letter, from one that may repeat a failed send. */
+import type { Fault, OperationCall } from '../domain/errors.js';
 import { looksLikeDeadLetter } from '../domain/name-guesses.js';
 import { digest } from '../domain/reachability.js';
-import { fieldNameOf, libraryNameOf, partsOf, textOf, untyped, type Value } from '../domain/values.js';
+import type { State } from '../domain/state.js';
+import {
+  fieldNameOf,
+  libraryNameOf,
+  ownersOf,
+  partsOf,
+  textOf,
+  untyped,
+  type Term,
+  type Value,
+} from '../domain/values.js';
+import type { Invocation, Machine } from '../engine/machine.js';
 import { spreadsOf } from '../engine/object-literals.js';
-import type { OperationEvent } from './events.js';
 import { inputsOf } from './records.js';
 
-/** The topic of a send, or else the unknown value that holds it. */
-export interface Destination {
-  readonly is: 'topic' | 'record';
-  readonly value: Value;
-}
+type Destination = OperationCall['destination'];
 
-function destinationIn(event: OperationEvent, record: Value): Destination {
-  const { m, state } = event;
+function destinationIn(m: Machine, state: State, record: Value): Destination {
   const object = record.kind === 'object' ? state.get(record) : undefined;
   const topic = object?.fields.get('topic');
   if (topic) return { is: 'topic', value: untyped(topic) };
@@ -27,10 +33,9 @@ function destinationIn(event: OperationEvent, record: Value): Destination {
     : { is: 'record', value: untyped(inputsOf(m, digest(m.values, state, inner))) };
 }
 
-export function destinationOf(event: OperationEvent): Destination | undefined {
-  const [first, second] = event.invocation.args;
+export function destinationOf(m: Machine, { state, args: [first, second] }: Invocation): Destination {
   const startsWithTopic = second !== undefined && second.kind !== 'closure' && first?.kind !== 'object';
-  return first && (startsWithTopic ? { is: 'topic', value: untyped(first) } : destinationIn(event, first));
+  return first && (startsWithTopic ? { is: 'topic', value: untyped(first) } : destinationIn(m, state, first));
 }
 
 const nameOf = (callee: Value | undefined): string =>
@@ -52,6 +57,7 @@ function sourcesOf(value: Value): Value[] {
 
 /** Whether nothing suggests that a send goes to another topic than a failed one. */
 export function hasSameDestination(next: Destination, failed: Destination): boolean {
+  if (!next || !failed) return false;
   if (next.is === 'topic') {
     const isCopied = fieldNameOf(next.value) === 'topic' && partsOf(next.value).includes(failed.value);
     return next.value === failed.value || isCopied;
@@ -59,3 +65,18 @@ export function hasSameDestination(next: Destination, failed: Destination): bool
   const [sources, known] = [sourcesOf(next.value), sourcesOf(failed.value)];
   return sources.length > 0 && sources.every((source) => known.includes(source));
 }
+
+/** Whether a value is a string, or is read from a module or the environment, as `config.topic` is. */
+const isSetting = (value: Value): boolean =>
+  textOf(value) !== undefined ||
+  ownersOf(value).every(
+    (owner) => owner.kind === 'term' && ['field', 'library', 'module'].includes(owner.op),
+  );
+
+const fixedTopicsOf = ({ args }: Term): Value[] =>
+  args.flatMap((arg) => (arg.kind === 'term' && arg.op === 'content' ? arg.args : [arg])).filter(isSetting);
+
+/** Whether a failed transaction has sent to each topic that a send names with a string or a setting. */
+export const hasSameTopics = (payload: Term, { payloads }: Fault): boolean =>
+  payloads.length > 0 &&
+  fixedTopicsOf(payload).every((topic) => payloads.flatMap(fixedTopicsOf).includes(topic));

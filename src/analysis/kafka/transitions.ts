@@ -23,8 +23,9 @@ import { endPath } from '../engine/limits.js';
 import type { Operation } from '../../taxonomy/index.js';
 import { kindOf } from './api.js';
 import type { ClientCall, OperationEvent } from './events.js';
-import { isNextTick, isPeriodic } from './periodic-sends.js';
-import { isRefetched, isResent, isSameWork } from './records.js';
+import { isNextTick, isPeriodicSend } from './periodic-sends.js';
+import { compareInTransaction, compareTransactions } from './record-comparison.js';
+import { isRefetched } from './records.js';
 
 /**
  * The phase after an operation has succeeded, and after it has failed. An operation that is not listed keeps
@@ -98,20 +99,19 @@ const isRecursiveTransaction = ({ faults }: ErrorRecord, { session }: OperationE
 function isSecondAttempt(error: ErrorRecord, event: OperationEvent): boolean {
   const { operation, site, sends } = event;
   if (operation === 'begin') return isBeginRepeated(error, site, sends) && !isNextTick(event.m, error, site);
-  if (operation === 'send') {
-    return !has(error, Status.Restarted) && error.faults.some((fault) => isResent(event, error, fault));
-  }
-  return operation === 'init';
+  if (operation !== 'send' || has(error, Status.Restarted)) return operation === 'init';
+  return error.faults.some((fault) => compareInTransaction(event, error, fault) === 'same');
 }
 
 /** The purpose of a transaction that began after an error, judged by its first send. */
 function purposeOf(error: ErrorRecord, event: OperationEvent): Relation {
-  const { operation, session, payload, site, isRoutine } = event;
+  const { operation, session, site, isRoutine } = event;
   const isFirst = operation === 'send' || (operation === 'commit' && session.payloads.length === 0);
   if (has(error, Status.Reused) || !isFirst) return 'unrelated';
   // A second call that also follows a success is no retry.
-  if ((isRoutine && !isNextRound(error, site)) || isPeriodic(error, event)) return 'other-work';
-  return error.faults.some((fault) => isSameWork(payload, error, fault)) ? 'same-work' : 'other-work';
+  if ((isRoutine && !isNextRound(error, site)) || isPeriodicSend(error, event)) return 'other-work';
+  const isDifferent = error.faults.every((fault) => compareTransactions(event, error, fault) === 'different');
+  return isDifferent ? 'other-work' : 'same-work';
 }
 
 export function relationOf(error: ErrorRecord, event: OperationEvent): Relation {

@@ -19,7 +19,8 @@ import { type VariantTable } from '../../domain/variants.js';
 import { errorsWhere, mark } from '../../engine/error-flow.js';
 import { retriableStateVariants, variantsOfMistake } from '../../kafka/effects.js';
 import type { OperationEvent } from '../../kafka/events.js';
-import { hasAdvanced, isResent, repeatsOverdueSend } from '../../kafka/records.js';
+import { compareInTransaction, repeatsOverdueSend } from '../../kafka/record-comparison.js';
+import { hasAdvanced } from '../../kafka/records.js';
 import { isNextRound, relationOf } from '../../kafka/transitions.js';
 import { about, certainOrAssumedFaults, reportFault, type Check, type CheckContext } from '../check.js';
 import { FurtherSends } from '../queries/further-sends.js';
@@ -46,7 +47,7 @@ function retriableFaults(error: ErrorRecord, table: VariantTable): Fault[] {
 /** The faults of a failed send whose records are sent again. */
 const failedSends = (event: OperationEvent, error: ErrorRecord, table: VariantTable): Fault[] =>
   relationOf(error, event) === 'retry'
-    ? retriableFaults(error, table).filter((fault) => isResent(event, error, fault))
+    ? retriableFaults(error, table).filter((fault) => compareInTransaction(event, error, fault) === 'same')
     : [];
 
 /** Reports a send that only a failed call leads to, although its records are not known to be the same. */
@@ -69,7 +70,7 @@ function reportFurtherSend(
     handler !== undefined &&
     m.ownErrorHandlers.has(handler);
   for (const fault of retriableFaults(error, error.table)) {
-    if (!sends.mayRepeat(event, error, fault)) continue;
+    if (compareInTransaction(event, error, fault) !== 'unknown') continue;
     reportFault(context, fault, {
       kind: 'resend',
       detail: 'unproven',
@@ -107,8 +108,8 @@ const mayResume = ({ payload }: OperationEvent, error: ErrorRecord): boolean =>
  */
 function failedLaterCalls(event: OperationEvent, error: ErrorRecord, table: VariantTable): Fault[] {
   if (!continuesAfter(error, event) || mayResume(event, error)) return [];
-  return certainOrAssumedFaults(error, resentVariants(table), Reason.ErrorTest).filter((fault) =>
-    isResent(event, error, fault),
+  return certainOrAssumedFaults(error, resentVariants(table), Reason.ErrorTest).filter(
+    (fault) => compareInTransaction(event, error, fault) === 'same',
   );
 }
 

@@ -8,7 +8,7 @@ import type { State } from '../../domain/state.js';
 import { type VariantTable } from '../../domain/variants.js';
 import { finalAbortVariants, unknownVariants } from '../../kafka/effects.js';
 import type { Observer, OperationEvent } from '../../kafka/events.js';
-import { isResent } from '../../kafka/records.js';
+import { compareInTransaction } from '../../kafka/record-comparison.js';
 import { relationOf } from '../../kafka/transitions.js';
 import { assumedBranchOf } from './never-true.js';
 import { soleError } from './fates/recoveries.js';
@@ -54,7 +54,7 @@ const repeatedBy = (event: OperationEvent): Fault[] =>
     const relation = error.table ? relationOf(error, event) : 'unrelated';
     if (event.operation === 'abort') return relation === 'retry' ? error.faults : [];
     return event.operation === 'send' && !error.abort && (relation === 'retry' || relation === 'continuation')
-      ? error.faults.filter((fault) => isResent(event, error, fault))
+      ? error.faults.filter((fault) => compareInTransaction(event, error, fault) === 'same')
       : [];
   });
 

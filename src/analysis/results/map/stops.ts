@@ -16,7 +16,7 @@ import type { EntryKind } from '../../engine/entry-points/entry-kinds.js';
 import { errorsIn } from '../../engine/error-flow.js';
 import { lastingVariants } from '../../kafka/effects.js';
 import type { Observer } from '../../kafka/events.js';
-import { isPeriodic } from '../../kafka/periodic-sends.js';
+import { isPeriodicSend } from '../../kafka/periodic-sends.js';
 import { relationOf } from '../../kafka/transitions.js';
 import { listenersOf } from '../../models/events.js';
 import { isModelCode } from '../../project/project.js';
@@ -125,7 +125,7 @@ export function recordStops(
       for (const error of state.errors) {
         const relation = relationOf(error, event);
         if (relation !== 'unrelated') noteDoubts(error);
-        if (relation === 'other-work' && isPeriodic(error, event)) {
+        if (relation === 'other-work' && isPeriodicSend(error, event)) {
           for (const fault of error.faults) stopError(fault, error.loop ?? site, 'heartbeat');
         }
         if (relation === 'undecided') {

@@ -17,15 +17,17 @@ import { nameIn, partsOf, textOf, type Value } from '../../../domain/values.js';
 import { stackOf, type Frame, type Machine } from '../../../engine/machine.js';
 import type { Location } from '../../../ir/instructions.js';
 import type { Observer, OperationEvent } from '../../../kafka/events.js';
-import { isPeriodic, isRepeatedAfterSuccess } from '../../../kafka/periodic-sends.js';
-import { hasSameTopics, isAged, isSamePayload, stringsSentBy } from '../../../kafka/records.js';
+import { isPeriodicSend, isPeriodicCall } from '../../../kafka/periodic-sends.js';
+import { compareTransactions } from '../../../kafka/record-comparison.js';
+import { isAged, stringsSentBy } from '../../../kafka/records.js';
+import { hasSameTopics } from '../../../kafka/topics.js';
 import { relationOf } from '../../../kafka/transitions.js';
 import { isModelCode } from '../../../project/project.js';
 import { excuseAt, type Excuse } from '../../excuse.js';
 import { hasChanged, hasNewSharedValue, UnknownChanges, wholeObjectsIn } from './changed-objects.js';
 import { DuplicateTests } from './duplicate-tests.js';
 import { isElement, isFetchedAgain, isMadeFrom, sourcesOf, valuesReadSince } from './record-sources.js';
-import { sameInputsOf } from './same-inputs.js';
+import { unchangedInputsOf } from './same-inputs.js';
 
 export interface Repetition {
   /** The error as it was when the work was started again. */
@@ -44,7 +46,7 @@ interface Commit {
 const PUBLISHER_DOUBTS = Reason.SharedFlag | Reason.Unsettled;
 
 /** Whether two calls differ as `move(job, 'done')` and `move(job, 'failed')` do. Their callees may not. */
-const hasOtherStrings = (first: Frame, second: Frame): boolean =>
+const hasOtherLiteralArguments = (first: Frame, second: Frame): boolean =>
   first.parameters.some((value, index) => textOf(value) !== undefined && value !== second.parameters[index]);
 
 export class Repetitions {
@@ -87,27 +89,27 @@ export class Repetitions {
 
   /** How a send repeats the work of the commit that has failed with, or succeeded before, a fault. */
   find(event: OperationEvent, error: ErrorRecord, fault: Fault): Repetition | undefined {
-    const { site, payload } = event;
+    const { site } = event;
     const commit = this.#commits.get(fault.call ?? fault.commit ?? fault.site);
-    const hasSameRecords =
-      !fault.doubt && relationOf(error, event) === 'same-work' && isSamePayload(payload, error, fault);
+    const isRetry = !fault.doubt && relationOf(error, event) === 'same-work';
+    const hasSameRecords = isRetry && compareTransactions(event, error, fault) === 'same';
     const found = hasSameRecords
       ? { error, excuse: () => undefined }
       : fault.call && commit && this.#repeatedCall(event, error, fault, commit);
     if (!found || isFetchedAgain(event, error)) return undefined;
-    if (commit && this.#hasOtherContent(event, fault, commit)) return undefined;
+    if (commit && this.#wasMutatedSince(event, fault, commit)) return undefined;
     const test = this.#tests.before(event, fault, hasSameRecords, ({ at }) => this.#routine.has(at));
     return {
       error: found.error,
       excuse: () =>
         found.excuse() ??
-        excuseAt(isPeriodic(error, event) && (error.loop ?? site), 'heartbeat') ??
+        excuseAt(isPeriodicSend(error, event) && (error.loop ?? site), 'heartbeat') ??
         excuseAt(test(), 'duplicate-test'),
     };
   }
 
   /** Whether the records have changed since a commit, in a way that their symbolic values do not show. */
-  #hasOtherContent(event: OperationEvent, fault: Fault, { heap, begin }: Commit): boolean {
+  #wasMutatedSince(event: OperationEvent, fault: Fault, { heap, begin }: Commit): boolean {
     const { m, state, payload = m.values.undefined } = event;
     // A path on which the publisher takes `JSON.stringify(job)` for null has it only in the call's arguments.
     const serialised = stackOf(event.invocation.frame)
@@ -141,18 +143,18 @@ export class Repetitions {
     const calls = stackOf(invocation.frame).filter((frame) => !failed.includes(frame));
     for (const second of calls) {
       const first = failed.findLast(({ closure }) => closure.fn === second.closure.fn);
-      if (first && hasOtherStrings(first, second)) return undefined;
+      if (first && hasOtherLiteralArguments(first, second)) return undefined;
       const atCall = second.errors.find(({ bit }) => bit === error.bit);
       if (!first || !atCall || !has(atCall, Status.Caught) || isAged(payload, atCall)) continue;
       if (this.#mayDependOnFailure(fault, atCall, [first.site, second.site])) continue;
-      const inputs = sameInputsOf(m, first, second, atCall);
+      const inputs = unchangedInputsOf(m, first, second, atCall);
       if (!inputs || !isMadeFrom(event, error, second, inputs)) continue;
       if (hasChanged(state, commit.heap, wholeObjectsIn(m, inputs.data))) continue;
       const elements = sourcesOf(event, payload).filter(isElement);
       if (calls.some((call) => elements.some((element) => this.#streamed.get(call.site)?.has(element)))) {
         continue;
       }
-      const isRoutine = (): boolean => isRepeatedAfterSuccess(event, atCall, fault, elements.length > 0);
+      const isRoutine = (): boolean => isPeriodicCall(event, atCall, fault, elements.length > 0);
       return { error: atCall, excuse: () => excuseAt(isRoutine() && (atCall.loop ?? site), 'heartbeat') };
     }
     return undefined;

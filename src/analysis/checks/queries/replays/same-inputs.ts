@@ -162,7 +162,7 @@ class Comparison implements Inputs {
  *
  * @param error - The first call's error, as it was at the second call.
  */
-export function sameInputsOf(
+export function unchangedInputsOf(
   m: Machine,
   first: Frame,
   second: Frame,

@@ -1,0 +1,141 @@
+/* Compares the records of a send with those that an earlier failure has left in doubt. */
+import { has, hasAged, Status, type ErrorRecord, type Fault } from '../domain/errors.js';
+import { isWithin } from '../domain/sites.js';
+import type { TermOperator } from '../domain/term-operators.js';
+import { libraryNameOf, ownersOf, rootsOf, type Term, type Value, type Values } from '../domain/values.js';
+import { errorsIn } from '../engine/error-flow.js';
+import type { OperationEvent } from './events.js';
+import { hasAdvanced, inputsOf, isAged, isOnlyTime } from './records.js';
+import { hasSameDestination } from './topics.js';
+
+type Likeness = 'same' | 'different' | 'unknown';
+
+/**
+ * Whether a send carries records that an error has left in doubt: those of a failed send, which come first,
+ * or any of a failed flush or commit.
+ */
+const isIdentical = (payload: Term | undefined, error: ErrorRecord, fault: Fault): boolean =>
+  payload !== undefined &&
+  (error.table?.operation === 'send' && !has(error, Status.Queued)
+    ? fault.payloads[0] === payload
+    : fault.payloads.includes(payload)) &&
+  !isAged(payload, error);
+
+/** Whether a send carries the records of one that has lost a race against a timer. */
+export const repeatsOverdueSend = ({ payload, session }: OperationEvent): boolean =>
+  payload !== undefined && payload === session.overdue?.payload && !isOnlyTime(payload);
+
+const leavesOf = (value: Value): readonly Value[] =>
+  value.kind === 'term' && (value.op === 'content' || value.op === 'payload')
+    ? value.args.flatMap(leavesOf)
+    : [value];
+
+const PARTS: ReadonlySet<TermOperator> = new Set(['element', 'index', 'part', 'typed', 'field']);
+
+/** Whether a value is one of `leaves`, or an element or a field of one. */
+function isPartOf(value: Value | undefined, leaves: readonly Value[]): boolean {
+  if (value && leaves.includes(value)) return true;
+  return value?.kind === 'term' && PARTS.has(value.op) && isPartOf(value.args[0], leaves);
+}
+
+/**
+ * Whether another attempt, or a send in the handler, has computed its records again from the same inputs, as
+ * with an awaited encoder.
+ */
+function isRecomputed({ m, payload, site }: OperationEvent, error: ErrorRecord, fault: Fault): boolean {
+  const [failed] = fault.payloads;
+  const isAttempt =
+    has(error, Status.Counted) || (fault.handler !== undefined && isWithin(site, fault.handler));
+  if (!payload || !failed || !isAttempt) return false;
+  const inputs = inputsOf(m, payload);
+  return (
+    inputs !== payload &&
+    inputs === inputsOf(m, failed) &&
+    !rootsOf(inputs).some((root) => hasAged(error, root))
+  );
+}
+
+/**
+ * A value in which all elements of a collection are alike: `records[i]` equals the `record` of
+ * `records.map((record) => ...)`.
+ */
+function withoutPositions(values: Values, value: Value): Value {
+  if (value.kind !== 'term' || value.args.length === 0) return value;
+  const args = value.args.map((arg) => withoutPositions(values, arg));
+  const isElement = value.op === 'element' || value.op === 'index';
+  return isElement ? values.term('element', args.slice(0, 1)) : values.reapplied(value, args);
+}
+
+/**
+ * Whether a send that only follows a failure takes an element of the collection that an earlier loop has
+ * sent, as after `Promise.allSettled`.
+ */
+function isElementResent(
+  { m, payload, site, isRoutine }: OperationEvent,
+  { loop }: ErrorRecord,
+  fault: Fault,
+): boolean {
+  const [failed] = fault.payloads;
+  if (!payload || !failed || isRoutine || !loop || isWithin(site, loop)) return false;
+  return (
+    failed.roots.some(({ op }) => op === 'element') &&
+    withoutPositions(m.values, payload) === withoutPositions(m.values, failed)
+  );
+}
+
+/** Whether the handler of a failed send takes some of its records, as in `send(batch.slice(1))`. */
+function isPartResent({ payload, site }: OperationEvent, fault: Fault): boolean {
+  const [failed] = fault.payloads;
+  const isInHandler = fault.handler && isWithin(site, fault.handler) && !isWithin(fault.site, fault.handler);
+  if (!payload || !failed || !isInHandler) return false;
+  return leavesOf(payload).every((leaf) => isPartOf(leaf, leavesOf(failed)));
+}
+
+/** Whether a path has taken the next element of a loop or a queue since the error. */
+const hasMovedOn = (error: ErrorRecord): boolean =>
+  hasAdvanced(error) || error.aged.some(({ op }) => op === 'removed' || op === 'taken');
+
+/** Whether a value is returned at once by a package, as `DateTime.utc().toISO()` is. */
+const isLibraryResult = (root: Term): boolean =>
+  root.op === 'call' && ownersOf(root).some((owner) => libraryNameOf(owner) !== undefined);
+
+/** Whether a send repeats one of a failed transaction, except for what it has asked a package again. */
+const isRestamped = (payload: Term, error: ErrorRecord, { payloads }: Fault): boolean =>
+  payloads.includes(payload) &&
+  !hasMovedOn(error) &&
+  payload.roots.every((root) => !hasAged(error, root) || isLibraryResult(root));
+
+/** False for another topic, the next element, and a record that is made from the error. */
+function mayBeRebuilt(send: OperationEvent, error: ErrorRecord, fault: Fault): boolean {
+  const { m, state, site, payload, call, invocation } = send;
+  if (!payload || has(error, Status.Restarted)) return false;
+  if (error.table?.operation !== 'send') return isRestamped(payload, error, fault);
+  const isInHandler = site.at !== fault.site.at && fault.handler && isWithin(site, fault.handler);
+  return (
+    (isInHandler === true || !hasMovedOn(error)) &&
+    hasSameDestination(call.destination, fault.call?.destination) &&
+    errorsIn(m, state, invocation.args) === 0
+  );
+}
+
+/**
+ * Compares a send with a failed call of its own transaction. After `send(record)`, `send(record)` is the
+ * same, `send({ ...record, topic: 'dead' })` is different, and `send(stamped(record))` is unknown.
+ */
+export function compareInTransaction(send: OperationEvent, error: ErrorRecord, fault: Fault): Likeness {
+  const isSame =
+    isIdentical(send.payload, error, fault) ||
+    isRecomputed(send, error, fault) ||
+    isElementResent(send, error, fault) ||
+    isPartResent(send, fault);
+  return isSame ? 'same' : mayBeRebuilt(send, error, fault) ? 'unknown' : 'different';
+}
+
+/** Compares a new transaction, by its first send, with the one that has failed. */
+export function compareTransactions({ payload }: OperationEvent, error: ErrorRecord, fault: Fault): Likeness {
+  if ([payload, ...fault.payloads].some((sent) => sent && isAged(sent, error))) return 'different';
+  if (isIdentical(payload, error, fault)) return 'same';
+  if (payload && fault.payloads.length > 0) return fault.payloads.includes(payload) ? 'unknown' : 'different';
+  // A transaction that carries only offsets belongs to the current record of its loop.
+  return error.loop && (payload !== undefined || !hasAdvanced(error)) ? 'unknown' : 'different';
+}
