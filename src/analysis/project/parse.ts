@@ -13,7 +13,7 @@ import { readSource, versionOf } from './file-system.js';
 import { generatedKindOf } from './generated-code.js';
 import { installedPackageOf } from './installed/installed-paths.js';
 import { obstacleIn } from './installed/installed-wrappers.js';
-import { typescriptTreeParser } from './typescript-parser.js';
+import { loadOwnParser } from './typescript-parser.js';
 
 /** The part of an ESLint parser that gives a syntax tree. */
 export interface Parser {
@@ -37,7 +37,7 @@ export function parseJavaScript(text: string): TSESTree.Program {
  * The typescript-estree that a loaded typescript-eslint parser is built on. It gives the same tree without
  * tokens and scopes, in about half the time. Any other parser is returned as it is.
  */
-const withoutScopes = oncePer((parser: Parser): Parser => {
+const estreeParserBehind = oncePer((parser: Parser): Parser => {
   const owner = Object.values(createRequire(import.meta.url).cache).find(
     (module) =>
       module?.id.includes(`typescript-eslint${sep}parser`) &&
@@ -72,8 +72,8 @@ function parseWith(parser: Parser | undefined, text: string, file: string): TSES
 function parseSource(text: string, file: string, parser: Parser | undefined): TSESTree.Program | undefined {
   const attempts = [
     () => (/\.[cm]?js$/.test(file) ? parseJavaScript(text) : undefined),
-    () => parseWith(parser && withoutScopes(parser), text, file),
-    () => parseWith(typescriptTreeParser, text, file),
+    () => parseWith(parser && estreeParserBehind(parser), text, file),
+    () => parseWith(loadOwnParser(), text, file),
   ];
   for (const attempt of attempts) {
     try {

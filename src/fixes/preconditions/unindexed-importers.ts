@@ -4,18 +4,17 @@
  *
  * Some fixes are safe only if nothing calls their function, so in case of doubt a file counts as imported.
  */
-import { basename, dirname, extname, join, parse, resolve } from 'node:path';
+import { basename, dirname, extname, parse, resolve } from 'node:path';
 import { MAX_INDEXED_FILES, MAX_SCANNED_BYTES } from '../../analysis/coverage-limits.js';
+import { codeFilesBelow } from '../../analysis/project/code-files.js';
 import { perEpoch } from '../../analysis/project/epoch.js';
-import { entriesIn, isFile, isInside, readSource } from '../../analysis/project/file-system.js';
-import { isIgnored, listsFor, type IgnoreList } from '../../analysis/project/ignore-lists.js';
+import { isFile, isInside, readSource } from '../../analysis/project/file-system.js';
 import { dependenciesIn, manifestIn, packageFolderOf } from '../../analysis/project/resolution/manifest.js';
 import { withoutComments } from '../../analysis/project/scan.js';
 import { importedFiles } from '../../analysis/project/source-files.js';
-import { hasTestName, isTestFolder } from '../../analysis/project/test-files.js';
 
 const SOURCE_FILE = /(?<!\.d)\.(?:[cm]?[jt]sx?|vue|svelte|astro)$/;
-const GENERATED = /^(?:node_modules|dist|coverage|\.git|\.yarn|\.pnp\..*)$/;
+const GENERATED = /^(?:dist|coverage|\.git|\.yarn|\.pnp\..*)$/;
 
 /** A `require` or an `import()` of anything but one literal. The group is the rest of its line. */
 const COMPUTED_IMPORT =
@@ -29,23 +28,14 @@ const mayBeCode = (file: string): boolean =>
   basename(dirname(file)) === 'bin' ||
   (extname(file) === '' && readSource(file)?.startsWith('#!') === true);
 
-/** The code of all packages below a root, without tests. The search ends once the list is too long. */
-const codeFilesIn = perEpoch((root): readonly string[] => {
-  const files: string[] = [];
-  function addFrom(folder: string, outer: readonly IgnoreList[]): void {
-    const lists = listsFor(folder, outer);
-    for (const entry of files.length > MAX_INDEXED_FILES ? [] : entriesIn(folder)) {
-      const name = entry.replace(/\/$/, '');
-      const [path, isFolder] = [join(folder, name), name !== entry];
-      const isTest = isFolder ? isTestFolder(name) : hasTestName(name);
-      if (isTest || GENERATED.test(name) || isIgnored(path, isFolder, lists)) continue;
-      if (isFolder) addFrom(path, lists);
-      else if (mayBeCode(path)) files.push(path);
-    }
-  }
-  addFrom(root, []);
-  return files;
-});
+/** The code of all packages below a root. */
+const codeFilesIn = perEpoch((root): readonly string[] =>
+  codeFilesBelow(
+    root,
+    root,
+    (path, isFolder) => !GENERATED.test(basename(path)) && (isFolder || mayBeCode(path)),
+  ),
+);
 
 /** The arguments of a file's computed imports. One that is not known is empty. */
 const computedPathsIn = perEpoch((file): readonly string[] => {

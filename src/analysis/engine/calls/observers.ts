@@ -14,7 +14,7 @@ import { oncePer } from '../../../support/memoize.js';
 import { isWithin, type Site } from '../../domain/sites.js';
 import type { State } from '../../domain/state.js';
 import { STOPPING_METHODS } from '../../domain/stopping-methods.js';
-import type { Call, Instruction, Location } from '../../ir/instructions.js';
+import type { Instruction, Location } from '../../ir/instructions.js';
 import {
   keyOf,
   nodesOf,
@@ -24,6 +24,7 @@ import {
   type Holder,
   type Node,
 } from '../../project/references.js';
+import { calleeNameOf } from '../../ir/uses.js';
 import { isEmitterPackage } from '../../project/scan.js';
 import type { Machine, Position } from '../machine.js';
 import { mayEscalate } from './escalation.js';
@@ -38,7 +39,6 @@ const CLOSING: readonly string[] = [...STOPPING_METHODS, 'abort', 'end'];
 const CHANGING = /^(?:set|add|push|unshift|delete|clear)$/;
 const READING = /^(?:get|has|keys|values|entries|fromEntries|join|slice|at|toString|toFixed|toISOString)$/;
 
-const nameOf = ({ path }: Call): string => path.at(-1) ?? '';
 const isArgumentOf = ({ code, sources }: Node, value: Node): boolean =>
   code.op === 'call' && code.args.some((arg) => sources.get(arg.value) === value);
 const isBranch = ({ code }: Node): boolean => code.op === 'branch';
@@ -79,17 +79,17 @@ export class Observers {
     if (!made) return undefined;
     const { code } = made;
     if (code.op !== 'call') return code.op === 'object' || code.op === 'list' ? made : undefined;
-    return code.form === 'new' || /^(?:create|open|connect)/.test(nameOf(code)) ? made : undefined;
+    return code.form === 'new' || /^(?:create|open|connect)/.test(calleeNameOf(code)) ? made : undefined;
   }
 
   #isLogger(node: Node): boolean {
     const { code, module } = node;
     if (code.op !== 'call') return false;
     if (this.m.models.isDeclaredLogger(code.path)) return true;
-    if (module.functions.some(({ name }) => name === nameOf(code))) return false;
+    if (module.functions.some(({ name }) => name === calleeNameOf(code))) return false;
     // A health service has a `setStatus` too.
     return (
-      nameOf(code) !== 'setStatus' &&
+      calleeNameOf(code) !== 'setStatus' &&
       this.m.models.isLogger(code.path, `${this.libraryOf(node)}:`) &&
       !mayEscalate(this.m, functionsAt(this.m, node))
     );
@@ -98,7 +98,7 @@ export class Observers {
   #isPure(node: Node): boolean {
     if (node.code.op !== 'call') return ['prim', 'step', 'load', 'list'].includes(node.code.op);
     const library = this.libraryOf(node);
-    const isReading = READING.test(nameOf(node.code));
+    const isReading = READING.test(calleeNameOf(node.code));
     return isValueNamespace(library) || (isReading && (library === 'Object' || this.#isOnCollection(node)));
   }
 
@@ -115,11 +115,11 @@ export class Observers {
     if (this.#isLogger(user) || (code.op === 'store' && user.sources.get(code.key) !== node)) return [];
     if (this.#isPure(user)) return [{ node: user, keys: [] }];
     if (code.op !== 'call') return undefined;
-    if (CHANGING.test(nameOf(code)) && this.#isOnCollection(user)) {
+    if (CHANGING.test(calleeNameOf(code)) && this.#isOnCollection(user)) {
       return this.#references.holdersOf(this.creationOf(user), [])?.concat({ node: user, keys: [] });
     }
     // An emitter ignores the result of a listener such as `() => failures++`.
-    return keys[0] === RESULT && LISTENING.test(nameOf(code)) ? [] : undefined;
+    return keys[0] === RESULT && LISTENING.test(calleeNameOf(code)) ? [] : undefined;
   };
 
   /** Whether a function may do more than log or count. */
@@ -190,7 +190,8 @@ export class Observers {
     const isOutput = (user: Node, { node }: Holder): boolean =>
       user.code.op === 'call' &&
       user.code.isDiscarded === true &&
-      (CLOSING.includes(nameOf(user.code)) || (nameOf(user.code) === 'write' && !user.code.isAwaited)) &&
+      (CLOSING.includes(calleeNameOf(user.code)) ||
+        (calleeNameOf(user.code) === 'write' && !user.code.isAwaited)) &&
       !isArgumentOf(user, node) &&
       !hasCallback(user);
     return (
@@ -208,10 +209,10 @@ export class Observers {
     if (code.op !== 'call') return references.escapes(references.readersOf(effect, []), this.#followData);
     const made = this.creationOf(effect);
     if (!made) return true;
-    if (CHANGING.test(nameOf(code)) && this.#isOnCollection(effect)) {
+    if (CHANGING.test(calleeNameOf(code)) && this.#isOnCollection(effect)) {
       return references.escapes(references.holdersOf(made, []), this.#followData);
     }
-    if (CLOSING.includes(nameOf(code))) {
+    if (CLOSING.includes(calleeNameOf(code))) {
       return !LOCAL_RESOURCES.test(this.libraryOf(made)) || this.#isWatched(made);
     }
     // An `error` event throws if it has no listener.
@@ -219,7 +220,7 @@ export class Observers {
     const isOverridden =
       made.code.op === 'object' && made.code.properties.some(({ key }) => keyOf(key) === 'emit');
     if (
-      nameOf(code) !== 'emit' ||
+      calleeNameOf(code) !== 'emit' ||
       name === 'error' ||
       isOverridden ||
       !isEmitterPackage(this.libraryOf(made))
@@ -255,7 +256,7 @@ export function isUnobserved(
   { frame, site }: Position,
   event?: string,
 ): boolean {
-  const method = code.op === 'call' ? nameOf(code) : undefined;
+  const method = code.op === 'call' ? calleeNameOf(code) : undefined;
   const isClose = CLOSING.includes(method ?? '');
   const isEffect = method === undefined || method === 'emit' || isClose || CHANGING.test(method);
   const module = isEffect ? m.project.moduleOf(code.at.file) : undefined;

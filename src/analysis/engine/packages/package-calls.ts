@@ -1,13 +1,12 @@
 /* Calls from the project into an installed package. */
-import { capturedCells } from '../../domain/reachability.js';
 import type { Site } from '../../domain/sites.js';
-import type { Outcome, State } from '../../domain/state.js';
+import type { Outcome } from '../../domain/state.js';
 import type { Closure, Value } from '../../domain/values.js';
 import { packageNameOf } from '../../project/installed/installed-paths.js';
 import { isModelCode, type ProjectModules } from '../../project/project.js';
 import { typeErrorsOf } from '../limits.js';
 import type { Invocation, Machine } from '../machine.js';
-import { callUnknown, isRelevant } from '../calls/unknown-calls.js';
+import { callUnknown } from '../calls/unknown-calls.js';
 
 /** The last site in the project's own code on the way to a site. */
 export const projectCallOf = (project: ProjectModules, site: Site | undefined): Site | undefined =>
@@ -15,15 +14,6 @@ export const projectCallOf = (project: ProjectModules, site: Site | undefined): 
 
 export const entersPackage = ({ project }: Machine, { fn }: Closure, { site }: Invocation): boolean =>
   project.isInstalled(fn.at.file) && !project.isInstalled(site.at.file);
-
-/**
- * Whether a package has made a function around one that may perform an operation, as in
- * `exports.run = traced(run)`.
- */
-export const wrapsPackageFunction = (m: Machine, state: State, closure: Closure): boolean =>
-  closure.fn.depth > 1 &&
-  m.project.isInstalled(closure.fn.at.file) &&
-  capturedCells(m.values, closure).some((cell) => state.get(cell)?.items.some((item) => isRelevant(m, item)));
 
 /**
  * Executes a package's function. If it cannot succeed because of a TypeError, as in

@@ -4,10 +4,10 @@ import { reachableFrom } from '../../../support/work-list.js';
 import { looksLikeCallingOnce, looksLikeLogging } from '../../domain/name-guesses.js';
 import { contains } from '../../domain/sites.js';
 import type { Block, Call, IrFunction, IrModule } from '../../ir/instructions.js';
-import { getsElement, instructionsOf, isInspected, isReturnedAtOnce } from '../../ir/uses.js';
+import { calleeNameOf, getsElement, instructionsOf, isInspected, isReturnedAtOnce } from '../../ir/uses.js';
 import { callRolesOfNames } from '../../selection/access.js';
 import { keyName } from '../../selection/flow.js';
-import { calleeNameOf, callsAfter, callsIn, successorsWithHandlerOf, usesAmong, type Use } from './uses.js';
+import { callsAfter, callsIn, successorsWithHandlerOf, usesAmong, type Use } from './uses.js';
 
 /** Whether a call gives a transacting function to code that may retry it, or run it for a consumer. */
 export function passesToUnknownCode({ call, fn, passes, runs, name }: Use): boolean {

@@ -4,7 +4,7 @@ import { looksLikeLogging } from '../../domain/name-guesses.js';
 import { contains } from '../../domain/sites.js';
 import type { Block, Call, Instruction, IrFunction, IrModule, Terminator } from '../../ir/instructions.js';
 import { successorsOf } from '../../ir/liveness.js';
-import { allInstructionsOf, instructionsOf, isPassedOn, isUnused } from '../../ir/uses.js';
+import { allInstructionsOf, calleeNameOf, instructionsOf, isPassedOn, isUnused } from '../../ir/uses.js';
 import { CallRole, type CallRoles } from '../../selection/access.js';
 
 export interface Use {
@@ -18,8 +18,6 @@ export interface Use {
   /** It gets a function that may run one. */
   readonly passes: boolean;
 }
-
-export const calleeNameOf = ({ path }: Call): string => path.at(-1) ?? '';
 
 /** Whether a call is spelled `publish()` or `this.publish()`. */
 export const isLocalCall = ({ path }: Call): boolean => path.length === (path[0] === 'this' ? 2 : 1);

@@ -4,8 +4,8 @@
  */
 import { oncePer } from '../../../../support/memoize.js';
 import { contains } from '../../../domain/sites.js';
-import type { Call, IrFunction, IrModule } from '../../../ir/instructions.js';
-import { allInstructionsOf, instructionsOf } from '../../../ir/uses.js';
+import type { IrFunction, IrModule } from '../../../ir/instructions.js';
+import { allInstructionsOf, calleeNameOf, instructionsOf } from '../../../ir/uses.js';
 import { relevanceOf } from '../../../selection/relevance.js';
 import { STOPPING_METHODS } from '../../../domain/stopping-methods.js';
 
@@ -22,8 +22,6 @@ const RECOVERING: readonly string[] = [
   'HighLevelProducer',
 ];
 
-const nameOf = ({ path }: Call): string => path.at(-1) ?? '';
-
 /**
  * A function of the module that may receive the error of a task and then close or replace a producer,
  * or end the process.
@@ -33,18 +31,18 @@ export const recoveringTaskCallerIn = oncePer((module: IrModule): IrFunction | u
     new Set([...names, ...relevanceOf(module, names).names]);
   const [adding, recovering] = [withCallers(ADDING), withCallers(RECOVERING)];
   const calls = instructionsOf(module.functions, 'call');
-  const additions = calls.filter((call) => adding.has(nameOf(call)));
+  const additions = calls.filter((call) => adding.has(calleeNameOf(call)));
   // The calls whose callbacks receive the error: `queue.push(task, callback)`,
   // `queue.push(task).catch(callback)` and `queue.error(callback)`.
   const listening = calls.filter(
-    (call) => nameOf(call) === 'error' || additions.some(({ at }) => at.start === call.at.start),
+    (call) => calleeNameOf(call) === 'error' || additions.some(({ at }) => at.start === call.at.start),
   );
   const getsError = (fn: IrFunction): boolean =>
     listening.some(({ at }) => contains(at, fn.at)) ||
     additions.some((call) => call.isAwaited && allInstructionsOf(fn).includes(call));
   const recovers = (fn: IrFunction): boolean =>
     instructionsOf([fn], 'call')
-      .map(nameOf)
+      .map(calleeNameOf)
       .some((name) => recovering.has(name) && !adding.has(name));
   return module.functions.find((fn) => getsError(fn) && recovers(fn));
 });
