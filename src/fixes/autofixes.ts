@@ -12,7 +12,7 @@ import { directOperationsAt, performs } from './calls.js';
 import { clientOf, type Autofix, type FixContext } from './candidate.js';
 import { bodyOf, isThrowOf, statementsAfter, statementsBefore } from './editing/statements.js';
 import { doesOnly } from './effects.js';
-import { hasOneClient, isUncalled } from './preconditions/callers.js';
+import { hasOneClient, isUncalled } from './preconditions/possible-callers.js';
 import { isErrorDiscarded } from './preconditions/discarded-error.js';
 import { onlyClientCallsCanThrow } from './preconditions/failures.js';
 import { attemptOf, testsOnlyError } from './preconditions/handlers.js';

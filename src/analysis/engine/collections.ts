@@ -2,7 +2,7 @@
 
 import { MAX_ROWS } from '../coverage-limits.js';
 import { heapObject, type HeapObject } from '../domain/heap.js';
-import { digest, isTracked } from '../domain/reachability.js';
+import { digest, isKeptInJoin } from '../domain/reachability.js';
 import type { Site } from '../domain/sites.js';
 import { MAX_FACTS, newMark, type State } from '../domain/state.js';
 import { Flag, hasFlag, rootsOf, shapeOf, union, type Ref, type Term, type Value } from '../domain/values.js';
@@ -81,7 +81,7 @@ export function elementsOf(m: Machine, state: State, source: Value): Elements {
     return { items: [element], isExact: false, roots: [element], digest: whole };
   }
   const items =
-    object.isOpen && !object.items.some(isTracked)
+    object.isOpen && !object.items.some(isKeptInJoin)
       ? [...object.items, elementOf(m, source, object.shape)]
       : object.items;
   const roots = object.isExact
@@ -117,7 +117,7 @@ export function appendRow(
     return { ...list, items: [...list.items, row], isNonEmpty: true };
   }
   const rest = elementOf(m, oversized(m, m.values.ref(position.site)));
-  return { ...list, items: [...list.items.filter(isTracked), rest], isExact: false, isOpen: false };
+  return { ...list, items: [...list.items.filter(isKeptInJoin), rest], isExact: false, isOpen: false };
 }
 
 export interface ListItem {
@@ -195,7 +195,7 @@ export function advance(m: Machine, state: State, iterator: Value, site: Site, i
   const all =
     isTable && list?.isExact ? { items: list.items, isExact: true, roots: [] } : elementsOf(m, state, source);
   // A long list of untracked data is not unrolled. One unknown element represents all of them.
-  const isLong = !isTable && all.items.length > MAX_UNROLLED && !all.items.some((item) => isTracked(item));
+  const isLong = !isTable && all.items.length > MAX_UNROLLED && !all.items.some((item) => isKeptInJoin(item));
   const element = isLong ? elementOfLong(m, state, source) : undefined;
   const { items, isExact, roots } = element ? { items: [element], isExact: false, roots: [element] } : all;
   const at = (path: State, position: number): Step[] => {

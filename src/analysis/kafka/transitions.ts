@@ -19,7 +19,7 @@ import { hasEnded, type Phase, type Session } from '../domain/sessions.js';
 import { isRecursion, isWithin, type Site } from '../domain/sites.js';
 import { returning, throwing, type Outcome, type State } from '../domain/state.js';
 import { partsOf, type Term, type Value, type Values } from '../domain/values.js';
-import { endPath } from '../engine/limits.js';
+import { endPath } from '../engine/abandoned-paths.js';
 import type { Operation } from '../../taxonomy/index.js';
 import { kindOf } from './api.js';
 import type { ClientCall, OperationEvent } from './events.js';

@@ -8,7 +8,7 @@ import { Site } from '../domain/sites.js';
 import type { Outcome } from '../domain/state.js';
 import { fieldNameOf, type Value } from '../domain/values.js';
 import { caughtErrors } from '../engine/error-flow.js';
-import { endPath } from '../engine/limits.js';
+import { endPath } from '../engine/abandoned-paths.js';
 import { isErrorKey, lookUpByError } from '../engine/tables/look-ups.js';
 import type { Invocation, Machine, Native } from '../engine/machine.js';
 import { equals } from '../engine/operators.js';

@@ -12,7 +12,7 @@ import { readSource, versionOf } from './file-system.js';
 import { importsIn, type ScannedImports } from './import-scan.js';
 import { runnerIn } from './installed/installed-runner.js';
 import {
-  withoutComments,
+  withoutCommentLines,
   declaredExportsIn,
   decorationsIn,
   exportedTypesIn,
@@ -34,7 +34,7 @@ interface Scan extends ScannedImports {
 
 function scanText(text: string, file: string): Scan {
   const isInstalled = installedPackageOf(file) !== undefined;
-  const code = isInstalled ? withoutEvidentComments(text) : withoutComments(text);
+  const code = isInstalled ? withoutEvidentComments(text) : withoutCommentLines(text);
   return {
     ...importsIn(isInstalled ? code : text, isInstalled),
     spelling: spellingOf(code),
@@ -61,7 +61,7 @@ export const scanFile = perEpoch((file): Scan => {
 export const declaredExportsOf = perEpoch((file): string => {
   const text = readSource(file, MAX_SCANNED_BYTES) ?? '';
   const isInstalled = installedPackageOf(file) !== undefined;
-  const code = isInstalled ? withoutEvidentComments(text) : withoutComments(text);
+  const code = isInstalled ? withoutEvidentComments(text) : withoutCommentLines(text);
   const compiled = isInstalled ? compiledExportsIn(code) : '';
   return [declaredExportsIn(code), compiled, ...scanFile(file).renamed].join(' ').trim();
 });

@@ -1,7 +1,7 @@
 /* The printed runners that are known to lose or duplicate records. */
 import { runnerCommentIn, type RunnerComment } from './runner-comment.js';
 
-/** The worst that each can do. The changelog has the details. */
+/** The worst that each can do. */
 export const RUNNER_FAULTS: readonly (readonly [RunnerComment['client'], version: string, fault: string])[] =
   [
     ['kafkajs', '0.3.0', 'lose or duplicate records when a leader moves or sends overlap'],

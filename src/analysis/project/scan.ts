@@ -51,7 +51,7 @@ let lastStripped = { text: '', code: '' };
  * A text without most of its comments. Those that give a type stay. The lexer runs only if dropping one could
  * drop code.
  */
-export function withoutComments(text: string): string {
+export function withoutCommentLines(text: string): string {
   if (text === lastStripped.text) return lastStripped.code;
   let offsets: Set<number> | undefined;
   const code = text.replace(COMMENT, (comment: string, start: number) => {

@@ -8,7 +8,7 @@ import { instructionsOf } from '../ir/uses.js';
 import { readSource } from '../project/file-system.js';
 import { importersOf } from '../project/package-index.js';
 import { loadModule } from '../project/parse.js';
-import { withoutComments, mayCall } from '../project/scan.js';
+import { withoutCommentLines, mayCall } from '../project/scan.js';
 import { providersOfImport } from '../project/source-files.js';
 import { exposesTransaction, sharesTransaction } from './exposure.js';
 import { CALLABLE, DIRECT, Access, accessIn, type ModuleAccess } from './access.js';
@@ -49,7 +49,7 @@ const recipientsOf = perScope((scope) =>
       const code =
         called.length === 0 || reachesCandidate(other, scope.root)
           ? ''
-          : withoutComments(readSource(other) ?? '');
+          : withoutCommentLines(readSource(other) ?? '');
       const module = called.some((name) => mayCall(code, name)) ? loadModule(other, scope.parser) : undefined;
       const access = module && accessIfInjected(module, names, scope.root);
       if (!module || !access?.transacts) return [];
@@ -149,7 +149,7 @@ export function mayPassTransaction(other: string, subject: Subject, scope: Proje
   const transacts = runsTransaction(scope)(other);
   const mayReceivePublisher = (one: string): boolean =>
     !reachesCandidate(one, root) &&
-    injectableNames(scope)(other).some((name) => mayCall(withoutComments(readSource(one) ?? ''), name));
+    injectableNames(scope)(other).some((name) => mayCall(withoutCommentLines(readSource(one) ?? ''), name));
   return (
     (transacts && direct.includes(other)) ||
     direct.some(mayReceivePublisher) ||

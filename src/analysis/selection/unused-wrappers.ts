@@ -10,7 +10,7 @@ import { readSource } from '../project/file-system.js';
 import { packageFolderOf } from '../project/resolution/manifest.js';
 import { sourcesWithWrappers } from '../project/package-index.js';
 import { isOwnPath } from '../project/resolution/packages.js';
-import { mentions, withoutComments } from '../project/scan.js';
+import { mentions, withoutCommentLines } from '../project/scan.js';
 import { importedFiles, providersFor } from '../project/source-files.js';
 import { isDeclaration } from '../project/resolution/source-paths.js';
 import { transactingNamesIn } from '../project/installed/wrapper-outline.js';
@@ -38,7 +38,7 @@ const filesWithoutTransactions = perProject((folder, root): ReadonlySet<string> 
   const names = transactingNamesIn(files.filter(isWrapperCode));
   const own = files.filter((file) => isOwnPath(file, root));
   const mayTransact = (file: string): boolean => {
-    const code = withoutComments(readSource(file) ?? '');
+    const code = withoutCommentLines(readSource(file) ?? '');
     return !names || names.some((name) => mentions(code, name)) || mayExtendWrapper(file, root);
   };
   return new Set(own.some(mayTransact) ? [] : own);

@@ -6,7 +6,7 @@ import { analysisOf, explanationOf, skipReasonOf } from '../../analysis/index.js
 import type { Finding } from '../../analysis/result.js';
 import { relativePath } from '../../support/relative-path.js';
 import type { MapLimit, MapReport, UnresolvedCall } from '../map/handling-map.js';
-import { mapLimitOf } from '../map/limits.js';
+import { mapLimitOf } from '../map/map-limit.js';
 import { reportOf } from '../map/reports.js';
 import { unresolvedCalls } from '../map/unresolved-calls.js';
 import { realPathOf } from '../../analysis/project/file-system.js';

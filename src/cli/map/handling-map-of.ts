@@ -8,7 +8,7 @@ import { projectRootOf } from '../../analysis/project/resolution/project-root.js
 import { relativePath } from '../../support/relative-path.js';
 import type { HandlingMap, Place } from './handling-map.js';
 import { hasLostPath } from './layout.js';
-import { mapLimitOf } from './limits.js';
+import { mapLimitOf } from './map-limit.js';
 import { lineOf } from './places.js';
 import { reportOf } from './reports.js';
 import { findingsIn, tableOf } from './table.js';

@@ -23,7 +23,7 @@ import { childrenOf } from '../../support/syntax/walk.js';
 import { operationsIn } from '../calls.js';
 import type { FixContext, Source } from '../candidate.js';
 import { effectsOf, type Effect } from '../effects.js';
-import { isCalledOnlyByName, mentionsOf } from './callers.js';
+import { isCalledOnlyByName, mentionsOf } from './possible-callers.js';
 import { mayConsumeIterable } from './iteration.js';
 import { managesProducer } from './producers.js';
 

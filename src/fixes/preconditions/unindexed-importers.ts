@@ -10,7 +10,7 @@ import { codeFilesBelow } from '../../analysis/project/code-files.js';
 import { perEpoch } from '../../analysis/project/epoch.js';
 import { isFile, isInside, readSource } from '../../analysis/project/file-system.js';
 import { dependenciesIn, manifestIn, packageFolderOf } from '../../analysis/project/resolution/manifest.js';
-import { withoutComments } from '../../analysis/project/scan.js';
+import { withoutCommentLines } from '../../analysis/project/scan.js';
 import { importedFiles } from '../../analysis/project/source-files.js';
 
 const SOURCE_FILE = /(?<!\.d)\.(?:[cm]?[jt]sx?|vue|svelte|astro)$/;
@@ -42,7 +42,7 @@ const computedPathsIn = perEpoch((file): readonly string[] => {
   const pathsIn = (code: string): string[] =>
     FOLDER_IMPORT.test(code) ? [''] : Array.from(code.matchAll(COMPUTED_IMPORT), ([, path = '']) => path);
   const text = readSource(file, MAX_SCANNED_BYTES) ?? '';
-  return pathsIn(text).length > 0 ? pathsIn(withoutComments(text)) : [];
+  return pathsIn(text).length > 0 ? pathsIn(withoutCommentLines(text)) : [];
 });
 
 /** False if a computed path starts with another folder, as `'./locales/' + name` does, or is of JSON. */

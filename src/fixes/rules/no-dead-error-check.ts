@@ -17,7 +17,7 @@ import {
   UNRESOLVED,
   weakest,
 } from '../applicability.js';
-import { safetyForOtherFiles } from '../preconditions/callers.js';
+import { safetyForOtherFiles } from '../preconditions/possible-callers.js';
 import { limited, named, type Candidate, type FixContext } from '../candidate.js';
 import { inserted, replaced } from '../editing/change.js';
 import { withoutTest, type Removal } from '../editing/dead-branch.js';

@@ -5,7 +5,7 @@ import { contains } from '../../support/syntax/enclosing.js';
 import { NEEDS_REVIEW, OTHER_FILES_CALL, SAFE, type Applicability } from '../applicability.js';
 import type { FixContext } from '../candidate.js';
 import type { ToOld } from '../editing/change.js';
-import { hasOneClient } from '../preconditions/callers.js';
+import { hasOneClient } from '../preconditions/possible-callers.js';
 import { isErrorDiscarded } from '../preconditions/discarded-error.js';
 import { mayNeedSecondAbort, NEVER_REUSED, outcomesOf } from './recovery.js';
 

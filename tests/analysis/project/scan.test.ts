@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { withoutComments } from '../../../src/analysis/project/scan.js';
+import { withoutCommentLines } from '../../../src/analysis/project/scan.js';
 
 describe('the code of a text', () => {
   it.each([
@@ -11,13 +11,13 @@ describe('the code of a text', () => {
     ['a continued string', "const paths = '\\\n/** ';\nwanted();\n/** The end. */"],
     ['an empty comment', '/**/\nwanted();\n/** The end. */'],
   ])('keeps what follows %s', (_, text) => {
-    expect(withoutComments(text)).toContain('wanted()');
+    expect(withoutCommentLines(text)).toContain('wanted()');
   });
 
   it.each(['// unwanted', '/** Calls `unwanted`. */', '/*\n * `.unwanted` gives `${a}`.\n */'])(
     'lacks the comment %j after a template',
     (comment) => {
-      expect(withoutComments(`const a = \`b\`;\n${comment}\n`)).toBe('const a = `b`;\n\n');
+      expect(withoutCommentLines(`const a = \`b\`;\n${comment}\n`)).toBe('const a = `b`;\n\n');
     },
   );
 });

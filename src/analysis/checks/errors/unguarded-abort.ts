@@ -14,7 +14,7 @@ import { has, Status, type ErrorRecord, type Fault } from '../../domain/errors.j
 import { contains, isWithin, type Site } from '../../domain/sites.js';
 import { errorsIn } from '../../engine/error-flow.js';
 import { certainFaults, reportFault, type Check } from '../check.js';
-import { hasUnseenCallers, namedFunctionAround } from '../queries/callers.js';
+import { hasUnseenCallers, namedFunctionAround } from '../queries/unseen-callers.js';
 import { callFrom } from '../queries/places.js';
 
 /** Where an error ends up: a handler, an unknown call, or `caller` for the caller of the entry point. */

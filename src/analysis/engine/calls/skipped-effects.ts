@@ -5,7 +5,7 @@
  */
 import { oncePer } from '../../../support/memoize.js';
 import { contentsOf, isEmptyCollection, opened, withField, type HeapObject } from '../../domain/heap.js';
-import { capturedCells, isTracked, reachable } from '../../domain/reachability.js';
+import { capturedCells, isKeptInJoin, reachable } from '../../domain/reachability.js';
 import { contains } from '../../domain/sites.js';
 import type { State } from '../../domain/state.js';
 import { isFunction, type Closure, type Value } from '../../domain/values.js';
@@ -67,7 +67,7 @@ const isData = (m: Machine, state: State, value: Value | undefined): boolean =>
   value?.kind === 'constant' ||
   (value?.kind === 'object' &&
     state.get(value)?.kind !== 'deferred' &&
-    ![...reachable(m.values, state, [value], 'data')].some(isTracked));
+    ![...reachable(m.values, state, [value], 'data')].some(isKeptInJoin));
 
 /** Makes an object's fields unknown if their names pass `test` and they hold only untracked data. */
 export function forgetFields(
@@ -156,7 +156,7 @@ export function forgetWrites(m: Machine, state: State, callee: Value, given: rea
     } else if (
       resizes &&
       (object?.kind === 'list' || object?.kind === 'map') &&
-      !object.items.some(isTracked)
+      !object.items.some(isKeptInJoin)
     ) {
       fill(m, state, address, object);
     }

@@ -9,7 +9,7 @@ import { isActive } from '../../domain/sessions.js';
 import type { State } from '../../domain/state.js';
 import type { Closure, Value } from '../../domain/values.js';
 import type { IrFunction, IrModule } from '../../ir/instructions.js';
-import type { Handovers } from '../../selection/wiring.js';
+import type { Handovers } from '../../selection/wiring-candidates.js';
 import { scopeOf } from '../imports.js';
 import type { Entry, Invocation, Machine } from '../machine.js';
 import { publish } from '../shared-state.js';

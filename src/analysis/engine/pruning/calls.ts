@@ -46,33 +46,43 @@ const onlyComputes = oncePer(
 
 const escalatesIn = oncePer((m: Machine) => oncePer((fn: IrFunction) => mayEscalate(m, [fn])));
 
-/** Whether a call can count as an unknown call. */
-function canSkip(m: Machine, { fn }: Closure, call: Invocation, place: Place): boolean {
-  const { project, pruning } = m;
+const getsOnlyData = (m: Machine, call: Invocation): boolean =>
+  !receivesTrackedValue(m, call) && !passesDependency(m, call);
+
+/** `encode(order)` may build the records, which must have the same form in each attempt. */
+const mayBuildRecords = (m: Machine, fn: IrFunction, { code }: Invocation): boolean =>
+  !fn.isAsync && !code?.isDiscarded && !m.isMuted && !m.previous && !m.project.isRelevant(fn);
+
+/** A call is no recovery if paths without a failure make it too, and it cannot exit, throw or use a client. */
+function canSkipWhileBusy(m: Machine, fn: IrFunction, call: Invocation, place: Place): boolean {
   const { state } = call;
-  const getsOnlyData = (): boolean => !receivesTrackedValue(m, call) && !passesDependency(m, call);
-  if (place.isNeeded || isProtected(state, place)) return false;
-  // `encode(order)` may build the records, which must have the same form in each attempt.
-  const mayBuildRecords =
-    !fn.isAsync && !call.code?.isDiscarded && !m.isMuted && !m.previous && !project.isRelevant(fn);
-  if (mayBuildRecords && place.calls > 0 && place.steps < COSTLY_STEPS.entryPoint) return false;
-  if (!state.isBusy && pruning.costlyPlaces.has(fn.at) && !project.isRelevant(fn)) return getsOnlyData();
-  if (!pruning.hasReached(Stage.Costly)) return false;
-  if (state.isBusy || m.previous) {
-    // It is no recovery if the paths without a failure make it too, and it cannot exit, throw or use a
-    // client.
-    const isUnrelated = isSpent(place) && place.isRoutine && !project.isRelevant(fn) && !escalatesIn(m)(fn);
-    const isSettled =
-      pruning.hasReached(Stage.Severe) && needsNoRecovery(state) && !hasOpenTransaction(state);
-    return isUnrelated && (getsOnlyData() || (isSettled && !wrapsOperation(m, call)));
-  }
+  const isUnrelated = isSpent(place) && place.isRoutine && !m.project.isRelevant(fn) && !escalatesIn(m)(fn);
+  const isSettled =
+    m.pruning.hasReached(Stage.Severe) && needsNoRecovery(state) && !hasOpenTransaction(state);
+  return isUnrelated && (getsOnlyData(m, call) || (isSettled && !wrapsOperation(m, call)));
+}
+
+/** Without a transaction or an error, a call is skipped if it has spent its steps or adds nothing. */
+function canSkipWhileIdle(m: Machine, fn: IrFunction, call: Invocation, place: Place): boolean {
+  const { project } = m;
   // A loop around a transaction of this file is pruned between its iterations instead.
   const isLoopBody = call.isInLoop && fn.at.file === project.linted.file && project.mayTransact(fn);
   if (isSpent(place)) return !isLoopBody || place.calls > MAX_CALLS.unrecovered;
   if (m.wiring?.has(fn) || fn.instructionCount <= CHEAP_CALL / 2) return false;
   // A muted run looks for values, and not for transactions.
   const isUseless = project.isRelevant(fn) ? m.isMuted && project.isMereCaller(fn) : onlyComputes(fn);
-  return isUseless && getsOnlyData();
+  return isUseless && getsOnlyData(m, call);
+}
+
+/** Whether a call can count as an unknown call. */
+function canSkip(m: Machine, { fn }: Closure, call: Invocation, place: Place): boolean {
+  const { isBusy } = call.state;
+  const isAffordable = place.calls > 0 && place.steps < COSTLY_STEPS.entryPoint;
+  const isNeeded = place.isNeeded || (isAffordable && mayBuildRecords(m, fn, call));
+  if (isNeeded || isProtected(call.state, place)) return false;
+  if (!isBusy && m.pruning.costlyPlaces.has(fn.at) && !m.project.isRelevant(fn)) return getsOnlyData(m, call);
+  const canSkipHere = isBusy || m.previous ? canSkipWhileBusy : canSkipWhileIdle;
+  return m.pruning.hasReached(Stage.Costly) && canSkipHere(m, fn, call, place);
 }
 
 /** Whether a path with an error ends at a costly call, because others like it have made that call. */

@@ -7,7 +7,7 @@
  * the sides of the tests that may lead to a recovery.
  */
 import { has, Status } from '../../domain/errors.js';
-import { isTracked } from '../../domain/reachability.js';
+import { isKeptInJoin } from '../../domain/reachability.js';
 import type { Session } from '../../domain/sessions.js';
 import type { State } from '../../domain/state.js';
 import type { Value } from '../../domain/values.js';
@@ -27,7 +27,7 @@ function outlineOf(value: Value | undefined): string {
   if (value?.kind === 'promise') return `${value.isRejected} ${outlineOf(value.value)}`;
   if (value?.kind === 'closure') return `@${value.fn.at.start}`;
   if (value?.kind !== 'term') return value?.kind ?? '?';
-  return value.taint !== 0 ? 'error' : isTracked(value) ? `@${value.site?.at.start ?? ''}` : '?';
+  return value.taint !== 0 ? 'error' : isKeptInJoin(value) ? `@${value.site?.at.start ?? ''}` : '?';
 }
 
 /** The outlines of the locals that may decide where a path goes on: no texts, numbers or objects. */

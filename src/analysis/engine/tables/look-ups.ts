@@ -9,7 +9,7 @@ import { Flag, hasFlag, isErrorPath, nameIn, type Value } from '../../domain/val
 import { assume } from '../conditions.js';
 import { updateFaults } from '../error-flow.js';
 import { isComputed, isOversizedKey } from '../keys.js';
-import { noteOversizedTable } from '../limits.js';
+import { noteOversizedTable } from '../abandoned-paths.js';
 import type { Machine } from '../machine.js';
 import { equals, isMissing } from '../operators.js';
 import { asErrorClass } from '../calls/results.js';

@@ -6,7 +6,7 @@
  * error is tested against that value.
  */
 import { MAX_ROWS } from '../../coverage-limits.js';
-import { isTracked } from '../../domain/reachability.js';
+import { isKeptInJoin } from '../../domain/reachability.js';
 import type { Site } from '../../domain/sites.js';
 import type { State } from '../../domain/state.js';
 import type { Cursor, Value } from '../../domain/values.js';
@@ -89,7 +89,7 @@ export class TableLoops {
     return {
       isSearch,
       minFuel: outer?.minFuel ?? m.fuel - allowance,
-      mayBeCut: (outer !== undefined || rows > MAX_UNROLLED) && !list.items.some(isTracked),
+      mayBeCut: (outer !== undefined || rows > MAX_UNROLLED) && !list.items.some(isKeptInJoin),
     };
   }
 

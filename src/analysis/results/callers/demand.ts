@@ -3,11 +3,12 @@
  * The others are assumed to add no finding.
  */
 import { oncePer } from '../../../support/memoize.js';
+import { LIFECYCLE_METHODS, looksLikeClientCode } from '../../domain/name-guesses.js';
 import { contains } from '../../domain/sites.js';
 import type { IrFunction, IrModule } from '../../ir/instructions.js';
 import { instructionsOf } from '../../ir/uses.js';
 import { readSource } from '../../project/file-system.js';
-import { mayCall, withoutComments } from '../../project/scan.js';
+import { mayCall, withoutCommentLines } from '../../project/scan.js';
 import { namesClient } from '../../project/source-files.js';
 import { spellingOf } from '../../project/spelling.js';
 import { callRolesOfNames } from '../../selection/access.js';
@@ -31,11 +32,6 @@ export interface Demand {
   /** Whether to execute an entry point. Without this, all are executed. */
   readonly isNeeded?: (fn: IrFunction, isRegistered: boolean) => boolean;
 }
-
-/** Code that handles a consumer's records, or has a producer or its settings, has rules of its own. */
-const HAS_OWN_RULES =
-  /\b[eE]ach(?:Message|Batch)|\.(?:consumer?|producer)\(|@(?:Event|Message)Pattern|transactional[._]?[iI]d/;
-const LIFECYCLE_METHODS = ['producer', 'connect', 'initTransactions', 'disconnect', 'close'];
 
 /** Whether a module creates, configures, connects or closes a publisher that it imports. */
 function managesPublisher(layer: Layer): boolean {
@@ -74,7 +70,7 @@ function mayHaveOtherHazards(layer: Layer, code: string): boolean {
     (layer.uses.length === 0 && (layer.allObligations & OPEN_ENDED) !== 0) ||
     ((operates || hasBoundary) && (layer.allObligations & Obligation.TakePart) !== 0) ||
     (hasBoundary && !isDatabaseLike && layer.isUsedByPublisher()) ||
-    HAS_OWN_RULES.test(code) ||
+    looksLikeClientCode(code) ||
     (layer.uses.length > 0 && NAMES_KAFKA_ERROR.test(code)) ||
     managesPublisher(layer) ||
     isCalledByBase(layer, code)
@@ -93,7 +89,7 @@ const demandsOf = oncePer((publishers: Publishers) =>
     if (
       hazards.some(({ kind }) => kind === 'recovery') ||
       namesClient(imports, file, scope.root) ||
-      mayHaveOtherHazards(layer, withoutComments(text))
+      mayHaveOtherHazards(layer, withoutCommentLines(text))
     ) {
       return { layer, hazards };
     }
@@ -115,7 +111,7 @@ export function demandOf({ file, text, lower }: Subject, publishers: Publishers)
   const { settings, root } = publishers.scope;
   const isFiltered = CALLER_FILTER.isOn && !settings.types && settings.modules.length === 0;
   const isCaller =
-    isFiltered && !isCandidate(file, root) && !spellingOf(withoutComments(text)).identifiesClient;
+    isFiltered && !isCandidate(file, root) && !spellingOf(withoutCommentLines(text)).identifiesClient;
   const module = isCaller ? lower() : undefined;
   return module && demandsOf(publishers)(module, text);
 }

@@ -18,7 +18,7 @@ import { reachableFrom } from '../../../support/work-list.js';
 import { runWithContracts } from '../runs/contracts.js';
 import { DOUBT_REASONS } from './doubt-reasons.js';
 import { errorIdOf, nodeOf, type Nodes } from '../findings/findings.js';
-import { limitsOf } from '../limits.js';
+import { limitsOf } from '../reached-limits.js';
 import { locationKey } from '../line-key.js';
 import { isSameMistake, supersedes } from '../findings/precedence.js';
 import type { Analysis, Finding, ReachedLimit } from '../../result.js';

@@ -25,7 +25,7 @@ import { demandOf } from '../callers/demand.js';
 import { Publishers } from '../callers/publishers.js';
 import { obligationsIn, type Obligations } from '../callers/obligations.js';
 import { runChecks, type Environment, type Run } from './run-checks.js';
-import { routerTestIn, wiringOf } from './wiring.js';
+import { routerTestIn, wiringOf } from './wiring-runs.js';
 
 /** A mistake in the settings of a producer, without the sites of the run that has found it. */
 export type SettingMistake = KindAndDetail<'invalid-producer'> &

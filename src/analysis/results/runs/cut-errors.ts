@@ -6,7 +6,7 @@ import type { CheckContext } from '../../checks/check.js';
 import { userSite } from '../../checks/queries/places.js';
 import { has, Status, type ErrorRecord } from '../../domain/errors.js';
 import type { Site } from '../../domain/sites.js';
-import { addLimit } from '../../engine/limits.js';
+import { addLimit } from '../../engine/abandoned-paths.js';
 import type { IrFunction, Location } from '../../ir/instructions.js';
 import type { Observer } from '../../kafka/events.js';
 

@@ -5,7 +5,7 @@
  */
 import { dirname } from 'node:path';
 import { packageFolderOf } from '../../../analysis/project/resolution/manifest.js';
-import { withoutComments } from '../../../analysis/project/scan.js';
+import { withoutCommentLines } from '../../../analysis/project/scan.js';
 import type { Begin } from '../../../analysis/result.js';
 import { locationKey } from '../../../analysis/results/line-key.js';
 import { AST_NODE_TYPES as T } from '../../../support/syntax/estree.js';
@@ -21,7 +21,7 @@ const TRANSACTIONAL_ID = /transactional\W?id/i;
 const packageOf = ({ file, root }: Place): string => packageFolderOf(dirname(file), root);
 
 const setsId = ({ source: { text } }: Place): boolean =>
-  TRANSACTIONAL_ID.test(text) && TRANSACTIONAL_ID.test(withoutComments(text));
+  TRANSACTIONAL_ID.test(text) && TRANSACTIONAL_ID.test(withoutCommentLines(text));
 
 function beginNotes({ name, file, source }: Place, followed: ReadonlySet<string>): Note[] {
   const parsed = /\b(?:t|beginT)ransaction\b/.test(source.text) ? parseSourceFile(source) : undefined;

@@ -15,7 +15,7 @@ import {
 import { installedFolderOf, isOwnPath } from '../../../analysis/project/resolution/packages.js';
 import { declaredRange } from '../../../analysis/project/resolution/project-root.js';
 import { resolveSpecifier, type Target } from '../../../analysis/project/resolution/resolver.js';
-import { mayCall, mentions, withoutComments } from '../../../analysis/project/scan.js';
+import { mayCall, mentions, withoutCommentLines } from '../../../analysis/project/scan.js';
 import type { Begin } from '../../../analysis/result.js';
 import { isClientPackage } from '../../../clients/packages.js';
 import { SETTINGS_KEY, settingsOf } from '../../../settings.js';
@@ -91,7 +91,7 @@ function seemsToName(
     return false;
   }
   if (spellsPath && afterAlias !== undefined && isMissing(target)) return true;
-  const code = withoutComments(place.source.text);
+  const code = withoutCommentLines(place.source.text);
   return functions.some((name) => mayCall(code, name));
 }
 

@@ -12,7 +12,7 @@ import type { Location } from '../../../ir/instructions.js';
 import type { Observer } from '../../../kafka/events.js';
 import { contentsOf, type HeapObject } from '../../../domain/heap.js';
 import { looksLikeFixedField } from '../../../domain/name-guesses.js';
-import { digest, isTracked } from '../../../domain/reachability.js';
+import { digest, isClientOrFunction } from '../../../domain/reachability.js';
 import type { Heap, State } from '../../../domain/state.js';
 import { Flag, hasFlag, isNullish, nameIn, ownersOf, untyped, type Value } from '../../../domain/values.js';
 import { recomputationsOf } from '../../../engine/calls/repeated-computations.js';
@@ -27,8 +27,6 @@ export const wholeObjectsIn = (m: Machine, values: Iterable<Value>): Set<Value> 
     // What was serialised only before the failure stays as it was.
     return recomputationsOf(m).get(part) === false ? [] : [...part.args, ...operandsOf(m, part)];
   });
-
-const isClientOrFunction = (value: Value | undefined): boolean => value?.taint === 0 && isTracked(value);
 
 /** `(job.attempts ?? 0) + 1` counts, as `job.attempts++` does. */
 const isCount = (value: Value): boolean =>

@@ -1,7 +1,7 @@
 /* Compares the arguments, captured values and receivers of two calls, each in the heap of its time. */
 import type { ErrorRecord } from '../../../domain/errors.js';
 import { contentsOf, type HeapObject } from '../../../domain/heap.js';
-import { capturedCells, isTracked } from '../../../domain/reachability.js';
+import { capturedCells, isClientOrFunction } from '../../../domain/reachability.js';
 import {
   Flag,
   hasFlag,
@@ -85,9 +85,8 @@ class Comparison implements Inputs {
       return this.areSameLists([a.target, a.receiver, ...a.args], [b.target, b.receiver, ...b.args]);
     }
     // Another producer does not change the input, but a value that is derived from an error does.
-    if ([a, b].some((value) => value.kind === 'term' && isTracked(value))) {
-      return a.taint === 0 && b.taint === 0;
-    }
+    if (a.taint !== 0 || b.taint !== 0) return false;
+    if ([a, b].some((value) => value.kind === 'term' && isClientOrFunction(value))) return true;
     if (b.kind !== 'term') return a === b;
     const isTimestamp = hasFlag(b, Flag.Volatile) && b.roots.length === 0;
     if (a.kind === 'term' && this.#areComputedAlike(a, b) && (isTimestamp || !isAged(b, this.error))) {

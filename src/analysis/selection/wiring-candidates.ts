@@ -7,7 +7,7 @@ import type { IrModule } from '../ir/instructions.js';
 import { readSource } from '../project/file-system.js';
 import { importersOf } from '../project/package-index.js';
 import { loadModule } from '../project/parse.js';
-import { withoutComments, mayCall, mentions } from '../project/scan.js';
+import { withoutCommentLines, mayCall, mentions } from '../project/scan.js';
 import { providersOfImport } from '../project/source-files.js';
 import { spellingOf } from '../project/spelling.js';
 import { Access, DIRECT } from './access.js';
@@ -73,7 +73,7 @@ function possibleCallersOf(
     ),
   );
   const namesFunction = (importer: string): boolean => {
-    const code = withoutComments(readSource(importer) ?? '');
+    const code = withoutCommentLines(readSource(importer) ?? '');
     return names().some((name) => code.includes(`${name}(`) && mayCall(code, name));
   };
   return withImporters([file, ...decorators], (imported) =>
@@ -88,7 +88,7 @@ function possibleCallersOf(
 export const wiringCandidatesOf = oncePer((subject: Subject, scope: ProjectScope): string[] => {
   const { file, text, lower } = subject;
   const { root } = scope;
-  const code = withoutComments(text);
+  const code = withoutCommentLines(text);
   const { imports, providers, importers, decorators } = surroundingsOf(file, text, root);
   const { hasBoundary, operates, isKafkaLike, isDatabaseLike } = spellingOf(code);
   const usesAs = (kind: 'used' | 'members' | 'called', name: string): boolean => {
@@ -140,7 +140,7 @@ export function selectWiring(
 ): string[] {
   const { file, text } = subject;
   const { root } = scope;
-  const code = withoutComments(text);
+  const code = withoutCommentLines(text);
   const { decorators } = surroundingsOf(file, text, root);
   const seen = new Set<string>();
   return wiringCandidatesOf(subject, scope).filter((other) => {
