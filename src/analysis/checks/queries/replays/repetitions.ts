@@ -97,7 +97,7 @@ export class Repetitions {
       ? { error, excuse: () => undefined }
       : fault.call && commit && this.#repeatedCall(event, error, fault, commit);
     if (!found || isFetchedAgain(event, error)) return undefined;
-    if (commit && this.#wasMutatedSince(event, fault, commit)) return undefined;
+    if (commit && this.#wasMutatedSince(event, error, fault, commit)) return undefined;
     const test = this.#tests.before(event, fault, hasSameRecords, ({ at }) => this.#routine.has(at));
     return {
       error: found.error,
@@ -109,7 +109,12 @@ export class Repetitions {
   }
 
   /** Whether the records have changed since a commit, in a way that their symbolic values do not show. */
-  #wasMutatedSince(event: OperationEvent, fault: Fault, { heap, begin }: Commit): boolean {
+  #wasMutatedSince(
+    event: OperationEvent,
+    error: ErrorRecord,
+    fault: Fault,
+    { heap, begin }: Commit,
+  ): boolean {
     const { m, state, payload = m.values.undefined } = event;
     // A path on which the publisher takes `JSON.stringify(job)` for null has it only in the call's arguments.
     const serialised = stackOf(event.invocation.frame)
@@ -118,10 +123,12 @@ export class Repetitions {
       .filter((part) => nameIn(part, 'built-in') === 'JSON.stringify');
     const sent = wholeObjectsIn(m, [payload, ...serialised]);
     const [before, now] = [[...(this.#strings.get(begin) ?? [])], stringsSentBy(event)];
+    // Between the attempts of a retry loop, a call such as `row.save()` is taken for bookkeeping.
+    const fields = error.loop || has(error, Status.Counted) ? [] : valuesReadSince(event, heap);
     return (
       hasChanged(state, heap, sent) ||
       this.#changes.areLikely(fault, sent) ||
-      valuesReadSince(event, heap).some((value) => this.#changes.mayBeAssigned(fault, value)) ||
+      fields.some((value) => this.#changes.mayBeAssigned(fault, value)) ||
       // `headers: { type: 'cancelled' }` has replaced `{ type: 'held' }`. An added header changes nothing.
       (before.some((text) => !now.includes(text)) && now.some((text) => !before.includes(text)))
     );
