@@ -44,6 +44,7 @@ it.each([
 });
 
 it.each([
+  'ctx.output$.error(error);',
   'ctx.subscriber.error(error);',
   "ctx.program.error('failed');",
   "ctx.sub.error('failed');",

@@ -119,3 +119,10 @@ export async function settle(producer: Producer, record) {
     'Remove the check and the code that only it guards. If you need the retry or the result that it selects, correct the check instead.',
   );
 });
+
+// Only assignments are considered, but the type of `[]` also depends on the calls of `push()`.
+it('has a known unsafe fix that leaves an array without a type', async () => {
+  const code = program('const seen = []', resend('seen.push(error);'), 'seen');
+
+  expect([code, (await fixesOf(code)).applied].map(compiles)).toEqual([true, false]);
+});

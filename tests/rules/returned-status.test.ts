@@ -7,7 +7,7 @@ const LISTING = 'if (e instanceof ProducerFencedException) throw e; return false
 
 it('says that the status leaves the producer broken', () => {
   expect(messagesOf(javaTransaction(LISTING), 'program.js').map(({ message }) => message)).toEqual([
-    'This handler treats only listed errors as fatal, so an unknown error from `send()` (line 4) returns a status and keeps the broken producer. After an unknown error, recreate the producer and rethrow, or exit with a failure (either way, a retry may send a committed record again).',
+    'This handler treats only listed errors as fatal, so an unknown error from `send()` (line 4) returns a status and keeps the broken producer. Recreate the producer and rethrow, or exit with a failure (either way, a retry may send a committed record again).',
   ]);
 });
 
@@ -41,6 +41,8 @@ it('accepts a status on which the only caller exits', () => {
 
 it.each([
   ['process.exit(1)', []],
+  ['process.exitCode = 1', []],
+  ["throw new Error('failed')", []],
   ["console.warn('failed')", [SWALLOWED]],
 ])('considers an importer that answers the status with `%s`', (answer, rules) => {
   const project = new TestProject({

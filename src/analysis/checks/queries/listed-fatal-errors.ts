@@ -9,7 +9,7 @@ import { lazy } from '../../../support/memoize.js';
 import { appendTo } from '../../../support/multimap.js';
 import { categoryDoc, categoryOf, isRowId, SKIPPED_RECOVERY } from '../../../taxonomy/index.js';
 import type { Fault } from '../../domain/errors.js';
-import { looksLikeRecovery } from '../../domain/name-guesses.js';
+import { looksLikeEscalatingCode } from '../../domain/name-guesses.js';
 import { errorNamedIn } from '../../domain/named-tests.js';
 import { isWithin, type Site } from '../../domain/sites.js';
 import type { Fact, State } from '../../domain/state.js';
@@ -33,14 +33,7 @@ export class ListedFatalErrors {
   constructor(private readonly m: Machine) {}
 
   /** Another file may act on the status, as in `if (!(await publish(record))) process.exit(1)`. */
-  readonly #mayImporterRecover = lazy(() =>
-    this.m.project
-      .namesCalledByImporters()
-      .some(
-        (name) =>
-          looksLikeRecovery(name) || /^(?:close|disconnect|reconnect|reset|renew)$|producer$/i.test(name),
-      ),
-  );
+  readonly #mayImporterRecover = lazy(() => this.m.project.textsOfImporters().some(looksLikeEscalatingCode));
 
   /** Records a throw, a close or an exit. */
   noteEscalation(state: State, site: Site): void {
