@@ -123,6 +123,10 @@ it.each([
 
 it.each([
   ['takes the next page', untilOffsetsAreSent("await tx.send({ topic: 'a', messages: cursor.next() });")],
+  [
+    "takes from a package's queue",
+    `const queue = new Envelope(); ${untilOffsetsAreSent("await tx.send({ topic: 'a', messages: queue.remove(0, 9) });")}`,
+  ],
   ['fetches again', untilOffsetsAreSent("await tx.send({ topic: 'a', messages: await chunk() });")],
   [
     'also repeats after a success',
@@ -130,4 +134,11 @@ it.each([
   ],
 ])('sees no resend after failed offsets in a loop that %s', (_name, work) => {
   expect(mainRulesIn(program(work))).not.toContain(RESEND);
+});
+
+// An assignment to the length of an unknown list is not modelled.
+it('has a known false report for a list that is emptied before the offsets are retried', () => {
+  const sends = `for (const record of messages) await tx.send(${TIMED}); messages.length = 0;`;
+
+  expect(mainRulesIn(program(untilOffsetsAreSent(sends)))).toContain(RESEND);
 });

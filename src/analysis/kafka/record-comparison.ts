@@ -95,9 +95,11 @@ function isPartResent({ payload, site }: OperationEvent, fault: Fault): boolean 
 const hasMovedOn = (error: ErrorRecord): boolean =>
   hasAdvanced(error) || error.aged.some(({ op }) => op === 'removed' || op === 'taken');
 
-/** Whether a value is returned at once by a package, as `DateTime.utc().toISO()` is. */
+/** True for `DateTime.utc().toISO()`, but not for the method of an instance, which may be a queue. */
 const isLibraryResult = (root: Term): boolean =>
-  root.op === 'call' && ownersOf(root).some((owner) => libraryNameOf(owner) !== undefined);
+  root.op === 'call' &&
+  ownersOf(root).every((owner) => owner.kind !== 'term' || owner.op !== 'new') &&
+  ownersOf(root).some((owner) => libraryNameOf(owner) !== undefined);
 
 /** Whether a send repeats one of a failed transaction, except for what it has asked a package again. */
 const isRestamped = (payload: Term, error: ErrorRecord, { payloads }: Fault): boolean =>
