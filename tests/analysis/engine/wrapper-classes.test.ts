@@ -11,7 +11,7 @@ const INJECTED = 'constructor(private wrapper: Wrapper) {}';
 const reportsWith = (members: string, source: string, others = {}): string[] =>
   new TestProject({
     ...others,
-    'wrapper.ts': `export class Wrapper { ${members} }`,
+    'wrapper.ts': `import pRetry from 'p-retry'; export class Wrapper { ${members} }`,
     'orders.ts': `${KAFKAJS} import { Wrapper } from './wrapper';
       export class Orders {
         ${source}
@@ -33,6 +33,36 @@ it.each([
     [RESEND],
   ],
   ['retries once', 'run(task) { return task().catch(() => task()); }', [RESEND]],
+  [
+    'retries through another method',
+    'run(task) { return this.go(task, 2); } async go(work, left) { try { return await work(); } catch (e) { if (!left) throw e; } return this.go(work, left - 1); }',
+    [RESEND],
+  ],
+  [
+    'retries in an inner function',
+    'run(task) { let left = 2; const go = () => task().catch((e) => { if (!left--) throw e; return go(); }); return go(); }',
+    [RESEND],
+  ],
+  ['uses a retry library', 'run(task) { return pRetry(task, { retries: 2 }); }', [RESEND]],
+  [
+    'passes its callback on, and has an optional fallback',
+    `constructor(private options = {}) {}
+    timed(task) { return task(); }
+    async run(task) { try { return await this.timed(task); } catch (e) { if (this.options.fallback) return this.options.fallback(); throw e; } }`,
+    [],
+  ],
+  [
+    'drains a queue by recursion',
+    `waiting = []; isBusy = false;
+    run(task) { return new Promise((resolve, reject) => { this.waiting.push({ task, resolve, reject }); this.next(); }); }
+    async next() {
+      const job = !this.isBusy && this.waiting.shift();
+      if (!job) return;
+      this.isBusy = true;
+      try { job.resolve(await job.task()); } catch (e) { job.reject(e); } finally { this.isBusy = false; this.next(); }
+    }`,
+    [],
+  ],
   [
     'has an optional fallback',
     `constructor(private options = {}) {}

@@ -1,0 +1,34 @@
+/*
+ * Tells a method that may retry its callback from a queue or a circuit breaker. Those stay unknown code,
+ * because the options of their instance, such as a `fallback`, may be unknown.
+ */
+import { looksLikeRetrying } from '../../domain/name-guesses.js';
+import { contains } from '../../domain/sites.js';
+import { isFunction, type Value } from '../../domain/values.js';
+import type { IrFunction, Location } from '../../ir/instructions.js';
+import { calleeNameOf, instructionsOf } from '../../ir/uses.js';
+import type { Invocation, Machine } from '../machine.js';
+import { mayReach } from './reached-code.js';
+
+const handlersIn = (functions: readonly IrFunction[]): Location[] =>
+  [
+    ...instructionsOf(functions, 'catch').filter(({ isFinally }) => !isFinally),
+    ...instructionsOf(functions, 'call').flatMap((call) => (calleeNameOf(call) === 'catch' ? call.args : [])),
+  ].map(({ at }) => at);
+
+/** A queue's `next()` calls itself too, but has neither a parameter nor a closure to hold the same task. */
+const mayRecurseWithTask = ({ name = '', names, parameters, depth }: IrFunction): boolean =>
+  names.has(name) && (parameters.length > 0 || depth > 1);
+
+/** Whether a method leads to a loop, recursion or a retry helper, or uses its callback in an error handler. */
+export function mayRetry(m: Machine, method: Value | undefined, { args }: Invocation): boolean {
+  if (method?.kind !== 'closure') return true;
+  const callbacks = args.flatMap((arg, index) => (isFunction(arg) ? [method.fn.parameterNames[index]] : []));
+  return mayReach(m, [method.fn], ({ code, fn }, reached) => {
+    if (code.op === 'read' && callbacks.includes(code.variable.name)) {
+      return handlersIn([...reached]).some((handler) => contains(handler, code.at));
+    }
+    const hasLoop = fn.blocks.some(({ isInLoop }) => isInLoop);
+    return code.op === 'call' && (hasLoop || mayRecurseWithTask(fn) || code.path.some(looksLikeRetrying));
+  });
+}
