@@ -207,8 +207,8 @@ function continuesAfterSuccess(m: Machine, loop: Site): boolean {
 }
 
 /**
- * Like {@link isPeriodicSend}, for a repeated call whose records cannot be compared. It is enough that a success
- * leads to the call too.
+ * Like {@link isPeriodicSend}, for a repeated call whose records cannot be compared. It is enough that a
+ * success leads to the call too.
  *
  * @param sendsElements - The call goes through a list, which a second call starts from the beginning.
  */

@@ -20,7 +20,7 @@ const handlersIn = (functions: readonly IrFunction[]): Location[] =>
 const mayRecurseWithTask = ({ name = '', names, parameters, depth }: IrFunction): boolean =>
   names.has(name) && (parameters.length > 0 || depth > 1);
 
-/** Whether a method leads to a loop, recursion or a retry helper, or uses its callback in an error handler. */
+/** Whether a method leads to a loop, recursion or a retry helper, or uses its callback in a `catch`. */
 export function mayRetry(m: Machine, method: Value | undefined, { args }: Invocation): boolean {
   if (method?.kind !== 'closure') return true;
   const callbacks = args.flatMap((arg, index) => (isFunction(arg) ? [method.fn.parameterNames[index]] : []));

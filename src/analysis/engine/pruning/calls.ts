@@ -53,7 +53,7 @@ const getsOnlyData = (m: Machine, call: Invocation): boolean =>
 const mayBuildRecords = (m: Machine, fn: IrFunction, { code }: Invocation): boolean =>
   !fn.isAsync && !code?.isDiscarded && !m.isMuted && !m.previous && !m.project.isRelevant(fn);
 
-/** A call is no recovery if paths without a failure make it too, and it cannot exit, throw or use a client. */
+/** A call is no recovery if successful paths make it too, and it cannot exit, throw or use a client. */
 function canSkipWhileBusy(m: Machine, fn: IrFunction, call: Invocation, place: Place): boolean {
   const { state } = call;
   const isUnrelated = isSpent(place) && place.isRoutine && !m.project.isRelevant(fn) && !escalatesIn(m)(fn);
