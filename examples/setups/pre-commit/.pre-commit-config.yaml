@@ -1,6 +1,6 @@
 repos:
   - repo: REPOSITORY_URL
-    rev: b62a58ed74e6836a3fdc3591797b4badc0fd2933
+    rev: e4c3e070ce1b9be5f3da1d65fe674b5d38ea2d66
     hooks:
       - id: kafka-transactions
         args: [--fix]
