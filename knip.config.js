@@ -29,6 +29,7 @@ export default {
     'tests/programs/**',
     'tests/fixtures/*services/**',
     'tests/fixtures/projects/**',
+    'tests/fixtures/scratch/**',
     'examples/setups/**',
     'examples/ci/**',
   ],
