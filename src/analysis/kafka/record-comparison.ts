@@ -101,7 +101,7 @@ const isLibraryResult = (root: Term): boolean =>
   ownersOf(root).every((owner) => owner.kind !== 'term' || owner.op !== 'new') &&
   ownersOf(root).some((owner) => libraryNameOf(owner) !== undefined);
 
-/** Whether a send repeats one of a failed transaction, except for what it has asked a package again. */
+/** Whether a send differs from an earlier one only in a package's result, such as a new timestamp. */
 const isRestamped = (payload: Term, error: ErrorRecord, { payloads }: Fault): boolean =>
   payloads.includes(payload) &&
   !hasMovedOn(error) &&

@@ -11,7 +11,7 @@ const INJECTED = 'constructor(private wrapper: Wrapper) {}';
 const reportsWith = (members: string, source: string, others = {}): string[] =>
   new TestProject({
     ...others,
-    'wrapper.ts': `import pRetry from 'p-retry'; export class Wrapper { ${members} }`,
+    'wrapper.ts': `import pRetry from 'p-retry'; import persist from 'async-retry'; export class Wrapper { ${members} }`,
     'orders.ts': `${KAFKAJS} import { Wrapper } from './wrapper';
       export class Orders {
         ${source}
@@ -42,6 +42,18 @@ it.each([
     'retries in an inner function',
     'run(task) { let left = 2; const go = () => task().catch((e) => { if (!left--) throw e; return go(); }); return go(); }',
     [RESEND],
+  ],
+  [
+    'imports a retry library under another name',
+    'run(task) { return persist(task, { retries: 2 }); }',
+    [RESEND],
+  ],
+  [
+    'only has a method that is named like a retry',
+    `constructor(private options = {}) {}
+    attempt(task) { return task(); }
+    async run(task) { try { return await this.attempt(task); } catch (e) { if (this.options.fallback) return this.options.fallback(); throw e; } }`,
+    [],
   ],
   ['uses a retry library', 'run(task) { return pRetry(task, { retries: 2 }); }', [RESEND]],
   [

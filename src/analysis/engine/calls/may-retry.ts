@@ -5,10 +5,10 @@
 import { looksLikeRetrying } from '../../domain/name-guesses.js';
 import { contains } from '../../domain/sites.js';
 import { isFunction, type Value } from '../../domain/values.js';
-import type { IrFunction, Location } from '../../ir/instructions.js';
+import type { Call, IrFunction, IrModule, Location } from '../../ir/instructions.js';
 import { calleeNameOf, instructionsOf } from '../../ir/uses.js';
 import type { Invocation, Machine } from '../machine.js';
-import { mayReach } from './reached-code.js';
+import { functionsNamed, mayReach } from './reached-code.js';
 
 const handlersIn = (functions: readonly IrFunction[]): Location[] =>
   [
@@ -20,15 +20,20 @@ const handlersIn = (functions: readonly IrFunction[]): Location[] =>
 const mayRecurseWithTask = ({ name = '', names, parameters, depth }: IrFunction): boolean =>
   names.has(name) && (parameters.length > 0 || depth > 1);
 
+/** A callee that cannot be read is judged by its name, and by that of its package. */
+const callsRetryLibrary = (m: Machine, call: Call, { imports }: IrModule): boolean =>
+  [...call.path, imports.get(call.path[0] ?? '')?.specifier ?? ''].some(looksLikeRetrying) &&
+  functionsNamed(m, call).length === 0;
+
 /** Whether a method leads to a loop, recursion or a retry helper, or uses its callback in a `catch`. */
 export function mayRetry(m: Machine, method: Value | undefined, { args }: Invocation): boolean {
   if (method?.kind !== 'closure') return true;
   const callbacks = args.flatMap((arg, index) => (isFunction(arg) ? [method.fn.parameterNames[index]] : []));
-  return mayReach(m, [method.fn], ({ code, fn }, reached) => {
+  return mayReach(m, [method.fn], ({ code, fn, module }, reached) => {
     if (code.op === 'read' && callbacks.includes(code.variable.name)) {
       return handlersIn([...reached]).some((handler) => contains(handler, code.at));
     }
     const hasLoop = fn.blocks.some(({ isInLoop }) => isInLoop);
-    return code.op === 'call' && (hasLoop || mayRecurseWithTask(fn) || code.path.some(looksLikeRetrying));
+    return code.op === 'call' && (hasLoop || mayRecurseWithTask(fn) || callsRetryLibrary(m, code, module));
   });
 }
