@@ -1,6 +1,6 @@
 repos:
   - repo: REPOSITORY_URL
-    rev: e4c3e070ce1b9be5f3da1d65fe674b5d38ea2d66
+    rev: 9411a07aa43e6684ad84b0e9e7619f0e337a5d3a
     hooks:
       - id: kafka-transactions
         args: [--fix]
