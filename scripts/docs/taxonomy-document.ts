@@ -2,7 +2,17 @@ import { format } from 'prettier';
 import { LIBRDKAFKA_CODES } from '../../src/clients/codes/librdkafka.js';
 import { profiles, spellingsOf } from '../../src/clients/index.js';
 import { CATEGORY_OVERRIDES, type CategoryOverride } from '../../src/clients/overrides.js';
-import { CATEGORIES, categoryDoc, knownIssues, rows, type Row } from '../../src/taxonomy/index.js';
+import {
+  CATEGORIES,
+  categoryDoc,
+  isAccepted,
+  knownIssues,
+  OPERATIONS,
+  rows,
+  stateAfter,
+  type Operation,
+  type Row,
+} from '../../src/taxonomy/index.js';
 
 /** A Markdown table of a head and rows of cells. */
 function table(head: readonly string[], body: readonly (readonly string[])[]): string {
@@ -75,6 +85,17 @@ function overrideCells({ clients, rows: ids, field, category, reason }: Category
   ];
 }
 
+/** One line for each state in which an operation's failure can leave its transaction. */
+function stateLines(failed: Operation): string[][] {
+  const survivable = CATEGORIES.filter((category) => stateAfter(failed, category) !== 'defunct');
+  return [...new Set(survivable.map((category) => stateAfter(failed, category)))].map((state) => [
+    failed,
+    list(survivable.filter((category) => stateAfter(failed, category) === state)),
+    state,
+    list(OPERATIONS.filter((next) => isAccepted(state, next, failed))),
+  ]);
+}
+
 const formatted = (text: string): Promise<string> =>
   format(text, { parser: 'markdown', singleQuote: true, printWidth: 110 });
 
@@ -111,6 +132,15 @@ ${table(
 An error that is not listed is application-recoverable.
 
 The README says [what to do](../../README.md#what-to-do-after-an-error) for each category. The last column is what KIP-1050 specifies; [kafkajs and Platformatic differ](../getting-started.md#what-to-do-after-an-error).
+
+## Transaction states
+
+After any other error the producer is unusable, and must be closed. So is a kafkajs producer after every failed commit or abort.
+
+${table(
+  ['Failed call', 'Categories', 'State', 'Accepted calls'],
+  (['send', 'sendOffsets', 'commit', 'abort'] as const).flatMap(stateLines),
+)}
 
 ## The exceptions of KIP-1050
 

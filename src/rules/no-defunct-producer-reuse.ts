@@ -9,6 +9,7 @@ const MESSAGE_IDS = {
   'next-call': 'nextCall',
   'failed-abort': 'failedAbort',
   'pending-commit': 'pendingCommit',
+  'pending-abort': 'pendingAbort',
   factory: 'factory',
   closed: 'closed',
   reconnected: 'reconnected',
@@ -57,6 +58,11 @@ export const noDefunctProducerReuse = createRule({
         'commit',
         'Commit again {{ifResumable}}, with a limit. If that fails, {{recover}}, and {{leaveRecords}}.',
       ),
+    },
+    pendingAbort: {
+      problem:
+        'If {{call}} times out, that abort stays pending, and the producer refuses the transaction of every later call.',
+      help: 'Abort again {{ifResumable}}, with a limit. If that fails, {{recover}}.',
     },
     closed: {
       problem:

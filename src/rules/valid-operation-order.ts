@@ -1,7 +1,7 @@
 import type { Finding } from '../analysis/result.js';
-import { breaksOnFailedSend } from '../clients/possible-clients.js';
+import { breaksOnFailedEnd, breaksOnFailedSend } from '../clients/possible-clients.js';
 import { createRule } from './create-rule.js';
-import { ifResumable, restartAdvice, wordsOf } from './messages/wording.js';
+import { ifResumable, isRefusal, restartAdvice, wordsOf } from './messages/wording.js';
 import { advice, askingFor, NEW_PRODUCER, type Advice } from './messages/remedies.js';
 
 const MESSAGE_IDS = {
@@ -12,13 +12,15 @@ const MESSAGE_IDS = {
   'no-transaction': 'noTransaction',
   'after-abort': 'afterAbort',
   'pending-commit': 'pendingCommit',
+  'pending-abort': 'pendingAbort',
   ended: 'ended',
   'ended-before': 'endedBefore',
 } as const;
 
 function adviceAfterAbort(finding: Finding): Advice {
   if (finding.isInConsumer) return restartAdvice(finding);
-  if (finding.failure === 'commit') {
+  const isRefused = !breaksOnFailedEnd(finding.client) && isRefusal({ ...finding, operation: 'commit' });
+  if (finding.failure === 'commit' && !isRefused) {
     return `Rethrow the error after the abort. The commit may have succeeded, so ${wordsOf(finding).leaveRecords}.`;
   }
   const producer = breaksOnFailedSend(finding.client) ? advice` with ${NEW_PRODUCER}` : '';
@@ -72,6 +74,11 @@ export const validOperationOrder = createRule({
         'commit',
         'Commit again {{ifResumable}}, with a limit. If that fails, {{recover}}, and {{leaveRecords}}.',
       ),
+    },
+    pendingAbort: {
+      problem:
+        '{{method}} is refused after the abort {{at}} has timed out, because that abort is still pending.',
+      help: 'Abort again {{ifResumable}}, with a limit. If that fails, {{recover}}.',
     },
     ended: {
       problem: '{{method}} is called on a transaction that ended {{at}}.',

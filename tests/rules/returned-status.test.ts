@@ -1,4 +1,4 @@
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { javaTransaction, mainRulesIn, SWALLOWED } from '../analysis/main-rules.js';
 import { TestProject } from '../analysis/project/project.js';
 import { messagesOf } from '../harness/lint.js';
@@ -51,4 +51,65 @@ it.each([
   });
 
   expect(project.lint('bus.js')).toEqual(rules);
+});
+
+describe('one status for all errors', () => {
+  const PUBLISH = `export async function publish(record) {
+  await producer.beginTransaction();
+  try {
+    await producer.send(record);
+  } catch (e) {
+    await producer.abortTransaction().catch(console.error);
+    return false;
+  }
+  await producer.commitTransaction();
+  return true;
+}`;
+  const rulesIn = (files: Record<string, string>): string[] => new TestProject(files).lint('bus.js');
+
+  it('is reported if no caller is possible', () => {
+    const messages = new TestProject({ 'bus.js': PUBLISH }).messages('bus.js');
+
+    expect(messages.map(({ message }) => message)).toEqual([
+      'This handler returns the same status for every error, so an unknown error from `send()` (line 4) leaves a broken producer that no caller replaces. After an unknown error, recreate the producer and rethrow, or exit with a failure (either way, a retry may send a committed record again).',
+    ]);
+  });
+
+  it.each([
+    ['another file imports it', { 'app.js': "export { publish } from './bus.js';" }],
+    ['its package is published', { 'package.json': '{ "exports": "./bus.js" }' }],
+  ])('is accepted if %s', (_name, files) => {
+    expect(rulesIn({ 'bus.js': PUBLISH, ...files })).toEqual([]);
+  });
+
+  it.each([
+    'process.exit(1);',
+    'await producer.close();',
+    "throw new Error('Not published');",
+    'await restartService();',
+    'process.exitCode = 1;',
+  ])('is accepted if a caller in the file answers with `%s`', (answer) => {
+    const caller = `export async function handle(record) { if (!(await publish(record))) { ${answer} } }`;
+
+    expect(rulesIn({ 'bus.js': `${PUBLISH}\n${caller}` })).toEqual([]);
+  });
+
+  it('is accepted in a function that unknown code calls', () => {
+    const registered = `${PUBLISH.replace('export ', '')}\nsupervisor.register(publish);`;
+
+    expect(rulesIn({ 'bus.js': registered })).toEqual([]);
+  });
+
+  it('is not assumed where the status tells the categories apart', () => {
+    const handler = "return e instanceof TransactionAbortableException ? 'retry' : 'fatal';";
+
+    expect(rulesIn({ 'bus.js': javaTransaction(handler) })).toEqual([]);
+  });
+
+  it('yields to a reuse of the producer', () => {
+    const loop =
+      'export async function all(records) { for (const record of records) await publish(record); }';
+
+    expect(rulesIn({ 'bus.js': `${PUBLISH}\n${loop}` })).toEqual(['no-defunct-producer-reuse']);
+  });
 });

@@ -64,3 +64,17 @@ it('lets a handler ignore fencing once that is no longer application-recoverable
   expect(rulesOf(programs)).toEqual([['require-application-recoverable-path']]);
   expect(rulesAfterChange('ProducerFencedException', 'invalid-configuration', programs)).toEqual([[]]);
 });
+
+it('accepts a second commit once its error is retriable, and so leaves the commit in doubt', () => {
+  const programs = [
+    `export async function finish(producer) {
+  try { await producer.commitTransaction(); } catch (error) {
+    if (error.name !== 'TransactionAbortableException') throw error;
+    await producer.commitTransaction();
+  }
+}`,
+  ];
+
+  expect(rulesOf(programs)).toEqual([['no-futile-retry']]);
+  expect(rulesAfterChange('TransactionAbortableException', 'producer-retriable', programs)).toEqual([[]]);
+});

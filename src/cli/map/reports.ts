@@ -9,8 +9,12 @@ const RULES = new Map<FindingKind, Rule>(
   Object.values(rules).flatMap((rule) => rule.kinds.map((kind) => [kind, rule])),
 );
 
-/** Whether findings of a kind make a cell wrong. The others are listed after the tables. */
-export const isAboutHandling = (kind: FindingKind): boolean => KINDS[kind].isAboutHandling;
+/**
+ * Whether a finding makes a cell wrong. The others are listed after the tables. A call in the wrong order does
+ * if an error leads to it.
+ */
+export const isAboutHandling = (kind: FindingKind, followsError: boolean): boolean =>
+  KINDS[kind].isAboutHandling || (kind === 'invalid-order' && followsError);
 
 export function ruleOf(kind: FindingKind): Rule {
   const rule = RULES.get(kind);

@@ -51,7 +51,9 @@ type Covered = readonly Coverage<Finding>[];
 
 const relevant = (coverage: Covered): Covered =>
   coverage.filter(
-    ({ kind, finding }) => isAboutHandling(kind) && (!finding || isAboutHandling(finding.kind)),
+    ({ kind, finding, mask }) =>
+      isAboutHandling(kind, mask !== 0n) &&
+      (!finding || isAboutHandling(finding.kind, finding.failure !== undefined)),
   );
 
 /** The findings that the table of a transaction lists, in source order. */

@@ -4,6 +4,7 @@ import { methodsOf, profileOf, type ErrorVariant } from '../../clients/index.js'
 import { categoryOfError } from '../../clients/overrides.js';
 import { breaksOnFailedSend } from '../../clients/possible-clients.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
+import { isFunction } from '../../support/syntax/node-kinds.js';
 import { lastNameOf } from '../../support/syntax/static-name.js';
 import { rowOf, type Category, type RowId } from '../../taxonomy/index.js';
 import { errorNameAmong, RESUMABLE_TESTS } from './error-spelling.js';
@@ -16,6 +17,8 @@ const FAMILIAR: readonly RowId[] = [
   'InvalidProducerEpochException',
   'TransactionAbortableException',
 ];
+
+const REFUSALS: readonly Category[] = ['producer-abortable', 'invalid-configuration'];
 
 /**
  * The error that a message gives as its example. It has no name if the client has none for any error of the
@@ -65,6 +68,12 @@ export function errorPhrase(errors: Errors, about?: readonly Category[]): string
   return error ? `${phrase} such as ${error.name}` : phrase;
 }
 
+/** Whether only abortable and configuration errors lead to a finding. Unlike a timeout, they leave no doubt. */
+export function isRefusal({ variants, client, operation }: Errors): boolean {
+  const categories = Array.from(variants, (variant) => categoryOfError(client, variant, operation));
+  return categories.length > 0 && categories.every((category) => REFUSALS.includes(category));
+}
+
 /**
  * The name by which the code calls an operation, which may be an alias such as a promisified method.
  * Otherwise the client's own.
@@ -98,6 +107,15 @@ export const LEAVE_TO_NEXT_RUN = 'leave the records to the next run (readers mus
 export const rethrowOrGiveUp = ({ isLastHandler }: Finding, rethrow = 'rethrow the error'): string =>
   isLastHandler ? 'give up this attempt' : rethrow;
 
+/** The same, unless the handler is an error-first callback: what that throws is an uncaught exception. */
+export const passErrorOn = (finding: Finding, rethrow?: string): string =>
+  rethrowOrGiveUp(
+    finding,
+    finding.client === 'rdkafka' && isFunction(finding.handler ?? finding.node)
+      ? 'pass the error to your caller'
+      : rethrow,
+  );
+
 /**
  * What to do about a broken producer. A consumer must go back to the committed offsets, or it repeats a
  * commit that is in doubt.
@@ -123,6 +141,14 @@ export function restartAdvice(finding: Finding): Advice {
   return finding.recreatesProducer
     ? advice`${capitalised(RECREATE)} and the consumer, and continue from the committed offsets.`
     : advice`${capitalised(EXIT)}, so that a restart continues from the committed offsets.`;
+}
+
+/** What to do with a transaction that accepts only an abort, as a sentence. */
+export function abortAdvice(finding: Finding): Advice {
+  if (finding.isInConsumer) return restartAdvice(finding);
+  const isBroken = finding.operation === 'send' && breaksOnFailedSend(finding.client);
+  const recover = isBroken ? advice`, ${recoveryFor(finding)}` : '';
+  return advice`After this error, abort the transaction${recover} and ${passErrorOn(finding)}: none of its records are committed.`;
 }
 
 /**

@@ -6,9 +6,14 @@ import type { Report } from '../../harness/lint.js';
 
 const handlingRules = new Set<string>(
   Object.values(rules)
-    .filter((rule) => rule.kinds.some(isAboutHandling))
+    .filter((rule) => rule.kinds.some((kind) => isAboutHandling(kind, false)))
     .map((rule) => rule.name),
 );
+
+/** Of the reports of valid-operation-order, those that an error leads to have a cell. */
+const hasCell = ({ rule, message }: Report): boolean =>
+  handlingRules.has(rule) ||
+  (rule === 'valid-operation-order' && /can run after the abort|is still pending/.test(message));
 
 const spelled = ({ rule, place, message }: MapReport): string =>
   `${place.line}:${place.column} ${rule} ${message}`;
@@ -39,7 +44,7 @@ export function expectConsistent(file: string, map: HandlingMap, reported: reado
   const reports = reported.filter(({ rule }) => rule !== 'require-complete-analysis');
   const textsOf = (isInCell: boolean): string[] =>
     reports
-      .filter(({ rule }) => handlingRules.has(rule) === isInCell)
+      .filter((report) => hasCell(report) === isInCell)
       .map(({ line, column, rule, message }) => `${line}:${column} ${rule} ${message}`);
   const rows = map.tables.flatMap(({ operations }) =>
     operations.flatMap(({ cells }) => cells.flatMap((cell) => cell.rows)),

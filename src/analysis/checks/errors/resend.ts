@@ -1,9 +1,9 @@
 /*
  * Rule: no-transactional-send-retry
  *
- * Reports records that are sent again in the same transaction, after a retriable error of a send, flush,
- * sendOffsets or commit, or after a timer has won a race against a send. A send that only a failed send leads
- * to counts too, unless its records are known to be others.
+ * Reports records that are sent again in the same transaction, after a retriable, abortable or configuration
+ * error of a send, flush, sendOffsets or commit, or after a timer has won a race against a send. A send that
+ * only a failed send leads to counts too, unless its records are known to be others.
  *
  * Reported:
  *   await tx.send(record).catch(() => tx.send(record));
@@ -36,7 +36,7 @@ const resentVariants = (table: VariantTable): bigint =>
   variantsOfMistake(table, RESEND) | retriableStateVariants(table);
 
 /** The faults of a failed send after which no record may be sent again. */
-function retriableFaults(error: ErrorRecord, table: VariantTable): Fault[] {
+function resentFaults(error: ErrorRecord, table: VariantTable): Fault[] {
   // A resend is wrong whichever errors an undecided test lets through, unless one of them may be a full local
   // queue, where nothing was sent.
   const mayBeFullQueue = (variantsOf(error) & table.beforeSend) !== 0n;
@@ -47,7 +47,7 @@ function retriableFaults(error: ErrorRecord, table: VariantTable): Fault[] {
 /** The faults of a failed send whose records are sent again. */
 const failedSends = (event: OperationEvent, error: ErrorRecord, table: VariantTable): Fault[] =>
   relationOf(error, event) === 'retry'
-    ? retriableFaults(error, table).filter((fault) => compareInTransaction(event, error, fault) === 'same')
+    ? resentFaults(error, table).filter((fault) => compareInTransaction(event, error, fault) === 'same')
     : [];
 
 /** Reports a send that only a failed call leads to, although its records are not known to be the same. */
@@ -69,7 +69,7 @@ function reportFurtherSend(
     ((doubt?.reasons ?? 0) & Reason.ErrorTest) !== 0 &&
     handler !== undefined &&
     m.ownErrorHandlers.has(handler);
-  for (const fault of retriableFaults(error, error.table)) {
+  for (const fault of resentFaults(error, error.table)) {
     if (compareInTransaction(event, error, fault) !== 'unknown') continue;
     reportFault(context, fault, {
       kind: 'resend',

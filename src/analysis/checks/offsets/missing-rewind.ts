@@ -19,7 +19,7 @@ import { has, newStatus, Status, STORED, type ErrorRecord, type Fault } from '..
 import { hasEnded, isActive } from '../../domain/sessions.js';
 import { isWithin, rootOf, type Site } from '../../domain/sites.js';
 import { newMark, type State } from '../../domain/state.js';
-import { shapeOf } from '../../domain/values.js';
+import { shapeOf, type Value } from '../../domain/values.js';
 import { isSubset } from '../../domain/variants.js';
 import { traitsOf } from '../../engine/entry-points/entry-kinds.js';
 import { caughtErrors, mark } from '../../engine/error-flow.js';
@@ -34,6 +34,9 @@ import type { Fates } from '../queries/fates/fates.js';
 
 /** The consumer may have been rewound since the error. */
 export const REWOUND = newStatus();
+
+/** A consumer with the Java client's API has been polled since the error. */
+const POLLED = newStatus();
 
 /** The path has resolved an offset of its batch that no transaction has committed. */
 const RESOLVED = newMark();
@@ -105,6 +108,8 @@ export const missingRewind: Check = ({ m, report, fates }) => {
   const rewound = new Map<Site, bigint>();
   /** For each failed operation, a call on its paths that may rewind. */
   const rewinds = new Map<Site, Site>();
+  /** The unknown objects that have the Java consumer's `groupMetadata()`. */
+  const javaConsumers = new Set<Value | undefined>();
   const rewind = (state: State, at: Site, isSeek = false): void => {
     mark(state, caughtErrors(state), REWOUND);
     state.marks &= ~DISCARDED;
@@ -181,8 +186,11 @@ export const missingRewind: Check = ({ m, report, fates }) => {
       }
     },
     // The consumer of a wrapper is known only by the methods that it shares with the clients.
-    calledUnknown(_callee, { state, site, code }) {
-      if (code?.path.at(-1)?.startsWith('seek')) rewind(state, site, true);
+    calledUnknown(_callee, { state, site, code, receiver }) {
+      const method = code?.path.at(-1);
+      if (method?.startsWith('seek')) rewind(state, site, true);
+      if (method === 'groupMetadata') javaConsumers.add(receiver);
+      if (method === 'poll' && javaConsumers.has(receiver)) mark(state, caughtErrors(state), POLLED);
     },
     called(call) {
       const { method, name, receiver } = call;
@@ -203,7 +211,7 @@ export const missingRewind: Check = ({ m, report, fates }) => {
       }
     },
     abandoned(state, error) {
-      if (hasAdvanced(error)) judge(state, error);
+      if (hasAdvanced(error) || has(error, POLLED)) judge(state, error);
     },
     exit({ state, kind, entry }) {
       if ((kind === 'return' || kind === 'throw') && state.marks & RESOLVED) {

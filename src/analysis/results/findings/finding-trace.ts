@@ -136,7 +136,18 @@ function stepsOf(report: Report, error: NamedError | undefined): Step[] {
       [related, `this handler ${action}`],
     ];
   }
-  if (kind === 'swallowed' || kind === 'missing-rewind') return withOmission(failure, report, action);
+  if (
+    kind === 'swallowed' ||
+    kind === 'missing-rewind' ||
+    detail === 'hidden-failure' ||
+    detail === 'hidden-doubt'
+  ) {
+    return withOmission(failure, report, action);
+  }
+  if (detail === 'after-abort') {
+    const abort: Step[] = related === fault?.site ? [] : [[related, 'the transaction is aborted']];
+    return [...failure, ...abort, [site, action]];
+  }
   const isLoop = isWithin(offender, site) && !offender.chain.includes(site);
   return [
     [detail === 'done' ? related : undefined, 'the commit succeeds'],

@@ -1,7 +1,8 @@
 /*
  * Rule: valid-operation-order
  *
- * A handler aborts, and the program goes on to send without beginning another transaction.
+ * A handler aborts, and the program goes on to send or commit without beginning another transaction. It makes
+ * no difference whether the abort has succeeded.
  *
  * Reported, with Confluent's client:
  *   await producer.transaction();
@@ -17,14 +18,21 @@
  *     throw error;
  *   }
  */
+import { isAccepted } from '../../../taxonomy/index.js';
+import { has, Status } from '../../domain/errors.js';
+import type { Session } from '../../domain/sessions.js';
 import type { Site } from '../../domain/sites.js';
 import { newMark } from '../../domain/state.js';
-import { Flag, hasFlag, type Value } from '../../domain/values.js';
+import { Flag, hasFlag, type Term } from '../../domain/values.js';
 import type { OperationEvent } from '../../kafka/events.js';
+import { relationOf } from '../../kafka/transitions.js';
 import { about, certainFaults, type Check } from '../check.js';
 
 /** Since its abort, the path has passed an undecided test that may have detected that abort. */
 const GUARDED = newMark();
+
+/** The same for any undecided test, which is how a commit is guarded: `if (!signal.aborted) commit()`. */
+const TESTED = newMark();
 
 /** The path has aborted in a client's callback, and has awaited nothing since. */
 const IN_CALLBACK = newMark();
@@ -38,12 +46,12 @@ const waitsFor = (abort: Site, { state, site }: OperationEvent): boolean =>
   site.chain.includes(abort) || (!(state.marks & IN_CALLBACK) && state.pending.length === 0);
 
 /** Whether a test reads state that the analysis does not know, as `this.isOpen` or `isOpen()` may. */
-const mayDetectAbort = (test: Value): boolean =>
-  test.kind === 'term' &&
-  test.taint === 0 &&
-  (hasFlag(test, Flag.Local | Flag.Shared) || test.roots.at(-1)?.op === 'call');
+const mayDetectAbort = (test: Term): boolean =>
+  hasFlag(test, Flag.Local | Flag.Shared) || test.roots.at(-1)?.op === 'call';
 
-export const sendAfterAbort: Check = ({ fates, report }) => {
+const isAborted = ({ phase }: Session): boolean => phase === 'aborted' || phase === 'aborting';
+
+export const useAfterAbort: Check = ({ fates, report }) => {
   /**
    * The aborts after which some path begins again. An undecided test, such as `count % 100 === 0`, may always
    * choose that path.
@@ -51,19 +59,26 @@ export const sendAfterAbort: Check = ({ fates, report }) => {
   const restarted = new Set<Site>();
   const judge = (event: OperationEvent): void => {
     const { operation, state, session } = event;
-    const { phase, end, isEscaped, isClosed } = session;
-    if (phase !== 'aborted' || !end || isEscaped || isClosed) return;
-    if (operation === 'begin') restarted.add(end);
-    if ((operation !== 'send' && operation !== 'sendOffsets') || state.marks & GUARDED) return;
+    const { end, isEscaped, isClosed } = session;
+    if (!isAborted(session) || !end || isEscaped || isClosed) return;
+    if (operation === 'begin' && state.errors.length > 0) restarted.add(end);
+    if (operation === 'init' || isAccepted('aborted', operation) || state.marks & GUARDED) return;
     if (fates.isStopping(state)) return;
+    // Unknown code that has got one of the errors may have thrown it.
+    const mayBeSkipped =
+      (state.marks & TESTED) !== 0 || state.errors.some((error) => has(error, Status.Surfaced));
+    if (operation === 'commit' && mayBeSkipped) return;
     for (const error of state.errors) {
-      for (const fault of error.abort === end && waitsFor(end, event) ? certainFaults(error) : []) {
+      const hasAborted = error.abort === end || error.faults.some(({ site }) => site === end);
+      for (const fault of hasAborted && waitsFor(end, event) ? certainFaults(error) : []) {
         report({
           ...about(event),
           kind: 'invalid-order',
           detail: 'after-abort',
           related: end,
           fault,
+          // A wrapper may send other records, such as a dead letter, outside of a transaction.
+          holdsForAnyClient: !mayBeSkipped && (operation !== 'send' || relationOf(error, event) === 'retry'),
           unless: () => restarted.has(end) || fates.possibleExitAfter(fault),
         });
       }
@@ -71,14 +86,13 @@ export const sendAfterAbort: Check = ({ fates, report }) => {
   };
   return {
     branched(state, test, { loopExit }) {
-      if (!loopExit && mayDetectAbort(test) && state.sessions.some(({ phase }) => phase === 'aborted')) {
-        state.marks |= GUARDED;
-      }
+      if (loopExit || test.kind !== 'term' || test.taint !== 0 || !state.sessions.some(isAborted)) return;
+      state.marks |= mayDetectAbort(test) ? TESTED | GUARDED : TESTED;
     },
     operation(event) {
       judge(event);
       const { operation, state } = event;
-      if (operation === 'begin') state.marks &= ~GUARDED;
+      if (operation === 'begin') state.marks &= ~(TESTED | GUARDED);
       if (operation === 'abort' && state.errors.some(({ table }) => table?.style === 'callback')) {
         state.marks |= IN_CALLBACK;
       }

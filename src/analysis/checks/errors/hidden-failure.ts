@@ -1,0 +1,94 @@
+/*
+ * Rule: require-transaction-end
+ *
+ * Reports a handler that drops the error of a send or a commit and ends nothing, so that its function returns
+ * as it does after a commit. Whoever holds the producer could end the transaction, but is not told to. Any
+ * result or flag that differs from a success counts as telling. swallowed.ts has the application-recoverable
+ * errors.
+ *
+ * Reported, with Confluent's client:
+ *   await producer.transaction();
+ *   await producer.commit().catch((error) =>
+ *     error.code === ABORTABLE ? console.warn(error) : process.exit(1),
+ *   );
+ * Accepted:
+ *   await producer.transaction();
+ *   await producer.commit().catch((error) =>
+ *     error.code === ABORTABLE ? producer.abort() : process.exit(1),
+ *   );
+ */
+import { SKIPPED_RECOVERY } from '../../../taxonomy/index.js';
+import { has, Status, STORED, type ErrorRecord } from '../../domain/errors.js';
+import { rootOf } from '../../domain/sites.js';
+import { overlap, without } from '../../domain/variants.js';
+import { traitsOf } from '../../engine/entry-points/entry-kinds.js';
+import type { Exit, Machine } from '../../engine/machine.js';
+import { inDoubtVariants, variantsOfMistake } from '../../kafka/effects.js';
+import { certainFaults, reportFault, type Check } from '../check.js';
+import { excuseAt } from '../excuse.js';
+import { outliving, surfacedAtExit } from '../queries/exits.js';
+import { isUnrecovered } from '../queries/fates/fate.js';
+import { unendedSession } from '../queries/unended-transactions.js';
+
+/** Identifies an entry point together with the value that it returns. */
+const resultKeyOf = ({ site, value }: Exit): string => `${rootOf(site).id} ${value.id}`;
+
+const isDropped = (m: Machine, exit: Exit, error: ErrorRecord): boolean =>
+  has(error, Status.Caught) &&
+  !has(error, STORED | Status.Returned) &&
+  (surfacedAtExit(m, exit) & error.bit) === 0;
+
+export const hiddenFailure: Check = (context) => {
+  const { m, fates } = context;
+  /** What the entry points return after a commit. */
+  const successes = new Set<string>();
+  /** Whether some call ends the transaction that an earlier call has left, before it begins its own. */
+  let cleansUpLater = false;
+
+  const judge = (exit: Exit, error: ErrorRecord): void => {
+    const { table } = error;
+    const session = unendedSession(exit.state, error);
+    if (!table || table.operation === 'abort' || !session?.begin || session.doubt) {
+      return;
+    }
+    // A transaction that is left in a field shows that it has not ended, as a flag would.
+    if (!isDropped(m, exit, error) || outliving(m, exit).has(session.handle)) {
+      return;
+    }
+    const result = resultKeyOf(exit);
+    const survivable = without(table.raised, table.beforeSend | variantsOfMistake(table, SKIPPED_RECOVERY));
+    for (const fault of certainFaults(error, survivable)) {
+      const isInDoubt = table.operation === 'commit' && overlap(fault.mask, inDoubtVariants(table));
+      const isLikeSuccess = (): boolean => successes.has(result) && fates.returnsLikeSuccess(error, fault);
+      reportFault(context, fault, {
+        kind: 'left-open',
+        detail: isInDoubt ? 'hidden-doubt' : 'hidden-failure',
+        site: fault.handler ?? fault.site,
+        offender: session.begin,
+        unless: () =>
+          fates.excuseOf(error, fault, isUnrecovered) ??
+          fates.signalOf(fault, error) ??
+          excuseAt(fates.isHandledOnSomePath(fault) && fault.handler, 'other-path') ??
+          (cleansUpLater || !isLikeSuccess()),
+      });
+    }
+  };
+
+  return {
+    operation({ state, operation }) {
+      cleansUpLater ||= operation === 'begin' && state.sessions.some(({ begin, end }) => end && !begin);
+    },
+    exit(exit) {
+      const { errors, sessions } = exit.state;
+      if (exit.kind !== 'return' || traitsOf(exit.entry).passesErrorsOn) {
+        return;
+      }
+      if (errors.length === 0 && sessions.some(({ phase }) => phase === 'committed')) {
+        successes.add(resultKeyOf(exit));
+      }
+      for (const error of errors) {
+        judge(exit, error);
+      }
+    },
+  };
+};

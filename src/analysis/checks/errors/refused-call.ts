@@ -1,0 +1,193 @@
+/*
+ * Rule: no-futile-retry
+ *
+ * A call has failed, and nothing has ended its transaction. Reports a later call that the transaction's state
+ * does not accept (taxonomy/states.ts). The rule depends on that call:
+ *
+ * - the same commit or sendOffsets, although the transaction must be aborted: no-futile-retry;
+ * - a begin, although the transaction must be aborted: require-transaction-end;
+ * - a begin or a send while a commit or an abort is in doubt: valid-operation-order, or
+ *   no-defunct-producer-reuse if the entry point's next call makes it;
+ * - a begin after any other failure of an abort: no-defunct-producer-reuse.
+ *
+ * The other refused calls have checks of their own, which also compare records or ask how the producer ends:
+ * resend.ts, commit-after-failed-send.ts, abort-after-commit.ts and left-open.ts.
+ *
+ * Reported, with Confluent's client:
+ *   await producer.transaction();
+ *   await producer.commit().catch((error) =>
+ *     error.code === ABORTABLE ? producer.commit() : process.exit(1),
+ *   );
+ * Accepted:
+ *   await producer.transaction();
+ *   await producer.commit().catch((error) =>
+ *     error.code === ABORTABLE ? producer.abort() : process.exit(1),
+ *   );
+ */
+import { profileOf } from '../../../clients/index.js';
+import { breaksOnFailedEnd } from '../../../clients/possible-clients.js';
+import { isAccepted, type TransactionState } from '../../../taxonomy/index.js';
+import { has, Status, type ErrorRecord, type Fault } from '../../domain/errors.js';
+import { maskOf, overlap, type VariantTable } from '../../domain/variants.js';
+import { traitsOf } from '../../engine/entry-points/entry-kinds.js';
+import { isArgument } from '../../engine/entry-points/invoke.js';
+import { retriableVariants, unknownVariants, variantsLeaving } from '../../kafka/effects.js';
+import type { OperationEvent } from '../../kafka/events.js';
+import { isOnProducer } from '../../kafka/transitions.js';
+import { about, certainFaults, reportFault, type Check, type CheckContext } from '../check.js';
+import { isKeptInCall } from '../queries/fates/fate.js';
+import { originOf, repetitionOf } from '../queries/places.js';
+import { unendedSession } from '../queries/unended-transactions.js';
+import { isEndUncertain } from '../usage/invalid-order.js';
+
+/** An operation that follows a failed one on the same producer. */
+interface LaterCall {
+  readonly event: OperationEvent;
+  readonly error: ErrorRecord;
+  /** The errors of the failed operation. */
+  readonly table: VariantTable;
+  /** The entry point has been called again since the failure. */
+  readonly isNextCall: boolean;
+}
+
+/** The faults that leave the transaction in a state, if that state refuses the later call. */
+const refusingFaults = ({ event, error, table }: LaterCall, state: TransactionState): Fault[] =>
+  isAccepted(state, event.operation, table.operation)
+    ? []
+    : certainFaults(error, variantsLeaving(table, state));
+
+/**
+ * Whether a fault is only a configuration error that passes a test for retriable errors. Platformatic's test
+ * for network errors also matches a refused login.
+ */
+const looksRetriable = ({ mask, pathMask = mask }: Fault, table: VariantTable): boolean =>
+  overlap(pathMask, retriableVariants(table)) && !overlap(mask, maskOf(table, 'producer-abortable'));
+
+function reportMissingAbort(context: CheckContext, call: LaterCall): void {
+  const { event, error, table, isNextCall } = call;
+  const { operation, site } = event;
+  for (const fault of refusingFaults(call, 'must-abort')) {
+    if (looksRetriable(fault, table)) {
+      continue;
+    }
+    const parts = { offender: site, related: site, unless: () => context.fates.excuseOf(error, fault) };
+    if (operation === table.operation && !isNextCall) {
+      reportFault(context, fault, {
+        ...parts,
+        kind: 'futile-retry',
+        detail: 'must-abort',
+        site: repetitionOf(context.m, error, fault, site),
+      });
+    } else if (operation === 'begin' && table.operation === 'commit') {
+      reportFault(context, fault, {
+        ...parts,
+        kind: 'left-open',
+        detail: 'refused-commit',
+        site: fault.site,
+      });
+    }
+  }
+}
+
+/** Platformatic's sends belong to a transaction object, which still accepts them while a commit is pending. */
+const isRefusedSend = ({ event, table, isNextCall }: LaterCall): boolean =>
+  event.operation === 'send' &&
+  table.operation === 'commit' &&
+  profileOf(table.client).behaviour.operationsOn === 'producer' &&
+  (isNextCall || !isEndUncertain(event.state));
+
+/**
+ * Whether a handler has told an abort's error from the unknown one. `abort().catch(log)` does not, and
+ * swallowed.ts decides whether such a handler may go on.
+ */
+const isSelected = ({ mask, pathMask = mask }: Fault, table: VariantTable): boolean =>
+  !overlap(pathMask, unknownVariants(table));
+
+/** The other errors that make a producer unusable are left to defunct-reuse.ts. */
+function reportFailedAbort(context: CheckContext, call: LaterCall): void {
+  const { event, error, table, isNextCall } = call;
+  const isBeginAfterAbort = table.operation === 'abort' && event.operation === 'begin' && !isNextCall;
+  for (const fault of isBeginAfterAbort ? refusingFaults(call, 'defunct') : []) {
+    if (isSelected(fault, table)) {
+      reportFault(context, fault, {
+        kind: 'defunct-reuse',
+        detail: 'reused',
+        site: event.site,
+        offender: event.site,
+        related: fault.site,
+        unless: () => context.fates.excuseOf(error, fault, isKeptInCall),
+      });
+    }
+  }
+}
+
+function reportPendingEnd(context: CheckContext, call: LaterCall): void {
+  const { event, error, table, isNextCall } = call;
+  if (breaksOnFailedEnd(table.client) || (event.operation !== 'begin' && !isRefusedSend(call))) {
+    return;
+  }
+  const isAbort = table.operation === 'abort';
+  for (const fault of refusingFaults(call, 'in-doubt')) {
+    if (isAbort && !isSelected(fault, table)) {
+      continue;
+    }
+    const parts = { detail: isAbort ? 'pending-abort' : 'pending-commit', related: fault.site } as const;
+    if (isNextCall) {
+      reportFault(context, fault, {
+        ...parts,
+        kind: 'defunct-reuse',
+        site: event.site,
+        producer: originOf(error.producer),
+        unless: () => context.fates.excuseOf(error, fault),
+      });
+    } else {
+      context.report({
+        ...about(event),
+        ...parts,
+        kind: 'invalid-order',
+        fault,
+        holdsForAnyClient: true,
+        unless: () => context.fates.excuseOf(error, fault, isKeptInCall),
+      });
+    }
+  }
+}
+
+export const refusedCall: Check = (context) => {
+  /** The errors whose transactions had not ended when their entry point did. */
+  const unended = new Set<ErrorRecord>();
+  const judge = (event: OperationEvent, error: ErrorRecord, isNextCall: boolean): void => {
+    const { table } = error;
+    if (table && table.operation !== 'send' && !event.runner && isOnProducer(error, event.producer)) {
+      const call = { event, error, table, isNextCall };
+      reportMissingAbort(context, call);
+      reportFailedAbort(context, call);
+      reportPendingEnd(context, call);
+    }
+  };
+  return {
+    operation(event) {
+      for (const error of event.state.errors) {
+        if (has(error, Status.Caught) && unendedSession(event.state, error)) {
+          judge(event, error, false);
+        }
+      }
+    },
+    exit({ state, entry, site }) {
+      for (const error of traitsOf(entry).passesErrorsOn ? [] : state.errors) {
+        if (unendedSession(state, error) && !isArgument(error.producer, site)) {
+          unended.add(error);
+        }
+      }
+    },
+    nextCall(event, errors) {
+      // Only the first operation of the next call matters: a commit, an abort or a close cleans up after the
+      // earlier call.
+      for (const error of errors) {
+        if (unended.delete(error)) {
+          judge(event, error, true);
+        }
+      }
+    },
+  };
+};

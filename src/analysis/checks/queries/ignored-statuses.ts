@@ -1,0 +1,77 @@
+/*
+ * Finds the handlers that return one status for all errors, where no caller can recover:
+ *
+ *   catch (error) { console.error(error); return false; }
+ *
+ * A status is enough if some code may act on it. So this holds only if no other file or package can call the
+ * function, and nothing in this file reacts.
+ */
+import { lazy } from '../../../support/memoize.js';
+import { addTo } from '../../../support/multimap.js';
+import { has, Status, type ErrorRecord, type Fault } from '../../domain/errors.js';
+import type { Exit, Machine } from '../../engine/machine.js';
+import { statusesOf } from '../../engine/reactions.js';
+import type { Location } from '../../ir/instructions.js';
+import { lastingVariants } from '../../kafka/effects.js';
+import type { Fates } from './fates/fates.js';
+
+/** Its answers are final once all entry points have run. */
+export class IgnoredStatuses {
+  /** The handlers after which some path recovers, or returns to code that the analysis does not see. */
+  readonly #heeded = new Set<Location | undefined>();
+  /** For each handler, the errors with which some path leaves an entry point after it. */
+  readonly #errors = new Map<Location | undefined, Set<ErrorRecord>>();
+  readonly #mayHaveCallers = lazy(() => this.m.project.mayHaveCallers());
+
+  constructor(
+    private readonly m: Machine,
+    private readonly fates: Fates,
+  ) {}
+
+  #mayRecover(exit: Exit, error: ErrorRecord): boolean {
+    const { kind, entry } = exit;
+    return (
+      kind === 'exit' ||
+      has(error, Status.ClosedOrReplaced) ||
+      // The handler rethrows some errors, or a caller throws because of the status.
+      (kind === 'throw' && (has(error, Status.Returned) || !has(error, Status.Caught))) ||
+      entry.kind === 'callback' ||
+      (entry.kind !== 'module' && this.fates.lifetimes.isLocal(exit, error.producer))
+    );
+  }
+
+  noteExit(exit: Exit): void {
+    for (const error of exit.state.errors) {
+      for (const { handler } of error.faults) {
+        if (this.#mayRecover(exit, error)) {
+          this.#heeded.add(handler?.at);
+        } else if (exit.kind === 'return') {
+          addTo(this.#errors, handler?.at, error);
+        }
+      }
+    }
+  }
+
+  /** Whether the status of a fault's handler cannot tell the categories apart, and nothing acts on it. */
+  has({ call, handler }: Fault): boolean {
+    if (!call || !handler || lastingVariants(call.table) === 0n || this.#heeded.has(handler.at)) {
+      return false;
+    }
+    /** For each entry point, what it returns after this handler. */
+    const results = new Map<Location, Set<string>>();
+    for (const error of this.#errors.get(handler.at) ?? []) {
+      for (const fault of error.faults.filter((one) => one.handler?.at === handler.at)) {
+        if (this.fates.signalOf(fault, error, true)) {
+          return false;
+        }
+        for (const { kind, site, key } of this.fates.effectsOf(fault)) {
+          if (kind === 'result') {
+            addTo(results, site.at, key);
+          }
+        }
+      }
+    }
+    const statuses = [statusesOf(this.m).get(handler.at) ?? new Set(), ...results.values()];
+    return statuses.every(({ size }) => size < 2) && !this.#mayHaveCallers();
+  }
+}

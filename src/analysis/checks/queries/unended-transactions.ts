@@ -1,0 +1,23 @@
+/* Tells whether the transaction of a failed call is still in the state in which the failure has left it. */
+import type { Operation } from '../../../taxonomy/index.js';
+import { has, Status, type ErrorRecord } from '../../domain/errors.js';
+import type { Phase, Session } from '../../domain/sessions.js';
+import type { State } from '../../domain/state.js';
+
+const PHASE_AFTER_FAILURE: Readonly<Partial<Record<Operation, Phase>>> = {
+  send: 'open',
+  sendOffsets: 'open',
+  commit: 'committing',
+  abort: 'aborting',
+};
+
+/** The session of a failed call, unless its transaction has ended since or unknown code may have ended it. */
+export function unendedSession(state: State, error: ErrorRecord): Session | undefined {
+  const phase = error.table && PHASE_AFTER_FAILURE[error.table.operation];
+  if (!phase || has(error, Status.ClosedOrReplaced | Status.Cancelled)) {
+    return undefined;
+  }
+  const session = state.sessionOf(error.producer);
+  const isLaterTransaction = phase === 'open' && has(error, Status.Restarted);
+  return session?.phase === phase && !session.isEscaped && !isLaterTransaction ? session : undefined;
+}
