@@ -141,10 +141,8 @@ export async function run() {
 }
 `),
     },
-  ],
-  invalid: [
     {
-      name: 'sends again after a wrong configuration, for ever',
+      name: 'leaves a resend after a wrong configuration to no-transactional-send-retry',
       code: kafkajs(`
 export async function publish(messages) {
   const tx = await producer.transaction();
@@ -165,15 +163,30 @@ export async function publish(messages) {
   await tx.commit();
 }
 `),
+    },
+  ],
+  invalid: [
+    {
+      name: 'sends the offsets again after a wrong configuration, for ever',
+      code: kafkajs(`
+export async function checkpoint(offsets) {
+  const tx = await producer.transaction();
+  while (true) {
+    try { await tx.sendOffsets(offsets); break; }
+    catch (error) { if (error.type !== 'GROUP_AUTHORIZATION_FAILED') process.exit(1); }
+  }
+  await tx.commit();
+}
+`),
       errors: [
         {
-          messageId: 'endless',
+          messageId: 'mustAbort',
           message:
-            'This retries `send()` (line 7) without a limit after an invalid-configuration error such as TOPIC_AUTHORIZATION_FAILED. Limit the attempts, then close the producer and rethrow.',
-          line: 5,
-          column: 5,
-          endLine: 5,
-          endColumn: 17,
+            'This retry cannot succeed: after an invalid-configuration error such as GROUP_AUTHORIZATION_FAILED from `sendOffsets()` (line 5), the transaction must be aborted. After this error, abort the transaction and rethrow the error: none of its records are committed.',
+          line: 4,
+          column: 3,
+          endLine: 4,
+          endColumn: 15,
         },
       ],
     },

@@ -487,7 +487,7 @@ export async function publish(messages, offsets) {
       messageId: 'offsets',
       line: 5,
       message:
-        'This repeats the send on line 6 in the same transaction after a producer-retriable error such as ERR__TIMED_OUT from `sendOffsets()` (line 8), which duplicates its records. Repeat only `sendOffsets()`.',
+        'This repeats the send on line 6 in the same transaction after a producer-retriable error such as ERR__TIMED_OUT from `sendOffsets()` (line 8), which duplicates its records. Repeat only `sendOffsets()`, and only if `error.code === KafkaJS.ErrorCodes.ERR__TIMED_OUT`.',
     });
     expect([report?.fix, report?.suggestions?.map(({ messageId }) => messageId), others]).toEqual([
       undefined,

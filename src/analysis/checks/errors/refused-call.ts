@@ -28,10 +28,10 @@ import { profileOf } from '../../../clients/index.js';
 import { breaksOnFailedEnd } from '../../../clients/possible-clients.js';
 import { isAccepted, type TransactionState } from '../../../taxonomy/index.js';
 import { has, Status, type ErrorRecord, type Fault } from '../../domain/errors.js';
-import { maskOf, overlap, type VariantTable } from '../../domain/variants.js';
+import { maskOf, overlap, without, type VariantTable } from '../../domain/variants.js';
 import { traitsOf } from '../../engine/entry-points/entry-kinds.js';
 import { isArgument } from '../../engine/entry-points/invoke.js';
-import { retriableVariants, unknownVariants, variantsLeaving } from '../../kafka/effects.js';
+import { retriableVariants, timeOuts, unknownVariants, variantsLeaving } from '../../kafka/effects.js';
 import type { OperationEvent } from '../../kafka/events.js';
 import { isOnProducer } from '../../kafka/transitions.js';
 import { about, certainFaults, reportFault, type Check, type CheckContext } from '../check.js';
@@ -57,11 +57,11 @@ const refusingFaults = ({ event, error, table }: LaterCall, state: TransactionSt
     : certainFaults(error, variantsLeaving(table, state));
 
 /**
- * Whether a fault is only a configuration error that passes a test for retriable errors. Platformatic's test
- * for network errors also matches a refused login.
+ * Whether a fault has only passed the usual test for a timeout. Platformatic's test for network errors also
+ * matches a refused login, and librdkafka has an abortable error with the code `ERR__TIMED_OUT`.
  */
 const looksRetriable = ({ mask, pathMask = mask }: Fault, table: VariantTable): boolean =>
-  overlap(pathMask, retriableVariants(table)) && !overlap(mask, maskOf(table, 'producer-abortable'));
+  overlap(pathMask, retriableVariants(table)) && !overlap(mask, without(maskOf(table, 'producer-abortable'), timeOuts(table)));
 
 function reportMissingAbort(context: CheckContext, call: LaterCall): void {
   const { event, error, table, isNextCall } = call;
