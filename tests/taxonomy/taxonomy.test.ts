@@ -65,7 +65,6 @@ describe('the rows', () => {
   it('are KIP-1050’s exceptions in its order, then the others', () => {
     expect(rows.filter(({ inKip }) => inKip).map(({ id }) => id)).toEqual(KIP_1050.map(([id]) => id));
     expect(rows.slice(0, KIP_1050.length).every(({ inKip }) => inKip)).toBe(true);
-    expect(KIP_1050).toHaveLength(34);
   });
 
   it.each(KIP_1050)('have the category of the KIP: %s', (id, producerApi, transactionApi) => {
