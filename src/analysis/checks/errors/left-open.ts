@@ -18,7 +18,7 @@ import type { Site } from '../../domain/sites.js';
 import type { State } from '../../domain/state.js';
 import type { Value } from '../../domain/values.js';
 import { maskOf } from '../../domain/variants.js';
-import { about, certainFaults, type Check, type Report } from '../check.js';
+import { about, ALL_VARIANTS, certainFaults, type Check, type Report } from '../check.js';
 import type { Excuse } from '../excuse.js';
 import { isExportedOrReturned, outliving } from '../queries/exits.js';
 import { Transactions } from '../queries/places.js';
@@ -35,7 +35,8 @@ function needsAbort(error: ErrorRecord): boolean {
     return false;
   }
   return (
-    certainFaults(error, table ? table.raised & ~maskOf(table, 'application-recoverable') : -1n).length > 0
+    certainFaults(error, table ? table.raised & ~maskOf(table, 'application-recoverable') : ALL_VARIANTS)
+      .length > 0
   );
 }
 

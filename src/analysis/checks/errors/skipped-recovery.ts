@@ -31,7 +31,9 @@ import { isSubset, overlap, without, type VariantTable } from '../../domain/vari
 import type { Machine } from '../../engine/machine.js';
 import { shapelessVariants, unknownVariants, variantsOfMistake } from '../../kafka/effects.js';
 import { isModelCode } from '../../project/project.js';
-import { certainFaults, reportFault, type Check, type CheckContext } from '../check.js';
+import { ALL_VARIANTS, certainFaults, reportFault, type Check, type CheckContext } from '../check.js';
+import type { Excuse } from '../excuse.js';
+import type { Fates } from '../queries/fates/fates.js';
 import { isKeptInCall } from '../queries/fates/fate.js';
 import { callFrom, divergence, functionAround } from '../queries/places.js';
 import {
@@ -46,6 +48,9 @@ import { StoredTests } from '../queries/stored-tests.js';
 import { addTo } from '../../../support/multimap.js';
 import { BypassedHandlers, type Bypass } from '../queries/fates/bypassed-handlers.js';
 import { KeptErrors, type Kept } from '../queries/kept-errors.js';
+
+/** All undecided tests except those of the error itself. They do not change which errors take a path. */
+const TESTS_OF_STATE = ~Reason.ErrorTest;
 
 /** The unknown errors of an operation on a path that keeps their producer. */
 interface Suspect extends Kept {
@@ -66,8 +71,10 @@ interface Skip extends Suspect {
 const isClosed = ({ error }: Suspect): boolean => has(error, Status.ClosedOrReplaced);
 
 /**
- * A handler that recovers from every recognisable client error, and skips only what looks like the
- * application's own, omits none.
+ * Whether the producer is kept after some error that can be recognised as the client's. It is not here, where
+ * only a plain `Error` skips the recovery, and that is probably the application's own:
+ *
+ *   catch (error) { if (error instanceof KafkaJSError) await renew(); throw error; }
  */
 function keepsAfterClientError({ table, keptVariants }: Suspect): boolean {
   const recognisable = without(variantsOfMistake(table, SKIPPED_RECOVERY), shapelessVariants(table));
@@ -231,7 +238,7 @@ function suspectsAmong({ fates }: CheckContext, all: readonly Kept[], recoveries
     for (const fault of error.faults) {
       recoveries.addEvents(fault);
     }
-    for (const { site, mask } of certainFaults(error, -1n, ~Reason.ErrorTest)) {
+    for (const { site, mask } of certainFaults(error, ALL_VARIANTS, TESTS_OF_STATE)) {
       keptLike(error).set(site, mask | (keptLike(error).get(site) ?? 0n));
     }
   }
@@ -251,6 +258,37 @@ function suspectsAmong({ fates }: CheckContext, all: readonly Kept[], recoveries
       }))
       .filter(keepsAfterClientError);
   });
+}
+
+/** The code that may recover on a suspect's path, although the path itself does not. */
+function excuseOf(
+  fates: Fates,
+  recoveries: Recoveries,
+  suspect: Suspect,
+  recovering: Recovered | undefined,
+): Excuse | undefined {
+  const { error, fault, isReused } = suspect;
+  return (
+    recoveries.otherRecoveryOf(fault, recovering, isReused && !isClosed(suspect)) ??
+    (isClosed(suspect) ? undefined : fates.excuseOf(error, fault, isKeptInCall))
+  );
+}
+
+/** Closing the producer may be a way to give up. This tells whether the function is called again anyway. */
+function isUsedAfterClose(
+  fates: Fates,
+  recoveries: Recoveries,
+  suspect: Suspect,
+  recovering: Recovered | undefined,
+): boolean {
+  const { error, fault, isReused, isThrown } = suspect;
+  const { fate } = fates.of(error, fault);
+  // A function that also throws after it has replaced its producer expects to be called again after a throw.
+  const throwsAfterReplacing = recovering?.throwsAfterReplacing === true;
+  if (isThrown) return throwsAfterReplacing && (fate === 'closed' || fate === 'kept');
+  // A caller cannot know that it should give up if both paths return the same result.
+  const isCalledAgain = isReused || (!throwsAfterReplacing && recoveries.looksAlike(fault, recovering));
+  return isCalledAgain && fate === 'kept' && fates.variantsLeftWith('closed', error, fault) !== 0n;
 }
 
 export const skippedRecovery: Check = (context) => {
@@ -273,13 +311,13 @@ export const skippedRecovery: Check = (context) => {
   }
 
   /**
-   * Whether nothing else recovers on a suspect's path. `recovering` are the paths with which it is compared.
+   * Whether a suspect is reported. If other code may recover, this records the excuse for `explain`.
+   *
+   * @param recovering - The paths with which it is compared.
    */
-  function isLeftBroken(suspect: Suspect, recovering: Recovered | undefined): boolean {
-    const { error, fault, isReused, isThrown } = suspect;
-    const excuse =
-      recoveries.otherRecoveryOf(fault, recovering, isReused && !isClosed(suspect)) ??
-      (isClosed(suspect) ? undefined : fates.excuseOf(error, fault, isKeptInCall));
+  function confirm(suspect: Suspect, recovering: Recovered | undefined): boolean {
+    const { fault } = suspect;
+    const excuse = excuseOf(fates, recoveries, suspect, recovering);
     if (excuse) {
       reportFault(context, fault, {
         kind: 'swallowed',
@@ -289,22 +327,14 @@ export const skippedRecovery: Check = (context) => {
       });
       return false;
     }
-    if (!isClosed(suspect)) return true;
-    const { fate } = fates.of(error, fault);
-    // Closing may be a way to give up. But a function that also throws after it has replaced its producer
-    // expects to be called again after a throw.
-    const throwsAfterReplacing = recovering?.throwsAfterReplacing === true;
-    if (isThrown) return throwsAfterReplacing && (fate === 'closed' || fate === 'kept');
-    // Nor can a caller know that it should give up, if both paths return the same result.
-    const isCalledAgain = isReused || (!throwsAfterReplacing && recoveries.looksAlike(fault, recovering));
-    return isCalledAgain && fate === 'kept' && fates.variantsLeftWith('closed', error, fault) !== 0n;
+    return !isClosed(suspect) || isUsedAfterClose(fates, recoveries, suspect, recovering);
   }
 
   function skipsOf(suspect: Suspect): Skip[] {
     const isTested = ({ handler }: Recovery): boolean =>
       branching.get(suspect.fault.site)?.has(handler) === true && !isModelCode(handler.at);
     const skipped = skippedBy(suspect).filter(isTested);
-    return skipped.length > 0 && isLeftBroken(suspect, suspect.recovered)
+    return skipped.length > 0 && confirm(suspect, suspect.recovered)
       ? skipped.map((recovery) => ({ ...suspect, recovery }))
       : [];
   }
@@ -338,13 +368,13 @@ export const skippedRecovery: Check = (context) => {
       for (const suspect of suspects.filter((kept) => !isClosed(kept))) {
         const bypass = bypasses.byOperation.get(suspect.fault.site);
         const owner = recoveries.owners.get(suspect.fault.begin);
-        if (bypass && isLeftBroken(suspect, suspect.recovered)) {
+        if (bypass && confirm(suspect, suspect.recovered)) {
           reportBypass(context, suspect, bypass);
         } else if (
           owner &&
           !listing.has(owner.handler) &&
           isReplacedOnlyAfterOthers(suspect, owner) &&
-          isLeftBroken(suspect, recoveries.byOperation.get(owner.fault.site))
+          confirm(suspect, recoveries.byOperation.get(owner.fault.site))
         ) {
           const isInOwner = branching.get(suspect.fault.site)?.has(owner.handler) === true;
           reportOtherOperation(context, suspect, owner, isInOwner);

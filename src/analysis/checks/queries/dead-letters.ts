@@ -1,0 +1,69 @@
+/*
+ * Records the handlers that send a record of their own, presumably a dead letter. That excuses a missing
+ * rewind, unless the handler sends it in the failed transaction and then aborts that.
+ */
+import type { Fault } from '../../domain/errors.js';
+import { isWithin, type Site } from '../../domain/sites.js';
+import { newMark, type State } from '../../domain/state.js';
+import type { ClientCall, OperationEvent } from '../../kafka/events.js';
+import { excuseAt, type Excuse } from '../excuse.js';
+
+/** The path has aborted a transaction together with its dead letter, and has not rewound since. */
+const DISCARDED = newMark();
+
+export interface AbortedFault {
+  readonly fault: Fault;
+  readonly abort: Site;
+}
+
+export class DeadLetters {
+  /** For each handler, its send outside the failed transaction. */
+  readonly #sends = new Map<Site | undefined, Site>();
+  /**
+   * For each begin, the fault whose handler has sent a dead letter in that same transaction. It is kept here
+   * because the send removes an error of the application's own from the state.
+   */
+  readonly #inFailedTransaction = new Map<Site | undefined, Fault>();
+  #discarded: AbortedFault | undefined;
+
+  noteCall({ method, producer, invocation: { state, site } }: ClientCall): void {
+    if (method.operation !== 'send' && method.role !== 'outside-send') {
+      return;
+    }
+    const open = method.membership === 'join' ? state.sessionOf(producer)?.begin : undefined;
+    for (const { loop, abort, faults } of state.errors) {
+      for (const fault of loop ? [] : faults) {
+        if (open && open === fault.begin && !abort) {
+          this.#inFailedTransaction.set(open, fault);
+        } else {
+          this.#sends.set(fault.handler, site);
+        }
+      }
+    }
+  }
+
+  noteAbort({ state, site, session }: OperationEvent): void {
+    const fault = this.#inFailedTransaction.get(session.begin);
+    if (state.errors.length === 0 && fault?.handler && isWithin(site, fault.handler)) {
+      state.marks |= DISCARDED;
+      this.#discarded = { fault, abort: site };
+    }
+  }
+
+  noteRewind(state: State): void {
+    state.marks &= ~DISCARDED;
+  }
+
+  /** The fault whose dead letter a path has aborted. */
+  discardedOn({ errors, marks }: State): AbortedFault | undefined {
+    return errors.length === 0 && marks & DISCARDED ? this.#discarded : undefined;
+  }
+
+  isSentInFailedTransaction({ begin, handler }: Fault): boolean {
+    return this.#inFailedTransaction.get(begin)?.handler === handler;
+  }
+
+  excuseOf({ handler }: Fault): Excuse | undefined {
+    return excuseAt(this.#sends.get(handler), 'dead-letter');
+  }
+}

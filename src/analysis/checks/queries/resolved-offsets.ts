@@ -1,0 +1,58 @@
+/*
+ * Records the calls of `resolveOffset` that come before a commit. After one, the consumer skips the input of
+ * an aborted transaction even if the handler throws.
+ */
+import type { Fault } from '../../domain/errors.js';
+import { hasEnded, isActive } from '../../domain/sessions.js';
+import { rootOf, type Site } from '../../domain/sites.js';
+import { newMark, type State } from '../../domain/state.js';
+import type { ClientCall, OperationEvent } from '../../kafka/events.js';
+
+/** The path has resolved an offset of its batch that no transaction has committed. */
+const RESOLVED = newMark();
+
+export const hasResolvedEarly = ({ marks }: State): boolean => (marks & RESOLVED) !== 0;
+
+export class ResolvedOffsets {
+  /**
+   * The first call in each transaction, keyed by its begin. A call outside any transaction is keyed by its
+   * entry point.
+   */
+  readonly #calls = new Map<Site, ClientCall>();
+  /** For each entry point, its begin, if it has only one and that is not in a loop. */
+  readonly #onlyBegins = new Map<Site, Site | undefined>();
+
+  noteBegin({ session, state, site, invocation }: OperationEvent): void {
+    const root = rootOf(site);
+    const isOnly =
+      !invocation.isInLoop && (!this.#onlyBegins.has(root) || this.#onlyBegins.get(root) === site);
+    this.#onlyBegins.set(root, isOnly ? site : undefined);
+    if (session.phase === 'committed') {
+      state.marks &= ~RESOLVED;
+    }
+  }
+
+  noteResolve(call: ClientCall): void {
+    const { state, site } = call.invocation;
+    if (state.sessions.some(hasEnded)) {
+      return;
+    }
+    state.marks |= RESOLVED;
+    const scope = state.sessions.find(isActive)?.begin ?? rootOf(site);
+    if (!this.#calls.has(scope)) {
+      this.#calls.set(scope, call);
+    }
+  }
+
+  /**
+   * The call for the input of a failed transaction. A call before the begin counts only if one transaction
+   * covers the whole batch, and carries its offsets.
+   */
+  callBefore({ begin }: Fault, hasOffsets: boolean): ClientCall | undefined {
+    if (!begin) {
+      return undefined;
+    }
+    const coversBatch = hasOffsets && this.#onlyBegins.get(rootOf(begin)) === begin;
+    return this.#calls.get(begin) ?? (coversBatch ? this.#calls.get(rootOf(begin)) : undefined);
+  }
+}

@@ -1,0 +1,79 @@
+/* Tells whether a consumer may have gone back to its committed offsets after an error. */
+import { has, newStatus, Status, type ErrorRecord, type Fault } from '../../domain/errors.js';
+import { isWithin, type Site } from '../../domain/sites.js';
+import type { State } from '../../domain/state.js';
+import { isSubset } from '../../domain/variants.js';
+import { caughtErrors, mark } from '../../engine/error-flow.js';
+import { kindOf } from '../../kafka/api.js';
+import type { ClientCall } from '../../kafka/events.js';
+import { isInRunner } from '../../kafka/runner.js';
+import { certainFaults } from '../check.js';
+import { excuseAt, type Excuse } from '../excuse.js';
+import type { Fates } from './fates/fates.js';
+
+/** The consumer may have been rewound since the error. */
+export const REWOUND = newStatus();
+
+/** The methods of a consumer that leave its position alone. */
+const READ_ONLY: ReadonlySet<string> = new Set([
+  'position',
+  'assignments',
+  'assignment',
+  'committed',
+  'isConnected',
+  'logger',
+  'pause',
+  'resume',
+]);
+
+/**
+ * Any call on the consumer that does more than read may be the rewind, such as a seek, a new assignment or a
+ * new stream.
+ */
+export const mayRewind = ({ receiver, method, name }: ClientCall): boolean =>
+  kindOf(receiver) === 'consumer' && method.record === undefined && !READ_ONLY.has(name);
+
+/** The faults of an error that was followed by an abort, and by nothing that may stop the consumer. */
+export function abortedFaults(fates: Fates, state: State, error: ErrorRecord): Fault[] {
+  const { abort } = error;
+  // Replacing the producer does not rewind the consumer. But a program that has only closed its producers is
+  // shutting down.
+  const isShutDown =
+    fates.isStopping(state) ||
+    (has(error, Status.ClosedOrReplaced) &&
+      !isInRunner(abort) &&
+      state.sessions.every(({ isClosed }) => isClosed));
+  return !abort || isShutDown || has(error, Status.Reused) || state.errors.length > 1
+    ? []
+    : certainFaults(error, error.table?.raised);
+}
+
+export class Rewinds {
+  /**
+   * For each failed operation, the variants after which some path rewinds. One path is enough, since the
+   * others may have had nothing to rewind.
+   */
+  readonly #variants = new Map<Site, bigint>();
+  /** For each failed operation, a call on its paths that may rewind. */
+  readonly #calls = new Map<Site, Site>();
+
+  note(state: State, at: Site, isSeek: boolean): void {
+    mark(state, caughtErrors(state), REWOUND);
+    for (const { site, mask, handler } of state.errors.flatMap(({ faults }) => faults)) {
+      if (isSeek || !this.#calls.has(site)) {
+        this.#calls.set(site, at);
+      }
+      if (isSeek || (handler && isWithin(at, handler))) {
+        this.#variants.set(site, (this.#variants.get(site) ?? 0n) | mask);
+      }
+    }
+  }
+
+  /** Final once all entry points have run. */
+  excuseOf(fault: Fault, error: ErrorRecord | undefined): Excuse | undefined {
+    const isRewound =
+      (error !== undefined && has(error, REWOUND)) ||
+      isSubset(fault.mask, this.#variants.get(fault.site) ?? 0n);
+    return excuseAt(isRewound && this.#calls.get(fault.site), 'rewind');
+  }
+}

@@ -1,0 +1,70 @@
+/* Records the operations that a run reaches, and the entry points from which it reaches them. */
+import { addTo } from '../../../support/multimap.js';
+import type { Operation } from '../../../taxonomy/index.js';
+import type { OperationCall } from '../../domain/errors.js';
+import { rootOf, type Site } from '../../domain/sites.js';
+import { traitsOf } from '../../engine/entry-points/entry-kinds.js';
+import { packageHolding } from '../../engine/packages/package-calls.js';
+import type { IrFunction } from '../../ir/instructions.js';
+import { isConsuming } from '../../kafka/consumers.js';
+import type { Observer, OperationEvent } from '../../kafka/events.js';
+
+export interface OperationRecords {
+  readonly operations: Map<Site, OperationCall>;
+  /** The operations that follow each begin. */
+  readonly continued: Map<Site, Set<Operation>>;
+  /** The begins that a path reaches before it has awaited an earlier transaction. */
+  readonly parallelBegins: Set<Site>;
+  /** For each begin, the installed package that holds its producer, if one does. */
+  readonly producerOwners: Map<Site, string | undefined>;
+  /** The entry points that get the records of a consumer, by their sites. */
+  readonly consumers: Map<Site, IrFunction>;
+  /** The entry points whose errors nobody catches, such as the callbacks of timers. */
+  readonly detached: Set<Site>;
+  /** The entry points with an operation that a timer or a scheduler calls. */
+  readonly timers: Set<Site>;
+  /** The same, together with the others that are known to be called again, such as routes. */
+  readonly repeated: Set<Site>;
+}
+
+export const newOperationRecords = (): OperationRecords => ({
+  operations: new Map(),
+  continued: new Map(),
+  parallelBegins: new Set(),
+  producerOwners: new Map(),
+  consumers: new Map(),
+  detached: new Set(),
+  timers: new Set(),
+  repeated: new Set(),
+});
+
+function noteEntryPoint(
+  { consumers, detached, timers, repeated }: OperationRecords,
+  event: OperationEvent,
+): void {
+  const { entry, coverage } = event.m;
+  const root = rootOf(event.site);
+  if (traitsOf(entry).isDetached) detached.add(root);
+  if (coverage.scheduled.has(coverage.current)) timers.add(root);
+  if (timers.has(root) || traitsOf(entry).repeats) repeated.add(root);
+  if (isConsuming(event)) consumers.set(root, coverage.current);
+}
+
+export const recordOperations = (records: OperationRecords): Observer => ({
+  operation(event) {
+    const { m, state, site, call, operation, invocation } = event;
+    records.operations.set(site, call);
+    noteEntryPoint(records, event);
+    if (operation === 'begin') {
+      records.producerOwners.set(site, packageHolding(m, call.producer, invocation));
+      if (state.pending.some((other) => other.call.begin)) records.parallelBegins.add(site);
+    } else if (call.begin) {
+      addTo(records.continued, call.begin, operation);
+    }
+  },
+  // Platformatic's `cancel()` is no operation, but it ends a transaction as an abort does.
+  called({ method, producer, invocation }) {
+    const begin = method.role === 'local-end' ? invocation.state.sessionOf(producer)?.begin : undefined;
+    if (begin) addTo(records.continued, begin, 'abort');
+  },
+});

@@ -1,0 +1,77 @@
+/* What a run records besides its reports, for the notes, the fixes and the callers in other files. */
+import type { ErrorVariant } from '../../../clients/index.js';
+import type { CheckContext } from '../../checks/check.js';
+import type { TestRecord } from '../../checks/errors/error-checks.js';
+import { errorBranches, type ErrorBranch } from '../../checks/queries/never-true.js';
+import { hasUnknownSettings } from '../../checks/usage/invalid-producer.js';
+import type { Site } from '../../domain/sites.js';
+import type { Value } from '../../domain/values.js';
+import type { Location } from '../../ir/instructions.js';
+import type { Observer } from '../../kafka/events.js';
+import type { Escape } from '../../result.js';
+import { recordContexts, type OperationContext } from '../callers/obligations.js';
+import { recordEscapes } from './escapes.js';
+import { lateFailures } from './late-failures.js';
+import { recordLostErrors } from './lost-errors.js';
+import { producerFates, type FateRecord } from './producer-fates.js';
+import { recordRetriedErrors } from './retried-errors.js';
+
+/** What a call was resolved to. */
+export interface Resolution {
+  readonly callee: Value;
+  readonly kind: 'function' | 'library' | 'logger' | 'unknown';
+}
+
+export interface Recordings {
+  readonly contexts: Map<Site, OperationContext>;
+  readonly escapes: Map<Site, Escape>;
+  readonly tests: Map<Location, TestRecord>;
+  readonly branches: Map<string, ErrorBranch>;
+  readonly fates: FateRecord[];
+  /** The errors after which the operation at a site is tried again. */
+  readonly retried: Map<Site, Set<ErrorVariant>>;
+  /** The places in the module that create a producer from settings that are not fully known there. */
+  readonly unknownSettings: Map<Location, Site>;
+  /** What the module's own calls were resolved to. */
+  readonly resolutions: Map<Location, Resolution[]>;
+}
+
+export const newRecordings = (): Recordings => ({
+  contexts: new Map(),
+  escapes: new Map(),
+  tests: new Map(),
+  branches: new Map(),
+  fates: [],
+  retried: new Map(),
+  unknownSettings: new Map(),
+  resolutions: new Map(),
+});
+
+const MAX_RESOLUTIONS = 8;
+
+export function noteResolution({ resolutions }: Recordings, at: Location, resolution: Resolution): void {
+  const known = resolutions.get(at) ?? [];
+  if (known.length < MAX_RESOLUTIONS && !known.some(({ callee }) => callee === resolution.callee)) {
+    resolutions.set(at, [...known, resolution]);
+  }
+}
+
+const recordUnknownSettings = ({ m }: CheckContext, places: Map<Location, Site>): Observer => ({
+  created(creation) {
+    const { at, site } = creation;
+    if (at.file === m.project.linted.file && hasUnknownSettings(m, creation)) {
+      places.set(at, site.beside(at));
+    }
+  },
+});
+
+export const startRecorders = (context: CheckContext, recordings: Recordings): Observer[] => [
+  errorBranches(context, recordings.branches),
+  producerFates(context, recordings.fates),
+  lateFailures(context),
+  recordContexts(context, recordings.contexts),
+  recordEscapes(context, recordings.escapes),
+  recordLostErrors(context, recordings.escapes),
+  recordRetriedErrors(recordings.retried),
+  recordUnknownSettings(context, recordings.unknownSettings),
+];
