@@ -15,6 +15,7 @@ export default {
     'scripts/bench/*-process.ts',
     'scripts/build/typescript-parser.mjs',
     'scripts/compare/*.mjs',
+    'scripts/testing/install-broker-clients.ts',
     'src/deferred.ts',
     '.eslint-doc-generatorrc.js',
     'examples/*/src/**/*.{js,ts}',

@@ -104,7 +104,7 @@ jobs:
           node-version: 24
           cache: npm
       - run: npm ci
-      - run: npm run test:broker:extra
+      - run: npm run test:broker -- --extra-clients
 
   tests:
     strategy:

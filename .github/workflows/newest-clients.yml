@@ -21,5 +21,5 @@ jobs:
           cache: npm
       - run: npm ci
       - run: npm run test:clients:newest
-      - run: npm run test:broker:newest
+      - run: npm run test:broker -- --newest-clients client-facts confluent-releases offsets
         if: ${{ !cancelled() }}

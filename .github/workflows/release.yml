@@ -33,8 +33,8 @@ jobs:
       - run: .ci/run
       - uses: changesets/action@v1
         with:
-          version: npm run release:version
-          publish: npm run release
+          version: npm run release -- version
+          publish: npm run release -- publish
         env:
           GITHUB_TOKEN: ${{ secrets.GITHUB_TOKEN }}
           NPM_CONFIG_PROVENANCE: 'true'

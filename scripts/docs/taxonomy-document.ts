@@ -113,7 +113,7 @@ export async function withCategories(readme: string): Promise<string> {
 export function taxonomyDocument(): Promise<string> {
   const text = `# The error taxonomy
 
-<!-- Generated from src/taxonomy and src/clients by npm run docs:taxonomy: change those. -->
+<!-- Generated from src/taxonomy and src/clients by npm run docs: change those. -->
 
 The rules take each error's category from these tables, apart from a few [overrides](#overrides). The categories are those of
 [KIP-1050](https://cwiki.apache.org/confluence/display/KAFKA/KIP-1050%3A+Consistent+error+handling+for+Transactions).

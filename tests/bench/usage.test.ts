@@ -13,3 +13,14 @@ it.for([
   expect(result[stream]).toMatch(text);
   expect(result.status).toBe(status);
 });
+
+it.for([
+  ['docs', 'manual', /^docs: there is no part "manual"\.\nUsage: npm run docs/m],
+  ['release', 'tag', /^Usage: npm run release -- version\|pin\|publish/m],
+] as const)('%s refuses the argument %s', ([script, argument, text]) => {
+  const args = ['scripts/launch.mjs', `scripts/${script}/run.ts`, argument];
+  const result = spawnSync(process.execPath, args, { cwd: root, encoding: 'utf8' });
+
+  expect(result.stderr).toMatch(text);
+  expect(result.status).toBe(2);
+});

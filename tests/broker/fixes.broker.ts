@@ -1,6 +1,6 @@
 // The policy of docs/fixes.md on a real broker: each change that the plugin offers for a case, before and
 // after, under each fault. `npm run test:broker` runs the autofixes for its clients (under half of the
-// faults, unless PROVE=all), and `test:broker:extra` everything else.
+// faults, unless PROVE=all), and `--extra-clients` everything else.
 
 import { describe, expect, it } from 'vitest';
 import { IS_EXHAUSTIVE } from '../harness/thoroughness.js';

@@ -1,12 +1,12 @@
 // Starts a broker, runs the tests of this folder against it, and stops it. Arguments go to Vitest, except for
 // these:
 //
-//   --extra-clients   test the clients of scripts/testing/install-broker-clients.ts
+//   --extra-clients   install the clients of scripts/testing/install-broker-clients.ts, and test them
 //                     in place of kafkajs and Platformatic 1
-//   --newest-clients  the same, with the releases that the script installs under `--newest`
+//   --newest-clients  the same, with their newest releases
 //   --update-docs     write the observed rows into fault-table.md in place of comparing them
 
-import { spawn } from 'node:child_process';
+import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import path from 'node:path';
 import { startBroker } from './harness/broker.js';
@@ -28,9 +28,16 @@ if (missing !== undefined) {
 for (const name of ['SIGINT', 'SIGTERM']) process.on(name, () => process.exit(1));
 
 const args = process.argv.slice(2);
-if (args.some((arg) => FLAGS[arg]?.['KAFKA_TEST_CLIENTS']) && !('withResolvers' in Promise)) {
-  console.error(`@platformatic/kafka 2 needs Node.js 22 or later; this is ${process.version}.`);
-  process.exit(1);
+const root = path.join(import.meta.dirname, '../..');
+if (args.some((arg) => FLAGS[arg]?.['KAFKA_TEST_CLIENTS'])) {
+  if (!('withResolvers' in Promise)) {
+    console.error(`@platformatic/kafka 2 needs Node.js 22 or later; this is ${process.version}.`);
+    process.exit(1);
+  }
+  const install = ['scripts/launch.mjs', 'scripts/testing/install-broker-clients.ts'];
+  if (args.includes('--newest-clients')) install.push('--newest');
+  const { status } = spawnSync(process.execPath, install, { cwd: root, stdio: 'inherit' });
+  if (status !== 0) process.exit(status ?? 1);
 }
 const broker = await startBroker();
 const env: NodeJS.ProcessEnv = {
@@ -42,7 +49,6 @@ const env: NodeJS.ProcessEnv = {
 };
 for (const arg of args) Object.assign(env, FLAGS[arg]);
 
-const root = path.join(import.meta.dirname, '../..');
 const vitest = spawn(
   process.execPath,
   [

@@ -3,7 +3,7 @@ import { entriesOf, linesOf } from '../../scripts/compare/entries.js';
 import { checkServices } from '../../scripts/compare/services.js';
 import { root } from '../../scripts/root.js';
 
-it('the services get the recorded results (after an intended change, run npm run compare:update)', async () => {
+it('the services get the recorded results (after an intended change, run npx vitest run tests/compare/services.test.ts -u)', async () => {
   const run = await checkServices(root);
   const entries = entriesOf(run).map((entry) => `${linesOf(entry).join('\n')}\n`);
 

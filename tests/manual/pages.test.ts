@@ -331,7 +331,7 @@ describe('README.md', () => {
     }
   });
 
-  it('has the current categories (run npm run docs:taxonomy if not)', async () => {
+  it('has the current categories (run npm run docs if not)', async () => {
     expect(text).toContain('| producer-abortable ');
     expect(await withCategories(text)).toBe(text);
   });
@@ -376,7 +376,7 @@ describe('the manual', () => {
     expect(linksLeaving(files)).toEqual([]);
   });
 
-  it('has a current editor picture (run npm run docs:pictures if not)', async () => {
+  it('has a current editor picture (run npm run docs -- pictures if not)', async () => {
     expect(await editorPage()).toBe(textOf('docs/images/editor.html'));
   });
 

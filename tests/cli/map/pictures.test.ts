@@ -8,7 +8,7 @@ import { stepWords, STEP_KINDS } from '../../../src/cli/map/words.js';
 const root = path.resolve(import.meta.dirname, '../../..');
 const imageOf = (name: string): string => readFileSync(path.join(root, 'docs/images', name), 'utf8');
 
-describe('the pictures of the map (run npm run docs:pictures to update them)', () => {
+describe('the pictures of the map (run npm run docs -- pictures to update them)', () => {
   let pages: { terminal: string; page: string };
   beforeAll(() => {
     pages = mapPages();
