@@ -292,7 +292,8 @@ describe('README.md', () => {
     }
 
     expect(rules).toHaveLength(3);
-    expect(reported).toEqual(rules.map((rule) => [`kafka-transactions/${rule}`]));
+    // The first mistake has two forms.
+    expect(reported).toEqual([rules[0], ...rules].map((rule) => [`kafka-transactions/${rule}`]));
   });
 
   it('shows the report for its first example, without the source lines', async () => {
