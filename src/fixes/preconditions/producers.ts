@@ -26,7 +26,7 @@ const producersIn = oncePer(({ analysis, sourceCode }: FixContext): TSESTree.Nod
 );
 
 /** Whether a variable or a field holds a producer, or the promise of one. */
-function holdsProducer(context: FixContext, target: TSESTree.Node): boolean {
+export function holdsProducer(context: FixContext, target: TSESTree.Node): boolean {
   const { sourceCode } = context;
   return producersIn(context).some(
     (producer) =>

@@ -1,0 +1,50 @@
+/*
+ * Finds the application's own calls in a branch that a fix would remove. Even if the branch cannot run, such
+ * a call shows what its author wanted to happen, and may be the only use of the recovery code:
+ *
+ *   if (error instanceof TransactionAbortableException) await this.restart();
+ */
+import { contains } from '../../support/syntax/enclosing.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
+import { calledMethod } from '../../support/syntax/static-name.js';
+import { globalPathOf } from '../../support/syntax/variables.js';
+import { nodesIn } from '../../support/syntax/walk.js';
+import { functionOf } from '../calls.js';
+import type { FixContext } from '../candidate.js';
+import { isSameCode } from '../editing/statements.js';
+import { doesOnly, effectsOf, LOG_LEVELS, mayDo } from '../effects.js';
+import { holdsProducer } from './producers.js';
+
+/** The analysis does not run a dead branch, so a call of the client is recognised by its receiver. */
+function isClientCall(context: FixContext, call: TSESTree.CallExpression): boolean {
+  const { analysis, sourceCode } = context;
+  const targetOf = (node: TSESTree.Node): TSESTree.Node =>
+    calledMethod(node)?.receiver ?? ('callee' in node ? node.callee : node);
+  const target = targetOf(call);
+  return (
+    holdsProducer(context, target) ||
+    analysis.sources.some(({ node }) => isSameCode(sourceCode, [targetOf(node)], [target]))
+  );
+}
+
+function isApplicationCall(context: FixContext, call: TSESTree.CallExpression): boolean {
+  const { sourceCode } = context;
+  const callee = functionOf(context, { source: sourceCode, node: call.callee });
+  if (callee) {
+    // A recursive call and a sleep are parts of the retry.
+    const isRecursion = callee.source === sourceCode && contains(callee.node, call);
+    return !isRecursion && !(mayDo(context, call, 'sleep') && doesOnly(context, call, 'sleep'));
+  }
+  return (
+    !isClientCall(context, call) &&
+    !LOG_LEVELS.test(calledMethod(call)?.name ?? '') &&
+    globalPathOf(sourceCode, call.callee) !== 'setTimeout' &&
+    effectsOf(context, call, sourceCode, (part) => part !== call).has('unknown')
+  );
+}
+
+/** Whether code calls a function of the project, or an unknown function that may be one. */
+export const callsApplication = (context: FixContext, code: readonly TSESTree.Node[]): boolean =>
+  code
+    .flatMap((part) => nodesIn(context.sourceCode, part))
+    .some((node) => node.type === T.CallExpression && isApplicationCall(context, node));
