@@ -22,28 +22,54 @@ export const isCommonJsExport = (source: Source, statement: TSESTree.Node): bool
   ['module', 'exports'].includes(source.getFirstToken(statement)?.value ?? '');
 
 /**
- * Whether loading a module is shown to have no effect: it is a known package, or a file that only declares
- * and exports.
+ * Whether a file only declares and exports.
+ *
+ * @param mayLoad - Judges each module that the file loads. `isBare` is true for `import 'm'`.
  */
-export function isPureModule({ analysis, parse }: FixContext, specifier: string): boolean {
-  const file = analysis.fileOf(specifier);
-  // A declaration file does not show what its module does.
-  const source =
-    file === undefined || /\.d\.[cm]?ts$/.test(file) ? undefined : parsedFiles(analysis, parse)(file);
-  if (!source) return isKnownPackage(specifier);
+function onlyDeclares(source: Source, mayLoad: (specifier: string, isBare: boolean) => boolean): boolean {
   return nodesIn(source, source.ast).every((node) => {
     if (enclosingFunction(node)) return true;
     if ('source' in node && node.source) {
-      return node.source.type === T.Literal && isKnownPackage(String(node.source.value));
+      const isBare = node.type === T.ImportDeclaration && node.specifiers.length === 0;
+      return node.source.type === T.Literal && mayLoad(String(node.source.value), isBare);
     }
     if (node.type === T.CallExpression && globalPathOf(source, node.callee) === 'require') {
-      return isKnownPackage(importedFrom(source, node) ?? '');
+      return mayLoad(importedFrom(source, node) ?? '', node.parent.type === T.ExpressionStatement);
     }
     if ('callee' in node) {
       return ['Set', 'Map', 'Object.freeze'].includes(globalPathOf(source, node.callee) ?? '');
     }
     return isWritten(node) ? isCommonJsExport(source, topLevelOf(node)) : node.type !== T.Decorator;
   });
+}
+
+/** The code of a module. A declaration file does not show what its module does. */
+const codeOf = ({ analysis, parse }: FixContext, file: string | undefined): Source | undefined =>
+  file === undefined || /\.d\.[cm]?ts$/.test(file) ? undefined : parsedFiles(analysis, parse)(file);
+
+/**
+ * Whether loading a module is shown to have no effect: it is a known package, or a file that only declares
+ * and exports.
+ */
+export function isPureModule(context: FixContext, specifier: string): boolean {
+  const source = codeOf(context, context.analysis.fileOf(specifier));
+  return source ? onlyDeclares(source, isKnownPackage) : isKnownPackage(specifier);
+}
+
+/**
+ * Whether the project shows that loading a module may have an effect: its file, or one that it loads, runs
+ * code at its top level or has an `import 'm'`.
+ */
+export function hasVisibleEffect(context: FixContext, specifier: string): boolean {
+  const visited = new Set<string>();
+  function isQuiet(name: string, from?: string): boolean {
+    const file = context.analysis.fileOf(name, from);
+    if (file === undefined || visited.has(file)) return true;
+    visited.add(file);
+    const source = codeOf(context, file);
+    return !source || onlyDeclares(source, (next, isBare) => !isBare && isQuiet(next, file));
+  }
+  return !isQuiet(specifier);
 }
 
 /** The specifier of an import, or the call of `require` from which a declaration takes its value. */
