@@ -28,4 +28,8 @@ export const explainsSwallowing = (source: Source, handler: TSESTree.Node): bool
 export const mentionsRollback = (source: Source, statements: readonly TSESTree.Node[]): boolean =>
   statements.some((statement) => source.getTokens(statement).some(({ value }) => ROLLBACK.test(value)));
 
+/** Whether a text says that the program continues after an error, as "skipped" or "will retry" does. */
+export const announcesSurvival = (text: string): boolean =>
+  ON_PURPOSE.test(text) || RETRY.test(text) || /skip|drop/i.test(text);
+
 export const announcesRetry = (text: string): boolean => RETRY.test(text);

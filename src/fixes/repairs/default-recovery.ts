@@ -24,9 +24,9 @@ import {
   type Applicability,
 } from '../applicability.js';
 import type { FixContext, Source, Unnamed } from '../candidate.js';
-import { inserted, replaced, textOf, type Change } from '../editing/change.js';
-import { defaultOf } from '../editing/default-of.js';
-import { indentAt, layoutOf, moved } from '../editing/layout.js';
+import { inserted, replaced, type Change } from '../editing/change.js';
+import { defaultOf, linesOf, type Branch } from '../editing/default-of.js';
+import { indentAt, layoutOf } from '../editing/layout.js';
 import {
   endOfLineComments,
   isSameCode,
@@ -43,14 +43,10 @@ import { doesOnly, onlyRecords, PASSIVE } from '../effects.js';
 import { mayResend } from '../preconditions/after-abort.js';
 import { hasOtherFailures } from '../preconditions/failures.js';
 import { attemptOf, errorOf, passesWorkOn, safetyOfReaching } from '../preconditions/handlers.js';
+import { safeDefaultOf } from '../preconditions/safe-default.js';
 import { fatesIn, outcomesOf } from '../verification/recovery.js';
 import { forced } from './forced-test.js';
-import {
-  findingsOfHandler,
-  guardedRecoveriesOf,
-  type Branch,
-  type GuardedRecovery,
-} from './guarded-recoveries.js';
+import { findingsOfHandler, guardedRecoveriesOf, type GuardedRecovery } from './guarded-recoveries.js';
 import { canForce, finished, type Repair } from './repair.js';
 
 /** The most candidates to verify for branches that are not known to be the recovery. */
@@ -125,7 +121,6 @@ function asDefault(
       skipsOnlyRecovery(statement, code) ||
       code.some((twin) => isSameCode(sourceCode, [twin], [statement])),
   };
-  const autofix = { is: 'make-default', branch } as const;
   const isWhole = own.length === code.length && canForce(context, condition);
   const direct =
     isWhole &&
@@ -134,7 +129,12 @@ function asDefault(
       : !hidesLaterTest(branch, code) && [forced(condition, value)]);
   const copy = value && condition === branch.test && copied(sourceCode, branch, own);
   const repairs: Repair[] = [];
-  if (direct) repairs.push({ ...common, change: direct, autofix });
+  if (direct) {
+    // If this is the branch that `--fix` may make the default, removing its test is better than a copy.
+    const isAutofix = recovery === 'any' && code.some((one) => one === safeDefaultOf(context)?.close);
+    const asAutofix = { applicability: SAFE, autofix: { is: 'add-default' } } as const;
+    repairs.push({ ...common, change: direct, ...(isAutofix && asAutofix) });
+  }
   const postponed = recovery === 'replaces' && withExitAfterRecovery(context, found);
   if (postponed) repairs.push({ ...common, change: postponed, raisesAt: undefined });
   if (copy) {
@@ -145,7 +145,7 @@ function asDefault(
       statements.some((statement) => !alwaysLeaves(statement)) &&
       !exitsOf(statements).some(({ type }) => type === T.ThrowStatement);
     const applicability = weakest(common.applicability, isOutdated ? OUTDATES_LOG : SAFE);
-    repairs.push({ ...common, change: copy, autofix, applicability });
+    repairs.push({ ...common, change: copy, applicability });
   }
   // The last resort deletes the log line of the old default, and says so.
   if (direct && throws) {
@@ -218,12 +218,7 @@ function copied(source: Source, branch: Branch, code: StatementList): Change | u
           isSameCode(source, [one], [other]) || (alwaysLeaves(one) && other.type === T.ThrowStatement),
       ),
   );
-  const lines = missing.flatMap(({ range }) =>
-    moved(source, range, '')
-      .map((piece) => textOf(source.text, piece))
-      .join('')
-      .split(/\r?\n/),
-  );
+  const lines = missing.flatMap((statement) => linesOf(source, statement));
   return lines.length > 0 ? add(lines) : undefined;
 }
 

@@ -9,11 +9,10 @@ import { wrapped } from '../../support/syntax/unwrapped.js';
 import { isParameter, variableOf } from '../../support/syntax/variables.js';
 import { reaches } from '../calls.js';
 import type { FixContext, Source } from '../candidate.js';
+import type { Branch } from '../editing/default-of.js';
 import { bodyOf, siblingsAfter, type StatementList } from '../editing/statements.js';
 import { doesOnly, mayDo, PASSIVE } from '../effects.js';
 import { errorOf, testsOnlyError } from '../preconditions/handlers.js';
-
-export type Branch = TSESTree.IfStatement | TSESTree.SwitchCase;
 
 export interface GuardedRecovery {
   /** The handler that has the branch, or a function that it calls. */

@@ -4,6 +4,7 @@ import { chainEnd, discardOf, rejectionHandlerOf } from '../../support/syntax/pr
 import { isGlobalName } from '../../support/syntax/variables.js';
 import { named, type Candidate, type FixContext } from '../candidate.js';
 import { endingWith, rethrown } from '../editing/rethrow.js';
+import { addedDefault } from '../repairs/added-default.js';
 import { defaultRecovery } from '../repairs/default-recovery.js';
 import { errorToCallback } from '../repairs/error-to-callback.js';
 import { withRecoveryFlag } from '../repairs/recovery-flag.js';
@@ -42,7 +43,13 @@ export function rethrowFixes(context: FixContext): Candidate<MessageIds>[] {
   );
   if (detail === 'skipped' || detail === 'other-operation') return defaults;
   const others = isFunction(node) ? fromFunction(context, node) : rethrown(context, node);
-  return [...wholeHandler(context), ...defaults, ...throwBesideResend(context), ...others];
+  return [
+    ...wholeHandler(context),
+    ...defaults,
+    ...throwBesideResend(context),
+    ...others,
+    ...addedDefault(context),
+  ];
 }
 
 /** Awaits the promise that a `try` returns, so that its `catch` gets the error. */

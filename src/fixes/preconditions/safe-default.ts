@@ -1,0 +1,207 @@
+/*
+ * The conditions of the autofix "Add the default", for a handler that lists some errors and at most logs the
+ * others:
+ *
+ *   if (error instanceof TransactionAbortableException) await producer.abortTransaction();
+ *   else console.error(error);
+ */
+import { oncePer } from '../../support/memoize.js';
+import { contains, enclosingCatch, enclosingFunction } from '../../support/syntax/enclosing.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
+import { alwaysLeaves, exitsOf } from '../../support/syntax/exits.js';
+import { hasType } from '../../support/syntax/node-kinds.js';
+import { isCalled } from '../../support/syntax/usage.js';
+import { nodesIn } from '../../support/syntax/walk.js';
+import { performs } from '../calls.js';
+import type { FixContext } from '../candidate.js';
+import { defaultOf, fallsIntoDefault, isBareExit, type Branch } from '../editing/default-of.js';
+import { namesIn } from '../editing/names.js';
+import { bodyOf, isThrowOf, siblingsAfter, type StatementList } from '../editing/statements.js';
+import { doesOnly, effectsOf, onlyRecords, type Effect } from '../effects.js';
+import { outcomesIn, outcomesOf } from '../verification/recovery.js';
+import { hasOtherFailures, onlyClientCallsCanThrow } from './failures.js';
+import { testsOnlyError } from './handlers.js';
+import { isGivenProducer, isUncalled } from './possible-callers.js';
+import { announcesSurvival, isProse } from './prose.js';
+
+/** The default that `--fix` may add to a handler. */
+export interface SafeDefault {
+  readonly handler: TSESTree.CatchClause;
+  readonly errorName: string;
+  /** The last branch of the handler, which the default follows. */
+  readonly last: Branch;
+  /** The statement with which another branch closes the producer. Without it, the default only rethrows. */
+  readonly close: TSESTree.Statement | undefined;
+}
+
+const isLogLine = (context: FixContext, statement: TSESTree.Node): boolean =>
+  onlyRecords(context, statement) && doesOnly(context, statement, 'log');
+
+/** The `if` statements of a chain, or the cases of a `switch`. */
+function branchesOf(statement: TSESTree.Node | null): readonly Branch[] {
+  if (statement?.type === T.SwitchStatement) return statement.cases;
+  return statement?.type === T.IfStatement ? [statement, ...branchesOf(statement.alternate)] : [];
+}
+
+const statementsOf = ({ consequent }: Branch): StatementList => [consequent].flat().flatMap(bodyOf);
+
+/** Whether only the errors that match no branch of an `if` chain reach the statement after it. */
+const isGuard = (statement: TSESTree.Node | null): boolean =>
+  statement?.type === T.IfStatement &&
+  alwaysLeaves(statement.consequent) &&
+  (!statement.alternate || isGuard(statement.alternate));
+
+/**
+ * The last branch of a handler that only chooses among errors, and whose default at most logs. The default
+ * must be reached by the unlisted errors alone, and no statement may follow it.
+ */
+function lastBranchOf(context: FixContext, { body }: TSESTree.BlockStatement): Branch | undefined {
+  const choice = body.findLast((statement) => branchesOf(statement).length > 0);
+  const last = choice && branchesOf(choice).at(-1);
+  if (!choice || !last) return undefined;
+  const isPassedBy = (statement: TSESTree.Statement): boolean =>
+    isGuard(statement) || (doesOnly(context, statement, 'log') && exitsOf([statement]).length === 0);
+  const { statements } = defaultOf(context.sourceCode, last);
+  const end = statements.at(-1);
+  const hasExit = end !== undefined && isBareExit(end);
+  const fallsThrough =
+    fallsIntoDefault(choice) ||
+    (choice.type === T.SwitchStatement && !hasExit && choice.cases.slice(0, -1).some(({ test }) => !test));
+  const isPlain =
+    body.slice(0, body.indexOf(choice)).every(isPassedBy) &&
+    (choice === body.at(-1) || isGuard(choice)) &&
+    !fallsThrough &&
+    (hasExit ? statements.slice(0, -1) : statements).every((statement) => isLogLine(context, statement));
+  return isPlain ? last : undefined;
+}
+
+/** The statement that closes the producer, in a branch that does nothing else but log, and then rethrows. */
+function closeIn(context: FixContext, branch: Branch, errorName: string): TSESTree.Statement | undefined {
+  const statements = statementsOf(branch);
+  const [close, ...others] = statements.slice(0, -1).filter((statement) => !isLogLine(context, statement));
+  const isPlainClose =
+    hasType(close, [T.ExpressionStatement, T.TryStatement]) &&
+    performs(context, close, 'close') &&
+    doesOnly(context, close, 'close', 'log') &&
+    exitsOf([close]).length === 0;
+  return isPlainClose && others.length === 0 && isThrowOf(statements.at(-1), errorName) ? close : undefined;
+}
+
+/** Whether a statement can throw nothing but the client's errors. A log line must not compute anything. */
+const cannotFailByItself = (context: FixContext, statement: TSESTree.Node): boolean =>
+  onlyClientCallsCanThrow(context, statement) ||
+  (isLogLine(context, statement) &&
+    !hasOtherFailures(context, statement) &&
+    nodesIn(context.sourceCode, statement).filter(isCalled).length === 1);
+
+const IN_TRANSACTION: readonly Effect[] = [
+  'begin',
+  'send',
+  'sendOffsets',
+  'commit',
+  'log',
+  'loop',
+  'compute',
+];
+
+/**
+ * Whether a `try` block has only the client's calls and log lines, and builds arguments only between begin and
+ * commit. An error there, as from `JSON.stringify(order)`, used to leave the transaction open, so the handler
+ * was no way to skip a bad record.
+ */
+function holdsOnlyTransaction(context: FixContext, block: TSESTree.BlockStatement): boolean {
+  const { sourceCode } = context;
+  const buildsRecord = (node: TSESTree.Node): boolean =>
+    node.type === T.NewExpression &&
+    /^(?:ProducerRecord|TopicPartition|OffsetAndMetadata)$/.test(sourceCode.getText(node.callee)) &&
+    node.arguments.every((argument) => doesOnly(context, argument, 'compute'));
+  const throwsOwnError = (node: TSESTree.Node): boolean =>
+    node.type === T.ThrowStatement && !contains(block, enclosingCatch(node) ?? sourceCode.ast);
+  const begin = block.body.findIndex((statement) => performs(context, statement, 'begin'));
+  const commit = block.body.findIndex((statement) => performs(context, statement, 'commit'));
+  const alwaysCommits = hasType(block.body[commit], [T.ExpressionStatement, T.ReturnStatement]);
+  return (
+    [...effectsOf(context, block, sourceCode, buildsRecord)].every((effect) =>
+      IN_TRANSACTION.includes(effect),
+    ) &&
+    !nodesIn(sourceCode, block).some(throwsOwnError) &&
+    block.body.every(
+      (statement, index) =>
+        (alwaysCommits && begin < index && index < commit) || cannotFailByItself(context, statement),
+    )
+  );
+}
+
+/** Whether an abort follows each abortable error, and no other error that the handler swallows. */
+function abortsOnlyListedErrors(context: FixContext, block: TSESTree.BlockStatement): boolean {
+  const { analysis, finding } = context;
+  const abortable = outcomesIn(analysis, block).filter(({ rows }) =>
+    rows.has('TransactionAbortableException'),
+  );
+  return (
+    abortable.length > 0 &&
+    abortable.every(({ isAborted }) => isAborted) &&
+    !outcomesOf(finding, analysis).some(({ rows, isAborted }) => rows.has('unknown') && isAborted)
+  );
+}
+
+/**
+ * Whether a rethrow leaves its function at once, and skips only log lines. The function must reject with some
+ * errors of the producer already, and have no possible caller.
+ */
+function canRethrow(context: FixContext, { parent: attempt }: TSESTree.CatchClause): boolean {
+  const fn = enclosingFunction(attempt);
+  return (
+    attempt.parent === fn?.body &&
+    !attempt.finalizer &&
+    siblingsAfter(attempt).every((statement) => isLogLine(context, statement)) &&
+    outcomesIn(context.analysis, fn).some(({ isFailure, fate }) => isFailure && fate !== 'exits') &&
+    isUncalled(context, attempt)
+  );
+}
+
+/** Whether a comment or a log line outside the listed branches would be false beside a `throw`. */
+function promisesToContinue(
+  { sourceCode }: FixContext,
+  handler: TSESTree.CatchClause,
+  listed: readonly Branch[],
+): boolean {
+  const branchCode = listed.flatMap(({ consequent }) => consequent);
+  return [
+    ...sourceCode.getCommentsBefore(handler.parent),
+    ...sourceCode.getTokens(handler, { includeComments: true }),
+  ]
+    .filter(isProse)
+    .filter(({ range }) => !branchCode.some((code) => code.range[0] <= range[0] && range[1] <= code.range[1]))
+    .some(({ value }) => announcesSurvival(value));
+}
+
+/** The default that `--fix` may add to the handler of a finding. Undefined if a condition does not hold. */
+export const safeDefaultOf = oncePer((context: FixContext): SafeDefault | undefined => {
+  const { sourceCode, finding } = context;
+  const { node: handler } = finding;
+  if (finding.client !== 'kip-1050' || handler.type !== T.CatchClause) return undefined;
+  const last = lastBranchOf(context, handler.body);
+  if (!last || handler.param?.type !== T.Identifier) return undefined;
+  const errorName = handler.param.name;
+  const listed = handler.body.body.flatMap(branchesOf).filter(({ test }) => test);
+  const close = listed.map((branch) => closeIn(context, branch, errorName)).findLast(Boolean);
+  // Any other call in the handler may be its recovery, which unknown errors would need too.
+  const hasDestination = close
+    ? !namesIn(sourceCode, close).has(errorName)
+    : doesOnly(context, handler, 'log', 'abort', 'compute') && isGivenProducer(sourceCode, finding.call);
+  const isSafe =
+    hasDestination &&
+    listed.every((branch) =>
+      testsOnlyError(
+        context,
+        branch.type === T.IfStatement ? branch.test : branch.parent.discriminant,
+        errorName,
+      ),
+    ) &&
+    !promisesToContinue(context, handler, listed) &&
+    holdsOnlyTransaction(context, handler.parent.block) &&
+    abortsOnlyListedErrors(context, handler.parent.block) &&
+    canRethrow(context, handler);
+  return isSafe ? { handler, errorName, last, close } : undefined;
+});
