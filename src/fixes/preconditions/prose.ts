@@ -30,6 +30,6 @@ export const mentionsRollback = (source: Source, statements: readonly TSESTree.N
 
 /** Whether a text says that the program continues after an error, as "skipped" or "will retry" does. */
 export const announcesSurvival = (text: string): boolean =>
-  ON_PURPOSE.test(text) || RETRY.test(text) || /skip|drop/i.test(text);
+  ON_PURPOSE.test(text) || RETRY.test(text) || /skip|drop|nothing/i.test(text);
 
 export const announcesRetry = (text: string): boolean => RETRY.test(text);

@@ -18,7 +18,7 @@ import { defaultOf, fallsIntoDefault, isBareExit, type Branch } from '../editing
 import { namesIn } from '../editing/names.js';
 import { bodyOf, isThrowOf, siblingsAfter, type StatementList } from '../editing/statements.js';
 import { doesOnly, effectsOf, onlyRecords, type Effect } from '../effects.js';
-import { outcomesIn, outcomesOf } from '../verification/recovery.js';
+import { outcomesIn } from '../verification/recovery.js';
 import { hasOtherFailures, onlyClientCallsCanThrow } from './failures.js';
 import { testsOnlyError } from './handlers.js';
 import { isGivenProducer, isUncalled } from './possible-callers.js';
@@ -95,6 +95,7 @@ const cannotFailByItself = (context: FixContext, statement: TSESTree.Node): bool
     nodesIn(context.sourceCode, statement).filter(isCalled).length === 1);
 
 const IN_TRANSACTION: readonly Effect[] = [
+  'init',
   'begin',
   'send',
   'sendOffsets',
@@ -132,17 +133,12 @@ function holdsOnlyTransaction(context: FixContext, block: TSESTree.BlockStatemen
   );
 }
 
-/** Whether an abort follows each abortable error, and no other error that the handler swallows. */
-function abortsOnlyListedErrors(context: FixContext, block: TSESTree.BlockStatement): boolean {
-  const { analysis, finding } = context;
+/** Whether an abort follows each abortable error, so that those do not take the new default. */
+function abortsAbortableErrors({ analysis }: FixContext, block: TSESTree.BlockStatement): boolean {
   const abortable = outcomesIn(analysis, block).filter(({ rows }) =>
     rows.has('TransactionAbortableException'),
   );
-  return (
-    abortable.length > 0 &&
-    abortable.every(({ isAborted }) => isAborted) &&
-    !outcomesOf(finding, analysis).some(({ rows, isAborted }) => rows.has('unknown') && isAborted)
-  );
+  return abortable.length > 0 && abortable.every(({ isAborted }) => isAborted);
 }
 
 /**
@@ -201,7 +197,7 @@ export const safeDefaultOf = oncePer((context: FixContext): SafeDefault | undefi
     ) &&
     !promisesToContinue(context, handler, listed) &&
     holdsOnlyTransaction(context, handler.parent.block) &&
-    abortsOnlyListedErrors(context, handler.parent.block) &&
+    abortsAbortableErrors(context, handler.parent.block) &&
     canRethrow(context, handler);
   return isSafe ? { handler, errorName, last, close } : undefined;
 });

@@ -62,3 +62,11 @@ export const isBoolean = (node: TSESTree.Node): node is TSESTree.BooleanLiteral 
 /** Whether a node is a string or a template. */
 export const isText = (node: TSESTree.Node): boolean =>
   node.type === T.TemplateLiteral || (node.type === T.Literal && typeof node.value === 'string');
+
+/** Whether a node is a declaration such as `class TimeoutException extends Error {}`, which has no effect. */
+export const isEmptyClass = (node: TSESTree.Node): boolean =>
+  node.type === T.ClassDeclaration &&
+  node.superClass?.type === T.Identifier &&
+  node.body.body.length === 0 &&
+  // ESLint's own parser has no decorators.
+  !(node as { readonly decorators?: readonly unknown[] }).decorators?.length;

@@ -1,0 +1,58 @@
+/*
+ * Removes a test for abortable errors from the handler of an abort, although it is not shown to be dead. The
+ * analysis may be unable to read it, or the client may pass it, as librdkafka does:
+ *
+ *   if (error.isTxnRequiresAbort) await producer.abortTransaction();
+ *   else throw error;
+ *
+ * Its errors then take the path of every other failed abort.
+ */
+import { isClientPackage } from '../../clients/packages.js';
+import { contains } from '../../support/syntax/enclosing.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
+import { exitsOf } from '../../support/syntax/exits.js';
+import { importedFrom } from '../../support/syntax/imported-from.js';
+import { isHandler } from '../../support/syntax/node-kinds.js';
+import { calledMethod } from '../../support/syntax/static-name.js';
+import { nodesIn } from '../../support/syntax/walk.js';
+import { BRANCH_MAY_RUN } from '../applicability.js';
+import { functionOf } from '../calls.js';
+import { limited, type Candidate, type FixContext } from '../candidate.js';
+import { withoutTest } from '../editing/dead-branch.js';
+import { doesOnly, mayDo } from '../effects.js';
+import { callsApplication } from '../preconditions/application-calls.js';
+import { branchRemovals, type RemovalIds } from './branch-removals.js';
+
+/** Whether a branch that may run does more than log, wait and abort again. */
+function hasOtherWork(context: FixContext, branch: readonly TSESTree.Node[]): boolean {
+  const closes = (node: TSESTree.Node): boolean =>
+    /^(?:close|disconnect)$/.test(calledMethod(node)?.name ?? '');
+  return (
+    callsApplication(context, branch) ||
+    exitsOf(branch).some(({ type }) => type === T.ThrowStatement) ||
+    branch.some(
+      (code) =>
+        mayDo(context, code, 'assign', 'write', 'exit') || nodesIn(context.sourceCode, code).some(closes),
+    )
+  );
+}
+
+export function withoutLiveTest(context: FixContext): Candidate<RemovalIds>[] {
+  const { sourceCode, finding } = context;
+  const { node, handler, detail } = finding;
+  if (detail !== 'own' || !isHandler(handler) || !contains(handler, node)) return [];
+  // A predicate of the project may be true for other errors too.
+  if (node.type === T.CallExpression && functionOf(context, { source: sourceCode, node: node.callee })) {
+    return [];
+  }
+  // The reported predicate is named after abortable errors. The client's own, such as `isKafkaJSError`, only
+  // test.
+  const isPure = (test: TSESTree.Node): boolean =>
+    doesOnly(context, test, 'compute') ||
+    (test.type === T.CallExpression &&
+      (test === node || isClientPackage(importedFrom(sourceCode, test.callee) ?? '')));
+  const { change, dropped = [] } = withoutTest(sourceCode, node, isPure) ?? {};
+  return change && !hasOtherWork(context, dropped)
+    ? limited(branchRemovals(context, [{ change }]), BRANCH_MAY_RUN)
+    : [];
+}
