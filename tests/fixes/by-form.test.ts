@@ -8,7 +8,7 @@ import { describe, expect, it } from 'vitest';
 import plugin from '../../src/index.js';
 import { messagesOf } from '../harness/lint.js';
 import { confluent, kafkajs, platformatic, rdkafka } from '../rules/clients.js';
-import { offersOf } from './offered.js';
+import { afterFirstOffer, offersOf } from './offered.js';
 
 const fixed = (code: string, filename = 'program.js'): string =>
   new Linter().verifyAndFix(
@@ -89,16 +89,16 @@ describe('the branch for fencing', () => {
     "if (error.name === 'TransactionAbortableException') { await producer.abortTransaction(); }";
   const FENCED = "if (error.name === 'ProducerFencedException')";
 
-  it('keeps its place in a chain, and is suggested as the default too', () => {
-    const [report] = messagesOf(handling(`${FENCED} ${STOP} else ${ABORTABLE}`), 'program.js');
+  it('keeps its place in a chain, and is copied into the default', () => {
+    const code = handling(`${FENCED} ${STOP} else ${ABORTABLE}`);
+    const [report] = messagesOf(code, 'program.js');
 
-    expect(report?.fix).toBeUndefined();
-    expect(report?.suggestions).toMatchObject([
-      {
-        messageId: 'makeDefault',
-        fix: { text: ' else {\n    await producer.close();\n    throw error;\n  }' },
-      },
-    ]);
+    expect(afterFirstOffer(code, report)).toBe(
+      handling(
+        `${FENCED} ${STOP} else ${ABORTABLE} else {\n    await producer.close();\n    throw error;\n  }`,
+      ),
+    );
+    expect(report?.fix).toBeDefined();
   });
 
   it('becomes the default of a switch', () => {

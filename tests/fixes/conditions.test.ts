@@ -225,16 +225,21 @@ export class Store {
   });
 
   it.each([
-    [
-      `import { TimeoutException, type Client } from 'bus';`,
-      `import { type Client } from 'bus';\nimport 'bus';`,
-    ],
-    [`import { Client, TimeoutException } from 'bus';`, `import { Client } from 'bus';\nimport 'bus';`],
-    [`import Client, { TimeoutException } from 'bus';`, `import Client from 'bus';\nimport 'bus';`],
+    [`import { TimeoutException, type Client } from 'bus';`, `import { type Client } from 'bus';`],
+    [`import { Client, TimeoutException } from 'bus';`, `import { Client } from 'bus';`],
+    [`import Client, { TimeoutException } from 'bus';`, `import Client from 'bus';`],
   ])('removes the unused name from %s', (top, expected) => {
     const code = program({ top, isOther: '!(error instanceof TimeoutException)' });
+    const offer = offerOf(code, /send-retry/);
 
-    expect(offerOf(code, /send-retry/)?.output.split('\nexport')[0]).toBe(expected);
+    expect([offer?.summary, offer?.output.split('\nexport')[0]]).toEqual(['autofix', expected]);
+  });
+
+  it('removes an empty exception class that has lost its last use', () => {
+    const top = 'class TimeoutException extends Error {}';
+    const offer = offerOf(program({ top, isOther: '!(error instanceof TimeoutException)' }), /send-retry/);
+
+    expect([offer?.summary, offer?.output.split(' {')[0]]).toEqual(['autofix', 'export class Store']);
   });
 
   it('removes an unused default import beside a type', () => {
@@ -249,7 +254,7 @@ export class Store {
   });
 });
 
-describe('making a branch the default', () => {
+describe('adding the default', () => {
   const FUNCTION = `(producer, record) {
   await producer.beginTransaction();
   try {

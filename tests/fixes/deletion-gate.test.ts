@@ -46,6 +46,12 @@ describe('removing a branch', () => {
 
   itFixes(ABORT_RULE, code, [
     ['other code can throw into the handler', 'try {', 'try { await session.save();'],
+    ['the branch calls an unknown function', 'await abort();\n        throw', 'session.restart();\nthrow'],
+    [
+      'the branch calls a function of the project',
+      /await abort\(\);(\s+throw[^]*)/,
+      'await undo();$1\nexport const undo = () => abort();',
+    ],
     [
       'librdkafka can ask for the second abort',
       "error.name === 'TransactionAbortableException'",
@@ -103,28 +109,76 @@ describe('removing a resend', () => {
     ['two sends are retried', 'break;', 'await producer.send(record.audit); break;'],
     ['every error is retried', "error.name !== 'TimeoutException' || ", ''],
     ['the test is undecided', "error.name !== 'TimeoutException'", '!record.mayRetry(error)'],
-    ['the last failure neither closes nor aborts', 'await producer.close();', ''],
     ['the last failure does not reject', /close\(\);\s+throw error;/, 'close();'],
   ]);
 });
 
-describe('making a branch the default', () => {
+describe('removing a resend whose last failure neither closes nor aborts', () => {
+  const code = RESEND.replace('BETWEEN', '').replace('await producer.close();', '');
+  const PARAMETERS = /export async function publish.*/;
+
+  itFixes(RETRY_RULE, code, [
+    [
+      'the module has the producer',
+      PARAMETERS,
+      'const producer = create(); export async function publish(record) {',
+    ],
+    ['the parameter has a default', 'producer, record', 'record, producer = create()'],
+    ['the producer is part of a context', 'producer, record', '{ producer }, record'],
+    ['the parameter is reassigned', PARAMETERS, '$& producer ??= create();'],
+  ]);
+});
+
+const DEFAULT_RULE = 'require-application-recoverable-path';
+
+describe.each([
+  ['rethrows', ''],
+  ['closes', "else if (error.name === 'ProducerFencedException') { await producer.close(); throw error; }"],
+])('adding a default that %s', (kind, closing) => {
   const code = `
     export async function finish(producer, order) {
       try {
+        await producer.beginTransaction();
+        await producer.send({ topic: 'orders', value: JSON.stringify(order) });
         await producer.commitTransaction();
       } catch (error) {
         if (error.name === 'TransactionAbortableException') await producer.abortTransaction();
-        else if (error.name === 'ProducerFencedException') { console.error(error); await producer.close(); throw error; }
-      }
+        ${closing}
+        else console.error(error);
+      } // end
     }`;
+  const ownTwins: Twin[] =
+    kind === 'closes'
+      ? [
+          ['no branch handles abortable errors', /if .*\n +else /, ''],
+          ['the closing branch does more', 'await producer.close();', 'order.cancel(); $&'],
+          ['the closing branch does not rethrow', ' throw error;', ''],
+        ]
+      : [
+          ['the module has the producer', /(export .*)producer, /, 'const producer = create(); $1'],
+          ['the function cannot reject yet', 'abortTransaction()', '$&.catch(console.warn)'],
+          [
+            'a branch may recover',
+            'else',
+            "else if (error.name === 'ProducerFencedException') order.restart(); else",
+          ],
+        ];
 
-  itFixes('require-application-recoverable-path', code, [
-    ['the try holds another call', 'try {', 'try { await order.save();'],
-    ['the try begins the transaction', 'try {', 'try { await producer.beginTransaction();'],
-    ['no branch handles abortable errors', /if .*\n +else /, ''],
-    ['the last branch does more', 'console.error(error);', 'order.cancel();'],
-    ['the last branch does not rethrow', ' throw error;', ''],
+  itFixes(DEFAULT_RULE, code, [
+    ...ownTwins,
+    ['the try holds another call', 'await producer.send', 'await order.save(); $&'],
+    ['the try throws an error of its own', 'await producer.send', "if (!order) throw new Error('Empty'); $&"],
+    ['an argument is built before the begin', 'try {', 'try { const key = order.id;'],
+    [
+      'a log line after the commit can fail',
+      'commitTransaction();',
+      '$& console.log(JSON.stringify(order));',
+    ],
+    ['another try is around it', /try [^]* \/\/ end/, 'try { $&\n} catch { process.exit(1); }'],
+    ['the try has a finally', '// end', "finally { console.log('Done'); }"],
+    ['a result follows the try', '// end', 'return false;'],
+    ['a branch tests more than the error', "'TransactionAbortableException'", '$& || order.isDraft'],
+    ['the old default does more than log', 'console.error(error)', 'order.failures++'],
     ['the project calls the function', /$/, '\nexport const run = (producer) => finish(producer);'],
   ]);
 });

@@ -112,3 +112,51 @@ export async function publish(record: never) {
     /^import '.\/limit.js';/,
   );
 });
+
+const ROLL_BACK = `import { TransactionAbortableException, Producer } from './client.js';
+export async function rollBack(producer: Producer) {
+  try { await producer.abortTransaction(); } catch (error) { if (error instanceof TransactionAbortableException) return; throw error; }
+}`;
+
+it.each([
+  ["export * from './errors.js';", '', 'autofix'],
+  ["export * from 'messaging';", '', 'autofix'],
+  ["export * from './errors.js';\nregister();", '', 'unsafe'],
+  ["export * from './errors.js';\nimport 'dotenv/config';", '', 'unsafe'],
+  ["export * from './errors.js';", 'register();', 'unsafe'],
+])('drops an exception class unless its module visibly has effects: %s %s', (client, effect, tier) => {
+  const cwd = project({
+    'main.ts': ROLL_BACK,
+    'client.ts': client,
+    'errors.ts': `export class TransactionAbortableException extends Error {}\n${effect}`,
+  });
+
+  expect(offersOf(ROLL_BACK, path.join(cwd, 'main.ts'), /around-abort/, cwd)).toEqual([
+    {
+      summary: tier === 'autofix' ? tier : 'unsafe: Remove the check and its branch.',
+      output: `import { Producer } from './client.js';${tier === 'autofix' ? '' : "\nimport './client.js';"}
+export async function rollBack(producer: Producer) {
+  await producer.abortTransaction();
+}`,
+    },
+  ]);
+});
+
+it.each([
+  [{ main: 'publish.js' }, 'autofix'],
+  [{ exports: './publish.js', private: true }, 'autofix'],
+  [{ exports: './publish.js' }, 'editor'],
+  [{ types: 'publish.d.ts' }, 'editor'],
+  [{ files: ['publish.js'] }, 'editor'],
+])('counts the users of a published package as callers: %j', (manifest, tier) => {
+  const code = `export async function publish(producer, record) {
+  await producer.beginTransaction();
+  try { await producer.send(record); } catch (error) { if (error.name !== 'TimeoutException') throw error; await producer.send(record); }
+  await producer.commitTransaction();
+}`;
+  const cwd = project({ 'package.json': JSON.stringify(manifest), 'publish.js': code });
+
+  expect(offersOf(code, path.join(cwd, 'publish.js'), /send-retry/, cwd)[0]?.summary.split(':')[0]).toBe(
+    tier,
+  );
+});

@@ -648,11 +648,11 @@ describe('adding one to an offset that may be a position', () => {
 });
 
 describe('taking a test for abortable errors out of a catch', () => {
-  const program = (work: string, rest = ''): string => `${CONFLUENT}
+  const program = (work: string, rest = '', branch = 'await producer.abort()'): string => `${CONFLUENT}
     export async function cancel() {
       try { ${work} await producer.abort(); } catch (e) {
         console.error(e)
-        if (e.abortable) { library.rewind() }
+        if (e.abortable) { ${branch} }
         ${rest}
         throw e
       }
@@ -663,6 +663,7 @@ describe('taking a test for abortable errors out of a catch', () => {
     program,
     {
       safe: [['']],
+      suggested: [['', '', 'library.rewind()']],
       unsafe: [['await library.sendPositions(producer);']],
     },
     'program.js',

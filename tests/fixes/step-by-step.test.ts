@@ -33,3 +33,13 @@ it.each([
 
   expect(offersOf(code, 'program.js', /recoverable/).filter(({ output }) => output !== code)).toEqual([]);
 });
+
+it('also offers both steps at once, and turns an early return into the throw', () => {
+  const code = javaTransaction(
+    `if (!(e instanceof TimeoutException)) { console.error(e); return; } ${AGAIN}`,
+  );
+  const [offer] = offersOf(code, 'program.js', /send-retry/);
+
+  expect(offer?.summary).toMatch(/^editor: Remove the retry, and let every error propagate\./);
+  expect(squeezed(offer?.output)).toBe(squeezed(javaTransaction('console.error(e); throw e;')));
+});

@@ -52,7 +52,9 @@ export function withoutLiveTest(context: FixContext): Candidate<RemovalIds>[] {
     (test.type === T.CallExpression &&
       (test === node || isClientPackage(importedFrom(sourceCode, test.callee) ?? '')));
   const { change, dropped = [] } = withoutTest(sourceCode, node, isPure) ?? {};
-  return change && !hasOtherWork(context, dropped)
-    ? limited(branchRemovals(context, [{ change }]), BRANCH_MAY_RUN)
-    : [];
+  if (!change || hasOtherWork(context, dropped)) return [];
+  // If the rest of the handler rethrows, the abort may now be reported as unguarded. It always was unguarded.
+  return limited(branchRemovals(context, [{ change }]), BRANCH_MAY_RUN).map((fix) =>
+    fix.messageId === 'removeBranch' ? { ...fix, followUps: { 'unguarded-abort': fix.messageId } } : fix,
+  );
 }
