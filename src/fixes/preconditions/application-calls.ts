@@ -9,7 +9,7 @@ import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.
 import { calledMethod } from '../../support/syntax/static-name.js';
 import { globalPathOf } from '../../support/syntax/variables.js';
 import { nodesIn } from '../../support/syntax/walk.js';
-import { functionOf } from '../calls.js';
+import { directOperationsAt, functionOf } from '../calls.js';
 import type { FixContext } from '../candidate.js';
 import { isSameCode } from '../editing/statements.js';
 import { doesOnly, effectsOf, LOG_LEVELS, mayDo } from '../effects.js';
@@ -23,7 +23,10 @@ function isClientCall(context: FixContext, call: TSESTree.CallExpression): boole
   const target = targetOf(call);
   return (
     holdsProducer(context, target) ||
-    analysis.sources.some(({ node }) => isSameCode(sourceCode, [targetOf(node)], [target]))
+    analysis.sources.some(
+      ({ node }) =>
+        directOperationsAt(context, node).size > 0 && isSameCode(sourceCode, [targetOf(node)], [target]),
+    )
   );
 }
 

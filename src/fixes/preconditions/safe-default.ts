@@ -80,6 +80,7 @@ function closeIn(context: FixContext, branch: Branch, errorName: string): TSESTr
   const statements = statementsOf(branch);
   const [close, ...others] = statements.slice(0, -1).filter((statement) => !isLogLine(context, statement));
   const isPlainClose =
+    close !== undefined &&
     hasType(close, [T.ExpressionStatement, T.TryStatement]) &&
     performs(context, close, 'close') &&
     doesOnly(context, close, 'close', 'log') &&
@@ -106,9 +107,9 @@ const IN_TRANSACTION: readonly Effect[] = [
 ];
 
 /**
- * Whether a `try` block has only the client's calls and log lines, and builds arguments only between begin and
- * commit. An error there, as from `JSON.stringify(order)`, used to leave the transaction open, so the handler
- * was no way to skip a bad record.
+ * Whether a `try` block has only the client's calls and log lines, and builds arguments only between begin
+ * and commit. Swallowing an error from there, as from `JSON.stringify(order)`, leaves the transaction open,
+ * so the handler is no way to skip a bad record.
  */
 function holdsOnlyTransaction(context: FixContext, block: TSESTree.BlockStatement): boolean {
   const { sourceCode } = context;
