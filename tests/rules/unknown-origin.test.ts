@@ -169,7 +169,7 @@ consumer.run({ eachMessage: handle });`;
     ).toEqual({ fix: program('').replace(', TransactionAbortableException }', ' }'), suggestions: [] });
   });
 
-  it('keep an unknown module loaded where TypeScript would drop its import', () => {
+  it('drop an exception class from the import of an unknown module, and add no line', () => {
     const code = handler(`
   await producer.send(record);
   try {
@@ -181,10 +181,12 @@ consumer.run({ eachMessage: handle });`;
   }
 `);
 
-    expect(offersOf(code, ABORT, 'processor.js').fix).toBeDefined();
+    expect(offersOf(code, ABORT, 'processor.js').fix?.split(';')[0]).toBe(
+      "import { AuthorizationException, ProducerFencedException, TimeoutException } from './errors.js'",
+    );
     expect(offersOf(code, ABORT, 'processor.ts')).toEqual({
-      fix: undefined,
-      suggestions: [expect.stringContaining(`TimeoutException } from './errors.js';\nimport './errors.js';`)],
+      fix: offersOf(code, ABORT, 'processor.js').fix,
+      suggestions: [],
     });
   });
 

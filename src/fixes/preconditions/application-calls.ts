@@ -6,6 +6,7 @@
  */
 import { contains } from '../../support/syntax/enclosing.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
+import { importedFrom } from '../../support/syntax/imported-from.js';
 import { calledMethod } from '../../support/syntax/static-name.js';
 import { globalPathOf } from '../../support/syntax/variables.js';
 import { nodesIn } from '../../support/syntax/walk.js';
@@ -30,6 +31,16 @@ function isClientCall(context: FixContext, call: TSESTree.CallExpression): boole
   );
 }
 
+/** Whether a call is a method of a global or of a package's value, as `Sentry.captureException()` is. */
+function isLibraryMethod({ analysis, sourceCode }: FixContext, call: TSESTree.CallExpression): boolean {
+  const receiver = calledMethod(call)?.receiver;
+  if (!receiver) return false;
+  const specifier = importedFrom(sourceCode, receiver);
+  return specifier === undefined
+    ? globalPathOf(sourceCode, receiver) !== undefined
+    : /^@?\w/.test(specifier) && analysis.fileOf(specifier) === undefined;
+}
+
 function isApplicationCall(context: FixContext, call: TSESTree.CallExpression): boolean {
   const { sourceCode } = context;
   const callee = functionOf(context, { source: sourceCode, node: call.callee });
@@ -40,6 +51,7 @@ function isApplicationCall(context: FixContext, call: TSESTree.CallExpression): 
   }
   return (
     !isClientCall(context, call) &&
+    !isLibraryMethod(context, call) &&
     !LOG_LEVELS.test(calledMethod(call)?.name ?? '') &&
     globalPathOf(sourceCode, call.callee) !== 'setTimeout' &&
     effectsOf(context, call, sourceCode, (part) => part !== call).has('unknown')

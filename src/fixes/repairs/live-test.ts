@@ -19,20 +19,30 @@ import { BRANCH_MAY_RUN } from '../applicability.js';
 import { functionOf } from '../calls.js';
 import { limited, type Candidate, type FixContext } from '../candidate.js';
 import { withoutTest } from '../editing/dead-branch.js';
-import { doesOnly, mayDo } from '../effects.js';
+import { doesOnly, LOG_LEVELS, mayDo } from '../effects.js';
 import { callsApplication } from '../preconditions/application-calls.js';
 import { branchRemovals, type RemovalIds } from './branch-removals.js';
 
 /** Whether a branch that may run does more than log, wait and abort again. */
 function hasOtherWork(context: FixContext, branch: readonly TSESTree.Node[]): boolean {
-  const closes = (node: TSESTree.Node): boolean =>
-    /^(?:close|disconnect)$/.test(calledMethod(node)?.name ?? '');
+  // The analysis may not have run the branch, so its calls are told apart by their methods.
+  const isOtherMethod = (node: TSESTree.Node): boolean => {
+    const name = calledMethod(node)?.name;
+    if (node.type !== T.CallExpression || name === undefined) return false;
+    return (
+      !/^abort(?:Transaction)?$/.test(name) &&
+      !LOG_LEVELS.test(name) &&
+      !functionOf(context, { source: context.sourceCode, node: node.callee }) &&
+      !doesOnly(context, node, 'log', 'sleep', 'compute', 'abort')
+    );
+  };
   return (
     callsApplication(context, branch) ||
     exitsOf(branch).some(({ type }) => type === T.ThrowStatement) ||
     branch.some(
       (code) =>
-        mayDo(context, code, 'assign', 'write', 'exit') || nodesIn(context.sourceCode, code).some(closes),
+        mayDo(context, code, 'assign', 'write', 'exit') ||
+        nodesIn(context.sourceCode, code).some(isOtherMethod),
     )
   );
 }
