@@ -108,6 +108,102 @@ interface Frame extends Code {
   };
 }
 
+/** The function that an expression stands for, also if it is an argument of an enclosing call. */
+function functionAt(context: FixContext, expression: TSESTree.Node, frame: Frame): Frame | undefined {
+  const argument = argumentFor(expression, frame);
+  if (argument) return functionAt(context, ...argument);
+  const found = functionOf(context, { source: frame.source, node: expression });
+  // A callback sees the parameters of the function around it.
+  return (
+    found &&
+    (found.source === frame.source && contains(frame.node, found.node) ? { ...frame, ...found } : found)
+  );
+}
+
+/** @param asked - The code whose effects are wanted. Its own variables count as local. */
+function effectsOfSyntax(asked: Code, node: TSESTree.Node, frame: Frame): Effect[] {
+  if (isLoop(node)) return ['loop'];
+  switch (node.type) {
+    case T.AssignmentExpression:
+      return effectsOfWrite(asked, node.left, frame);
+    case T.UpdateExpression:
+      return effectsOfWrite(asked, node.argument, frame);
+    case T.UnaryExpression:
+      return node.operator === 'delete' ? ['write'] : [];
+    case T.VariableDeclaration:
+      return node.kind.includes('using') ? ['unknown'] : [];
+    case T.AwaitExpression:
+      // `await ready` waits for work that other code has started.
+      return 'callee' in unwrapped(node.argument) ? [] : ['unknown'];
+    case T.NewExpression: {
+      const global = globalPathOf(frame.source, node.callee) ?? '';
+      if (isRemovableBuiltIn(global)) return [];
+      return global === 'Promise' || node.parent.type === T.ThrowStatement ? ['compute'] : ['unknown'];
+    }
+    default:
+      return INERT_SYNTAX.has(node.type) ? [] : ['unknown'];
+  }
+}
+
+function effectsOfWrite(asked: Code, target: TSESTree.Node, frame: Frame): Effect[] {
+  const declaration = variableOf(frame.source, unwrapped(target))?.identifiers[0];
+  if (declaration && contains(frame.node, declaration)) return [];
+  const owner = declaration && frame.source === asked.source && enclosingFunction(declaration);
+  return owner && owner === enclosingFunction(asked.node) ? ['assign'] : ['write'];
+}
+
+/** The effects of a call that is neither an operation nor of a function of the project. */
+function effectsOfCall(
+  context: FixContext,
+  asked: Code,
+  call: TSESTree.CallExpression,
+  frame: Frame,
+): Effect[] {
+  const global = globalPathOf(frame.source, call.callee) ?? '';
+  const { name = '', receiver } = calledMethod(call) ?? {};
+  if (isRemovableBuiltIn(global) || isPromiseCall(frame.source, call)) return [];
+  if (global === 'Object.assign' && /^(?:Object|New)Expression$/.test(call.arguments[0]?.type ?? '')) {
+    return [];
+  }
+  if (isProcessExit(call)) return ['exit'];
+  if (isLogFunction(frame.source, call.callee)) return ['log'];
+  const callees = context.analysis.calleesAt(call);
+  if (
+    callees.length > 0 &&
+    callees.every(({ kind }) => kind === 'logger') &&
+    !CLEAN_UP_METHODS.test(name) &&
+    isTrustedLogger(context, call.callee)
+  ) {
+    return ['record'];
+  }
+  if (!receiver) return ['unknown'];
+  if (isMutated(receiver) && resolved(frame.source, receiver).type === T.ArrayExpression) {
+    return effectsOfWrite(asked, receiver, frame);
+  }
+  // `items.forEach((item) => …)` has the effects of its callback, which the caller visits.
+  if (name === 'forEach' && call.arguments.every(isFunction)) return ['compute'];
+  if (!PURE_METHODS.test(name) || isAwaited(call) || discardOf(wrapped(call))) return ['unknown'];
+  return isBuiltInValue(context, receiver, frame) ? [] : ['compute'];
+}
+
+/**
+ * Whether a value is a literal, a collection, or part of a caught error. The methods of those are the
+ * built-in ones.
+ */
+function isBuiltInValue(context: FixContext, expression: TSESTree.Node, frame: Frame): boolean {
+  const argument = argumentFor(expression, frame);
+  if (argument) return isBuiltInValue(context, ...argument);
+  const { source: file, node } = definitionOf(context, { source: frame.source, node: expression });
+  if ('callee' in node) {
+    return /^(?:String|Set|Map|Object\.freeze)$/.test(globalPathOf(file, node.callee) ?? '');
+  }
+  if (node.type === T.LogicalExpression) {
+    return [node.left, node.right].every((one) => isBuiltInValue(context, one, frame));
+  }
+  if (node.type === T.MemberExpression) return isCaughtError(node.object, frame);
+  return hasType(node, [T.Literal, T.TemplateLiteral, T.ArrayExpression]) || isCaughtError(node, frame);
+}
+
 /**
  * The effects of some code, including those of the project's functions that it calls. For a function, the
  * effects of calling it.
@@ -121,6 +217,7 @@ export function effectsOf(
   source: Source = context.sourceCode,
   isIgnored?: (node: TSESTree.Node, source: Source) => boolean,
 ): ReadonlySet<Effect> {
+  const asked: Code = { source, node: code };
   const effects = new Set<Effect>();
   const active = new Set<TSESTree.Node>();
 
@@ -138,26 +235,28 @@ export function effectsOf(
     const delay = delayOf(frame.source, node);
     if (delay) effects.add('sleep');
     else if (node.type === T.CallExpression) visitCall(node, frame);
-    else for (const effect of effectsOfSyntax(node, frame)) effects.add(effect);
+    else for (const effect of effectsOfSyntax(asked, node, frame)) effects.add(effect);
+    if (!delay && node.type === T.NewExpression) enterCallbacks(node, frame);
     for (const child of delay ?? childrenOf(node, frame.source.visitorKeys)) visit(child, frame);
   }
 
   function visitCall(call: TSESTree.CallExpression, frame: Frame): void {
     const operations =
       frame.source === context.sourceCode ? directOperationsAt(context, call) : new Set<Operation>();
-    const callee = operations.size > 0 ? undefined : functionAt(call.callee, frame);
+    const callee = operations.size > 0 ? undefined : functionAt(context, call.callee, frame);
     if (callee) {
       enter({ ...callee, caller: { fn: callee.node, call, frame } });
       return;
     }
-    for (const effect of operations.size > 0 ? operations : effectsOfCall(call, frame)) effects.add(effect);
+    for (const effect of operations.size > 0 ? operations : effectsOfCall(context, asked, call, frame))
+      effects.add(effect);
     enterCallbacks(call, frame);
   }
 
   /** A library may call the functions that it gets. */
   function enterCallbacks(call: TSESTree.CallExpression | TSESTree.NewExpression, frame: Frame): void {
     for (const argument of call.arguments) {
-      const callback = functionAt(argument, frame);
+      const callback = functionAt(context, argument, frame);
       if (callback) {
         enter(callback);
       } else if (argument === rejectionHandlerOf(call)) {
@@ -166,96 +265,7 @@ export function effectsOf(
     }
   }
 
-  function functionAt(expression: TSESTree.Node, frame: Frame): Frame | undefined {
-    const argument = argumentFor(expression, frame);
-    if (argument) return functionAt(...argument);
-    const found = functionOf(context, { source: frame.source, node: expression });
-    // A callback sees the parameters of the function around it.
-    return (
-      found &&
-      (found.source === frame.source && contains(frame.node, found.node) ? { ...frame, ...found } : found)
-    );
-  }
-
-  function effectsOfSyntax(node: TSESTree.Node, frame: Frame): Effect[] {
-    if (isLoop(node)) return ['loop'];
-    switch (node.type) {
-      case T.AssignmentExpression:
-        return effectsOfWrite(node.left, frame);
-      case T.UpdateExpression:
-        return effectsOfWrite(node.argument, frame);
-      case T.UnaryExpression:
-        return node.operator === 'delete' ? ['write'] : [];
-      case T.VariableDeclaration:
-        return node.kind.includes('using') ? ['unknown'] : [];
-      case T.AwaitExpression:
-        // `await ready` waits for work that other code has started.
-        return 'callee' in unwrapped(node.argument) ? [] : ['unknown'];
-      case T.NewExpression: {
-        enterCallbacks(node, frame);
-        const global = globalPathOf(frame.source, node.callee) ?? '';
-        if (isRemovableBuiltIn(global)) return [];
-        return global === 'Promise' || node.parent.type === T.ThrowStatement ? ['compute'] : ['unknown'];
-      }
-      default:
-        return INERT_SYNTAX.has(node.type) ? [] : ['unknown'];
-    }
-  }
-
-  function effectsOfWrite(target: TSESTree.Node, frame: Frame): Effect[] {
-    const declaration = variableOf(frame.source, unwrapped(target))?.identifiers[0];
-    if (declaration && contains(frame.node, declaration)) return [];
-    const owner = declaration && frame.source === source && enclosingFunction(declaration);
-    return owner && owner === enclosingFunction(code) ? ['assign'] : ['write'];
-  }
-
-  function effectsOfCall(call: TSESTree.CallExpression, frame: Frame): Effect[] {
-    const global = globalPathOf(frame.source, call.callee) ?? '';
-    const { name = '', receiver } = calledMethod(call) ?? {};
-    if (isRemovableBuiltIn(global) || isPromiseCall(frame.source, call)) return [];
-    if (global === 'Object.assign' && /^(?:Object|New)Expression$/.test(call.arguments[0]?.type ?? '')) {
-      return [];
-    }
-    if (isProcessExit(call)) return ['exit'];
-    if (isLogFunction(frame.source, call.callee)) return ['log'];
-    const callees = context.analysis.calleesAt(call);
-    if (
-      callees.length > 0 &&
-      callees.every(({ kind }) => kind === 'logger') &&
-      !CLEAN_UP_METHODS.test(name) &&
-      isTrustedLogger(context, call.callee)
-    ) {
-      return ['record'];
-    }
-    if (!receiver) return ['unknown'];
-    if (isMutated(receiver) && resolved(frame.source, receiver).type === T.ArrayExpression) {
-      return effectsOfWrite(receiver, frame);
-    }
-    // `items.forEach((item) => …)` has the effects of its callback, which the caller visits.
-    if (name === 'forEach' && call.arguments.every(isFunction)) return ['compute'];
-    if (!PURE_METHODS.test(name) || isAwaited(call) || discardOf(wrapped(call))) return ['unknown'];
-    return isBuiltInValue(receiver, frame) ? [] : ['compute'];
-  }
-
-  /**
-   * Whether a value is a literal, a collection, or part of a caught error. The methods of those are the
-   * built-in ones.
-   */
-  function isBuiltInValue(expression: TSESTree.Node, frame: Frame): boolean {
-    const argument = argumentFor(expression, frame);
-    if (argument) return isBuiltInValue(...argument);
-    const { source: file, node } = definitionOf(context, { source: frame.source, node: expression });
-    if ('callee' in node) {
-      return /^(?:String|Set|Map|Object\.freeze)$/.test(globalPathOf(file, node.callee) ?? '');
-    }
-    if (node.type === T.LogicalExpression) {
-      return [node.left, node.right].every((one) => isBuiltInValue(one, frame));
-    }
-    if (node.type === T.MemberExpression) return isCaughtError(node.object, frame);
-    return hasType(node, [T.Literal, T.TemplateLiteral, T.ArrayExpression]) || isCaughtError(node, frame);
-  }
-
-  enter({ source, node: code });
+  enter(asked);
   return effects;
 }
 
