@@ -1,7 +1,8 @@
 import type { Finding } from '../analysis/result.js';
 import { breaksOnFailedEnd, breaksOnFailedSend } from '../clients/possible-clients.js';
+import { isRefusal } from '../clients/refusal.js';
 import { createRule } from './create-rule.js';
-import { ifResumable, isRefusal, restartAdvice, wordsOf } from './messages/wording.js';
+import { ifResumable, restartAdvice, wordsOf } from './messages/wording.js';
 import { advice, askingFor, NEW_PRODUCER, type Advice } from './messages/remedies.js';
 
 const MESSAGE_IDS = {

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { TestProject } from '../analysis/project/project.js';
 import { checked } from '../cli/checked.js';
 import { project } from '../cli/project.js';
-import { lint } from '../harness/lint.js';
+import { lint, messagesOf } from '../harness/lint.js';
 import { confluent, kafkajs, rdkafka } from './clients.js';
 
 const textsOf = (code: string): string[] =>
@@ -37,6 +37,15 @@ describe('a transaction that must be aborted', () => {
   ])('gets no resend after %s', (error, category) => {
     expect(textsOf(handling('send', error, 'await producer.send(record);'))).toEqual([
       `4 no-transactional-send-retry: This sends again after ${category} error such as ${error} from \`send()\` (line 3), although the transaction must be aborted. ${START_AGAIN}`,
+    ]);
+  });
+
+  it('gets a suggestion that does not speak of a timeout', () => {
+    const [report] = messagesOf(handling('send', ABORTABLE, 'await producer.send(record);'), 'orders.js');
+
+    expect(report?.fix).toBeUndefined();
+    expect(report?.suggestions?.map(({ desc }) => desc)).toEqual([
+      'Remove the retry, which cannot succeed. The first error will now fail the call.',
     ]);
   });
 

@@ -18,8 +18,6 @@ const FAMILIAR: readonly RowId[] = [
   'TransactionAbortableException',
 ];
 
-const REFUSALS: readonly Category[] = ['producer-abortable', 'invalid-configuration'];
-
 /**
  * The error that a message gives as its example. It has no name if the client has none for any error of the
  * finding.
@@ -66,12 +64,6 @@ export function errorPhrase(errors: Errors, about?: readonly Category[]): string
   const { category, error } = example;
   const phrase = `${/^[aeiou]/.test(category) ? 'an' : 'a'} ${category} error`;
   return error ? `${phrase} such as ${error.name}` : phrase;
-}
-
-/** Whether only abortable and configuration errors lead to a finding. Unlike a timeout, they leave no doubt. */
-export function isRefusal({ variants, client, operation }: Errors): boolean {
-  const categories = Array.from(variants, (variant) => categoryOfError(client, variant, operation));
-  return categories.length > 0 && categories.every((category) => REFUSALS.includes(category));
 }
 
 /**
