@@ -17,6 +17,7 @@ export function functionNameAt(node: TSESTree.Node): string | undefined {
   const { parent } = fn;
   switch (parent.type) {
     case T.MethodDefinition:
+    case T.AccessorProperty:
     case T.PropertyDefinition: {
       const name = keyName(parent.key, parent.computed) ?? '(computed)';
       const owner = enclosingClass(parent)?.id?.name;

@@ -16,10 +16,10 @@ const RETRYING = /retr[yi]|back-?off|resilien/i;
 /** The names with which frameworks declare a route or a resolver, or trace a call. */
 const DECLARING = /^(?:http)?(?:get|post|put|patch|delete|route|query|mutation)$|^(?:with)?span$|^traced?$/i;
 
-type Member = TSESTree.MethodDefinition | TSESTree.PropertyDefinition;
+type Member = TSESTree.MethodDefinition | TSESTree.PropertyDefinition | TSESTree.AccessorProperty;
 
 const isMember = (node: TSESTree.Node): node is Member =>
-  node.type === T.MethodDefinition || node.type === T.PropertyDefinition;
+  node.type === T.MethodDefinition || node.type === T.PropertyDefinition || node.type === T.AccessorProperty;
 
 /** ESLint's own parser leaves the property out. */
 const decoratorsOf = (node: { readonly decorators?: TSESTree.Decorator[] }): TSESTree.Decorator[] =>
