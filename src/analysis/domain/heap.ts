@@ -35,6 +35,8 @@ export interface HeapObject {
   readonly types: ReadonlyMap<string, LazyShape> | undefined;
   /** Where its literal gives each field, or each element by its index. */
   readonly written: ReadonlyMap<string, Location> | undefined;
+  /** The unknown value of each field that other data may have overridden. See engine/overrides.ts. */
+  readonly overrides: ReadonlyMap<string, Value> | undefined;
 }
 
 /** Going through this many entries of a heap takes about as long as one instruction. */
@@ -59,6 +61,7 @@ export function heapObject(kind: HeapObject['kind'], parts: Partial<HeapObject> 
     shape: parts.shape,
     types: parts.types,
     written: parts.written,
+    overrides: parts.overrides,
   };
 }
 
@@ -70,7 +73,19 @@ export const cell = (value: Value): HeapObject => heapObject('cell', { items: [v
 export const withField = (object: HeapObject, name: string, value: Value): HeapObject => ({
   ...object,
   fields: new Map(object.fields).set(name, value),
+  overrides: object.overrides?.has(name)
+    ? new Map([...object.overrides].filter(([other]) => other !== name))
+    : object.overrides,
 });
+
+/** Adds the overrides of the fields that have none yet. Returns the same object if there are no such fields. */
+export function withOverrides(
+  object: HeapObject,
+  overrides: Iterable<readonly [string, Value]> | undefined,
+): HeapObject {
+  const added = overrides && [...overrides].filter(([name]) => !object.overrides?.has(name));
+  return added?.length ? { ...object, overrides: new Map([...(object.overrides ?? []), ...added]) } : object;
+}
 
 /** Whether an object is an array, a set, a map or an object literal with nothing in it. */
 export const isEmptyCollection = ({ kind, prototype, items, fields }: HeapObject): boolean =>

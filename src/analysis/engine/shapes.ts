@@ -221,8 +221,12 @@ function resolve(m: Machine, module: IrModule, type: TypeExpression): Shape | un
       return importedType(m, module, { specifier: type.module, name: undefined }, type.path);
     case 'typeof':
       return typeOfValue(m, module, type.path);
-    case 'union':
-      return combine(type.parts.flatMap((part) => resolveType(m, module, part) ?? []));
+    case 'union': {
+      const parts = type.parts.filter(({ is }) => is !== 'other').map((part) => resolveType(m, module, part));
+      const shape = combine(parts.filter((part) => part !== undefined));
+      const isPartial = parts.some((part) => part?.is !== 'object' || part.isPartial);
+      return shape?.is === 'object' && isPartial ? { ...shape, isPartial } : shape;
+    }
     case 'object':
       return {
         is: 'object',

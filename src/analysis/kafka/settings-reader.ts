@@ -4,6 +4,7 @@ import type { State } from '../domain/state.js';
 import { isNullish, textOf, type Value } from '../domain/values.js';
 import type { Machine } from '../engine/machine.js';
 import { spreadsOf } from '../engine/object-literals.js';
+import { overrideOf } from '../engine/overrides.js';
 import type { Location } from '../ir/instructions.js';
 
 export interface Given {
@@ -47,7 +48,7 @@ export function settingIn(
   const isOverridden =
     field && names.slice(names.indexOf(name) + 1).some((other) => other.startsWith('[...'));
   if (!field || isOverridden) {
-    // A later spread wins. One that cannot be seen into is not taken to override what is written.
+    // A later spread wins if it is known to have the setting.
     const spread = spreadsOf(object)
       .map((source) => settingIn(m, state, source, [name, ...rest]))
       .findLast((found) => found !== 'absent' && !(field && found === 'unknown'));
@@ -56,7 +57,10 @@ export function settingIn(
   }
   const value = m.force(state, field);
   if (rest.length > 0) return settingIn(m, state, value, rest);
-  return isNullish(value) || textOf(value) === '' ? 'absent' : { value, written: object.written?.get(name) };
+  // A producer with `{ transactionalId: 'a', ...options }` has an id, but it is not known which.
+  const override = value.kind === 'constant' ? overrideOf(m, state, address, name) : undefined;
+  if (isNullish(value) || textOf(value) === '') return override ? 'unknown' : 'absent';
+  return { value: override ?? value, written: object.written?.get(name) };
 }
 
 /** The setting that counts: that of the first object that has it. */

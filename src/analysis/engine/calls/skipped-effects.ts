@@ -4,16 +4,25 @@
  * and functions stay, since they are tracked separately.
  */
 import { oncePer } from '../../../support/memoize.js';
-import { contentsOf, isEmptyCollection, opened, withField, type HeapObject } from '../../domain/heap.js';
+import {
+  contentsOf,
+  isEmptyCollection,
+  opened,
+  withField,
+  withOverrides,
+  type HeapObject,
+} from '../../domain/heap.js';
 import { capturedCells, isKeptInJoin, reachable } from '../../domain/reachability.js';
 import { contains } from '../../domain/sites.js';
 import type { State } from '../../domain/state.js';
 import { isFunction, type Closure, type Value } from '../../domain/values.js';
 import type { IrFunction, IrModule } from '../../ir/instructions.js';
 import { reachableFrom } from '../../../support/work-list.js';
+import { nodesOf } from '../../project/references.js';
 import { age } from '../error-flow.js';
 import { setterField } from '../keys.js';
 import type { Machine } from '../machine.js';
+import { overridesBy } from '../overrides.js';
 import { forgotten } from '../shared-state.js';
 
 /** The methods that change the size of an array, a set or a map. */
@@ -23,13 +32,20 @@ const RESIZING = ['push', 'unshift', 'pop', 'shift', 'splice', 'add', 'set', 'de
 interface Writes {
   /** For each variable that it captures, whether it assigns it. */
   readonly variables: readonly boolean[];
+  /** For each variable that it captures, whether it assigns a field under a computed key: `config[key] = …`. */
+  readonly computedKeys: readonly boolean[];
   readonly fields: readonly string[];
   readonly resizes: boolean;
 }
 
 const writesOf = oncePer((fn: IrFunction, module: IrModule | undefined): Writes => {
   const isInside = (writer: { readonly fn: IrFunction }): boolean => contains(fn.at, writer.fn.at);
+  const owners = (module ? nodesOf(fn, module) : []).flatMap(({ code, sources }) => {
+    const owner = code.op === 'store' && typeof code.key === 'number' ? sources.get(code.object) : undefined;
+    return owner?.code.op === 'read' ? owner.code.variable : [];
+  });
   return {
+    computedKeys: [...fn.captures].map((variable) => owners.includes(variable)),
     variables: [...fn.captures].map(({ writers }) => writers.some(isInside)),
     fields: [...(module?.propertyWriters ?? [])].flatMap(([name, all]) => (all.some(isInside) ? name : [])),
     resizes: RESIZING.some((name) => fn.names.has(name)),
@@ -140,6 +156,11 @@ export function forgetWrites(m: Machine, state: State, callee: Value, given: rea
         state.set(address, { ...cell, items: [forgotten(m, value, address)] });
       } else if (value?.kind === 'object') {
         roots.push(value);
+        if (writes.computedKeys[index] && state.errors.length === 0) {
+          const owner = state.heap.get(value);
+          const overrides = owner && overridesBy(m, state, owner, { key: m.values.term('unknown') });
+          if (owner) state.set(value, withOverrides(owner, overrides));
+        }
         // A captured empty collection may be filled in ways that `writesOf` does not detect, so its contents
         // become unknown.
         const object = state.heap.get(value);

@@ -1,0 +1,173 @@
+/*
+ * Defaults that unknown data may override:
+ *
+ *   const config = { attempts: 1, ...options };
+ *   Object.assign(config, options);
+ *   config[key] = value;
+ *
+ * The object keeps each field as it is written, so two sends of `{ topic, ...rest }` have the same records.
+ * `HeapObject.overrides` has the unknown value that the program gets when it reads such a field.
+ */
+import { onceByKey, oncePer } from '../../support/memoize.js';
+import { heapObject, withOverrides, type HeapObject } from '../domain/heap.js';
+import { isJoined } from '../domain/join.js';
+import { digest, isKeptInJoin, reachable } from '../domain/reachability.js';
+import type { Site } from '../domain/sites.js';
+import type { State } from '../domain/state.js';
+import type { TermOperator } from '../domain/term-operators.js';
+import {
+  Flag,
+  hasFlag,
+  isImportedConstant,
+  libraryNameOf,
+  nameIn,
+  ownersOf,
+  rootsOf,
+  type Term,
+  type Value,
+} from '../domain/values.js';
+import { isReturnedAt } from '../ir/uses.js';
+import { isComputed } from './keys.js';
+import type { Machine, Position } from './machine.js';
+
+/** Data that is written over an object: all the fields of `spread`, or one field under `key`. */
+export type Overwrite = { readonly spread: Value } | { readonly key: Value };
+
+/** A template such as `x-${name}` cannot spell an arbitrary name. Nor can a counter or a symbol. */
+const mayBeAnyName = (key: Value): boolean =>
+  key.kind === 'term' &&
+  key.op !== 'template' &&
+  key.op !== '+' &&
+  !hasFlag(key, Flag.Counter | Flag.Countdown) &&
+  !isImportedConstant(key) &&
+  !ownersOf(key).some((owner) => (libraryNameOf(owner) ?? nameIn(owner, 'built-in'))?.startsWith('Symbol'));
+
+const TESTS: ReadonlySet<TermOperator> = new Set(['!', '===', '<', 'nullish', 'instanceof', 'any']);
+
+/**
+ * Whether an unknown value may have a field. In `...(label && { label })`, the unknown value is falsy, or
+ * else the join of that and the literal. A module's namespace is spread only to re-export it.
+ */
+function mayTermHaveField({ facts }: State, source: Term, name: string): boolean {
+  const { op, shape } = source;
+  if (op === 'module' || TESTS.has(op) || isJoined(source)) return false;
+  if (shape?.is === 'object' && !shape.rest && !shape.isPartial && !shape.fields.has(name)) return false;
+  return !facts.some(({ term, holds }) => term === source && !holds);
+}
+
+function mayHaveField(m: Machine, state: State, given: Value, name: string, depth = 4): boolean {
+  const source = nameIn(given, 'module') === undefined ? m.force(state, given) : given;
+  if (source.kind === 'term') return mayTermHaveField(state, source, name);
+  const object = depth > 0 ? state.get(source) : undefined;
+  return [...(object?.fields ?? [])].some(([field, value]) => {
+    if (field.startsWith('[...')) return mayHaveField(m, state, value, name, depth - 1);
+    const key = object?.keys?.get(field);
+    return field === name || (key ? mayBeAnyName(key) : /^\[\d/.test(field));
+  });
+}
+
+/**
+ * Whether a field's value can be given up: a constant, a literal of such values, or a function such as
+ * `() => false`. Clients, errors and other functions stay, since the analysis must follow them.
+ */
+function isPlainDefault(m: Machine, state: State, owner: HeapObject, value: Value): boolean {
+  if (value.kind === 'constant') return true;
+  if (value.kind === 'closure') return value.fn.names.size === 0;
+  const object = value.kind === 'object' ? state.get(value) : undefined;
+  // An instance's own lists are usually its buffers.
+  const isLiteral =
+    (object?.kind === 'record' && !object.prototype) || (object?.kind === 'list' && !owner.prototype);
+  return isLiteral && ![...reachable(m.values, state, [value], 'data')].some(isKeptInJoin);
+}
+
+/** The fields of an object that other data may override, each with the unknown value that stands for it. */
+export function overridesBy(
+  m: Machine,
+  state: State,
+  object: HeapObject,
+  overwrite: Overwrite,
+): [string, Value][] {
+  if ('key' in overwrite && !mayBeAnyName(overwrite.key)) return [];
+  const source = 'key' in overwrite ? overwrite.key : overwrite.spread;
+  return [...object.fields].flatMap(([name, value]): [string, Value][] => {
+    if (isComputed(name) || !isPlainDefault(m, state, object, value)) return [];
+    if ('spread' in overwrite && !mayHaveField(m, state, source, name)) return [];
+    const roots = rootsOf(digest(m.values, state, value));
+    return [[name, m.values.term('default', [value, source, ...roots], { name })]];
+  });
+}
+
+const isError = (state: State, { prototype }: HeapObject): boolean => {
+  const base = prototype && state.get(prototype);
+  return base ? isError(state, base) : libraryNameOf(prototype)?.endsWith('Error.prototype') === true;
+};
+
+/** The first answer for each place stays, so that a retry reads the same values as the first attempt. */
+const verdicts = oncePer((_: Machine) => onceByKey((_site: Site): { isOutcome?: boolean } => ({})));
+
+/**
+ * Whether an object may describe what has happened, as `{ ok: true, ...metadata }` does. Its constants are
+ * then tags that nothing is meant to override. That is assumed of an error, of an object that follows an
+ * error, and of one in a transaction that is returned or follows a send, commit or abort.
+ */
+export function mayBeOutcome(
+  m: Machine,
+  state: State,
+  object: HeapObject,
+  { site, frame }: Position,
+): boolean {
+  const isAfterOperation =
+    state.last !== undefined && !['init', 'begin'].includes(state.last.table.operation);
+  return (verdicts(m)(site).isOutcome ??=
+    state.errors.length > 0 ||
+    isError(state, object) ||
+    (state.sessions.some(({ phase }) => phase !== 'unknown') &&
+      (isAfterOperation || (frame !== undefined && isReturnedAt(site.at, frame.closure.fn)))));
+}
+
+/**
+ * Records that data was written over an object, which may be shared.
+ *
+ * @param presets - The fields that are defaults even in an outcome: see {@link presetsIn}.
+ */
+export function overrideFields(
+  m: Machine,
+  state: State,
+  address: Value,
+  overwrite: Overwrite,
+  position: Position,
+  presets: readonly string[] = [],
+): void {
+  const object = state.get(address);
+  // A compiler copies the exports of one module to another under computed keys.
+  if (!object || ('key' in overwrite && m.project.isInstalled(position.site.at.file))) return;
+  const overrides = overridesBy(m, state, object, overwrite).filter(
+    ([name]) => presets.includes(name) || !mayBeOutcome(m, state, object, position),
+  );
+  if (overrides.length === 0) return;
+  state.set(address, withOverrides(state.heap.get(address) ?? heapObject('patch'), overrides));
+}
+
+/** The fields of an object such as the module's `DEFAULTS`, which cannot describe the outcome of a call. */
+export const presetsIn = (state: State, source: Value): string[] =>
+  state.errors.length === 0 ? [...(state.shared.get(source)?.fields.keys() ?? [])] : [];
+
+/**
+ * The unknown value of a field that may have been overridden. A field that the program assigns itself, as in
+ * `context.isCommitting = true`, is its own state and no option. A number may be both, as in `retries--`.
+ */
+export function overrideOf(m: Machine, state: State, address: Value, name: string): Value | undefined {
+  const own = state.heap.get(address);
+  const override =
+    own?.overrides?.get(name) ??
+    (own?.fields.has(name) ? undefined : state.get(address)?.overrides?.get(name));
+  if (!override || m.project.propertyWriters(name).length === 0) return override;
+  const written = own?.kind === 'patch' ? undefined : own?.fields.get(name);
+  return written?.kind === 'constant' && typeof written.value === 'number' ? override : undefined;
+}
+
+/** The constant that an unknown value replaces, or else the value. Topics and records are compared by that. */
+export function asWritten(value: Value): Value {
+  const [written] = value.kind === 'term' && value.op === 'default' ? value.args : [];
+  return written?.kind === 'constant' ? written : value;
+}
