@@ -62,7 +62,14 @@ const WRITTEN = new Map(
   ),
 );
 
-function find(key: string): Model | undefined {
+/** `lodash-es:includes`, `lodash/includes.js:` and `lodash.includes:` are all `lodash:includes`. */
+const withLodashAsOnePackage = (key: string): string =>
+  key
+    .replace(/^lodash(?:-es)?(?:\/lodash(?:\.js)?)?:/, 'lodash:')
+    .replace(/^lodash(?:-es)?[/.](\w+)(?:\.js)?:$/, 'lodash:$1');
+
+function find(given: string): Model | undefined {
+  const key = withLodashAsOnePackage(given);
   const written = WRITTEN.get(key);
   if (written) return { module: moduleOf(written.library), name: written.name };
   if (key === DECORATE_METHOD) return decorateMethod;

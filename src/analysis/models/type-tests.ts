@@ -3,8 +3,6 @@
 const ANSWERS: ReadonlyMap<string, boolean> = new Map([
   ['lodash:isError', true],
   ['lodash:isObject', true],
-  ['lodash-es:isError', true],
-  ['lodash-es:isObject', true],
   ['es-toolkit:isError', true],
   ['remeda:isError', true],
   ['util:isError', true],

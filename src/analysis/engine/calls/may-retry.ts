@@ -4,11 +4,14 @@
  */
 import { looksLikeRetrying } from '../../domain/name-guesses.js';
 import { contains } from '../../domain/sites.js';
+import { State } from '../../domain/state.js';
 import { isFunction, type Value } from '../../domain/values.js';
 import type { Call, IrFunction, IrModule, Location } from '../../ir/instructions.js';
 import { calleeNameOf, instructionsOf } from '../../ir/uses.js';
+import { isModelCode } from '../../project/project.js';
+import { fieldOf, valueAtPath } from '../imports.js';
 import type { Invocation, Machine } from '../machine.js';
-import { functionsNamed, mayReach } from './reached-code.js';
+import { functionsIn, functionsNamed, mayReach, sourceValueOf } from './reached-code.js';
 
 const handlersIn = (functions: readonly IrFunction[]): Location[] =>
   [
@@ -25,8 +28,23 @@ const callsRetryLibrary = (m: Machine, call: Call, { imports }: IrModule): boole
   [...call.path, imports.get(call.path[0] ?? '')?.specifier ?? ''].some(looksLikeRetrying) &&
   functionsNamed(m, call).length === 0;
 
+/**
+ * Whether a call runs one of cockatiel's policies, as `this.guard.execute(task)` does. The policy may be made
+ * in the same file, imported from another, or passed to the constructor.
+ */
+function executesPolicy(m: Machine, call: Call, module: IrModule, receiver: Value): boolean {
+  if (calleeNameOf(call) !== 'execute') return false;
+  if ([...module.imports.values()].some(({ specifier }) => specifier === 'cockatiel')) return true;
+  const [root, ...names] = call.path;
+  const memberOf = (owner: Value | undefined, name: string): Value | undefined =>
+    owner && fieldOf(m, new State(m.shared), sourceValueOf(m, owner), name);
+  const callee = root === 'this' ? names.reduce(memberOf, receiver) : valueAtPath(m, module, call.path);
+  return callee !== undefined && functionsIn(sourceValueOf(m, callee)).some(({ at }) => isModelCode(at));
+}
+
 /** Whether a method leads to a loop, recursion or a retry helper, or uses its callback in a `catch`. */
-export function mayRetry(m: Machine, method: Value | undefined, { args }: Invocation): boolean {
+export function mayRetry(m: Machine, receiver: Value, name: string, { state, args }: Invocation): boolean {
+  const method = fieldOf(m, state, receiver, name);
   if (method?.kind !== 'closure') return true;
   const callbacks = args.flatMap((arg, index) => (isFunction(arg) ? [method.fn.parameterNames[index]] : []));
   return mayReach(m, [method.fn], ({ code, fn, module }, reached) => {
@@ -34,6 +52,12 @@ export function mayRetry(m: Machine, method: Value | undefined, { args }: Invoca
       return handlersIn([...reached]).some((handler) => contains(handler, code.at));
     }
     const hasLoop = fn.blocks.some(({ isInLoop }) => isInLoop);
-    return code.op === 'call' && (hasLoop || mayRecurseWithTask(fn) || callsRetryLibrary(m, code, module));
+    return (
+      code.op === 'call' &&
+      (hasLoop ||
+        mayRecurseWithTask(fn) ||
+        callsRetryLibrary(m, code, module) ||
+        executesPolicy(m, code, module, receiver))
+    );
   });
 }

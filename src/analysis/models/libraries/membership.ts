@@ -15,8 +15,6 @@ function isIncludedIn(value, list) {
 `,
   exports: {
     'lodash:includes': 'includes',
-    'lodash/includes:': 'includes',
-    'lodash-es:includes': 'includes',
     'underscore:includes': 'includes',
     'underscore:contains': 'includes',
     'ramda:includes': 'isIncludedIn',

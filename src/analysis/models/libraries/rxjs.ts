@@ -152,13 +152,16 @@ function timeout(config) {
     const item = await pending;
     if (!choose()) return item;
     giveUp(pending);
-    if (!isUnknown(config) && typeof config === 'object' && config.with) return await subscribe(config.with());
-    throw new TimeoutError();
+    const hasOptions = !isUnknown(config) && typeof config === 'object';
+    const info = { meta: hasOptions ? (config.meta ?? null) : null, lastValue: null, seen: 0 };
+    if (hasOptions && config.with) return await subscribe(config.with(info));
+    throw new TimeoutError(info);
   });
 }
 class TimeoutError extends Error {
-  constructor() {
+  constructor(info) {
     super();
+    this.info = info;
     this.name = 'TimeoutError';
   }
 }
