@@ -37,7 +37,7 @@ it.each([
 it.each([
   ['a producer is named after another product', RETRYING.replaceAll('producer', 'mongoSink')],
   [
-    "a package's `shutdown()` is taken for a recovery",
+    'a name does not say what `shutdown()` ends',
     `import { posthog } from 'analytics'; ${javaTransaction('await posthog.shutdown();')}`,
   ],
   [
