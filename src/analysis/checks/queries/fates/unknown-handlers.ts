@@ -6,7 +6,7 @@
  */
 import { addTo } from '../../../../support/multimap.js';
 import { has, Status, type ErrorRecord, type Fault } from '../../../domain/errors.js';
-import { looksLikeAnswer, looksLikeRecovery } from '../../../domain/name-guesses.js';
+import { looksLikeAnswer, recoveryNamedBy } from '../../../domain/name-guesses.js';
 import type { Site } from '../../../domain/sites.js';
 import { nameIn, untyped, type Value } from '../../../domain/values.js';
 import { pathOfTerm } from '../../../engine/calls/calls.js';
@@ -46,7 +46,7 @@ export class UnknownHandlers {
       const { state, site } = call;
       if (state.errors.length === 0 || answersCaller(this.m, callee)) return;
       const path = writtenPath(call) ?? pathOfTerm(callee);
-      if (this.m.models.isSurfacing(path) || looksLikeAnswer(path) || looksLikeRecovery(path.at(-1) ?? '')) {
+      if (this.m.models.isSurfacing(path) || looksLikeAnswer(path) || recoveryNamedBy(path) === 'recovers') {
         return;
       }
       const name = path.filter((part) => part && part !== 'this').join('.');
