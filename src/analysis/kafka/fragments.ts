@@ -2,12 +2,20 @@
  * Recognises a producer of unknown origin in a fragment of a transaction, where only names show Kafka:
  *
  *   await kafkaProducer.commitTransaction().catch(console.warn);
+ *   client.abortTransaction(5000, (error) => …);
  *   try { await txProducer.send(record); } catch (error) { if (error instanceof TimeoutException) … }
  */
-import { mentionsKafka } from '../../clients/looks-like-kafka.js';
-import { looksLikeOtherSystem, looksLikeProducer, looksLikeTransactional } from '../domain/name-guesses.js';
-import { libraryNameOf, type Term } from '../domain/values.js';
-import type { Machine } from '../engine/machine.js';
+import { DATABASE_METHODS, mentionsKafka } from '../../clients/looks-like-kafka.js';
+import {
+  looksLikeConnection,
+  looksLikeOtherSystem,
+  looksLikeProducer,
+  looksLikeTransactional,
+} from '../domain/name-guesses.js';
+import { isFunction, libraryNameOf, type Term } from '../domain/values.js';
+import { pathOfTerm } from '../engine/calls/calls.js';
+import type { Invocation, Machine } from '../engine/machine.js';
+import type { IrModule } from '../ir/instructions.js';
 import { instructionsOf } from '../ir/uses.js';
 import { rollsBack } from '../selection/relevance.js';
 import { hasOwnHandler, mentionsTransactionError, type WrittenCall } from './named-errors.js';
@@ -25,8 +33,13 @@ const originWordsOf = (call: WrittenCall, receiver: Term): string[] => [
   libraryNameOf(receiver) ?? '',
 ];
 
+/** In a package with other dependencies and no client, a `producer` may be any library's. */
+const isNamedAfterKafka = ({ project }: Machine, call: WrittenCall, words: readonly string[]): boolean =>
+  words.some(mentionsKafka) ||
+  (receiverNamesOf(call).some(looksLikeProducer) && project.dependenciesOf(call.module.file) !== 'other');
+
 /** Whether the names around a commit or an abort suggest Kafka. */
-export function endsLikeKafka({ project }: Machine, call: WrittenCall, receiver: Term): boolean {
+export function endsLikeKafka(m: Machine, call: WrittenCall, receiver: Term): boolean {
   const { module, fn, code } = call;
   const method = code.path.at(-1) ?? '';
   const words = originWordsOf(call, receiver);
@@ -37,10 +50,46 @@ export function endsLikeKafka({ project }: Machine, call: WrittenCall, receiver:
     return isEnd && !module.main.names.has('begin') && mentionsTransactionError(fn, module);
   }
   return (
-    words.some(mentionsKafka) ||
-    (receiverNamesOf(call).some(looksLikeProducer) && project.dependenciesOf(module.file) !== 'other') ||
-    (hasOwnHandler(code, fn) && mentionsTransactionError(fn, module))
+    isNamedAfterKafka(m, call, words) || (hasOwnHandler(code, fn) && mentionsTransactionError(fn, module))
   );
+}
+
+const importsLibrdkafka = ({ imports }: IrModule): boolean =>
+  [...imports.values()].some(({ specifier }) => /rdkafka|^@confluentinc\/kafka-javascript/.test(specifier));
+
+/** Whether the first argument is a number, or is called a timeout. AWS's `commitTransaction` takes an object. */
+function startsWithTimeout({ args: [first] }: Invocation): boolean {
+  if (first?.kind === 'constant') return typeof first.value === 'number';
+  return /timeout/i.test(pathOfTerm(first).at(-1) ?? '');
+}
+
+/**
+ * Whether a commit or an abort is called as librdkafka's clients take it, with a timeout or a callback, or in
+ * a file that imports such a client. SQL drivers have `commitTransaction(callback)` too, so the callback
+ * alone shows nothing.
+ */
+export function endsLikeLibrdkafka(
+  m: Machine,
+  call: WrittenCall,
+  receiver: Term,
+  invocation: Invocation,
+): boolean {
+  const { module } = call;
+  const { args } = invocation;
+  const words = originWordsOf(call, receiver);
+  const hasTimeout = startsWithTimeout(invocation);
+  const last = args.at(-1);
+  const mayBeCallback = isFunction(last) || last?.kind === 'term';
+  const fitsSignature =
+    args.length === 0 ||
+    (args.length === 1 && hasTimeout) ||
+    (mayBeCallback && args.length <= 2 && args[0]?.kind !== 'object');
+  if (!fitsSignature || rollsBack(module) || words.some(looksLikeOtherSystem)) return false;
+  const usesDatabase =
+    DATABASE_METHODS.some((name) => module.main.names.has(name)) || words.some(looksLikeConnection);
+  if (importsLibrdkafka(module) && libraryNameOf(receiver) === undefined && !usesDatabase) return true;
+  if (!hasTimeout && !isFunction(last)) return false;
+  return (hasTimeout && args.length === 2) || isNamedAfterKafka(m, call, words);
 }
 
 /** Whether the receiver of a send has a name such as `txProducer`, and belongs to no other system. */
