@@ -5,7 +5,7 @@ import type { ExcuseReason } from './checks/excuse.js';
 import type { FindingKind } from './checks/finding-kind.js';
 import type { EntryKind } from './engine/entry-points/entry-kinds.js';
 import type { PathEnd } from './engine/machine.js';
-import type { Operation } from '../taxonomy/index.js';
+import type { Operation, RowId } from '../taxonomy/index.js';
 import type { Finding } from './result.js';
 import type { UnseenReason } from './timeline-result.js';
 
@@ -35,6 +35,12 @@ export type StopReason =
   | 'assumed-exit'
   /** All the errors that reach a test take the same side. */
   | 'one-sided'
+  /** A test that does not read the error has the same result whenever an error reaches it. */
+  | 'constant-test'
+  /** Unknown code is taken to recover because of its name. */
+  | 'recovery-name'
+  /** Unknown code is assumed to run its callback once. */
+  | 'runs-once'
   /** The error of an abort is dropped while another error is handled. */
   | 'clean-up';
 
@@ -48,6 +54,8 @@ export interface Stop {
   readonly subjects: ReadonlySet<StopSubject>;
   /** The source text of the function that is called there. */
   readonly callee: string | undefined;
+  /** The source text of the test, if one is the cause, and the errors that it has let through. */
+  readonly test?: { readonly text: string; readonly errors: ReadonlySet<RowId | 'unknown'> } | undefined;
 }
 
 /** A place because of which checks have dropped findings. */

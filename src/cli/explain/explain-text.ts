@@ -47,8 +47,20 @@ function evidenceText(evidence: ClientEvidence, { placeOf }: ExplainedFile): str
 const reasonText = ({ reason, callee }: Stop | DroppedFindings): string =>
   REASONS[reason](callee && `\`${shortCode(callee)}\``);
 
+const MAX_LISTED_ERRORS = 3;
+
+/** The test that has caused a stop, and the errors that it has let through. The unknown error comes first. */
+function testText({ test }: Stop): string {
+  if (!test) return '';
+  const names = [...test.errors].filter((row) => row !== 'unknown').sort();
+  const errors = [...(test.errors.has('unknown') ? ['unknown errors'] : []), ...names];
+  const others = errors.length - MAX_LISTED_ERRORS;
+  const listed = others > 1 ? [...errors.slice(0, MAX_LISTED_ERRORS), `${others} more`] : errors;
+  return ` (\`${shortCode(test.text)}\`${listed.length > 0 ? ` lets through ${LIST.format(listed)}` : ''})`;
+}
+
 const stopText = (stop: Stop, { placeOf }: ExplainedFile): string =>
-  `${placeOf(stop.at)}  ${subjectsText(stop.subjects)}: ${reasonText(stop)}`;
+  `${placeOf(stop.at)}  ${subjectsText(stop.subjects)}: ${reasonText(stop)}${testText(stop)}`;
 
 const droppedText = (dropped: DroppedFindings, { placeOf }: ExplainedFile): string =>
   `${placeOf(dropped.at)}  ${[...dropped.kinds].map((kind) => ruleOf(kind).name).join(', ')}: ${reasonText(dropped)}`;

@@ -33,6 +33,12 @@ export const REASONS: Readonly<Record<StopReason, (callee: string | undefined) =
   model: (callee) => `the path ends in ${callee ?? 'a library'}, which is not followed further`,
   'assumed-exit': () => 'the process is assumed to exit here',
   'one-sided': () => 'all of them take the same side of this test',
+  'constant-test': () =>
+    'this test has a constant result after the failure, so its other side was not followed',
+  'recovery-name': (callee) =>
+    `${callee ?? 'this call'} is unknown code that may exit or replace the producer, judging by its name`,
+  'runs-once': (callee) =>
+    `${callee ?? 'this call'} is unknown code, and is assumed to run its callback only once`,
   replaces: () => 'a later call or another path gets a new producer here',
   closes: () => 'a later call or another path closes the producer here',
   stops: () => 'this exits, or stops what would make the next call',

@@ -6,13 +6,20 @@ import { appendTo } from '../../../support/multimap.js';
 import { AST_NODE_TYPES as T, type TSESLint, type TSESTree } from '../../../support/syntax/estree.js';
 import { userSite } from '../../checks/queries/places.js';
 import { isOfTransaction, type OperationCall } from '../../domain/errors.js';
+import { recoveryNamedBy } from '../../domain/name-guesses.js';
 import { rootOf, type Site } from '../../domain/sites.js';
 import type { IrModule, Location } from '../../ir/instructions.js';
 import { lowerModule, type Source } from '../../ir/lower.js';
 import { printModule } from '../../ir/print.js';
 import { unresolvedImportsOf } from '../../project/project.js';
 import { clientEvidenceOf } from './client-evidence.js';
-import type { DroppedFindings, ExplainedTransaction, Explanation, Stop } from '../../explanation.js';
+import type {
+  DroppedFindings,
+  ExplainedTransaction,
+  Explanation,
+  Stop,
+  StopReason,
+} from '../../explanation.js';
 import { nodeOf, type Nodes } from '../findings/findings.js';
 import { locationKey } from '../line-key.js';
 import type { Analysis } from '../../result.js';
@@ -21,13 +28,24 @@ import type { Environment, Run } from '../runs/run-checks.js';
 import { newRecording, recordStops, type RecordedStop } from './stops.js';
 import { reportedFor } from './transactions.js';
 
+/** The source text of the callee or the test at a site. */
+type TextAt = (site: Site) => string | undefined;
+
+const TEST_REASONS: readonly StopReason[] = [
+  'error-test',
+  'state-test',
+  'shared-test',
+  'one-sided',
+  'constant-test',
+];
+
 /** One stop for each place and reason, without those that another one accounts for. */
-function merged(recorded: readonly RecordedStop[], calleeAt: (site: Site) => string | undefined): Stop[] {
+function merged(recorded: readonly RecordedStop[], calleeAt: TextAt, testAt: TextAt): Stop[] {
   const passed = recorded.filter(({ reason }) =>
     ['passed', 'producer-passed', 'handed-over'].includes(reason),
   );
   const stops = new Map<string, Stop>();
-  for (const { site, reason, subject } of recorded) {
+  for (const { site, reason, subject, errors = [] } of recorded) {
     const isAtSameCall = (other: RecordedStop): boolean => userSite(other.site).at === userSite(site).at;
     if (['unknown-code', 'answer', 'may-exit'].includes(reason) && passed.some(isAtSameCall)) continue;
     if (
@@ -40,7 +58,12 @@ function merged(recorded: readonly RecordedStop[], calleeAt: (site: Site) => str
     const { at } = userSite(site);
     const key = `${locationKey(at)} ${reason}`;
     const subjects = new Set(stops.get(key)?.subjects).add(subject);
-    stops.set(key, { at, reason, subjects, callee: calleeAt(site) });
+    const text = TEST_REASONS.includes(reason) ? testAt(site) : undefined;
+    const test =
+      text === undefined
+        ? undefined
+        : { text, errors: new Set([...(stops.get(key)?.test?.errors ?? []), ...errors]) };
+    stops.set(key, { at, reason, subjects, callee: calleeAt(site), test });
   }
   return [...stops.values()].sort(
     (a, b) => a.at.file.localeCompare(b.at.file, 'en') || a.at.line - b.at.line,
@@ -48,10 +71,7 @@ function merged(recorded: readonly RecordedStop[], calleeAt: (site: Site) => str
 }
 
 /** One item for each place and reason. */
-function droppedAmong(
-  excused: Run['excused'],
-  calleeAt: (site: Site) => string | undefined,
-): DroppedFindings[] {
+function droppedAmong(excused: Run['excused'], calleeAt: TextAt): DroppedFindings[] {
   const dropped = new Map<string, DroppedFindings>();
   for (const { kind, site, excuse } of excused) {
     const key = `${locationKey(excuse.at)} ${excuse.reason}`;
@@ -89,6 +109,16 @@ function transactionsOf(
     const path = userSite(site) === site ? paths.get(site.at) : undefined;
     return path?.length ? path.join('.') : undefined;
   };
+  const testAt = ({ at }: Site): string | undefined => {
+    const node = nodes.get(at);
+    return node && text.slice(...node.range);
+  };
+  /** Says so if a call counts as a recovery because of its name. */
+  const withGuess = <S extends Stop | DroppedFindings>(stop: S): S => {
+    const isUnknown = stop.reason === 'unknown-code' || stop.reason === 'may-exit';
+    const isGuessed = isUnknown && recoveryNamedBy(stop.callee?.split('.') ?? []) !== undefined;
+    return isGuessed ? { ...stop, reason: 'recovery-name' } : stop;
+  };
   const groups = new Map<string, OperationCall[]>();
   for (const call of operations) {
     const key = keyOf(call.site, call.begin);
@@ -119,10 +149,10 @@ function transactionsOf(
         node,
         calls,
         findings: [...new Set(reports.flatMap((report) => reportedFor(report, nodes, analysis) ?? []))],
-        dropped,
-        stops: merged(stops, calleeAt).filter(
-          (stop) => !dropped.some(({ at, reason }) => at === stop.at && reason === stop.reason),
-        ),
+        dropped: dropped.map(withGuess),
+        stops: merged(stops, calleeAt, testAt)
+          .filter((stop) => !dropped.some(({ at, reason }) => at === stop.at && reason === stop.reason))
+          .map(withGuess),
         entries: [...recording.entries].flatMap(([root, kind]) =>
           roots.has(root) ? { at: root.at, kind } : [],
         ),

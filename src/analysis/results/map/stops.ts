@@ -3,6 +3,7 @@
  * doubts and reactions where paths end.
  */
 import { appendTo } from '../../../support/multimap.js';
+import type { RowId } from '../../../taxonomy/index.js';
 import { certainFaults, type CheckContext } from '../../checks/check.js';
 import type { Excuse } from '../../checks/excuse.js';
 import type { Ending } from '../../checks/queries/fates/fate.js';
@@ -11,7 +12,8 @@ import { nestingOf, Reason } from '../../domain/doubts.js';
 import { has, Status, type ErrorRecord, type Fault, type OperationCall } from '../../domain/errors.js';
 import { isActive, type Session } from '../../domain/sessions.js';
 import { rootOf, type Site } from '../../domain/sites.js';
-import type { Value } from '../../domain/values.js';
+import { Flag, hasFlag, type Value } from '../../domain/values.js';
+import { rowsIn } from '../../domain/variants.js';
 import type { EntryKind } from '../../engine/entry-points/entry-kinds.js';
 import { errorsIn } from '../../engine/error-flow.js';
 import { lastingVariants } from '../../kafka/effects.js';
@@ -30,6 +32,8 @@ export interface RecordedStop {
   readonly begin: Site | undefined;
   /** Where the error was raised. For a transaction, a place in its entry point. */
   readonly origin: Site;
+  /** The errors that have got here. */
+  readonly errors?: ReadonlySet<RowId | 'unknown'>;
 }
 
 /** What one run has recorded. */
@@ -60,13 +64,17 @@ export function recordStops(
   const dropped = new Set<Fault>();
   /** The faults that reach each branch on an error. */
   const tests = new Map<Site, Fault[]>();
+  /** The faults that reach each comparison of constant numbers, such as `attempt >= 1`. */
+  const constantTests = new Map<Site, Fault[]>();
   const emits = new Set<Site>();
   const add = (stop: RecordedStop): void => {
     const { site, reason, subject, begin, origin } = stop;
-    stops.set(`${site.id} ${reason} ${subject} ${begin?.id ?? ''} ${origin.id}`, stop);
+    const key = `${site.id} ${reason} ${subject} ${begin?.id ?? ''} ${origin.id}`;
+    stops.set(key, { ...stop, errors: new Set([...(stops.get(key)?.errors ?? []), ...(stop.errors ?? [])]) });
   };
-  const stopError = ({ call, begin, site: origin }: Fault, site: Site, reason: StopReason): void => {
-    add({ site, reason, subject: call?.table.operation ?? 'own', begin, origin });
+  const stopError = ({ call, begin, mask, site: origin }: Fault, site: Site, reason: StopReason): void => {
+    const errors = call ? rowsIn(call.table, mask) : new Set<never>();
+    add({ site, reason, subject: call?.table.operation ?? 'own', begin, origin, errors });
   };
   const stopTransaction = ({ begin }: Session, site: Site, reason: StopReason): void => {
     add({ site, reason, subject: 'transaction', begin, origin: site });
@@ -92,8 +100,11 @@ export function recordStops(
   const endings: { readonly faults: readonly Fault[]; readonly ending: () => Ending }[] = [];
   return {
     created: ({ created, site }) => creations.set(created, site),
-    calledUnknown(callee, { site, code }) {
+    calledUnknown(callee, { state, site, code }, isWrapper) {
       unknownCalls.set(site, code?.path ?? []);
+      for (const session of isWrapper ? state.sessions.filter(isActive) : []) {
+        stopTransaction(session, site, 'runs-once');
+      }
       if (callee === listenersOf(m)) emits.add(site);
     },
     escaped(state, values, site) {
@@ -138,6 +149,12 @@ export function recordStops(
         for (const fault of table && bit & taint ? faults : []) appendTo(tests, site, fault);
       }
     },
+    branched({ errors }, test, { at }, site) {
+      const isConstant = test.kind === 'constant' && hasFlag(test, Flag.Numeric) && !isModelCode(at);
+      for (const { table, faults } of isConstant ? errors : []) {
+        for (const fault of table ? faults : []) appendTo(constantTests, site, fault);
+      }
+    },
     ended(state, site, reason) {
       for (const { faults } of state.errors) for (const fault of faults) stopError(fault, site, reason);
       for (const session of state.sessions.filter(isActive)) stopTransaction(session, site, reason);
@@ -175,6 +192,11 @@ export function recordStops(
         // `if (error)` in a callback takes its other side without an error.
         if (!isOneSided || m.coverage.routineBranches.has(site.at)) continue;
         for (const fault of faults) stopError(fault, site, 'one-sided');
+      }
+      for (const [site, faults] of constantTests) {
+        const isOneSided = m.coverage.sides.get(site.at)?.some(({ size }) => size === 0);
+        for (const fault of isOneSided && !tests.has(site) ? faults : [])
+          stopError(fault, site, 'constant-test');
       }
       for (const { faults, ending } of endings) {
         const { excuseOf } = ending();
