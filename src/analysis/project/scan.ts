@@ -38,10 +38,20 @@ function mayLeaveLiteral(comment: string, text: string, start: number): boolean 
   return sign !== null && sign.groups?.['opens'] === undefined && text.lastIndexOf('`', start) >= 0;
 }
 
-function commentOffsetsIn(text: string): Set<number> {
-  const offsets = new Set<number>();
-  for (const { kind, start } of tokensOf(text)) if (kind === 'comment') offsets.add(start);
-  return offsets;
+/** Where each comment starts and ends, according to the lexer. */
+function commentsIn(text: string): Map<number, number> {
+  const ends = new Map<number, number>();
+  for (const token of tokensOf(text)) {
+    if (token.kind === 'comment') ends.set(token.start, token.start + token.text.length);
+  }
+  return ends;
+}
+
+/** A text without any comment. This runs the lexer, so it is for the few files that need it. */
+export function withoutAllComments(text: string): string {
+  let [code, from] = ['', 0];
+  for (const [start, end] of commentsIn(text)) [code, from] = [`${code}${text.slice(from, start)} `, end];
+  return code + text.slice(from);
 }
 
 /** Several steps of the selection ask for the same text in a row. */
@@ -53,11 +63,11 @@ let lastStripped = { text: '', code: '' };
  */
 export function withoutCommentLines(text: string): string {
   if (text === lastStripped.text) return lastStripped.code;
-  let offsets: Set<number> | undefined;
+  let comments: Map<number, number> | undefined;
   const code = text.replace(COMMENT, (comment: string, start: number) => {
     const isCode =
       mayLeaveLiteral(comment, text, start) &&
-      !(offsets ??= commentOffsetsIn(text)).has(start + comment.indexOf('/'));
+      !(comments ??= commentsIn(text)).has(start + comment.indexOf('/'));
     return isCode || hasTypeTag(comment) ? comment : '';
   });
   lastStripped = { text, code };

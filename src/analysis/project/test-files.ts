@@ -3,7 +3,7 @@
  * NestJS.
  */
 import { basename, dirname, relative, sep } from 'node:path';
-import { withoutAllComments } from './comments.js';
+import { withoutAllComments } from './scan.js';
 import { isInside } from './file-system.js';
 import { projectRootOf } from './resolution/project-root.js';
 

@@ -3,10 +3,10 @@
  * without their comments. The thresholds of the selection count only this, so other code changes no report.
  */
 import { oncePer } from '../../support/memoize.js';
-import { withoutAllComments } from '../project/comments.js';
 import { scanFile } from '../project/file-scan.js';
 import { readSource } from '../project/file-system.js';
 import { sourcesNear } from '../project/package-index.js';
+import { withoutAllComments } from '../project/scan.js';
 import { reachesCandidate } from './roots.js';
 
 const relatedAmong = oncePer((sources: readonly string[], root: string): readonly string[] =>
