@@ -1,5 +1,5 @@
 /* Unknown calls in an error handler that are judged by their names: they test, record or recover. */
-import { looksLikeClassifier, looksLikeRecording, recoveryNamedBy } from '../../domain/name-guesses.js';
+import { loggingNamedBy, looksLikeClassifier, recoveryNamedBy } from '../../domain/name-guesses.js';
 import { isErrorPath, isFunction, ownersOf, textOf, type Term, type Value } from '../../domain/values.js';
 import { isOnRequest } from '../entry-points/invoke.js';
 import type { Invocation, Machine } from '../machine.js';
@@ -28,7 +28,7 @@ export function onlyRecords(m: Machine, callee: Term, call: Invocation, path: re
   if (state.errors.length === 0 || isNew || args.some(isFunction) || m.models.isSurfacing(path)) return false;
   // A route's `ctx.error('text')` may be its response.
   if (path.at(-1) === 'error' && m.entry?.kind === 'request' && isOnRequest(callee)) return false;
-  return looksLikeRecording(path, isText(args[0]) || code?.isDiscarded === true);
+  return loggingNamedBy(path, isText(args[0]) || code?.isDiscarded === true) === 'after-failure';
 }
 
 /**
