@@ -63,10 +63,27 @@ function startsWithTimeout({ args: [first] }: Invocation): boolean {
   return /timeout/i.test(pathOfTerm(first).at(-1) ?? '');
 }
 
+/** Whether the arguments can be those of librdkafka's commit or abort: a timeout, a callback, both or none. */
+function fitsLibrdkafka(invocation: Invocation): boolean {
+  const { args } = invocation;
+  const others = args.slice(startsWithTimeout(invocation) ? 1 : 0);
+  return others.length <= 2 && others.every((arg) => isFunction(arg) || arg.kind === 'term');
+}
+
+/** Whether a file imports a librdkafka client, and nothing suggests that the receiver is a database's. */
+function isBesideLibrdkafka(call: WrittenCall, receiver: Term): boolean {
+  const { module, code } = call;
+  // `this.unitOfWork.commitTransaction()` is common in a service that has a producer too.
+  const isInjected = code.args.length === 0 && code.path.length > 2;
+  const isDatabase =
+    DATABASE_METHODS.some((name) => module.main.names.has(name)) ||
+    receiverNamesOf(call).some(looksLikeConnection);
+  return importsLibrdkafka(module) && libraryNameOf(receiver) === undefined && !isInjected && !isDatabase;
+}
+
 /**
- * Whether a commit or an abort is called as librdkafka's clients take it, with a timeout or a callback, or in
- * a file that imports such a client. SQL drivers have `commitTransaction(callback)` too, so the callback
- * alone shows nothing.
+ * Whether a commit or an abort looks like that of a librdkafka client. SQL drivers have
+ * `commitTransaction(callback)` too, so a callback alone shows nothing.
  */
 export function endsLikeLibrdkafka(
   m: Machine,
@@ -74,22 +91,15 @@ export function endsLikeLibrdkafka(
   receiver: Term,
   invocation: Invocation,
 ): boolean {
-  const { module } = call;
   const { args } = invocation;
   const words = originWordsOf(call, receiver);
+  if (!fitsLibrdkafka(invocation) || rollsBack(call.module) || words.some(looksLikeOtherSystem)) return false;
   const hasTimeout = startsWithTimeout(invocation);
-  const last = args.at(-1);
-  const mayBeCallback = isFunction(last) || last?.kind === 'term';
-  const fitsSignature =
-    args.length === 0 ||
-    (args.length === 1 && hasTimeout) ||
-    (mayBeCallback && args.length <= 2 && args[0]?.kind !== 'object');
-  if (!fitsSignature || rollsBack(module) || words.some(looksLikeOtherSystem)) return false;
-  const usesDatabase =
-    DATABASE_METHODS.some((name) => module.main.names.has(name)) || words.some(looksLikeConnection);
-  if (importsLibrdkafka(module) && libraryNameOf(receiver) === undefined && !usesDatabase) return true;
-  if (!hasTimeout && !isFunction(last)) return false;
-  return (hasTimeout && args.length === 2) || isNamedAfterKafka(m, call, words);
+  return (
+    (hasTimeout && args.length === 2) ||
+    ((hasTimeout || isFunction(args.at(-1))) && isNamedAfterKafka(m, call, words)) ||
+    isBesideLibrdkafka(call, receiver)
+  );
 }
 
 /** Whether the receiver of a send has a name such as `txProducer`, and belongs to no other system. */

@@ -35,6 +35,11 @@ it.each([
     caught('p.abortTransaction()', 'if (e.isFatal) throw e; await p.abortTransaction();'),
     SECOND_ABORT,
   ],
+  [
+    'a synchronous call',
+    'try { p.abortTransaction(); } catch (e) { if (e.isTxnRequiresAbort) p.abortTransaction(); else throw e; }',
+    SECOND_ABORT,
+  ],
   ['a code', caught('p.commitTransaction()', 'if (e.code === Codes.ERR__FENCED) throw e;'), SWALLOWED],
   [
     'a code in the handler of a send',
@@ -88,6 +93,7 @@ it.each([
     `${IMPORT} ${logged('c.commitTransaction(')} export const load = (c) => c.query('SELECT 1');`,
   ],
   ['a SQL driver with `isFatal`', caught('c.commitTransaction()', 'if (e.isFatal) throw e;')],
+  ['an injected unit of work', IMPORT + caught('deps.unitOfWork.commitTransaction()', '')],
   ['a MongoDB session', IMPORT + logged('session.abortTransaction(')],
   ['a service that takes parameters', IMPORT + logged('rds.commitTransaction({ transactionId: 1 }, ')],
   ['a service that takes an id', logged("client.commitTransaction('tx-1', ")],
