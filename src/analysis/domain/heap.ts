@@ -78,7 +78,7 @@ export const withField = (object: HeapObject, name: string, value: Value): HeapO
     : object.overrides,
 });
 
-/** Adds the overrides of the fields that have none yet. Returns the same object if there are no such fields. */
+/** Adds the overrides of the fields that have none yet. Without any, returns the same object. */
 export function withOverrides(
   object: HeapObject,
   overrides: Iterable<readonly [string, Value]> | undefined,

@@ -8,7 +8,7 @@
  * The object keeps each field as it is written, so two sends of `{ topic, ...rest }` have the same records.
  * `HeapObject.overrides` has the unknown value that the program gets when it reads such a field.
  */
-import { onceByKey, oncePer } from '../../support/memoize.js';
+import { oncePer } from '../../support/memoize.js';
 import { heapObject, withOverrides, type HeapObject } from '../domain/heap.js';
 import { isJoined } from '../domain/join.js';
 import { digest, isKeptInJoin, reachable } from '../domain/reachability.js';
@@ -103,7 +103,7 @@ const isError = (state: State, { prototype }: HeapObject): boolean => {
 };
 
 /** The first answer for each place stays, so that a retry reads the same values as the first attempt. */
-const verdicts = oncePer((_: Machine) => onceByKey((_site: Site): { isOutcome?: boolean } => ({})));
+const outcomeSites = oncePer<Machine, [], Map<Site, boolean>>(() => new Map());
 
 /**
  * Whether an object may describe what has happened, as `{ ok: true, ...metadata }` does. Its constants are
@@ -118,11 +118,14 @@ export function mayBeOutcome(
 ): boolean {
   const isAfterOperation =
     state.last !== undefined && !['init', 'begin'].includes(state.last.table.operation);
-  return (verdicts(m)(site).isOutcome ??=
-    state.errors.length > 0 ||
-    isError(state, object) ||
-    (state.sessions.some(({ phase }) => phase !== 'unknown') &&
-      (isAfterOperation || (frame !== undefined && isReturnedAt(site.at, frame.closure.fn)))));
+  const isOutcome =
+    outcomeSites(m).get(site) ??
+    (state.errors.length > 0 ||
+      isError(state, object) ||
+      (state.sessions.some(({ phase }) => phase !== 'unknown') &&
+        (isAfterOperation || (frame !== undefined && isReturnedAt(site.at, frame.closure.fn)))));
+  outcomeSites(m).set(site, isOutcome);
+  return isOutcome;
 }
 
 /**
@@ -166,7 +169,7 @@ export function overrideOf(m: Machine, state: State, address: Value, name: strin
   return written?.kind === 'constant' && typeof written.value === 'number' ? override : undefined;
 }
 
-/** The constant that an unknown value replaces, or else the value. Topics and records are compared by that. */
+/** The constant that an unknown value replaces, or else the value. Records are compared by that. */
 export function asWritten(value: Value): Value {
   const [written] = value.kind === 'term' && value.op === 'default' ? value.args : [];
   return written?.kind === 'constant' ? written : value;

@@ -57,13 +57,13 @@ export function endsLikeKafka(m: Machine, call: WrittenCall, receiver: Term): bo
 const importsLibrdkafka = ({ imports }: IrModule): boolean =>
   [...imports.values()].some(({ specifier }) => /rdkafka|^@confluentinc\/kafka-javascript/.test(specifier));
 
-/** Whether the first argument is a number, or is called a timeout. AWS's `commitTransaction` takes an object. */
+/** Whether the first argument is a number, or is called a timeout. */
 function startsWithTimeout({ args: [first] }: Invocation): boolean {
   if (first?.kind === 'constant') return typeof first.value === 'number';
   return /timeout/i.test(pathOfTerm(first).at(-1) ?? '');
 }
 
-/** Whether the arguments can be those of librdkafka's commit or abort: a timeout, a callback, both or none. */
+/** Whether the arguments can be a timeout and a callback. AWS's `commitTransaction` takes an object. */
 function fitsLibrdkafka(invocation: Invocation): boolean {
   const { args } = invocation;
   const others = args.slice(startsWithTimeout(invocation) ? 1 : 0);

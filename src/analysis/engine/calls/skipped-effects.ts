@@ -32,7 +32,7 @@ const RESIZING = ['push', 'unshift', 'pop', 'shift', 'splice', 'add', 'set', 'de
 interface Writes {
   /** For each variable that it captures, whether it assigns it. */
   readonly variables: readonly boolean[];
-  /** For each variable that it captures, whether it assigns a field under a computed key: `config[key] = …`. */
+  /** For each variable that it captures, whether it assigns a computed key: `config[key] = …`. */
   readonly computedKeys: readonly boolean[];
   readonly fields: readonly string[];
   readonly resizes: boolean;

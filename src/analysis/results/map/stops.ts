@@ -195,8 +195,8 @@ export function recordStops(
       }
       for (const [site, faults] of constantTests) {
         const isOneSided = m.coverage.sides.get(site.at)?.some(({ size }) => size === 0);
-        for (const fault of isOneSided && !tests.has(site) ? faults : [])
-          stopError(fault, site, 'constant-test');
+        if (!isOneSided || tests.has(site)) continue;
+        for (const fault of faults) stopError(fault, site, 'constant-test');
       }
       for (const { faults, ending } of endings) {
         const { excuseOf } = ending();
