@@ -106,6 +106,12 @@ describe('one status for all errors', () => {
     expect(rulesIn({ 'bus.js': javaTransaction(handler) })).toEqual([]);
   });
 
+  it('is reported if only configuration errors are rethrown', () => {
+    const handler = 'if (e instanceof InvalidConfigurationException) throw e; return false;';
+
+    expect(rulesIn({ 'bus.js': javaTransaction(handler) })).toContain(SWALLOWED);
+  });
+
   it('yields to a reuse of the producer', () => {
     const loop =
       'export async function all(records) { for (const record of records) await publish(record); }';

@@ -8,11 +8,12 @@
  */
 import { lazy } from '../../../support/memoize.js';
 import { addTo } from '../../../support/multimap.js';
-import { has, Status, type ErrorRecord, type Fault } from '../../domain/errors.js';
+import { has, Status, variantsOf, type ErrorRecord, type Fault } from '../../domain/errors.js';
+import { overlap } from '../../domain/variants.js';
 import type { Exit, Machine } from '../../engine/machine.js';
 import { statusesOf } from '../../engine/reactions.js';
 import type { Location } from '../../ir/instructions.js';
-import { lastingVariants } from '../../kafka/effects.js';
+import { lastingVariants, unknownVariants } from '../../kafka/effects.js';
 import type { Fates } from './fates/fates.js';
 
 /** Its answers are final once all entry points have run. */
@@ -30,11 +31,12 @@ export class IgnoredStatuses {
 
   #mayRecover(exit: Exit, error: ErrorRecord): boolean {
     const { kind, entry } = exit;
+    const mayBeUnknown = !!error.table && overlap(variantsOf(error), unknownVariants(error.table));
     return (
       kind === 'exit' ||
       has(error, Status.ClosedOrReplaced) ||
-      // The handler rethrows some errors, or a caller throws because of the status.
-      (kind === 'throw' && (has(error, Status.Returned) || !has(error, Status.Caught))) ||
+      // The handler may rethrow an unknown error, or a caller throws because of the status.
+      (kind === 'throw' && mayBeUnknown && (has(error, Status.Returned) || !has(error, Status.Caught))) ||
       entry.kind === 'callback' ||
       (entry.kind !== 'module' && this.fates.lifetimes.isLocal(exit, error.producer))
     );
