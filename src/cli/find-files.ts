@@ -3,7 +3,7 @@ import { readdirSync } from 'node:fs';
 import { join, parse, resolve } from 'node:path';
 import { Minimatch } from 'minimatch';
 import { realPathOf } from '../analysis/project/file-system.js';
-import { isIgnored, listOf, type Ignored } from '../analysis/project/ignore-lists.js';
+import { isIgnored, ignoreListOf, type Ignored } from '../analysis/project/ignore-lists.js';
 import { relativePath, withForwardSlashes } from '../support/relative-path.js';
 import { isComponent } from './component-file.js';
 import { ignoredIn } from './ignored-paths.js';
@@ -67,7 +67,7 @@ export function findFiles(
   excluded: readonly string[] = [],
   { mayBeEmpty = false } = {},
 ): FoundFiles {
-  const exclusions = [listOf(cwd, excluded)];
+  const exclusions = [ignoreListOf(cwd, excluded)];
   const named = new Set<string>();
   const components = new Set<string>();
   const errors: string[] = [];

@@ -8,7 +8,7 @@ import { CONFIGURATION_OPTIONS, loadConfiguration, sourcesText } from './configu
 import { MAP_HELP } from './help.js';
 import { mappedFiles } from './mapped-files.js';
 import { parsed } from './options.js';
-import { textOf, writeMessages, writeResult } from './output.js';
+import { joinedLines, writeMessages, writeResult } from './output.js';
 import { progressOn } from './terminal/progress.js';
 import { wantsColor, widthOf, type Io } from './terminal/io.js';
 import { painter } from './terminal/paint.js';
@@ -45,7 +45,7 @@ export async function mapCommand(args: readonly string[], io: Io): Promise<numbe
         rows,
         width: widthOf(io),
         paint: painter(values.output === undefined && wantsColor(values.color, io)),
-      }) + textOf([sourcesText(configuration)]),
+      }) + joinedLines([sourcesText(configuration)]),
   }[formats[0] ?? 'terminal']();
   writeResult(text, values.output, io);
   if (formats.length > 0 && configuration.sources.size > 0) writeMessages([sourcesText(configuration)], io);

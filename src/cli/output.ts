@@ -12,7 +12,7 @@ const withoutCommands = (text: string): string =>
   text.replaceAll(/^([^\S\n]*):(?=:)/gm, '$1\\u003A').replaceAll(/##(?=\w*\[)/g, '#\\u0023');
 
 /** Joins lines that may contain users' text. */
-export const textOf = (lines: readonly string[]): string =>
+export const joinedLines = (lines: readonly string[]): string =>
   lines.map((line) => `${withVisibleControls(line)}\n`).join('');
 
 /** Writes a command's result to the file of `--output`, or else to standard output. */
@@ -32,5 +32,5 @@ export function writeResult(text: string, output: string | undefined, { cwd, std
 
 /** Writes each message as one line of standard error. */
 export function writeMessages(messages: readonly string[], { stderr }: Io): void {
-  stderr.write(withoutCommands(textOf(messages)));
+  stderr.write(withoutCommands(joinedLines(messages)));
 }

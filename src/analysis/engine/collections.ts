@@ -127,7 +127,7 @@ export interface ListItem {
 }
 
 /** The list of an array literal or of arguments. */
-export function listOf(m: Machine, state: State, parts: readonly ListItem[]): HeapObject {
+export function listObjectOf(m: Machine, state: State, parts: readonly ListItem[]): HeapObject {
   const items: Value[] = [];
   const written = new Map<string, Location>();
   let isExact = true;

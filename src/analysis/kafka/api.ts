@@ -12,7 +12,7 @@ import {
 import { has, Status } from '../domain/errors.js';
 import { hasEnded } from '../domain/sessions.js';
 import type { State } from '../domain/state.js';
-import { shapeOf, textOf, type Shape, type Term, type Value, type Values } from '../domain/values.js';
+import { shapeOf, constantTextOf, type Shape, type Term, type Value, type Values } from '../domain/values.js';
 
 export const RECORD: Shape = { is: 'record' };
 export const RECORDS: Shape = { is: 'list', item: () => RECORD };
@@ -116,7 +116,7 @@ function isAbsentBelow({ op, name: field, args: [owner] }: Term, name: string): 
 export function memberValue(values: Values, state: State, object: Term, name: string): Value | undefined {
   const { shape } = object;
   if (object.op === 'absent') {
-    return values.term('throws', [values.constant(`${textOf(object.args[0]) ?? ''}.${name}`)]);
+    return values.term('throws', [values.constant(`${constantTextOf(object.args[0]) ?? ''}.${name}`)]);
   }
   if (shape?.is === 'member') return memberOfMember(values, object, shape, name);
   if (shape?.is !== 'client') {

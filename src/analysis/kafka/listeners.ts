@@ -4,7 +4,7 @@ import { newError, Status } from '../domain/errors.js';
 import { heapObject, withField } from '../domain/heap.js';
 import { newSession } from '../domain/sessions.js';
 import { returning, type Outcome, type State } from '../domain/state.js';
-import { isFunction, textOf, type Value } from '../domain/values.js';
+import { isFunction, constantTextOf, type Value } from '../domain/values.js';
 import { variantTable, type VariantTable } from '../domain/variants.js';
 import { mark, onCatch } from '../engine/error-flow.js';
 import type { Invocation, Machine } from '../engine/machine.js';
@@ -25,7 +25,7 @@ const isListening = ({ name }: ClientCall): boolean =>
 export function listenerOf(event: ClientCall, name: string): Value | undefined {
   const [first, listener] = event.invocation.args;
   const isProducer = event.client === 'rdkafka' && kindOf(event.receiver) === 'producer';
-  return isProducer && isListening(event) && textOf(first) === name && isFunction(listener)
+  return isProducer && isListening(event) && constantTextOf(first) === name && isFunction(listener)
     ? listener
     : undefined;
 }

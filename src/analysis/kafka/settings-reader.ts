@@ -1,7 +1,7 @@
 /* Reads the settings that a producer or a consumer is made with. */
 import type { HeapObject } from '../domain/heap.js';
 import type { State } from '../domain/state.js';
-import { isNullish, textOf, type Value } from '../domain/values.js';
+import { isNullish, constantTextOf, type Value } from '../domain/values.js';
 import type { Machine } from '../engine/machine.js';
 import { spreadsOf } from '../engine/object-literals.js';
 import { overrideOf } from '../engine/overrides.js';
@@ -59,7 +59,7 @@ export function settingIn(
   if (rest.length > 0) return settingIn(m, state, value, rest);
   // A producer with `{ transactionalId: 'a', ...options }` has an id, but it is not known which.
   const override = value.kind === 'constant' ? overrideOf(m, state, address, name) : undefined;
-  if (isNullish(value) || textOf(value) === '') return override ? 'unknown' : 'absent';
+  if (isNullish(value) || constantTextOf(value) === '') return override ? 'unknown' : 'absent';
   return { value: override ?? value, written: object.written?.get(name) };
 }
 

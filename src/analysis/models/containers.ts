@@ -7,7 +7,7 @@ import { oncePer } from '../../support/memoize.js';
 import { Status } from '../domain/errors.js';
 import { looksLikeContainer } from '../domain/name-guesses.js';
 import { returning } from '../domain/state.js';
-import { libraryNameOf, textOf, type Value } from '../domain/values.js';
+import { libraryNameOf, constantTextOf, type Value } from '../domain/values.js';
 import { caughtErrors, mark } from '../engine/error-flow.js';
 import type { Invocation, Machine, Native } from '../engine/machine.js';
 import { callUnknown } from '../engine/calls/unknown-calls.js';
@@ -31,7 +31,7 @@ const OPTIONS = new Map<string | undefined, Partial<Service>>([
 ]);
 
 const optionOf = (value: Value | undefined): Partial<Service> =>
-  OPTIONS.get((textOf(value) ?? libraryNameOf(value)?.split('.').at(-1))?.toLowerCase()) ?? {
+  OPTIONS.get((constantTextOf(value) ?? libraryNameOf(value)?.split('.').at(-1))?.toLowerCase()) ?? {
     lifetime: undefined,
   };
 

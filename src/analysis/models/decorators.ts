@@ -6,7 +6,7 @@ import { heapObject, withField } from '../domain/heap.js';
 import { capturedCells } from '../domain/reachability.js';
 import type { Site } from '../domain/sites.js';
 import { returning, type Outcome, type State } from '../domain/state.js';
-import { isNullish, textOf, type Closure, type Value } from '../domain/values.js';
+import { isNullish, constantTextOf, type Closure, type Value } from '../domain/values.js';
 import { allocate } from '../engine/collections.js';
 import { muted } from '../engine/entry-points/invoke.js';
 import { outerCall, type Invocation, type Machine, type Native } from '../engine/machine.js';
@@ -60,7 +60,7 @@ function namesOf(m: Machine, state: State, wrapper: Closure, method: Value): str
 export const decorateMethod: Native = (m, { state, site, args }) => {
   const unchanged = [returning(state, m.values.undefined)];
   const [target, key, isFactory, written, ...factoryArgs] = args;
-  const name = textOf(key);
+  const name = constantTextOf(key);
   if (!target || !key || !written || name === undefined) return unchanged;
   const method = state.get(target)?.fields.get(name);
   if (method?.kind !== 'closure' || !isRelevant(m, method)) return unchanged;

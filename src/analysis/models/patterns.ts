@@ -2,7 +2,7 @@
 import { heapObject, type HeapObject } from '../domain/heap.js';
 import { reachable } from '../domain/reachability.js';
 import { returning, type Outcome, type State } from '../domain/state.js';
-import { isFunction, libraryNameOf, textOf, type Value } from '../domain/values.js';
+import { isFunction, libraryNameOf, constantTextOf, type Value } from '../domain/values.js';
 import { allocate } from '../engine/collections.js';
 import { assume } from '../engine/conditions.js';
 import { caughtErrors } from '../engine/error-flow.js';
@@ -43,7 +43,7 @@ function mayMatchUndefined(m: Machine, state: State, lazyPattern: Value, depth =
   const pattern = m.force(state, lazyPattern);
   if (pattern === m.values.undefined || isMissing(pattern)) return true;
   const object = depth < MAX_NESTING ? state.get(pattern) : undefined;
-  const name = textOf(object?.fields.get(OPERATOR)) ?? MEMBER.exec(libraryNameOf(pattern) ?? '')?.[2];
+  const name = constantTextOf(object?.fields.get(OPERATOR)) ?? MEMBER.exec(libraryNameOf(pattern) ?? '')?.[2];
   if (name === undefined) return false;
   if (name === 'optional' || MATCH_UNDEFINED.has(name)) return true;
   const mayMatch = (part: Value): boolean => mayMatchUndefined(m, state, part, depth + 1);
@@ -52,7 +52,7 @@ function mayMatchUndefined(m: Machine, state: State, lazyPattern: Value, depth =
   const parts = object?.items ?? [];
   if (name === 'union') return parts.some(mayMatch);
   if (name === 'intersection') return parts.every(mayMatch);
-  return name === 'select' && parts.slice(textOf(parts[0]) === undefined ? 0 : 1).every(mayMatch);
+  return name === 'select' && parts.slice(constantTextOf(parts[0]) === undefined ? 0 : 1).every(mayMatch);
 }
 
 /**
@@ -60,7 +60,7 @@ function mayMatchUndefined(m: Machine, state: State, lazyPattern: Value, depth =
  * its own only if the pattern could match the `undefined` that is read from an absent key.
  */
 const dependsOnKey = (m: Machine, state: State, pattern: Value): boolean =>
-  textOf(state.get(m.force(state, pattern))?.fields.get(OPERATOR)) !== 'optional' &&
+  constantTextOf(state.get(m.force(state, pattern))?.fields.get(OPERATOR)) !== 'optional' &&
   mayMatchUndefined(m, state, pattern);
 
 class Matcher {
@@ -130,7 +130,7 @@ class Matcher {
       case 'not':
         return (state) => andThen(inner.#matches(first)(state), (answer) => this.#holds(negate(m, answer)));
       case 'select':
-        return args.length === (textOf(first) === undefined ? 0 : 1)
+        return args.length === (constantTextOf(first) === undefined ? 0 : 1)
           ? this.#while(true, [])
           : inner.#matches(second);
       case 'when': {
@@ -178,7 +178,7 @@ class Matcher {
       const isDefined = this.#compares('!==', m.values.undefined, m.force(state, this.value));
       // A key can exist with the value `undefined`, as `cause` does in the errors of kafkajs. The other
       // fields of an error are absent unless they have a value.
-      const mayBeUndefined = owner.kind !== 'term' || textOf(key) === 'cause';
+      const mayBeUndefined = owner.kind !== 'term' || constantTextOf(key) === 'cause';
       return this.#while(false, [isDefined, ...(mayBeUndefined ? [this.#undecided(key)] : [])])(state);
     };
   }
@@ -216,7 +216,7 @@ class Matcher {
     const wildcard = MEMBER.exec(libraryNameOf(pattern) ?? '')?.[2];
     if (wildcard !== undefined) return this.#wildcard(state, wildcard);
     const object = this.depth < MAX_NESTING ? state.get(pattern) : undefined;
-    const operator = textOf(object?.fields.get(OPERATOR));
+    const operator = constantTextOf(object?.fields.get(OPERATOR));
     return object && (operator === undefined ? this.#structure(object) : this.#made(operator, object));
   }
 
@@ -261,7 +261,7 @@ const NATIVES: ReadonlyMap<string, Native> = new Map([
     'selectionOf',
     computing((m, { state, args, site }, value) => {
       const parts = [...reachable(m.values, state, args.slice(1), 'data')];
-      return parts.some((part) => textOf(state.get(part)?.fields.get(OPERATOR)) === 'select')
+      return parts.some((part) => constantTextOf(state.get(part)?.fields.get(OPERATOR)) === 'select')
         ? m.values.term('holding', [], { site, taint: caughtErrors(state) })
         : value;
     }),

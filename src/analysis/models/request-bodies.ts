@@ -1,6 +1,6 @@
 /* Recognises the promise of a request's body. Waiting for it holds no other request back. */
 import { reachable } from '../domain/reachability.js';
-import { fieldNameOf, isFunction, ownersOf, textOf, type Value } from '../domain/values.js';
+import { fieldNameOf, isFunction, ownersOf, constantTextOf, type Value } from '../domain/values.js';
 import { isArgument } from '../engine/entry-points/invoke.js';
 import type { Invocation, Machine } from '../engine/machine.js';
 
@@ -11,7 +11,7 @@ const streamed = new WeakSet<Value>();
 
 /** Notes the promises that a listener can settle, if the call is `request.on('end', listener)`. */
 export function noteBodyListener(m: Machine, { state, receiver, args: [event, listener] }: Invocation): void {
-  if (textOf(event) !== 'end' || !isFunction(listener) || !isArgument(receiver)) return;
+  if (constantTextOf(event) !== 'end' || !isFunction(listener) || !isArgument(receiver)) return;
   for (const value of reachable(m.values, state, [listener], 'local')) {
     if (state.get(value)?.kind === 'deferred') streamed.add(value);
   }

@@ -7,7 +7,14 @@ import { oncePer } from '../../support/memoize.js';
 import { heapObject } from '../domain/heap.js';
 import { rootOf, Site } from '../domain/sites.js';
 import { State } from '../domain/state.js';
-import { libraryNameOf, nameIn, ownersOf, textOf, type Closure, type Value } from '../domain/values.js';
+import {
+  libraryNameOf,
+  nameIn,
+  ownersOf,
+  constantTextOf,
+  type Closure,
+  type Value,
+} from '../domain/values.js';
 import { allocate } from '../engine/collections.js';
 import { transactingMembersOf } from '../engine/entry-points/dependencies.js';
 import { muted } from '../engine/entry-points/invoke.js';
@@ -234,7 +241,7 @@ export function resolveServices(m: Machine): void {
   const isOwn = (part: Value): boolean =>
     part.kind === 'closure'
       ? part.fn.at.file === file
-      : textOf(part) === file || exports.has(nameIn(part, 'field') ?? '');
+      : constantTextOf(part) === file || exports.has(nameIn(part, 'field') ?? '');
   for (const [key, { target }] of servicesOf(m)) {
     if (!main.names.has(key) && !texts.includes(key) && !ownersOf(target).some(isOwn)) continue;
     const state = new State(m.shared);

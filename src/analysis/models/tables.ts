@@ -4,7 +4,7 @@
  */
 import { CONVERSIONS } from '../domain/conversions.js';
 import { heapObject } from '../domain/heap.js';
-import { isNullish, textOf, type Value } from '../domain/values.js';
+import { isNullish, constantTextOf, type Value } from '../domain/values.js';
 import { allocate } from '../engine/collections.js';
 import { keysOf, nameOf } from '../engine/keys.js';
 import type { Invocation, Machine, Native } from '../engine/machine.js';
@@ -25,7 +25,7 @@ function converted(m: Machine, { round }: Invocation, name: string, value: Value
 export function foldedMethod(m: Machine, call: Invocation): Value | undefined {
   const { state, site, receiver, args, method: name = '' } = call;
   if (args.length === 0) return converted(m, call, name, receiver);
-  const [text, part] = [receiver, args[0]].map(textOf);
+  const [text, part] = [receiver, args[0]].map(constantTextOf);
   if (receiver.kind === 'term' || part === undefined || args.length > 1 || !isTableCode(m, state, call)) {
     return undefined;
   }

@@ -15,7 +15,7 @@ export interface IgnoreList {
 /** The paths that git has listed, or else the patterns that apply in a folder. */
 export type Ignored = Set<string> | readonly IgnoreList[];
 
-export const listOf = (folder: string, patterns: Parameters<Ignore['add']>[0]): IgnoreList => ({
+export const ignoreListOf = (folder: string, patterns: Parameters<Ignore['add']>[0]): IgnoreList => ({
   folder,
   patterns: loadLibrary('ignore')({ ignorecase: false, allowRelativePaths: true }).add(patterns),
 });
@@ -23,7 +23,7 @@ export const listOf = (folder: string, patterns: Parameters<Ignore['add']>[0]): 
 const listsIn = perEpoch((folder): readonly IgnoreList[] =>
   ['.git/info/exclude', '.gitignore']
     .filter((name) => entriesIn(folder).includes(name.replace('info/exclude', '')))
-    .map((name) => listOf(folder, readSource(join(folder, name)) ?? '')),
+    .map((name) => ignoreListOf(folder, readSource(join(folder, name)) ?? '')),
 );
 
 /** As in git, the last list that mentions a path decides. */
@@ -43,7 +43,7 @@ export function isIgnored(path: string, isFolder: boolean, lists: Ignored): bool
 function listInside(folder: string, list: IgnoreList): IgnoreList {
   const name = `${relativePath(folder, list.folder)}/`;
   return list.patterns.ignores(name)
-    ? listOf(list.folder, [list.patterns, `!/${name.replaceAll(/[\\*?[]/g, '\\$&')}`])
+    ? ignoreListOf(list.folder, [list.patterns, `!/${name.replaceAll(/[\\*?[]/g, '\\$&')}`])
     : list;
 }
 

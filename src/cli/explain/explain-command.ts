@@ -5,7 +5,7 @@ import { explainedFile } from './explain-file.js';
 import { explanationLines } from './explain-text.js';
 import { EXPLAIN_HELP } from '../help.js';
 import { parsed } from '../options.js';
-import { textOf, writeMessages, writeResult } from '../output.js';
+import { joinedLines, writeMessages, writeResult } from '../output.js';
 import { argumentPathOf } from '../paths.js';
 import { readSourceFile } from '../source-file.js';
 import type { Io } from '../terminal/io.js';
@@ -46,7 +46,7 @@ export async function explainCommand(args: readonly string[], io: Io): Promise<n
     writeMessages([explained.message], io);
     return 2;
   }
-  writeResult(textOf([...explanationLines(explained), '', sourcesText(configuration)]), undefined, io);
+  writeResult(joinedLines([...explanationLines(explained), '', sourcesText(configuration)]), undefined, io);
   const reports = [...explained.transactions.flatMap((one) => one.reports), ...explained.others];
   return reports.some(({ suppressed }) => !suppressed) ? 1 : 0;
 }

@@ -38,7 +38,7 @@ export class ChangedText {
     const segments: Segment[] = [];
     let text = '';
     const add = (piece: Piece, at: number): void => {
-      const part = textOf(old, piece);
+      const part = textOfPiece(old, piece);
       if (part === '') return;
       const start = text.length;
       text += part;
@@ -77,7 +77,7 @@ export class ChangedText {
 export const inOrder = (change: Change): readonly Edit[] =>
   [...change].sort((a, b) => a.range[0] - b.range[0] || a.range[1] - b.range[1]);
 
-export const textOf = (old: string, piece: Piece): string =>
+export const textOfPiece = (old: string, piece: Piece): string =>
   typeof piece === 'string' ? piece : old.slice(...piece);
 
 /** Whether no two edits overlap. */

@@ -8,7 +8,7 @@ import { isReassigned } from '../../support/syntax/variables.js';
 import type { Source } from '../candidate.js';
 import { replaced, type Change, type Piece } from './change.js';
 import { indentAt, layoutOf, moved } from './layout.js';
-import { keepingComments, listOf, onlyExpression } from './statements.js';
+import { keepingComments, statementListOf, onlyExpression } from './statements.js';
 
 /**
  * Replaces a statement with code that awaits one call at a time.
@@ -19,7 +19,7 @@ export function inTurn(source: Source, calls: TSESTree.Node, statement: TSESTree
   const indent = indentAt(source, statement.range[0]);
   const pieces =
     calls.type === T.ArrayExpression
-      ? listOf(statement) && awaitedInTurn(source, calls.elements, indent)
+      ? statementListOf(statement) && awaitedInTurn(source, calls.elements, indent)
       : asLoop(source, calls, indent);
   const change = pieces && [replaced(statement.range, ...pieces)];
   return statement.type === T.ExpressionStatement ? keepingComments(source, change) : undefined;

@@ -3,7 +3,7 @@ import { AST_NODE_TYPES as T, AST_TOKEN_TYPES, type TSESTree } from '../../suppo
 import { hasType } from '../../support/syntax/node-kinds.js';
 import { walk } from '../../support/syntax/walk.js';
 import type { Source } from '../candidate.js';
-import { inOrder, textOf, type Change, type Piece } from './change.js';
+import { inOrder, textOfPiece, type Change, type Piece } from './change.js';
 
 /** The formatting conventions of a file. */
 export interface Layout {
@@ -87,8 +87,8 @@ export function moved(source: Source, range: TSESTree.Range, to: string, edits: 
   const from = indentAt(source, trimmed(source, range)[0]);
   const lines = pieces.flatMap((piece) => linesOf(source, piece));
   return lines.flatMap((line, index): Piece[] => {
-    const text = textOf(source.text, line);
-    const isLineStart = textOf(source.text, lines[index - 1] ?? '').endsWith('\n');
+    const text = textOfPiece(source.text, line);
+    const isLineStart = textOfPiece(source.text, lines[index - 1] ?? '').endsWith('\n');
     if (!isLineStart || !text.startsWith(from) || /^\s*\n/.test(text)) return [line];
     if (typeof line === 'string') return [to + line.slice(from.length)];
     return isInString(source, line[0]) ? [line] : [to, [line[0] + from.length, line[1]]];
@@ -97,7 +97,7 @@ export function moved(source: Source, range: TSESTree.Range, to: string, edits: 
 
 /** Splits a piece after each line break. */
 const linesOf = (source: Source, piece: Piece): Piece[] =>
-  [...textOf(source.text, piece).matchAll(/[^\n]*\n|[^\n]+/g)].map(({ 0: line, index }) =>
+  [...textOfPiece(source.text, piece).matchAll(/[^\n]*\n|[^\n]+/g)].map(({ 0: line, index }) =>
     typeof piece === 'string' ? line : [piece[0] + index, piece[0] + index + line.length],
   );
 

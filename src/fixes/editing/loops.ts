@@ -16,7 +16,7 @@ import { flagFalsifying } from './flags.js';
 import { indentAt, layoutOf } from './layout.js';
 import {
   endOfLineComments,
-  listOf,
+  statementListOf,
   separatorBefore,
   statementsAfter,
   withParentheses,
@@ -104,7 +104,10 @@ export function entryConditionsOf(source: Source, loop: LoopNode): TSESTree.Node
 
 /** Turns a retry loop into `do … while (false)`, under an `if` with its entry conditions. */
 export function singlePass(source: Source, loop: LoopNode): Change | undefined {
-  if (!listOf(loop) || ('right' in loop && resolved(source, loop.right).type !== T.ArrayExpression)) {
+  if (
+    !statementListOf(loop) ||
+    ('right' in loop && resolved(source, loop.right).type !== T.ArrayExpression)
+  ) {
     return undefined;
   }
   const guard = entryConditionsOf(source, loop).flatMap((test, index) => [

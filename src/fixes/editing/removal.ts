@@ -9,7 +9,7 @@ import { removed, replaced, type Change, type Edit } from './change.js';
 import { indentAt, moved, trimmed } from './layout.js';
 import {
   isUsing,
-  listOf,
+  statementListOf,
   rangeWithComments,
   removedWithLine,
   separatorBefore,
@@ -23,7 +23,7 @@ export function deleted(source: Source, node: TSESTree.Node, extent = rangeWithC
   if (parent?.type === T.IfStatement && parent.alternate === node) {
     return removed([parent.consequent.range[1], range[1]]);
   }
-  if (!listOf(node)) return replaced(range, '{}');
+  if (!statementListOf(node)) return replaced(range, '{}');
   const before = siblingBefore(node);
   const separator = before && separatorBefore(source, before, source.getTokenAfter(node));
   return separator ? replaced(range, separator) : removedWithLine(source, extent);
@@ -36,7 +36,10 @@ export function deleted(source: Source, node: TSESTree.Node, extent = rangeWithC
 export function hoisted(source: Source, node: TSESTree.Node, part: TSESTree.Node, edits?: Change): Edit {
   if (isEmptyBlock(part)) return deleted(source, node);
   const last =
-    part.type === T.BlockStatement && listOf(node) && isFreeOfNames(source, part, node) && part.body.at(-1);
+    part.type === T.BlockStatement &&
+    statementListOf(node) &&
+    isFreeOfNames(source, part, node) &&
+    part.body.at(-1);
   const range = last ? trimmed(source, [part.range[0] + 1, part.range[1] - 1]) : part.range;
   const separator = last ? separatorBefore(source, last, source.getTokenAfter(node)) : '';
   const pieces = moved(source, range, indentAt(source, node.range[0]), edits);

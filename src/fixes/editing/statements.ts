@@ -10,7 +10,7 @@ import { indentAt, isFirstOnLine, layoutOf, lineStart, moved } from './layout.js
 export type StatementList = readonly TSESTree.Statement[];
 
 /** The list that contains a statement; undefined for the body of `if (x) statement`. */
-export function listOf(statement: TSESTree.Node): StatementList | undefined {
+export function statementListOf(statement: TSESTree.Node): StatementList | undefined {
   const { parent } = statement;
   switch (parent?.type) {
     case T.BlockStatement:
@@ -28,7 +28,7 @@ export function listOf(statement: TSESTree.Node): StatementList | undefined {
 /** The innermost statement of a list that contains a node, within its function. */
 export function enclosingStatement(node: TSESTree.Node): TSESTree.Statement | undefined {
   if (isFunction(node) || !node.parent) return undefined;
-  return listOf(node)?.find((statement) => statement === node) ?? enclosingStatement(node.parent);
+  return statementListOf(node)?.find((statement) => statement === node) ?? enclosingStatement(node.parent);
 }
 
 /** The statement that only awaits or returns an expression. */
@@ -146,7 +146,7 @@ export function prepended(
   const { newline, indent, semicolon } = layoutOf(source);
   const [start, end] = next.range;
   const lines = typeof statement === 'string' ? [statement + semicolon] : statement;
-  if (!listOf(next)) {
+  if (!statementListOf(next)) {
     const before = source.getTokenBefore(next)?.range ?? [start, start];
     const line = newline + indentAt(source, before[0]);
     return [
@@ -211,10 +211,10 @@ export function statementsAfter(node: TSESTree.Node): StatementList {
 }
 
 export const siblingsAfter = (node: TSESTree.Node): StatementList =>
-  listOf(node)?.filter(({ range }) => range[0] >= node.range[1]) ?? [];
+  statementListOf(node)?.filter(({ range }) => range[0] >= node.range[1]) ?? [];
 
 export const siblingBefore = (node: TSESTree.Node): TSESTree.Statement | undefined =>
-  listOf(node)?.findLast(({ range }) => range[1] <= node.range[0]);
+  statementListOf(node)?.findLast(({ range }) => range[1] <= node.range[0]);
 
 /**
  * The loop or function whose body ends with this statement, looking through enclosing blocks, `if` and `try`.
@@ -230,7 +230,8 @@ export function ownerEndedBy(node: TSESTree.Node): TSESTree.Node | undefined {
 
 /** The statements before a node in each of its enclosing blocks, starting at the offset `from`. */
 export function statementsBefore(node: TSESTree.Node, from: number): StatementList {
-  const siblings = listOf(node)?.filter(({ range }) => from <= range[0] && range[1] <= node.range[0]) ?? [];
+  const siblings =
+    statementListOf(node)?.filter(({ range }) => from <= range[0] && range[1] <= node.range[0]) ?? [];
   return node.parent ? [...statementsBefore(node.parent, from), ...siblings] : siblings;
 }
 

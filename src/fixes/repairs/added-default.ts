@@ -12,7 +12,7 @@ import { replaced } from '../editing/change.js';
 import { defaultOf, isBareExit, linesOf } from '../editing/default-of.js';
 import { indentAt, layoutOf } from '../editing/layout.js';
 import { safeDefaultOf } from '../preconditions/safe-default.js';
-import { listOf } from '../editing/statements.js';
+import { statementListOf } from '../editing/statements.js';
 
 export function addedDefault(context: FixContext): Candidate<'makeDefault' | 'rethrow'>[] {
   const { sourceCode } = context;
@@ -23,7 +23,7 @@ export function addedDefault(context: FixContext): Candidate<'makeDefault' | 're
   const lines = [...(close ? linesOf(sourceCode, close) : []), `throw ${errorName}${semicolon}`];
   const { statements, add } = defaultOf(sourceCode, last);
   const exit = statements.find(isBareExit);
-  if (exit && !listOf(exit) && lines.length > 1) return [];
+  if (exit && !statementListOf(exit) && lines.length > 1) return [];
   // The `throw` takes the place of a `break` or a `return`.
   const change = exit
     ? [replaced(exit.range, lines.join(newline + indentAt(sourceCode, exit.range[0])))]

@@ -19,7 +19,7 @@ import { isKept, type Change } from '../editing/change.js';
 import { isRising, limitsIn, stepsIn } from '../editing/counters.js';
 import { fieldOf } from '../editing/fields.js';
 import { conditionsOf, isControl } from '../editing/loops.js';
-import { listOf } from '../editing/statements.js';
+import { statementListOf } from '../editing/statements.js';
 import type { RetryLoop } from './retry-loop.js';
 
 /** The length of an array literal that nothing changes, such as a list of delays. */
@@ -53,7 +53,7 @@ function initialValueOf(
     const { init } = declarator;
     if (init && !isAbsentValue(init)) return constantOf(source, init, valueOfName);
     // `let result; while (!result) …`
-    return listOf(declarator.parent) && name.parent?.type === T.UnaryExpression ? false : undefined;
+    return statementListOf(declarator.parent) && name.parent?.type === T.UnaryExpression ? false : undefined;
   };
   return constantOf(source, expression, valueOfName);
 }

@@ -30,7 +30,7 @@ import { indentAt, layoutOf } from '../editing/layout.js';
 import {
   endOfLineComments,
   isSameCode,
-  listOf,
+  statementListOf,
   ownerEndedBy,
   rangeWithComments,
   removedWithLine,
@@ -284,8 +284,9 @@ function mayResumeCommit(context: FixContext, handler: Handler, recovery: Statem
     return false;
   }
   const followsAbort = (exit: TSESTree.Node): boolean =>
-    listOf(exit)?.some((one) => one.type === T.ExpressionStatement && performs(context, one, 'abort')) ??
-    false;
+    statementListOf(exit)?.some(
+      (one) => one.type === T.ExpressionStatement && performs(context, one, 'abort'),
+    ) ?? false;
   const notesFailure =
     !doesOnly(context, handler.body, ...PASSIVE, 'abort', 'close') ||
     exitsOf([handler.body]).some(

@@ -9,7 +9,7 @@ import { inserted, removed, replaced, spanOf, type Change, type Piece } from '..
 import { indentAt, layoutOf, moved } from '../editing/layout.js';
 import { headOf, singlePass } from '../editing/loops.js';
 import { errorNameOf, substituted } from '../editing/names.js';
-import { endBefore, innerIndent, isThrowOf, listOf } from '../editing/statements.js';
+import { endBefore, innerIndent, isThrowOf, statementListOf } from '../editing/statements.js';
 import { doesOnly } from '../effects.js';
 import { testsOnlyError } from '../preconditions/handlers.js';
 import { hasConstantAttempts } from './attempt-count.js';
@@ -162,7 +162,7 @@ function leavingHandler(
 ): Change {
   const edits = jumps.map((jump) => {
     const pieces = code(indentAt(source, jump.range[0]));
-    const needsBraces = !listOf(jump) && ending !== undefined && ending.statements.length > 1;
+    const needsBraces = !statementListOf(jump) && ending !== undefined && ending.statements.length > 1;
     return replaced(jump.range, ...(needsBraces ? ['{ ', ...pieces, ' }'] : pieces));
   });
   if (alwaysLeaves(body)) return edits;

@@ -16,7 +16,7 @@ import {
   enclosingStatement,
   inBlock,
   isUsing,
-  listOf,
+  statementListOf,
   prepended,
   rangeWithComments,
   removedWithLine,
@@ -87,7 +87,8 @@ function beginningOf(context: FixContext): Beginning | undefined {
 /** Moves the begin before the `try` whose `catch` uses the transaction. */
 function beganBefore({ sourceCode }: FixContext, { statement, handle }: Beginning): Candidate<MessageIds>[] {
   const attempt = statement.parent.parent;
-  if (attempt?.type !== T.TryStatement || attempt.block.body[0] !== statement || !listOf(attempt)) return [];
+  if (attempt?.type !== T.TryStatement || attempt.block.body[0] !== statement || !statementListOf(attempt))
+    return [];
   if (!handle || !attempt.handler || !namesIn(sourceCode, attempt.handler).has(handle.name)) return [];
   if (!isFirstOnLine(sourceCode, statement.range[0]) || !isFirstOnLine(sourceCode, attempt.range[0])) {
     return [];
@@ -145,7 +146,7 @@ function isCaught(exit: Exit): boolean {
 /** Wraps the work of the transaction in a `try` whose `catch` aborts. */
 function wrappedInTry(context: FixContext, { statement, abort }: Beginning): Candidate<MessageIds>[] {
   const { sourceCode } = context;
-  const list = listOf(statement) ?? [];
+  const list = statementListOf(statement) ?? [];
   const index = list.indexOf(statement);
   const end = list.findIndex((other, at) => at > index && performs(context, other, 'commit'));
   const work = list.slice(index + 1, end);

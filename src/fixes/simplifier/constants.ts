@@ -10,7 +10,7 @@ import type { Source } from '../candidate.js';
 import { replaced, type Edit } from '../editing/change.js';
 import { isTested } from '../editing/dead-branch.js';
 import { substituted } from '../editing/names.js';
-import { enclosingStatement, listOf, siblingsAfter } from '../editing/statements.js';
+import { enclosingStatement, statementListOf, siblingsAfter } from '../editing/statements.js';
 import type { Rewrite } from './rewrite.js';
 
 /** `canRetry = error.retriable && false; if (!canRetry) …` tests a constant. */
@@ -18,7 +18,7 @@ export const foldFlag: Rewrite = (source, node, { isPure }) => {
   const isAssignment = node.type === T.AssignmentExpression && node.operator === '=' && discardOf(node);
   const [flag, value] =
     node.type === T.VariableDeclarator ? [node.id, node.init] : isAssignment ? [node.left, node.right] : [];
-  if (!value || !node.parent || !listOf(node.parent)) return undefined;
+  if (!value || !node.parent || !statementListOf(node.parent)) return undefined;
   const deciding =
     value.type === T.LogicalExpression && value.operator !== '??'
       ? [value.left, value.right]
@@ -93,7 +93,8 @@ function withNumber(source: Source, read: TSESTree.Node, value: number): Edit | 
 
 /** Replaces the reads of a counter that no longer counts. Its declaration is then unused, and goes too. */
 export const inlineCounter: Rewrite = (source, node, { onlyArgumentOf }) => {
-  const isLocal = node.type === T.VariableDeclarator && listOf(node.parent) && node.parent.kind !== 'const';
+  const isLocal =
+    node.type === T.VariableDeclarator && statementListOf(node.parent) && node.parent.kind !== 'const';
   const [counter, start] = isLocal
     ? [node.id, node.init]
     : [node.type === T.AssignmentPattern ? node.left : node, onlyArgumentOf(node)];

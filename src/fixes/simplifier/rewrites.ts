@@ -19,7 +19,7 @@ import {
   isRethrow,
   isSameCode,
   isUsing,
-  listOf,
+  statementListOf,
   onlyExpression,
   ownerEndedBy,
   rangeWithComments,
@@ -115,7 +115,7 @@ const removeStores: Rewrite = (source, node, { isPure }) => {
   if (node.type !== T.VariableDeclarator || isUsing(node.parent)) return undefined;
   const uses = source.getDeclaredVariables(node).flatMap(({ identifiers }) => usesOf(source, identifiers[0]));
   const stores = uses.map((use) => (isWritten(use) && use.parent ? discardOf(use.parent) : undefined));
-  if (!listOf(node.parent) || !stores.every((one) => one !== undefined) || !isLocal(source, node)) {
+  if (!statementListOf(node.parent) || !stores.every((one) => one !== undefined) || !isLocal(source, node)) {
     return undefined;
   }
   // `isSent = await send()` becomes `await send()`.

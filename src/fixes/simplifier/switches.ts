@@ -7,7 +7,13 @@ import { replaced, spanOf } from '../editing/change.js';
 import { withoutTest } from '../editing/dead-branch.js';
 import { indentAt, layoutOf, moved } from '../editing/layout.js';
 import { deleted } from '../editing/removal.js';
-import { bodyOf, isSameCode, listOf, rangeWithComments, type StatementList } from '../editing/statements.js';
+import {
+  bodyOf,
+  isSameCode,
+  statementListOf,
+  rangeWithComments,
+  type StatementList,
+} from '../editing/statements.js';
 import type { Rewrite } from './rewrite.js';
 
 const isBreak = (node: TSESTree.Node | undefined): boolean => node?.type === T.BreakStatement && !node.label;
@@ -28,7 +34,11 @@ export function statementsOfDefault({ cases }: TSESTree.SwitchStatement): Statem
 /** The code of a `switch` whose labels all lead to the same statements, if it can stand alone. */
 function onlyArmOf(node: TSESTree.SwitchStatement): StatementList | undefined {
   const last = node.cases.at(-1);
-  if (!last || !listOf(node) || node.cases.some((other) => other !== last && other.consequent.length > 0)) {
+  if (
+    !last ||
+    !statementListOf(node) ||
+    node.cases.some((other) => other !== last && other.consequent.length > 0)
+  ) {
     return undefined;
   }
   const arm = statementsOfCase(last);

@@ -16,7 +16,7 @@
 import { REPEATED_ABORT } from '../../../taxonomy/index.js';
 import { has, Status, type Fault } from '../../domain/errors.js';
 import { isWithin, type Site } from '../../domain/sites.js';
-import { textOf } from '../../domain/values.js';
+import { constantTextOf } from '../../domain/values.js';
 import { reportFault, type Check } from '../check.js';
 import { callFrom } from '../queries/places.js';
 import { hasSecondAbort } from '../queries/unreached-abort.js';
@@ -31,7 +31,7 @@ export const abortableCategory: Check = (context) => {
   const comparisons = new Map<Site, Fault | undefined>();
   return {
     decided({ errors }, operands, site) {
-      const matches = operands.filter((operand) => textOf(operand) === ABORTABLE).length;
+      const matches = operands.filter((operand) => constantTextOf(operand) === ABORTABLE).length;
       const error = errors.at(-1);
       if (!site || matches === 0 || error?.table?.operation !== 'abort' || !has(error, Status.Caught)) {
         return;

@@ -13,7 +13,7 @@
  *   for await (const message of stream) await transact(message).catch(() => process.exit(1));
  */
 import type { Site } from '../../domain/sites.js';
-import { fieldNameOf, textOf, type Value } from '../../domain/values.js';
+import { fieldNameOf, constantTextOf, type Value } from '../../domain/values.js';
 import type { OperationEvent } from '../../kafka/events.js';
 import { settingIn, type Setting } from '../../kafka/settings-reader.js';
 import { about, type Check } from '../check.js';
@@ -31,7 +31,7 @@ const constantNameOf = (mode: Value): string | undefined =>
  */
 function wrongModeOf(mode: Setting): WrongMode | undefined {
   if (mode === 'unknown') return undefined;
-  const name = mode === 'absent' ? 'latest' : (textOf(mode.value) ?? constantNameOf(mode.value));
+  const name = mode === 'absent' ? 'latest' : (constantTextOf(mode.value) ?? constantNameOf(mode.value));
   return name === 'latest' || name === 'earliest' ? name : undefined;
 }
 

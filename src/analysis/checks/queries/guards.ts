@@ -12,7 +12,15 @@ import {
 import { isWithin, rootOf, type Site } from '../../domain/sites.js';
 import { newMark, type State } from '../../domain/state.js';
 import type { TermOperator } from '../../domain/term-operators.js';
-import { Flag, hasFlag, libraryNameOf, ownersOf, shapeOf, textOf, type Value } from '../../domain/values.js';
+import {
+  Flag,
+  hasFlag,
+  libraryNameOf,
+  ownersOf,
+  shapeOf,
+  constantTextOf,
+  type Value,
+} from '../../domain/values.js';
 import type { Entry, Machine } from '../../engine/machine.js';
 import { mayBeTested } from '../../ir/uses.js';
 import type { Observer } from '../../kafka/events.js';
@@ -90,7 +98,7 @@ const QUERY_RESULT = /\(\)\..*\(\)\.(?:(?:rows\.)?length|rowCount)$|\.prepare\(\
 
 /** A statement that writes, such as `UPDATE … RETURNING id`, may claim a row for one run. */
 const hasWritingSql = (value: Value): boolean =>
-  value.kind === 'term' ? value.args.some(hasWritingSql) : looksLikeWriting(textOf(value) ?? '');
+  value.kind === 'term' ? value.args.some(hasWritingSql) : looksLikeWriting(constantTextOf(value) ?? '');
 
 /** Whether a test asks if a query has found rows. Two overlapping runs both find them, so that is no lock. */
 const isTestOfQuery = (test: Value): boolean =>
@@ -170,11 +178,11 @@ export class Guards {
       if (isWrapper) this.#guard(state, site);
       if (site.chain.some((outer) => this.#databaseTransactions.has(outer))) {
         // A statement that updates a row, or selects it for an update, holds that row's lock until the end.
-        const updates = [...path, textOf(call.args[0]) ?? ''].some(looksLikeWriting);
+        const updates = [...path, constantTextOf(call.args[0]) ?? ''].some(looksLikeWriting);
         // So may any awaited call but a read or an insert, such as `increment()`, or a helper.
         const isOther =
           call.code?.isAwaited === true &&
-          (callee.kind === 'closure' || !looksLikeReadOrInsert(path, textOf(call.args[0])));
+          (callee.kind === 'closure' || !looksLikeReadOrInsert(path, constantTextOf(call.args[0])));
         if (updates || isOther || this.#helpers.namesLock(call)) this.#guard(state, site, 'lock-name');
       }
       if (name === undefined || isReading(name)) return;

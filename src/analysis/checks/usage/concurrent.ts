@@ -15,7 +15,7 @@ import { contentsOf } from '../../domain/heap.js';
 import { reachable, sharedAddresses } from '../../domain/reachability.js';
 import { isWithin, rootOf, type Site } from '../../domain/sites.js';
 import { newMark, type State } from '../../domain/state.js';
-import { rootsOf, textOf, union, type Value } from '../../domain/values.js';
+import { rootsOf, constantTextOf, union, type Value } from '../../domain/values.js';
 import { traitsOf } from '../../engine/entry-points/entry-kinds.js';
 import { idsOf } from '../../kafka/creations.js';
 import type { ClientCall, OperationEvent } from '../../kafka/events.js';
@@ -125,7 +125,7 @@ export const concurrent: Check = ({ m, report, fates }) => {
     ...guards.observer,
     created(creation) {
       const { created } = creation;
-      const id = textOf(idsOf(m, creation).find((setting) => typeof setting === 'object')?.value);
+      const id = constantTextOf(idsOf(m, creation).find((setting) => typeof setting === 'object')?.value);
       ids.set(created, !ids.has(created) || ids.get(created) === id ? id : undefined);
     },
     called(event) {

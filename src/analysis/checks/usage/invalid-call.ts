@@ -19,7 +19,7 @@ import {
   type ClientId,
 } from '../../../clients/index.js';
 import type { State } from '../../domain/state.js';
-import { fieldNameOf, isFunction, isNullish, textOf, type Value } from '../../domain/values.js';
+import { fieldNameOf, isFunction, isNullish, constantTextOf, type Value } from '../../domain/values.js';
 import type { Location } from '../../ir/instructions.js';
 import { kindOf } from '../../kafka/api.js';
 import { callbackOf } from '../../kafka/client-calls.js';
@@ -108,7 +108,7 @@ function wrongArgument({
       : `It takes ${takes.map(describe).join(', then ')}.`;
   return {
     site: site.beside(code?.args[Math.max(index, 0)]?.at),
-    quoted: { advice, ...(absent?.kind === 'term' && { absent: textOf(absent.args[0]) ?? '' }) },
+    quoted: { advice, ...(absent?.kind === 'term' && { absent: constantTextOf(absent.args[0]) ?? '' }) },
   };
 }
 

@@ -16,7 +16,7 @@ import { appendTo } from '../../../support/multimap.js';
 import { contentsOf } from '../../domain/heap.js';
 import { digest } from '../../domain/reachability.js';
 import { rootOf, type Site } from '../../domain/sites.js';
-import { fieldNameOf, textOf, type Shape, type Term, type Value } from '../../domain/values.js';
+import { fieldNameOf, constantTextOf, type Shape, type Term, type Value } from '../../domain/values.js';
 import type { Machine } from '../../engine/machine.js';
 import { clusterOf, idsOf } from '../../kafka/creations.js';
 import type { Creation } from '../../kafka/events.js';
@@ -35,7 +35,7 @@ const isRunner = (value: Value | undefined): value is Runner =>
  * either is unknown.
  */
 function identityOf(m: Machine, creation: Creation): string | undefined {
-  const id = textOf(idsOf(m, creation).find((setting) => typeof setting === 'object')?.value);
+  const id = constantTextOf(idsOf(m, creation).find((setting) => typeof setting === 'object')?.value);
   const { state, settings, clientSettings = settings[0] } = creation;
   const cluster = clusterOf(m, creation) ?? (clientSettings && digest(m.values, state, clientSettings));
   return id === undefined || !cluster ? undefined : `${cluster.id} ${id}`;

@@ -1,6 +1,13 @@
 /* Unknown calls in an error handler that are judged by their names: they test, record or recover. */
 import { loggingNamedBy, looksLikeClassifier, recoveryNamedBy } from '../../domain/name-guesses.js';
-import { isErrorPath, isFunction, ownersOf, textOf, type Term, type Value } from '../../domain/values.js';
+import {
+  isErrorPath,
+  isFunction,
+  ownersOf,
+  constantTextOf,
+  type Term,
+  type Value,
+} from '../../domain/values.js';
 import { isOnRequest } from '../entry-points/invoke.js';
 import type { Invocation, Machine } from '../machine.js';
 
@@ -20,7 +27,8 @@ export function verdictOf(
 }
 
 const isText = (value: Value | undefined): boolean =>
-  textOf(value) !== undefined || (value?.kind === 'term' && (value.op === 'template' || value.op === '+'));
+  constantTextOf(value) !== undefined ||
+  (value?.kind === 'term' && (value.op === 'template' || value.op === '+'));
 
 /** Whether a call such as `statsClient.incr('failed')` only records a failure. */
 export function onlyRecords(m: Machine, callee: Term, call: Invocation, path: readonly string[]): boolean {

@@ -3,7 +3,7 @@
  * in `fastify.decorate('publisher', p)` or Express's `app.locals.publisher = p`.
  */
 import { returning, type State } from '../../domain/state.js';
-import { fieldNameOf, libraryNameOf, textOf, type Term, type Value } from '../../domain/values.js';
+import { fieldNameOf, libraryNameOf, constantTextOf, type Term, type Value } from '../../domain/values.js';
 import { transactingMembersOf } from './dependencies.js';
 import type { Machine, Native } from '../machine.js';
 import { publish } from '../shared-state.js';
@@ -41,7 +41,7 @@ const mayBeFastify = (value: Term): boolean =>
   value.shape ? libraryNameOf(value)?.startsWith('fastify') === true : value.taint === 0;
 
 export const decorate: Native = (m, { state, receiver, args: [key, given = m.values.undefined] }) => {
-  const name = textOf(key);
+  const name = constantTextOf(key);
   if (name !== undefined) attach(m, state, name, given, mayBeFastify);
   m.expose(state, given, { kind: 'callback' });
   return [returning(state, receiver)];

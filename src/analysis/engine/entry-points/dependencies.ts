@@ -6,7 +6,7 @@ import { appendTo } from '../../../support/multimap.js';
 import { MAX_SEARCHED_PARTS } from '../../coverage-limits.js';
 import { capturedCells } from '../../domain/reachability.js';
 import type { State } from '../../domain/state.js';
-import { shapeOf, textOf, type Closure, type Value } from '../../domain/values.js';
+import { shapeOf, constantTextOf, type Closure, type Value } from '../../domain/values.js';
 import { isModelCode } from '../../project/project.js';
 import { reachableFrom } from '../../../support/work-list.js';
 import type { Invocation, Machine } from '../machine.js';
@@ -45,7 +45,7 @@ function partsOf(m: Machine, state: State, value: Value): (readonly [string | un
  * transaction.
  */
 function exportsOf(m: Machine, value: Value): readonly string[] {
-  const file = value.kind === 'term' && value.op === 'module' ? textOf(value.args[0]) : undefined;
+  const file = value.kind === 'term' && value.op === 'module' ? constantTextOf(value.args[0]) : undefined;
   return file === undefined ? [] : m.project.transactionalNamesOf(file);
 }
 

@@ -10,7 +10,14 @@ import { oncePer } from '../../../support/memoize.js';
 import { contentsOf } from '../../domain/heap.js';
 import { reachable } from '../../domain/reachability.js';
 import type { Outcome, State } from '../../domain/state.js';
-import { fieldNameOf, ownersOf, shapeOf, textOf, type Closure, type Value } from '../../domain/values.js';
+import {
+  fieldNameOf,
+  ownersOf,
+  shapeOf,
+  constantTextOf,
+  type Closure,
+  type Value,
+} from '../../domain/values.js';
 import type { IrFunction } from '../../ir/instructions.js';
 import { hasConstantKeys } from '../keys.js';
 import type { Invocation, Machine } from '../machine.js';
@@ -139,7 +146,7 @@ function namedMethods(
   const literals = [...reachable(m.values, state, args, 'local')].flatMap((part) =>
     contentsOf(state.get(part)),
   );
-  const names = [...args, ...literals].flatMap((part) => textOf(part) ?? []);
+  const names = [...args, ...literals].flatMap((part) => constantTextOf(part) ?? []);
   return owners.flatMap((owner) =>
     names.flatMap((name) => {
       const method = state.get(owner)?.fields.get(name);

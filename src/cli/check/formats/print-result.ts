@@ -1,7 +1,7 @@
 import { resolve } from 'node:path';
 import manifest from '../../../../package.json' with { type: 'json' };
 import { relativePath } from '../../../support/relative-path.js';
-import { textOf, writeMessages, writeResult } from '../../output.js';
+import { joinedLines, writeMessages, writeResult } from '../../output.js';
 import { repositoryOf } from '../../paths.js';
 import { wantsColor, widthOf, type Io } from '../../terminal/io.js';
 import { painter } from '../../terminal/paint.js';
@@ -30,7 +30,8 @@ const withoutInternals = (key: string, value: unknown): unknown =>
   INTERNAL_FIELDS.includes(key) ? undefined : value;
 
 /** JSON.stringify escapes only the C0 controls; the \uXXXX form of the others parses to the same string. */
-const jsonText = (value: object): string => textOf(JSON.stringify(value, withoutInternals, 2).split('\n'));
+const jsonText = (value: object): string =>
+  joinedLines(JSON.stringify(value, withoutInternals, 2).split('\n'));
 
 export function printResult(all: CheckResult, { format, patch, output, color }: PrintOptions, io: Io): void {
   // A note that repeats a report is kept only for the programs that read it.
@@ -62,5 +63,5 @@ export function printResult(all: CheckResult, { format, patch, output, color }: 
     writeMessages([...(isForReader ? [] : noteLines(result)), ...result.errors], io);
   }
   // Every run ends with the summary. It stays out of a document that a program reads.
-  (isPrinted && !isForReader ? io.stderr : io.stdout).write(textOf(summaryOf(result)));
+  (isPrinted && !isForReader ? io.stderr : io.stdout).write(joinedLines(summaryOf(result)));
 }

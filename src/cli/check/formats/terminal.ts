@@ -3,7 +3,7 @@ import { appendTo } from '../../../support/multimap.js';
 import { withVisibleControls } from '../../terminal/control-characters.js';
 import type { Paint } from '../../terminal/paint.js';
 import { wrapped } from '../../terminal/wrap.js';
-import { textOf } from '../../output.js';
+import { joinedLines } from '../../output.js';
 import { HOW_TO_RESTART, restartRules } from '../consumer-restart.js';
 import { EXIT_IN_CONSUMER, HOW_TO_RECREATE, RECREATION_RULES } from '../recreation.js';
 import {
@@ -117,5 +117,5 @@ export const noteLines = ({ notes }: CheckResult): string[] => notes.map((note) 
 
 /** One line for each report and note. */
 export const conciseText = (result: CheckResult, paint: Paint): string =>
-  result.reports.map((report) => `${headOf(report, paint)} ${textOf([withRecipe(report)])}`).join('') +
-  textOf(noteLines(result));
+  result.reports.map((report) => `${headOf(report, paint)} ${joinedLines([withRecipe(report)])}`).join('') +
+  joinedLines(noteLines(result));

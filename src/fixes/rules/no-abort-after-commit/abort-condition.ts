@@ -10,7 +10,7 @@ import { nodesIn, someNode } from '../../../support/syntax/walk.js';
 import { clientOf, type FixContext, type Source } from '../../candidate.js';
 import { inserted, type Change } from '../../editing/change.js';
 import { indentAt, layoutOf } from '../../editing/layout.js';
-import { awaitingStatement, conditional, listOf, prepended } from '../../editing/statements.js';
+import { awaitingStatement, conditional, statementListOf, prepended } from '../../editing/statements.js';
 import { directOperationsAt } from '../../calls.js';
 
 /** A condition that holds while the transaction may be aborted, and the edits that keep it up to date. */
@@ -91,7 +91,7 @@ function flagged(
   const statement = awaitingStatement(commit);
   let whole: TSESTree.Node | undefined = statement;
   while (whole && !contains(whole, abort)) whole = whole.parent;
-  if (!statement || whole?.type !== T.TryStatement || !listOf(whole)) return undefined;
+  if (!statement || whole?.type !== T.TryStatement || !statementListOf(whole)) return undefined;
   // Errors after the flag is cleared no longer lead to an abort. So the commit must not be in a loop, or in a
   // helper that also sends.
   const isRepeated = someNode(

@@ -32,7 +32,7 @@ import {
   conditional,
   endOfLineComments,
   inBlock,
-  listOf,
+  statementListOf,
   prepended,
   statementsAfter,
   type StatementList,
@@ -124,7 +124,7 @@ export function skipping(source: Source, { statement, condition }: LateAbort, ed
   const { loc } = statement;
   // A comment at the end of the line stays with the abort.
   const range: TSESTree.Range = [statement.range[0], endOfLineComments(source, statement.range[1])];
-  const outer = (listOf(statement)?.length === 1 ? statement.parent : statement).parent;
+  const outer = (statementListOf(statement)?.length === 1 ? statement.parent : statement).parent;
   if (outer?.type === T.IfStatement && !outer.alternate) {
     const old = outer.test;
     const isLoose =
@@ -146,7 +146,7 @@ export function skipping(source: Source, { statement, condition }: LateAbort, ed
     : ['{ ', ...moved(source, range, indentAt(source, range[0]), inside), ' }'];
   const pieces = [`if (${test}) `, ...block];
   // Without braces, an `else` that follows would belong to the new `if`.
-  const edit = replaced(range, ...(listOf(statement) ? pieces : ['{ ', ...pieces, ' }']));
+  const edit = replaced(range, ...(statementListOf(statement) ? pieces : ['{ ', ...pieces, ' }']));
   return [...change, ...edits.filter((other) => !inside.includes(other)), edit];
 }
 

@@ -19,7 +19,7 @@ import {
   endOfLineComments,
   isRethrow,
   isUsing,
-  listOf,
+  statementListOf,
   separatorBefore,
   statementsAfter,
 } from '../../editing/statements.js';
@@ -102,7 +102,7 @@ function onlyAborts(context: FixContext, { param: error, body }: TSESTree.CatchC
 function commitAfterTry(context: FixContext, commit: TSESTree.Node): Candidate<MessageIds>[] {
   const statement = awaitingStatement(commit);
   const attempt = enclosingTry(commit);
-  if (!statement || !attempt?.handler || attempt.finalizer || !listOf(attempt)) return [];
+  if (!statement || !attempt?.handler || attempt.finalizer || !statementListOf(attempt)) return [];
   const { block, handler } = attempt;
   const index = block.body.indexOf(statement);
   if (

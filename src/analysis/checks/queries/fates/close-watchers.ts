@@ -8,7 +8,7 @@ import { lazy } from '../../../../support/memoize.js';
 import type { Fault } from '../../../domain/errors.js';
 import type { Site } from '../../../domain/sites.js';
 import type { State } from '../../../domain/state.js';
-import { fieldNameOf, Flag, hasFlag, textOf, type Value } from '../../../domain/values.js';
+import { fieldNameOf, Flag, hasFlag, constantTextOf, type Value } from '../../../domain/values.js';
 import { isArgument } from '../../../engine/entry-points/invoke.js';
 import type { Machine } from '../../../engine/machine.js';
 import { reactionsTo } from '../../../engine/reactions.js';
@@ -25,7 +25,7 @@ import { overlap } from '../../../domain/variants.js';
 const STATUS_MEMBERS: readonly string[] = ['isConnected', 'closed', 'DISCONNECT'];
 
 const isConnectionEvent = (event: Value): boolean =>
-  /connect|close|ready/i.test(textOf(event) ?? fieldNameOf(event) ?? '');
+  /connect|close|ready/i.test(constantTextOf(event) ?? fieldNameOf(event) ?? '');
 
 /** Whether a listener is known not to use a client, write shared state or end the process. */
 const isPassive = (m: Machine, listener: Value): boolean =>

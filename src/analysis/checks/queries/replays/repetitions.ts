@@ -13,7 +13,7 @@ import { has, Status, type ErrorRecord, type Fault, type OperationCall } from '.
 import { digest } from '../../../domain/reachability.js';
 import type { Site } from '../../../domain/sites.js';
 import type { Heap } from '../../../domain/state.js';
-import { nameIn, partsOf, textOf, type Value } from '../../../domain/values.js';
+import { nameIn, partsOf, constantTextOf, type Value } from '../../../domain/values.js';
 import { stackOf, type Frame, type Machine } from '../../../engine/machine.js';
 import type { Location } from '../../../ir/instructions.js';
 import type { Observer, OperationEvent } from '../../../kafka/events.js';
@@ -47,7 +47,9 @@ const PUBLISHER_DOUBTS = Reason.SharedFlag | Reason.Unsettled;
 
 /** Whether two calls differ as `move(job, 'done')` and `move(job, 'failed')` do. Their callees may not. */
 const hasOtherLiteralArguments = (first: Frame, second: Frame): boolean =>
-  first.parameters.some((value, index) => textOf(value) !== undefined && value !== second.parameters[index]);
+  first.parameters.some(
+    (value, index) => constantTextOf(value) !== undefined && value !== second.parameters[index],
+  );
 
 export class Repetitions {
   /** A failed commit is known by its call, and a successful one by its site. */
