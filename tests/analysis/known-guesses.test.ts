@@ -30,7 +30,7 @@ it.each([
     'export async function pay(tx, order) { try { await tx.send(order); } catch (e) { if (e instanceof TimeoutException) await tx.send(order); else throw e; } }',
     RESEND,
   ],
-])('has a known false report for %s', (_name, code, rule) => {
+])('knownFalse: %s', (_name, code, rule) => {
   expect(mainRulesIn(code)).toContain(rule);
 });
 
@@ -48,6 +48,6 @@ it.each([
     'an unknown test gets the exception as its second argument',
     abortWith('producer.abortTransaction()', 'if (!errorIs(e, ErrTransactionAbortable)) throw e;'),
   ],
-])('has a known miss where %s', (_name, code) => {
+])('knownMiss: %s', (_name, code) => {
   expect(mainRulesIn(code)).toEqual([]);
 });

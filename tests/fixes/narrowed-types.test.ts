@@ -121,7 +121,7 @@ export async function settle(producer: Producer, record) {
 });
 
 // Only assignments are considered, but the type of `[]` also depends on the calls of `push()`.
-it('has a known unsafe fix that leaves an array without a type', async () => {
+it('knownFalse: an unsafe fix leaves an array without a type', async () => {
   const code = program('const seen = []', resend('seen.push(error);'), 'seen');
 
   expect([code, (await fixesOf(code)).applied].map(compiles)).toEqual([true, false]);

@@ -137,7 +137,7 @@ it.each([
 });
 
 // An assignment to the length of an unknown list is not modelled.
-it('has a known false report for a list that is emptied before the offsets are retried', () => {
+it('knownFalse: a list that is emptied before the offsets are retried', () => {
   const sends = `for (const record of messages) await tx.send(${TIMED}); messages.length = 0;`;
 
   expect(mainRulesIn(program(untilOffsetsAreSent(sends)))).toContain(RESEND);

@@ -21,7 +21,7 @@ ${code.replace('PIECE', piece)}`;
     await db.transaction(async (trx) => { await PIECE; await publish(req.body); });
   });`);
 
-  // A known false report: the pool's size is not read from the options.
+  // knownFalse: the pool's size is not read from the options.
   it('reports a database transaction that only its pool serialises', () => {
     const code = inDatabase("trx('orders').insert(req.body)").replace(
       'knex({})',
@@ -31,7 +31,7 @@ ${code.replace('PIECE', piece)}`;
     expect(lint(code, 'app.js').map(({ rule }) => rule)).toContain('no-concurrent-transactions');
   });
 
-  // A known false report: `increment()` is taken for a metric.
+  // knownFalse: `increment()` is taken for a metric.
   it('reports a database transaction that increments one row', () => {
     const code = inDatabase("trx('sequence').where({ id: 1 }).increment('n')");
 

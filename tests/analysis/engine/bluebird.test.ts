@@ -22,7 +22,7 @@ it.each([
   expect(rulesAfter(call)).toContain('no-abort-after-commit');
 });
 
-// Known misses: Bluebird's other methods have no model, so a path ends at one while an operation is pending.
+// knownMiss: Bluebird's other methods have no model, so a path ends at one while an operation is pending.
 it.each([
   'Bluebird.resolve(tx.send(record)).delay(5)',
   'Promise.all([tx.send(record), Bluebird.resolve().delay(5)])',

@@ -78,7 +78,7 @@ describe.each([
   });
 });
 
-it('has a known miss where `&&` chooses between two unknown values, because they are joined', () => {
+it('knownMiss: `&&` chooses between two unknown values, because they are joined', () => {
   expect(mainRulesIn(sender('const config = { ...BASE, ...(given.isOn && given.retry) };'))).toEqual([]);
 });
 

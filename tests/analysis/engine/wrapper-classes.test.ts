@@ -103,7 +103,7 @@ it.each([
 });
 
 // The arguments of an injected instance are unknown.
-it('has a known false report for an injected retry class that is set to one attempt', () => {
+it('knownFalse: an injected retry class that is set to one attempt', () => {
   const app =
     "import { Orders } from './orders'; import { Wrapper } from './wrapper'; export default new Orders(new Wrapper(1));";
 

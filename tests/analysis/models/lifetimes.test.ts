@@ -91,7 +91,7 @@ describe.each<{
   });
 });
 
-// A known miss: a scope's instances are stored, and a stored producer is not taken to be made for each
+// knownMiss: a scope's instances are stored, and a stored producer is not taken to be made for each
 // request.
 it('misses that a scope for each request has a producer for each', () => {
   const setUp = "box.register('ledger', asClass(Ledger).scoped());";

@@ -415,13 +415,13 @@ describe('a caller in a large package', () => {
       expect(await kindsIfMountedFrom('caller.js')).toContain('defunct-reuse');
     });
 
-    // A known miss: the parent counts as an unrelated router, so the order of route and handler is unknown.
+    // knownMiss: the parent counts as an unrelated router, so the order of route and handler is unknown.
     it('is not reported if the parent router gets the route from a table in another file', async () => {
       expect(await kindsIfMountedFrom('table.js')).toEqual([]);
     });
   });
 
-  // A known miss: one call stands for all that inject into the constructor, and that one has no `audit`.
+  // knownMiss: one call stands for all that inject into the constructor, and that one has no `audit`.
   it('is not checked with a publisher that only one of its creators supplies', async () => {
     const creator = (options: string): string =>
       `import { Bus } from './bus.js'; import { Job } from './caller.js'; export const job = new Job({ ${options} });`;

@@ -91,7 +91,7 @@ describe('a method that is four files away in a very large package', () => {
     expect(skipReasonAmong(200)).toBeUndefined();
   });
 
-  // A known miss: in a large package, `outer.js` is too far from Kafka to be executed.
+  // knownMiss: in a large package, `outer.js` is too far from Kafka to be executed.
   it('is not followed there', async () => {
     expect((await checkJob(chain(200))).reports).toEqual([]);
   });

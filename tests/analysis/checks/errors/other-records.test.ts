@@ -98,7 +98,7 @@ itTellsApart(
       'for (let n = 0; n < 3; n++) try { return await send(); } catch { await job.save(); }',
       'try { await send(); } catch { await job.refund(); await send(); }',
     ),
-    // A known miss: the timer also runs after a success, and the flag that then stops it is not considered.
+    // knownMiss: the timer also runs after a success, and the flag that then stops it is not considered.
     twins(
       'a timer that stops once it has sent, unlike a heartbeat',
       (test) =>
@@ -151,7 +151,7 @@ it.each([
   ['poll.votes.splice(0, 10)', false],
   ['({ id: poll.id, total })', false],
   ['totals[poll.id]', false],
-  // A known false report: only a read of a field counts as a use of a constant's state.
+  // knownFalse: only a read of a field counts as a use of a constant's state.
   ['({ id: poll.id, ...totals })', true],
 ])('judges a mapper that is named like a query by its body, `%s`', (body, isReplay) => {
   const files = {

@@ -30,7 +30,7 @@ itTellsApart(
   ),
 );
 
-// A known false report: a wrapper that only sets a context cannot fail, but its name is that of one that can.
+// knownFalse: a wrapper that only sets a context cannot fail, but its name is that of one that can.
 itTellsApart('require-transaction-end', [
   twins(
     'a lock that may fail before the transaction ends',

@@ -91,7 +91,7 @@ const table: Twins[] = [
     handled,
     "await publish(job, 'events');",
     "await publish(job, 'dead');",
-    // A known miss: an argument is not compared with the parameter's default value.
+    // knownMiss: an argument is not compared with the parameter's default value.
     'incorrect',
   ),
   twins(
@@ -160,7 +160,7 @@ async function serializeJob(job) { ${body} }`,
     'return registry.Job.encode(job).finish();',
     "return db.table('outbox').where(job).returning('*');",
   ),
-  // A known miss: a look-up of the schema under another name cannot be told from one that fetches the work.
+  // knownMiss: a look-up of the schema under another name cannot be told from one that fetches the work.
   twins(
     'an encoder that looks up its schema, unlike one that looks up the work',
     (body) => `${retried('await publish(await serializeJob(job));')}
@@ -179,7 +179,7 @@ export const run = (job) => ${HERE} pRetry(() => attempt(job), { retries: 3 });`
     'serializeJob',
     'db.pending',
   ),
-  // A known miss: a look-up that only adds to the input cannot be told from one that fetches the work.
+  // knownMiss: a look-up that only adds to the input cannot be told from one that fetches the work.
   twins(
     'an input with data from a query',
     retried,

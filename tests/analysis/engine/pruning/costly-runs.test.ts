@@ -110,7 +110,7 @@ describe('a retry in the last handler of a dispatcher', () => {
     expect((await checkDispatcher(10)).reports).toMatchObject([{ rule: 'no-futile-retry' }]);
   });
 
-  // A known miss: all branches share the steps of one caller, which run out before the last one.
+  // knownMiss: all branches share the steps of one caller, which run out before the last one.
   it('gets only a note among 120 handlers', async () => {
     expect(await checkDispatcher(120)).toMatchObject({
       reports: [],

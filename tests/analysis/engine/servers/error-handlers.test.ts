@@ -148,7 +148,7 @@ it('accepts tests for the errors of other routes in a handler, but not in the ro
       `${EXPRESS} router.post('/', async (req) => { try { await send(req.body); } catch (error) { ${body} } });`,
     ),
   ).toContain('no-dead-error-check');
-  // A known miss: outside a `try`, `send()` is assumed to have errors of its own, under any name but Kafka's.
+  // knownMiss: outside a `try`, `send()` is assumed to have errors of its own, under any name but Kafka's.
   expect(
     rulesFor(`${EXPRESS} router.post('/', (req) => send(req.body).catch((error) => { ${body} }));`),
   ).toEqual([]);
