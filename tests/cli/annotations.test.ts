@@ -25,20 +25,20 @@ interface Case {
 const CASES: readonly Case[] = [
   {
     name: 'a producer of unknown origin',
-    advice: "Give the producer the client's type",
+    advice: "If the producer lacks the client's type",
     code: `export async function publish(channel#Producer, record) {
   const tx = await channel.transaction(); await ${RESEND}; return tx; }`,
   },
   {
     name: "a producer from a client's unknown function",
-    advice: "Give the producer the client's type",
+    advice: "If the producer lacks the client's type",
     code: `import { connect } from 'kafkajs';
 const channel#Producer = connect();
 export async function publish(record) { const tx = await channel.transaction(); await ${RESEND}; return tx; }`,
   },
   {
     name: 'the only begin of a package with a transactional id',
-    advice: "Give the producer the client's type",
+    advice: "If the producer lacks the client's type",
     others: { 'config.js': "export default { transactionalId: 'a' };" },
     code: `export async function open(channel#Producer) { const tx = await channel.transaction(); tx.commit(); }`,
     rule: 'no-floating-transaction-call',

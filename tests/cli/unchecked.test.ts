@@ -144,7 +144,7 @@ describe('a transaction whose begin was traced', () => {
     ).toEqual({
       counted: [],
       notes: [
-        'a.js:4 lost-transaction This transaction is not checked, because no send, commit or abort was reached from its begin: it is lost where the function at a.js:3 ends. Begin and end it in one async function.',
+        'a.js:4 lost-transaction This transaction is not checked, because no send, commit or abort was reached from its begin: it is lost where the function at a.js:3 ends. Call its sends and its commit directly in that function, not in a callback such as that of an rxjs operator.',
       ],
     });
   });
@@ -265,7 +265,7 @@ it('does not say that a supported client is no client', async () => {
   expect(notes.map(({ reason, message }) => [reason, message])).toEqual([
     [
       'unknown-origin',
-      "This transaction is not checked, because its producer comes from 'kafkajs' in a way that the analysis does not follow. Give the producer the client's type, in TypeScript or JSDoc, or turn on the setting `types`.",
+      "This transaction is not checked, because its producer comes from 'kafkajs' in a way that the analysis does not follow. If the producer lacks the client's type, add it in TypeScript or JSDoc, or turn on the setting `types`.",
     ],
   ]);
 });

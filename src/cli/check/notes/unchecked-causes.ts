@@ -12,7 +12,7 @@ const NOT_CHECKED = 'This transaction is not checked, because';
 export const UNKNOWN_ORIGIN: Cause = {
   reason: 'unknown-origin',
   setting: 'types',
-  message: `${NOT_CHECKED} its producer could not be traced to a Kafka client. Give the producer the client's type, in TypeScript or JSDoc, or turn on the setting \`types\`.`,
+  message: `${NOT_CHECKED} its producer could not be traced to a Kafka client, or no path was found to its begin. If the producer lacks the client's type, add it in TypeScript or JSDoc, or turn on the setting \`types\`.`,
 };
 const IMPORTS_OFF: Cause = {
   reason: 'imports-not-followed',
@@ -26,7 +26,7 @@ export const COMPONENT: Cause = {
 
 const unknownClientApi = (specifier: string): Cause => ({
   ...UNKNOWN_ORIGIN,
-  message: `${NOT_CHECKED} its producer comes from '${specifier}' in a way that the analysis does not follow. Give the producer the client's type, in TypeScript or JSDoc, or turn on the setting \`types\`.`,
+  message: `${NOT_CHECKED} its producer comes from '${specifier}' in a way that the analysis does not follow. If the producer lacks the client's type, add it in TypeScript or JSDoc, or turn on the setting \`types\`.`,
 });
 
 const unknownPackage = (specifier: string): Cause => ({
@@ -102,7 +102,7 @@ export function causeOfImport(specifier: string, target: Target, followsImports:
 /** `entry` is the place of the outermost function that was followed. */
 export const lostTransaction = (entry: string): Cause => ({
   reason: 'lost-transaction',
-  message: `${NOT_CHECKED} no send, commit or abort was reached from its begin: it is lost where the function at ${entry} ends. Begin and end it in one async function.`,
+  message: `${NOT_CHECKED} no send, commit or abort was reached from its begin: it is lost where the function at ${entry} ends. Call its sends and its commit directly in that function, not in a callback such as that of an rxjs operator.`,
 });
 
 /** The cause for a call of unknown code during a transaction. `library` is the package that it comes from. */
