@@ -1,6 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { javaTransaction, mainRulesIn, SWALLOWED } from '../analysis/main-rules.js';
 import { TestProject } from '../analysis/project/project.js';
+import { checked } from '../cli/checked.js';
+import { project } from '../cli/project.js';
 import { messagesOf } from '../harness/lint.js';
 
 const LISTING = 'if (e instanceof ProducerFencedException) throw e; return false;';
@@ -65,21 +67,35 @@ describe('one status for all errors', () => {
   await producer.commitTransaction();
   return true;
 }`;
-  const rulesIn = (files: Record<string, string>): string[] => new TestProject(files).lint('bus.js');
+  const NOTE =
+    'This handler returns the same status for every error, and keeps a producer that may be unusable. No code was found that acts on that status. Make sure that the caller exits or recreates the producer, and does not resend after a failed commit.';
 
-  it('is reported if no caller is possible', () => {
-    const messages = new TestProject({ 'bus.js': PUBLISH }).messages('bus.js');
+  /** The places of the note. No such handler is reported by the main rule. */
+  async function notesIn(files: Record<string, string>): Promise<string[]> {
+    const { reports, notes } = await checked(
+      project({ 'package.json': '{ "dependencies": { "kafkajs": "2" } }', ...files }),
+    );
 
-    expect(messages.map(({ message }) => message)).toEqual([
-      'This handler returns the same status for every error, so an unknown error from `send()` (line 4) leaves a broken producer that no caller replaces. After an unknown error, recreate the producer and rethrow, or exit with a failure (either way, a retry may send a committed record again).',
-    ]);
+    expect(reports.filter(({ rule }) => rule === SWALLOWED)).toEqual([]);
+    return notes.filter(({ message }) => message === NOTE).map(({ file, line }) => `${file}:${line}`);
+  }
+
+  it('gets a note if no caller is found', async () => {
+    expect(await notesIn({ 'bus.js': PUBLISH })).toEqual(['bus.js:5']);
+  });
+
+  it('is not reported in a command that is loaded by its name, whose caller exits', async () => {
+    const main =
+      'const { publish } = await import(`./${process.argv[2]}.js`); process.exit((await publish({})) ? 0 : 1);';
+
+    expect(await notesIn({ 'bus.js': PUBLISH, 'main.js': main })).toEqual(['bus.js:5']);
   });
 
   it.each([
     ['another file imports it', { 'app.js': "export { publish } from './bus.js';" }],
     ['its package is published', { 'package.json': '{ "exports": "./bus.js" }' }],
-  ])('is accepted if %s', (_name, files) => {
-    expect(rulesIn({ 'bus.js': PUBLISH, ...files })).toEqual([]);
+  ])('gets no note if %s', async (_name, files) => {
+    expect(await notesIn({ 'bus.js': PUBLISH, ...files })).toEqual([]);
   });
 
   it.each([
@@ -88,34 +104,27 @@ describe('one status for all errors', () => {
     "throw new Error('Not published');",
     'await restartService();',
     'process.exitCode = 1;',
-  ])('is accepted if a caller in the file answers with `%s`', (answer) => {
+  ])('gets no note if a caller in the file answers with `%s`', async (answer) => {
     const caller = `export async function handle(record) { if (!(await publish(record))) { ${answer} } }`;
 
-    expect(rulesIn({ 'bus.js': `${PUBLISH}\n${caller}` })).toEqual([]);
+    expect(await notesIn({ 'bus.js': `${PUBLISH}\n${caller}` })).toEqual([]);
   });
 
-  it('is accepted in a function that unknown code calls', () => {
+  it('gets no note in a function that unknown code calls', async () => {
     const registered = `${PUBLISH.replace('export ', '')}\nsupervisor.register(publish);`;
 
-    expect(rulesIn({ 'bus.js': registered })).toEqual([]);
+    expect(await notesIn({ 'bus.js': registered })).toEqual([]);
   });
 
-  it('is not assumed where the status tells the categories apart', () => {
+  it('is not assumed where the status tells the categories apart', async () => {
     const handler = "return e instanceof TransactionAbortableException ? 'retry' : 'fatal';";
 
-    expect(rulesIn({ 'bus.js': javaTransaction(handler) })).toEqual([]);
+    expect(await notesIn({ 'bus.js': javaTransaction(handler) })).toEqual([]);
   });
 
-  it('is reported if only configuration errors are rethrown', () => {
+  it('gets a note if only configuration errors are rethrown', async () => {
     const handler = 'if (e instanceof InvalidConfigurationException) throw e; return false;';
 
-    expect(rulesIn({ 'bus.js': javaTransaction(handler) })).toContain(SWALLOWED);
-  });
-
-  it('yields to a reuse of the producer', () => {
-    const loop =
-      'export async function all(records) { for (const record of records) await publish(record); }';
-
-    expect(rulesIn({ 'bus.js': `${PUBLISH}\n${loop}` })).toEqual(['no-defunct-producer-reuse']);
+    expect(await notesIn({ 'bus.js': javaTransaction(handler) })).toEqual(['bus.js:6']);
   });
 });

@@ -34,7 +34,7 @@ export function rethrowFixes(context: FixContext): Candidate<MessageIds>[] {
   // A rethrow would remove the report, and the next call would still connect the broken producer.
   if (detail === 'reconnected') return [];
   // The callers rely on the status for some errors, and only the user knows for which.
-  if (detail === 'status' || detail === 'one-status') return [];
+  if (detail === 'status') return [];
   if (detail === 'unawaited') return withAwait(context, node);
   // The default branch keeps its own statements, so it would both release and destroy a pool's producer.
   const isPooled = context.analysis.allFindings.some((one) => one.detail === 'pooled' && one.error === error);

@@ -1,10 +1,10 @@
 /*
- * Finds the handlers that return one status for all errors, where no caller can recover:
+ * Finds the handlers that return one status for all errors, where no known code acts on it:
  *
  *   catch (error) { console.error(error); return false; }
  *
- * A status is enough if some code may act on it. So this holds only if no other file or package can call the
- * function, and nothing in this file reacts.
+ * A worker pool, a command table or a package's user may still call the function and recover, so this is no
+ * reason for a report.
  */
 import { lazy } from '../../../support/memoize.js';
 import { addTo } from '../../../support/multimap.js';
