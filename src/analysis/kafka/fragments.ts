@@ -5,13 +5,8 @@
  *   client.abortTransaction(5000, (error) => …);
  *   try { await txProducer.send(record); } catch (error) { if (error instanceof TimeoutException) … }
  */
-import { DATABASE_METHODS, mentionsKafka } from '../../clients/looks-like-kafka.js';
-import {
-  looksLikeConnection,
-  looksLikeOtherSystem,
-  looksLikeProducer,
-  looksLikeTransactional,
-} from '../domain/name-guesses.js';
+import { mentionsKafka } from '../../clients/looks-like-kafka.js';
+import { looksLikeOtherSystem, looksLikeProducer, looksLikeTransactional } from '../domain/name-guesses.js';
 import { isFunction, libraryNameOf, type Term } from '../domain/values.js';
 import { pathOfTerm } from '../engine/calls/calls.js';
 import type { Invocation, Machine } from '../engine/machine.js';
@@ -63,27 +58,17 @@ function startsWithTimeout({ args: [first] }: Invocation): boolean {
   return /timeout/i.test(pathOfTerm(first).at(-1) ?? '');
 }
 
-/** Whether the arguments can be a timeout and a callback. AWS's `commitTransaction` takes an object. */
+/** Whether the arguments can be a timeout and a callback. */
 function fitsLibrdkafka(invocation: Invocation): boolean {
   const { args } = invocation;
   const others = args.slice(startsWithTimeout(invocation) ? 1 : 0);
   return others.length <= 2 && others.every((arg) => isFunction(arg) || arg.kind === 'term');
 }
 
-/** Whether a file imports a librdkafka client, and nothing suggests that the receiver is a database's. */
-function isBesideLibrdkafka(call: WrittenCall, receiver: Term): boolean {
-  const { module, code } = call;
-  // `this.unitOfWork.commitTransaction()` is common in a service that has a producer too.
-  const isInjected = code.args.length === 0 && code.path.length > 2;
-  const isDatabase =
-    DATABASE_METHODS.some((name) => module.main.names.has(name)) ||
-    receiverNamesOf(call).some(looksLikeConnection);
-  return importsLibrdkafka(module) && libraryNameOf(receiver) === undefined && !isInjected && !isDatabase;
-}
-
 /**
  * Whether a commit or an abort looks like that of a librdkafka client. SQL drivers have
- * `commitTransaction(callback)` too, so a callback alone shows nothing.
+ * `commitTransaction(callback)` too, so a callback alone shows nothing. Nor does an import of the client, since
+ * a consumer often writes to a database.
  */
 export function endsLikeLibrdkafka(
   m: Machine,
@@ -98,7 +83,7 @@ export function endsLikeLibrdkafka(
   return (
     (hasTimeout && args.length === 2) ||
     ((hasTimeout || isFunction(args.at(-1))) && isNamedAfterKafka(m, call, words)) ||
-    isBesideLibrdkafka(call, receiver)
+    (importsLibrdkafka(call.module) && receiverNamesOf(call).some(looksLikeProducer))
   );
 }
 
