@@ -1,13 +1,6 @@
 /* Unknown calls in an error handler that are judged by their names: they test, record or recover. */
 import { loggingNamedBy, looksLikeClassifier, recoveryNamedBy } from '../../domain/name-guesses.js';
-import {
-  isErrorPath,
-  isFunction,
-  ownersOf,
-  constantTextOf,
-  type Term,
-  type Value,
-} from '../../domain/values.js';
+import { isErrorPath, isFunction, constantTextOf, type Term, type Value } from '../../domain/values.js';
 import { isOnRequest } from '../entry-points/invoke.js';
 import type { Invocation, Machine } from '../machine.js';
 
@@ -39,13 +32,6 @@ export function onlyRecords(m: Machine, callee: Term, call: Invocation, path: re
   return loggingNamedBy(path, isText(args[0]) || code?.isDiscarded === true) === 'after-failure';
 }
 
-/**
- * Whether a call such as `restartApplication()` may recover, even if it comes from a package. After
- * `const cache = new Cache()`, `cache.shutdown()` ends only that instance.
- */
-export function mayRecover({ state, receiver }: Invocation, path: readonly string[]): boolean {
-  const guess = state.errors.length > 0 ? recoveryNamedBy(path) : undefined;
-  const isInstance = (): boolean =>
-    ownersOf(receiver).some((owner) => owner.kind === 'term' && owner.op === 'new');
-  return guess === 'recovers' || (guess === 'unclear' && !isInstance());
-}
+/** Whether a call such as `restartApplication()` may recover, even if it comes from a package. */
+export const mayRecover = ({ state }: Invocation, path: readonly string[]): boolean =>
+  state.errors.length > 0 && recoveryNamedBy(path) !== undefined;
