@@ -231,7 +231,13 @@ it("requires KIP-1050's poll loop to rewind after an abort", () => {
 }`;
 
   expect(lint(loop(''), 'copy.js')).toMatchObject([{ rule: 'require-rewind-after-abort', line: 9 }]);
-  expect(lint(loop('await resetToCommitted(consumer);'), 'copy.js')).toEqual([]);
+  expect(lint(`import { reset } from '@acme/kafka';\n${loop('await reset(consumer);')}`, 'copy.js')).toEqual(
+    [],
+  );
+  const keepingBatch = loop('pending = records;')
+    .replace('while (true) {', 'let pending; while (true) {')
+    .replace('await consumer.poll(500);', 'pending ?? (await consumer.poll(500)); pending = undefined;');
+  expect(lint(keepingBatch, 'copy.js')).toEqual([]);
   expect(
     lint(
       loop('for (const [at, offset] of await consumer.committed()) consumer.seek(at, offset);'),

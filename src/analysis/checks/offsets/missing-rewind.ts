@@ -41,6 +41,8 @@ export const missingRewind: Check = ({ m, report, fates }) => {
   const offsets = new Map<Site | undefined, OperationEvent>();
   /** The unknown objects that have the Java consumer's `groupMetadata()`. */
   const javaConsumers = new Set<Value | undefined>();
+  /** The handlers after which some path begins again without a poll, perhaps with the same records. */
+  const withoutPoll = new Set<Site | undefined>();
   /** The faults after which a path takes the next record. */
   const suspects: (AbortedFault & { readonly error?: ErrorRecord })[] = [];
   /** The faults with which a batch handler ends after it has called `resolveOffset` and then aborted. */
@@ -68,7 +70,11 @@ export const missingRewind: Check = ({ m, report, fates }) => {
       const { operation, session } = event;
       if (operation === 'abort') deadLetters.noteAbort(event);
       if (operation === 'sendOffsets' && session.begin) offsets.set(session.begin, event);
-      if (operation === 'begin') resolved.noteBegin(event);
+      if (operation !== 'begin') return;
+      resolved.noteBegin(event);
+      for (const error of event.state.errors) {
+        for (const { handler } of has(error, POLLED) ? [] : error.faults) withoutPoll.add(handler);
+      }
     },
     // A new consumer starts from the committed offsets.
     createdConsumer({ state, site }) {
@@ -80,9 +86,10 @@ export const missingRewind: Check = ({ m, report, fates }) => {
       }
     },
     // The consumer of a wrapper is known only by the methods that it shares with the clients.
-    calledUnknown(_callee, { state, site, code, receiver }) {
+    calledUnknown(_callee, { state, site, code, receiver, args }) {
       const method = code?.path.at(-1);
       if (method?.startsWith('seek')) rewind(state, site, true);
+      if (state.errors.length > 0 && args.some((arg) => javaConsumers.has(arg))) rewind(state, site);
       if (method === 'groupMetadata') javaConsumers.add(receiver);
       if (method === 'poll' && javaConsumers.has(receiver)) mark(state, caughtErrors(state), POLLED);
     },
@@ -129,7 +136,8 @@ export const missingRewind: Check = ({ m, report, fates }) => {
           offender: abort,
           related: abort,
           fault,
-          unless: () => excuseOf(fault, error),
+          unless: () =>
+            excuseOf(fault, error) ?? (!!error && has(error, POLLED) && withoutPoll.has(fault.handler)),
         });
       }
     },
