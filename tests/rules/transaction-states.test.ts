@@ -79,6 +79,21 @@ describe('an aborted transaction', () => {
   });
 });
 
+it('reports a commit that is repeated after the abort, whatever limits the attempts', () => {
+  const code = rdkafka(`export async function finish(options) {
+  for (let attempt = 1; ; attempt++) {
+    try { return await commit(); }
+    catch (error) {
+      if (!error.isTxnRequiresAbort) throw error;
+      await abort().catch(() => process.exit(1));
+      if (attempt >= options.attempts) throw error;
+    }
+  }
+}`);
+
+  expect(lint(code, 'orders.js')).toMatchObject([{ rule: 'valid-operation-order', line: 3 }]);
+});
+
 describe('an abort that has failed', () => {
   const discarding = (handler: string): string => `
 await producer.connect();

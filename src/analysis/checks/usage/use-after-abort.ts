@@ -62,13 +62,16 @@ export const useAfterAbort: Check = ({ fates, report }) => {
     const { end, isEscaped, isClosed } = session;
     if (!isAborted(session) || !end || isEscaped || isClosed) return;
     if (operation === 'begin' && state.errors.length > 0) restarted.add(end);
-    if (operation === 'init' || isAccepted('aborted', operation) || state.marks & GUARDED) return;
+    if (operation === 'init' || isAccepted('aborted', operation)) return;
     if (fates.isStopping(state)) return;
     // Unknown code that has got one of the errors may have thrown it.
     const mayBeSkipped =
       (state.marks & TESTED) !== 0 || state.errors.some((error) => has(error, Status.Surfaced));
-    if (operation === 'commit' && mayBeSkipped) return;
+    const mayBeGuarded = (state.marks & GUARDED) !== 0 || (operation === 'commit' && mayBeSkipped);
     for (const error of state.errors) {
+      const isRetry = relationOf(error, event) === 'retry';
+      // A test can limit the retries of a failed commit, but none makes one right after the abort.
+      if (mayBeGuarded && !(isRetry && operation === 'commit')) continue;
       const hasAborted = error.abort === end || error.faults.some(({ site }) => site === end);
       for (const fault of hasAborted && waitsFor(end, event) ? certainFaults(error) : []) {
         report({
@@ -78,7 +81,7 @@ export const useAfterAbort: Check = ({ fates, report }) => {
           related: end,
           fault,
           // A wrapper may send other records, such as a dead letter, outside of a transaction.
-          holdsForAnyClient: !mayBeSkipped && (operation !== 'send' || relationOf(error, event) === 'retry'),
+          holdsForAnyClient: !mayBeSkipped && (operation !== 'send' || isRetry),
           unless: () => restarted.has(end) || fates.possibleExitAfter(fault),
         });
       }
