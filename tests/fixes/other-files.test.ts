@@ -148,6 +148,7 @@ it.each([
   [{ exports: './publish.js' }, 'editor'],
   [{ types: 'publish.d.ts' }, 'editor'],
   [{ files: ['publish.js'] }, 'editor'],
+  [{ main: 'publish.js', publishConfig: { access: 'public' } }, 'editor'],
 ])('counts the users of a published package as callers: %j', (manifest, tier) => {
   const code = `export async function publish(producer, record) {
   await producer.beginTransaction();

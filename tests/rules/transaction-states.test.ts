@@ -25,18 +25,18 @@ function handling(call: 'send' | 'commit', error: string, reaction: string, afte
 
 const ABORTABLE = 'TransactionAbortableException';
 const TIMEOUT = 'TimeoutException';
-const ABORT_AND_RETHROW =
-  'After this error, abort the transaction and rethrow the error: none of its records are committed.';
+const abortAfter = (method: string): string =>
+  `If \`${method}()\` fails with this error, nothing is committed: abort the transaction and rethrow the error.`;
 const START_AGAIN =
   "Abort, then send all of the transaction's records again, with a new producer after an unknown error or a failed abort. Do not resend after a failed commit.";
 
 describe('a transaction that must be aborted', () => {
   it.each([
-    [ABORTABLE, 'a producer-abortable'],
-    ['TopicAuthorizationException', 'an invalid-configuration'],
-  ])('gets no resend after %s', (error, category) => {
+    [ABORTABLE, 'a producer-abortable', START_AGAIN],
+    ['TopicAuthorizationException', 'an invalid-configuration', abortAfter('send')],
+  ])('gets no resend after %s', (error, category, help) => {
     expect(textsOf(handling('send', error, 'await producer.send(record);'))).toEqual([
-      `4 no-transactional-send-retry: This sends again after ${category} error such as ${error} from \`send()\` (line 3), although the transaction must be aborted. ${START_AGAIN}`,
+      `4 no-transactional-send-retry: This sends again after ${category} error such as ${error} from \`send()\` (line 3), although the transaction must be aborted. ${help}`,
     ]);
   });
 
@@ -59,7 +59,7 @@ describe('a transaction that must be aborted', () => {
 
   it('is not committed again', () => {
     expect(textsOf(handling('commit', ABORTABLE, 'await producer.commitTransaction();'))).toEqual([
-      `5 no-futile-retry: This retry cannot succeed: after a producer-abortable error such as ${ABORTABLE} from \`commitTransaction()\` (line 4), the transaction must be aborted. ${ABORT_AND_RETHROW}`,
+      `5 no-futile-retry: This retry cannot succeed: after a producer-abortable error such as ${ABORTABLE} from \`commitTransaction()\` (line 4), the transaction must be aborted. ${abortAfter('commitTransaction')}`,
     ]);
   });
 });
@@ -143,13 +143,30 @@ describe('a failure that looks like a success', () => {
 
   it('is reported for a refused commit', () => {
     expect(textsOf(handling('commit', ABORTABLE, LOG))).toEqual([
-      `5 require-transaction-end: This handler drops a producer-abortable error such as ${ABORTABLE} from \`commitTransaction()\` (line 4), so the function returns as if it had committed. ${ABORT_AND_RETHROW}`,
+      `5 require-transaction-end: This handler drops a producer-abortable error such as ${ABORTABLE} from \`commitTransaction()\` (line 4), so the function returns as if it had committed. ${abortAfter('commitTransaction')}`,
     ]);
   });
 
   it('is not told to abort a commit in doubt', () => {
     expect(textsOf(handling('commit', TIMEOUT, LOG))).toEqual([
       `5 require-transaction-end: This handler drops a producer-retriable error such as ${TIMEOUT} from \`commitTransaction()\` (line 4), so the function returns as if it had committed. Recreate the producer and rethrow the error. The commit may have succeeded, so do not resend the records.`,
+    ]);
+  });
+
+  it("is not told to return from a timer's helper, whose caller would mark the row as sent", () => {
+    const code = confluent(`
+await producer.connect();
+async function publish(record) {
+  await producer.transaction().catch(() => process.exit(1));
+  await producer.send(record).catch(() => process.exit(1));
+  try { await producer.commit(); } catch (error) { if (error.code !== 120) process.exit(1); }
+}
+setTimeout(async () => { const row = await db.next(); await publish(row); await db.markSent(row.id); }, 1000);`);
+
+    expect(textsOf(code)).toEqual([
+      expect.stringMatching(
+        /abort the transaction and end the whole run without marking its records as sent\.$/,
+      ),
     ]);
   });
 
@@ -167,7 +184,7 @@ describe('a failure that looks like a success', () => {
 
     expect(textsOf(code)).toEqual([
       expect.stringMatching(
-        /require-transaction-end: .* abort the transaction and pass the error to your caller:/,
+        /require-transaction-end: .* abort the transaction and pass the error to your caller\.$/,
       ),
     ]);
   });

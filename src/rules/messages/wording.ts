@@ -135,12 +135,16 @@ export function restartAdvice(finding: Finding): Advice {
     : advice`${capitalised(EXIT)}, so that a restart continues from the committed offsets.`;
 }
 
+/** How to tell the caller of a failure. A helper that only returns would let a timer mark its rows as sent. */
+export const passFailureOn = (finding: Finding): string =>
+  finding.isLastHandler ? 'end the whole run without marking its records as sent' : passErrorOn(finding);
+
 /** What to do with a transaction that accepts only an abort, as a sentence. */
 export function abortAdvice(finding: Finding): Advice {
   if (finding.isInConsumer) return restartAdvice(finding);
   const isBroken = finding.operation === 'send' && breaksOnFailedSend(finding.client);
   const recover = isBroken ? advice`, ${recoveryFor(finding)}` : '';
-  return advice`After this error, abort the transaction${recover} and ${passErrorOn(finding)}: none of its records are committed.`;
+  return advice`If \`${methodOf(finding)}()\` fails with this error, nothing is committed: abort the transaction${recover} and ${passFailureOn(finding)}.`;
 }
 
 /**
