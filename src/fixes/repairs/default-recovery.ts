@@ -1,6 +1,6 @@
 /* Sends unknown errors to the recovery that a handler has for other errors. */
 import { breaksOnFailedEnd } from '../../clients/possible-clients.js';
-import { contains, enclosingFunction } from '../../support/syntax/enclosing.js';
+import { contains, enclosingFunction, enclosingTry } from '../../support/syntax/enclosing.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
 import { alwaysLeaves, exitsOf, isJump } from '../../support/syntax/exits.js';
 import { isFunction, isHandler, isLoop, isText, type Handler } from '../../support/syntax/node-kinds.js';
@@ -16,6 +16,7 @@ import {
   NEEDS_RESTART,
   OUTDATES_LOG,
   PASSES_WORK_ON,
+  REACHES_OUTER_CATCH,
   RECONNECTS,
   RUNS_RECOVERY,
   SAFE,
@@ -110,8 +111,12 @@ function asDefault(
   const throws = exitsOf(code).some(({ type }) => type === T.ThrowStatement);
   const onlyLogs = (one: TSESTree.Node): boolean =>
     onlyRecords(context, one) && doesOnly(context, one, 'log');
+  const reachesOuterCatch = throws && !!enclosingTry(handler.parent)?.handler;
   const common = {
-    applicability: safetyAsDefault(context, handler, own, recovery),
+    applicability: weakest(
+      safetyAsDefault(context, handler, own, recovery),
+      reachesOuterCatch ? REACHES_OUTER_CATCH : SAFE,
+    ),
     recovery,
     raisesAt: throws && finding.detail !== 'skipped' ? handler.parent : undefined,
     // The fix may delete only duplicates of the recovery, and an early exit that skips nothing else.
