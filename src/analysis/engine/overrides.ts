@@ -26,6 +26,7 @@ import {
   type Term,
   type Value,
 } from '../domain/values.js';
+import type { IrFunction } from '../ir/instructions.js';
 import { isReturnedAt } from '../ir/uses.js';
 import { isComputed } from './keys.js';
 import type { Machine, Position } from './machine.js';
@@ -66,17 +67,27 @@ function mayHaveField(m: Machine, state: State, given: Value, name: string, dept
   });
 }
 
+const returnsTrue = ({ blocks }: IrFunction): boolean =>
+  blocks.some(
+    ({ terminator }) =>
+      terminator.op === 'return' &&
+      typeof terminator.value === 'object' &&
+      terminator.value.constant === true,
+  );
+
 /**
  * Whether a field's value can be given up: a constant, a literal of such values, or a function such as
- * `() => false`. Clients, errors and other functions stay, since the analysis must follow them.
+ * `() => false`. Clients, errors and other functions stay, since the analysis must follow them. So do
+ * `retryOn: [TIMEOUT]` and `shouldRetry: () => true`: as unknown tests, they would excuse the retry.
  */
 function isPlainDefault(m: Machine, state: State, owner: HeapObject, value: Value): boolean {
   if (value.kind === 'constant') return true;
-  if (value.kind === 'closure') return value.fn.names.size === 0;
+  if (value.kind === 'closure') return value.fn.names.size === 0 && !returnsTrue(value.fn);
   const object = value.kind === 'object' ? state.get(value) : undefined;
   // An instance's own lists are usually its buffers.
   const isLiteral =
-    (object?.kind === 'record' && !object.prototype) || (object?.kind === 'list' && !owner.prototype);
+    (object?.kind === 'record' && !object.prototype) ||
+    (object?.kind === 'list' && object.items.length === 0 && !owner.prototype);
   return isLiteral && ![...reachable(m.values, state, [value], 'data')].some(isKeptInJoin);
 }
 

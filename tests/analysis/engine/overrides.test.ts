@@ -1,6 +1,7 @@
 /* A default is a constant only if nothing can override it. */
 import { describe, expect, it } from 'vitest';
 import { lint } from '../../harness/lint.js';
+import { confluent } from '../../rules/clients.js';
 import { mainRulesIn, RESEND, SWALLOWED } from '../main-rules.js';
 import { TestProject } from '../project/project.js';
 import { KAFKAJS, transaction } from '../twins.js';
@@ -30,7 +31,7 @@ const OVERRIDDEN = [
   'const first = { ...BASE, ...given }; const config = { label: "a", ...first };',
   'const { label, ...config } = { ...BASE, ...given };',
   'const config = { retry: { limit: 1 }, ...given }.retry;',
-  'const config = { limit: { pauses: [0], ...given }.pauses.length };',
+  'const config = { limit: { pauses: [], ...given }.pauses.length + 1 };',
   'const config = { limit: { mayRetry: () => false, ...given }.mayRetry() ? 3 : 1 };',
   'const complete = (some = {}) => ({ ...BASE, ...some }); const config = complete(given);',
   'const config = Object.assign({}, BASE, given);',
@@ -80,6 +81,26 @@ describe.each([
 
 it('knownMiss: `&&` chooses between two unknown values, because they are joined', () => {
   expect(mainRulesIn(sender('const config = { ...BASE, ...(given.isOn && given.retry) };'))).toEqual([]);
+});
+
+it.each([
+  ['retryOn: [-192]', 'config.retryOn.includes(error.code)'],
+  ['shouldRetry: () => true', 'config.shouldRetry(error)'],
+])('reports the resend that the default `%s` allows', (field, test) => {
+  const code = confluent(`export async function add(record, given) {
+    const config = { ${field}, ...given };
+    await producer.transaction();
+    try { await producer.send(record); } catch (error) { if (!${test}) throw error; await producer.send(record); }
+  }`);
+
+  expect(mainRulesIn(code)).toEqual([RESEND]);
+});
+
+it.each([
+  'const { limit, ...others } = given; const config = { limit: 1, ...others };',
+  "const config = { limit: 1, ...pick(given, ['label']) };",
+])('knownFalse: options from which the key was removed may override it, in `%s`', (setUp) => {
+  expect(mainRulesIn(sender(setUp))).toEqual([RESEND]);
 });
 
 it('does not trust a type that extends an unresolved one', () => {
