@@ -15,12 +15,11 @@
  *   try { await validate(message); } catch (error) { await tx.abort(); throw error; }
  *   await tx.commit();
  */
-import { has, newStatus, Status, STORED, type ErrorRecord, type Fault } from '../../domain/errors.js';
+import { has, Status, STORED, type ErrorRecord, type Fault } from '../../domain/errors.js';
 import type { Site } from '../../domain/sites.js';
 import type { State } from '../../domain/state.js';
-import { shapeOf, type Value } from '../../domain/values.js';
+import { shapeOf } from '../../domain/values.js';
 import { traitsOf } from '../../engine/entry-points/entry-kinds.js';
-import { caughtErrors, mark } from '../../engine/error-flow.js';
 import { isBatchHandler } from '../../kafka/batches.js';
 import type { OperationEvent } from '../../kafka/events.js';
 import { hasAdvanced } from '../../kafka/records.js';
@@ -30,19 +29,12 @@ import { DeadLetters, type AbortedFault } from '../queries/dead-letters.js';
 import { hasResolvedEarly, ResolvedOffsets } from '../queries/resolved-offsets.js';
 import { abortedFaults, mayRewind, Rewinds, REWOUND } from '../queries/rewinds.js';
 
-/** A consumer with the Java client's API has been polled since the error. */
-const POLLED = newStatus();
-
 export const missingRewind: Check = ({ m, report, fates }) => {
   const rewinds = new Rewinds();
   const deadLetters = new DeadLetters();
   const resolved = new ResolvedOffsets();
   /** The call that sends offsets in the transaction of each begin. */
   const offsets = new Map<Site | undefined, OperationEvent>();
-  /** The unknown objects that have the Java consumer's `groupMetadata()`. */
-  const javaConsumers = new Set<Value | undefined>();
-  /** The handlers after which some path begins again without a poll, perhaps with the same records. */
-  const withoutPoll = new Set<Site | undefined>();
   /** The faults after which a path takes the next record. */
   const suspects: (AbortedFault & { readonly error?: ErrorRecord })[] = [];
   /** The faults with which a batch handler ends after it has called `resolveOffset` and then aborted. */
@@ -70,11 +62,7 @@ export const missingRewind: Check = ({ m, report, fates }) => {
       const { operation, session } = event;
       if (operation === 'abort') deadLetters.noteAbort(event);
       if (operation === 'sendOffsets' && session.begin) offsets.set(session.begin, event);
-      if (operation !== 'begin') return;
-      resolved.noteBegin(event);
-      for (const error of event.state.errors) {
-        for (const { handler } of has(error, POLLED) ? [] : error.faults) withoutPoll.add(handler);
-      }
+      if (operation === 'begin') resolved.noteBegin(event);
     },
     // A new consumer starts from the committed offsets.
     createdConsumer({ state, site }) {
@@ -86,12 +74,8 @@ export const missingRewind: Check = ({ m, report, fates }) => {
       }
     },
     // The consumer of a wrapper is known only by the methods that it shares with the clients.
-    calledUnknown(_callee, { state, site, code, receiver, args }) {
-      const method = code?.path.at(-1);
-      if (method?.startsWith('seek')) rewind(state, site, true);
-      if (state.errors.length > 0 && args.some((arg) => javaConsumers.has(arg))) rewind(state, site);
-      if (method === 'groupMetadata') javaConsumers.add(receiver);
-      if (method === 'poll' && javaConsumers.has(receiver)) mark(state, caughtErrors(state), POLLED);
+    calledUnknown(_callee, { state, site, code }) {
+      if (code?.path.at(-1)?.startsWith('seek')) rewind(state, site, true);
     },
     called(call) {
       const { state, site } = call.invocation;
@@ -104,7 +88,7 @@ export const missingRewind: Check = ({ m, report, fates }) => {
       deadLetters.noteCall(call);
     },
     abandoned(state, error) {
-      if (hasAdvanced(error) || has(error, POLLED)) judge(state, error);
+      if (hasAdvanced(error)) judge(state, error);
     },
     exit({ state, kind, entry }) {
       if ((kind === 'return' || kind === 'throw') && hasResolvedEarly(state)) {
@@ -136,8 +120,7 @@ export const missingRewind: Check = ({ m, report, fates }) => {
           offender: abort,
           related: abort,
           fault,
-          unless: () =>
-            excuseOf(fault, error) ?? (!!error && has(error, POLLED) && withoutPoll.has(fault.handler)),
+          unless: () => excuseOf(fault, error),
         });
       }
     },
