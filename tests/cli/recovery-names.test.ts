@@ -38,9 +38,7 @@ it.each([
   'killTimer',
   'exitSpan',
   'shutDownCache',
-  'restartStopwatch',
   'killProcessTimer',
-  'app.terminateSession',
   'analytics.shutdown',
   'telemetry.shutdown',
   'analyticsClient.shutdown',
@@ -49,17 +47,30 @@ it.each([
   expect(await verdictOn(callee)).toEqual([SWALLOWED]);
 });
 
-it.each(['lightship.shutdown', 'pm2.restart', 'setExitCode', 'recreateClient'])(
-  'has a note for `%s()`',
-  async (callee) => {
-    expect(await verdictOn(callee)).toEqual(['note']);
-  },
-);
+it.each([
+  'lightship.shutdown',
+  'pm2.restart',
+  'setExitCode',
+  'recreateClient',
+  'restartPod',
+  'terminateInstance',
+  'startShutdownTimer',
+  'restartStopwatch',
+  'app.terminateSession',
+])('has a note for `%s()`', async (callee) => {
+  expect(await verdictOn(callee)).toEqual(['note']);
+});
 
 it("reports the end of an instance of a package's class", async () => {
   const setUp = "import { Cache } from 'caches'; const cache = new Cache();";
 
   expect(await verdictOn('cache.shutdown', setUp)).toEqual([SWALLOWED]);
+});
+
+it('has a note for the shutdown of an instance that may end the process', async () => {
+  const setUp = "import { Lifecycle } from 'runtime'; const lifecycle = new Lifecycle();";
+
+  expect(await verdictOn('lifecycle.shutdown', setUp)).toEqual(['note']);
 });
 
 it("has a note for unknown code that may be the project's own, whatever it is said to stop", async () => {

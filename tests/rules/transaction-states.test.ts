@@ -94,6 +94,20 @@ it('reports a commit that is repeated after the abort, whatever limits the attem
   expect(lint(code, 'orders.js')).toMatchObject([{ rule: 'valid-operation-order', line: 3 }]);
 });
 
+it('accepts a retry of the commit that an unknown test of the error keeps from following the abort', () => {
+  const code = confluent(`export async function finish() {
+  for (let attempt = 1; ; attempt++) {
+    try { return await producer.commit(); }
+    catch (error) {
+      if (error.code === 120) await producer.abort().catch(console.error);
+      if (!/timed out/i.test(error.message) || attempt > 3) throw error;
+    }
+  }
+}`);
+
+  expect(textsOf(code).filter((text) => text.includes('valid-operation-order'))).toEqual([]);
+});
+
 describe('an abort that has failed', () => {
   const discarding = (handler: string): string => `
 await producer.connect();

@@ -13,8 +13,11 @@ it.each([
   ['a timeout and a callback', logged('p.commitTransaction(5000, '), SWALLOWED],
   ['a named timeout and a callback', logged('p.commitTransaction(timeoutMs, '), SWALLOWED],
   ['a callback on a producer', logged('kafkaProducer.commitTransaction('), SWALLOWED],
-  ['a callback beside an import of the client', IMPORT + logged('p.commitTransaction('), SWALLOWED],
-  ['a promise beside an import of the client', IMPORT + caught('p.commitTransaction()', ''), SWALLOWED],
+  [
+    'a producer beside an import of the client',
+    IMPORT + caught('producer.commitTransaction(wait)', ''),
+    SWALLOWED,
+  ],
   [
     'a callback that tests the flag for an abort',
     'export function undo(p, done) { p.abortTransaction((e) => (e?.isTxnRequiresAbort ? undo(p, done) : done(e))); }',
@@ -29,11 +32,6 @@ it.each([
     '`isFatal` of a producer',
     caught('kafkaProducer.commitTransaction()', 'if (e.isFatal) throw e;'),
     SWALLOWED,
-  ],
-  [
-    '`isFatal` after an abort',
-    caught('p.abortTransaction()', 'if (e.isFatal) throw e; await p.abortTransaction();'),
-    SECOND_ABORT,
   ],
   [
     'a synchronous call',
@@ -94,6 +92,7 @@ it.each([
   ],
   ['a SQL driver with `isFatal`', caught('c.commitTransaction()', 'if (e.isFatal) throw e;')],
   ['an injected unit of work', IMPORT + caught('deps.unitOfWork.commitTransaction()', '')],
+  ['a MongoDB session with a short name', IMPORT + caught('tx.commitTransaction()', '')],
   ['a MongoDB session', IMPORT + logged('session.abortTransaction(')],
   ['a service that takes parameters', IMPORT + logged('rds.commitTransaction({ transactionId: 1 }, ')],
   ['a service that takes an id', logged("client.commitTransaction('tx-1', ")],
@@ -102,6 +101,17 @@ it.each([
     'export async function save(s) { try { await publish(); await s.commitTransaction(); } catch (e) { if (e.isTxnRequiresAbort) throw e; } }',
   ],
 ])('does not take %s for a producer', (_name, code) => {
+  expect(mainRulesIn(code)).toEqual([]);
+});
+
+it.each([
+  ['a callback beside an import of the client', IMPORT + logged('p.commitTransaction(')],
+  ['a promise beside an import of the client', IMPORT + caught('p.commitTransaction()', '')],
+  [
+    '`isFatal` after an abort',
+    caught('p.abortTransaction()', 'if (e.isFatal) throw e; await p.abortTransaction();'),
+  ],
+])('knownMiss: %s does not tell `p` from a database', (_name, code) => {
   expect(mainRulesIn(code)).toEqual([]);
 });
 

@@ -47,7 +47,7 @@ const waitsFor = (abort: Site, { state, site }: OperationEvent): boolean =>
 
 /** Whether a test reads state that the analysis does not know, as `this.isOpen` or `isOpen()` may. */
 const mayDetectAbort = (test: Term): boolean =>
-  hasFlag(test, Flag.Local | Flag.Shared) || test.roots.at(-1)?.op === 'call';
+  test.taint === 0 && (hasFlag(test, Flag.Local | Flag.Shared) || test.roots.at(-1)?.op === 'call');
 
 const isAborted = ({ phase }: Session): boolean => phase === 'aborted' || phase === 'aborting';
 
@@ -89,7 +89,7 @@ export const useAfterAbort: Check = ({ fates, report }) => {
   };
   return {
     branched(state, test, { loopExit }) {
-      if (loopExit || test.kind !== 'term' || test.taint !== 0 || !state.sessions.some(isAborted)) return;
+      if (loopExit || test.kind !== 'term' || !state.sessions.some(isAborted)) return;
       state.marks |= mayDetectAbort(test) ? TESTED | GUARDED : TESTED;
     },
     operation(event) {

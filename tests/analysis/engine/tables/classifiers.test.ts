@@ -127,6 +127,10 @@ describe('an abortable error of a commit', () => {
       'throw error;',
       `${ABORT} throw error;`,
     ),
-    ['a begin that is known to follow', looping(''), writer('export { write };')('')],
+    [
+      'a begin that is known to follow',
+      looping('return false;'),
+      writer('export { write };')('return false;'),
+    ],
   ]);
 });
