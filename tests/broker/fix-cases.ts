@@ -196,6 +196,7 @@ export const FIX_CASES: readonly FixCase[] = [
     ['a loop', 'confluent', confluent.keeping(confluent.transaction(confluent.retryLoop))],
     ['a resend that cannot run, beside other work', 'confluent', confluent.exiting(confluent.transaction(`try {\nstructuredClone(value);\n${confluent.send}\n} catch (error) {\nif (!error.retriable) throw error;\n${confluent.send}\n}`))],
     ['a handler that only resends and logs', 'confluent', confluent.exiting(confluent.transaction(`try {\n${confluent.send}\n} catch (error) {\nif (error.code === KafkaJS.ErrorCodes.ERR__MSG_TIMED_OUT) ${confluent.send}\nelse console.error(error);\n}`))],
+    ['a resend after a refusal', 'kafkajs', kafkajs.exiting(kafkajs.transaction(`try {\n${kafkajs.send}\n} catch (error) {\nif (error.type !== 'TOPIC_AUTHORIZATION_FAILED') throw error;\n${kafkajs.send}\n}`))],
     ['a resend, for unknown callers', 'confluent', confluent.exporting(confluent.transaction(confluent.resend))],
     ['a handler with only a resend that cannot run', 'kafkajs', kafkajs.exiting(kafkajs.transaction(`try {\n${kafkajs.send}\n} catch (error) {\nif (error.type === 'REQUEST_TIMED_OUT') ${kafkajs.send}\n}`))],
     ["a loop on the caller's producer", 'kafkajs', borrowing(kafkajs.transaction(kafkajs.retryLoop))],

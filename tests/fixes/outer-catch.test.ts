@@ -20,6 +20,6 @@ it('leaves a default that throws into an outer catch to the editor', () => {
 }`;
 
   expect(offersOf(code, 'orders.js', /recoverable-path/).map(({ summary }) => summary)).toEqual([
-    'partial: Use the branch for application-recoverable errors as the default. Check what the outer `catch` does with the errors that now reach it.',
+    'editor: Use the branch for application-recoverable errors as the default. Check what the outer `catch` does with the errors that now reach it.',
   ]);
 });

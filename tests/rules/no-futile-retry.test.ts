@@ -182,7 +182,7 @@ export async function checkpoint(offsets) {
         {
           messageId: 'mustAbort',
           message:
-            'This retry cannot succeed: after an invalid-configuration error such as GROUP_AUTHORIZATION_FAILED from `sendOffsets()` (line 5), the transaction must be aborted. If `sendOffsets()` fails with this error, nothing is committed: abort the transaction and rethrow the error.',
+            'This retry cannot succeed: after an invalid-configuration error such as GROUP_AUTHORIZATION_FAILED from `sendOffsets()` (line 5), the transaction must be aborted. Exit with a failure, so that a restart continues from the committed offsets.',
           line: 4,
           column: 3,
           endLine: 4,

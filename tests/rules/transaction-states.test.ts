@@ -26,7 +26,7 @@ function handling(call: 'send' | 'commit', error: string, reaction: string, afte
 const ABORTABLE = 'TransactionAbortableException';
 const TIMEOUT = 'TimeoutException';
 const abortAfter = (method: string): string =>
-  `If \`${method}()\` fails with this error, nothing is committed: abort the transaction and rethrow the error.`;
+  `If \`${method}()\` fails with this error, nothing is committed: abort and rethrow the error. If the abort fails, recreate the producer.`;
 const START_AGAIN =
   "Abort, then send all of the transaction's records again, with a new producer after an unknown error or a failed abort. Do not resend after a failed commit.";
 
@@ -178,9 +178,7 @@ async function publish(record) {
 setTimeout(async () => { const row = await db.next(); await publish(row); await db.markSent(row.id); }, 1000);`);
 
     expect(textsOf(code)).toEqual([
-      expect.stringMatching(
-        /abort the transaction and end the whole run without marking its records as sent\.$/,
-      ),
+      expect.stringMatching(/abort and end the whole run without marking its records as sent\./),
     ]);
   });
 
@@ -198,7 +196,7 @@ setTimeout(async () => { const row = await db.next(); await publish(row); await 
 
     expect(textsOf(code)).toEqual([
       expect.stringMatching(
-        /require-transaction-end: .* abort the transaction and pass the error to your caller\.$/,
+        /require-transaction-end: .* error from .* abort and pass the error to your caller\./,
       ),
     ]);
   });

@@ -40,6 +40,8 @@ export function exampleOf(
   const named = (variant: ErrorVariant): NamedError | undefined => {
     const { row } = variant;
     if (row === 'unknown' || row === 'local') return undefined;
+    // librdkafka has an abortable error with a timeout's code, which would be a confusing example.
+    if (row === 'TimeoutException' && categoryIn(variant) === 'producer-abortable') return undefined;
     // An error that KIP-1050 does not list is application-recoverable only by default. librdkafka survives
     // many of those, such as a record that is too large, so they are no example of a broken producer.
     if (about.includes('application-recoverable') && !rowOf(row).inKip && !breaksOnFailedSend(client)) {
@@ -143,8 +145,10 @@ export const passFailureOn = (finding: Finding): string =>
 export function abortAdvice(finding: Finding): Advice {
   if (finding.isInConsumer) return restartAdvice(finding);
   const isBroken = finding.operation === 'send' && breaksOnFailedSend(finding.client);
-  const recover = isBroken ? advice`, ${recoveryFor(finding)}` : '';
-  return advice`If \`${methodOf(finding)}()\` fails with this error, nothing is committed: abort the transaction${recover} and ${passFailureOn(finding)}.`;
+  const start = `If \`${methodOf(finding)}()\` fails with this error, nothing is committed: abort`;
+  return isBroken
+    ? advice`${start}, ${recoveryFor(finding)} and ${passFailureOn(finding)}.`
+    : advice`${start} and ${passFailureOn(finding)}. If the abort fails, ${recoveryFor(finding)}.`;
 }
 
 /**
