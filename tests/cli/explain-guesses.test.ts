@@ -14,7 +14,7 @@ it.each([
   [
     'a name',
     `import { app } from 'runtime'; ${javaTransaction('await app.shutdown();')}`,
-    'a.js:7  require-application-recoverable-path: `app.shutdown` is unknown code that may exit or replace the producer, judging by its name',
+    'a.js:7  require-transaction-end, require-application-recoverable-path: `app.shutdown` is unknown code that may exit or replace the producer, judging by its name',
   ],
   [
     'a wrapper',

@@ -108,6 +108,22 @@ it('accepts a retry of the commit that an unknown test of the error keeps from f
   expect(textsOf(code).filter((text) => text.includes('valid-operation-order'))).toEqual([]);
 });
 
+it('knownFalse: a state machine that ends the retries of a commit after the abort', () => {
+  const code = `export async function finish(producer, machine) {
+  await producer.beginTransaction();
+  while (machine.isRunning()) {
+    try { return await producer.commitTransaction(); }
+    catch (error) {
+      if (error.name !== '${ABORTABLE}') throw error;
+      await producer.abortTransaction().catch(() => process.exit(1));
+      machine.stop();
+    }
+  }
+}`;
+
+  expect(lint(code, 'orders.js')).toMatchObject([{ rule: 'valid-operation-order', line: 4 }]);
+});
+
 describe('an abort that has failed', () => {
   const discarding = (handler: string): string => `
 await producer.connect();
@@ -196,7 +212,7 @@ setTimeout(async () => { const row = await db.next(); await publish(row); await 
 
     expect(textsOf(code)).toEqual([
       expect.stringMatching(
-        /require-transaction-end: .* error from .* abort and pass the error to your caller\./,
+        /require-transaction-end: .* producer-abortable error from .* abort and pass the error to your caller\./,
       ),
     ]);
   });

@@ -6,7 +6,7 @@ import { breaksOnFailedSend } from '../../clients/possible-clients.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
 import { isFunction } from '../../support/syntax/node-kinds.js';
 import { lastNameOf } from '../../support/syntax/static-name.js';
-import { rowOf, type Category, type RowId } from '../../taxonomy/index.js';
+import { categoryOf, rowOf, type Category, type RowId } from '../../taxonomy/index.js';
 import { errorNameAmong, RESUMABLE_TESTS } from './error-spelling.js';
 import { advice, capitalised, EXIT, RECREATE, type Advice } from './remedies.js';
 
@@ -40,8 +40,9 @@ export function exampleOf(
   const named = (variant: ErrorVariant): NamedError | undefined => {
     const { row } = variant;
     if (row === 'unknown' || row === 'local') return undefined;
-    // librdkafka has an abortable error with a timeout's code, which would be a confusing example.
-    if (row === 'TimeoutException' && categoryIn(variant) === 'producer-abortable') return undefined;
+    // librdkafka can flag a timeout's or a fencing code as abortable, which would be a confusing example.
+    const isAbortable = categoryIn(variant) === 'producer-abortable';
+    if (isAbortable && categoryOf(row, operation) !== 'producer-abortable') return undefined;
     // An error that KIP-1050 does not list is application-recoverable only by default. librdkafka survives
     // many of those, such as a record that is too large, so they are no example of a broken producer.
     if (about.includes('application-recoverable') && !rowOf(row).inKip && !breaksOnFailedSend(client)) {
