@@ -248,8 +248,9 @@ export function effectsOf(
       enter({ ...callee, caller: { fn: callee.node, call, frame } });
       return;
     }
-    for (const effect of operations.size > 0 ? operations : effectsOfCall(context, asked, call, frame))
+    for (const effect of operations.size > 0 ? operations : effectsOfCall(context, asked, call, frame)) {
       effects.add(effect);
+    }
     enterCallbacks(call, frame);
   }
 

@@ -1,5 +1,5 @@
-// What Confluent's KafkaJS API has changed in 1.11. `npm run test:broker -- --extra-clients` has the release before,
-// `--newest-clients` one after.
+// What Confluent's KafkaJS API has changed in 1.11. `npm run test:broker -- --extra-clients` has the release
+// before, `--newest-clients` one after.
 
 import type { KafkaJS } from '@confluentinc/kafka-javascript';
 import { describe, expect, it } from 'vitest';

@@ -1,4 +1,4 @@
-/* The messages for the calls that a transaction's state refuses, and for a failure that looks like a success. */
+/* The calls that a transaction's state refuses, and failures that look like a success. */
 import { describe, expect, it } from 'vitest';
 import { TestProject } from '../analysis/project/project.js';
 import { checked } from '../cli/checked.js';
@@ -259,7 +259,7 @@ export async function publish(record) {
       ['require-transaction-end'],
     ],
     ['passes the failure on', PUBLISHER, 'await publish(record);', []],
-    // knownMiss: a caller that is not seen may still act on one status for all errors, so `check` only notes it.
+    // knownMiss: an unseen caller may act on one status for all errors, so `check` only notes it.
     ['ignores the status', STATUS, 'await publish(record);', []],
     ['exits because of the status', STATUS, 'if (!(await publish(record))) process.exit(1);', []],
   ])('is judged if it %s', (_name, publisher, call, rules) => {

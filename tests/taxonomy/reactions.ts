@@ -113,7 +113,7 @@ function testSelecting(
     .find(isExclusive);
 }
 
-/** What a handler does. `again` repeats the failed call, and `leave` gives up the job without telling anyone. */
+/** What a handler does. `again` repeats the failed call, and `leave` silently gives up the job. */
 const REACTIONS: readonly (readonly (Call | 'again' | 'leave' | 'exit')[])[] = [
   [],
   ['leave'],
@@ -143,8 +143,9 @@ function verdictOf(
   let state: TransactionState | 'open' | 'committed' = isBroken ? 'defunct' : stateAfter(failed, category);
   for (const call of calls) {
     // librdkafka refuses this abort, which ends the process here.
-    if (state === 'defunct' && call === 'abort' && profileOf(id).behaviour.refusesAbortWhenFatal)
+    if (state === 'defunct' && call === 'abort' && profileOf(id).behaviour.refusesAbortWhenFatal) {
       return undefined;
+    }
     if (state === 'committed' || (state !== 'open' && !isAccepted(state, call, failed))) return 'wrong';
     state = call === 'abort' ? 'aborted' : call === 'commit' ? 'committed' : 'open';
   }

@@ -67,8 +67,8 @@ function fitsLibrdkafka(invocation: Invocation): boolean {
 
 /**
  * Whether a commit or an abort looks like that of a librdkafka client. SQL drivers have
- * `commitTransaction(callback)` too, so a callback alone shows nothing. Nor does an import of the client, since
- * a consumer often writes to a database.
+ * `commitTransaction(callback)` too, so a callback alone shows nothing. Nor does an import of the client,
+ * since a consumer often writes to a database.
  */
 export function endsLikeLibrdkafka(
   m: Machine,

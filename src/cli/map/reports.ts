@@ -10,8 +10,8 @@ const RULES = new Map<FindingKind, Rule>(
 );
 
 /**
- * Whether a finding makes a cell wrong. The others are listed after the tables. A call in the wrong order does
- * if an error leads to it.
+ * Whether a finding makes a cell wrong. The others are listed after the tables. A call in the wrong order
+ * does if an error leads to it.
  */
 export const isAboutHandling = (kind: FindingKind, followsError: boolean): boolean =>
   KINDS[kind].isAboutHandling || (kind === 'invalid-order' && followsError);

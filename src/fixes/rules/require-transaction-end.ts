@@ -87,8 +87,9 @@ function beginningOf(context: FixContext): Beginning | undefined {
 /** Moves the begin before the `try` whose `catch` uses the transaction. */
 function beganBefore({ sourceCode }: FixContext, { statement, handle }: Beginning): Candidate<MessageIds>[] {
   const attempt = statement.parent.parent;
-  if (attempt?.type !== T.TryStatement || attempt.block.body[0] !== statement || !statementListOf(attempt))
+  if (attempt?.type !== T.TryStatement || attempt.block.body[0] !== statement || !statementListOf(attempt)) {
     return [];
+  }
   if (!handle || !attempt.handler || !namesIn(sourceCode, attempt.handler).has(handle.name)) return [];
   if (!isFirstOnLine(sourceCode, statement.range[0]) || !isFirstOnLine(sourceCode, attempt.range[0])) {
     return [];

@@ -138,7 +138,7 @@ export function restartAdvice(finding: Finding): Advice {
     : advice`${capitalised(EXIT)}, so that a restart continues from the committed offsets.`;
 }
 
-/** How to tell the caller of a failure. A helper that only returns would let a timer mark its rows as sent. */
+/** How to tell the caller of a failure. If a helper only returns, its timer marks the rows as sent. */
 export const passFailureOn = (finding: Finding): string =>
   finding.isLastHandler ? 'end the whole run without marking its records as sent' : passErrorOn(finding);
 

@@ -61,7 +61,8 @@ const refusingFaults = ({ event, error, table }: LaterCall, state: TransactionSt
  * matches a refused login, and librdkafka has an abortable error with the code `ERR__TIMED_OUT`.
  */
 const looksRetriable = ({ mask, pathMask = mask }: Fault, table: VariantTable): boolean =>
-  overlap(pathMask, retriableVariants(table)) && !overlap(mask, without(maskOf(table, 'producer-abortable'), timeOuts(table)));
+  overlap(pathMask, retriableVariants(table)) &&
+  !overlap(mask, without(maskOf(table, 'producer-abortable'), timeOuts(table)));
 
 function reportMissingAbort(context: CheckContext, call: LaterCall): void {
   const { event, error, table, isNextCall } = call;
@@ -89,7 +90,7 @@ function reportMissingAbort(context: CheckContext, call: LaterCall): void {
   }
 }
 
-/** Platformatic's sends belong to a transaction object, which still accepts them while a commit is pending. */
+/** Platformatic's transaction object still accepts sends while a commit is pending. */
 const isRefusedSend = ({ event, table, isNextCall }: LaterCall): boolean =>
   event.operation === 'send' &&
   table.operation === 'commit' &&

@@ -47,7 +47,7 @@ const waitsFor = (abort: Site, { state, site }: OperationEvent): boolean =>
 
 /** Whether a test reads state that the analysis does not know, as `this.isOpen` or `isOpen()` may. */
 const mayDetectAbort = (test: Term): boolean =>
-  test.taint === 0 && (hasFlag(test, Flag.Local | Flag.Shared) || test.roots.at(-1)?.op === 'call');
+  hasFlag(test, Flag.Local | Flag.Shared) || test.roots.at(-1)?.op === 'call';
 
 const isAborted = ({ phase }: Session): boolean => phase === 'aborted' || phase === 'aborting';
 
@@ -64,9 +64,10 @@ export const useAfterAbort: Check = ({ fates, report }) => {
     if (operation === 'begin' && state.errors.length > 0) restarted.add(end);
     if (operation === 'init' || isAccepted('aborted', operation)) return;
     if (fates.isStopping(state)) return;
-    // Unknown code that has got one of the errors may have thrown it.
+    // Unknown code that has got one of the errors may have thrown it, or an undecided test may have.
     const mayBeSkipped =
-      (state.marks & TESTED) !== 0 || state.errors.some((error) => has(error, Status.Surfaced));
+      (state.marks & TESTED) !== 0 ||
+      state.errors.some((error) => has(error, Status.Surfaced) || certainFaults(error).length === 0);
     const mayBeGuarded = (state.marks & GUARDED) !== 0 || (operation === 'commit' && mayBeSkipped);
     for (const error of state.errors) {
       const isRetry = relationOf(error, event) === 'retry';
@@ -89,7 +90,7 @@ export const useAfterAbort: Check = ({ fates, report }) => {
   };
   return {
     branched(state, test, { loopExit }) {
-      if (loopExit || test.kind !== 'term' || !state.sessions.some(isAborted)) return;
+      if (loopExit || test.kind !== 'term' || test.taint !== 0 || !state.sessions.some(isAborted)) return;
       state.marks |= mayDetectAbort(test) ? TESTED | GUARDED : TESTED;
     },
     operation(event) {
