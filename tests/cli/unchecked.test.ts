@@ -144,7 +144,7 @@ describe('a transaction whose begin was traced', () => {
     ).toEqual({
       counted: [],
       notes: [
-        'a.js:4 lost-transaction This transaction is not checked, because no send, commit or abort was reached from its begin: it is lost where the function at a.js:3 ends. Call its sends and its commit directly in that function, not in a callback such as that of an rxjs operator.',
+        'a.js:4 lost-transaction This transaction is not checked, because no send, commit or abort was reached from its begin: it is lost where the function at a.js:3 ends. Call its sends and its commit directly in the function that begins it.',
       ],
     });
   });

@@ -102,7 +102,7 @@ export function causeOfImport(specifier: string, target: Target, followsImports:
 /** `entry` is the place of the outermost function that was followed. */
 export const lostTransaction = (entry: string): Cause => ({
   reason: 'lost-transaction',
-  message: `${NOT_CHECKED} no send, commit or abort was reached from its begin: it is lost where the function at ${entry} ends. Call its sends and its commit directly in that function, not in a callback such as that of an rxjs operator.`,
+  message: `${NOT_CHECKED} no send, commit or abort was reached from its begin: it is lost where the function at ${entry} ends. Call its sends and its commit directly in the function that begins it.`,
 });
 
 /** The cause for a call of unknown code during a transaction. `library` is the package that it comes from. */
