@@ -84,11 +84,6 @@ export const DIFFERENCES: Readonly<Record<string, Difference>> = {
     cause:
       "The `catch()` on a function's promise also gets the application's own errors, and one of those may be named `ResponseError`.",
   },
-  'incorrect/require-application-recoverable-path/waste-pickups.js': {
-    changes: { 'move-helpers': '-swallowed' },
-    cause:
-      'Methods that are assigned to the prototype of an imported constructor are not entered on an instance.',
-  },
   'incorrect/require-next-offset/clickstream-sessions.ts': {
     changes: { 'for-of-to-index': '-raw-offset' },
     cause: 'An element that is read by its index from a copied list is not known to be a consumed record.',

@@ -28,7 +28,6 @@ export const LINK_DIFFERENCES: readonly LinkDifference[] = [
       'incorrect/no-defunct-producer-reuse/bulk-splitter.mjs': '-defunct-reuse',
       'incorrect/no-defunct-producer-reuse/cached-producer-by-computed-key.js':
         '-defunct-reuse -missing-offsets',
-      'incorrect/require-application-recoverable-path/callback-loop-swallows.js': '-swallowed',
       'incorrect/no-defunct-producer-reuse/depot-registry.ts': '-defunct-reuse',
       'incorrect/no-defunct-producer-reuse/falconry.js': '-defunct-reuse',
       'incorrect/no-defunct-producer-reuse/lottery-pool.ts': '-defunct-reuse',
