@@ -1,6 +1,6 @@
 repos:
   - repo: REPOSITORY_URL
-    rev: 9411a07aa43e6684ad84b0e9e7619f0e337a5d3a
+    rev: 98b014f826606de69056427dda28612442e3f1de
     hooks:
       - id: kafka-transactions
         args: [--fix]
