@@ -83,6 +83,12 @@ it('knownMiss: `&&` chooses between two unknown values, because they are joined'
   expect(mainRulesIn(sender('const config = { ...BASE, ...(given.isOn && given.retry) };'))).toEqual([]);
 });
 
+it('knownMiss: a list with elements stays constant, although a spread may replace it', () => {
+  const setUp = 'const config = { limit: { pauses: [0], ...given }.pauses.length };';
+
+  expect(mainRulesIn(sender(setUp))).toEqual([]);
+});
+
 it.each([
   ['retryOn: [-192]', 'config.retryOn.includes(error.code)'],
   ['shouldRetry: () => true', 'config.shouldRetry(error)'],
