@@ -1,6 +1,6 @@
 repos:
   - repo: REPOSITORY_URL
-    rev: 98b014f826606de69056427dda28612442e3f1de
+    rev: 3fc08306c6cc0b80d4b6e0230263111e82980cd2
     hooks:
       - id: kafka-transactions
         args: [--fix]
