@@ -1,11 +1,13 @@
 /* Recognises the code that manages a producer by what the analysis has resolved, never by its names. */
 import { typeOf } from '../../clients/index.js';
 import { oncePer } from '../../support/memoize.js';
+import { contains, enclosingFunction } from '../../support/syntax/enclosing.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
 import { calledMethod } from '../../support/syntax/static-name.js';
 import { unwrapped } from '../../support/syntax/unwrapped.js';
 import { resolved, variableOf } from '../../support/syntax/variables.js';
 import { nodesIn } from '../../support/syntax/walk.js';
+import { directOperationsAt, operationsIn } from '../calls.js';
 import type { FixContext } from '../candidate.js';
 import { isSameCode } from '../editing/statements.js';
 
@@ -44,3 +46,19 @@ export function managesProducer(context: FixContext, node: TSESTree.Node): boole
     analysis.calleesAt(node).some((callee) => callee.kind === 'client' && !/consumer/i.test(callee.type))
   );
 }
+
+/** Whether the function around a call creates its receiver, as in `const producer = new KafkaProducer(…)`. */
+function createsReceiver(context: FixContext, call: TSESTree.Node): boolean {
+  const fn = enclosingFunction(call);
+  const value = resolved(context.sourceCode, calledMethod(call)?.receiver ?? call);
+  const isCreation = value.type === T.NewExpression || directOperationsAt(context, value).has('create');
+  return fn !== undefined && isCreation && contains(fn, value);
+}
+
+/**
+ * Whether the producer may refuse a call in some code because another call is using it. A handler of that
+ * code must not close the producer: the other call's transaction would fail.
+ */
+export const mayBeRefusedAsBusy = (context: FixContext, code: TSESTree.Node): boolean =>
+  operationsIn(context, code).some((operation) => operation === 'begin' || operation === 'init') &&
+  !createsReceiver(context, context.finding.call);

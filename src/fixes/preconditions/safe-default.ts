@@ -22,6 +22,7 @@ import { outcomesIn } from '../verification/recovery.js';
 import { hasOtherFailures, onlyClientCallsCanThrow } from './failures.js';
 import { testsOnlyError } from './handlers.js';
 import { isGivenProducer, isUncalled } from './possible-callers.js';
+import { mayBeRefusedAsBusy } from './producers.js';
 import { announcesSurvival, isProse } from './prose.js';
 
 /** The default that `--fix` may add to a handler. */
@@ -185,7 +186,7 @@ export const safeDefaultOf = oncePer((context: FixContext): SafeDefault | undefi
   const close = listed.map((branch) => closeIn(context, branch, errorName)).findLast(Boolean);
   // Any other call in the handler may be its recovery, which unknown errors would need too.
   const hasDestination = close
-    ? !namesIn(sourceCode, close).has(errorName)
+    ? !namesIn(sourceCode, close).has(errorName) && !mayBeRefusedAsBusy(context, handler.parent.block)
     : doesOnly(context, handler, 'log', 'abort', 'compute') && isGivenProducer(sourceCode, finding.call);
   const isSafe =
     hasDestination &&

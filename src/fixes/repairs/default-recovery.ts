@@ -44,6 +44,7 @@ import { doesOnly, onlyRecords, PASSIVE } from '../effects.js';
 import { mayResend } from '../preconditions/after-abort.js';
 import { hasOtherFailures } from '../preconditions/failures.js';
 import { attemptOf, errorOf, passesWorkOn, safetyOfReaching } from '../preconditions/handlers.js';
+import { mayBeRefusedAsBusy } from '../preconditions/producers.js';
 import { safeDefaultOf } from '../preconditions/safe-default.js';
 import { fatesIn, outcomesOf } from '../verification/recovery.js';
 import { forced } from './forced-test.js';
@@ -253,9 +254,7 @@ function safetyAsDefault(
   }
   const closes = code.some((one) => operationsIn(context, one).includes('close'));
   const onlyCloses = closes && !findings.some(({ call }) => fatesIn(analysis, call).includes('replaced'));
-  // These clients throw when a second call begins a transaction while one is open. The handler would then
-  // close the producer that the first call is still using.
-  const begins = finding.client !== 'kip-1050' && operationsIn(context, attempt).includes('begin');
+  const begins = mayBeRefusedAsBusy(context, attempt);
   if (begins && closes && analysis.allFindings.some(({ kind }) => kind === 'concurrent')) {
     return CLOSES_IN_USE;
   }

@@ -98,7 +98,9 @@ function withoutDefault({ dialect, isAbortable }: Client, choices: Choices): str
     `if (${isAbortable}) {\nawait ${dialect.abort};\n} else if (${dialect.tests[0]}) {\n${recovery}\n}`,
     `switch (e.name) {\ncase 'TransactionAbortableException':\nawait ${dialect.abort};\nbreak;\ncase 'ProducerFencedException':\n${recovery}\n}`,
   ]);
-  return `try {\nawait ${dialect.send(`'created'`)};\nawait ${dialect.commit};\n} catch (e${ANY}) {\n${handler}\n}`;
+  const begin = dialect.begin.join('\n');
+  const start = choices.of([`${begin}\ntry {`, `try {\n${begin}`]);
+  return `${start}\nawait ${dialect.send(`'created'`)};\nawait ${dialect.commit};\n} catch (e${ANY}) {\n${handler}\n}`;
 }
 
 /** The module-level declarations that a text uses, directly or through each other. */
@@ -177,8 +179,7 @@ function retryProgram(name: ClientName, choices: Choices): RetryProgram {
       : `await ${send};\nif (a) {\n${cancel}\nreturn 'cancelled';\n}\nawait ${dialect.commit};`;
   const entry = `exports.run = async (order${ANY}, _items${ANY}, _next${ANY}, a${ANY}) => {
 ${dialect.setUp.filter((line) => !line.includes('consumer')).join('\n')}
-${dialect.begin.join('\n')}
-${mistake === 'no default' ? withoutDefault(client, choices) : `try {\n${work}\n} catch (failure) {\nawait ${dialect.close};\nthrow failure;\n}`}
+${mistake === 'no default' ? withoutDefault(client, choices) : `${dialect.begin.join('\n')}\ntry {\n${work}\n} catch (failure) {\nawait ${dialect.close};\nthrow failure;\n}`}
 ${choices.of(['', `await app.release(order.id); // the lock\nreturn 'sent';`])}
 };`;
   const body =

@@ -10,17 +10,26 @@ import { run, type Running } from '../../run.js';
 import type { Fault, Recorder, Trace } from '../../trace.js';
 import { CLIENTS, WRAPPER, type ClientName } from './clients.js';
 
-/** A producer with the Java client's API. It has no states: a call fails only if the run injects a fault. */
+/**
+ * A producer with the Java client's API. A call fails if the run injects a fault. It is refused after a
+ * close, and so is a begin while a transaction is open.
+ */
 function wrapperOf(recorder: Recorder): object {
   const client = CLIENTS.kip1050.dialect.client;
+  let [isOpen, isClosed] = [false, false];
   const method =
     (operation: Operation) =>
     (...args: readonly unknown[]): Promise<void> => {
+      if (operation !== 'close' && (isClosed || (isOpen && operation === 'begin'))) {
+        return Promise.reject(Object.assign(new Error('refused'), { name: 'IllegalStateException' }));
+      }
       const records = [fingerprintOf(...args)];
       const event = recorder.begin({ client, operation, producer: 1, transaction: undefined, records });
       const fault = recorder.faultOf(event);
       if (!fault) {
         recorder.succeeded(event);
+        isOpen = operation === 'begin' || (isOpen && operation !== 'commit' && operation !== 'abort');
+        isClosed ||= operation === 'close';
         return Promise.resolve();
       }
       const error = errorOf(client, fault.variant);
@@ -83,11 +92,16 @@ export function timeoutsOf(name: ClientName, operation: Operation): Fault[] {
     .map((variant) => ({ operation, occurrence: 1, repeats: 'always', variant }));
 }
 
-/** The calls of the client and of the application in order, with their arguments, and then the result. */
+/**
+ * The calls of the client and of the application in order, with their arguments, and then the results.
+ *
+ * @param orders - The function is called for each of them at once.
+ */
 export async function play(
   program: Program,
   isCancelled: boolean,
   faults: readonly Fault[] = [],
+  orders: readonly string[] = ['order 1'],
 ): Promise<string[]> {
   const trace = await run(program, fakes, {
     faults,
@@ -97,7 +111,7 @@ export async function play(
       moduleOf,
       drive(exports, running) {
         const entry = exports['run'] as (...args: readonly unknown[]) => unknown;
-        running.call('run', () => entry({ id: 'order 1' }, [], {}, isCancelled));
+        for (const id of orders) running.call('run', () => entry({ id }, [], {}, isCancelled));
       },
     },
   });

@@ -91,6 +91,18 @@ it('no change alters the calls, their arguments or the result of a run without a
   }
 });
 
+it("no change alters the client's calls when two calls overlap", async () => {
+  const clientCallsOf = async (program: Program): Promise<string[]> =>
+    (await play(program, false, [], ['order 1', 'order 2'])).filter((step) => /^\w+\(/.test(step));
+  const changes = await allChanges();
+  for (const change of changes) {
+    const [before, after] = programsOf(change);
+
+    expect.soft(await clientCallsOf(after), shown(change)).toEqual(await clientCallsOf(before));
+  }
+  expect(changes.filter(({ before }) => /try {\n.*beginTransaction/.test(before))).not.toEqual([]);
+});
+
 it('only a partial suggestion skips the clean-up after a transaction that timed out', async () => {
   const releases = (steps: readonly string[]): boolean =>
     steps.some((step) => step.startsWith('app.release'));
