@@ -23,6 +23,7 @@ import {
 } from './error-flow.js';
 import { isAfterFailure, type Machine, type Position } from './machine.js';
 import { incrementedValuesOf } from './operators.js';
+import { outcomeByDefault } from './overrides.js';
 import { isTestOfBuffer } from './queues.js';
 
 const isNumeric = (test: Value): boolean =>
@@ -105,7 +106,8 @@ function doubtErrors(
   side: boolean,
   { site, isInLoop }: Position,
 ): void {
-  if (hasFlag(test, Flag.Countdown)) {
+  // Whoever overrides the flag in `{ throwOnError: true, ...options }` has chosen to handle the failure.
+  if (hasFlag(test, Flag.Countdown) || outcomeByDefault(test) === !side) {
     doubt(state, caughtErrors(state), site, Reason.Progress, side);
   }
   // A test inside a loop adds no doubt, because each side is assumed to be taken in some iteration.

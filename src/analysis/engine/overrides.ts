@@ -26,7 +26,6 @@ import {
   type Term,
   type Value,
 } from '../domain/values.js';
-import type { IrFunction } from '../ir/instructions.js';
 import { isReturnedAt } from '../ir/uses.js';
 import { isComputed } from './keys.js';
 import type { Machine, Position } from './machine.js';
@@ -67,27 +66,15 @@ function mayHaveField(m: Machine, state: State, given: Value, name: string, dept
   });
 }
 
-const returnsTrue = ({ blocks }: IrFunction): boolean =>
-  blocks.some(
-    ({ terminator }) =>
-      terminator.op === 'return' &&
-      typeof terminator.value === 'object' &&
-      terminator.value.constant === true,
-  );
-
 /**
- * Whether a field's value can be given up: a constant, a literal of such values, or a function such as
- * `() => false`. Clients, errors and other functions stay, since the analysis must follow them. So do
- * `retryOn: [TIMEOUT]` and `shouldRetry: () => true`: as unknown tests, they would excuse the retry.
+ * Whether a field's value can be given up: a constant, or an object literal without a client or an error.
+ * Callbacks and lists are judged as they are written. As unknown values, `onError: () => {}` would excuse a
+ * handler, and `retryOn: [TIMEOUT]` a retry.
  */
-function isPlainDefault(m: Machine, state: State, owner: HeapObject, value: Value): boolean {
+function isPlainDefault(m: Machine, state: State, value: Value): boolean {
   if (value.kind === 'constant') return true;
-  if (value.kind === 'closure') return value.fn.names.size === 0 && !returnsTrue(value.fn);
   const object = value.kind === 'object' ? state.get(value) : undefined;
-  // An instance's own lists are usually its buffers.
-  const isLiteral =
-    (object?.kind === 'record' && !object.prototype) ||
-    (object?.kind === 'list' && object.items.length === 0 && !owner.prototype);
+  const isLiteral = object?.kind === 'record' && !object.prototype;
   return isLiteral && ![...reachable(m.values, state, [value], 'data')].some(isKeptInJoin);
 }
 
@@ -101,7 +88,7 @@ export function overridesBy(
   if ('key' in overwrite && !mayBeAnyName(overwrite.key)) return [];
   const source = 'key' in overwrite ? overwrite.key : overwrite.spread;
   return [...object.fields].flatMap(([name, value]): [string, Value][] => {
-    if (isComputed(name) || !isPlainDefault(m, state, object, value)) return [];
+    if (isComputed(name) || !isPlainDefault(m, state, value)) return [];
     if ('spread' in overwrite && !mayHaveField(m, state, source, name)) return [];
     const roots = rootsOf(digest(m.values, state, value));
     return [[name, m.values.term('default', [value, source, ...roots], { name })]];
@@ -180,8 +167,20 @@ export function overrideOf(m: Machine, state: State, address: Value, name: strin
   return written?.kind === 'constant' && typeof written.value === 'number' ? override : undefined;
 }
 
-/** The constant that an unknown value replaces, or else the value. Records are compared by that. */
+/** The constant that an unknown value replaces, or else the value. Records and limits on concurrency are judged by that. */
 export function asWritten(value: Value): Value {
   const [written] = value.kind === 'term' && value.op === 'default' ? value.args : [];
   return written?.kind === 'constant' ? written : value;
+}
+
+/** The outcome of a test such as `!config.bail` if the flag has its default. Undefined for any other test. */
+export function outcomeByDefault(test: Value): boolean | undefined {
+  if (test.kind !== 'term') return undefined;
+  const [left, right] = test.args;
+  if (test.op === '!' || (test.op === '===' && right?.kind === 'constant')) {
+    const flag = left && outcomeByDefault(left);
+    return flag === undefined ? undefined : flag === (right?.kind === 'constant' && right.value);
+  }
+  const written = asWritten(test);
+  return written.kind === 'constant' && typeof written.value === 'boolean' ? written.value : undefined;
 }

@@ -25,14 +25,7 @@ const LISTS: ReadonlySet<string> = new Set([
   'Record',
   'AsyncGenerator',
 ]);
-const TRANSPARENT: ReadonlySet<string> = new Set([
-  'Readonly',
-  'Required',
-  'Partial',
-  'Pick',
-  'Omit',
-  'NonNullable',
-]);
+const TRANSPARENT: ReadonlySet<string> = new Set(['Readonly', 'Required', 'Partial', 'NonNullable']);
 
 const resolvedTypes = oncePer<Machine, [], Map<TypeExpression, Shape | undefined>>(() => new Map());
 
@@ -179,6 +172,19 @@ function namedType(m: Machine, module: IrModule, [name = '', ...rest]: readonly 
   return module.variables.has(name) ? { is: 'instance', file: module.file, name } : undefined;
 }
 
+/** The shape of `Pick<T, 'a' | 'b'>`, or of `Omit`. It is that of `T` unless the keys are written out. */
+function withKeys(
+  shape: Shape | undefined,
+  keys: TypeExpression | undefined,
+  isPick: boolean,
+): Shape | undefined {
+  const names = (keys?.is === 'union' ? keys.parts : [keys]).map((key) =>
+    key?.is === 'other' ? key.literal : undefined,
+  );
+  if (shape?.is !== 'object' || names.includes(undefined)) return shape;
+  return { ...shape, fields: new Map([...shape.fields].filter(([name]) => names.includes(name) === isPick)) };
+}
+
 function genericType(
   m: Machine,
   module: IrModule,
@@ -190,6 +196,7 @@ function genericType(
     return { is: 'list', item: name === 'AsyncGenerator' ? first : lazyType(m, module, args.at(-1)) };
   }
   if (TRANSPARENT.has(name)) return first();
+  if (name === 'Pick' || name === 'Omit') return withKeys(first(), args[1], name === 'Pick');
   if (name === 'Promise' || name === 'PromiseLike') return { is: 'promise', item: first };
   if (name === 'Awaited') return awaitedShape(first());
   return name === 'ReturnType' || name === 'InstanceType' ? resultShape(m, first()) : undefined;

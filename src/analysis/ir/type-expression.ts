@@ -13,7 +13,8 @@ export type TypeExpression =
   | { readonly is: 'function'; readonly returns: TypeExpression }
   /** A client's type, as the type checker has determined it. */
   | { readonly is: 'client'; readonly client: ClientId; readonly type: string }
-  | { readonly is: 'other' };
+  /** `literal` is the text of a literal type, such as the key in `Omit<Policy, 'attempts'>`. */
+  | { readonly is: 'other'; readonly literal?: string };
 
 export const OTHER_TYPE: TypeExpression = { is: 'other' };
 
@@ -76,6 +77,10 @@ export function typeExpressionOf(node: TSESTree.TypeNode | undefined): TypeExpre
   switch (node?.type) {
     case T.TSTypeReference:
       return { is: 'name', path: pathOf(node.typeName), args: typeArgumentsOf(node) ?? [] };
+    case T.TSLiteralType:
+      return node.literal.type === T.Literal
+        ? { is: 'other', literal: String(node.literal.value) }
+        : OTHER_TYPE;
     case T.TSNeverKeyword:
       return { is: 'name', path: ['never'], args: [] };
     case T.TSImportType:

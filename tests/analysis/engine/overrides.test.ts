@@ -11,7 +11,7 @@ const rulesIn = (code: string): string[] => lint(code, 'program.ts').map(({ rule
 /** It resends unless `config.limit` is known to be 1. */
 const sender = (beforeBegin: string, afterBegin = '', imports = ''): string => `${imports}
   import merge from 'lodash/merge.js';
-  const BASE = { limit: 1 };
+  import { parseArgs } from 'node:util'; const BASE = { limit: 1 };
   export async function publish(producer, record, given) {
     ${beforeBegin}
     try {
@@ -32,7 +32,10 @@ const OVERRIDDEN = [
   'const { label, ...config } = { ...BASE, ...given };',
   'const config = { retry: { limit: 1 }, ...given }.retry;',
   'const config = { limit: { pauses: [], ...given }.pauses.length + 1 };',
-  'const config = { limit: { mayRetry: () => false, ...given }.mayRetry() ? 3 : 1 };',
+  "const some: Pick<{ limit: number; label: string }, 'limit'> = given; const config = { limit: 1, ...some };",
+  "const some: Omit<{ limit: number; label: string }, 'label'> = given; const config = { limit: 1, ...some };",
+  "const config = { limit: 1, ...parseArgs({ options: { limit: { type: 'string' } } }).values };",
+  "const config = { limit: 1, ...parseArgs({ strict: false, options: { label: { type: 'string' } } }).values };",
   'const complete = (some = {}) => ({ ...BASE, ...some }); const config = complete(given);',
   'const config = Object.assign({}, BASE, given);',
   'const config = Object.assign({}, BASE, ...given.layers);',
@@ -50,6 +53,11 @@ const OVERRIDDEN = [
 ];
 
 const CONSTANT = [
+  // A callback is judged as it is written.
+  'const config = { limit: { mayRetry: () => false, ...given }.mayRetry() ? 3 : 1 };',
+  "const some: Omit<{ limit: number; label: string }, 'limit'> = given; const config = { limit: 1, ...some };",
+  "const some: Partial<Pick<{ limit: number; a: 1; b: 2 }, 'a' | 'b'>> = given; const config = { limit: 1, ...some };",
+  "const config = { limit: 1, ...parseArgs({ options: { label: { type: 'string' } } }).values };",
   'const config = { ...given, limit: 1 };',
   'const config = { limit: 2, ...given, ...BASE };',
   'const config = { limit: 2, ...given }; config.limit = 1;',

@@ -55,7 +55,8 @@ export const PARALLEL_MAPS: Library = {
   source: `
 function isParallel(options) {
   if (isUnknown(options)) return false;
-  const { concurrency = Infinity } = options ?? {};
+  const concurrency = asWritten(options?.concurrency);
+  if (!isGiven(concurrency)) return true;
   const isUnlimited = concurrency === Infinity;
   return isUnknown(concurrency) ? !isUnknown(isUnlimited) && isUnlimited : concurrency > 1;
 }
