@@ -113,3 +113,40 @@ async function report(text) { await announce(text); remote.register(announce); }
 
   expect(notes.includes('each error leads to a new producer')).toBe(isAsked);
 });
+
+it('does not miss a recovery because an abortable error escapes after a failed abort', async () => {
+  const publisher = (otherwise: string): Files => ({
+    'bus.js': `import { link, restartProducer } from './gone.js';
+      export async function publish(record) {
+        try { await link.beginTransaction(); await link.send(record); await link.commitTransaction(); }
+        catch (error) {
+          if (error instanceof TransactionAbortableException) await link.abortTransaction();
+          else ${otherwise};
+        }
+      }`,
+  });
+
+  expect(await notesOn(publisher('await restartProducer()'))).toBe('');
+  expect(await notesOn(publisher('throw error'))).toContain('no recovery was found');
+});
+
+it('leaves a discarded transaction to its report', async () => {
+  const notes = await notesOn({
+    'bus.js': `${KAFKAJS} const producer = make(); export async function open() { await producer.transaction(); }`,
+  });
+
+  expect(notes).toBe('');
+});
+
+it.each(['job.consumer', 'job.inbox'])(
+  'does not link `%s.poll()` to a file that nothing imports',
+  async (receiver) => {
+    const work = 'await job.producer.beginTransaction(); await job.producer.commitTransaction();';
+    const notes = await notesOn({
+      'a.js': `export async function handle(job) { await ${receiver}.poll(10); ${work} }`,
+      'b.js': `export async function poll(job) { ${work} }`,
+    });
+
+    expect(notes).toBe('');
+  },
+);

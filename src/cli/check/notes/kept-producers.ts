@@ -40,13 +40,14 @@ const SKIPPED_RECOVERIES: ReadonlySet<Finding['detail']> = new Set([
  * the others.
  */
 function keepsBrokenProducer(
-  { call, client, operation, fate, isFailure, mayRecoverLater }: ErrorOutcome,
+  { call, client, operation, rows, fate, isFailure, mayRecoverLater }: ErrorOutcome,
   all: readonly ErrorOutcome[],
 ): boolean {
   if (operation !== 'commit' || fate !== 'kept' || !isFailure || mayRecoverLater) return false;
   return (
     breaksOnFailedEnd(client) ||
-    all.every((other) => other.call !== call || (other.fate === 'kept' && !other.mayRecoverLater))
+    (rows.has('unknown') &&
+      all.every((other) => other.call !== call || (other.fate === 'kept' && !other.mayRecoverLater)))
   );
 }
 

@@ -159,7 +159,7 @@ export class UncheckedTransactions {
     const notes = unknown
       .filter(({ specifier }) => !hasNote(specifier))
       .flatMap((escape) => this.#note(escape.at, (place) => causeOfEscape(escape, place, commits)));
-    for (const { at, entry, calls } of begins) {
+    for (const { at, entry, calls, isDiscarded } of begins) {
       const line = lineKeyOf(at);
       const isNoted = unknown.some(({ begin }) => begin === line);
       const hasLostError = unknown.some(({ begin, losesError }) => losesError && begin === line);
@@ -170,7 +170,7 @@ export class UncheckedTransactions {
         if (!unknown.some((one) => one.begin === line && this.#places.has(one.at.file))) {
           notes.push(...this.#note(caller, () => lostInPackage(at.file)));
         }
-      } else if (!isNoted) {
+      } else if (!isNoted && !isDiscarded) {
         notes.push(...this.#note(at, () => lostTransaction(this.#spell(entry))));
       }
     }

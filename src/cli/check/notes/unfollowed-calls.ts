@@ -9,6 +9,7 @@ import {
   manifestIn,
   packageFolderOf,
 } from '../../../analysis/project/resolution/manifest.js';
+import { mayBeImported } from '../../../analysis/project/package-index.js';
 import { resolveSpecifier } from '../../../analysis/project/resolution/resolver.js';
 import { dependenciesOf } from '../../../analysis/selection/roots.js';
 import { reachableFrom } from '../../../support/work-list.js';
@@ -186,7 +187,11 @@ export function unfollowedCalls(
           mayUsePackageOf(file, target.file) &&
           mayProvide(importedFrom(sourceCode, node), file, target.file, root),
       );
-      const others = related.filter((target) => target.file !== file);
+      // `queue.poll()` is not the `poll()` of a file that nothing imports, and a consumer's is the client's.
+      const isCoincidence = (target: Location): boolean =>
+        (receiver !== undefined && /(?:consumer|admin)$/i.test(spelledName(receiver))) ||
+        (!/[A-Z]/.test(name) && !mayBeImported(target.file, root));
+      const others = related.filter((target) => target.file !== file && !isCoincidence(target));
       const named = related.find((target) => pointsTo(sourceCode, node, file, target.file));
       if (receiver && TRANSACTIONAL_SEND.test(`${spelledName(receiver)}.${name}(`)) {
         found.push({ at, name, target: undefined, isCertain: true });
