@@ -2,8 +2,13 @@ import { createRule } from './create-rule.js';
 import { restartAdvice, rethrowOrGiveUp, wordsOf } from './messages/wording.js';
 import { advice, askingFor, capitalised, EXIT } from './messages/remedies.js';
 
-const MESSAGE_IDS = { doubt: 'inDoubt', done: 'done', redelivered: 'redelivered' } as const;
-const RUNNER_MESSAGE_IDS = { doubt: 'runInDoubt', done: 'runDone', redelivered: 'runRedelivered' } as const;
+const MESSAGE_IDS = { doubt: 'inDoubt', done: 'done', race: 'race', redelivered: 'redelivered' } as const;
+const RUNNER_MESSAGE_IDS = {
+  doubt: 'runInDoubt',
+  done: 'runDone',
+  race: 'race',
+  redelivered: 'runRedelivered',
+} as const;
 
 export const noReplayAfterCommit = createRule({
   name: 'no-replay-after-commit',
@@ -30,6 +35,11 @@ export const noReplayAfterCommit = createRule({
     done: {
       problem: 'This can duplicate records: it resends them after the commit {{at}} has succeeded.',
       help: 'Move the code that follows the commit out of the retry.',
+    },
+    race: {
+      problem:
+        'This can duplicate records: the timer does not cancel the commit {{at}}, which may still succeed.',
+      help: 'Do not resend after the timer has won. Wait for the commit without a timer, or tell the caller that its outcome is unknown.',
     },
     runInDoubt: {
       problem: 'This can duplicate records: {{call}} may have committed despite {{error}}.',

@@ -22,7 +22,7 @@ export interface Session {
   readonly end: Site | undefined;
   /** The records sent in the transaction. */
   readonly payloads: readonly Term[];
-  /** A send or sendOffsets that has lost a race against a timer, and is still pending. */
+  /** An operation that has lost a race against a timer, and is still pending. */
   readonly overdue?: OperationCall | undefined;
   /** Unknown code has received the handle and may have ended the transaction. */
   readonly isEscaped: boolean;

@@ -5,11 +5,19 @@ import { lowerBinding } from './assignments.js';
 import type { Builder } from './builder.js';
 import { lowerCondition } from './conditions.js';
 import type { Block } from './instructions.js';
-import { lexicalNames } from './names.js';
+import { boundNames, lexicalNames } from './names.js';
 
 function lowerTest(b: Builder, test: TSESTree.Node | null, done: Block): void {
   const yes = b.newBlock();
   if (test) lowerCondition(b, test, { yes, no: done, next: yes, loopExit: done });
+}
+
+/**
+ * Declares the variables that a loop's head assigns without a declaration, as in `for (city of cities)`. As a
+ * global, `city` would have the same value in each iteration.
+ */
+function declareImplicit(b: Builder, target: TSESTree.Node): void {
+  for (const name of boundNames(target)) if (!b.resolve(name)) b.declare(name);
 }
 
 function lowerNext(
@@ -24,6 +32,7 @@ function lowerNext(
   b.end({ op: 'next', iterator, to, body, done, at }, body);
   const item = node.type === T.ForOfStatement && node.await ? b.value({ op: 'await', from: to, at }) : to;
   for (const name of lexicalNames(node.left)) b.declare(name);
+  declareImplicit(b, node.left);
   lowerBinding(b, node.left.type === T.VariableDeclaration ? node.left.declarations[0].id : node.left, item);
 }
 
@@ -42,6 +51,7 @@ export function lowerLoop(b: Builder, node: LoopNode, labels: readonly string[])
     lowerNext(b, node, iterator, done);
   } else {
     const init = node.type === T.ForStatement ? node.init : null;
+    if (init?.type === T.AssignmentExpression) declareImplicit(b, init.left);
     if (init?.type === T.VariableDeclaration) b.module.lowerStatements(b, [init]);
     else if (init) b.expression(init);
     b.enter(header);

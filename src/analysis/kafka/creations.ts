@@ -68,6 +68,7 @@ export class Creations {
       this.#hasId.set(producer, false);
     }
     if (this.hasId(producer) !== false) this.m.host.transactionalUses++;
+    const previous = state.sessionOf(producer);
     // Nothing more is to be learned from the producers that it replaces.
     state.sessions = state.sessions.filter(({ isClosed }) => !isClosed);
     state.putSession({
@@ -75,7 +76,7 @@ export class Creations {
       setup: path.length === 0 ? 'new' : undefined,
     });
     markReplaced(this.m, state, caughtErrors(state), creation.site);
-    this.observer.created({ ...creation, created: producer });
+    this.observer.created({ ...creation, created: producer, previous });
   }
 
   construct(client: ClientId, member: ClassMember, invocation: Invocation): Outcome[] {

@@ -48,6 +48,8 @@ export interface Creation {
   readonly state: State;
   readonly site: Site;
   readonly created: Value;
+  /** The session of the producer that the same code has made before, as in a loop's last iteration. */
+  readonly previous?: Session | undefined;
   /** The settings that count, the created object's own first. */
   readonly settings: readonly Value[];
   /** The settings of the object whose method has made it. */

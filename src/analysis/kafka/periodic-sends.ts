@@ -99,6 +99,10 @@ export function periodicSends(m: Machine): Observer {
       timers.add(timer.at);
       pauses.add(timer);
     },
+    created({ state, previous }) {
+      if (!state.isRoutine || previous?.phase !== 'committed') return;
+      for (const earlier of previous.payloads) addTo(committed, previous.begin, earlier);
+    },
     operation(event) {
       const { state, site, operation, session, payload } = event;
       if (!state.isRoutine) return;

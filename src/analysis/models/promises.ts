@@ -246,9 +246,16 @@ export const PROMISE_NATIVES: ReadonlyMap<string, Native> = new Map([
   ],
   [
     'observe',
-    (m, call) =>
-      awaitValue(m, call.state, call.args[0] ?? m.values.undefined, call)
+    // Only the winner of a race is awaited, so a timer that can only reject has thrown nothing yet.
+    (m, call) => {
+      const [promise = m.values.undefined] = call.args;
+      const { errors } = call.state;
+      return awaitValue(m, call.state, promise, call)
         .slice(0, 1)
-        .map(({ state }) => returning(state, m.values.undefined)),
+        .map(({ state }) => {
+          if (errors.length === 0) state.errors = errors;
+          return returning(state, m.values.undefined);
+        });
+    },
   ],
 ]);

@@ -2,12 +2,15 @@
  * `Promise.race` of an operation and a timer. A timer does not cancel the operation, so the path on which it
  * wins keeps the operation in its session until the code awaits it or ends the transaction.
  */
+import type { Operation } from '../../taxonomy/index.js';
+import { OWN_ERROR, Status } from '../domain/errors.js';
 import { withField } from '../domain/heap.js';
 import { reachable } from '../domain/reachability.js';
+import type { Phase } from '../domain/sessions.js';
 import { returning, type Outcome, type State } from '../domain/state.js';
 import { isFunction, type Value } from '../domain/values.js';
 import { elementsOf } from '../engine/collections.js';
-import { errorsIn, errorsWhere } from '../engine/error-flow.js';
+import { errorsIn, errorsWhere, mark } from '../engine/error-flow.js';
 import { innerCall, type Invocation, type Machine, type Native } from '../engine/machine.js';
 import { awaitValue, isCallResult } from '../engine/promises.js';
 import { computing } from './intrinsics.js';
@@ -43,16 +46,20 @@ function isFulfilled(state: State, promise: Value): boolean {
   return value.kind !== 'promise' && state.get(value)?.kind !== 'deferred';
 }
 
-/** Notes that the code has stopped waiting for the send or the offsets of a promise. */
+/** An operation runs at once, so one that is still pending has already left its phase. */
+const PHASE_WHILE_PENDING: Partial<Record<Operation, Phase>> = {
+  send: 'open',
+  sendOffsets: 'open',
+  commit: 'committed',
+};
+
+/** Notes that the code has stopped waiting for the operation of a promise. */
 function giveUp(m: Machine, state: State, promise: Value): void {
   const call = m.operationOf.get(promise);
   const session = call && state.sessionOf(call.producer);
-  if (
-    session?.phase === 'open' &&
-    (call?.table.operation === 'send' || call?.table.operation === 'sendOffsets')
-  ) {
-    state.putSession({ ...session, overdue: call });
-  }
+  if (!call || !session || PHASE_WHILE_PENDING[call.table.operation] !== session.phase) return;
+  state.putSession({ ...session, overdue: call });
+  if (call.table.operation === 'commit') mark(state, OWN_ERROR, Status.Raced);
 }
 
 function runTimer(m: Machine, call: Invocation, promise: Value): State[] {

@@ -22,6 +22,7 @@ import { has, Status, STORED, type ErrorRecord } from '../../domain/errors.js';
 import { rootOf } from '../../domain/sites.js';
 import { overlap, without } from '../../domain/variants.js';
 import { traitsOf } from '../../engine/entry-points/entry-kinds.js';
+import { isArgument } from '../../engine/entry-points/invoke.js';
 import type { Exit, Machine } from '../../engine/machine.js';
 import { inDoubtVariants, variantsOfMistake } from '../../kafka/effects.js';
 import { certainFaults, reportFault, type Check } from '../check.js';
@@ -53,6 +54,10 @@ export const hiddenFailure: Check = (context) => {
     }
     // A transaction that is left in a field shows that it has not ended, as a flag would.
     if (!isDropped(m, exit, error) || outliving(m, exit).has(session.handle)) {
+      return;
+    }
+    // The unknown code in `withProducer((producer) => …)` may close the producer afterwards.
+    if (exit.entry.kind === 'callback' && isArgument(error.producer, exit.site)) {
       return;
     }
     const result = resultKeyOf(exit);

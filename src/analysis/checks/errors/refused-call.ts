@@ -35,7 +35,8 @@ import { retriableVariants, timeOuts, unknownVariants, variantsLeaving } from '.
 import type { OperationEvent } from '../../kafka/events.js';
 import { isOnProducer } from '../../kafka/transitions.js';
 import { about, certainFaults, reportFault, type Check, type CheckContext } from '../check.js';
-import { isKeptInCall } from '../queries/fates/fate.js';
+import type { Excuse } from '../excuse.js';
+import { isKeptInCall, type Fate } from '../queries/fates/fate.js';
 import { originOf, repetitionOf } from '../queries/places.js';
 import { unendedSession } from '../queries/unended-transactions.js';
 import { isEndUncertain } from '../usage/invalid-order.js';
@@ -64,6 +65,14 @@ const looksRetriable = ({ mask, pathMask = mask }: Fault, table: VariantTable): 
   overlap(pathMask, retriableVariants(table)) &&
   !overlap(mask, without(maskOf(table, 'producer-abortable'), timeOuts(table)));
 
+/** Why the later call may not be refused: other code may have recovered in between. */
+const excuseOf = (
+  { fates }: CheckContext,
+  error: ErrorRecord,
+  fault: Fault,
+  isKept?: (fate: Fate) => boolean,
+): Excuse | undefined => fates.excuseOf(error, fault, isKept) ?? fates.holderCallAfter(error, fault);
+
 function reportMissingAbort(context: CheckContext, call: LaterCall): void {
   const { event, error, table, isNextCall } = call;
   const { operation, site } = event;
@@ -71,7 +80,7 @@ function reportMissingAbort(context: CheckContext, call: LaterCall): void {
     if (looksRetriable(fault, table)) {
       continue;
     }
-    const parts = { offender: site, related: site, unless: () => context.fates.excuseOf(error, fault) };
+    const parts = { offender: site, related: site, unless: () => excuseOf(context, error, fault) };
     if (operation === table.operation && !isNextCall) {
       reportFault(context, fault, {
         ...parts,
@@ -116,7 +125,7 @@ function reportFailedAbort(context: CheckContext, call: LaterCall): void {
         site: event.site,
         offender: event.site,
         related: fault.site,
-        unless: () => context.fates.excuseOf(error, fault, isKeptInCall),
+        unless: () => excuseOf(context, error, fault, isKeptInCall),
       });
     }
   }
@@ -139,7 +148,7 @@ function reportPendingEnd(context: CheckContext, call: LaterCall): void {
         kind: 'defunct-reuse',
         site: event.site,
         producer: originOf(error.producer),
-        unless: () => context.fates.excuseOf(error, fault),
+        unless: () => excuseOf(context, error, fault),
       });
     } else {
       context.report({
@@ -148,7 +157,7 @@ function reportPendingEnd(context: CheckContext, call: LaterCall): void {
         kind: 'invalid-order',
         fault,
         holdsForAnyClient: true,
-        unless: () => context.fates.excuseOf(error, fault, isKeptInCall),
+        unless: () => excuseOf(context, error, fault, isKeptInCall),
       });
     }
   }

@@ -13,16 +13,18 @@
 import { RESEND } from '../../../taxonomy/index.js';
 import { Reason } from '../../domain/doubts.js';
 import { has, newStatus, Status, variantsOf, type ErrorRecord, type Fault } from '../../domain/errors.js';
+import { looksLikeRestart } from '../../domain/name-guesses.js';
 import type { Site } from '../../domain/sites.js';
 import { Flag, hasFlag, PROGRESS } from '../../domain/values.js';
-import { type VariantTable } from '../../domain/variants.js';
+import { overlap, type VariantTable } from '../../domain/variants.js';
 import { errorsWhere, mark } from '../../engine/error-flow.js';
-import { retriableStateVariants, variantsOfMistake } from '../../kafka/effects.js';
+import { retriableStateVariants, retriableVariants, variantsOfMistake } from '../../kafka/effects.js';
 import type { OperationEvent } from '../../kafka/events.js';
 import { compareInTransaction, repeatsOverdueSend } from '../../kafka/record-comparison.js';
 import { hasAdvanced } from '../../kafka/records.js';
 import { isNextRound, relationOf } from '../../kafka/transitions.js';
 import { about, certainOrAssumedFaults, reportFault, type Check, type CheckContext } from '../check.js';
+import type { Excuse } from '../excuse.js';
 import { FurtherSends } from '../queries/further-sends.js';
 import { divergence, outsideHelper, repetitionOf } from '../queries/places.js';
 
@@ -49,6 +51,15 @@ const failedSends = (event: OperationEvent, error: ErrorRecord, table: VariantTa
   relationOf(error, event) === 'retry'
     ? resentFaults(error, table).filter((fault) => compareInTransaction(event, error, fault) === 'same')
     : [];
+
+/**
+ * A call on the producer's holder that may have begun another transaction, as `manager.restartTransaction()`
+ * may. After a timeout the name must say so, because a retry often calls `deps.sleep()` or `this.onRetry()`.
+ */
+function restartBefore({ fates }: CheckContext, error: ErrorRecord, fault: Fault): Excuse | undefined {
+  const mayBeTimeout = error.table && overlap(fault.mask, retriableVariants(error.table));
+  return fates.holderCallAfter(error, fault, mayBeTimeout ? looksLikeRestart : undefined);
+}
 
 /** Reports a send that only a failed call leads to, although its records are not known to be the same. */
 function reportFurtherSend(
@@ -78,7 +89,10 @@ function reportFurtherSend(
       offender: site,
       related: fault.site,
       isGuessed: true,
-      unless: () => sends.alsoFollowsSuccess(site, error, fault) || mayBeOwnError(fault),
+      unless: () =>
+        sends.alsoFollowsSuccess(site, error, fault) ||
+        mayBeOwnError(fault) ||
+        restartBefore(context, error, fault),
     });
   }
 }
@@ -166,7 +180,7 @@ export const resend: Check = (context) => {
             site: repetitionOf(context.m, error, fault, site),
             offender: site,
             related: later ? site : fault.site,
-            unless: () => later === 'flush' && repeating.has(site),
+            unless: () => (later === 'flush' && repeating.has(site)) || restartBefore(context, error, fault),
           });
         }
       }

@@ -24,6 +24,7 @@ import type { Session } from '../../domain/sessions.js';
 import type { Site } from '../../domain/sites.js';
 import { newMark } from '../../domain/state.js';
 import { Flag, hasFlag, type Term } from '../../domain/values.js';
+import { mayReact } from '../../engine/calls/unknown-calls.js';
 import type { OperationEvent } from '../../kafka/events.js';
 import { relationOf } from '../../kafka/transitions.js';
 import { about, certainFaults, type Check } from '../check.js';
@@ -33,6 +34,9 @@ const GUARDED = newMark();
 
 /** The same for any undecided test, which is how a commit is guarded: `if (!signal.aborted) commit()`. */
 const TESTED = newMark();
+
+/** Since its abort, the path has called unknown code that may throw or exit, as `redirect('/failed')` does. */
+const MAY_HAVE_LEFT = newMark();
 
 /** The path has aborted in a client's callback, and has awaited nothing since. */
 const IN_CALLBACK = newMark();
@@ -51,7 +55,7 @@ const mayDetectAbort = (test: Term): boolean =>
 
 const isAborted = ({ phase }: Session): boolean => phase === 'aborted' || phase === 'aborting';
 
-export const useAfterAbort: Check = ({ fates, report }) => {
+export const useAfterAbort: Check = ({ m, fates, report }) => {
   /**
    * The aborts after which some path begins again. An undecided test, such as `count % 100 === 0`, may always
    * choose that path.
@@ -65,14 +69,17 @@ export const useAfterAbort: Check = ({ fates, report }) => {
     if (operation === 'init' || isAccepted('aborted', operation)) return;
     if (fates.isStopping(state)) return;
     // Unknown code that has got one of the errors may have thrown it, or an undecided test may have.
-    const mayBeSkipped =
+    const mayHaveThrown =
       (state.marks & TESTED) !== 0 ||
       state.errors.some((error) => has(error, Status.Surfaced) || certainFaults(error).length === 0);
-    const mayBeGuarded = (state.marks & GUARDED) !== 0 || (operation === 'commit' && mayBeSkipped);
     for (const error of state.errors) {
       const isRetry = relationOf(error, event) === 'retry';
-      // A test can limit the retries of a failed commit, but none makes one right after the abort.
-      if (mayBeGuarded && !(isRetry && operation === 'commit')) continue;
+      const mayBeSkipped = mayHaveThrown || ((state.marks & MAY_HAVE_LEFT) !== 0 && !isRetry);
+      const mayBeGuarded = (state.marks & GUARDED) !== 0 || (operation === 'commit' && mayBeSkipped);
+      // A test can limit the retries of a failed commit, but none makes one right after the abort. Nor does
+      // the begin of the next batch, which follows the last retry.
+      const retriesCommit = isRetry && operation === 'commit';
+      if (mayBeGuarded && !retriesCommit) continue;
       const hasAborted = error.abort === end || error.faults.some(({ site }) => site === end);
       for (const fault of hasAborted && waitsFor(end, event) ? certainFaults(error) : []) {
         report({
@@ -83,7 +90,7 @@ export const useAfterAbort: Check = ({ fates, report }) => {
           fault,
           // A wrapper may send other records, such as a dead letter, outside of a transaction.
           holdsForAnyClient: !mayBeSkipped && (operation !== 'send' || isRetry),
-          unless: () => restarted.has(end) || fates.possibleExitAfter(fault),
+          unless: () => (restarted.has(end) && !retriesCommit) || fates.possibleExitAfter(fault),
         });
       }
     }
@@ -93,10 +100,13 @@ export const useAfterAbort: Check = ({ fates, report }) => {
       if (loopExit || test.kind !== 'term' || test.taint !== 0 || !state.sessions.some(isAborted)) return;
       state.marks |= mayDetectAbort(test) ? TESTED | GUARDED : TESTED;
     },
+    calledUnknown(_callee, call) {
+      if (call.state.sessions.some(isAborted) && mayReact(m, call)) call.state.marks |= MAY_HAVE_LEFT;
+    },
     operation(event) {
       judge(event);
       const { operation, state } = event;
-      if (operation === 'begin') state.marks &= ~(TESTED | GUARDED);
+      if (operation === 'begin') state.marks &= ~(TESTED | GUARDED | MAY_HAVE_LEFT);
       if (operation === 'abort' && state.errors.some(({ table }) => table?.style === 'callback')) {
         state.marks |= IN_CALLBACK;
       }

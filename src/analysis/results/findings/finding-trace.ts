@@ -151,6 +151,7 @@ function stepsOf(report: Report, error: NamedError | undefined): Step[] {
   const isLoop = isWithin(offender, site) && !offender.chain.includes(site);
   return [
     [detail === 'done' ? related : undefined, 'the commit succeeds'],
+    [detail === 'race' ? related : undefined, 'the commit is slow, and may still succeed'],
     ...failure,
     [site, isLoop ? 'the loop runs again' : 'the path continues through this call'],
     [offender, action],

@@ -4,7 +4,7 @@ import { contentsOf } from '../../../domain/heap.js';
 import { sharedAddresses } from '../../../domain/reachability.js';
 import type { Site } from '../../../domain/sites.js';
 import type { State } from '../../../domain/state.js';
-import { isNullish } from '../../../domain/values.js';
+import { isNullish, ownersOf, untyped, fieldNameOf } from '../../../domain/values.js';
 import { observersOf } from '../../../engine/calls/observers.js';
 import { isOnRequest } from '../../../engine/entry-points/invoke.js';
 import type { Machine } from '../../../engine/machine.js';
@@ -19,6 +19,18 @@ import { waitersOf } from '../../../models/promises.js';
  */
 export const possibleExitAfter = (m: Machine, fault: Fault): Site | undefined =>
   reactionsTo(m, fault).find(({ kind, callee }) => kind === 'call' && !isOnRequest(callee, fault.site))?.site;
+
+/**
+ * A call of an unknown method, in reaction to an error, on an object that holds the producer:
+ * `kafka.reset()` after `kafka.producer.send(record)` has failed.
+ */
+export function holderCallsAfter(m: Machine, { producer }: ErrorRecord, fault: Fault): Reaction[] {
+  const holders = ownersOf(untyped(producer)).slice(1);
+  return reactionsTo(m, fault).filter(({ callee }) => {
+    const [, receiver] = ownersOf(callee);
+    return fieldNameOf(callee) !== undefined && receiver !== undefined && holders.includes(receiver);
+  });
+}
 
 /**
  * The events that are emitted in reaction to an error, if the program has listeners. One of those may replace

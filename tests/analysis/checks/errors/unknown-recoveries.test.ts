@@ -1,0 +1,129 @@
+/* Unknown code that may throw, restart the transaction or close the producer before a later call. */
+import { describe } from 'vitest';
+import { rdkafka } from '../../../rules/clients.js';
+import { HERE, itTellsApart, KAFKAJS, transaction, twins } from '../../twins.js';
+
+const IMPORTS = `import { TimeoutException, TransactionAbortableException, open, withProducer } from '@acme/kafka';
+import assert from 'node:assert';
+import { redirect } from 'next/navigation';
+import { program } from 'commander';`;
+
+const commitAfterAbort = (call: string): string => `${IMPORTS}
+export async function add(producer, record) {
+  await producer.beginTransaction();
+  try { await producer.send(record); }
+  catch (error) {
+    if (!(error instanceof TransactionAbortableException)) throw error;
+    await producer.abortTransaction();
+    ${call};
+  }
+  await producer.commitTransaction(); ${HERE}
+}`;
+
+describe('a later call', () => {
+  itTellsApart('valid-operation-order', [
+    ...["redirect('/failed')", "assert.fail('not sent')", "program.error('not sent')"].map((call) =>
+      twins(
+        `a commit after an abort, without \`${call}\``,
+        commitAfterAbort,
+        "console.warn('not sent')",
+        call,
+      ),
+    ),
+    twins(
+      'a commit that is retried after an abort, in a loop over batches',
+      (exit) =>
+        rdkafka(`export async function relay(values) {
+          for (const value of values) {
+            await begin();
+            producer.produce('t', null, value);
+            for (let attempt = 0; attempt < 3; attempt++) {
+              try { await commit(); break; } ${HERE}
+              catch (error) { if (!error.isTxnRequiresAbort) throw error; await abort(); ${exit} }
+            }
+          }
+        }`),
+      '',
+      'process.exit(1);',
+    ),
+    twins(
+      'a begin after a commit in doubt, unless the holder of the producer is called',
+      (call) => `${IMPORTS}
+      export async function relay(link, records) {
+        for (const record of records) {
+          await link.producer.beginTransaction(); ${HERE}
+          await link.producer.send(record);
+          try { await link.producer.commitTransaction(); }
+          catch (error) { if (!(error instanceof TimeoutException)) throw error; await ${call}; }
+        }
+      }`,
+      "console.warn('late')",
+      'link.heal()',
+    ),
+  ]);
+});
+
+const resending = (exception: string) => (call: string) => `${IMPORTS}
+export async function add(link, record) {
+  await link.producer.beginTransaction();
+  try { await link.producer.send(record); }
+  catch (error) {
+    if (!(error instanceof ${exception})) throw error;
+    await ${call};
+    await link.producer.send(record); ${HERE}
+  }
+  await link.producer.commitTransaction();
+}`;
+
+describe('a resend', () => {
+  itTellsApart('no-transactional-send-retry', [
+    twins('after a timeout', resending('TimeoutException'), 'link.pause(50)', 'link.restartTransaction()'),
+    twins('after an abortable error', resending('TransactionAbortableException'), 'null', 'link.heal()'),
+  ]);
+});
+
+const BEST_EFFORT = `await producer.beginTransaction();
+  await producer.send(record);
+  try { await producer.commitTransaction(); }
+  catch (error) { if (!(error instanceof TimeoutException)) throw error; } ${HERE}`;
+
+describe('a commit in doubt', () => {
+  const adding = (body: string): string => `${IMPORTS}\nexport async function add(record) { ${body}\n}`;
+
+  itTellsApart('require-transaction-end', [
+    twins(
+      'on a producer that is not disposed of',
+      (keyword) => adding(`${keyword} producer = await open(); ${BEST_EFFORT}`),
+      'const',
+      'await using',
+    ),
+    twins(
+      'on the producer of a lease that is not disposed of',
+      (keyword) => adding(`${keyword} lease = await open(); const { producer } = lease; ${BEST_EFFORT}`),
+      'const',
+      'await using',
+    ),
+    [
+      'on a producer that no callback has got',
+      adding(`const producer = await open(); ${BEST_EFFORT}`),
+      adding(`await withProducer(async (producer) => { ${BEST_EFFORT}\n});`),
+    ],
+  ]);
+});
+
+describe('a name with two verbs', () => {
+  const calling = (call: string): string => `${KAFKAJS}
+    import * as ops from '@acme/ops';
+    const { killTimerAndSpan, shutdownTracing, shutdownTracingAndExit, killTimerThenRestartApp, analytics } = ops;
+    const producer = make();
+    export async function add(record) {
+      try { ${transaction('await tx.send(record);')} }
+      catch (error) { console.error(error); ${call}; } ${HERE}
+    }`;
+
+  itTellsApart('require-application-recoverable-path', [
+    twins('that does not exit', calling, 'shutdownTracing()', 'shutdownTracingAndExit(1)'),
+    twins('that ends other things', calling, 'killTimerAndSpan()', 'killTimerThenRestartApp()'),
+    twins('on a monitor', calling, 'analytics.flushAndShutdown()', 'analytics.shutdownAndExit()'),
+  ]);
+});
