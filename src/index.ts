@@ -1,6 +1,6 @@
 import type { ESLint, Linter, Rule } from 'eslint';
 import manifest from '../package.json' with { type: 'json' };
-import { isFileSkipped } from './analysis/index.js';
+import { isFileSkipped, mayHaveUncheckedTransaction } from './analysis/index.js';
 import { NAMESPACE, presets, typeCheckedPresets, type PresetName } from './presets.js';
 import { ConfigurationError } from './configuration-error.js';
 import { documentationUrl } from './documentation-url.js';
@@ -24,6 +24,14 @@ interface LegacyPreset {
   readonly settings?: NonNullable<Preset['settings']>;
 }
 
+/** Whether a rule has anything to look at in a file. Two rules also look at files that are not analysed. */
+function isNeeded(name: RuleName, context: Parameters<OwnRule['create']>[0]): boolean {
+  const { sourceCode } = context;
+  if (name === 'no-outdated-runner') return Boolean(runnerCommentIn(sourceCode.text));
+  if (name === 'no-unchecked-transaction') return mayHaveUncheckedTransaction(sourceCode, context);
+  return !isFileSkipped(sourceCode, context);
+}
+
 /** A rule whose code is loaded when the first file needs it. */
 const deferredRule = (name: RuleName): Pick<OwnRule, 'name' | 'create'> & { readonly meta: object } => ({
   name,
@@ -34,10 +42,7 @@ const deferredRule = (name: RuleName): Pick<OwnRule, 'name' | 'create'> & { read
         `${manifest.name} needs ESLint 8.57 or later. With an older one, run \`npx --no -- kafka-transactions check\` instead.`,
       );
     }
-    const { sourceCode } = context;
-    const isSkipped =
-      name === 'no-outdated-runner' ? !runnerCommentIn(sourceCode.text) : isFileSkipped(sourceCode, context);
-    return isSkipped ? {} : loadRules().rules[name].create(context);
+    return isNeeded(name, context) ? loadRules().rules[name].create(context) : {};
   },
 });
 

@@ -15,3 +15,7 @@ export { wiringCandidatesOf } from './selection/wiring-candidates.js';
 export { injectorsOf, isHarmlessCaller, publishersIn, reachesRoot } from './results/runs/contracts.js';
 export { stepsOfSearches, wiringOf } from './results/runs/wiring-runs.js';
 export { explainSource } from './results/map/explain.js';
+export { looksLikeOtherProduct } from './domain/name-guesses.js';
+export { keptProducersIn } from './results/notes/kept-producers.js';
+export { isOfOwnTransaction } from './results/notes/unchecked-causes.js';
+export { uncheckedTransactionsIn, untracedIn } from './results/notes/unchecked-transactions.js';

@@ -112,6 +112,14 @@ export const MAX_SETTINGS_IMPORTERS = 10;
  */
 export const MAX_VERIFIED_IMPORTERS = 6;
 
+/**
+ * How many of a file's importers, direct or not, are looked at and how many of those are analysed, to see
+ * whether they recover its producer or complete its transaction.
+ * Notice: `check` has a note, and the rules give no warning.
+ */
+export const MAX_VISITED_IMPORTERS = 100;
+export const MAX_ANALYSED_IMPORTERS = 12;
+
 // Dependency injection. Beyond these limits, the calls of an injected publisher may go unchecked.
 
 /**

@@ -48,6 +48,8 @@ export interface FileConfig {
   readonly ruleIds: RuleIds;
   /** The plugin's rules that the ESLint configuration turns on, by name. */
   readonly severities: Readonly<Record<string, 'warn' | 'error'>>;
+  /** The plugin's rules that it names, and sets to `off`. */
+  readonly turnedOff?: readonly string[];
   /** `--preset eslint`: the file is TypeScript, and ESLint itself has no parser for it. */
   readonly lacksParser?: boolean;
 }
@@ -164,9 +166,8 @@ function fileConfigOf(
   const prefixes = registered.length > 0 ? registered : [NAMESPACE, ...aliases];
   // In a calculated configuration, each entry is an array that starts with a number. If a rule is on under
   // two prefixes, an error wins.
-  const enabled = Object.entries(rules as Record<string, [number]>)
-    .filter(([id, [level]]) => isOwnId({ prefixes }, id) && level > 0)
-    .sort(([, [a]], [, [b]]) => a - b);
+  const named = Object.entries(rules as Record<string, [number]>).filter(([id]) => isOwnId({ prefixes }, id));
+  const enabled = named.filter(([, [level]]) => level > 0).sort(([, [a]], [, [b]]) => a - b);
   const severities = enabled.map(([id, [level]]) => [nameInId(id), level === 1 ? 'warn' : 'error'] as const);
   const ids = new Map(enabled.map(([id]) => [nameInId(id), id]));
   return {
@@ -175,6 +176,7 @@ function fileConfigOf(
     noInlineConfig: linterOptions?.noInlineConfig ?? false,
     ruleIds: { prefixes, enabled: [...ids.values()] },
     severities: Object.fromEntries(severities),
+    turnedOff: named.flatMap(([id, [level]]) => (level === 0 ? nameInId(id) : [])),
   };
 }
 

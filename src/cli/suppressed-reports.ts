@@ -1,8 +1,12 @@
 import type { TSESLint } from '@typescript-eslint/utils';
 import type { Rule, SourceCode } from 'eslint';
-import type { MapReport } from './map/handling-map.js';
 import type { SourceFile } from './source-file.js';
 import { idOfRule } from './rule-ids.js';
+
+interface Placed {
+  readonly rule: string;
+  readonly place: { readonly line: number; readonly column: number };
+}
 
 /**
  * Finds the reports that comments in the file turn off (`eslint-disable` in all its forms,
@@ -11,11 +15,11 @@ import { idOfRule } from './rule-ids.js';
  * ESLint decides: stand-in rules repeat the reports under the real rule ids, and those that do not come back
  * are suppressed.
  */
-export function suppressedReports(
-  reports: readonly MapReport[],
+export function suppressedReports<Report extends Placed>(
+  reports: readonly Report[],
   sourceCode: Readonly<TSESLint.SourceCode>,
   { text, config: { ruleIds, noInlineConfig }, configuration: { Linter } }: SourceFile,
-): ReadonlySet<MapReport> {
+): ReadonlySet<Report> {
   const standIn = (name: string): Rule.RuleModule => ({
     create: (context) => ({
       Program() {

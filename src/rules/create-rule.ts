@@ -17,7 +17,7 @@ import {
 } from './messages/diagnostics.js';
 import { findingRelativeTo } from './messages/relative-places.js';
 import { exampleOf, wordsOf } from './messages/wording.js';
-import { adviceText, type Advice } from './messages/remedies.js';
+import { adviceText, remediesOf, type Advice, type Remedy } from './messages/remedies.js';
 
 /** What a rule says of itself in its documentation. */
 export interface RuleDocs {
@@ -74,6 +74,8 @@ export type Rule = TSESLint.RuleModule<string, readonly [], RuleDocs> & {
   readonly kinds: readonly FindingKind[];
   /** The message of a finding of these kinds, with its words filled in. */
   readonly text: (finding: Finding) => string;
+  /** What the help of that message asks for. */
+  readonly remedies?: (finding: Finding) => readonly Remedy[];
   /** The error that this message names, if it names one. */
   readonly namedError?: (finding: Finding) => NamedError | undefined;
   /** What the report of a finding has offered. ESLint's messages do not carry the tiers. */
@@ -172,6 +174,7 @@ export function createRule<
       return description && filledIn(templates[description.messageId] ?? '', description.data);
     },
     text: (finding) => messageOf(finding).message,
+    remedies: (finding) => remediesOf(messageOf(finding).help),
   };
 }
 

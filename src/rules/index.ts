@@ -13,7 +13,9 @@ import { noOutdatedRunner } from './no-outdated-runner.js';
 import { noParallelSends } from './no-parallel-sends.js';
 import { noReplayAfterCommit } from './no-replay-after-commit.js';
 import { noTransactionalSendRetry } from './no-transactional-send-retry.js';
+import { noUncheckedTransaction } from './no-unchecked-transaction.js';
 import { noUnguardedAbort } from './no-unguarded-abort.js';
+import { noUnrecoveredProducer } from './no-unrecovered-producer.js';
 import { requireApplicationRecoverablePath } from './require-application-recoverable-path.js';
 import { requireCompleteAnalysis } from './require-complete-analysis.js';
 import { requireMatchingOffsets } from './require-matching-offsets.js';
@@ -40,7 +42,9 @@ export const rules = {
   'no-parallel-sends': noParallelSends,
   'no-replay-after-commit': noReplayAfterCommit,
   'no-transactional-send-retry': noTransactionalSendRetry,
+  'no-unchecked-transaction': noUncheckedTransaction,
   'no-unguarded-abort': noUnguardedAbort,
+  'no-unrecovered-producer': noUnrecoveredProducer((): Rule[] => Object.values(rules)),
   'require-application-recoverable-path': requireApplicationRecoverablePath,
   'require-complete-analysis': requireCompleteAnalysis,
   'require-matching-offsets': requireMatchingOffsets,

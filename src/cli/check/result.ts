@@ -1,4 +1,5 @@
 /* What `check` has found. Every format is made from this. Lines and columns start at 1. */
+import type { Cause } from '../../analysis/results/notes/unchecked-causes.js';
 import type { ClientId } from '../../clients/index.js';
 
 /** Replaces the text between two offsets. They count UTF-16 code units, after a byte order mark. */
@@ -89,6 +90,11 @@ export const UNCHECKED = 'unchecked';
 
 export const KEPT_PRODUCER = 'kept-producer';
 
+/** With its own presets, `check` has notes in the place of these rules. */
+export const ADVISORY_RULES = ['no-unrecovered-producer', 'no-unchecked-transaction'] as const;
+
+export type AdvisoryRule = (typeof ADVISORY_RULES)[number];
+
 /** Something that the reader should know, but that is no report. */
 export interface Note extends Partial<RecipePointer> {
   /** A stable name for programs, in kebab case. */
@@ -98,25 +104,16 @@ export interface Note extends Partial<RecipePointer> {
   /** Whole sentences, without the file's name. */
   readonly message: string;
   /** Why a transaction is unchecked, as a stable name. */
-  readonly reason?:
-    | 'unknown-package'
-    | 'unreadable-package'
-    | 'unresolved-import'
-    | 'imports-not-followed'
-    | 'unknown-origin'
-    | 'component'
-    | 'lost-transaction'
-    | 'unknown-work'
-    | 'step-limit'
-    | 'unfollowed-call';
-  /** The setting that would have it checked. */
-  readonly setting?: 'modules' | 'types' | 'crossFile';
+  readonly reason?: Cause['reason'];
+  readonly setting?: Cause['setting'];
   /** See {@link Report.recreate}. */
   readonly recreate?: ProducerApi;
   /** Equal for the notes on several handlers of one producer. Not printed. */
   readonly producerKey?: string;
   /** For a kept producer: the commits after which it is kept. Not printed. */
   readonly commitKeys?: readonly string[];
+  /** The rule whose level and disable comments apply to it, and where that rule would report. Not printed. */
+  readonly asWarning?: { readonly rule: AdvisoryRule; readonly column: number };
 }
 
 export const notePlace = ({ file, line }: Note): string => (line === undefined ? file : `${file}:${line}`);

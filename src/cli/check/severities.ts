@@ -4,6 +4,7 @@ import { choice } from '../options.js';
 import { ruleNamed } from '../rule-pages.js';
 import type { RuleSet, SourceFile } from '../source-file.js';
 import { UsageError } from '../usage-error.js';
+import { ADVISORY_RULES } from './result.js';
 
 /** `eslint` stands for the rules of the project's ESLint configuration. */
 export const PRESETS = ['strict', 'recommended', 'eslint'] as const;
@@ -17,6 +18,11 @@ const byName = (severities: Severities): Severities =>
 export const severitiesOfPreset = (preset: 'strict' | 'recommended'): Severities => byName(presets[preset]);
 
 export const isOn = (severities: Severities, rule: string): boolean => (severities[rule] ?? 'off') !== 'off';
+
+const turnedOffIn = ({ config }: SourceFile): Severities =>
+  Object.fromEntries(
+    ADVISORY_RULES.filter((rule) => config.turnedOff?.includes(rule)).map((rule) => [rule, 'off']),
+  );
 
 /**
  * The severities of `--preset` and `--rule`. Without a file, they are those for one that has been deleted.
@@ -33,7 +39,12 @@ export function severitiesOf(
     return [name.trim(), choice(`rule ${name}`, level.join(':').trim(), LEVELS)] as const;
   });
   const overrides = byName(Object.fromEntries(own));
-  const fixed = { ...severitiesOfPreset(preset === 'eslint' ? 'strict' : preset), ...overrides };
+  const ofPreset = Object.entries(severitiesOfPreset(preset === 'eslint' ? 'strict' : preset));
+  // Under a preset of `check`, notes take the place of the advisory rules.
+  const isAdvisory = (name: string): boolean => ADVISORY_RULES.some((rule) => rule === name);
+  const fixed = { ...Object.fromEntries(ofPreset.filter(([name]) => !isAdvisory(name))), ...overrides };
   return (file) =>
-    file && preset === 'eslint' ? { ...byName(file.config.severities), ...overrides } : fixed;
+    file && preset === 'eslint'
+      ? { ...turnedOffIn(file), ...byName(file.config.severities), ...overrides }
+      : fixed;
 }

@@ -5,7 +5,7 @@ import { functionNameAt } from '../map/function-name.js';
 import type { MapReport } from '../map/handling-map.js';
 import { fullPlace } from '../map/places.js';
 import { ruleOf } from '../map/reports.js';
-import { shortCode } from '../terminal/short-code.js';
+import { shortCode } from '../../support/short-code.js';
 import { OPERATIONS } from '../../taxonomy/index.js';
 import { entryText } from './entry-text.js';
 import type { ExplainedFile, ExplainedReport } from './explain-file.js';

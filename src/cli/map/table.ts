@@ -29,7 +29,7 @@ import type {
 } from './handling-map.js';
 import { pathsKey, pathsOf } from './paths.js';
 import { placeOf } from './places.js';
-import { shortCode } from '../terminal/short-code.js';
+import { shortCode } from '../../support/short-code.js';
 import { isAboutHandling, reportOf } from './reports.js';
 import { worstOf } from './verdicts.js';
 import { stepWords } from './words.js';

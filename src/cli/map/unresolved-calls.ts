@@ -4,8 +4,8 @@ import { SETTINGS_KEY } from '../../settings.js';
 import type { Source } from '../../support/syntax/estree.js';
 import type { UnresolvedCall } from './handling-map.js';
 import { placeOf } from './places.js';
-import { shortCode } from '../terminal/short-code.js';
-import { untracedBegins, type UntracedBegin } from './untraced-begins.js';
+import { shortCode } from '../../support/short-code.js';
+import { untracedBegins, type UntracedBegin } from '../../analysis/results/notes/untraced-begins.js';
 
 function describe(source: Source, { call, specifier }: UntracedBegin): UnresolvedCall {
   const code = shortCode(source.getText(call));

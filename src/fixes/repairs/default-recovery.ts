@@ -239,7 +239,7 @@ function safetyAsDefault(
   recovery: Unnamed['recovery'],
 ): Applicability {
   const findings = findingsOfHandler(context);
-  const { analysis, finding } = context;
+  const { analysis } = context;
   const reaching = safetyOfReaching(context, code);
   const attempt = attemptOf(handler);
   const isInDoubt =

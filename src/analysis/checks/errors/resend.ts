@@ -176,7 +176,8 @@ export const resend: Check = (context) => {
         for (const fault of faults) {
           reportFault(context, fault, {
             kind: 'resend',
-            detail: later ?? (fault.site.at === site.at ? 'loop' : 'handler'),
+            detail:
+              later ?? (fault.call?.isOutside ? 'outside' : fault.site.at === site.at ? 'loop' : 'handler'),
             site: repetitionOf(context.m, error, fault, site),
             offender: site,
             related: later ? site : fault.site,

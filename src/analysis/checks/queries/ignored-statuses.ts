@@ -1,12 +1,11 @@
 /*
- * Finds the handlers that return one status for all errors, where no known code acts on it:
+ * Finds the handlers that return one status for all errors, where no code of the file acts on it:
  *
  *   catch (error) { console.error(error); return false; }
  *
- * A worker pool, a command table or a package's user may still call the function and recover, so this is no
- * reason for a report.
+ * A worker pool, a command table or a package's user may still call the function and recover, so this is at
+ * most a warning. results/notes/kept-producers.ts asks the importers.
  */
-import { lazy } from '../../../support/memoize.js';
 import { addTo } from '../../../support/multimap.js';
 import { has, Status, variantsOf, type ErrorRecord, type Fault } from '../../domain/errors.js';
 import { overlap } from '../../domain/variants.js';
@@ -22,7 +21,6 @@ export class IgnoredStatuses {
   readonly #heeded = new Set<Location | undefined>();
   /** For each handler, the errors with which some path leaves an entry point after it. */
   readonly #errors = new Map<Location | undefined, Set<ErrorRecord>>();
-  readonly #mayHaveCallers = lazy(() => this.m.project.mayHaveCallers());
 
   constructor(
     private readonly m: Machine,
@@ -55,7 +53,7 @@ export class IgnoredStatuses {
   }
 
   /** Whether the status of a fault's handler cannot tell the categories apart, and nothing acts on it. */
-  has({ call, handler }: Fault): boolean {
+  isIgnored({ call, handler }: Fault): boolean {
     if (!call || !handler || lastingVariants(call.table) === 0n || this.#heeded.has(handler.at)) {
       return false;
     }
@@ -74,6 +72,6 @@ export class IgnoredStatuses {
       }
     }
     const statuses = [statusesOf(this.m).get(handler.at) ?? new Set(), ...results.values()];
-    return statuses.every(({ size }) => size < 2) && !this.#mayHaveCallers();
+    return statuses.every(({ size }) => size < 2);
   }
 }

@@ -24,6 +24,8 @@ import { reachability } from '../../../support/work-list.js';
 import { demandOf } from '../callers/demand.js';
 import { Publishers } from '../callers/publishers.js';
 import { obligationsIn, type Obligations } from '../callers/obligations.js';
+import type { Footprint } from '../../result.js';
+import { footprintOf } from '../footprint.js';
 import { runChecks, type Environment, type Run } from './run-checks.js';
 import { routerTestIn, wiringOf } from './wiring-runs.js';
 
@@ -51,6 +53,8 @@ interface Results {
   contract?: Contract;
   /** The run that has given the contract, until the file's own lint takes it. */
   run?: Run | undefined;
+  /** What that run has reached. It outlives the run, for the notes on the files that this one imports. */
+  footprint?: Footprint | undefined;
   /** The file's own run is under way, and has led back here through an import cycle. */
   isRunning?: boolean;
 }
@@ -222,7 +226,23 @@ export function sharedRun(module: IrModule, text: string, environment: Environme
       : runInProject(module, text, environment);
   known.run = undefined;
   known.contract ??= contractFrom(run);
+  if (!timelines) known.footprint ??= footprintOf(run);
   return run;
+}
+
+/** What the run of a saved file reaches; undefined if it cannot be analysed. Its own lint takes the same run. */
+export function savedFootprintOf(
+  file: string,
+  { settings, cwd, root, parser }: ProjectScope,
+): Footprint | undefined {
+  const scope = { settings, cwd, root, parser };
+  const known = resultsIn(scope)(file);
+  const module = known.footprint ? undefined : loadModule(file, parser);
+  if (!module) return known.footprint;
+  return (known.footprint = withinStack(() => {
+    contractOf(module, scope);
+    return footprintOf(known.run ?? runInProject(module, readSource(file) ?? '', scope));
+  }));
 }
 
 const hasTransaction = ({ operations }: Run): boolean => [...operations.values()].some(isOfTransaction);

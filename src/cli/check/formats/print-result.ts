@@ -7,6 +7,7 @@ import { wantsColor, widthOf, type Io } from '../../terminal/io.js';
 import { painter } from '../../terminal/paint.js';
 import { githubText } from './github.js';
 import { gitlabIssues } from './gitlab.js';
+import { isReportOf } from '../notes/advisory-rules.js';
 import { isCoveredBy } from '../notes/kept-producers.js';
 import { printablePatch } from './patch.js';
 import type { CheckResult } from '../result.js';
@@ -24,7 +25,13 @@ interface PrintOptions {
   readonly color?: boolean | undefined;
 }
 
-const INTERNAL_FIELDS: readonly string[] = ['commitKeys', 'exitingConsumer', 'hasNoKnownFix', 'producerKey'];
+const INTERNAL_FIELDS: readonly string[] = [
+  'asWarning',
+  'commitKeys',
+  'exitingConsumer',
+  'hasNoKnownFix',
+  'producerKey',
+];
 
 const withoutInternals = (key: string, value: unknown): unknown =>
   INTERNAL_FIELDS.includes(key) ? undefined : value;
@@ -38,6 +45,7 @@ export function printResult(all: CheckResult, { format, patch, output, color }: 
   const notes = all.notes.filter(
     (note) =>
       !all.reports.some(({ file, message }) => file === note.file && message === note.message) &&
+      !all.reports.some((report) => isReportOf(note, report)) &&
       !(format === 'terminal' && isCoveredBy(all.reports, note)),
   );
   const result = { ...all, notes };

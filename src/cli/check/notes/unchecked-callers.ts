@@ -3,7 +3,7 @@ import type { FileLine } from '../../../analysis/explanation.js';
 import type { Concern, UncheckedCall } from '../../../analysis/result.js';
 import { lineKeyOf } from '../../../analysis/results/line-key.js';
 import { appendTo } from '../../../support/multimap.js';
-import type { Cause } from './unchecked-causes.js';
+import type { Cause } from '../../../analysis/results/notes/unchecked-causes.js';
 
 const NO_REPEAT = 'Make sure that a call is not repeated after a failed commit.';
 

@@ -7,10 +7,10 @@ import { resolveSpecifier } from '../../../analysis/project/resolution/resolver.
 import type { Analysis } from '../../../analysis/result.js';
 import { AST_NODE_TYPES as T, type Source, type TSESTree } from '../../../support/syntax/estree.js';
 import { importedFrom } from '../../../support/syntax/imported-from.js';
-import { spelledName } from '../../map/kafka-lookalikes.js';
+import { spelledName } from '../../../analysis/results/notes/kafka-lookalikes.js';
 import type { Place } from '../place.js';
 import { UNCHECKED, type Note } from '../result.js';
-import { unknownDecorator } from './unchecked-causes.js';
+import { unknownDecorator } from '../../../analysis/results/notes/unchecked-causes.js';
 
 const RETRYING = /retr[yi]|back-?off|resilien/i;
 /** The names with which frameworks declare a route or a resolver, or trace a call. */

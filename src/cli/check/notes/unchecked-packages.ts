@@ -10,11 +10,11 @@ import type { Begin } from '../../../analysis/result.js';
 import { locationKey } from '../../../analysis/results/line-key.js';
 import { AST_NODE_TYPES as T } from '../../../support/syntax/estree.js';
 import { walk } from '../../../support/syntax/walk.js';
-import { mayBeBegin } from '../../map/kafka-lookalikes.js';
+import { mayBeBegin } from '../../../analysis/results/notes/kafka-lookalikes.js';
 import { parseSourceFile } from '../../source-file.js';
 import type { Place } from '../place.js';
 import { UNCHECKED, type Note } from '../result.js';
-import { UNKNOWN_ORIGIN } from './unchecked-causes.js';
+import { UNKNOWN_ORIGIN } from '../../../analysis/results/notes/unchecked-causes.js';
 
 const TRANSACTIONAL_ID = /transactional\W?id/i;
 

@@ -17,7 +17,7 @@ import { locationKey } from '../../../analysis/results/line-key.js';
 import { isCommonName, isLogLevel } from '../../../analysis/selection/common-names.js';
 import type { Begin } from '../../../analysis/result.js';
 import type { Location } from '../../../analysis/ir/instructions.js';
-import { spelledName, TRANSACTIONAL_SEND } from '../../map/kafka-lookalikes.js';
+import { spelledName, TRANSACTIONAL_SEND } from '../../../analysis/results/notes/kafka-lookalikes.js';
 import { AST_NODE_TYPES as T, type Source, type TSESTree } from '../../../support/syntax/estree.js';
 import { importedFrom } from '../../../support/syntax/imported-from.js';
 import { isFunction } from '../../../support/syntax/node-kinds.js';

@@ -18,7 +18,7 @@ import { SETTINGS_KEY, settingsOf } from '../../../settings.js';
 import { onceByKey } from '../../../support/memoize.js';
 import { contextOf } from '../../source-file.js';
 import { UNCHECKED, type Note } from '../result.js';
-import { unreadableWrapper } from './unchecked-causes.js';
+import { unreadableWrapper } from '../../../analysis/results/notes/unchecked-causes.js';
 import { lineOfImport, type Place } from '../place.js';
 
 /**

@@ -24,7 +24,7 @@ import { addTo, appendTo } from '../../../support/multimap.js';
 import { contextOf } from '../../source-file.js';
 import { lineOfImport, type Place } from '../place.js';
 import { UNCHECKED, type Note } from '../result.js';
-import { isMissing, unresolvedImport } from './unchecked-causes.js';
+import { isMissing, unresolvedImport } from '../../../analysis/results/notes/unchecked-causes.js';
 import { areInRelatedPackages, modulePathOf } from './unfollowed-calls.js';
 
 /** A file of the project that runs a transaction. */

@@ -1,12 +1,31 @@
 /* Why a transaction was not checked, and what helps. */
-import { MAX_FILE_BYTES } from '../../../analysis/coverage-limits.js';
-import { importPathOf, packageNameOf } from '../../../analysis/project/installed/installed-paths.js';
-import type { Obstacle, UnreadableFile } from '../../../analysis/project/installed/installed-wrappers.js';
-import type { Target } from '../../../analysis/project/resolution/resolver.js';
+import { MAX_FILE_BYTES } from '../../coverage-limits.js';
+import { importPathOf, packageNameOf } from '../../project/installed/installed-paths.js';
+import type { Obstacle, UnreadableFile } from '../../project/installed/installed-wrappers.js';
+import type { Target } from '../../project/resolution/resolver.js';
 import { isClientPackage } from '../../../clients/packages.js';
-import type { Note } from '../result.js';
 
-export type Cause = Required<Pick<Note, 'reason' | 'message'>> & Pick<Note, 'setting'>;
+export interface Cause {
+  /** A stable name for programs. */
+  readonly reason:
+    | 'unknown-package'
+    | 'unreadable-package'
+    | 'unresolved-import'
+    | 'imports-not-followed'
+    | 'unknown-origin'
+    | 'component'
+    | 'lost-transaction'
+    | 'unknown-work'
+    | 'step-limit'
+    | 'unfollowed-call';
+  /** One sentence with the problem, and then the help. */
+  readonly message: string;
+  /** The setting that would have it checked. */
+  readonly setting?: 'modules' | 'types' | 'crossFile';
+}
+
+/** Whether a cause is about a transaction's own begin or work, and not about its callers. */
+export const isOfOwnTransaction = ({ reason }: Cause): boolean => reason !== 'unfollowed-call';
 
 const NOT_CHECKED = 'This transaction is not checked, because';
 export const UNKNOWN_ORIGIN: Cause = {
@@ -91,6 +110,7 @@ export const isMissing = (target: Target): boolean =>
 /** The cause for a begin whose receiver comes from an import. */
 export function causeOfImport(specifier: string, target: Target, followsImports: boolean): Cause {
   if (target.kind === 'package') {
+    if (target.unread) return unreadableWrapper(target.name, target.unread);
     return isClientPackage(target.name) ? unknownClientApi(specifier) : unknownPackage(specifier);
   }
   if (!followsImports) return IMPORTS_OFF;

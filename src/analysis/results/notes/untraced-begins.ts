@@ -2,12 +2,13 @@
  * Finds the calls that look like a begin but that the analysis did not recognise as one, so that an empty
  * result is not mistaken for a clean one.
  */
-import type { Analysis } from '../../analysis/result.js';
-import { AST_NODE_TYPES as T, type Source, type TSESTree } from '../../support/syntax/estree.js';
-import { importedFrom } from '../../support/syntax/imported-from.js';
-import { calledMethod } from '../../support/syntax/static-name.js';
-import { walk } from '../../support/syntax/walk.js';
-import { looksLikeBegin, mayHaveUntracedBegin } from './kafka-lookalikes.js';
+import type { Analysis } from '../../result.js';
+import { AST_NODE_TYPES as T, type Source, type TSESTree } from '../../../support/syntax/estree.js';
+import { importedFrom } from '../../../support/syntax/imported-from.js';
+import { calledMethod } from '../../../support/syntax/static-name.js';
+import { walk } from '../../../support/syntax/walk.js';
+import { mayHaveUntracedBegin } from '../../../clients/looks-like-kafka.js';
+import { looksLikeBegin } from './kafka-lookalikes.js';
 
 export interface UntracedBegin {
   readonly call: TSESTree.CallExpression;

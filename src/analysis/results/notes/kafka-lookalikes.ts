@@ -2,16 +2,16 @@
  * Judges by spelling alone whether a call belongs to a Kafka transaction. Databases spell theirs alike, so
  * some sign of Kafka is required.
  */
-import { looksLikeProducer } from '../../analysis/domain/name-guesses.js';
-import { DATABASE_METHODS, mentionsKafka, mentionsProducer } from '../../clients/looks-like-kafka.js';
-import { enclosingFunction } from '../../support/syntax/enclosing.js';
-import { AST_NODE_TYPES as T, type Source, type TSESTree } from '../../support/syntax/estree.js';
-import { importedFrom } from '../../support/syntax/imported-from.js';
-import { isFunction } from '../../support/syntax/node-kinds.js';
-import { calledMethod, lastNameOf } from '../../support/syntax/static-name.js';
-import { unwrapped } from '../../support/syntax/unwrapped.js';
-import { assigneeOf } from '../../support/syntax/usage.js';
-import { walk } from '../../support/syntax/walk.js';
+import { looksLikeProducer } from '../../domain/name-guesses.js';
+import { DATABASE_METHODS, mentionsKafka } from '../../../clients/looks-like-kafka.js';
+import { enclosingFunction } from '../../../support/syntax/enclosing.js';
+import { AST_NODE_TYPES as T, type Source, type TSESTree } from '../../../support/syntax/estree.js';
+import { importedFrom } from '../../../support/syntax/imported-from.js';
+import { isFunction } from '../../../support/syntax/node-kinds.js';
+import { calledMethod, lastNameOf } from '../../../support/syntax/static-name.js';
+import { unwrapped } from '../../../support/syntax/unwrapped.js';
+import { assigneeOf } from '../../../support/syntax/usage.js';
+import { walk } from '../../../support/syntax/walk.js';
 
 const BEGINS: readonly string[] = ['transaction', 'beginTransaction'];
 const SENDS: readonly string[] = ['send', 'sendBatch', 'sendOffsets', 'sendOffsetsToTransaction', 'produce'];
@@ -39,11 +39,6 @@ function methodsAround(source: Source, call: TSESTree.CallExpression, receiver: 
   });
   return methods;
 }
-
-export const mayHaveUntracedBegin = (text: string, isKafkaProject: boolean): boolean =>
-  /\.\s*(?:transaction|beginTransaction)\b/.test(text) &&
-  (mentionsKafka(text) ||
-    (isKafkaProject && (mentionsProducer(text) || /\.\s*(?:send|produce)/i.test(text))));
 
 export function looksLikeBegin(source: Source, call: TSESTree.CallExpression): boolean {
   const method = calledMethod(call);

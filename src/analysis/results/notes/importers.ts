@@ -1,0 +1,98 @@
+/*
+ * Analyses the files that import a linted one, directly or through others. They may recover its producer, or
+ * complete its transaction.
+ */
+import type { Source } from '../../../support/syntax/estree.js';
+import { MAX_ANALYSED_IMPORTERS, MAX_VISITED_IMPORTERS } from '../../coverage-limits.js';
+import { isIndexed, workspaceImportersOf } from '../../project/package-index.js';
+import { isOwnPath } from '../../project/resolution/packages.js';
+import { importedFiles, isBarrel } from '../../project/source-files.js';
+import type { Analysis, Footprint } from '../../result.js';
+import type { SkipReason } from '../../selection/plan.js';
+import { isInProject, type Scope } from '../../selection/scope.js';
+import { savedFootprintOf } from '../runs/contracts.js';
+
+/** A file of a lint, or of a run of `check`. */
+export interface LintedFile extends Scope {
+  /** The real path. */
+  readonly file: string;
+  /** The path as messages show it. */
+  readonly name: string;
+  /** Undefined if the file was not parsed. */
+  readonly source: Source | undefined;
+  /** Undefined if the file was not analysed. */
+  readonly analysis: Analysis | undefined;
+  /** Why another, saved file of its project would not be analysed. */
+  readonly skipReasonOf: (file: string) => SkipReason | undefined;
+}
+
+/** The files that are linted together, by their real paths. In ESLint that is one file. */
+export type LintedFiles = ReadonlyMap<string, LintedFile>;
+
+export interface Importers {
+  /** Those of the importers that are not among the linted files. */
+  readonly footprints: readonly Footprint[];
+  /** Whether there is one that is neither a test nor only exports the file again. */
+  readonly exist: boolean;
+  /** False if a limit has ended the search, or an importer does not parse. */
+  readonly isComplete: boolean;
+}
+
+const NOT_APPLICATION_CODE: readonly (SkipReason | undefined)[] = [
+  'test-file',
+  'compiled',
+  'bundle',
+  'minified',
+];
+
+export const footprintsOf = (files: LintedFiles): Footprint[] =>
+  [...files.values()].flatMap(({ analysis }) => analysis?.footprint ?? []);
+
+/**
+ * Searches the nearest importers first. Those among `files` cost nothing, and count towards no limit.
+ *
+ * An importer may only inject the file's class, as a NestJS module does. So if none reaches a transaction of
+ * the file, the other files that they import are searched too.
+ */
+export function importersOf(linted: LintedFile, files: LintedFiles): Importers {
+  const footprints: Footprint[] = [];
+  // With the setting `crossFile` off, no importer is seen.
+  if (!isInProject(linted)) return { footprints, exist: false, isComplete: true };
+  const { root } = linted;
+  const seen = new Set([linted.file]);
+  const found: string[] = [];
+  let visited = 0;
+
+  /** Returns false if the search is cut. */
+  function search(start: readonly string[], passesThroughSkipped: boolean): boolean {
+    const pending = new Set(start);
+    for (const file of pending) {
+      if (seen.has(file)) continue;
+      seen.add(file);
+      const known = files.get(file);
+      if (!known && ++visited > MAX_VISITED_IMPORTERS) return false;
+      const reason = known?.analysis ? undefined : linted.skipReasonOf(file);
+      // Without a client among the dependencies, no caller is selected, although it imports the file.
+      const isSkipped = reason !== undefined && reason !== 'no-client-dependency';
+      if (NOT_APPLICATION_CODE.includes(reason) || (isSkipped && !passesThroughSkipped)) continue;
+      found.push(file);
+      if (!isSkipped && !known?.analysis) {
+        const footprint = footprints.length < MAX_ANALYSED_IMPORTERS && savedFootprintOf(file, { ...linted, root });
+        if (!footprint) return false;
+        footprints.push(footprint);
+      }
+      for (const importer of workspaceImportersOf(file, root)) pending.add(importer);
+    }
+    return true;
+  }
+
+  const direct = workspaceImportersOf(linted.file, root);
+  if (!isIndexed(linted.file, root) || !search(direct, true)) return { footprints, exist: true, isComplete: false };
+  const isReached = [...footprints, ...found.flatMap((file) => files.get(file)?.analysis?.footprint ?? [])].some(
+    ({ begins }) => begins.some(({ calls }) => calls.some(({ at }) => at.file === linted.file)),
+  );
+  const injectors = direct.filter((file) => found.includes(file) && !isBarrel(file));
+  const exist = found.some((file) => !isBarrel(file));
+  const neighbours = injectors.flatMap((file) => importedFiles(file, root)).filter((file) => isOwnPath(file, root));
+  return { footprints, exist, isComplete: isReached || search(neighbours, false) };
+}

@@ -1,0 +1,15 @@
+/* Importers are analysed with the saved copy of a file, whose lines may differ from those in an editor. */
+import type { Source } from '../../../support/syntax/estree.js';
+import { readSource } from '../../project/file-system.js';
+
+export const isSaved = (file: string, { text }: Source): boolean => readSource(file) === text;
+
+/** The line of the saved file that has the same text. Undefined if that line has been edited or copied. */
+export function savedLineOf(file: string, source: Source, line: number): number | undefined {
+  if (isSaved(file, source)) return line;
+  const wanted = source.lines[line - 1]?.trim();
+  const placesIn = (lines: readonly string[]): number[] =>
+    lines.flatMap((text, index) => (text.trim() === wanted ? index + 1 : []));
+  const [now, saved] = [placesIn(source.lines), placesIn(readSource(file)?.split(/\r\n|[\r\n]/) ?? [])];
+  return now.length === saved.length ? saved[now.indexOf(line)] : undefined;
+}

@@ -1,0 +1,165 @@
+/* Finds the transactions whose producer or work could not be followed. */
+import { onceByKey } from '../../../support/memoize.js';
+import { relativePath } from '../../../support/relative-path.js';
+import type { Operation } from '../../../taxonomy/index.js';
+import type { Location } from '../../ir/instructions.js';
+import { isInstalledFor } from '../../project/installed/installed-paths.js';
+import { hasClientDependency } from '../../project/resolution/packages.js';
+import { projectRootOf } from '../../project/resolution/project-root.js';
+import { resolveSpecifier } from '../../project/resolution/resolver.js';
+import type { CommitFate, Escape, Footprint } from '../../result.js';
+import { lineKeyOf, locationKey } from '../line-key.js';
+import { footprintsOf, importersOf, type Importers, type LintedFile, type LintedFiles } from './importers.js';
+import { isSaved } from './saved-lines.js';
+import {
+  causeOfImport,
+  isMissing,
+  lostInPackage,
+  lostTransaction,
+  UNKNOWN_CALLBACK,
+  UNKNOWN_ORIGIN,
+  unknownWork,
+  unknownWrapper,
+  unresolvedImport,
+  type Cause,
+} from './unchecked-causes.js';
+import { untracedBegins } from './untraced-begins.js';
+
+export interface UncheckedTransaction {
+  /** The begin, or the call that the analysis did not follow. */
+  readonly at: Location;
+  readonly cause: Cause;
+  /** The import that the producer or the callee comes from. */
+  readonly specifier?: string | undefined;
+}
+
+export interface UncheckedTransactions {
+  /** `isConfirmed`: all importers of its file were analysed, and none of them follows it. */
+  readonly found: readonly (UncheckedTransaction & { readonly isConfirmed: boolean })[];
+  /** The calls that lead to a transaction whose work was not seen. */
+  readonly lost: readonly Location[];
+}
+
+const rootOf = ({ root, file, cwd }: LintedFile): string => root ?? projectRootOf(file, cwd);
+
+/** The calls of a file that look like a begin, but that its own analysis has not recognised. */
+export function untracedIn(linted: LintedFile): UncheckedTransaction[] {
+  const { file, source, analysis, settings } = linted;
+  if (!source) return [];
+  const root = rootOf(linted);
+  return untracedBegins(source, analysis, hasClientDependency(file, root)).map(({ call, specifier }) => ({
+    at: { file, ...call.loc.start, start: call.range[0], end: call.range[1] },
+    cause:
+      specifier === undefined
+        ? UNKNOWN_ORIGIN
+        : causeOfImport(specifier, resolveSpecifier(specifier, file, root), settings.crossFile),
+    specifier,
+  }));
+}
+
+function causeOfEscape(
+  { callee, specifier, wrapped, losesError }: Escape,
+  linted: LintedFile,
+  commits: readonly CommitFate[],
+): Cause {
+  if (losesError) return UNKNOWN_CALLBACK;
+  if (wrapped) {
+    const own = commits.filter(({ entry }) => entry === lineKeyOf(wrapped));
+    return unknownWrapper(own.length > 0 && !own.some(({ isKept }) => isKept));
+  }
+  const target =
+    specifier === undefined ? undefined : resolveSpecifier(specifier, linted.file, rootOf(linted));
+  return specifier !== undefined && target && isMissing(target)
+    ? unresolvedImport('The transaction is not checked past this call into', specifier, target)
+    : unknownWork(callee, specifier);
+}
+
+/**
+ * The transactions that were seen to begin, but whose work was not followed.
+ *
+ * @param hasCallers - Whether code in the project may call into a file, as opposed to only a library's users.
+ */
+function unfollowedWork(
+  files: LintedFiles,
+  footprints: readonly Footprint[],
+  isFollowed: (at: Location) => boolean,
+  hasCallers: (file: string) => boolean,
+): { found: UncheckedTransaction[]; lost: Location[] } {
+  const begins = footprints.flatMap((footprint) => footprint.begins);
+  const commits = footprints.flatMap((footprint) => footprint.commits);
+  const escapes = footprints
+    .flatMap((footprint) => footprint.escapes)
+    .filter(
+      ({ at, wrapped }) =>
+        !isFollowed(at) &&
+        (!wrapped || begins.some(({ entry }) => locationKey(entry) === locationKey(wrapped))),
+    );
+  const linesWith = (...wanted: Operation[]): Set<string | undefined> =>
+    new Set(
+      begins.flatMap(({ at, operations }) =>
+        wanted.some((operation) => operations.includes(operation)) ? lineKeyOf(at) : [],
+      ),
+    );
+  const working = linesWith('send', 'sendOffsets').add(undefined);
+  const ending = linesWith('commit', 'abort');
+  const unknown = escapes.filter(
+    ({ at, begin, specifier, isPassed, isFromCaller }) =>
+      (isPassed ||
+        (!working.has(begin) && !escapes.some((other) => other.isPassed && other.begin === begin))) &&
+      (!isFromCaller || specifier !== undefined || hasCallers(at.file)),
+  );
+  const found = unknown.flatMap((escape): UncheckedTransaction[] => {
+    const { at, specifier } = escape;
+    const linted = files.get(at.file);
+    return linted ? [{ at, specifier, cause: causeOfEscape(escape, linted, commits) }] : [];
+  });
+  const lost: Location[] = [];
+  for (const { at, entry, calls, isDiscarded } of begins) {
+    const line = lineKeyOf(at);
+    const escaped = unknown.filter(({ begin }) => begin === line);
+    const isSeen = working.has(line) || (ending.has(line) && escaped.length === 0);
+    if (isSeen && !escaped.some(({ losesError }) => losesError)) continue;
+    lost.push(...calls.map((call) => call.at));
+    const caller = calls.findLast((call) => files.has(call.at.file))?.at;
+    const linted = files.get(at.file);
+    if (caller && isInstalledFor(caller.file, at.file)) {
+      if (!escaped.some((escape) => files.has(escape.at.file))) {
+        found.push({ at: caller, cause: lostInPackage(at.file) });
+      }
+    } else if (linted && escaped.length === 0 && !isDiscarded) {
+      const name = files.get(entry.file)?.name ?? relativePath(entry.file, linted.cwd);
+      found.push({ at, cause: lostTransaction(`${name}:${entry.line}`) });
+    }
+  }
+  return { found, lost };
+}
+
+/**
+ * The importers of a file are analysed only if the linted files leave a transaction in it unchecked, since
+ * they may supply its producer or its work.
+ *
+ * @param untraced - The results of {@link untracedIn} for those files.
+ */
+export function uncheckedTransactionsIn(
+  files: LintedFiles,
+  untraced: readonly UncheckedTransaction[],
+): UncheckedTransactions {
+  const searchOf = onceByKey((file: string): Importers => {
+    const linted = files.get(file);
+    const found = linted ? importersOf(linted, files) : { footprints: [], exist: false, isComplete: false };
+    // The places that importers have reached in the saved file are not those of the edited one.
+    const isStale = found.footprints.length > 0 && linted?.source && !isSaved(file, linted.source);
+    return isStale ? { ...found, footprints: [], isComplete: false } : found;
+  });
+  const resultWith = (footprints: readonly Footprint[]): ReturnType<typeof unfollowedWork> => {
+    const followed = new Set(footprints.flatMap((footprint) => [...footprint.followed]));
+    const isFollowed = (at: Location): boolean => followed.has(locationKey(at));
+    const { found, lost } = unfollowedWork(files, footprints, isFollowed, (file) => searchOf(file).exist);
+    return { found: [...untraced.filter(({ at }) => !isFollowed(at)), ...found], lost };
+  };
+  const own = footprintsOf(files);
+  const first = resultWith(own);
+  const more = new Set(first.found.flatMap(({ at }) => searchOf(at.file).footprints));
+  const { found, lost } = more.size > 0 ? resultWith([...own, ...more]) : first;
+  return { found: found.map((one) => ({ ...one, isConfirmed: searchOf(one.at.file).isComplete })), lost };
+}

@@ -1,0 +1,31 @@
+/* Applies to the notes what the user has said about `no-unrecovered-producer` and `no-unchecked-transaction`. */
+import { parseSourceFile, type SourceFile } from '../../source-file.js';
+import { suppressedReports } from '../../suppressed-reports.js';
+import type { Note, Report } from '../result.js';
+
+/** Whether a report says what a note does, because the note's rule is on. */
+export const isReportOf = (
+  note: Note,
+  { file, line, rule }: Pick<Report, 'file' | 'line' | 'rule'>,
+): boolean => note.asWarning?.rule === rule && note.file === file && note.line === line;
+
+/** Whether a comment in the file turns off the rule of a note, at the note's place. */
+export function isDisabledByComment({ asWarning, line }: Note, file: SourceFile): boolean {
+  if (!asWarning || line === undefined || !file.text.includes('eslint')) return false;
+  const parsed = parseSourceFile(file);
+  if ('failure' in parsed) return false;
+  const report = { rule: asWarning.rule, place: { line, column: asWarning.column } };
+  return suppressedReports([report], parsed.sourceCode, file).size > 0;
+}
+
+/** Gives the report of an advisory rule the recipe and the steps that its note has. */
+export function withAdviceOfNote(report: Report, notes: readonly Note[]): Report {
+  const { recipe, recipeCommand, exitingConsumer, recreate } =
+    notes.find((note) => isReportOf(note, report)) ?? {};
+  return {
+    ...report,
+    ...(recipe !== undefined && recipeCommand !== undefined && { recipe, recipeCommand }),
+    ...(exitingConsumer && { exitingConsumer }),
+    ...(recreate && { recreate }),
+  };
+}

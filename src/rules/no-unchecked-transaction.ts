@@ -1,0 +1,53 @@
+/* Checks: analysis/results/notes/unchecked-transactions.ts, with the texts in unchecked-causes.ts beside it */
+import {
+  mayHaveUncheckedTransaction,
+  reportedFindings,
+  switchOn,
+  uncheckedTransactionsOf,
+} from '../analysis/index.js';
+import { documentationUrl } from '../documentation-url.js';
+import type { Rule } from './create-rule.js';
+import { recordDiagnostic } from './messages/diagnostics.js';
+
+const name = 'no-unchecked-transaction';
+
+export const noUncheckedTransaction: Rule = {
+  name,
+  meta: {
+    type: 'suggestion',
+    docs: {
+      description: 'disallow transactions whose producer or work the analysis cannot follow',
+      preset: 'strict',
+      warnsInStrict: true,
+      url: documentationUrl(name),
+    },
+    schema: [],
+    messages: { unchecked: '{{problem}} {{help}}' },
+  },
+  create(context) {
+    const { sourceCode } = context;
+    if (!mayHaveUncheckedTransaction(sourceCode, context)) return {};
+    switchOn([], sourceCode, context);
+    return {
+      'Program:exit'() {
+        // A line gets one message.
+        const lines = new Set(reportedFindings(sourceCode, context).map(({ node }) => node.loc.start.line));
+        for (const { at, cause } of uncheckedTransactionsOf(sourceCode, context)) {
+          if (lines.has(at.line)) continue;
+          lines.add(at.line);
+          const [problem = '', ...help] = cause.message.split(/(?<=\.) (?=[A-Z])/);
+          const data = { problem, help: help.join(' ') };
+          const start = sourceCode.getLocFromIndex(at.start);
+          // A call with a callback is underlined only on its first line.
+          const lineEnd = at.start + (sourceCode.lines[start.line - 1]?.length ?? 0) - start.column;
+          const end = sourceCode.getLocFromIndex(Math.min(at.end, lineEnd));
+          recordDiagnostic(sourceCode, { rule: name, start, ...data, message: cause.message });
+          context.report({ loc: { start, end }, messageId: 'unchecked', data });
+        }
+      },
+    };
+  },
+  // It reports what could not be followed, and takes no findings.
+  kinds: [],
+  text: () => '',
+};
