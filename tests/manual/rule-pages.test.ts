@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { RECIPE_PAGES } from '../../src/cli/recipes.js';
 import { rules } from '../../src/rules/index.js';
+import { MAIN_RULES } from '../analysis/main-rules.js';
 import { lint } from '../harness/lint.js';
 import { blocksUnder, brokerExamplesOf, documentOf } from './rule-documents.js';
 import { exampleFile } from '../runner/runners.js';
@@ -15,8 +16,10 @@ describe.each(withExamples)('the page of %s', (name) => {
 
   it('has an incorrect and a correct example, the reason, the fix and the exceptions', () => {
     const headings = [...text.matchAll(/^## (.*)/gm)].map(([, heading]) => heading);
+    // The page of a main rule keeps its less common cases apart from the first examples.
+    const moreCases = MAIN_RULES.includes(name) ? ['More cases'] : [];
 
-    expect(headings).toEqual(['Incorrect', 'Correct', 'Why', 'Fix', 'When not to use it']);
+    expect(headings).toEqual(['Incorrect', 'Correct', 'Why', 'Fix', ...moreCases, 'When not to use it']);
     expect(blocksUnder(text, 'Incorrect').length).toBeGreaterThan(0);
     expect(blocksUnder(text, 'Correct').length).toBeGreaterThan(0);
   });
