@@ -3,6 +3,7 @@ import { format, resolveConfig } from 'prettier';
 
 const { withErrorTable } = await import('./scripts/docs/mistake-errors.js');
 const { withRecipeLinks } = await import('./scripts/docs/recipe-links.js');
+const { splitIntoGroups } = await import('./scripts/docs/rule-groups.js');
 
 /** @type {import('eslint-doc-generator').GenerateOptions} */
 export default {
@@ -18,6 +19,7 @@ export default {
   ],
   // Without `description`: the first paragraph of each page says the same in more detail.
   ruleDocNotices: ['configs', 'fixableAndHasSuggestions'],
+  ruleListSplit: splitIntoGroups,
   postprocess: async (content, path) =>
     format(withErrorTable(withRecipeLinks(content), path), {
       ...(await resolveConfig(path)),

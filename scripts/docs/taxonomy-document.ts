@@ -131,7 +131,7 @@ ${table(
 
 An error that is not listed is application-recoverable.
 
-The README says [what to do](../../README.md#what-to-do-after-an-error) for each category. The last column is what KIP-1050 specifies; [kafkajs and Platformatic differ](../getting-started.md#what-to-do-after-an-error).
+The README says [what to do](../../README.md#what-to-do-after-an-error) for each category. The last column is what KIP-1050 specifies; [kafkajs and Platformatic differ](clients.md#after-a-failed-send).
 
 ## Transaction states
 

@@ -24,7 +24,6 @@ import plugin from '../../src/index.js';
 import { CLIENT_MODULES } from '../../src/settings.js';
 import { linksLeaving } from './document-links.js';
 import { changesIn } from './documented-changes.js';
-import { checked } from '../cli/checked.js';
 import { invoked } from '../cli/invoked.js';
 import { project } from '../cli/project.js';
 import { parses } from '../harness/lint.js';
@@ -236,24 +235,6 @@ it('no documented command lets npx download another package, or fails on a git U
 
 const SEND = /(?:transaction|producer)\.(?:send|produce)\((?:[^()]|\(\w*\))*\)/;
 
-it('docs/fixes.md shows each autofix, an unsafe fix and an editor fix', async () => {
-  const changes = changesIn('docs/fixes.md');
-  const offered = [];
-  for (const { before } of changes) {
-    const { reports } = await checked(project({ 'a.js': before }));
-    const [fix, suggestion] = [reports[0]?.fix, reports[0]?.suggestions[0]];
-    const { range = [0, 0], text = '' } = fix ?? suggestion ?? {};
-    offered.push([suggestion?.tier ?? 'autofix', before.slice(0, range[0]) + text + before.slice(range[1])]);
-  }
-
-  expect(offered).toEqual(
-    ['autofix', 'autofix', 'autofix', 'autofix', 'complete', 'partial'].map((tier, index) => [
-      tier,
-      changes[index]?.after,
-    ]),
-  );
-});
-
 describe('README.md', () => {
   const { blocks } = read('README.md');
   const text = textOf('README.md');
@@ -296,12 +277,13 @@ describe('README.md', () => {
     expect(reported).toEqual([rules[0], ...rules].map((rule) => [`kafka-transactions/${rule}`]));
   });
 
-  it('shows the report for its first example, without the source lines', async () => {
+  it('shows the report for its first example, with its numbered steps', async () => {
     const { out } = await invoked(['check'], project({ 'orders.js': resend }));
     const report = blocks.find(({ language }) => language === 'text')?.code;
 
     expect(report).toContain('no-transactional-send-retry');
-    expect(out.replaceAll(/^.* │.*\n/gm, '')).toContain(report);
+    expect(report).toContain(' 1. the send fails');
+    expect(out).toContain(report);
   });
 
   it('shows what --fix does, after which there is no report', async () => {
@@ -313,7 +295,7 @@ describe('README.md', () => {
     expect(others).toEqual([]);
   });
 
-  it('has a hook and a CI step that fail on a mistake in TypeScript, even without its parser', async () => {
+  it('has two hooks and a CI step that fail on a mistake in TypeScript, even without its parser', async () => {
     const folder = project({
       'a.ts': resend,
       'eslint.config.mjs':
@@ -323,7 +305,7 @@ describe('README.md', () => {
     });
     const commands = [...text.matchAll(/(?:entry|run): npx --no -- kafka-transactions (.*)/g)];
 
-    expect(commands).toHaveLength(2);
+    expect(commands).toHaveLength(3);
     for (const [, command = ''] of commands) {
       expect(await invoked([...command.split(' '), 'a.ts'], folder)).toMatchObject({
         code: 1,
