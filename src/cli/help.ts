@@ -44,8 +44,8 @@ Options:
                         configuration; its rules are used only with --preset eslint
       --ignore-pattern PATTERN
                         leave out files, in the syntax of .gitignore; can be repeated
-      --dependents      also check, but do not fix, the dependents of the given files;
-                        for commit hooks, so --fix also leaves recorded errors alone
+      --dependents      also check, but do not fix, the dependents of the given files,
+                        which is slower; --fix then also leaves recorded errors alone
       --suppress-all    record the current errors, so that only new ones are reported
       --suppress-rule NAME
                         record those of one rule; can be repeated

@@ -5,6 +5,7 @@ import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vites
 import { parse as parseYaml } from 'yaml';
 import { ATOMICALLY, KAFKA_MODULE } from '../analysis/project/project.js';
 import { IS_EXHAUSTIVE } from '../harness/thoroughness.js';
+import { blocksUnder } from '../manual/rule-documents.js';
 import { BIN, INSTALL, copied, installed, run, succeeds } from './fresh-project.js';
 import { committedRepository, IDENTITY } from './repository.js';
 import { ABORTS_ONCE, withSecondAbort } from './second-abort.js';
@@ -59,9 +60,71 @@ async function helperWithCaller(
 
 const TRACK_ALL = 'git add -A && git commit --no-verify -m all';
 
+/** The first code block in a language under a heading of the manual. */
+async function snippet(page: string, heading: string, language: string): Promise<string> {
+  const blocks = blocksUnder(await readFile(path.join(root, page), 'utf8'), heading);
+  const block = blocks.find((candidate) => candidate.language === language);
+  if (!block) throw new Error(`${page} has no ${language} block under "${heading}"`);
+  return block.code;
+}
+
+const readmeHooks = (): Promise<string> => snippet('README.md', 'Command line, pre-commit and CI', 'yaml');
+
+/**
+ * Checks the recommended set-up: a mistake in a staged file stops the commit, and one in a caller that was
+ * not edited stops only the push. The remote is a bare repository on disk.
+ */
+async function expectCommitAndPushChecks(folder: string, env?: Record<string, string>): Promise<void> {
+  const remote = await mkdtemp(path.join(tmpdir(), 'remote-'));
+  onTestFinished(() => rm(remote, { recursive: true, force: true }));
+  await succeeds('git init -q --bare', remote);
+  const push = (): ReturnType<typeof run> => run(`git push ${remote} HEAD:refs/heads/main`, folder, env);
+  expect(await push()).toMatchObject({ status: 0 });
+
+  await writeFile(path.join(folder, 'src/staged.mts'), BAD);
+  const committing = await run('git add -A && git commit -m staged', folder, env);
+  expect(committing.status).toBe(1);
+  expect(committing.stdout + committing.stderr).toContain('kafka-transactions/require-transaction-end');
+
+  const commitHelper = await helperWithCaller(folder, env);
+  await succeeds(TRACK_ALL, folder);
+  expect(await commitHelper()).toBe(0);
+  const pushing = await push();
+  expect(pushing.status).toBe(1);
+  expect(pushing.stdout + pushing.stderr).toMatch(/src\/caller\.js.*no-transactional-send-retry/);
+
+  await succeeds('git rm -q src/caller.js src/helper.js && git commit -m removed', folder, env);
+  expect(await push()).toMatchObject({ status: 0 });
+}
+
+it('has the hooks of the manual in the example for husky', async () => {
+  const read = (file: string): Promise<string> => readFile(path.join(setups, 'husky', file), 'utf8');
+  const documented = (language: string): Promise<string> =>
+    snippet('docs/integrations.md', 'husky and lint-staged', language);
+
+  for (const hook of ['.husky/pre-commit', '.husky/pre-push']) {
+    expect(await documented('sh')).toContain(`echo "${(await read(hook)).trim()}" > ${hook}`);
+  }
+  expect(JSON.parse(await read('package.json'))).toMatchObject(
+    JSON.parse(await documented('json')) as object,
+  );
+});
+
 describe('husky with lint-staged', () => {
   let folder = '';
   const commit = (): ReturnType<typeof run> => run('git add -A && git commit -m change', folder);
+
+  /** Adds options to the commit hook's command, until the end of the test. */
+  async function addToHook(options: string): Promise<void> {
+    const file = path.join(folder, 'package.json');
+    const manifest = await readFile(file, 'utf8');
+    const commitManifest = async (text: string): Promise<void> => {
+      await writeFile(file, text);
+      await succeeds('git commit --no-verify --amend --no-edit package.json', folder);
+    };
+    await commitManifest(manifest.replace('--preset eslint', `$& ${options}`));
+    onTestFinished(() => commitManifest(manifest));
+  }
 
   beforeAll(async () => {
     ({ folder } = await copied('setups/husky'));
@@ -81,8 +144,9 @@ describe('husky with lint-staged', () => {
   );
 
   it(
-    'fixes what can be fixed, and commits it fixed',
+    'with --fix, fixes what can be fixed, and commits it fixed',
     async () => {
+      await addToHook('--fix');
       await writeFile(path.join(folder, 'src/fixable.js'), await fixable());
 
       expect(await commit()).toMatchObject({ status: 0 });
@@ -105,9 +169,16 @@ describe('husky with lint-staged', () => {
     SLOW,
   );
 
+  it(
+    'checks the staged files at a commit, and the project at a push',
+    () => expectCommitAndPushChecks(folder),
+    SLOW,
+  );
+
   it.runIf(IS_EXHAUSTIVE)(
-    'agrees with ESLint and CI from the first baseline to a new mistake',
+    'with --dependents --fix, agrees with ESLint and CI from the first baseline to a new mistake',
     async () => {
+      await addToHook('--dependents --fix');
       const CHECK = `${BIN}kafka-transactions check --preset eslint`;
       const write = (file: string, text: string): Promise<void> => writeFile(path.join(folder, file), text);
       const read = (file: string): Promise<string> => readFile(path.join(folder, file), 'utf8');
@@ -158,8 +229,9 @@ describe('husky with lint-staged', () => {
   );
 
   it(
-    "is blocked by a helper's caller only once that is tracked",
+    "with --dependents, is blocked by a helper's caller only once that is tracked",
     async () => {
+      await addToHook('--dependents');
       const commitHelper = await helperWithCaller(folder);
       expect(await commitHelper()).toBe(0);
 
@@ -290,6 +362,45 @@ describe.runIf(IS_EXHAUSTIVE).each(['pre-commit', 'pre-commit<4'])('the newest %
 
       await configure({ args: ['--ignore-pattern', 'src/caller.js'] });
       expect(await commitHelper()).toBe(0);
+    },
+    SLOW,
+  );
+
+  it(
+    "checks the staged files at a commit, and the project at a push, with the README's hooks",
+    async () => {
+      const project = await installed('setups/esm');
+      onTestFinished(project.remove);
+      await writeFile(path.join(project.folder, 'src/publish.js'), await good('pre-commit'));
+      await writeFile(path.join(project.folder, '.pre-commit-config.yaml'), await readmeHooks());
+      await succeeds(
+        `git init -q && ${IDENTITY} && echo node_modules > .gitignore && ${TRACK_ALL} && pre-commit install`,
+        project.folder,
+        env,
+      );
+
+      await expectCommitAndPushChecks(project.folder, env);
+    },
+    SLOW,
+  );
+
+  it(
+    'does the same with the published hook, if its entry is overridden',
+    async () => {
+      const project = await realpath(await mkdtemp(path.join(tmpdir(), 'hooks-')));
+      onTestFinished(() => rm(project, { recursive: true, force: true }));
+      await cp(path.join(setups, 'pre-commit'), project, { recursive: true });
+      const firstLines = (await readmeHooks()).split('\n').slice(0, 2).join('\n');
+      const page = await readFile(path.join(root, 'docs/integrations.md'), 'utf8');
+      const hooks = blocksUnder(page, 'pre-commit without installing the package').at(-1)?.code ?? '';
+      const repos = [{ repo: repository, rev: revision, ...(parseYaml(hooks) as object) }];
+      await writeFile(
+        path.join(project, '.pre-commit-config.yaml'),
+        `${firstLines}\nrepos: ${JSON.stringify(repos)}`,
+      );
+      await succeeds(`git init -q && ${IDENTITY} && ${TRACK_ALL} && pre-commit install`, project, env);
+
+      await expectCommitAndPushChecks(project, env);
     },
     SLOW,
   );
