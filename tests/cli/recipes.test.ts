@@ -147,7 +147,7 @@ describe('recipe', () => {
     const page = await printed('--client', 'platformatic', '--cjs');
 
     expect(page).toContain('## Pitfalls');
-    expect(page.split('## ').at(-1)).toMatch(/^Using a recipe\n[^]*Call `close\(\)` at shutdown/);
+    expect(page.split(/^## /m).at(-1)).toMatch(/^Using a recipe\n[^]*Call `close\(\)` at shutdown/);
     expect(page).not.toContain('](');
     for (const name of CLIENT_RECIPE_NAMES) {
       expect(page).toContain(

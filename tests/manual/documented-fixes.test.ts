@@ -95,6 +95,14 @@ describe('docs/fixes.md', () => {
     }
   });
 
+  it('is right that a default closes no shared producer after a failed begin', async () => {
+    const { before = '' } =
+      changesIn('docs/fixes.md').find(({ after }) => /else \{\s+await producer.close/.test(after)) ?? {};
+    const code = before.replace('try {', '$& await producer.beginTransaction();');
+
+    expect(await tiersOf({ code, language: 'js' }, MAIN_RULES)).toEqual(['editor fix']);
+  });
+
   /** How a client spells the parts of the programs below. */
   interface Spelling {
     readonly setUp: string;
