@@ -60,7 +60,7 @@ const GROUPS: readonly RuleGroup[] = [
   {
     title: 'What the analysis could not confirm',
     description: 'These mark code that may be correct, but that you need to check yourself.',
-    names: ['require-complete-analysis'],
+    names: ['no-unrecovered-producer', 'no-unchecked-transaction', 'require-complete-analysis'],
   },
 ];
 

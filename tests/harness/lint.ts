@@ -3,6 +3,7 @@ import type { TSESLint } from '@typescript-eslint/utils';
 import { Linter } from 'eslint';
 import plugin from '../../src/index.js';
 import { SETTINGS_KEY, type KafkaTransactionsSettings } from '../../src/settings.js';
+import { STRICT_ON_MISTAKES } from './presets.js';
 
 const linter = new Linter();
 
@@ -14,7 +15,14 @@ export interface Report {
   readonly message: string;
 }
 
-type Preset = 'recommended' | 'strict';
+/** `strict` leaves out the advisory rules, and `all` has them. */
+type Preset = 'recommended' | 'strict' | 'all';
+
+const CONFIGS = {
+  recommended: plugin.configs.recommended,
+  strict: STRICT_ON_MISTAKES,
+  all: plugin.configs.strict,
+};
 
 /** What ESLint says of a program with a preset, fixes and suggestions included. */
 export function messagesOf(
@@ -38,7 +46,7 @@ export function messagesOf(
           parserOptions: { ecmaFeatures: { jsx: /\.[jt]sx$/.test(filename) } },
         },
       },
-      { files: ['**/*'], ...plugin.configs[preset] },
+      { files: ['**/*'], ...CONFIGS[preset] },
       { settings: { [SETTINGS_KEY]: settings } },
     ],
     filename,

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { ADVISORY_RULES } from '../../src/cli/check/result.js';
 import { RECIPE_PAGES } from '../../src/cli/recipes.js';
 import { rules } from '../../src/rules/index.js';
 import { MAIN_RULES } from '../analysis/main-rules.js';
@@ -11,6 +12,7 @@ const withExamples = Object.keys(rules).filter((name) => name !== 'require-compl
 
 describe.each(withExamples)('the page of %s', (name) => {
   const text = documentOf(name);
+  const preset = ADVISORY_RULES.some((rule) => rule === name) ? 'all' : 'strict';
   const examplesUnder = (heading: string) =>
     [text, brokerExamplesOf(name)].flatMap((page) => blocksUnder(page, heading));
 
@@ -27,14 +29,14 @@ describe.each(withExamples)('the page of %s', (name) => {
   it.each(examplesUnder('Incorrect'))(
     'has an incorrect example on line $line that the rule reports',
     ({ language, code }) => {
-      expect(lint(code, exampleFile({ code, language })).map(({ rule }) => rule)).toContain(name);
+      expect(lint(code, exampleFile({ code, language }), preset).map(({ rule }) => rule)).toContain(name);
     },
   );
 
   it.each(examplesUnder('Correct'))(
     'has a correct example on line $line that no rule reports',
     ({ language, code }) => {
-      expect(lint(code, exampleFile({ code, language }))).toEqual([]);
+      expect(lint(code, exampleFile({ code, language }), preset)).toEqual([]);
     },
   );
 });

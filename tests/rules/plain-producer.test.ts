@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { lint } from '../harness/lint.js';
+import { kafkajs, platformatic } from './clients.js';
 
 const HEAD = `const { Kafka, ErrorCodes } = require('@confluentinc/kafka-javascript').KafkaJS;
 // The consumers commit their offsets.
@@ -25,5 +26,32 @@ describe('a producer that begins no transaction is not reported', () => {
     ],
   ])('%s', (_, use) => {
     expect(lint(HEAD + use, 'program.cjs')).toEqual([]);
+  });
+});
+
+describe("a send outside a transaction, whose handler tests for KIP-1050's exception", () => {
+  const resending = (test: string): string => `
+    export async function publish(record) {
+      try { await producer.send(record); }
+      catch (error) { if (!(${test})) throw error; await producer.send(record); }
+    }`;
+  const messagesIn = (code: string): string[] => lint(code, 'program.ts').map(({ message }) => message);
+  const BY_NAME = resending("error.name === 'TimeoutException'");
+
+  it.each([
+    ['kafkajs', kafkajs],
+    ['@platformatic/kafka', platformatic],
+  ])('is reported for a resend with %s', (client, program) => {
+    expect(messagesIn(program(BY_NAME))).toEqual([
+      `If this retry runs, it can duplicate the records of \`send()\` (line 3). ${client} sends them outside any transaction, so no abort removes the first copy. Send them in a transaction. If a send fails, abort, and repeat the whole transaction with a new producer. Do not resend after a failed commit.`,
+    ]);
+  });
+
+  it.each([
+    ['another test', kafkajs(resending('error.retriable'))],
+    ['a producer without a transactional id', kafkajs(BY_NAME).replace("transactionalId: 'orders', ", '')],
+    ['a handler that only logs', kafkajs(BY_NAME.replace(/throw error;.*/, 'console.error(error); }'))],
+  ])('is not reported for %s', (_name, code) => {
+    expect(messagesIn(code)).toEqual([]);
   });
 });

@@ -4,8 +4,8 @@ import { dirname, join } from 'node:path';
 import * as parser from '@typescript-eslint/parser';
 import { Linter } from 'eslint';
 import { onTestFinished } from 'vitest';
-import plugin from '../../../src/index.js';
 import type { KafkaTransactionsSettings } from '../../../src/settings.js';
+import { STRICT_ON_MISTAKES } from '../../harness/presets.js';
 
 export type Files = Readonly<Record<string, string | Uint8Array>>;
 
@@ -15,7 +15,10 @@ export const MANIFEST = { dependencies: { kafkajs: '^2.2.4' } };
 export class TestProject {
   readonly root: string;
 
-  constructor(files: Files) {
+  constructor(
+    files: Files,
+    private readonly preset = STRICT_ON_MISTAKES,
+  ) {
     const folder = realpathSync(mkdtempSync(join(tmpdir(), 'kafka-transactions-')));
     onTestFinished(() => {
       rmSync(folder, { recursive: true });
@@ -44,7 +47,7 @@ export class TestProject {
       text,
       [
         { files: ['**/*.{ts,mts,cts,tsx}'], languageOptions: { parser } },
-        { ...plugin.configs.strict, settings: { 'kafka-transactions': settings } },
+        { ...this.preset, settings: { 'kafka-transactions': settings } },
       ],
       this.path(file),
     );

@@ -77,7 +77,8 @@ export function importersOf(linted: LintedFile, files: LintedFiles): Importers {
       if (NOT_APPLICATION_CODE.includes(reason) || (isSkipped && !passesThroughSkipped)) continue;
       found.push(file);
       if (!isSkipped && !known?.analysis) {
-        const footprint = footprints.length < MAX_ANALYSED_IMPORTERS && savedFootprintOf(file, { ...linted, root });
+        const footprint =
+          footprints.length < MAX_ANALYSED_IMPORTERS && savedFootprintOf(file, { ...linted, root });
         if (!footprint) return false;
         footprints.push(footprint);
       }
@@ -87,12 +88,16 @@ export function importersOf(linted: LintedFile, files: LintedFiles): Importers {
   }
 
   const direct = workspaceImportersOf(linted.file, root);
-  if (!isIndexed(linted.file, root) || !search(direct, true)) return { footprints, exist: true, isComplete: false };
-  const isReached = [...footprints, ...found.flatMap((file) => files.get(file)?.analysis?.footprint ?? [])].some(
-    ({ begins }) => begins.some(({ calls }) => calls.some(({ at }) => at.file === linted.file)),
-  );
+  if (!isIndexed(linted.file, root) || !search(direct, true))
+    return { footprints, exist: true, isComplete: false };
+  const isReached = [
+    ...footprints,
+    ...found.flatMap((file) => files.get(file)?.analysis?.footprint ?? []),
+  ].some(({ begins }) => begins.some(({ calls }) => calls.some(({ at }) => at.file === linted.file)));
   const injectors = direct.filter((file) => found.includes(file) && !isBarrel(file));
   const exist = found.some((file) => !isBarrel(file));
-  const neighbours = injectors.flatMap((file) => importedFiles(file, root)).filter((file) => isOwnPath(file, root));
+  const neighbours = injectors
+    .flatMap((file) => importedFiles(file, root))
+    .filter((file) => isOwnPath(file, root));
   return { footprints, exist, isComplete: isReached || search(neighbours, false) };
 }

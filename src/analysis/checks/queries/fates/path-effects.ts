@@ -28,7 +28,9 @@ export function holderCallsAfter(m: Machine, { producer }: ErrorRecord, fault: F
   const holders = ownersOf(untyped(producer)).slice(1);
   return reactionsTo(m, fault).filter(({ callee }) => {
     const [, receiver] = ownersOf(callee);
-    return callee && fieldNameOf(callee) !== undefined && receiver !== undefined && holders.includes(receiver);
+    return (
+      callee && fieldNameOf(callee) !== undefined && receiver !== undefined && holders.includes(receiver)
+    );
   });
 }
 
