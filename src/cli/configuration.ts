@@ -56,6 +56,11 @@ export interface Configuration {
   readonly cwd: string;
   readonly Linter: typeof Linter;
   readonly needsRules: boolean;
+  /**
+   * The ESLint configuration was found, not asked for, so it must not keep a command from reading a file that
+   * `check` reads without it.
+   */
+  readonly isOptional: boolean;
   /** Messages about configuration that is there but does not apply. It grows as files are looked up. */
   readonly warnings: ReadonlySet<string>;
   /** The sources of the configuration. This set also grows as files are looked up. */
@@ -65,9 +70,10 @@ export interface Configuration {
   /**
    * Undefined for a file that the ESLint configuration ignores.
    *
+   * @param isWanted - An optional configuration that ignores the file gives way to the defaults.
    * @throws UsageError if the ESLint configuration or its settings are wrong.
    */
-  readonly configOf: (file: string) => Promise<FileConfig | undefined>;
+  readonly configOf: (file: string, isWanted?: boolean) => Promise<FileConfig | undefined>;
   /** The same configuration without `needsRules`, in which the default parsers match every file. */
   readonly withDefaults: () => Promise<Configuration>;
 }
@@ -225,17 +231,23 @@ export async function loadConfiguration(options: ConfigurationOptions): Promise<
   let eslint = project?.eslint;
   const warnings = new Set(findsConfig && !eslint ? unusedConfigWarnings(cwd) : []);
   const sources = new Set(settings === undefined ? [] : ['--settings']);
+  const isOptional = project !== undefined && config === undefined && !needsRules && !options.mayBeNested;
   let defaults: Promise<Configuration> | undefined;
   const withDefaults = (): Promise<Configuration> =>
     (defaults ??= loadConfiguration({ ...options, needsRules: false, mayBeNested: true }));
 
-  async function configOf(file: string): Promise<FileConfig | undefined> {
+  async function configOf(file: string, isWanted = false): Promise<FileConfig | undefined> {
     try {
       const source = await eslint?.findConfigFile(file);
       if (needsRules && source === undefined) {
         throw new Error(`${NO_FLAT_CONFIG} None applies to ${relativePath(file, cwd)}.`);
       }
-      const found = eslint ? ((await eslint.calculateConfigForFile(file)) as unknown) : defaultsOf(file);
+      const found =
+        source === undefined ? defaultsOf(file) : ((await eslint?.calculateConfigForFile(file)) as unknown);
+      if (!found && isOptional && isWanted) {
+        warnings.add('The defaults apply to the files that the ESLint configuration ignores.');
+        return fileConfigOf(defaultsOf(file), settings);
+      }
       if (source !== undefined) sources.add(relativePath(source, cwd));
       const own = found ? fileConfigOf(found, settings, options.aliases) : undefined;
       if (!needsRules) return own;
@@ -254,5 +266,5 @@ export async function loadConfiguration(options: ConfigurationOptions): Promise<
   }
   const covers = async (file: string): Promise<boolean> =>
     !needsRules || (await eslint?.findConfigFile(file)) !== undefined;
-  return { cwd, Linter, needsRules, warnings, sources, covers, configOf, withDefaults };
+  return { cwd, Linter, needsRules, isOptional, warnings, sources, covers, configOf, withDefaults };
 }

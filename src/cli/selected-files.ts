@@ -24,6 +24,11 @@ function mayConcernKafka(path: string): boolean {
   return text === undefined || mentionsKafkaApi(text);
 }
 
+async function ignoresAll(files: readonly string[], { configOf }: Configuration): Promise<boolean> {
+  for (const file of files) if (await configOf(file)) return false;
+  return true;
+}
+
 /**
  * Yields each file, or a message for one that cannot be read. A file that the ESLint configuration ignores,
  * and a generated one that has nothing to do with Kafka, is yielded only if it is named.
@@ -38,9 +43,10 @@ export async function* selectedFiles(
   const { files, named, components, errors } = findFiles(paths, configuration.cwd, excluded);
   yield* errors;
   for (const path of components) onComponent?.(path);
+  const wantsAll = configuration.isOptional && (await ignoresAll(files, configuration));
   let ignored = 0;
   for (const [index, path] of files.entries()) {
-    const file = await readSourceFile(path, configuration);
+    const file = await readSourceFile(path, configuration, wantsAll || named.has(path));
     if ('failure' in file) {
       yield file.message;
     } else if ('text' in file) {

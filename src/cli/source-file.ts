@@ -15,7 +15,7 @@ import { ConfigurationError } from '../configuration-error.js';
 import { isInside } from '../analysis/project/file-system.js';
 import { typescriptParser } from '../analysis/project/typescript-parser.js';
 import { relativePath } from '../support/relative-path.js';
-import type { Configuration, FileConfig } from './configuration.js';
+import { withoutTypes, type Configuration, type FileConfig } from './configuration.js';
 import { reasonOf, UsageError } from './usage-error.js';
 import { idOfRule, isOwnId, nameInId } from './rule-ids.js';
 
@@ -86,13 +86,17 @@ export const skippedFile = (name: string, kind: 'compiled' | GeneratedKind): Ski
   message: `The file is not analysed, because ${SKIP_REASONS[kind]}.`,
 });
 
-/** @throws UsageError if the ESLint configuration is wrong. */
+/**
+ * @param isWanted - The user has asked for the file. See {@link Configuration.configOf}.
+ * @throws UsageError if the ESLint configuration is wrong.
+ */
 export async function readSourceFile(
   path: string,
   configuration: Configuration,
+  isWanted = false,
 ): Promise<SourceFile | SkippedFile | Failure> {
   const name = relativePath(path, configuration.cwd);
-  const config = await configuration.configOf(path);
+  const config = await configuration.configOf(path, isWanted);
   const ignored = configuration.needsRules
     ? "The ESLint configuration turns on none of the plugin's rules for the file."
     : 'The file is ignored by the ESLint configuration.';
@@ -193,10 +197,16 @@ export function lintSourceFile(file: SourceFile, ruleSet: RuleSet): LintedFile |
   const { languageOptions } = file.config;
   try {
     const first = lintWith(languageOptions, file, ruleSet);
-    if (!('failure' in first) || !/\.[cm]?jsx?$/.test(file.path)) return first;
+    if (!('failure' in first)) return first;
+    // The project's parser may refuse a file that `check` reads, such as one that its tsconfig leaves out.
+    if (!/\.[cm]?jsx?$/.test(file.path) && !file.configuration.isOptional) return first;
     // TypeScript's parser also takes JavaScript that is not a standard module: sloppy scripts, decorators and
     // type annotations.
-    const second = lintWith({ parser: typescriptParser }, file, ruleSet);
+    const second = lintWith(
+      { parser: typescriptParser },
+      { ...file, config: withoutTypes(file.config) },
+      ruleSet,
+    );
     if (!('failure' in second)) return second;
     // The parser that gets further is the one that knows the file's dialect.
     const failure = (second.line ?? 0) > (first.line ?? 0) ? second : first;

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import path from 'node:path';
-import { expect, it } from 'vitest';
-import { CORRECT } from './checked.js';
+import { describe, expect, it } from 'vitest';
+import { CORRECT, FLOATING } from './checked.js';
 import { invoked } from './invoked.js';
 import { project } from './project.js';
 
@@ -21,3 +21,44 @@ it.each(['map', 'explain'])(
     expect(existsSync(path.join(folder, 'ran'))).toBe(true);
   },
 );
+
+describe.each(['map', 'explain'])('%s reads what check reads', (command) => {
+  const REFUSING_PARSER = "{ parse() { throw new Error('The tsconfig does not include this file'); } }";
+
+  it.each([
+    ['outside the working directory', '../other/a.js', '{}'],
+    ['that the configuration ignores', 'generated/a.js', "{ ignores: ['generated'] }"],
+    ['in node_modules', 'node_modules/publisher/a.js', '{}'],
+    [
+      'that the configured parser refuses',
+      'a.ts',
+      `{ languageOptions: { parser: ${REFUSING_PARSER} }, settings: { 'kafka-transactions': { types: true } } }`,
+    ],
+  ])('a file %s', async (_name, file, config) => {
+    const root = project({
+      'app/eslint.config.mjs': `export default [${config}];`,
+      [path.join('app', file)]: FLOATING,
+    });
+    const folder = path.join(root, 'app');
+    const expected = await invoked([command, '--no-config-lookup', file], folder);
+    const { code, out } = await invoked([command, file], folder);
+    const withoutSources = (text: string): string => text.replace(/^Configuration: .*/m, '');
+
+    expect((await invoked(['check', file], folder)).code).toBe(1);
+    expect([code, withoutSources(out)]).toEqual([expected.code, withoutSources(expected.out)]);
+  });
+});
+
+it('maps the ignored files of a folder only if it has no others, and never with --config', async () => {
+  const folder = project({
+    'eslint.config.mjs': "export default [{ ignores: ['generated'] }];",
+    'a.js': CORRECT,
+    'generated/b.js': CORRECT,
+  });
+  const { out, err } = await invoked(['map', 'generated'], folder);
+
+  expect(out).toContain('generated/b.js');
+  expect(err).toContain('The defaults apply to the files that the ESLint configuration ignores.');
+  expect((await invoked(['map', '.'], folder)).out).not.toContain('generated/b.js');
+  expect((await invoked(['map', '--config', 'eslint.config.mjs', 'generated'], folder)).code).toBe(2);
+});
