@@ -1,5 +1,6 @@
 /* A producer of unknown origin is recognised by librdkafka's words. */
 import { expect, it } from 'vitest';
+import { lint } from '../../harness/lint.js';
 import { mainRulesIn, RESEND, SECOND_ABORT, SWALLOWED } from '../main-rules.js';
 import { TestProject } from '../project/project.js';
 
@@ -26,11 +27,6 @@ it.each([
   [
     'a handler that tests that flag',
     caught('p.commitTransaction()', 'if (e.isTxnRequiresAbort) throw e;'),
-    SWALLOWED,
-  ],
-  [
-    '`isFatal` of a producer',
-    caught('kafkaProducer.commitTransaction()', 'if (e.isFatal) throw e;'),
     SWALLOWED,
   ],
   [
@@ -113,6 +109,21 @@ it.each([
   ],
 ])('knownMiss: %s does not tell `p` from a database', (_name, code) => {
   expect(mainRulesIn(code)).toEqual([]);
+});
+
+it('does not take a wrapper with `isFatal` for librdkafka, whose other flags it may lack', () => {
+  const code = `export async function end(producer, offsets) {
+    await producer.beginTransaction();
+    await producer.sendOffsetsToTransaction(offsets, 'group');
+    try { await producer.commitTransaction(); }
+    catch (e) { if (e.isFatal) await producer.close(); else await producer.abortTransaction(); throw e; }
+  }`;
+
+  expect(JSON.stringify(lint(code, 'program.js', 'strict'))).not.toMatch(/isTxnRequiresAbort|ERR__/);
+});
+
+it("is silent where a wrapper's `isFatal` chooses what to rethrow, because it may hold for unknown errors", () => {
+  expect(mainRulesIn(caught('kafkaProducer.commitTransaction()', 'if (e.isFatal) throw e;'))).toEqual([]);
 });
 
 it('needs more than a callback on a `producer` in a package without a client', () => {
