@@ -1,5 +1,9 @@
+import type { Finding } from '../analysis/result.js';
 import { profileOf } from '../clients/index.js';
 import { awaitFixes } from '../fixes/rules/no-floating-transaction-call.js';
+import { isFunction } from '../support/syntax/node-kinds.js';
+import { calledMethod } from '../support/syntax/static-name.js';
+import { isAwaited } from '../support/syntax/usage.js';
 import { createRule } from './create-rule.js';
 import { wordsOf } from './messages/wording.js';
 import { advice } from './messages/remedies.js';
@@ -12,6 +16,16 @@ const MESSAGE_IDS = {
   dropped: 'dropped',
   unhandled: 'unhandled',
 } as const;
+
+const ITERATION = /^(?:forEach|map|flatMap|filter|some|every|from)$/;
+
+/** An `await` before `items.map(async …)` or a timer does not wait for the calls in the callback. */
+function howToWait({ node, offender, remote }: Finding): string {
+  if (node === offender || remote) return 'Await it';
+  if (ITERATION.test(calledMethod(node)?.name ?? ''))
+    return 'Use a `for...of` loop instead, and await each call';
+  return isFunction(node) || isAwaited(node) ? 'Move the call out of the callback, and await it' : 'Await it';
+}
 
 export const noFloatingTransactionCall = createRule({
   name: 'no-floating-transaction-call',
@@ -33,7 +47,7 @@ export const noFloatingTransactionCall = createRule({
     beforeEnd: {
       problem:
         'The promise from {{call}} can still be pending at the commit {{at}}, so a failure is noticed too late.',
-      help: 'Await it before committing.',
+      help: '{{wait}} before committing.',
     },
     race: {
       problem: 'If the timer wins the race, {{call}} is still pending at the commit {{at}}.',
@@ -46,7 +60,7 @@ export const noFloatingTransactionCall = createRule({
     },
     dropped: {
       problem: 'This drops the promise from {{call}}, so the code continues even if it fails.',
-      help: 'Await it.',
+      help: '{{wait}}.',
     },
     unhandled: {
       problem: 'Nothing awaits this callback, so an error from {{call}} becomes an unhandled rejection.',
@@ -68,7 +82,7 @@ export const noFloatingTransactionCall = createRule({
     const givesHandle = operation === 'begin' && profileOf(client).behaviour.operationsOn === 'handle';
     return {
       messageId: id === 'neverAwaited' && givesHandle ? 'notYetBegun' : id,
-      data: { advice: next },
+      data: { advice: next, wait: howToWait(finding) },
     };
   },
   candidates: awaitFixes,

@@ -39,7 +39,7 @@ it.each<[string, Record<string, string>]>([
   ],
 ])('leaves a resend to the editor if %s may load its file', (_, files) => {
   expect(summaryBeside(files)).toBe(
-    'editor: Remove the retry, and send once. A timeout will now fail the call. Check that the callers in other files handle the error that they now get.',
+    'editor: Remove the retry, and send once. A timeout will now fail the call. Check how the callers in other files handle a failure, whose error or result may now differ.',
   );
 });
 

@@ -276,7 +276,7 @@ export async function publish(batches) {
         {
           messageId: 'beforeEnd',
           message:
-            'The promise from `send()` (line 5) can still be pending at the commit on line 7, so a failure is noticed too late. Await it before committing.',
+            'The promise from `send()` (line 5) can still be pending at the commit on line 7, so a failure is noticed too late. Use a `for...of` loop instead, and await each call before committing.',
           line: 4,
           column: 3,
           endLine: 6,
@@ -313,7 +313,7 @@ export async function publish(batches) {
         {
           messageId: 'beforeEnd',
           message:
-            'The promise from `send()` (line 4) can still be pending at the commit on line 5, so a failure is noticed too late. Await it before committing.',
+            'The promise from `send()` (line 4) can still be pending at the commit on line 5, so a failure is noticed too late. Use a `for...of` loop instead, and await each call before committing.',
           line: 4,
           column: 3,
           endLine: 4,

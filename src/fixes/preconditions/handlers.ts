@@ -10,6 +10,7 @@ import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.
 import { alwaysLeaves, exitsOf } from '../../support/syntax/exits.js';
 import type { Handler } from '../../support/syntax/node-kinds.js';
 import { parametersOf } from '../../support/syntax/parameters.js';
+import { calledMethod } from '../../support/syntax/static-name.js';
 import { isMutated, isAwaited } from '../../support/syntax/usage.js';
 import { isParameter, resolved, variableOf } from '../../support/syntax/variables.js';
 import { someNode } from '../../support/syntax/walk.js';
@@ -22,7 +23,7 @@ import {
   STOPS,
   type Applicability,
 } from '../applicability.js';
-import { reaches } from '../calls.js';
+import { directOperationsAt, reaches } from '../calls.js';
 import type { FixContext } from '../candidate.js';
 import { namesIn } from '../editing/names.js';
 import { doesOnly, mayDo, PASSIVE } from '../effects.js';
@@ -71,7 +72,7 @@ export function safetyOfReaching(context: FixContext, code: readonly TSESTree.No
 
 /**
  * Whether a handler gives data other than its error to unknown code, a collection or a send, or calls a
- * method of a parameter.
+ * method of a parameter other than the producer or its transaction.
  *
  * @param code - The part of the handler to search.
  */
@@ -85,17 +86,23 @@ export function passesWorkOn(
     const name = variableOf(sourceCode, node)?.defs[0]?.name;
     return name !== undefined && !contains(handler, name) && enclosingFunction(name) !== undefined;
   };
+  const isClient = (node: TSESTree.Node): boolean =>
+    context.analysis.sources.some(
+      ({ node: call }) =>
+        directOperationsAt(context, call).size > 0 &&
+        variableOf(sourceCode, calledMethod(call)?.receiver ?? call) === variableOf(sourceCode, node),
+    );
   return someNode(code, sourceCode.visitorKeys, (call) => {
     if (call.type !== T.CallExpression) return false;
     const operations = context.analysis.operationsAt(call);
     if (operations.size > 0) return operations.has('send');
+    // In a branch that no error takes, the analysis has not resolved `producer.disconnect()` either.
+    const isSend = /^(?:send|produce)/.test(calledMethod(call)?.name ?? '');
+    const isCallersObject = (node: TSESTree.Node): boolean =>
+      isOuterVariable(node) && isParameter(sourceCode, node) && (isSend || !isClient(node));
     const takesWork =
       call.arguments.some((argument) => someNode(argument, sourceCode.visitorKeys, isOuterVariable)) ||
-      someNode(
-        call.callee,
-        sourceCode.visitorKeys,
-        (node) => isOuterVariable(node) && isParameter(sourceCode, node),
-      );
+      someNode(call.callee, sourceCode.visitorKeys, isCallersObject);
     return takesWork && (mayDo(context, call, 'unknown') || reaches(context, call, isMutated));
   });
 }
