@@ -22,8 +22,9 @@ const ITERATION = /^(?:forEach|map|flatMap|filter|some|every|from)$/;
 /** An `await` before `items.map(async …)` or a timer does not wait for the calls in the callback. */
 function howToWait({ node, offender, remote }: Finding): string {
   if (node === offender || remote) return 'Await it';
-  if (ITERATION.test(calledMethod(node)?.name ?? ''))
+  if (ITERATION.test(calledMethod(node)?.name ?? '')) {
     return 'Use a `for...of` loop instead, and await each call';
+  }
   return isFunction(node) || isAwaited(node) ? 'Move the call out of the callback, and await it' : 'Await it';
 }
 
