@@ -4,7 +4,7 @@ import type { Finding, NamedError } from '../analysis/result.js';
 import type { FindingKind, KindIn } from '../analysis/checks/finding-kind.js';
 import { documentationUrl } from '../documentation-url.js';
 import type { Candidate, FixContext } from '../fixes/candidate.js';
-import { offersFor, type Offer } from '../fixes/offers.js';
+import { offersFor, type Description, type Offer } from '../fixes/offers.js';
 import type { Category } from '../taxonomy/index.js';
 import {
   filledIn,
@@ -15,6 +15,7 @@ import {
   wordingWith,
   type Wording,
 } from './messages/diagnostics.js';
+import { descriptionText, titleData } from './messages/fix-descriptions.js';
 import { findingRelativeTo } from './messages/relative-places.js';
 import { exampleOf, wordsOf } from './messages/wording.js';
 import { adviceText, type Advice } from './messages/remedies.js';
@@ -78,8 +79,8 @@ export type Rule = TSESLint.RuleModule<string, readonly [], RuleDocs> & {
   readonly namedError?: (finding: Finding) => NamedError | undefined;
   /** What the report of a finding has offered. ESLint's messages do not carry the tiers. */
   readonly offerFor?: (finding: Finding) => Offer<string> | undefined;
-  /** What the autofix of a finding does, in the words of a suggestion. */
-  readonly fixText?: (finding: Finding) => string | undefined;
+  /** The whole description of an offered fix. ESLint gets only a title. */
+  readonly fixText?: (description: Description<string>) => string;
 };
 
 /**
@@ -153,7 +154,11 @@ export function createRule<
               messageId,
               data,
               fix,
-              suggest: suggest.map(({ descriptor }) => descriptor),
+              suggest: suggest.map(({ fix, description }) => ({
+                messageId: description.messageId,
+                data: titleData(templates[description.messageId] ?? '', description),
+                fix,
+              })),
             });
           }
         },
@@ -167,10 +172,7 @@ export function createRule<
         : undefined;
     },
     offerFor: (finding) => made.get(finding),
-    fixText: (finding) => {
-      const description = made.get(finding)?.description;
-      return description && filledIn(templates[description.messageId] ?? '', description.data);
-    },
+    fixText: (description) => descriptionText(templates[description.messageId] ?? '', description),
     text: (finding) => messageOf(finding).message,
   };
 }

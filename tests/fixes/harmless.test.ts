@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { checked, read } from '../cli/checked.js';
 import { invoked } from '../cli/invoked.js';
 import { project } from '../cli/project.js';
-import { messagesOf } from '../harness/lint.js';
+import { describedMessagesOf } from '../harness/whole-descriptions.js';
 import { logged, CONSUMER, KAFKAJS, supervised } from './preludes.js';
 
 /**
@@ -19,7 +19,9 @@ const ASKS_FOR_CHECK =
  * out.
  */
 function offersOf(rule: string, code: string): string[] {
-  const reports = messagesOf(code, 'program.ts').filter(({ ruleId }) => ruleId?.endsWith(`/${rule}`));
+  const reports = describedMessagesOf(code, 'program.ts').filter(({ ruleId }) =>
+    ruleId?.endsWith(`/${rule}`),
+  );
   expect(reports).not.toEqual([]);
   return reports.flatMap(({ fix, suggestions = [] }) =>
     fix ? fix.text : suggestions.flatMap((one) => (ASKS_FOR_CHECK.test(one.desc) ? [] : one.fix.text)),
@@ -141,7 +143,7 @@ describe('an abort', () => {
   it('is not skipped or guarded before code that announces it', () => {
     const code = `${KAFKAJS}\n${supervised(exported(transaction("await tx.abort(); m.state = 'aborted'; throw e;")))}`;
 
-    const [offer] = messagesOf(code, 'program.ts').flatMap(({ suggestions = [] }) => suggestions);
+    const [offer] = describedMessagesOf(code, 'program.ts').flatMap(({ suggestions = [] }) => suggestions);
 
     expect(offer?.fix.text).toBe('if (!tx.isActive()) { throw e; } ');
     expect(offer?.desc).toMatch(ASKS_FOR_CHECK);

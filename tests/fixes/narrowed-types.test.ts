@@ -116,7 +116,7 @@ export async function settle(producer: Producer, record) {
 
   expect(applied).toBe(code);
   expect(description).toBe(
-    'Remove the check and the code that only it guards. If you need the retry or the result that it selects, correct the check instead, but never resend records after a failed commit.',
+    'Remove the check and the code that only it guards. If you need that code, correct the check instead, but never resend after a failed commit.',
   );
 });
 

@@ -2,8 +2,8 @@ import * as parser from '@typescript-eslint/parser';
 import { Linter, type Rule } from 'eslint';
 import { reportedFindings } from '../../src/analysis/index.js';
 import type { Context } from '../../src/fixes/candidate.js';
-import plugin from '../../src/index.js';
 import { rules, type RuleName } from '../../src/rules/index.js';
+import { presetWithWholeDescriptions } from '../harness/whole-descriptions.js';
 
 /**
  * What the first report of some rules offers, with each tier and description, or with the reason for a
@@ -26,7 +26,7 @@ export function offersOf(
     rules: { 'test/spy': 'error' },
   };
   const message = new Linter({ cwd })
-    .verify(code, [config, plugin.configs.strict], filename)
+    .verify(code, [config, presetWithWholeDescriptions('strict')], filename)
     .find(({ ruleId }) => only.test(ruleId ?? ''));
   const [context] = contexts;
   if (!message || !context) return [];

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { messagesOf } from '../harness/lint.js';
+import { describedMessagesOf } from '../harness/whole-descriptions.js';
 import { offersOf } from './offered.js';
 import {
   CONFLUENT,
@@ -15,7 +15,7 @@ import { lint } from '../harness/lint.js';
 
 /** What the only report of a rule offers: the program after its autofix, or the texts of its suggestions. */
 function offerOf(rule: string, code: string): string | string[] {
-  const [report, ...others] = messagesOf(code, 'program.ts').filter(({ ruleId }) =>
+  const [report, ...others] = describedMessagesOf(code, 'program.ts').filter(({ ruleId }) =>
     ruleId?.endsWith(`/${rule}`),
   );
   expect(report).toBeDefined();
@@ -225,7 +225,7 @@ describe('a dead check', () => {
     expect(offer(handler)).toEqual([
       'Replace with INVALID_PRODUCER_EPOCH. Check that your recovery code suits the errors that now reach it.',
     ]);
-    expect(messagesOf(program(handler), 'program.ts').map(({ message }) => message)).toEqual([
+    expect(describedMessagesOf(program(handler), 'program.ts').map(({ message }) => message)).toEqual([
       expect.stringMatching(/^This handler recovers only from the errors that it recognises/),
       "kafkajs never sets `type` to 'INVALID_PRODUCER_EPOC' here. Correcting the check is not enough: run its recovery for unknown errors too.",
     ]);

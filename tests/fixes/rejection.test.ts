@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import { CONFLUENT, consumed, CONSUMER, WRITE } from './preludes.js';
-import { messagesOf } from '../harness/lint.js';
+import { describedMessagesOf } from '../harness/whole-descriptions.js';
 
 /** What the only report of a program offers. */
 function offerIn(code: string): 'autofix' | 'suggestion' | 'editor' | 'nothing' {
-  const messages = messagesOf(`${CONFLUENT}\n${WRITE}\n${code}`, 'program.ts', 'recommended').filter(
+  const messages = describedMessagesOf(`${CONFLUENT}\n${WRITE}\n${code}`, 'program.ts', 'recommended').filter(
     ({ severity }) => severity === 2,
   );
   expect(messages).toHaveLength(1);

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { messagesOf } from '../harness/lint.js';
+import { describedMessagesOf } from '../harness/whole-descriptions.js';
 import { confluent, kafkajs } from '../rules/clients.js';
 import { relayed, supervised } from './preludes.js';
 
@@ -17,7 +17,7 @@ export async function publish(record, response) {
 
 /** The autofix or first suggestion of each report. */
 const offersIn = (code: string, filename = 'program.js') =>
-  messagesOf(code, filename).map(({ fix, suggestions: [first] = [] }) => {
+  describedMessagesOf(code, filename).map(({ fix, suggestions: [first] = [] }) => {
     const edit = fix ?? first?.fix;
     const output = edit ? code.slice(0, edit.range[0]) + edit.text + code.slice(edit.range[1]) : code;
     return { desc: fix ? 'autofix' : first?.desc, output };
@@ -142,7 +142,7 @@ it.each([
   'await tx.abort().catch(console.warn).finally(() => response.end()); throw error;',
   "await Promise.all([tx.abort(), metrics.increment('failures')]); throw error;",
 ])('does not skip an abort on which other code depends: %s', (handler) => {
-  const reports = messagesOf(kafkajs(publishing(handler, (code) => code)), 'program.js');
+  const reports = describedMessagesOf(kafkajs(publishing(handler, (code) => code)), 'program.js');
 
   expect(
     reports.filter(({ ruleId }) => ruleId?.endsWith('after-commit')).map(({ suggestions }) => suggestions),

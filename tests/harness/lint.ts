@@ -20,7 +20,7 @@ type Preset = 'recommended' | 'strict';
 export function messagesOf(
   code: string,
   filename: string,
-  preset: Preset = 'strict',
+  preset: Preset | Linter.Config = 'strict',
   settings: KafkaTransactionsSettings = {},
 ): Linter.LintMessage[] {
   return linter.verify(
@@ -38,7 +38,7 @@ export function messagesOf(
           parserOptions: { ecmaFeatures: { jsx: /\.[jt]sx$/.test(filename) } },
         },
       },
-      { files: ['**/*'], ...plugin.configs[preset] },
+      { files: ['**/*'], ...(typeof preset === 'string' ? plugin.configs[preset] : preset) },
       { settings: { [SETTINGS_KEY]: settings } },
     ],
     filename,

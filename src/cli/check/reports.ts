@@ -1,6 +1,7 @@
 import type { Linter } from 'eslint';
 import type { Finding } from '../../analysis/result.js';
 import { readSource, realPathOf } from '../../analysis/project/file-system.js';
+import type { Description } from '../../fixes/offers.js';
 import type { Rule } from '../../rules/create-rule.js';
 import { diagnosticOf } from '../../rules/messages/diagnostics.js';
 import { placeRelativeTo } from '../../rules/messages/relative-places.js';
@@ -41,7 +42,8 @@ export function reportOf(
     message: message.message,
   });
   const finding = own && diagnostic?.finding;
-  const { suggest = [], refusal, hasNoKnownFix } = (finding && own.offerFor?.(finding)) ?? {};
+  const { description, suggest = [], refusal, hasNoKnownFix } = (finding && own.offerFor?.(finding)) ?? {};
+  const textOf = (offered?: Description<string>): string | undefined => offered && own?.fixText?.(offered);
   const cwd = realPathOf(file.configuration.cwd);
   const texts = diagnostic?.relativeTo?.(cwd) ?? diagnostic;
   const cause = placeRelativeTo(cwd, finding?.remote);
@@ -67,9 +69,9 @@ export function reportOf(
     ...(recreate && { recreate }),
     ...(finding &&
       (remedies.includes('recreate') || remedies.includes('exit')) && { commitKeys: finding.commits() }),
-    ...(fix && { fix: { ...fix, description: (finding && own.fixText?.(finding)) ?? '' } }),
+    ...(fix && { fix: { ...fix, description: textOf(description) ?? '' } }),
     suggestions: suggestions.map((suggestion, index) => ({
-      description: suggestion.desc,
+      description: textOf(suggest[index]?.description) ?? suggestion.desc,
       tier: suggest[index]?.tier === 'editor' ? 'partial' : 'complete',
       ...suggestion.fix,
     })),

@@ -163,7 +163,7 @@ it('suggests the missing await, and does not apply it', () => {
   expect(report?.fix).toBeUndefined();
   expect(report?.suggestions).toMatchObject([
     {
-      desc: 'Add `await`. Check that your recovery code suits the errors that now reach it, and is safe while another call or a shutdown is in progress. A failed commit may have succeeded, so its records must not be sent again.',
+      desc: 'Add `await`. Check that nothing resends after a failed commit. Check that your recovery suits the new errors, also during other calls.',
       fix: { range: [start, start], text: 'await ' },
     },
   ]);

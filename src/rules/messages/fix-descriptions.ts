@@ -1,0 +1,44 @@
+/*
+ * Words a fix in two lengths. `check` prints the whole description. ESLint gets a title, which an editor
+ * shows as one line of a menu. The template of a fix ends with `{{remaining}}`, for the conditions.
+ */
+import type { Reason } from '../../fixes/applicability.js';
+import type { Description } from '../../fixes/offers.js';
+import { filledIn } from './diagnostics.js';
+
+type Data = Readonly<Record<string, string>>;
+
+const MAX_TITLE_LENGTH = 200;
+const MAX_TITLE_CONDITIONS = 2;
+/** Short enough that every action fits a title together with {@link SEE_CHECK}. */
+const MAX_CODE_LENGTH = 50;
+const SEE_CHECK = 'Run `kafka-transactions check` for all conditions.';
+
+const appended = (sentences: readonly string[]): string => sentences.map((text) => ` ${text}`).join('');
+
+export const descriptionText = (template: string, { data, conditions }: Description<string>): string =>
+  filledIn(template, { ...data, remaining: appended(conditions.map(({ text }) => text)) });
+
+/** Puts quoted code on one line, and leaves out the middle of a long one. */
+function shortened(code: string): string {
+  const line = code.replaceAll(/\s*\n\s*/g, ' ');
+  const half = MAX_CODE_LENGTH / 2;
+  return line.length > MAX_CODE_LENGTH ? `${line.slice(0, half - 1)}…${line.slice(-half)}` : line;
+}
+
+/**
+ * The data with which a template gives a title: the action and its gravest conditions. If a condition about
+ * records or an outage does not fit, the title refers to `check`.
+ */
+export function titleData(template: string, { data = {}, conditions }: Description<string>): Data {
+  const code = Object.fromEntries(Object.entries(data).map(([key, text]) => [key, shortened(text)]));
+  const about = (wanted: Reason['risk']): string[] =>
+    conditions.filter(({ risk }) => risk === wanted).map(({ text, brief = text }) => brief);
+  const grave = [...about('records'), ...about('outage')];
+  const all = grave.length > 0 ? grave : about('other');
+  for (let count = MAX_TITLE_CONDITIONS; ; count--) {
+    const remaining = appended([...all.slice(0, count), ...(count < all.length ? [SEE_CHECK] : [])]);
+    const title = { ...code, remaining };
+    if (count === 0 || filledIn(template, title).length <= MAX_TITLE_LENGTH) return title;
+  }
+}
