@@ -28,7 +28,7 @@ const CONFIGS = {
 export function messagesOf(
   code: string,
   filename: string,
-  preset: Preset = 'strict',
+  preset: Preset | Linter.Config = 'strict',
   settings: KafkaTransactionsSettings = {},
 ): Linter.LintMessage[] {
   return linter.verify(
@@ -46,7 +46,7 @@ export function messagesOf(
           parserOptions: { ecmaFeatures: { jsx: /\.[jt]sx$/.test(filename) } },
         },
       },
-      { files: ['**/*'], ...CONFIGS[preset] },
+      { files: ['**/*'], ...(typeof preset === 'string' ? CONFIGS[preset] : preset) },
       { settings: { [SETTINGS_KEY]: settings } },
     ],
     filename,
