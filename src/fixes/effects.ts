@@ -3,6 +3,7 @@
  * errors. Only the syntax and the calls that are listed here are known to have no effect. Anything else is
  * `unknown`.
  */
+import { loggingPackageOf } from '../analysis/models/loggers.js';
 import { contains, enclosingFunction } from '../support/syntax/enclosing.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../support/syntax/estree.js';
 import { isProcessExit } from '../support/syntax/exits.js';
@@ -91,7 +92,6 @@ const INERT_SYNTAX: ReadonlySet<T> = new Set([
 const PURE_METHODS =
   /^(?:to(?:ISO|UTC)?String|toFixed|to(?:Lower|Upper)Case|trim|pad(?:Start|End)|(?:starts|ends)With|join|map|flatMap|filter|slice|concat|includes|test|some|every|find|findBy|isActive|at|has|get|keys|values|entries)$/;
 
-export const LOGGING_PACKAGES = /^(?:pino|winston|bunyan|loglevel|log4js|consola|@nestjs\/common)$/;
 export const LOG_LEVELS = /^(?:log|trace|debug|verbose|info|warn|error)$/;
 const TIMER_PACKAGES = /^(?:(?:node:)?timers\/promises|delay|sleep-promise)$/;
 
@@ -302,15 +302,16 @@ function isCaughtError(expression: TSESTree.Node, frame: Frame): boolean {
   return owner !== undefined && (owner.type === T.CatchClause || rejectionHandlerOf(owner.parent) === owner);
 }
 
-/** Whether an expression is `console.warn`, or such a method of a logger from a known package. */
+/** Whether an expression is `console.warn`, or a log function from a known package. */
 function isLogFunction(source: Source, expression: TSESTree.Node): boolean {
   const node = unwrapped(expression);
+  const use = loggingPackageOf(importedFrom(source, node))?.use;
+  if (node.type === T.Identifier) return use === 'function';
   return (
     node.type === T.MemberExpression &&
     !node.computed &&
     LOG_LEVELS.test(node.property.name) &&
-    (globalPathOf(source, node.object) === 'console' ||
-      LOGGING_PACKAGES.test(importedFrom(source, node) ?? ''))
+    (globalPathOf(source, node.object) === 'console' || use === 'methods')
   );
 }
 

@@ -3,11 +3,53 @@ import { isNamed, type Settings } from '../../settings.js';
 import { oncePer } from '../../support/memoize.js';
 import { looksLikeLogging } from '../domain/name-guesses.js';
 
-const PACKAGES =
-  /^(?:console\b|process\.(?:std(?:out|err)|emitWarning)|(?:pino|winston|bunyan|debug|loglevel|log4js|consola|prom-client|hot-shots|dd-trace|newrelic|rollbar|@sentry\/[^:]+|@bugsnag\/[^:]+):|util:debuglog|@nestjs\/common:Logger)/;
+interface LoggingPackage {
+  /** The package's name, or `@scope/` for all packages of a scope. */
+  readonly name: string;
+  /**
+   * How it is used. An autofix may delete a log line, but never a call of a monitor.
+   *
+   * - `methods`: a logger with a method for each level, as in `logger.warn('text')`.
+   * - `function`: a logger that is called itself, as in `log('text')`.
+   * - `monitor`: metrics, tracing or error tracking.
+   */
+  readonly use: 'methods' | 'function' | 'monitor';
+  /** The only export that logs, if the package has others. */
+  readonly onlyExport?: string;
+}
+
+/** The one list of such packages, for the analysis and for the fixes. */
+const LOGGING_PACKAGES: readonly LoggingPackage[] = [
+  { name: '@nestjs/common', use: 'methods', onlyExport: 'Logger' },
+  { name: 'bunyan', use: 'methods' },
+  { name: 'consola', use: 'methods' },
+  { name: 'log4js', use: 'methods' },
+  { name: 'loglevel', use: 'methods' },
+  { name: 'pino', use: 'methods' },
+  { name: 'winston', use: 'methods' },
+  { name: 'debug', use: 'function' },
+  { name: '@bugsnag/', use: 'monitor' },
+  { name: '@sentry/', use: 'monitor' },
+  { name: 'dd-trace', use: 'monitor' },
+  { name: 'hot-shots', use: 'monitor' },
+  { name: 'newrelic', use: 'monitor' },
+  { name: 'prom-client', use: 'monitor' },
+  { name: 'rollbar', use: 'monitor' },
+];
+
+const BUILT_INS = /^(?:console\b|process\.(?:std(?:out|err)|emitWarning)|util:debuglog)/;
+
+export const loggingPackageOf = (specifier: string | undefined): LoggingPackage | undefined =>
+  LOGGING_PACKAGES.find(({ name }) =>
+    name.endsWith('/') ? specifier?.startsWith(name) : specifier === name,
+  );
 
 /** Whether a library function, such as `pino:().error`, belongs to the console or to a known package. */
-export const isLoggingLibrary = (library: string): boolean => PACKAGES.test(library);
+export function isLoggingLibrary(library: string): boolean {
+  const [specifier, member] = library.split(':');
+  const known = member === undefined ? undefined : loggingPackageOf(specifier);
+  return known ? member?.startsWith(known.onlyExport ?? '') === true : BUILT_INS.test(library);
+}
 
 /** An instruction has the same path on every execution. */
 const isLoggingPath = oncePer(looksLikeLogging);

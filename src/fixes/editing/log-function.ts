@@ -1,4 +1,5 @@
 /* Chooses the function with which added code logs an error. It must accept a single string. */
+import { loggingPackageOf } from '../../analysis/models/loggers.js';
 import { enclosingCatch, enclosingFunction } from '../../support/syntax/enclosing.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
 import { importedFrom } from '../../support/syntax/imported-from.js';
@@ -8,7 +9,6 @@ import { isGlobalName, variableNamed, variableOf } from '../../support/syntax/va
 import { nodesIn, walk } from '../../support/syntax/walk.js';
 import { definitionOf } from '../calls.js';
 import type { FixContext, Source } from '../candidate.js';
-import { LOGGING_PACKAGES } from '../effects.js';
 import { isTrustedLogger } from '../loggers.js';
 import { isTested } from './dead-branch.js';
 import { fieldOf } from './fields.js';
@@ -37,7 +37,10 @@ function hasKnownSignature(context: FixContext, logger: TSESTree.Node): boolean 
   const typeName = type?.typeName.type === T.TSQualifiedName ? type.typeName.left : type?.typeName;
   const origin = typeName ?? (declaration.type === T.PropertyDefinition ? declaration.value : logger);
   const definition = origin && definitionOf(context, { source, node: origin });
-  return definition !== null && LOGGING_PACKAGES.test(importedFrom(definition.source, definition.node) ?? '');
+  return (
+    definition !== null &&
+    loggingPackageOf(importedFrom(definition.source, definition.node))?.use === 'methods'
+  );
 }
 
 /** Whether its function tests that a logger exists, as in `if (logger) logger.error(…)`. */
