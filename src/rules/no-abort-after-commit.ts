@@ -1,3 +1,8 @@
+/*
+ * The checks behind this rule, in src/analysis:
+ *
+ * - checks/errors/abort-after-commit.ts
+ */
 import type { Finding } from '../analysis/result.js';
 import { profileOf } from '../clients/index.js';
 import { breaksOnFailedEnd } from '../clients/possible-clients.js';

@@ -1,3 +1,10 @@
+/*
+ * The checks behind this rule, in src/analysis:
+ *
+ * - checks/errors/abort-loop.ts
+ * - checks/errors/abortable-category.ts
+ * - checks/errors/error-checks.ts
+ */
 import type { Finding } from '../analysis/result.js';
 import { profileOf } from '../clients/index.js';
 import { breaksOnFailedEnd, breaksOnFailedSend } from '../clients/possible-clients.js';

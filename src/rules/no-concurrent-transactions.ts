@@ -1,3 +1,9 @@
+/*
+ * The checks behind this rule, in src/analysis:
+ *
+ * - checks/usage/concurrent.ts
+ * - checks/usage/rival-runners.ts
+ */
 import { createRule } from './create-rule.js';
 import { askingFor } from './messages/remedies.js';
 

@@ -1,3 +1,8 @@
+/*
+ * The checks behind this rule, in src/analysis:
+ *
+ * - checks/offsets/auto-commit.ts
+ */
 import { autoCommitOff, autoCommitSettingOf } from '../fixes/rules/no-consumer-auto-commit.js';
 import { createRule } from './create-rule.js';
 

@@ -1,3 +1,8 @@
+/*
+ * The checks behind this rule, in src/analysis:
+ *
+ * - checks/errors/error-checks.ts
+ */
 import type { Finding } from '../analysis/result.js';
 import { liveTest, type Advised } from '../fixes/rules/no-dead-error-check.js';
 import { createRule, type Message } from './create-rule.js';

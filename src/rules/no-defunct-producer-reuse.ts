@@ -1,3 +1,11 @@
+/*
+ * The checks behind this rule, in src/analysis:
+ *
+ * - checks/errors/defunct-reuse.ts
+ * - checks/errors/half-recovery.ts
+ * - checks/errors/kept-producer.ts
+ * - checks/errors/refused-call.ts
+ */
 import type { Finding } from '../analysis/result.js';
 import { createRule } from './create-rule.js';
 import { ifResumable, OR_EXIT, ownedProducerAdvice, restartAdvice, wordsOf } from './messages/wording.js';

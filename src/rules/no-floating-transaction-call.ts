@@ -1,3 +1,8 @@
+/*
+ * The checks behind this rule, in src/analysis:
+ *
+ * - checks/usage/floating.ts
+ */
 import type { Finding } from '../analysis/result.js';
 import { profileOf } from '../clients/index.js';
 import { awaitFixes } from '../fixes/rules/no-floating-transaction-call.js';

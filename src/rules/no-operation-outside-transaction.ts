@@ -1,3 +1,8 @@
+/*
+ * The checks behind this rule, in src/analysis:
+ *
+ * - checks/usage/outside.ts
+ */
 import { insideTransaction } from '../fixes/rules/no-operation-outside-transaction.js';
 import { createRule } from './create-rule.js';
 

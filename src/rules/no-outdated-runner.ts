@@ -1,3 +1,8 @@
+/*
+ * The checks behind this rule, in src/analysis:
+ *
+ * - project/runner-faults.ts
+ */
 import { documentationUrl } from '../documentation-url.js';
 import { runnerFaultIn } from '../analysis/project/runner-faults.js';
 import type { Rule } from './create-rule.js';

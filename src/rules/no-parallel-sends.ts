@@ -1,3 +1,8 @@
+/*
+ * The checks behind this rule, in src/analysis:
+ *
+ * - checks/usage/parallel-sends.ts
+ */
 import { profileOf } from '../clients/index.js';
 import { sentInTurn } from '../fixes/rules/no-parallel-sends.js';
 import { createRule } from './create-rule.js';

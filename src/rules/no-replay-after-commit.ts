@@ -1,3 +1,9 @@
+/*
+ * The checks behind this rule, in src/analysis:
+ *
+ * - checks/errors/redelivery.ts
+ * - checks/errors/replay.ts
+ */
 import { createRule } from './create-rule.js';
 import { restartAdvice, rethrowOrGiveUp, wordsOf } from './messages/wording.js';
 import { advice, askingFor, capitalised, EXIT } from './messages/remedies.js';

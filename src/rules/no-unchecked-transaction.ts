@@ -1,4 +1,9 @@
-/* Checks: analysis/results/notes/unchecked-transactions.ts, with the texts in unchecked-causes.ts beside it */
+/*
+ * The checks behind this rule, in src/analysis:
+ *
+ * - results/notes/unchecked-transactions.ts
+ * - results/notes/unchecked-causes.ts
+ */
 import {
   mayHaveUncheckedTransaction,
   reportedFindings,

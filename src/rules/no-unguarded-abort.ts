@@ -1,3 +1,8 @@
+/*
+ * The checks behind this rule, in src/analysis:
+ *
+ * - checks/errors/unguarded-abort.ts
+ */
 import { guardedAbort } from '../fixes/rules/no-unguarded-abort.js';
 import { createRule } from './create-rule.js';
 

@@ -1,4 +1,9 @@
-/* Checks: analysis/results/notes/kept-producers.ts */
+/*
+ * The checks behind this rule, in src/analysis:
+ *
+ * - results/notes/kept-producers.ts
+ * - checks/queries/ignored-statuses.ts
+ */
 import { isFileSkipped, reportedFindings, switchOn, unrecoveredProducersOf } from '../analysis/index.js';
 import type { Finding } from '../analysis/result.js';
 import { documentationUrl } from '../documentation-url.js';

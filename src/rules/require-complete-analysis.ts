@@ -1,3 +1,9 @@
+/*
+ * The checks behind this rule, in src/analysis:
+ *
+ * - coverage-limits.ts
+ * - results/reached-limits.ts
+ */
 import { analysisOf, isFileSkipped } from '../analysis/index.js';
 import type { ReachedLimit } from '../analysis/result.js';
 import { documentationUrl } from '../documentation-url.js';

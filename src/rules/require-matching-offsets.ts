@@ -1,3 +1,10 @@
+/*
+ * The checks behind this rule, in src/analysis:
+ *
+ * - checks/offsets/missing-offsets.ts
+ * - checks/offsets/stale-offsets.ts
+ * - checks/offsets/unfinished-batch.ts
+ */
 import { methodsOf } from '../clients/index.js';
 import { createRule } from './create-rule.js';
 

@@ -1,3 +1,8 @@
+/*
+ * The checks behind this rule, in src/analysis:
+ *
+ * - checks/offsets/raw-offset.ts
+ */
 import { profileOf } from '../clients/index.js';
 import { nextOffset } from '../fixes/rules/require-next-offset.js';
 import { createRule } from './create-rule.js';

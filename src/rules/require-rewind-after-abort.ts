@@ -1,3 +1,9 @@
+/*
+ * The checks behind this rule, in src/analysis:
+ *
+ * - checks/offsets/missing-rewind.ts
+ * - checks/offsets/start-position.ts
+ */
 import type { Finding } from '../analysis/result.js';
 import { breaksOnFailedSend } from '../clients/possible-clients.js';
 import { redelivered } from '../fixes/rules/require-rewind-after-abort.js';

@@ -1,3 +1,12 @@
+/*
+ * The checks behind this rule, in src/analysis:
+ *
+ * - checks/errors/refused-call.ts
+ * - checks/usage/invalid-order.ts
+ * - checks/usage/never-begins.ts
+ * - checks/usage/never-connected.ts
+ * - checks/usage/use-after-abort.ts
+ */
 import type { Finding } from '../analysis/result.js';
 import { breaksOnFailedEnd, breaksOnFailedSend } from '../clients/possible-clients.js';
 import { isRefusal } from '../clients/refusal.js';

@@ -1,3 +1,8 @@
+/*
+ * The checks behind this rule, in src/analysis:
+ *
+ * - checks/usage/invalid-call.ts
+ */
 import { ownMethod } from '../fixes/rules/valid-transaction-call.js';
 import { createRule } from './create-rule.js';
 

@@ -1,3 +1,8 @@
+/*
+ * The checks behind this rule, in src/analysis:
+ *
+ * - checks/usage/invalid-producer.ts
+ */
 import { requiredSetting } from '../fixes/rules/valid-transactional-producer.js';
 import { createRule } from './create-rule.js';
 

@@ -3,6 +3,10 @@
  *
  * A transaction is committed although one of its sends, or its offsets, failed.
  *
+ * It also has one report of require-application-recoverable-path: a handler aborts after an
+ * application-recoverable error, only logs it, and falls through to the commit. That commit is refused and its
+ * path ends, so swallowed.ts, which judges where a path returns, never sees the error.
+ *
  * Reported:
  *   await tx.send(record).catch(console.error);
  *   await tx.commit();
