@@ -1,23 +1,34 @@
 /* How timers and scheduled jobs reach a transaction. The answers change only the advice of a finding. */
 import type { Report } from '../../checks/check.js';
 import { userSite } from '../../checks/queries/places.js';
+import type { OperationCall } from '../../domain/errors.js';
 import { rootOf } from '../../domain/sites.js';
 import type { Finding } from '../../result.js';
 import type { Run } from '../runs/run-checks.js';
 
+/**
+ * Which calls can overlap on the producer of a transaction that a timer runs:
+ *
+ * - `ticks`: only the runs of one timer, as with `setInterval(relay, 1000)`.
+ * - `within-run`: one run begins several transactions at once, as with `Promise.all(rows.map(publish))`.
+ * - `other-callers`: a route or a second timer uses the producer too.
+ * - undefined: no timer runs it.
+ */
 export function timerOverlapOf(
   { call, detail }: Pick<Report, 'call'> & Partial<Report>,
   run: Run,
 ): Finding['timerOverlap'] {
-  const own = run.operations.get(call);
-  const { at } = userSite(own?.begin ?? call);
-  const begins = [...run.operations.values()]
+  const operation = run.operations.get(call);
+  const ownBegin = userSite(operation?.begin ?? call).at;
+  // With `same-id`, the mistake is that different producers have one transactional id.
+  const sharesProducer = ({ site, producer }: OperationCall): boolean =>
+    userSite(site).at === ownBegin || producer === operation?.producer || detail === 'same-id';
+  const repeatedBegins = [...run.operations.values()]
     .filter(({ table, site }) => table.operation === 'begin' && run.repeated.has(rootOf(site)))
-    .filter(
-      ({ site, producer }) => userSite(site).at === at || producer === own?.producer || detail === 'same-id',
-    )
+    .filter(sharesProducer)
     .map(({ site }) => site);
-  if (!begins.some((site) => run.timers.has(rootOf(site)))) return undefined;
-  if (new Set(begins.map(rootOf)).size > 1) return 'other-callers';
-  return begins.some((site) => run.parallelBegins.has(site)) ? 'within-run' : 'ticks';
+  const entryPoints = new Set(repeatedBegins.map(rootOf));
+  if (![...entryPoints].some((entry) => run.timers.has(entry))) return undefined;
+  if (entryPoints.size > 1) return 'other-callers';
+  return repeatedBegins.some((site) => run.parallelBegins.has(site)) ? 'within-run' : 'ticks';
 }
