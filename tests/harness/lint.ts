@@ -66,6 +66,10 @@ export function lint(
   });
 }
 
+/** The rule of each report on a program. */
+export const rulesIn = (code: string, filename = 'program.js', preset?: Preset): string[] =>
+  lint(code, filename, preset).map(({ rule }) => rule);
+
 /** The program that was linted last, as the rules got it. */
 export const lastSource = (): TSESLint.SourceCode => linter.getSourceCode() as unknown as TSESLint.SourceCode;
 

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { profiles } from '../../src/clients/index.js';
-import { lint } from '../harness/lint.js';
+import { rulesIn } from '../harness/lint.js';
 import { TestProject } from '../analysis/project/project.js';
 import { confluent, platformatic } from './clients.js';
 
@@ -46,8 +46,6 @@ try { await producer.connect(); } catch (error) { if (${condition}) console.erro
   });
 });
 
-const rulesOf = (code: string): string[] => lint(code, 'orders.js').map(({ rule }) => rule);
-
 it.each([
   ['', false],
   ["'js.key.serializer.builder': globalThis.builder,", true],
@@ -59,7 +57,7 @@ export async function publish(record) {
   await Promise.all([producer.send(record), producer.commit()]);
 }`).replace('.producer({', `.producer({ ${setting}`);
 
-  expect(rulesOf(code).includes('no-floating-transaction-call')).toBe(isReported);
+  expect(rulesIn(code).includes('no-floating-transaction-call')).toBe(isReported);
 });
 
 it.each([
@@ -72,7 +70,7 @@ export async function begin() {
   try { return await producer.beginTransaction(); } catch (error) { if (${check}) console.error('Down'); throw error; }
 }`);
 
-  expect(rulesOf(code).includes('no-dead-error-check')).toBe(isDead);
+  expect(rulesIn(code).includes('no-dead-error-check')).toBe(isDead);
 });
 
 it.each(profiles)('the table of supported versions has those of $label', ({ label, versions }) => {

@@ -3,9 +3,7 @@
  * location unknown.
  */
 import { describe, expect, it } from 'vitest';
-import { lint } from '../../harness/lint.js';
-
-const rulesOf = (code: string): string[] => lint(code, 'a.js').map(({ rule }) => rule);
+import { rulesIn } from '../../harness/lint.js';
 
 describe.each([
   ['a variable', 'let producer;', 'producer'],
@@ -41,11 +39,11 @@ function enqueue(messages) {
 express().put('/a', async (req, res) => { await ${call}(req.body); res.end(); });`;
 
   it('is shared by overlapping requests', () => {
-    expect(rulesOf(server('write'))).toEqual(['no-concurrent-transactions']);
+    expect(rulesIn(server('write'))).toEqual(['no-concurrent-transactions']);
   });
 
   it('is safe behind a queue', () => {
-    expect(rulesOf(server('enqueue'))).toEqual([]);
+    expect(rulesIn(server('enqueue'))).toEqual([]);
   });
 });
 
@@ -65,5 +63,5 @@ express().put('/a', async (req, res) => {
   await tx.commit();
 });`;
 
-  expect(rulesOf(code)).toContain('no-concurrent-transactions');
+  expect(rulesIn(code)).toContain('no-concurrent-transactions');
 });

@@ -1,12 +1,12 @@
 /* A default is a constant only if nothing can override it. */
 import { describe, expect, it } from 'vitest';
-import { lint } from '../../harness/lint.js';
+import { rulesIn } from '../../harness/lint.js';
 import { confluent } from '../../rules/clients.js';
 import { mainRulesIn, RESEND, SWALLOWED } from '../main-rules.js';
 import { TestProject } from '../project/project.js';
 import { KAFKAJS, transaction } from '../twins.js';
 
-const rulesIn = (code: string): string[] => lint(code, 'program.ts').map(({ rule }) => rule);
+const reported = (code: string): string[] => rulesIn(code, 'program.ts');
 
 /** It resends unless `config.limit` is known to be 1. */
 const sender = (beforeBegin: string, afterBegin = '', imports = ''): string => `${imports}
@@ -179,7 +179,7 @@ describe('a constant that is no option', () => {
       export async function publish(messages, given) {
       const producer = make(); await producer.connect(); const tx = await producer.transaction(); ${work} }`;
 
-    expect(rulesIn(code)).toEqual([]);
+    expect(reported(code)).toEqual([]);
   });
 });
 
@@ -210,8 +210,8 @@ describe('settings', () => {
   it.each(['idempotent: false', 'transactionalId: undefined'])(
     '`%s` is reported unless a spread follows it',
     (setting) => {
-      expect(rulesIn(withProducer(transaction(), setting))).toEqual(['valid-transactional-producer']);
-      expect(rulesIn(withProducer(transaction(), `${setting}, ...given`))).toEqual([]);
+      expect(reported(withProducer(transaction(), setting))).toEqual(['valid-transactional-producer']);
+      expect(reported(withProducer(transaction(), `${setting}, ...given`))).toEqual([]);
     },
   );
 

@@ -1,6 +1,6 @@
 /* Buffers and queues that another entry point fills, and work that is new in each round. */
 import { describe, expect, it } from 'vitest';
-import { lint } from '../../harness/lint.js';
+import { rulesIn } from '../../harness/lint.js';
 import { IS_EXHAUSTIVE } from '../../harness/thoroughness.js';
 import { KAFKAJS, transaction } from '../twins.js';
 
@@ -13,7 +13,7 @@ async function replace() { await producer.disconnect(); producer = make(); await
 const SWALLOWED = ['require-application-recoverable-path'];
 const REPLAY = ['no-replay-after-commit'];
 
-const rulesFor = (code: string): string[] => lint(`${PUBLISHER}\n${code}`, 'app.js').map(({ rule }) => rule);
+const rulesFor = (code: string): string[] => rulesIn(`${PUBLISHER}\n${code}`, 'app.js');
 
 /**
  * Expects that a program is correct if its `HANDLE` replaces the producer, and swallows the error if it logs.

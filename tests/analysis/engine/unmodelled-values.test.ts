@@ -1,9 +1,9 @@
 /* Ordinary JavaScript whose values decide a report. certain-values.test.ts generates more of it. */
 import { expect, it } from 'vitest';
-import { lint } from '../../harness/lint.js';
+import { rulesIn } from '../../harness/lint.js';
 import { ABORT, KAFKAJS, transaction } from '../twins.js';
 
-const rulesIn = (code: string): string[] => lint(`${KAFKAJS}\n${code}`, 'program.js').map(({ rule }) => rule);
+const reported = (code: string): string[] => rulesIn(`${KAFKAJS}\n${code}`, 'program.js');
 
 it.each(['let', 'var'])('follows a transaction in a top-level `%s`', (keyword) => {
   const code = `const producer = make();
@@ -14,7 +14,7 @@ it.each(['let', 'var'])('follows a transaction in a top-level `%s`', (keyword) =
       catch (error) { if (tx) ${ABORT} throw error; }
     }`;
 
-  expect(rulesIn(code)).toEqual(['no-abort-after-commit']);
+  expect(reported(code)).toEqual(['no-abort-after-commit']);
 });
 
 it("takes a function's name for a transactional id", () => {
@@ -24,7 +24,7 @@ it("takes a function's name for a transactional id", () => {
     ${transaction()}
   }`;
 
-  expect(rulesIn(code)).toEqual([]);
+  expect(reported(code)).toEqual([]);
 });
 
 it.each([
@@ -34,7 +34,7 @@ it.each([
   const handler = `if (failure.code ${test}) console.warn('fenced'); throw failure`;
 
   expect(
-    rulesIn(`const producer = make(); await producer.connect();
+    reported(`const producer = make(); await producer.connect();
       export async function write(messages) { ${transaction().replace('throw failure', handler)} }`),
   ).toEqual(rules);
 });

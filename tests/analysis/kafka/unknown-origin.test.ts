@@ -2,10 +2,8 @@
 import { describe, expect, it } from 'vitest';
 import { checked } from '../../cli/checked.js';
 import { project } from '../../cli/project.js';
-import { lint } from '../../harness/lint.js';
+import { rulesIn } from '../../harness/lint.js';
 import { TestProject } from '../project/project.js';
-
-const rulesOf = (code: string): string[] => lint(code, 'a.js').map(({ rule }) => rule);
 
 it('accepts an abort that depends on isActive(), which kafkajs clears at the commit', () => {
   const guarded = (test: string): string => `export async function publish(producer, messages) {
@@ -14,8 +12,8 @@ it('accepts an abort that depends on isActive(), which kafkajs clears at the com
   catch (error) { if (${test}) await tx.abort().catch(console.error); throw error; }
 }`;
 
-  expect(rulesOf(guarded('tx.isActive()'))).toEqual([]);
-  expect(rulesOf(guarded('tx'))).toEqual(['no-abort-after-commit']);
+  expect(rulesIn(guarded('tx.isActive()'))).toEqual([]);
+  expect(rulesIn(guarded('tx'))).toEqual(['no-abort-after-commit']);
 });
 
 it.each([
@@ -33,7 +31,7 @@ export async function publish(messages) {
   await tx.commit();
 }`;
 
-  expect(rulesOf(code)).toEqual(rules);
+  expect(rulesIn(code)).toEqual(rules);
 });
 
 it.each(["kafka.producer({ transactionalId: 't' })", 'create(options)'])(
@@ -50,8 +48,8 @@ it.each(["kafka.producer({ transactionalId: 't' })", 'create(options)'])(
   };
 }`;
 
-    expect(rulesOf(pump(`await producer.disconnect(); producer = ${creation};`))).toEqual([]);
-    expect(rulesOf(pump('console.error(error);'))).toContain('require-application-recoverable-path');
+    expect(rulesIn(pump(`await producer.disconnect(); producer = ${creation};`))).toEqual([]);
+    expect(rulesIn(pump('console.error(error);'))).toContain('require-application-recoverable-path');
   },
 );
 
@@ -65,8 +63,8 @@ it('recognises a call that only an error of the client leads to', () => {
   await producer.commitTransaction();
 }`;
 
-  expect(rulesOf(code)).toContain('no-transactional-send-retry');
-  expect(rulesOf(code)).not.toContain('no-commit-after-failed-send');
+  expect(rulesIn(code)).toContain('no-transactional-send-retry');
+  expect(rulesIn(code)).not.toContain('no-commit-after-failed-send');
 });
 
 function rulesWith(dependencies: Readonly<Record<string, string>>, code: string): string[] {
@@ -169,13 +167,13 @@ describe.each([
 }`);
 
   it('is reported if only a listed error replaces it', () => {
-    expect(rulesOf(publisher('error instanceof ProducerFencedException'))).toEqual([
+    expect(rulesIn(publisher('error instanceof ProducerFencedException'))).toEqual([
       'require-application-recoverable-path',
     ]);
   });
 
   it('is accepted if every error replaces it', () => {
-    expect(rulesOf(publisher('true'))).toEqual([]);
+    expect(rulesIn(publisher('true'))).toEqual([]);
   });
 });
 

@@ -1,9 +1,8 @@
 /* Retries that no loop over attempts shows: an index that steps back, a returned chunk, a shared helper. */
 import { expect, it } from 'vitest';
-import { lint } from '../../../harness/lint.js';
+import { rulesIn } from '../../../harness/lint.js';
 import { KAFKAJS, transaction } from '../../twins.js';
 
-const rulesFor = (code: string): string[] => lint(code, 'app.js').map(({ rule }) => rule);
 const RESEND = ['no-transactional-send-retry'];
 const LOST = ['no-commit-after-failed-send'];
 const UP = 'let i = 0; i < rows.length; i++';
@@ -30,7 +29,7 @@ it.each([
   [COPY, 'rest.splice(0, 50)', 'rest.unshift(...messages); throw error;', []],
 ])('judges for (%s), which sends %s and runs %s after a timeout', (head, messages, handler, rules) => {
   expect(
-    rulesFor(`export async function publish(producer, rows, size) {
+    rulesIn(`export async function publish(producer, rows, size) {
   try {
     await producer.beginTransaction();
     for (${head}) {
@@ -64,8 +63,8 @@ export async function publish(value) {
   }
 }`;
 
-  expect.soft(rulesFor(program("!== 'restart'"))).toContain('no-abortable-handling-around-abort');
-  expect.soft(rulesFor(program("=== 'retry'"))).toEqual([]);
+  expect.soft(rulesIn(program("!== 'restart'"))).toContain('no-abortable-handling-around-abort');
+  expect.soft(rulesIn(program("=== 'retry'"))).toEqual([]);
 });
 
 it.each([
@@ -75,7 +74,7 @@ it.each([
   ['await handle(message, tx);', 'process.exit(1);', false],
   ['await handle(message, tx);', 'consumer.seek(position); throw error;', false],
 ])("judges a consumer's redelivery after %s and %s", (work, end, isReplay) => {
-  const rules = rulesFor(`${KAFKAJS}
+  const rules = rulesIn(`${KAFKAJS}
 let producer = make();
 const consumer = kafka.consumer({ groupId: 'g' });
 export const start = (handle) => consumer.run({ autoCommit: false, eachMessage: async ({ message }) => {

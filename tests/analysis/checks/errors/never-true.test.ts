@@ -1,6 +1,6 @@
 /* A test of an error that is never true does not hide a main mistake. */
 import { describe, expect, it } from 'vitest';
-import { lint, messagesOf } from '../../../harness/lint.js';
+import { lint, rulesIn, messagesOf } from '../../../harness/lint.js';
 import { blocksUnder, documentOf } from '../../../manual/rule-documents.js';
 
 const RESEND = 'no-transactional-send-retry';
@@ -33,7 +33,7 @@ export async function post(entry) {
   }
 }`;
 
-const rulesIn = (code: string): string[] => lint(code, 'ledger.js', 'recommended').map(({ rule }) => rule);
+const reported = (code: string): string[] => rulesIn(code, 'ledger.js', 'recommended');
 const messagesIn = (code: string): string[] =>
   lint(code, 'ledger.js', 'recommended').map(({ message }) => message);
 
@@ -66,7 +66,7 @@ describe('a resend behind a test that is never true', () => {
     ['confluent', 'error.code === KafkaJS.ErrorCodes.ERR_TIMED_OUT'],
     ['platformatic', "error.name === 'TimeoutError'"],
   ])('is reported by the main rule alone: %s, %s', (client, test) => {
-    expect(rulesIn(program(client, resending(test)))).toEqual([RESEND]);
+    expect(reported(program(client, resending(test)))).toEqual([RESEND]);
   });
 
   it('is to be removed, not corrected', () => {
@@ -78,7 +78,7 @@ describe('a resend behind a test that is never true', () => {
   it('is found where the same classifier is true for the errors of a commit', () => {
     const work = `const isSlow = (error) => error.type === 'REQUEST_TIMED_OUT';
     ${resending('isSlow(error)').replace('commit()', 'commit().catch((error) => { console.warn(isSlow(error) ? 1 : 2); throw error; })')}`;
-    expect(rulesIn(program('kafkajs', work))).toEqual([RESEND]);
+    expect(reported(program('kafkajs', work))).toEqual([RESEND]);
   });
 
   it('keeps the usual message, and no advice to correct, if another alternative is true', () => {
@@ -90,16 +90,16 @@ describe('a resend behind a test that is never true', () => {
 
   it('does not silence a dead test that only chooses a log line', () => {
     const log = "if (error.type === 'PRODUCER_FENCED') console.warn('fenced');";
-    expect(rulesIn(program('kafkajs', resending('error.code === 7', log)))).toEqual([DEAD, RESEND]);
+    expect(reported(program('kafkajs', resending('error.code === 7', log)))).toEqual([DEAD, RESEND]);
   });
 
   it('is not reported if the test is meant for the errors of other code', () => {
     const work = resending("error.code === 'ETIMEDOUT'").replace('try {', 'try { await fetch(entry.url);');
-    expect(rulesIn(program('kafkajs', work))).toEqual([]);
+    expect(reported(program('kafkajs', work))).toEqual([]);
   });
 
   it('is not reported if the test is meant for a full queue', () => {
-    expect(rulesIn(program('confluent', resending("error.code === 'ERR__QUEUE_FULL'")))).toEqual([DEAD]);
+    expect(reported(program('confluent', resending("error.code === 'ERR__QUEUE_FULL'")))).toEqual([DEAD]);
   });
 
   it('gets no advice to correct the test when the main rule is off', () => {
@@ -121,7 +121,7 @@ describe('a second abort behind a test that is never true', () => {
     ['confluent', 'error.fatal'],
     ['platformatic', 'error.isAbortable'],
   ])('is reported by the main rule alone: %s, %s', (client, test) => {
-    expect(rulesIn(program(client, abortingAgain(test)))).toEqual([ABORT]);
+    expect(reported(program(client, abortingAgain(test)))).toEqual([ABORT]);
   });
 
   it('is to be removed, not corrected', () => {
@@ -142,11 +142,11 @@ describe('a second abort behind a test that is never true', () => {
     });
     await twice(() => transaction.send(entry));
     await twice(() => transaction.abort());`;
-    expect(rulesIn(program('kafkajs', work))).toEqual([RESEND]);
+    expect(reported(program('kafkajs', work))).toEqual([RESEND]);
   });
 
   it('is only a dead test if correcting it would resume an abort that has timed out', () => {
-    expect(rulesIn(program('confluent', abortingAgain('error.retriable')))).toEqual([DEAD]);
+    expect(reported(program('confluent', abortingAgain('error.retriable')))).toEqual([DEAD]);
   });
 });
 
@@ -160,7 +160,7 @@ describe('a recovery behind a test that is never true', () => {
     ['platformatic', 'failure.producerFenced'],
     ['platformatic', "failure.apiId === 'PRODUCER_FENCED'"],
   ])('is reported as skipped: %s, %s', (client, test) => {
-    expect(rulesIn(program(client, work, recovering(test)))).toContain(RECOVER);
+    expect(reported(program(client, work, recovering(test)))).toContain(RECOVER);
   });
 
   it('is to become the default', () => {
@@ -186,7 +186,7 @@ describe('a recovery behind a test that is never true', () => {
 
 it.each([RESEND, ABORT, RECOVER])('the page of %s has an example that the rule reports', (rule) => {
   const examples = blocksUnder(documentOf(rule), 'A check that is never true');
-  expect(examples.map(({ code }) => rulesIn(code))).toEqual([rule === RECOVER ? [rule, DEAD] : [rule]]);
+  expect(examples.map(({ code }) => reported(code))).toEqual([rule === RECOVER ? [rule, DEAD] : [rule]]);
 });
 
 describe('the removal of a retry that cannot run', () => {

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { analyse } from '../../../../src/analysis/index.js';
 import { FIXABLE } from '../../../cli/checked.js';
 import { offersOf } from '../../../fixes/offered.js';
-import { lint } from '../../../harness/lint.js';
+import { rulesIn } from '../../../harness/lint.js';
 import { sourceOf } from '../../../harness/source-of.js';
 
 const relay = (work: string): string => `export async function relay(port, source) {
@@ -63,8 +63,6 @@ const MISTAKES = {
       },
     });`,
 };
-
-const rulesIn = (code: string): string[] => lint(code, 'app.js').map(({ rule }) => rule);
 
 it('has a function that is pruned, and one that reaches a limit', () => {
   expect(analyse(sourceOf(UNRELATED['is pruned'])).prunedFunctions).toHaveLength(1);

@@ -1,9 +1,7 @@
 /* Code that a framework without a model calls is still checked. */
 import { describe, expect, it } from 'vitest';
-import { lint } from '../../../harness/lint.js';
+import { rulesIn } from '../../../harness/lint.js';
 import { KAFKA_MODULE, NEW_PRODUCER } from '../../project/project.js';
-
-const rulesOf = (code: string): string[] => lint(code, 'a.js').map(({ rule }) => rule);
 
 describe('the method of an object literal that uses a field from a framework', () => {
   const mixin = (abort: string): string => `${KAFKA_MODULE}
@@ -19,10 +17,10 @@ export const methods = {
 };`;
 
   it('is checked after that use', () => {
-    expect(rulesOf(mixin('tx.abort().catch(() => tx.abort())'))).toEqual([
+    expect(rulesIn(mixin('tx.abort().catch(() => tx.abort())'))).toEqual([
       'no-abortable-handling-around-abort',
     ]);
-    expect(rulesOf(mixin('tx.abort()'))).toEqual([]);
+    expect(rulesIn(mixin('tx.abort()'))).toEqual([]);
   });
 });
 
@@ -40,12 +38,12 @@ export async function place(record) {
 }`;
 
   it("passes the callback's error to a caller that awaits it", () => {
-    expect(rulesOf(service('await'))).toContain('require-application-recoverable-path');
+    expect(rulesIn(service('await'))).toContain('require-application-recoverable-path');
   });
 
   it('may only register the callback if nothing awaits it', () => {
-    expect(rulesOf(service(''))).not.toContain('require-application-recoverable-path');
-    expect(rulesOf(service(''))).not.toContain('no-floating-transaction-call');
+    expect(rulesIn(service(''))).not.toContain('require-application-recoverable-path');
+    expect(rulesIn(service(''))).not.toContain('no-floating-transaction-call');
   });
 });
 
@@ -68,10 +66,10 @@ async function publish(record, holder) {
 }`;
 
   it('is known to outlive the call', () => {
-    expect(rulesOf(plugin("error.type === 'INVALID_PRODUCER_EPOCH'"))).toContain(
+    expect(rulesIn(plugin("error.type === 'INVALID_PRODUCER_EPOCH'"))).toContain(
       'require-application-recoverable-path',
     );
-    expect(rulesOf(plugin('true'))).toEqual([]);
+    expect(rulesIn(plugin('true'))).toEqual([]);
   });
 });
 
@@ -89,6 +87,6 @@ export async function publish(producer, record) {
   await tx.commit();
 }`;
 
-  expect(rulesOf(publisher('await tx.abort();'))).toContain('no-abortable-handling-around-abort');
-  expect(rulesOf(publisher('process.exit(1);'))).not.toContain('no-abortable-handling-around-abort');
+  expect(rulesIn(publisher('await tx.abort();'))).toContain('no-abortable-handling-around-abort');
+  expect(rulesIn(publisher('process.exit(1);'))).not.toContain('no-abortable-handling-around-abort');
 });
