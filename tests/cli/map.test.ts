@@ -246,13 +246,16 @@ describe('kafka-transactions map', () => {
     expect((await invoked(['map', '-c', 'eslint.config.mjs', 'lost.js'], uninstalled)).code).toBe(2);
   });
 
-  it('says which file is ignored', async () => {
+  it('says which file --config ignores, and otherwise maps it', async () => {
     const project = mkdtempSync(path.join(tmpdir(), 'map-ignored-'));
     writeFileSync(path.join(project, 'eslint.config.mjs'), `export default [{ ignores: ['lost.js'] }];\n`);
     cpSync(path.join(bare, 'lost.js'), path.join(project, 'lost.js'));
-    const { code, err } = await invoked(['map', 'lost.js'], project);
+    const { code, err } = await invoked(['map', '-c', 'eslint.config.mjs', 'lost.js'], project);
+    const found = await invoked(['map', 'lost.js'], project);
     rmSync(project, { recursive: true });
 
+    expect(found.code).toBe(1);
+    expect(found.err).toBe('The defaults apply to the files that the ESLint configuration ignores.\n');
     expect(code).toBe(2);
     expect(err).toContain('lost.js');
     expect(err).toContain('ignored');

@@ -120,7 +120,7 @@ describe('the branch for fencing', () => {
     expect(report?.suggestions).toMatchObject([
       {
         messageId: 'rethrow',
-        desc: 'Rethrow `error`. Check that every caller handles the rejection and still cleans up. A broken producer must still be recreated.',
+        desc: 'Rethrow `error`. Check that every caller handles the rejection.',
       },
     ]);
   });

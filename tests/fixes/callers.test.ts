@@ -122,12 +122,17 @@ describe('the removal of a resend', () => {
     'export async function place(r) { try { await publish(r); } catch (e) { await db.remove(r); throw e; } }',
     'export class Job { send(r) { return publish(r); } async run(r) { try { await this.send(r); } finally { r.done = true; } } }',
     'async function acking(work) { try { await work(); } finally { queue.ack(); } } export const place = (r) => acking(() => publish(r));',
-    'export function place(r) { void publish(r); }',
     'queue.subscribe(publish);',
     'queue.subscribe({ async handle(r) { await publish(r); } });',
   ])('is an editor fix beside %s', (caller) => {
     expect(offerFor({ send }, caller, true)).toContain(
       `editor: ${REMOVAL} Check that no caller or handler then drops`,
+    );
+  });
+
+  it('promises no failure to a caller that drops the promise', () => {
+    expect(offerFor({ send }, 'export function place(r) { void publish(r); }', true)).toBe(
+      'editor: Remove the retry, and send once. A failed send may then not reach the caller: check that all records of its transaction are sent again, in a new one.',
     );
   });
 });
