@@ -19,6 +19,9 @@ const MISTAKES: Readonly<Partial<Record<string, Mistake>>> = {
 
 const code = (names: readonly string[]): string => names.map((name) => `\`${name}\``).join(', ');
 
+/** For example "`send`, `sendOffsets` or `commit`". */
+const anyOf = (names: readonly string[]): string => code(names).replace(/, (?=[^,]*$)/, ' or ');
+
 function errorsOf({ operations }: Mistake, category: Category): string {
   const ids = rows
     .filter(
@@ -26,13 +29,15 @@ function errorsOf({ operations }: Mistake, category: Category): string {
         inKip && operations.some((one) => raisedBy.includes(one) && categoryOf(id, one) === category),
     )
     .map(({ id }) => id);
-  if (ids.length === 0) return 'None: the operation never raises this category';
+  if (ids.length === 0) {
+    return `KIP-1050 says that ${anyOf(operations)} never raises such an error. The rule reports code that tests for one.`;
+  }
   return category === 'application-recoverable' ? `${code(ids)}, and any unknown error` : code(ids);
 }
 
 const tableOf = (mistake: Mistake): string =>
   [
-    `The rule covers these errors of ${code(mistake.operations)}, and others of the same [categories](../reference/taxonomy.md).`,
+    `The rule checks what your code does when ${anyOf(mistake.operations)} fails with an error whose [category](../reference/taxonomy.md) is in this table. The table names only the errors that KIP-1050 lists. The rule treats [other errors](../reference/taxonomy.md#other-errors) of the same category in the same way.`,
     '',
     '| Category | Errors in KIP-1050 |',
     '| - | - |',

@@ -56,7 +56,8 @@ export const noAbortAfterCommit = createRule({
   name: 'no-abort-after-commit',
   meta: {
     docs: {
-      description: 'disallow aborting a transaction after an attempt to commit it',
+      description:
+        'disallow aborting after a commit that may have succeeded, or after any commit with kafkajs',
       preset: 'recommended',
     },
   },

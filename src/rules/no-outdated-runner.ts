@@ -10,7 +10,8 @@ export const noOutdatedRunner: Rule = {
   meta: {
     type: 'problem',
     docs: {
-      description: 'disallow generated runners that are known to lose or duplicate records',
+      description:
+        'disallow old copies of the helper module from `kafka-transactions runner` that can lose or duplicate records',
       preset: 'recommended',
       warnsInRecommended: true,
       warnsInStrict: true,
