@@ -16,7 +16,7 @@ export const noOutdatedRunner: Rule = {
     type: 'problem',
     docs: {
       description:
-        'disallow old copies of the helper module from `kafka-transactions runner` that can lose or duplicate records',
+        'disallow outdated versions of the module that the `runner` command generates, if they can lose or duplicate records',
       preset: 'recommended',
       warnsInRecommended: true,
       warnsInStrict: true,
