@@ -27,7 +27,7 @@ export const noUncheckedTransaction: Rule = {
       url: documentationUrl(name),
     },
     schema: [],
-    messages: { unchecked: '{{problem}} {{help}}' },
+    messages: { unchecked: '{{advice}}' },
   },
   create(context) {
     const { sourceCode } = context;
@@ -41,13 +41,18 @@ export const noUncheckedTransaction: Rule = {
           if (lines.has(at.line)) continue;
           lines.add(at.line);
           const [problem = '', ...help] = cause.message.split(/(?<=\.) (?=[A-Z])/);
-          const data = { problem, help: help.join(' ') };
           const start = sourceCode.getLocFromIndex(at.start);
           // A call with a callback is underlined only on its first line.
           const lineEnd = at.start + (sourceCode.lines[start.line - 1]?.length ?? 0) - start.column;
           const end = sourceCode.getLocFromIndex(Math.min(at.end, lineEnd));
-          recordDiagnostic(sourceCode, { rule: name, start, ...data, message: cause.message });
-          context.report({ loc: { start, end }, messageId: 'unchecked', data });
+          recordDiagnostic(sourceCode, {
+            rule: name,
+            start,
+            problem,
+            help: help.join(' '),
+            message: cause.message,
+          });
+          context.report({ loc: { start, end }, messageId: 'unchecked', data: { advice: cause.message } });
         }
       },
     };

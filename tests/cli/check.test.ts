@@ -8,6 +8,7 @@ import plugin from '../../src/index.js';
 import { checked, CORRECT, FIXABLE, FIXABLE_RULE, FIXED, FLOATING, placesIn, read, RULE } from './checked.js';
 import { invoked, plain } from './invoked.js';
 import { project } from './project.js';
+import { STRICT_ON_MISTAKES } from '../harness/presets.js';
 
 describe('kafka-transactions check', () => {
   it('shows each report with its source line, and ends with what it covered', async () => {
@@ -258,7 +259,7 @@ it('check gives the reports and the fixes of ESLint with strict', async () => {
     cwd: folder,
     fix: true,
     overrideConfigFile: true,
-    baseConfig: [plugin.configs.strict, { files: ['**/*.ts'], languageOptions: { parser } }],
+    baseConfig: [STRICT_ON_MISTAKES, { files: ['**/*.ts'], languageOptions: { parser } }],
   }).lintFiles('.');
   const { reports } = await checked(folder, '--fix');
 

@@ -136,7 +136,8 @@ describe.each([
   ['closes', "else if (error.name === 'ProducerFencedException') { await producer.close(); throw error; }"],
 ])('adding a default that %s', (kind, closing) => {
   const code = `
-    export async function finish(producer, order) {
+    export async function finish(${kind === 'closes' ? 'order' : 'producer, order'}) {
+      ${kind === 'closes' ? "const producer = new KafkaProducer({ 'transactional.id': order.id });" : ''}
       try {
         await producer.beginTransaction();
         await producer.send({ topic: 'orders', value: JSON.stringify(order) });
@@ -151,6 +152,8 @@ describe.each([
     kind === 'closes'
       ? [
           ['no branch handles abortable errors', /if .*\n +else /, ''],
+          ['another call may be using the producer', /order\) \{\n.*/, 'producer, order) {'],
+          ['the module has the producer', /(export .*\n)(.*)/, '$2\n$1'],
           ['the closing branch does more', 'await producer.close();', 'order.cancel(); $&'],
           ['the closing branch does not rethrow', ' throw error;', ''],
         ]

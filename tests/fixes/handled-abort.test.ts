@@ -1,8 +1,8 @@
 /* A guard on an abort that has a handler of its own would keep that handler from running. */
 import { Linter } from 'eslint';
 import { expect, it } from 'vitest';
-import plugin from '../../src/index.js';
 import { afterFirstOffer, offersOf } from './offered.js';
+import { STRICT_ON_MISTAKES } from '../harness/presets.js';
 
 const publisher = (handling: string): string => `import { KafkaJS } from '@confluentinc/kafka-javascript';
 const producer = new KafkaJS.Kafka().producer({ 'transactional.id': 't' });
@@ -30,7 +30,7 @@ it('offers no guard that skips the handler', () => {
 it('removes a useless handler before it suggests the guard', () => {
   const code = publisher('if (!failure.abortable) throw failure; await tx.abort();');
 
-  const { output, messages } = new Linter().verifyAndFix(code, [plugin.configs.strict], 'a.js');
+  const { output, messages } = new Linter().verifyAndFix(code, [STRICT_ON_MISTAKES], 'a.js');
 
   expect(messages).toMatchObject([{ suggestions: [{ messageId: 'guard' }] }]);
   expect(afterFirstOffer(output, messages[0])).toContain('tx.abort().catch(');

@@ -4,6 +4,7 @@ import plugin from '../../src/index.js';
 import type { Rule } from '../../src/rules/create-rule.js';
 import { rules } from '../../src/rules/index.js';
 import { messagesOf } from './lint.js';
+import { STRICT_ON_MISTAKES } from './presets.js';
 
 /**
  * Makes a rule give each suggestion the whole description that `check` prints instead of its title, so that a
@@ -37,7 +38,7 @@ const describingPlugin = {
 
 /** A preset whose rules are {@link withWholeDescriptions}. */
 export const presetWithWholeDescriptions = (name: 'recommended' | 'strict'): Linter.Config => ({
-  ...plugin.configs[name],
+  ...(name === 'strict' ? STRICT_ON_MISTAKES : plugin.configs[name]),
   plugins: { 'kafka-transactions': describingPlugin },
 });
 

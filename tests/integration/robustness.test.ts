@@ -266,6 +266,9 @@ it.each([
   const context = { sourceCode: sourceOf(code), settings: {}, filename: 'program.ts', cwd: '.' };
 
   for (const rule of Object.values(rules)) {
-    expect(Object.keys(rule.create(context as never))).toHaveLength(listeners);
+    // That rule leaves a printed runner alone.
+    const expected = rule.name === 'no-unchecked-transaction' ? 0 : listeners;
+
+    expect(Object.keys(rule.create(context as never))).toHaveLength(expected);
   }
 });

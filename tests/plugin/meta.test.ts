@@ -36,7 +36,9 @@ describe.each(all)('the rule %s', (name, rule) => {
 
     expect(plugin.configs.strict.rules).toHaveProperty(
       [id],
-      name === 'no-outdated-runner' ? 'warn' : 'error',
+      ['no-outdated-runner', 'no-unchecked-transaction', 'no-unrecovered-producer'].includes(name)
+        ? 'warn'
+        : 'error',
     );
     if (rule.meta.docs?.preset === 'recommended') {
       const severity = [
@@ -111,7 +113,9 @@ describe('the plugin', () => {
     const strictOnly = [
       'no-consumer-auto-commit',
       'no-parallel-sends',
+      'no-unchecked-transaction',
       'no-unguarded-abort',
+      'no-unrecovered-producer',
       'require-matching-offsets',
       'require-rewind-after-abort',
       'valid-operation-order',

@@ -21,7 +21,7 @@ function lint(code: string, settings: unknown, filename = 'src/orders.ts'): stri
     code,
     [
       { files: ['**/*.ts'], languageOptions: { parser } },
-      plugin.configs.strict,
+      STRICT_ON_MISTAKES,
       { settings: { 'kafka-transactions': settings } },
     ],
     resolve(cwd, filename),
@@ -188,7 +188,7 @@ it('the settings of several configurations are joined', () => {
     swallowing("import { begin } from './kafka';", 'await begin()'),
     [
       { files: ['**/*.ts'], languageOptions: { parser } },
-      plugin.configs.strict,
+      STRICT_ON_MISTAKES,
       { settings: { 'kafka-transactions': { log: ['audit.note'] } } },
       {
         settings: {
@@ -709,6 +709,7 @@ export async function finish(tx: Transaction) {
   it('surface: a function that is given as a handler', () => {
     const chain = `import type { Transaction } from 'kafkajs';
 import { logger } from './logger';
+import { STRICT_ON_MISTAKES } from '../harness/presets.js';
 export const finish = (tx: Transaction) => tx.commit().catch(logger.error);
 `;
 

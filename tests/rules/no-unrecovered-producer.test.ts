@@ -49,8 +49,14 @@ describe('a rethrow', () => {
   });
 
   it('asks a consumer to exit', () => {
-    const consumer = `${RETHROWS.replace('export async', 'async').replace('await tx.commit', 'await tx.sendOffsets(offsetsOf(record));\nawait tx.commit')}
-      await new Kafka({}).consumer({ groupId: 'g' }).run({ autoCommit: false, eachMessage: publish });`;
+    const consumer = `import { Consumer, Producer } from '@platformatic/kafka';
+      const consumer = new Consumer({ groupId: 'g' }), producer = new Producer({ transactionalId: 't' });
+      export async function relay() {
+        for await (const message of await consumer.consume({ topics: ['in'] })) {
+          const tx = await producer.beginTransaction();
+          await tx.addConsumer(consumer); await tx.addOffset(message); await tx.commit();
+        }
+      }`;
     const rules = { [`kafka-transactions/${RULE}`]: 'warn' } as const;
     const project = new TestProject({ 'bus.js': consumer }, { ...plugin.configs.strict, rules });
 

@@ -68,7 +68,7 @@ describe('one status for all errors', () => {
   return true;
 }`;
   const NOTE =
-    'This handler returns the same status for every error, and keeps a producer that may be unusable. No code was found that acts on that status. Make sure that the caller exits or recreates the producer, and does not resend after a failed commit.';
+    'This handler returns the same status for every error, and keeps a producer that may be unusable. No caller was found that recovers because of that status. Recreate the producer or exit, here or in the caller, and do not resend after a failed commit.';
 
   /** The places of the note. No such handler is reported by the main rule. */
   async function notesIn(files: Record<string, string>): Promise<string[]> {

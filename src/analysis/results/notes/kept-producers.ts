@@ -15,6 +15,7 @@ import { shortCode } from '../../../support/short-code.js';
 import { enclosingFunction } from '../../../support/syntax/enclosing.js';
 import { AST_NODE_TYPES as T, type Source, type TSESTree } from '../../../support/syntax/estree.js';
 import type { FindingKind } from '../../checks/finding-kind.js';
+import { isInPublishedPackage, mayBeImported } from '../../project/package-index.js';
 import { runnerCommentIn } from '../../project/runner-comment.js';
 import type { Analysis, CommitFate, ErrorOutcome, Finding, Footprint } from '../../result.js';
 import { lineKeyOf } from '../line-key.js';
@@ -103,16 +104,25 @@ function rethrowsIn(source: Source, analysis: Analysis): Candidate[] {
     }));
 }
 
-const statusesIn = (file: string, { ignoredStatuses }: Analysis): Candidate[] =>
-  ignoredStatuses.map(({ handler, commit, producer, client }) => ({
-    node: handler,
-    line: commit?.file === file ? commit.line : undefined,
-    cause: 'status',
-    producer,
-    client,
-    isInjected: false,
-    isInConsumer: false,
-  }));
+/**
+ * The handlers that return one status. Importers show only what follows a failed commit, so any other handler
+ * counts only in a file that nothing can call.
+ */
+function statusesIn({ file, root }: LintedFile, { ignoredStatuses }: Analysis): Candidate[] {
+  const mayHaveCallers = (): boolean =>
+    root !== undefined && (isInPublishedPackage(file, root) || mayBeImported(file, root));
+  return ignoredStatuses
+    .filter(({ commit }) => commit?.file === file || !mayHaveCallers())
+    .map(({ handler, commit, producer, client }) => ({
+      node: handler,
+      line: commit?.file === file ? commit.line : undefined,
+      cause: 'status',
+      producer,
+      client,
+      isInjected: false,
+      isInConsumer: false,
+    }));
+}
 
 /** The fates at the entry points that no other one calls. */
 const outermostOf = (fates: readonly CommitFate[]): CommitFate[] =>
@@ -137,8 +147,7 @@ function keptByCallers(candidate: Candidate, surroundings: Surroundings): Kept[]
   const { line, cause, client, isInjected } = candidate;
   const { file, source, footprint, importers, others } = surroundings;
   const { exist, isComplete } = importers;
-  // The importers show only what follows a failed commit.
-  if (line === undefined) return exist ? [] : [{ ...candidate, isConfirmed: false, kindsInImporters: [] }];
+  if (line === undefined) return [{ ...candidate, isConfirmed: false, kindsInImporters: [] }];
   const savedLine = savedLineOf(file, source, line);
   const savedCommit = lineKeyOf({ file, line: savedLine ?? 0 });
   const fates = outermostOf([
@@ -175,7 +184,7 @@ export function keptProducersIn(
   const { file, source, analysis } = linted;
   if (!source || !analysis || runnerCommentIn(source.text)) return [];
   const groups = new Map<string | TSESTree.Node, Candidate[]>();
-  for (const candidate of [...rethrowsIn(source, analysis), ...statusesIn(file, analysis)]) {
+  for (const candidate of [...rethrowsIn(source, analysis), ...statusesIn(linted, analysis)]) {
     appendTo(groups, candidate.cause === 'status' ? candidate.node : candidate.producer, candidate);
   }
   const surroundings = lazy((): Surroundings => {
