@@ -11,6 +11,7 @@ import {
   type ExportSetting,
   type KafkaTransactionsSettings,
 } from '../../src/settings.js';
+import { STRICT_ON_MISTAKES } from '../harness/presets.js';
 
 const cwd = resolve('/repository');
 const linter = new Linter({ cwd });
@@ -709,7 +710,6 @@ export async function finish(tx: Transaction) {
   it('surface: a function that is given as a handler', () => {
     const chain = `import type { Transaction } from 'kafkajs';
 import { logger } from './logger';
-import { STRICT_ON_MISTAKES } from '../harness/presets.js';
 export const finish = (tx: Transaction) => tx.commit().catch(logger.error);
 `;
 
