@@ -4,7 +4,6 @@ import { reportedFindings } from '../../src/analysis/index.js';
 import type { Context } from '../../src/fixes/candidate.js';
 import { rules, type RuleName } from '../../src/rules/index.js';
 import { presetWithWholeDescriptions } from '../harness/whole-descriptions.js';
-import { STRICT_ON_MISTAKES } from '../harness/presets.js';
 
 /**
  * What the first report of some rules offers, with each tier and description, or with the reason for a
