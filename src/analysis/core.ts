@@ -12,7 +12,12 @@ export { checkedTypesOf } from './project/type-checker.js';
 export { analyseSource } from './analyse.js';
 export { hazardOfUntraced } from './results/callers/demand.js';
 export { wiringCandidatesOf } from './selection/wiring-candidates.js';
-export { injectorsOf, isHarmlessCaller, publishersIn, reachesRoot } from './results/runs/contracts.js';
+export {
+  injectorsOf,
+  isHarmlessCaller,
+  publishersIn,
+  reachesKafkaTransaction,
+} from './results/runs/contracts.js';
 export { stepsOfSearches, wiringOf } from './results/runs/wiring-runs.js';
 export { explainSource } from './results/map/explain.js';
 export { looksLikeOtherProduct } from './domain/name-guesses.js';

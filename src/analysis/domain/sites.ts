@@ -35,7 +35,7 @@ export class Site {
 }
 
 /** The entry point under which a site is reached. */
-export const rootOf = (site: Site): Site => (site.caller ? rootOf(site.caller) : site);
+export const entrySiteOf = (site: Site): Site => (site.caller ? entrySiteOf(site.caller) : site);
 
 export const contains = (outer: Location, inner: Location): boolean =>
   outer.file === inner.file && outer.start <= inner.start && inner.end <= outer.end;

@@ -8,7 +8,7 @@ import { relevanceOf } from '../selection/relevance.js';
 import type { Gap } from './coverage.js';
 import type { Machine } from './machine.js';
 
-type Place = Pick<Location, 'file' | 'start' | 'end'>;
+type Span = Pick<Location, 'file' | 'start' | 'end'>;
 
 const callersOf = oncePer((fn: IrFunction, module: IrModule): readonly IrFunction[] =>
   [...relevanceOf(module, [], [fn]).functions].filter((caller) => caller !== module.main),
@@ -18,7 +18,7 @@ const callersOf = oncePer((fn: IrFunction, module: IrModule): readonly IrFunctio
  * The functions of a module around a place, and those that may call them, judging by names. Empty for the top
  * level and for other files.
  */
-export function functionsLeadingTo(module: IrModule, { file, start, end }: Place): readonly IrFunction[] {
+export function functionsLeadingTo(module: IrModule, { file, start, end }: Span): readonly IrFunction[] {
   const around = module.functions.findLast(
     ({ at }) => at.file === file && at.start <= start && end <= at.end,
   );
@@ -26,7 +26,7 @@ export function functionsLeadingTo(module: IrModule, { file, start, end }: Place
 }
 
 /** The gaps of the entry points that execute a place, or might have without their gaps. */
-export function gapsAt({ coverage, project }: Pick<Machine, 'coverage' | 'project'>, at: Place): Set<Gap> {
+export function gapsAt({ coverage, project }: Pick<Machine, 'coverage' | 'project'>, at: Span): Set<Gap> {
   const incomplete = [...coverage.entries].filter(([, { gaps }]) => gaps.size > 0);
   const leading = incomplete.length > 0 ? functionsLeadingTo(project.linted, at) : [];
   const reaching = incomplete.filter(

@@ -14,12 +14,12 @@ export function lowerKey(b: Builder, key: TSESTree.Node, computed: boolean): Ope
 }
 
 /** A variable or a property whose object and key are evaluated once. */
-interface Place {
+interface Reference {
   get(): Operand;
   set(value: Operand, isPrimitive: boolean): void;
 }
 
-function placeOf(b: Builder, target: TSESTree.Node): Place {
+function referenceOf(b: Builder, target: TSESTree.Node): Reference {
   const node = withoutWrappers(target);
   if (node.type !== T.MemberExpression) {
     const name = node.type === T.Identifier ? node.name : '';
@@ -72,7 +72,7 @@ export function lowerBinding(b: Builder, target: TSESTree.Node, value: Operand):
       }
       break;
     default:
-      placeOf(b, target).set(value, typeof value === 'object');
+      referenceOf(b, target).set(value, typeof value === 'object');
   }
 }
 
@@ -102,11 +102,11 @@ export function lowerAssignment(
   }
   const operator = node.operator.slice(0, -1);
   if (operator === '&&' || operator === '||' || operator === '??') {
-    const place = placeOf(b, node.left);
-    return lowerShortCircuit(b, operator, place.get(), [node.left, node.right], () => {
+    const reference = referenceOf(b, node.left);
+    return lowerShortCircuit(b, operator, reference.get(), [node.left, node.right], () => {
       const value = right();
       b.isAssigning = true;
-      place.set(value, typeof value === 'object');
+      reference.set(value, typeof value === 'object');
       b.isAssigning = false;
       return value;
     });
@@ -121,10 +121,10 @@ function lowerStep(
   operator: string,
   by: () => Operand,
 ): Record<'from' | 'value', Operand> {
-  const place = placeOf(b, target);
-  const from = place.get();
+  const reference = referenceOf(b, target);
+  const from = reference.get();
   const value = b.value({ op: 'step', from, operator, by: by(), at: b.at(node) });
-  place.set(value, true);
+  reference.set(value, true);
   return { from, value };
 }
 

@@ -11,7 +11,7 @@ import { typeTagsOf, type TypeTag } from './jsdoc.js';
 import { lowerStatements } from './statements.js';
 import type { TypeExpression } from './type-expression.js';
 
-export interface Source {
+export interface ModuleSource {
   readonly file: string;
   readonly text: string;
   readonly ast: TSESTree.Program;
@@ -32,7 +32,7 @@ function tagsByOffset(text: string): Map<number, readonly TypeTag[]> {
   return tags;
 }
 
-export function lowerModule({ file, text, ast, checkedTypeOf, nodes }: Source): IrModule {
+export function lowerModule({ file, text, ast, checkedTypeOf, nodes }: ModuleSource): IrModule {
   const tags = tagsByOffset(text);
   const locations = new Map<TSESTree.Node, Location>();
   const tables: ModuleTables = {

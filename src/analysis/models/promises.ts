@@ -1,7 +1,7 @@
 /* Promises. */
 import { Reason } from '../domain/doubts.js';
 import { heapObject, withField } from '../domain/heap.js';
-import { contains, rootOf } from '../domain/sites.js';
+import { contains, entrySiteOf } from '../domain/sites.js';
 import { returning, throwing } from '../domain/state.js';
 import type { Value } from '../domain/values.js';
 import { isMadeByHandler } from '../engine/calls/observers.js';
@@ -198,7 +198,7 @@ const settle =
     // One that another entry point has made is awaited there.
     if (!object || state.shared.has(receiver)) {
       escape(m, state, [value], site);
-      const outlivesCalls = receiver.kind === 'object' && rootOf(receiver.site) !== rootOf(site);
+      const outlivesCalls = receiver.kind === 'object' && entrySiteOf(receiver.site) !== entrySiteOf(site);
       if (outlivesCalls && traitsOf(m.entry).repeats) {
         noteEffect(m, state, 'call', site, [m.values.constant(isRejected), value], waitersOf(m));
       }

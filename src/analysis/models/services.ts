@@ -5,7 +5,7 @@
  */
 import { oncePer } from '../../support/memoize.js';
 import { heapObject } from '../domain/heap.js';
-import { rootOf, Site } from '../domain/sites.js';
+import { entrySiteOf, Site } from '../domain/sites.js';
 import { State } from '../domain/state.js';
 import {
   libraryNameOf,
@@ -204,7 +204,7 @@ export function resolve(m: Machine, state: State, written: Value, from: Site): V
   const site = from.child(service, from.at);
   if (lifetime === 'transient') return make(m, state, service, target, site);
   if (lifetime === 'scoped') {
-    const key = `${rootOf(site).id} ${keyOf(token)}`;
+    const key = `${entrySiteOf(site).id} ${keyOf(token)}`;
     const instance = state.heap.get(scopeCache(m))?.fields.get(key) ?? make(m, state, service, target, site);
     if (instance) patch(state, scopeCache(m), key, instance);
     return instance;

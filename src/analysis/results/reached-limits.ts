@@ -8,7 +8,7 @@ import {
 } from '../coverage-limits.js';
 import { userSite } from '../checks/queries/places.js';
 import { isOfTransaction } from '../domain/errors.js';
-import { contains, rootOf } from '../domain/sites.js';
+import { contains, entrySiteOf } from '../domain/sites.js';
 import type { Gap } from '../engine/coverage.js';
 import { gapsAt } from '../engine/gaps.js';
 import type { Location } from '../ir/instructions.js';
@@ -59,14 +59,14 @@ export function limitsOf(run: Run, nodes: Nodes, ast: TSESTree.Program): Reached
   const found = new Map<string, ReachedLimit>();
   for (const { kind, site, mayHideMistake, isInCaller } of run.limits) {
     if (isInCaller) continue;
-    const entry = rootOf(site);
+    const entry = entrySiteOf(site);
     const isOncePerFile = kind === 'rows' || kind === 'recursion';
     const { at } = isOncePerFile ? userSite(site) : entry;
     const key = `${at.file} ${isOncePerFile ? kind : at.start}`;
     if (found.has(key)) continue;
     // Where the work runs out depends on all the code before, so the entry point is reported, or else its
     // first operation.
-    const first = transactional.find((call) => rootOf(call.site) === entry)?.site;
+    const first = transactional.find((call) => entrySiteOf(call.site) === entry)?.site;
     if (!mayHideMistake && !(kind === 'steps' && first)) continue;
     const isFunction = nodes.has(entry.at) && nodes.get(entry.at) !== ast;
     const isAtSite = kind !== 'states' && kind !== 'steps';
@@ -79,7 +79,7 @@ export function limitsOf(run: Run, nodes: Nodes, ast: TSESTree.Program): Reached
     }
   }
   for (const at of unsearchedEntries(run)) {
-    const kind = run.limits.find(({ site }) => rootOf(site).at === at)?.kind ?? 'steps';
+    const kind = run.limits.find(({ site }) => entrySiteOf(site).at === at)?.kind ?? 'steps';
     const limit = { kind, maximum: MAXIMA[kind], node: nodes.get(at) ?? ast, remote: undefined };
     found.set(`caller ${at.start}`, { ...limit, isInCaller: true });
   }

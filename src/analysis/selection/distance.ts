@@ -20,7 +20,7 @@ import { Access } from './access.js';
 import { commonMethodsIn } from './offered-names.js';
 import { reachOf } from './reach.js';
 import { relatedFilesNear, wordsOf } from './related-code.js';
-import { dependenciesOf, isCandidate, reachesKafka } from './roots.js';
+import { dependenciesOf, isCandidate, reachesKafka } from './candidates.js';
 import { perScope, type ProjectScope } from './scope.js';
 
 export const CREATES_CLIENT = /\.(?:producer|consumer)\(|\bnew [\w$.]*(?:Kafka|Producer|Consumer)\b/;

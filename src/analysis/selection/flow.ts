@@ -24,9 +24,9 @@ export type Code = Instruction | Terminator;
  * Something that facts are attached to: a variable, a function, all parameters of a function together, one
  * of them, or a property name.
  */
-type Place = Variable | IrFunction | IrFunction['parameters'] | string;
+type FlowNode = Variable | IrFunction | IrFunction['parameters'] | string;
 
-const parameterPlacesOf = oncePer(({ parameters }: IrFunction): Place[] =>
+const parameterPlacesOf = oncePer(({ parameters }: IrFunction): FlowNode[] =>
   parameters.map((register) => [register]),
 );
 
@@ -40,7 +40,7 @@ export const methodOf = ({ isMethod, callee }: Call): string | undefined =>
 /** The methods with which a collection keeps an argument. */
 export const STORING_METHODS: ReadonlySet<string | undefined> = new Set(['set', 'add', 'push', 'unshift']);
 
-function placeReadBy(code: Code | undefined): Exclude<Place, unknown[]> | undefined {
+function placeReadBy(code: Code | undefined): Exclude<FlowNode, unknown[]> | undefined {
   if (code?.op === 'read') return code.variable;
   if (code?.op === 'closure') return code.fn;
   return code?.op === 'load' ? keyName(code.key) : undefined;
@@ -51,7 +51,7 @@ export class Flow {
    * What may flow into each place, as a bit set. The user of this class defines the bits, such as "may begin
    * a transaction".
    */
-  readonly facts = new Map<Place, number>();
+  readonly facts = new Map<FlowNode, number>();
   /**
    * For each register of the current function, the same bit set, and the instruction that produced its value.
    */
@@ -62,12 +62,12 @@ export class Flow {
    * The functions that have read each place, and the worklist of functions to visit again because such a
    * place has changed.
    */
-  readonly #readers = new Map<Place, IrFunction[]>();
+  readonly #readers = new Map<FlowNode, IrFunction[]>();
   readonly #worklist = new Set<IrFunction>();
 
   constructor(protected readonly module: IrModule) {}
 
-  at(place: Place | undefined): number {
+  at(place: FlowNode | undefined): number {
     if (place === undefined) return 0;
     const readers = this.#readers.get(place);
     if (this.#current && readers?.at(-1) !== this.#current && !readers?.push(this.#current)) {
@@ -76,7 +76,7 @@ export class Flow {
     return this.facts.get(place) ?? 0;
   }
 
-  add(place: Place | undefined, facts: number): void {
+  add(place: FlowNode | undefined, facts: number): void {
     if (facts === 0 || place === undefined) return;
     const known = this.facts.get(place) ?? 0;
     if ((facts & ~known) === 0) return;

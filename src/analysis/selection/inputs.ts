@@ -6,7 +6,7 @@ import { isQueuePackage } from '../project/job-queues.js';
 import { isEmitterPackage } from '../project/scan.js';
 import { barrelsBehind, importedFiles } from '../project/source-files.js';
 import { reachability, reachableFrom } from '../../support/work-list.js';
-import { dependenciesOf, reachesCandidate, reachesExposure, reachesKafka } from './roots.js';
+import { dependenciesOf, reachesCandidate, reachesExposure, reachesKafka } from './candidates.js';
 import { surroundingsOf } from './surroundings.js';
 
 /**

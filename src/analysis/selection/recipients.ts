@@ -16,7 +16,7 @@ import { isCommonName } from './common-names.js';
 import { accessOf, hasOffer, Offer, type Names } from './offered-names.js';
 import { reachOf, runsTransaction } from './reach.js';
 import { SEND_METHODS } from './relevance.js';
-import { dependenciesOf, isCandidate, reachesCandidate } from './roots.js';
+import { dependenciesOf, isCandidate, reachesCandidate } from './candidates.js';
 import { perScope, type ProjectScope, type Subject } from './scope.js';
 
 const accessIfInjected = (module: IrModule, names: Names, root: string): ModuleAccess =>

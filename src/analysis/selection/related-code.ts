@@ -7,7 +7,7 @@ import { scanFile } from '../project/file-scan.js';
 import { readSource } from '../project/file-system.js';
 import { sourcesNear } from '../project/package-index.js';
 import { withoutAllComments } from '../project/scan.js';
-import { reachesCandidate } from './roots.js';
+import { reachesCandidate } from './candidates.js';
 
 const relatedAmong = oncePer((sources: readonly string[], root: string): readonly string[] =>
   sources.filter((source) => reachesCandidate(source, root)),

@@ -8,7 +8,7 @@ import { MAX_SEARCHED_FILES } from '../coverage-limits.js';
 import { perProject } from '../project/epoch.js';
 import { sourcesNear } from '../project/package-index.js';
 import { importsClient } from '../project/source-files.js';
-import { dependenciesOf, isCandidate, reachesCandidate, reachesKafka } from './roots.js';
+import { dependenciesOf, isCandidate, reachesCandidate, reachesKafka } from './candidates.js';
 import { reachableFrom } from '../../support/work-list.js';
 
 /** For each file, the length of its shortest chain of imports to a transaction or a client, plus one. */

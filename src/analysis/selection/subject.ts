@@ -1,5 +1,5 @@
 import { lazy } from '../../support/memoize.js';
-import { lowerModule, type Source } from '../ir/lower.js';
+import { lowerModule, type ModuleSource } from '../ir/lower.js';
 import { loadModule } from '../project/parse.js';
 import { withinStack } from '../../support/syntax/within-stack.js';
 import type { Scope, Subject } from './scope.js';
@@ -9,10 +9,10 @@ import type { Scope, Subject } from './scope.js';
  * file is loaded from there.
  */
 export const subjectOf = (
-  { text, ast }: Pick<Source, 'text'> & Partial<Pick<Source, 'ast'>>,
+  { text, ast }: Pick<ModuleSource, 'text'> & Partial<Pick<ModuleSource, 'ast'>>,
   file: string,
   { parser }: Scope,
-  checkedTypeOf?: Source['checkedTypeOf'],
+  checkedTypeOf?: ModuleSource['checkedTypeOf'],
 ): Subject => ({
   file,
   text,

@@ -9,7 +9,7 @@ import { providersOfImport } from '../project/source-files.js';
 import type { CallRoles } from './access.js';
 import { Flow } from './flow.js';
 import { ownerOf } from './member-owners.js';
-import { reachesCandidate } from './roots.js';
+import { reachesCandidate } from './candidates.js';
 
 /**
  * The specifiers of the imports with which a module does more than await their methods, as in

@@ -18,7 +18,7 @@ import { accessOf, hasOffer, Offer } from './offered-names.js';
 import { mayUse, reachOf } from './reach.js';
 import { mayPassOn, mayPassTransaction, injectableNames } from './recipients.js';
 import { SEND_METHODS, TRANSACTION_METHODS } from './relevance.js';
-import { dependenciesOf, reachesCandidate } from './roots.js';
+import { dependenciesOf, reachesCandidate } from './candidates.js';
 import type { ProjectScope, Subject } from './scope.js';
 import { isBeyondSearchLimit, unsearchedImportersOf } from './search-limit.js';
 import { surroundingsOf, withImporters } from './surroundings.js';

@@ -23,7 +23,7 @@ import { lastingVariants } from '../../kafka/effects.js';
 import type { OperationEvent } from '../../kafka/events.js';
 import { certainFaults, reportFault, type Check } from '../check.js';
 import { isOneOfSeveral } from '../queries/keyed-producers.js';
-import { originOf } from '../queries/places.js';
+import { producerKeyOf } from '../queries/places.js';
 import { defectAt, type Defect } from '../queries/fates/producer-defects.js';
 
 const isCreatedProducer = (producer: Value): boolean =>
@@ -66,7 +66,7 @@ export const halfRecovery: Check = (context) => {
             detail: defect,
             site: begin,
             related: fault.site,
-            producer: originOf(error.producer),
+            producer: producerKeyOf(error.producer),
             unless: () => fates.excuseOf(error, broken),
           });
         }

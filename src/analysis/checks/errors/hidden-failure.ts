@@ -19,7 +19,7 @@
  */
 import { SKIPPED_RECOVERY } from '../../../taxonomy/index.js';
 import { has, Status, STORED, type ErrorRecord } from '../../domain/errors.js';
-import { rootOf } from '../../domain/sites.js';
+import { entrySiteOf } from '../../domain/sites.js';
 import { overlap, without } from '../../domain/variants.js';
 import { traitsOf } from '../../engine/entry-points/entry-kinds.js';
 import { isArgument } from '../../engine/entry-points/invoke.js';
@@ -32,7 +32,7 @@ import { isUnrecovered } from '../queries/fates/fate.js';
 import { unendedSession } from '../queries/unended-transactions.js';
 
 /** Identifies an entry point together with the value that it returns. */
-const resultKeyOf = ({ site, value }: Exit): string => `${rootOf(site).id} ${value.id}`;
+const resultKeyOf = ({ site, value }: Exit): string => `${entrySiteOf(site).id} ${value.id}`;
 
 const isDropped = (m: Machine, exit: Exit, error: ErrorRecord): boolean =>
   has(error, Status.Caught) &&

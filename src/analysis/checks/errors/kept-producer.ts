@@ -17,7 +17,7 @@ import { isArgument } from '../../engine/entry-points/invoke.js';
 import { lastingVariants } from '../../kafka/effects.js';
 import { isInRunner } from '../../kafka/runner.js';
 import { certainFaults, reportFault, type Check } from '../check.js';
-import { endingHandlerOf, originOf } from '../queries/places.js';
+import { endingHandlerOf, producerKeyOf } from '../queries/places.js';
 
 interface Suspect {
   readonly error: ErrorRecord;
@@ -68,7 +68,7 @@ export const keptProducer: Check = (context) => {
           kind: 'defunct-reuse',
           detail: 'factory',
           site,
-          producer: originOf(producer),
+          producer: producerKeyOf(producer),
         });
       }
     },
@@ -102,7 +102,7 @@ export const keptProducer: Check = (context) => {
           site: begin,
           // If the abort has failed too, its error may have left the handler instead.
           endedBy: thrown.has(error) ? undefined : endingHandlerOf(error, fault),
-          producer: originOf(error.producer),
+          producer: producerKeyOf(error.producer),
           unless: () => context.fates.excuseOf(error, fault),
         });
       }

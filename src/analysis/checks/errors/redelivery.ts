@@ -16,7 +16,7 @@
  *   try { await transactWithOffsets({ message }); } catch { process.exit(1); }
  */
 import type { ErrorRecord, Fault } from '../../domain/errors.js';
-import { rootOf, type Site } from '../../domain/sites.js';
+import { entrySiteOf, type Site } from '../../domain/sites.js';
 import type { Entry } from '../../engine/machine.js';
 import { isRedelivering } from '../../kafka/consumers.js';
 import { consumerWithoutRetries } from '../../kafka/crashes.js';
@@ -43,7 +43,7 @@ function isFollowedByNewProducer(fate: Fate, error: ErrorRecord, entry: Site): b
   return (
     fate === 'replaced' ||
     faults.some(({ site }) => isInRunner(site)) ||
-    (fate === 'closed' && made !== undefined && rootOf(made) === rootOf(entry))
+    (fate === 'closed' && made !== undefined && entrySiteOf(made) === entrySiteOf(entry))
   );
 }
 

@@ -37,7 +37,7 @@ import { isOnProducer } from '../../kafka/transitions.js';
 import { about, certainFaults, reportFault, type Check, type CheckContext } from '../check.js';
 import type { Excuse } from '../excuse.js';
 import { isKeptInCall, type Fate } from '../queries/fates/fate.js';
-import { originOf, repetitionOf } from '../queries/places.js';
+import { producerKeyOf, repetitionOf } from '../queries/places.js';
 import { unendedSession } from '../queries/unended-transactions.js';
 import { isEndUncertain } from '../usage/invalid-order.js';
 
@@ -147,7 +147,7 @@ function reportPendingEnd(context: CheckContext, call: LaterCall): void {
         ...parts,
         kind: 'defunct-reuse',
         site: event.site,
-        producer: originOf(error.producer),
+        producer: producerKeyOf(error.producer),
         unless: () => excuseOf(context, error, fault),
       });
     } else {

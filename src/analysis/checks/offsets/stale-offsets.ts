@@ -14,7 +14,7 @@
  *   await tx.sendOffsets(offsetsAt(String(BigInt(batch.lastOffset()) + 1n)));
  *   await tx.commit();
  */
-import { contains, isWithin, rootOf, type Site } from '../../domain/sites.js';
+import { contains, isWithin, entrySiteOf, type Site } from '../../domain/sites.js';
 import { newMark } from '../../domain/state.js';
 import { shapeOf } from '../../domain/values.js';
 import { derivesFrom, isBatchPayload, isUncommittedOffsets } from '../../kafka/batches.js';
@@ -39,7 +39,7 @@ export const staleOffsets: Check = ({ m, report }) => {
   const recordLoops = new Set<Site>();
   /** Whether code that was not executed may resolve the offsets. */
   const mayResolveUnseen = (site: Site): boolean =>
-    !resolving.has(rootOf(site)) &&
+    !resolving.has(entrySiteOf(site)) &&
     (site.at.file !== m.project.linted.file ||
       m.project.linted.functions.some(
         ({ at, names, depth }) =>
@@ -49,7 +49,7 @@ export const staleOffsets: Check = ({ m, report }) => {
     called({ method, invocation: { state, site } }) {
       if (method.role !== 'resolve-offset') return;
       state.marks |= RESOLVED;
-      resolving.add(rootOf(site));
+      resolving.add(entrySiteOf(site));
     },
     // In a loop with one transaction for each record, the offsets that an earlier iteration has read are one
     // record behind.

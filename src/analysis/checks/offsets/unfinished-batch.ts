@@ -19,7 +19,7 @@
  *   await tx.sendOffsets(offsetsAt(String(BigInt(batch.lastOffset()) + 1n)));
  *   await tx.commit();
  */
-import { isWithin, rootOf, type Site } from '../../domain/sites.js';
+import { isWithin, entrySiteOf, type Site } from '../../domain/sites.js';
 import { newMark, type State } from '../../domain/state.js';
 import { kindOf } from '../../kafka/api.js';
 import { derivesFrom, isBatchRecords, isEndOfBatch, isHighWatermark } from '../../kafka/batches.js';
@@ -62,7 +62,7 @@ export const unfinishedBatch: Check = ({ m, report }) => {
   /** The first loop over a batch under each entry point. */
   const loops = new Map<Site, Loop>();
   const unfinishedLoop = ({ marks }: State, site: Site): Loop | undefined =>
-    marks & UNFINISHED ? loops.get(rootOf(site)) : undefined;
+    marks & UNFINISHED ? loops.get(entrySiteOf(site)) : undefined;
 
   function afterLoop(loop: Loop, event: OperationEvent): void {
     const { operation, state, site, invocation } = event;
@@ -83,8 +83,8 @@ export const unfinishedBatch: Check = ({ m, report }) => {
   return {
     iterated(state, source, site, isDone) {
       if (!isBatchRecords(source) || isModelCode(site.at)) return;
-      const loop = loops.get(rootOf(site)) ?? { site, sends: false, collects: false, hasOther: false };
-      loops.set(rootOf(site), loop);
+      const loop = loops.get(entrySiteOf(site)) ?? { site, sends: false, collects: false, hasOther: false };
+      loops.set(entrySiteOf(site), loop);
       loop.hasOther ||= loop.site.at !== site.at;
       state.marks = isDone ? state.marks & ~UNFINISHED : state.marks | UNFINISHED;
     },

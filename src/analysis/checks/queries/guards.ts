@@ -9,7 +9,7 @@ import {
   looksLikeSerialDatabase,
   looksLikeWriting,
 } from '../../domain/name-guesses.js';
-import { isWithin, rootOf, type Site } from '../../domain/sites.js';
+import { isWithin, entrySiteOf, type Site } from '../../domain/sites.js';
 import { newMark, type State } from '../../domain/state.js';
 import type { TermOperator } from '../../domain/term-operators.js';
 import {
@@ -186,8 +186,8 @@ export class Guards {
         if (updates || isOther || this.#helpers.namesLock(call)) this.#guard(state, site, 'lock-name');
       }
       if (name === undefined || isReading(name)) return;
-      const calls = this.#calls.get(rootOf(site)) ?? { before: new Map(), after: new Map() };
-      this.#calls.set(rootOf(site), calls);
+      const calls = this.#calls.get(entrySiteOf(site)) ?? { before: new Map(), after: new Map() };
+      this.#calls.set(entrySiteOf(site), calls);
       calls[state.sessions.some(({ end }) => end) ? 'after' : 'before'].set(name, site);
     },
   };

@@ -11,7 +11,7 @@ import { profileOf } from '../../../clients/index.js';
 import { Reason } from '../../domain/doubts.js';
 import { variantsOf, type Fault } from '../../domain/errors.js';
 import { looksLikeKafkaErrorTest } from '../../domain/name-guesses.js';
-import { rootOf, type Site } from '../../domain/sites.js';
+import { entrySiteOf, type Site } from '../../domain/sites.js';
 import { fieldNameOf, type Term, type Value } from '../../domain/values.js';
 import { maskOf, type VariantTable } from '../../domain/variants.js';
 import { isHandledForFramework } from '../../engine/servers/error-handlers.js';
@@ -54,7 +54,7 @@ interface BranchRecord {
 
 /** Identifies a branch and its calling context in all runs of a module. */
 export const branchKey = (site: Site): string =>
-  [rootOf(site), ...site.chain].map(({ at }) => `${at.file}:${at.start}-${at.end}`).join(' ');
+  [entrySiteOf(site), ...site.chain].map(({ at }) => `${at.file}:${at.start}-${at.end}`).join(' ');
 
 /** Compares the sites of two runs of a module. */
 export const isSamePlace = (a: Site | undefined, b: Site | undefined): boolean =>

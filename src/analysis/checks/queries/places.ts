@@ -113,7 +113,7 @@ export class Transactions {
 }
 
 /** A key that is equal for all producers created at the same place in the code. */
-export const originOf = (producer: Value): string =>
+export const producerKeyOf = (producer: Value): string =>
   producer.kind === 'term' && producer.site
     ? `${producer.site.at.file}:${producer.site.at.start}`
     : String(producer.id);

@@ -4,7 +4,7 @@
  */
 import type { Fault } from '../../domain/errors.js';
 import { hasEnded, isActive } from '../../domain/sessions.js';
-import { rootOf, type Site } from '../../domain/sites.js';
+import { entrySiteOf, type Site } from '../../domain/sites.js';
 import { newMark, type State } from '../../domain/state.js';
 import type { ClientCall, OperationEvent } from '../../kafka/events.js';
 
@@ -23,7 +23,7 @@ export class ResolvedOffsets {
   readonly #onlyBegins = new Map<Site, Site | undefined>();
 
   noteBegin({ session, state, site, invocation }: OperationEvent): void {
-    const root = rootOf(site);
+    const root = entrySiteOf(site);
     const isOnly =
       !invocation.isInLoop && (!this.#onlyBegins.has(root) || this.#onlyBegins.get(root) === site);
     this.#onlyBegins.set(root, isOnly ? site : undefined);
@@ -38,7 +38,7 @@ export class ResolvedOffsets {
       return;
     }
     state.marks |= RESOLVED;
-    const scope = state.sessions.find(isActive)?.begin ?? rootOf(site);
+    const scope = state.sessions.find(isActive)?.begin ?? entrySiteOf(site);
     if (!this.#calls.has(scope)) {
       this.#calls.set(scope, call);
     }
@@ -52,7 +52,7 @@ export class ResolvedOffsets {
     if (!begin) {
       return undefined;
     }
-    const coversBatch = hasOffsets && this.#onlyBegins.get(rootOf(begin)) === begin;
-    return this.#calls.get(begin) ?? (coversBatch ? this.#calls.get(rootOf(begin)) : undefined);
+    const coversBatch = hasOffsets && this.#onlyBegins.get(entrySiteOf(begin)) === begin;
+    return this.#calls.get(begin) ?? (coversBatch ? this.#calls.get(entrySiteOf(begin)) : undefined);
   }
 }

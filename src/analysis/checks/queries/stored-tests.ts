@@ -9,19 +9,19 @@ import type { Site } from '../../domain/sites.js';
 import type { State } from '../../domain/state.js';
 import type { Term } from '../../domain/values.js';
 
-type Origin = Pick<Choice, 'site' | 'handler'>;
+type TestSite = Pick<Choice, 'site' | 'handler'>;
 
 export class StoredTests {
-  readonly #byTest = new Map<Term, Origin>();
-  readonly #byBranch = new Map<Site, Origin>();
+  readonly #byTest = new Map<Term, TestSite>();
+  readonly #byBranch = new Map<Site, TestSite>();
 
   readonly tested = ({ errors }: State, test: Term, site: Site, isBranch: boolean): void => {
     const handler = errors[0]?.faults[0]?.handler;
-    const origin = this.#byTest.get(test);
+    const testSite = this.#byTest.get(test);
     if (!isBranch) {
       this.#byTest.set(test, { site, handler });
-    } else if (origin && origin.handler !== handler && origin.handler?.caller === handler?.caller) {
-      this.#byBranch.set(site, origin);
+    } else if (testSite && testSite.handler !== handler && testSite.handler?.caller === handler?.caller) {
+      this.#byBranch.set(site, testSite);
     }
   };
 

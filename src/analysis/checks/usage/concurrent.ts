@@ -13,7 +13,7 @@
  */
 import { contentsOf } from '../../domain/heap.js';
 import { reachable, sharedAddresses } from '../../domain/reachability.js';
-import { isWithin, rootOf, type Site } from '../../domain/sites.js';
+import { isWithin, entrySiteOf, type Site } from '../../domain/sites.js';
 import { newMark, type State } from '../../domain/state.js';
 import { rootsOf, constantTextOf, union, type Value } from '../../domain/values.js';
 import { traitsOf } from '../../engine/entry-points/entry-kinds.js';
@@ -28,11 +28,11 @@ import { isOneOfSeveral } from '../queries/keyed-producers.js';
 
 /** Whether a producer is made by, or chosen for, the invocation that starts at `root`. */
 function isPerInvocation(value: Value, root: Site): boolean {
-  if (value.kind !== 'term') return value.kind === 'object' && rootOf(value.site) === root;
+  if (value.kind !== 'term') return value.kind === 'object' && entrySiteOf(value.site) === root;
   return (
     value.op === 'entry' ||
     value.op === 'index' ||
-    (value.site !== undefined && rootOf(value.site) === root) ||
+    (value.site !== undefined && entrySiteOf(value.site) === root) ||
     value.args.some((arg) => isPerInvocation(arg, root))
   );
 }
@@ -111,7 +111,7 @@ export const concurrent: Check = ({ m, report, fates }) => {
     const { producer, state, site, runner } = event;
     const { overlap } = traitsOf(m.entry);
     if (!runner && hasUnawaitedTransaction(event)) return 'calls';
-    if (!isPerInvocation(runner ?? producer, rootOf(site))) {
+    if (!isPerInvocation(runner ?? producer, entrySiteOf(site))) {
       return runner
         ? undefined
         : (overlap ?? (consumers.share(m.entry?.callee, producer) ? 'consumers' : undefined));
@@ -142,14 +142,14 @@ export const concurrent: Check = ({ m, report, fates }) => {
         site,
         excuses.get(site) ??
           excuseAt(isChosen && site, 'several-producers') ??
-          guards.lockingHelperOf(rootOf(site)),
+          guards.lockingHelperOf(entrySiteOf(site)),
       );
       producers.set(site, producer);
       found.set(site, { kind: 'concurrent', detail, site, client, operation, call: site });
     },
     finish() {
       for (const [site, one] of found) {
-        report({ ...one, unless: () => excuses.get(site) ?? guards.libraryLockOf(rootOf(site)) });
+        report({ ...one, unless: () => excuses.get(site) ?? guards.libraryLockOf(entrySiteOf(site)) });
       }
     },
   };

@@ -29,7 +29,7 @@ interface Problem {
   readonly quoted?: Readonly<Record<string, string>>;
 }
 
-interface Verdict {
+interface SettingsReview {
   readonly hasId: boolean;
   readonly problems: readonly Problem[];
 }
@@ -52,7 +52,7 @@ function longTimeouts(
   });
 }
 
-function verdictOf(m: Machine, creation: Creation): Verdict {
+function verdictOf(m: Machine, creation: Creation): SettingsReview {
   const { client, state, settings, path, at } = creation;
   const {
     idKeys,
@@ -125,7 +125,7 @@ export function hasUnknownSettings(m: Machine, { client, state, settings, path }
 
 export const invalidProducer: Check = ({ m, report }) => {
   /** The verdict of each path on which a producer is made. */
-  const made = new Map<Value, { readonly creation: Creation; readonly verdicts: Verdict[] }>();
+  const made = new Map<Value, { readonly creation: Creation; readonly verdicts: SettingsReview[] }>();
   const begins = new Map<Value, Site>();
   /**
    * The producers whose init or begin call may be given the options for reusing an id, so that their settings

@@ -15,7 +15,7 @@
 import { appendTo } from '../../../support/multimap.js';
 import { contentsOf } from '../../domain/heap.js';
 import { digest } from '../../domain/reachability.js';
-import { rootOf, type Site } from '../../domain/sites.js';
+import { entrySiteOf, type Site } from '../../domain/sites.js';
 import { fieldNameOf, constantTextOf, type Shape, type Term, type Value } from '../../domain/values.js';
 import type { Machine } from '../../engine/machine.js';
 import { clusterOf, idsOf } from '../../kafka/creations.js';
@@ -76,18 +76,20 @@ export const rivalRunners: Check = ({ m, report }) => {
   const identityOfRunner = (runner: Runner): string | undefined =>
     identities.get(identities.has(runner) ? runner : runner.args[0]);
   const isClosedUnder = (runner: Runner, site: Site): boolean =>
-    closers.get(runner)?.includes(rootOf(site)) ?? false;
+    closers.get(runner)?.includes(entrySiteOf(site)) ?? false;
   const isTopLevel = ({ site }: Runner): boolean =>
-    m.project.moduleOf(rootOf(site).at.file)?.main.at === rootOf(site).at;
+    m.project.moduleOf(entrySiteOf(site).at.file)?.main.at === entrySiteOf(site).at;
   const canCoexist = (a: Runner, b: Runner): boolean =>
-    a.site.at !== b.site.at || rootOf(a.site) === rootOf(b.site) || (isTopLevel(a) && isTopLevel(b));
-  const isOwn = ({ site }: Runner): boolean => rootOf(site).at.file === m.project.linted.file;
+    a.site.at !== b.site.at ||
+    entrySiteOf(a.site) === entrySiteOf(b.site) ||
+    (isTopLevel(a) && isTopLevel(b));
+  const isOwn = ({ site }: Runner): boolean => entrySiteOf(site).at.file === m.project.linted.file;
 
   function compare(a: Runner, b: Runner): void {
     const identity = identityOfRunner(a);
     if (a === b || identity === undefined || identity !== identityOfRunner(b)) return;
     // Two runners of one imported file are reported there.
-    if (!isOwn(a) && rootOf(a.site).at.file === rootOf(b.site).at.file) return;
+    if (!isOwn(a) && entrySiteOf(a.site).at.file === entrySiteOf(b.site).at.file) return;
     const isFirst = isOwn(a) === isOwn(b) ? a.site.id < b.site.id : isOwn(b);
     rivals.set(isFirst ? b : a, isFirst ? a : b);
   }
@@ -100,7 +102,7 @@ export const rivalRunners: Check = ({ m, report }) => {
     },
     calledUnknown(callee, { site }) {
       const [runner] = callee.kind === 'term' && fieldNameOf(callee) === 'close' ? callee.args : [];
-      if (isRunner(runner)) appendTo(closers, runner, rootOf(site));
+      if (isRunner(runner)) appendTo(closers, runner, entrySiteOf(site));
     },
     operation({ operation, runner, producer, site, state }) {
       if (operation !== 'begin' || !isRunner(runner)) return;

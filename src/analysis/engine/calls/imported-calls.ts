@@ -12,13 +12,17 @@ import { isModelCode } from '../../project/project.js';
 import type { Frame, Invocation, Machine } from '../machine.js';
 
 /** Computes `Frame.origin` for a new call. */
-export function originOf(m: Machine, { fn }: Closure, { frame, state, code }: Invocation): Frame['origin'] {
+export function codeKindOf(
+  m: Machine,
+  { fn }: Closure,
+  { frame, state, code }: Invocation,
+): Frame['codeKind'] {
   if (fn.at.file === m.project.linted.file) return 'linted';
-  if (!frame || frame.origin === 'linted') {
+  if (!frame || frame.codeKind === 'linted') {
     return isModelCode(fn.at) || state.sessions.some(isActive) ? 'linted' : 'imported';
   }
   const isDropped = fn.isAsync && !isModelCode(fn.at) && code?.isDiscarded === true && !code.isAwaited;
-  return isDropped && !state.sessions.some(isActive) ? 'detached' : frame.origin;
+  return isDropped && !state.sessions.some(isActive) ? 'detached' : frame.codeKind;
 }
 
 /** The sites of the detached calls that a path without an error has executed. */
@@ -29,7 +33,7 @@ const detachedCalls = oncePer<Machine, [], Set<Site>>(() => new Set());
  * executed it. Executing it again would find nothing new.
  */
 export function isDetachedAgain(m: Machine, closure: Closure, call: Invocation): boolean {
-  if (call.frame?.origin !== 'imported' || originOf(m, closure, call) !== 'detached') return false;
+  if (call.frame?.codeKind !== 'imported' || codeKindOf(m, closure, call) !== 'detached') return false;
   const isKnown = detachedCalls(m).has(call.site);
   if (call.state.errors.length === 0) detachedCalls(m).add(call.site);
   return isKnown;
@@ -37,7 +41,7 @@ export function isDetachedAgain(m: Machine, closure: Closure, call: Invocation):
 
 /** Whether imported code is running, and all transactions of the path are checked in their own files. */
 export function isUnderContract(m: Machine, { sessions }: State, frame: Frame | undefined): boolean {
-  if (!frame || frame.origin === 'linted') return false;
+  if (!frame || frame.codeKind === 'linted') return false;
   const begun = sessions.filter(({ phase }) => phase !== 'unknown');
   return begun.length > 0 && begun.every(({ begin }) => begin && m.hasContract(begin));
 }

@@ -1,5 +1,5 @@
 /* Calls a function as code outside of the analysis does: with unknown arguments. */
-import { rootOf, type Site } from '../../domain/sites.js';
+import { entrySiteOf, type Site } from '../../domain/sites.js';
 import { State, type Outcome } from '../../domain/state.js';
 import { fieldNameOf, ownersOf, type Value } from '../../domain/values.js';
 import { callAt, outermost, type Entry, type Machine } from '../machine.js';
@@ -18,7 +18,7 @@ export const isArgument = (value: Value | undefined, entry?: Site): boolean =>
   value?.kind === 'term' &&
   value.op !== 'this' &&
   (value.op === 'arguments'
-    ? !entry || (value.site !== undefined && rootOf(value.site) === rootOf(entry))
+    ? !entry || (value.site !== undefined && entrySiteOf(value.site) === entrySiteOf(entry))
     : isArgument(value.args[0], entry));
 
 /** The fields through which a request leads to its whole application, as in `request.server.close()`. */

@@ -4,7 +4,7 @@
  */
 import { oncePer } from '../../../support/memoize.js';
 import { COSTLY_STEPS } from '../../coverage-limits.js';
-import { rootOf } from '../../domain/sites.js';
+import { entrySiteOf } from '../../domain/sites.js';
 import type { Outcome, State } from '../../domain/state.js';
 import type { Closure } from '../../domain/values.js';
 import type { IrFunction } from '../../ir/instructions.js';
@@ -18,7 +18,7 @@ import {
 } from '../calls/unknown-calls.js';
 import { passesDependency } from '../entry-points/dependencies.js';
 import type { Invocation, Machine } from '../machine.js';
-import { Stage, type Place } from './pruning.js';
+import { Stage, type CallStatistics } from './pruning.js';
 import { hasFailedCommit, hasOpenTransaction, needsNoRecovery, outlinesOf, SeenTraits } from './traits.js';
 
 /** A function that takes fewer steps may be a guard such as `isHealthy()`, and is always executed. */
@@ -30,10 +30,11 @@ const CHEAP_CALL = 60;
  */
 const MAX_CALLS = { settled: 4, afterCommit: 32, unrecovered: 32 };
 
-const isSpent = ({ steps, calls }: Place): boolean => steps > COSTLY_STEPS.call && steps > CHEAP_CALL * calls;
+const isSpent = ({ steps, calls }: CallStatistics): boolean =>
+  steps > COSTLY_STEPS.call && steps > CHEAP_CALL * calls;
 
 /** A path on which the producer may still be broken is the likeliest to show a mistake. */
-const isProtected = (state: State, { calls }: Place): boolean =>
+const isProtected = (state: State, { calls }: CallStatistics): boolean =>
   !needsNoRecovery(state) && calls <= MAX_CALLS.unrecovered;
 
 /** Whether a function creates no function and no instance, so that its result is plain data. */
@@ -54,7 +55,7 @@ const mayBuildRecords = (m: Machine, fn: IrFunction, { code }: Invocation): bool
   !fn.isAsync && !code?.isDiscarded && !m.isMuted && !m.previous && !m.project.isRelevant(fn);
 
 /** A call is no recovery if successful paths make it too, and it cannot exit, throw or use a client. */
-function canSkipWhileBusy(m: Machine, fn: IrFunction, call: Invocation, place: Place): boolean {
+function canSkipWhileBusy(m: Machine, fn: IrFunction, call: Invocation, place: CallStatistics): boolean {
   const { state } = call;
   const isUnrelated = isSpent(place) && place.isRoutine && !m.project.isRelevant(fn) && !escalatesIn(m)(fn);
   const isSettled =
@@ -63,7 +64,7 @@ function canSkipWhileBusy(m: Machine, fn: IrFunction, call: Invocation, place: P
 }
 
 /** Without a transaction or an error, a call is skipped if it has spent its steps or adds nothing. */
-function canSkipWhileIdle(m: Machine, fn: IrFunction, call: Invocation, place: Place): boolean {
+function canSkipWhileIdle(m: Machine, fn: IrFunction, call: Invocation, place: CallStatistics): boolean {
   const { project } = m;
   // A loop around a transaction of this file is pruned between its iterations instead.
   const isLoopBody = call.isInLoop && fn.at.file === project.linted.file && project.mayTransact(fn);
@@ -75,7 +76,7 @@ function canSkipWhileIdle(m: Machine, fn: IrFunction, call: Invocation, place: P
 }
 
 /** Whether a call can count as an unknown call. */
-function canSkip(m: Machine, { fn }: Closure, call: Invocation, place: Place): boolean {
+function canSkip(m: Machine, { fn }: Closure, call: Invocation, place: CallStatistics): boolean {
   const { isBusy } = call.state;
   const isAffordable = place.calls > 0 && place.steps < COSTLY_STEPS.entryPoint;
   const isNeeded = place.isNeeded || (isAffordable && mayBuildRecords(m, fn, call));
@@ -86,7 +87,7 @@ function canSkip(m: Machine, { fn }: Closure, call: Invocation, place: Place): b
 }
 
 /** Whether a path with an error ends at a costly call, because others like it have made that call. */
-function canDrop(m: Machine, { state, args }: Invocation, place: Place): boolean {
+function canDrop(m: Machine, { state, args }: Invocation, place: CallStatistics): boolean {
   const { pruning } = m;
   if (state.errors.length === 0 || !isSpent(place) || !pruning.hasReached(Stage.Costly)) return false;
   if (isProtected(state, place)) return false;
@@ -116,7 +117,7 @@ function giveUp(m: Machine, closure: Closure, call: Invocation): Outcome[] {
   pruning.noteDropped(call.site);
   if (errors.length === 0) return skip(m, closure, call);
   pruning.noteGap('lost-errors');
-  if (!needsNoRecovery(call.state)) pruning.unfinishedEntries.add(rootOf(call.site));
+  if (!needsNoRecovery(call.state)) pruning.unfinishedEntries.add(entrySiteOf(call.site));
   for (const { faults } of errors) for (const { site } of faults) pruning.cutFaults.add(site);
   return [];
 }

@@ -25,7 +25,7 @@ const MIN_GIVEN_UP = 1_000;
 const MAX_CHAINS = 6;
 
 /** What the running entry point has done at one call. */
-export class Place {
+export class CallStatistics {
   steps = 0;
   calls = 0;
   /** A path without an error has made the call. */
@@ -50,7 +50,7 @@ export class Pruning {
   readonly unfinishedEntries = new Set<Site>();
   #entryStart = 0;
   #stepsApart = 0;
-  readonly #places = new Map<object, Map<Site | Location | undefined, Place>>();
+  readonly #places = new Map<object, Map<Site | Location | undefined, CallStatistics>>();
   readonly #executed = new Set<IrFunction>();
   readonly #unread: IrFunction[] = [];
   readonly #fields = new Set<string>();
@@ -101,12 +101,12 @@ export class Pruning {
    * The record for a function or an operation. There is one for each chain of calls in the linted file that
    * leads to it, since each of those has its own error handling.
    */
-  placeOf(site: Site, callee: object): Place {
+  placeOf(site: Site, callee: object): CallStatistics {
     let own: Site | undefined = site;
     while (own && own.at.file !== this.linted) own = own.caller;
-    const places = this.#places.get(callee) ?? new Map<Site | Location | undefined, Place>();
+    const places = this.#places.get(callee) ?? new Map<Site | Location | undefined, CallStatistics>();
     const key = places.size < MAX_CHAINS || places.has(own) ? own : own?.at;
-    const place = places.get(key) ?? new Place();
+    const place = places.get(key) ?? new CallStatistics();
     this.#places.set(callee, places.set(key, place));
     return place;
   }

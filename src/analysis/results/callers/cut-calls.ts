@@ -1,6 +1,6 @@
 /* What the user has to check where a caller has used up its steps. */
 import { isOfTransaction } from '../../domain/errors.js';
-import { contains, rootOf, type Site } from '../../domain/sites.js';
+import { contains, entrySiteOf, type Site } from '../../domain/sites.js';
 import type { IrFunction, Location } from '../../ir/instructions.js';
 import type { Concern, UncheckedCall } from '../../result.js';
 import { namesBegin } from '../../selection/relevance.js';
@@ -40,12 +40,12 @@ export function cutCallsOf(run: Run, entries: readonly Location[]): UncheckedCal
   const isFinished = (fn: IrFunction): boolean => coverage.entries.has(fn) && !entries.includes(fn.at);
   return entries.flatMap((entry): UncheckedCall[] => {
     const reached = sites.find(
-      (site) => rootOf(site).at === entry || site.chain.some(({ at }) => at === entry),
+      (site) => entrySiteOf(site).at === entry || site.chain.some(({ at }) => at === entry),
     );
     const publisher = reached && publisherOf(run, reached);
     const hasTransaction = reached !== undefined || namesBegin(run.project.linted.main);
     if (!demand) return hasTransaction ? [{ at: entry, concern: 'recovery', callee: publisher }] : [];
-    if (reached && consumers.has(rootOf(reached))) {
+    if (reached && consumers.has(entrySiteOf(reached))) {
       return [{ at: entry, concern: 'offsets', callee: publisher }];
     }
     const executed = reaches.find(({ at }) => at === entry)?.calls;

@@ -3,7 +3,7 @@ import type { CheckContext } from '../../checks/check.js';
 import type { Fate } from '../../checks/queries/fates/fate.js';
 import { GUARDED } from '../../checks/queries/guards.js';
 import { isOfTransaction } from '../../domain/errors.js';
-import { rootOf, type Site } from '../../domain/sites.js';
+import { entrySiteOf, type Site } from '../../domain/sites.js';
 import type { IrFunction } from '../../ir/instructions.js';
 import { kindOf } from '../../kafka/api.js';
 import type { Observer } from '../../kafka/events.js';
@@ -79,9 +79,9 @@ export function obligationsIn(run: Run): Obligations {
   const { operations, contexts, continued, fates, limits, escapes, unfinishedEntries } = run;
   const incomplete = new Set([
     ...unfinishedEntries,
-    ...limits.map(({ site }) => rootOf(site)),
+    ...limits.map(({ site }) => entrySiteOf(site)),
     ...[...escapes].flatMap(([site, { isPassed, losesError }]) =>
-      isPassed || losesError ? rootOf(site) : [],
+      isPassed || losesError ? entrySiteOf(site) : [],
     ),
   ]);
   const found = new Map<IrFunction, number>();
@@ -92,7 +92,7 @@ export function obligationsIn(run: Run): Obligations {
     const work = continued.get(isBegin ? site : (call.begin ?? site));
     const isWhole = work?.has('send') && work.has('commit') && !work.has('sendOffsets');
     const overlap = isBegin && !context.isGuarded ? Obligation.Serialise : 0;
-    const added = isWhole && !incomplete.has(rootOf(site)) ? overlap : ALL_OBLIGATIONS;
+    const added = isWhole && !incomplete.has(entrySiteOf(site)) ? overlap : ALL_OBLIGATIONS;
     found.set(context.entry, (found.get(context.entry) ?? 0) | added);
   }
   return new Map(

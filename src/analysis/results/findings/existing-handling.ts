@@ -2,7 +2,7 @@
 import { breaksOnFailedSend } from '../../../clients/possible-clients.js';
 import type { Report } from '../../checks/check.js';
 import type { TestRecord } from '../../checks/errors/error-checks.js';
-import { rootOf, type Site } from '../../domain/sites.js';
+import { entrySiteOf, type Site } from '../../domain/sites.js';
 import type { FateRecord } from '../runs/producer-fates.js';
 import type { Run } from '../runs/run-checks.js';
 
@@ -11,9 +11,9 @@ import type { Run } from '../runs/run-checks.js';
  * never true.
  */
 export function recreatesProducer({ fates, intended }: Run, { call }: Report): boolean {
-  const entry = rootOf(call).at;
+  const entry = entrySiteOf(call).at;
   return [...fates, ...(intended?.fates ?? [])].some(
-    ({ fate, faults }) => fate === 'replaced' && faults.some(({ site }) => rootOf(site).at === entry),
+    ({ fate, faults }) => fate === 'replaced' && faults.some(({ site }) => entrySiteOf(site).at === entry),
   );
 }
 

@@ -8,7 +8,7 @@ import {
   rejectionHandlerOf,
 } from '../../../support/syntax/promise-chain.js';
 import type { Report } from '../../checks/check.js';
-import { rootOf, type Site } from '../../domain/sites.js';
+import { entrySiteOf, type Site } from '../../domain/sites.js';
 import type { Location } from '../../ir/instructions.js';
 import type { Run } from '../runs/run-checks.js';
 
@@ -31,7 +31,7 @@ function isUncaught(handler: Site, nodes: Nodes, { detached }: Run): boolean {
     if (handlerOf(thrower)) return false;
     if (rejectionHandlerOf(thrower) && discardOf(chainEnd(thrower))) return true;
   }
-  return detached.has(rootOf(handler));
+  return detached.has(entrySiteOf(handler));
 }
 
 /** A timer counts even if the report's own path is another, as with `await run(); setInterval(run)`. */
@@ -40,7 +40,7 @@ export const isLastHandler = (handler: Site, nodes: Nodes, run: Run): boolean =>
   run.reports.some(
     ({ fault }) =>
       fault?.handler?.at === handler.at &&
-      run.timers.has(rootOf(fault.handler)) &&
+      run.timers.has(entrySiteOf(fault.handler)) &&
       isUncaught(fault.handler, nodes, run),
   );
 

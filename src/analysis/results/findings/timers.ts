@@ -2,7 +2,7 @@
 import type { Report } from '../../checks/check.js';
 import { userSite } from '../../checks/queries/places.js';
 import type { OperationCall } from '../../domain/errors.js';
-import { rootOf } from '../../domain/sites.js';
+import { entrySiteOf } from '../../domain/sites.js';
 import type { Finding } from '../../result.js';
 import type { Run } from '../runs/run-checks.js';
 
@@ -24,10 +24,10 @@ export function timerOverlapOf(
   const sharesProducer = ({ site, producer }: OperationCall): boolean =>
     userSite(site).at === ownBegin || producer === operation?.producer || detail === 'same-id';
   const repeatedBegins = [...run.operations.values()]
-    .filter(({ table, site }) => table.operation === 'begin' && run.repeated.has(rootOf(site)))
+    .filter(({ table, site }) => table.operation === 'begin' && run.repeated.has(entrySiteOf(site)))
     .filter(sharesProducer)
     .map(({ site }) => site);
-  const entryPoints = new Set(repeatedBegins.map(rootOf));
+  const entryPoints = new Set(repeatedBegins.map(entrySiteOf));
   if (![...entryPoints].some((entry) => run.timers.has(entry))) return undefined;
   if (entryPoints.size > 1) return 'other-callers';
   return repeatedBegins.some((site) => run.parallelBegins.has(site)) ? 'within-run' : 'ticks';

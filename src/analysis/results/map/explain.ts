@@ -7,9 +7,9 @@ import { AST_NODE_TYPES as T, type TSESLint, type TSESTree } from '../../../supp
 import { userSite } from '../../checks/queries/places.js';
 import { isOfTransaction, type OperationCall } from '../../domain/errors.js';
 import { recoveryNamedBy } from '../../domain/name-guesses.js';
-import { rootOf, type Site } from '../../domain/sites.js';
+import { entrySiteOf, type Site } from '../../domain/sites.js';
 import type { IrModule, Location } from '../../ir/instructions.js';
-import { lowerModule, type Source } from '../../ir/lower.js';
+import { lowerModule, type ModuleSource } from '../../ir/lower.js';
 import { printModule } from '../../ir/print.js';
 import { unresolvedImportsOf } from '../../project/project.js';
 import { clientEvidenceOf } from './client-evidence.js';
@@ -97,7 +97,7 @@ function transactionsOf(
   const begins = new Map(operations.flatMap(({ site, begin }) => (begin ? [[site, begin] as const] : [])));
   /** A helper in another file begins a transaction of its own for each call in the analysed file. */
   const keyOf = (site: Site, begin = begins.get(site)): string => {
-    const anchor = begin ? userSite(begin) : rootOf(site);
+    const anchor = begin ? userSite(begin) : entrySiteOf(site);
     return `${locationKey(anchor.at)} ${nodeOf(nodes, anchor)?.range.join() ?? ''}`;
   };
   const paths = new Map([...recording.unknownCalls].map(([{ at }, path]) => [at, path]));
@@ -133,14 +133,15 @@ function transactionsOf(
     const reports = run.reports.filter(({ call, fault }) => keyOf(call, fault?.begin) === key);
     const isLeftOpen = reports.some(({ kind }) => kind === 'left-open');
     const stops = recorded.filter(
-      ({ origin, begin, reason }) => keyOf(origin, begin) === key && !(isLeftOpen && reason === 'outlives'),
+      ({ raisedAt, begin, reason }) =>
+        keyOf(raisedAt, begin) === key && !(isLeftOpen && reason === 'outlives'),
     );
     const excused = run.excused.filter(
       ({ kind, call, fault }) =>
         keyOf(call, fault?.begin) === key && !reports.some((report) => report.kind === kind),
     );
     const dropped = droppedAmong(excused, calleeAt);
-    const roots = new Set(group.map(({ site }) => rootOf(site)));
+    const roots = new Set(group.map(({ site }) => entrySiteOf(site)));
     return [
       {
         client: first.table.client,
@@ -166,7 +167,7 @@ export function explainSource(
   { text, ast }: Readonly<TSESLint.SourceCode>,
   analysis: Analysis | undefined,
   { file, ...environment }: Environment & { readonly file: string },
-  checkedTypeOf?: Source['checkedTypeOf'],
+  checkedTypeOf?: ModuleSource['checkedTypeOf'],
 ): Explanation {
   if (analysis?.limits.some(({ kind }) => kind === 'nesting')) {
     return { transactions: [], unresolvedImports: [], ir: () => '' };

@@ -11,7 +11,7 @@ import { excuseFor } from '../../checks/queries/fates/path-effects.js';
 import { nestingOf, Reason } from '../../domain/doubts.js';
 import { has, Status, type ErrorRecord, type Fault, type OperationCall } from '../../domain/errors.js';
 import { isActive, type Session } from '../../domain/sessions.js';
-import { rootOf, type Site } from '../../domain/sites.js';
+import { entrySiteOf, type Site } from '../../domain/sites.js';
 import { Flag, hasFlag, type Value } from '../../domain/values.js';
 import { rowsIn } from '../../domain/variants.js';
 import type { EntryKind } from '../../engine/entry-points/entry-kinds.js';
@@ -31,7 +31,7 @@ export interface RecordedStop {
   readonly subject: StopSubject;
   readonly begin: Site | undefined;
   /** Where the error was raised. For a transaction, a place in its entry point. */
-  readonly origin: Site;
+  readonly raisedAt: Site;
   /** The errors that have got here. */
   readonly errors?: ReadonlySet<RowId | 'unknown'>;
 }
@@ -68,16 +68,16 @@ export function recordStops(
   const constantTests = new Map<Site, Fault[]>();
   const emits = new Set<Site>();
   const add = (stop: RecordedStop): void => {
-    const { site, reason, subject, begin, origin } = stop;
-    const key = `${site.id} ${reason} ${subject} ${begin?.id ?? ''} ${origin.id}`;
+    const { site, reason, subject, begin, raisedAt } = stop;
+    const key = `${site.id} ${reason} ${subject} ${begin?.id ?? ''} ${raisedAt.id}`;
     stops.set(key, { ...stop, errors: new Set([...(stops.get(key)?.errors ?? []), ...(stop.errors ?? [])]) });
   };
-  const stopError = ({ call, begin, mask, site: origin }: Fault, site: Site, reason: StopReason): void => {
+  const stopError = ({ call, begin, mask, site: raisedAt }: Fault, site: Site, reason: StopReason): void => {
     const errors = call ? rowsIn(call.table, mask) : new Set<never>();
-    add({ site, reason, subject: call?.table.operation ?? 'own', begin, origin, errors });
+    add({ site, reason, subject: call?.table.operation ?? 'own', begin, raisedAt, errors });
   };
   const stopTransaction = ({ begin }: Session, site: Site, reason: StopReason): void => {
-    add({ site, reason, subject: 'transaction', begin, origin: site });
+    add({ site, reason, subject: 'transaction', begin, raisedAt: site });
   };
   const noteDoubts = ({ faults }: ErrorRecord): void => {
     for (const fault of faults) {
@@ -131,7 +131,7 @@ export function recordStops(
     },
     operation(event) {
       const { call, site, state } = event;
-      if (m.entry) entries.set(rootOf(site), m.entry.kind);
+      if (m.entry) entries.set(entrySiteOf(site), m.entry.kind);
       operations.set(`${site.id} ${call.begin?.id ?? ''}`, call);
       for (const error of state.errors) {
         const relation = relationOf(error, event);

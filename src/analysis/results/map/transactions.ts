@@ -11,7 +11,7 @@ import { onceByKey } from '../../../support/memoize.js';
 import type { Report } from '../../checks/check.js';
 import { userSite } from '../../checks/queries/places.js';
 import type { OperationCall } from '../../domain/errors.js';
-import { rootOf, type Site } from '../../domain/sites.js';
+import { entrySiteOf, type Site } from '../../domain/sites.js';
 import { maskOf, type VariantTable } from '../../domain/variants.js';
 import { readSource } from '../../project/file-system.js';
 import { reachableFrom } from '../../../support/work-list.js';
@@ -113,7 +113,7 @@ class Transactions {
       appendTo(this.#calls, key, call);
     }
     const roots = new Map<Handling, TimelineNode[]>();
-    for (const { fault, client, root } of recorder.origins) {
+    for (const { fault, client, root } of recorder.groups) {
       const handling = fault.call
         ? this.#handlingOf(fault.call)
         : client && !fault.commit && this.#group('transaction', client, fault.begin, fault.site).own;
@@ -129,9 +129,9 @@ class Transactions {
 
   /** A helper in another file begins a transaction of its own for each call in the analysed file. */
   #group(kind: Group['kind'], client: Group['client'], begin: Site | undefined, inside: Site): Group {
-    const anchor = begin ? userSite(begin) : rootOf(inside);
+    const anchor = begin ? userSite(begin) : entrySiteOf(inside);
     const node = nodeOf(this.nodes, anchor);
-    const key = `${kind} ${client} ${locationKey(anchor.at)} ${node?.range.join() ?? siteKey(rootOf(anchor))}`;
+    const key = `${kind} ${client} ${locationKey(anchor.at)} ${node?.range.join() ?? siteKey(entrySiteOf(anchor))}`;
     const group = this.#groups.get(key) ?? {
       kind,
       client,

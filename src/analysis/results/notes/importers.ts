@@ -13,7 +13,7 @@ import { isInProject, type Scope } from '../../selection/scope.js';
 import { savedFootprintOf } from '../runs/contracts.js';
 
 /** A file of a lint, or of a run of `check`. */
-export interface LintedFile extends Scope {
+export interface ExaminedFile extends Scope {
   /** The real path. */
   readonly file: string;
   /** The path as messages show it. */
@@ -27,7 +27,7 @@ export interface LintedFile extends Scope {
 }
 
 /** The files that are linted together, by their real paths. In ESLint that is one file. */
-export type LintedFiles = ReadonlyMap<string, LintedFile>;
+export type ExaminedFiles = ReadonlyMap<string, ExaminedFile>;
 
 export interface Importers {
   /** Those of the importers that are not among the linted files. */
@@ -45,7 +45,7 @@ const NOT_APPLICATION_CODE: readonly (SkipReason | undefined)[] = [
   'minified',
 ];
 
-export const footprintsOf = (files: LintedFiles): Footprint[] =>
+export const footprintsOf = (files: ExaminedFiles): Footprint[] =>
   [...files.values()].flatMap(({ analysis }) => analysis?.footprint ?? []);
 
 /**
@@ -54,7 +54,7 @@ export const footprintsOf = (files: LintedFiles): Footprint[] =>
  * An importer may only inject the file's class, as a NestJS module does. So if none reaches a transaction of
  * the file, the other files that they import are searched too.
  */
-export function importersOf(linted: LintedFile, files: LintedFiles): Importers {
+export function importersOf(linted: ExaminedFile, files: ExaminedFiles): Importers {
   const footprints: Footprint[] = [];
   // With the setting `crossFile` off, no importer is seen.
   if (!isInProject(linted)) return { footprints, exist: false, isComplete: true };

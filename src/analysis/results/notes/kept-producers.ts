@@ -19,7 +19,13 @@ import { isInPublishedPackage, mayBeImported } from '../../project/package-index
 import { runnerCommentIn } from '../../project/runner-comment.js';
 import type { Analysis, CommitFate, ErrorOutcome, Finding, Footprint } from '../../result.js';
 import { lineKeyOf } from '../line-key.js';
-import { footprintsOf, importersOf, type Importers, type LintedFile, type LintedFiles } from './importers.js';
+import {
+  footprintsOf,
+  importersOf,
+  type Importers,
+  type ExaminedFile,
+  type ExaminedFiles,
+} from './importers.js';
 import { savedLineOf } from './saved-lines.js';
 
 export interface KeptProducer {
@@ -27,7 +33,9 @@ export interface KeptProducer {
   readonly node: TSESTree.Node;
   /** `out-of-sight`: the error is rethrown to code that the analysis does not follow. */
   readonly cause: 'rethrow' | 'out-of-sight' | 'status';
-  /** The producer as a message names it. For a status, a key that is equal for the handlers of one producer. */
+  /**
+   * The producer as a message names it. For a status, a key that is equal for the handlers of one producer.
+   */
   readonly producer: string;
   readonly client: ClientId;
   readonly isInConsumer: boolean;
@@ -39,7 +47,7 @@ export interface KeptProducer {
   readonly kindsInImporters: readonly FindingKind[];
 }
 
-type Candidate = Omit<KeptProducer, 'commits' | 'isConfirmed' | 'kindsInImporters'> & {
+type KeptCommit = Omit<KeptProducer, 'commits' | 'isConfirmed' | 'kindsInImporters'> & {
   /** The line of the commit. Undefined if that is in another file, or the handler does not get its errors. */
   readonly line: number | undefined;
   readonly isInjected: boolean;
@@ -68,8 +76,10 @@ function keepsBrokenProducer(
   );
 }
 
-/** The commits whose errors are rethrown. A file that only imports its transactions is left to their files. */
-function rethrowsIn(source: Source, analysis: Analysis): Candidate[] {
+/**
+ * The commits whose errors are rethrown. A file that only imports its transactions is left to their files.
+ */
+function rethrowsIn(source: Source, analysis: Analysis): KeptCommit[] {
   const { sources, findings, entryPoints } = analysis;
   const own = sources.filter(({ node }) => analysis.calleesAt(node).some(({ kind }) => kind === 'client'));
   const isReported = ({ kind, detail }: Finding): boolean =>
@@ -108,7 +118,7 @@ function rethrowsIn(source: Source, analysis: Analysis): Candidate[] {
  * The handlers that return one status. Importers show only what follows a failed commit, so any other handler
  * counts only in a file that nothing can call.
  */
-function statusesIn({ file, root }: LintedFile, { ignoredStatuses }: Analysis): Candidate[] {
+function statusesIn({ file, root }: ExaminedFile, { ignoredStatuses }: Analysis): KeptCommit[] {
   const mayHaveCallers = (): boolean =>
     root !== undefined && (isInPublishedPackage(file, root) || mayBeImported(file, root));
   return ignoredStatuses
@@ -132,7 +142,7 @@ const fatesOf = (commit: string, footprints: readonly Footprint[]): CommitFate[]
   footprints.flatMap(({ commits }) => commits.filter((fate) => fate.commit === commit));
 
 /** A file, with what the other files of its project have reached. */
-interface Surroundings {
+interface FileInProject {
   readonly file: string;
   readonly source: Source;
   readonly footprint: Footprint;
@@ -140,10 +150,10 @@ interface Surroundings {
   readonly others: readonly Footprint[];
 }
 
-type Kept = Candidate & Pick<KeptProducer, 'isConfirmed' | 'kindsInImporters'>;
+type JudgedCommit = KeptCommit & Pick<KeptProducer, 'isConfirmed' | 'kindsInImporters'>;
 
 /** Follows a candidate into the importers. The result is empty if they recover its producer. */
-function keptByCallers(candidate: Candidate, surroundings: Surroundings): Kept[] {
+function keptByCallers(candidate: KeptCommit, surroundings: FileInProject): JudgedCommit[] {
   const { line, cause, client, isInjected } = candidate;
   const { file, source, footprint, importers, others } = surroundings;
   const { exist, isComplete } = importers;
@@ -177,22 +187,22 @@ function keptByCallers(candidate: Candidate, surroundings: Surroundings): Kept[]
  * @param isWanted - Whether the commits of a producer are worth a search of the importers.
  */
 export function keptProducersIn(
-  linted: LintedFile,
-  files: LintedFiles,
+  linted: ExaminedFile,
+  files: ExaminedFiles,
   isWanted: (commits: readonly string[]) => boolean = () => true,
 ): KeptProducer[] {
   const { file, source, analysis } = linted;
   if (!source || !analysis || runnerCommentIn(source.text)) return [];
-  const groups = new Map<string | TSESTree.Node, Candidate[]>();
+  const groups = new Map<string | TSESTree.Node, KeptCommit[]>();
   for (const candidate of [...rethrowsIn(source, analysis), ...statusesIn(linted, analysis)]) {
     appendTo(groups, candidate.cause === 'status' ? candidate.node : candidate.producer, candidate);
   }
-  const surroundings = lazy((): Surroundings => {
+  const surroundings = lazy((): FileInProject => {
     const [{ footprint }, importers] = [analysis, importersOf(linted, files)];
     const others = [...footprintsOf(files).filter((other) => other !== footprint), ...importers.footprints];
     return { file, source, footprint, importers, others };
   });
-  const commitsOf = (candidates: readonly Candidate[]): string[] =>
+  const commitsOf = (candidates: readonly KeptCommit[]): string[] =>
     candidates.flatMap(({ line }) => (line === undefined ? [] : lineKeyOf({ file, line })));
 
   return [...groups.values()].flatMap((candidates) => {

@@ -9,7 +9,13 @@ import { projectRootOf } from '../../project/resolution/project-root.js';
 import { resolveSpecifier } from '../../project/resolution/resolver.js';
 import type { CommitFate, Escape, Footprint } from '../../result.js';
 import { lineKeyOf, locationKey } from '../line-key.js';
-import { footprintsOf, importersOf, type Importers, type LintedFile, type LintedFiles } from './importers.js';
+import {
+  footprintsOf,
+  importersOf,
+  type Importers,
+  type ExaminedFile,
+  type ExaminedFiles,
+} from './importers.js';
 import { isSaved } from './saved-lines.js';
 import {
   causeOfImport,
@@ -40,13 +46,13 @@ export interface UncheckedTransactions {
   readonly lost: readonly Location[];
 }
 
-const rootOf = ({ root, file, cwd }: LintedFile): string => root ?? projectRootOf(file, cwd);
+const projectRootFor = ({ root, file, cwd }: ExaminedFile): string => root ?? projectRootOf(file, cwd);
 
 /** The calls of a file that look like a begin, but that its own analysis has not recognised. */
-export function untracedIn(linted: LintedFile): UncheckedTransaction[] {
+export function untracedIn(linted: ExaminedFile): UncheckedTransaction[] {
   const { file, source, analysis, settings } = linted;
   if (!source) return [];
-  const root = rootOf(linted);
+  const root = projectRootFor(linted);
   return untracedBegins(source, analysis, hasClientDependency(file, root)).map(({ call, specifier }) => ({
     at: { file, ...call.loc.start, start: call.range[0], end: call.range[1] },
     cause:
@@ -59,7 +65,7 @@ export function untracedIn(linted: LintedFile): UncheckedTransaction[] {
 
 function causeOfEscape(
   { callee, specifier, wrapped, losesError }: Escape,
-  linted: LintedFile,
+  linted: ExaminedFile,
   commits: readonly CommitFate[],
 ): Cause {
   if (losesError) return UNKNOWN_CALLBACK;
@@ -68,7 +74,7 @@ function causeOfEscape(
     return unknownWrapper(own.length > 0 && !own.some(({ isKept }) => isKept));
   }
   const target =
-    specifier === undefined ? undefined : resolveSpecifier(specifier, linted.file, rootOf(linted));
+    specifier === undefined ? undefined : resolveSpecifier(specifier, linted.file, projectRootFor(linted));
   return specifier !== undefined && target && isMissing(target)
     ? unresolvedImport('The transaction is not checked past this call into', specifier, target)
     : unknownWork(callee, specifier);
@@ -80,7 +86,7 @@ function causeOfEscape(
  * @param hasCallers - Whether code in the project may call into a file, as opposed to only a library's users.
  */
 function unfollowedWork(
-  files: LintedFiles,
+  files: ExaminedFiles,
   footprints: readonly Footprint[],
   isFollowed: (at: Location) => boolean,
   hasCallers: (file: string) => boolean,
@@ -141,7 +147,7 @@ function unfollowedWork(
  * @param untraced - The results of {@link untracedIn} for those files.
  */
 export function uncheckedTransactionsIn(
-  files: LintedFiles,
+  files: ExaminedFiles,
   untraced: readonly UncheckedTransaction[],
 ): UncheckedTransactions {
   const searchOf = onceByKey((file: string): Importers => {

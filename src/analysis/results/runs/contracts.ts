@@ -17,7 +17,7 @@ import { isOwnPath } from '../../project/resolution/packages.js';
 import { loadModule } from '../../project/parse.js';
 import type { Project } from '../../selection/project.js';
 import { rollsBack } from '../../selection/relevance.js';
-import { dependenciesOf, isCandidate } from '../../selection/roots.js';
+import { dependenciesOf, isCandidate } from '../../selection/candidates.js';
 import { isInProject, perScope, type ProjectScope, type Scope, type Subject } from '../../selection/scope.js';
 import { withinStack } from '../../../support/syntax/within-stack.js';
 import { reachability } from '../../../support/work-list.js';
@@ -124,7 +124,7 @@ export function contractOf(module: IrModule, { settings, cwd, root, parser }: Sc
  * producer from another package, which that analysis does not see, so one that reads like Kafka and not like
  * a database needs no confirmation.
  */
-function isRoot(file: string, scope: ProjectScope): boolean {
+function hasKafkaTransaction(file: string, scope: ProjectScope): boolean {
   if (!isCandidate(file, scope.root)) return false;
   if (!isOwnPath(file, scope.root)) return true;
   const module = loadModule(file, scope.parser);
@@ -135,7 +135,7 @@ function isRoot(file: string, scope: ProjectScope): boolean {
 export const publishersIn = perScope(
   (scope): Publishers =>
     new Publishers(scope, {
-      hasTransaction: (file) => isRoot(file, scope),
+      hasTransaction: (file) => hasKafkaTransaction(file, scope),
       hasUnknownSettings: (module) =>
         withinStack(() => contractOf(module, scope))?.unknownSettings.size !== 0,
       obligationsOf: (module, isSkipped) =>
@@ -177,10 +177,10 @@ export function injectorsOf(subject: Subject, scope: ProjectScope): string[] | u
 }
 
 /** A test of whether a file has a Kafka transaction, or depends on one that has. */
-export const reachesRoot = perScope((scope) =>
+export const reachesKafkaTransaction = perScope((scope) =>
   reachability(
     (file: string) => dependenciesOf(file, scope.root),
-    (file) => isRoot(file, scope),
+    (file) => hasKafkaTransaction(file, scope),
   ),
 );
 
@@ -230,7 +230,9 @@ export function sharedRun(module: IrModule, text: string, environment: Environme
   return run;
 }
 
-/** What the run of a saved file reaches; undefined if it cannot be analysed. Its own lint takes the same run. */
+/**
+ * What the run of a saved file reaches; undefined if it cannot be analysed. Its own lint takes the same run.
+ */
 export function savedFootprintOf(
   file: string,
   { settings, cwd, root, parser }: ProjectScope,

@@ -5,7 +5,7 @@
  */
 import type { Report } from '../../checks/check.js';
 import type { FindingKind } from '../../checks/finding-kind.js';
-import { rootOf, type Site } from '../../domain/sites.js';
+import { entrySiteOf, type Site } from '../../domain/sites.js';
 import type { Limit } from '../../engine/machine.js';
 
 const SHOWN_BY_ONE_PATH: ReadonlySet<FindingKind> = new Set([
@@ -20,8 +20,8 @@ const SHOWN_BY_ONE_PATH: ReadonlySet<FindingKind> = new Set([
 
 /** A test of whether the paths from a site were cut off, as those of its entry point or of its failure. */
 export function cutTestOf(limits: readonly Limit[], cutFaults: ReadonlySet<Site>): (site: Site) => boolean {
-  const entries = new Set(limits.flatMap(({ site, isInCaller }) => (isInCaller ? rootOf(site).at : [])));
-  return (site) => cutFaults.has(site) || entries.has(rootOf(site).at);
+  const entries = new Set(limits.flatMap(({ site, isInCaller }) => (isInCaller ? entrySiteOf(site).at : [])));
+  return (site) => cutFaults.has(site) || entries.has(entrySiteOf(site).at);
 }
 
 export const mayBeDueToCut = ({ kind, site, call, fault }: Report, isCut: (site: Site) => boolean): boolean =>

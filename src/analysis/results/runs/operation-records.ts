@@ -2,7 +2,7 @@
 import { addTo } from '../../../support/multimap.js';
 import type { Operation } from '../../../taxonomy/index.js';
 import type { OperationCall } from '../../domain/errors.js';
-import { rootOf, type Site } from '../../domain/sites.js';
+import { entrySiteOf, type Site } from '../../domain/sites.js';
 import { traitsOf } from '../../engine/entry-points/entry-kinds.js';
 import { packageHolding } from '../../engine/packages/package-calls.js';
 import type { IrFunction } from '../../ir/instructions.js';
@@ -43,7 +43,7 @@ function noteEntryPoint(
   event: OperationEvent,
 ): void {
   const { entry, coverage } = event.m;
-  const root = rootOf(event.site);
+  const root = entrySiteOf(event.site);
   if (traitsOf(entry).isDetached) detached.add(root);
   if (coverage.scheduled.has(coverage.current)) timers.add(root);
   if (timers.has(root) || traitsOf(entry).repeats) repeated.add(root);

@@ -1,7 +1,7 @@
 /* Words the notes on producers that outlive a failed commit. */
 import { realPathOf } from '../../../analysis/project/file-system.js';
 import type { Footprint } from '../../../analysis/result.js';
-import { footprintsOf, type LintedFiles } from '../../../analysis/results/notes/importers.js';
+import { footprintsOf, type ExaminedFiles } from '../../../analysis/results/notes/importers.js';
 import { keptProducersIn, type KeptProducer } from '../../../analysis/results/notes/kept-producers.js';
 import { filledIn, joined } from '../../../rules/messages/diagnostics.js';
 import { KEPT_PRODUCER_MESSAGES, messageIdOf } from '../../../rules/messages/kept-producers.js';
@@ -50,7 +50,7 @@ function noteOn(
 /** @param mayNoteHandler - Whether a handler that returns a status may get a note at its line. */
 export const keptProducerNotes = (
   analysed: readonly SourceFile[],
-  files: LintedFiles,
+  files: ExaminedFiles,
   invocation: string,
   mayNoteHandler: (file: string, line: number) => boolean,
 ): Note[] =>

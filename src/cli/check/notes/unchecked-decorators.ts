@@ -8,7 +8,7 @@ import type { Analysis } from '../../../analysis/result.js';
 import { AST_NODE_TYPES as T, type Source, type TSESTree } from '../../../support/syntax/estree.js';
 import { importedFrom } from '../../../support/syntax/imported-from.js';
 import { spelledName } from '../../../analysis/results/notes/kafka-lookalikes.js';
-import type { Place } from '../place.js';
+import type { RunFile } from '../run-file.js';
 import { UNCHECKED, type Note } from '../result.js';
 import { unknownDecorator } from '../../../analysis/results/notes/unchecked-causes.js';
 
@@ -40,7 +40,7 @@ function isDeclaration(source: Source, member: Member, name: string, specifier: 
   );
 }
 
-export function decoratorNotes(place: Place, source: Source, { sources }: Analysis): Note[] {
+export function decoratorNotes(place: RunFile, source: Source, { sources }: Analysis): Note[] {
   const sends = sources.filter(({ operation }) => operation === 'send');
   const members = new Set(sends.flatMap(({ node }) => source.getAncestors(node).filter(isMember)));
   return [...members].flatMap((member) =>

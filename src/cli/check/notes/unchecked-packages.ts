@@ -12,18 +12,18 @@ import { AST_NODE_TYPES as T } from '../../../support/syntax/estree.js';
 import { walk } from '../../../support/syntax/walk.js';
 import { mayBeBegin } from '../../../analysis/results/notes/kafka-lookalikes.js';
 import { parseSourceFile } from '../../source-file.js';
-import type { Place } from '../place.js';
+import type { RunFile } from '../run-file.js';
 import { UNCHECKED, type Note } from '../result.js';
 import { UNKNOWN_ORIGIN } from '../../../analysis/results/notes/unchecked-causes.js';
 
 const TRANSACTIONAL_ID = /transactional\W?id/i;
 
-const packageOf = ({ file, root }: Place): string => packageFolderOf(dirname(file), root);
+const packageOf = ({ file, root }: RunFile): string => packageFolderOf(dirname(file), root);
 
-const setsId = ({ source: { text } }: Place): boolean =>
+const setsId = ({ source: { text } }: RunFile): boolean =>
   TRANSACTIONAL_ID.test(text) && TRANSACTIONAL_ID.test(withoutCommentLines(text));
 
-function beginNotes({ name, file, source }: Place, followed: ReadonlySet<string>): Note[] {
+function beginNotes({ name, file, source }: RunFile, followed: ReadonlySet<string>): Note[] {
   const parsed = /\b(?:t|beginT)ransaction\b/.test(source.text) ? parseSourceFile(source) : undefined;
   if (!parsed || 'failure' in parsed) return [];
   const { sourceCode } = parsed;
@@ -42,7 +42,7 @@ function beginNotes({ name, file, source }: Place, followed: ReadonlySet<string>
  * @param notes - The other notes on unchecked transactions.
  */
 export function silentPackageNotes(
-  places: ReadonlyMap<string, Place>,
+  places: ReadonlyMap<string, RunFile>,
   begins: readonly Begin[],
   followed: ReadonlySet<string>,
   notes: readonly Note[],

@@ -1,9 +1,9 @@
 /* Names the transactions that a run could not check. */
 import type { FileLine } from '../../../analysis/explanation.js';
-import { analysisOf, concernOfUntraced, lintedFileOf } from '../../../analysis/index.js';
+import { analysisOf, concernOfUntraced, examinedFileOf } from '../../../analysis/index.js';
 import { splitSpecifier } from '../../../analysis/project/resolution/manifest.js';
 import type { Begin, Footprint } from '../../../analysis/result.js';
-import type { LintedFile } from '../../../analysis/results/notes/importers.js';
+import type { ExaminedFile } from '../../../analysis/results/notes/importers.js';
 import {
   COMPONENT,
   isOfOwnTransaction,
@@ -33,7 +33,7 @@ import {
 } from './unchecked-callers.js';
 import { decoratorNotes } from './unchecked-decorators.js';
 import { silentPackageNotes } from './unchecked-packages.js';
-import type { Place } from '../place.js';
+import type { RunFile } from '../run-file.js';
 import { notePlace, UNCHECKED, type Note } from '../result.js';
 import { unfollowedCalls } from './unfollowed-calls.js';
 import { unreadableWrapperNotes } from './unreadable-wrappers.js';
@@ -41,18 +41,20 @@ import { unresolvedImportNotes } from './unresolved-imports.js';
 import { unsearchedImporterNotes } from './unsearched-importers.js';
 
 /** Whether a file is the target, imports it, or is imported by it, as a base class is. */
-const isLinkedTo = ({ file, root }: Place, target: string): boolean =>
+const isLinkedTo = ({ file, root }: RunFile, target: string): boolean =>
   file === target ||
   providersOf(scanFile(file).imports, file, root).includes(target) ||
   importersOf(file, root).includes(target);
 
-/** Collects the files of a run. Whether the run of another file has traced a begin is known only at the end. */
-export class UncheckedTransactions {
+/**
+ * Collects the files of a run. Whether the run of another file has traced a begin is known only at the end.
+ */
+export class UncheckedNotes {
   readonly #untraced: UncheckedTransaction[] = [];
   readonly #decorators: Note[] = [];
-  readonly #importers: Place[] = [];
-  readonly #places = new Map<string, Place>();
-  readonly files = new Map<string, LintedFile>();
+  readonly #importers: RunFile[] = [];
+  readonly #places = new Map<string, RunFile>();
+  readonly files = new Map<string, ExaminedFile>();
   /**
    * The lines of the calls that lead to a transaction whose work was not seen. Complete after {@link notes}.
    */
@@ -73,7 +75,7 @@ export class UncheckedTransactions {
     const parsed =
       linted ?? (mayHaveUntracedBegin(text, isKafkaProject) ? parseSourceFile(source) : undefined);
     const sourceCode = parsed && 'sourceCode' in parsed ? parsed.sourceCode : undefined;
-    const own = { ...lintedFileOf(contextOf(source), sourceCode, analysis), name };
+    const own = { ...examinedFileOf(contextOf(source), sourceCode, analysis), name };
     this.files.set(file, own);
     this.#untraced.push(
       ...untracedIn(own).map((begin) => (isComponent(name) ? { ...begin, cause: COMPONENT } : begin)),

@@ -11,7 +11,7 @@ import {
 } from '../../../analysis/project/resolution/manifest.js';
 import { mayBeImported } from '../../../analysis/project/package-index.js';
 import { resolveSpecifier } from '../../../analysis/project/resolution/resolver.js';
-import { dependenciesOf } from '../../../analysis/selection/roots.js';
+import { dependenciesOf } from '../../../analysis/selection/candidates.js';
 import { reachableFrom } from '../../../support/work-list.js';
 import { locationKey } from '../../../analysis/results/line-key.js';
 import { isCommonName, isLogLevel } from '../../../analysis/selection/common-names.js';
@@ -24,7 +24,7 @@ import { isFunction } from '../../../support/syntax/node-kinds.js';
 import { calledMethod, lastNameOf } from '../../../support/syntax/static-name.js';
 import { walk } from '../../../support/syntax/walk.js';
 import { parseSourceFile } from '../../source-file.js';
-import type { Place } from '../place.js';
+import type { RunFile } from '../run-file.js';
 
 export interface UnfollowedCall {
   readonly at: Pick<Location, 'file' | 'line'>;
@@ -124,7 +124,7 @@ function declaredName(node: TSESTree.Node): string | undefined {
 
 /** @param files - By their real paths. */
 export function unfollowedCalls(
-  files: ReadonlyMap<string, Place>,
+  files: ReadonlyMap<string, RunFile>,
   begins: readonly Begin[],
   followed: ReadonlySet<string>,
 ): UnfollowedCall[] {

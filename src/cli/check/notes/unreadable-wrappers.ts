@@ -19,7 +19,7 @@ import { onceByKey } from '../../../support/memoize.js';
 import { contextOf } from '../../source-file.js';
 import { UNCHECKED, type Note } from '../result.js';
 import { unreadableWrapper } from '../../../analysis/results/notes/unchecked-causes.js';
-import { lineOfImport, type Place } from '../place.js';
+import { lineOfImport, type RunFile } from '../run-file.js';
 
 /**
  * Whether a file, or one that it imports, mentions transactions. For a damaged package, any of its files may,
@@ -39,7 +39,7 @@ function mayHaveTransactions(file: string): boolean {
  *   it.
  */
 export function unreadableWrapperNotes(
-  places: readonly Place[],
+  places: readonly RunFile[],
   footprints: readonly Footprint[],
 ): Map<string, Note> {
   const unread = footprints.flatMap((footprint): UnreadableFile[] => [

@@ -22,7 +22,7 @@ import { SETTINGS_KEY, settingsOf } from '../../../settings.js';
 import { onceByKey } from '../../../support/memoize.js';
 import { addTo, appendTo } from '../../../support/multimap.js';
 import { contextOf } from '../../source-file.js';
-import { lineOfImport, type Place } from '../place.js';
+import { lineOfImport, type RunFile } from '../run-file.js';
 import { UNCHECKED, type Note } from '../result.js';
 import { isMissing, unresolvedImport } from '../../../analysis/results/notes/unchecked-causes.js';
 import { areInRelatedPackages, modulePathOf } from './unfollowed-calls.js';
@@ -77,7 +77,7 @@ function candidatesFor(
 function seemsToName(
   { specifier, names = [] }: ScannedImport,
   target: Target,
-  place: Place,
+  place: RunFile,
   publisher: Publisher,
 ): boolean {
   const { file, packageName, functions } = publisher;
@@ -96,9 +96,9 @@ function seemsToName(
 }
 
 /** One note for each alias or package, at its first import, because one change resolves all of them. */
-export function unresolvedImportNotes(places: readonly Place[], begins: readonly Begin[]): Note[] {
+export function unresolvedImportNotes(places: readonly RunFile[], begins: readonly Begin[]): Note[] {
   const publishersOf = onceByKey((root: string) => publishersIn(begins, root));
-  const byAlias = new Map<string, { place: Place; specifier: string; target: Target }[]>();
+  const byAlias = new Map<string, { place: RunFile; specifier: string; target: Target }[]>();
   for (const place of places.toSorted((a, b) => (a.name < b.name ? -1 : 1))) {
     const { file, root, source } = place;
     const settings = settingsOf(source.config.settings[SETTINGS_KEY]);

@@ -5,12 +5,12 @@ import { packageFolderOf } from '../../../analysis/project/resolution/manifest.j
 import { unsearchedImportersOf } from '../../../analysis/selection/search-limit.js';
 import { appendTo } from '../../../support/multimap.js';
 import { relativePath } from '../../../support/relative-path.js';
-import type { Place } from '../place.js';
+import type { RunFile } from '../run-file.js';
 import { UNCHECKED, type Note } from '../result.js';
 
 /** One note for each package, at the first file whose search was cut. */
-export function unsearchedImporterNotes(places: readonly Place[]): Note[] {
-  const byPackage = new Map<string, Place[]>();
+export function unsearchedImporterNotes(places: readonly RunFile[]): Note[] {
+  const byPackage = new Map<string, RunFile[]>();
   const cut = places.filter(({ file, root }) => unsearchedImportersOf(file, root).size > 0);
   for (const place of cut.sort((a, b) => (a.name < b.name ? -1 : 1))) {
     appendTo(byPackage, packageFolderOf(dirname(place.file), place.root), place);

@@ -18,7 +18,7 @@ import type { Location } from '../../../ir/instructions.js';
 import type { Observer } from '../../../kafka/events.js';
 import { useOfClientMember } from '../client-members.js';
 import { isExportedOrReturned } from '../exits.js';
-import { originOf } from '../places.js';
+import { producerKeyOf } from '../places.js';
 import { overlap } from '../../../domain/variants.js';
 
 /** The clients' members that tell whether a producer is connected. */
@@ -72,7 +72,7 @@ export class CloseWatchers {
     }) => {
       if ((name !== 'on' && name !== 'once') || !event || !listener) return;
       if (isConnectionEvent(event) && !isPassive(this.m, listener)) {
-        this.#listenedTo.set(originOf(producer), site);
+        this.#listenedTo.set(producerKeyOf(producer), site);
       }
     },
     calledUnknown: (callee, { site, code }) => {
@@ -91,7 +91,7 @@ export class CloseWatchers {
 
   /** A listener that may complete a recovery when the producer connects or disconnects. */
   listenerOf(producer: Value): Site | undefined {
-    return this.#listenedTo.get(originOf(producer));
+    return this.#listenedTo.get(producerKeyOf(producer));
   }
 
   /** The place through which other code may notice the close. For an exported producer, its creation. */

@@ -25,7 +25,7 @@ export type Fate =
   | 'kept';
 
 /** A fate with the code that decides it. Only `kept` has no excuse. */
-export interface Verdict {
+export interface ExplainedFate {
   readonly fate: Fate;
   readonly excuse?: Excuse | undefined;
 }

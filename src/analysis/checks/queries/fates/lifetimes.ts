@@ -2,7 +2,7 @@
 import { addTo } from '../../../../support/multimap.js';
 import type { ErrorRecord } from '../../../domain/errors.js';
 import { contentsOf } from '../../../domain/heap.js';
-import { rootOf } from '../../../domain/sites.js';
+import { entrySiteOf } from '../../../domain/sites.js';
 import type { State } from '../../../domain/state.js';
 import type { Value } from '../../../domain/values.js';
 import { traitsOf } from '../../../engine/entry-points/entry-kinds.js';
@@ -57,7 +57,7 @@ export class Lifetimes implements Observer {
   isFoundAgain(exit: Exit, { producer, table }: ErrorRecord): boolean {
     const { entry, state, site } = exit;
     const made = producer.kind === 'term' ? producer.site : undefined;
-    if (!made || rootOf(made) !== rootOf(site)) return true;
+    if (!made || entrySiteOf(made) !== entrySiteOf(site)) return true;
     // A function that creates its producer creates another one on its next call, unless it looks in a cache
     // first.
     const mayLookItUp =

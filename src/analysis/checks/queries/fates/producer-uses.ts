@@ -23,7 +23,7 @@ import { isRenewal, isRenewalByOwner } from '../../../kafka/transitions.js';
 import { isModelCode } from '../../../project/project.js';
 import { FailureState } from './failure-state.js';
 import { completesRecovery, isGivingUp, mayBeRefusal } from './producer-defects.js';
-import { originOf } from '../places.js';
+import { producerKeyOf } from '../places.js';
 
 /** Something that the failure wrote has decided a test, as `failures > 0` is decided after `failures++`. */
 const READS_FAILURE_STATE = newMark();
@@ -145,7 +145,7 @@ export class ProducerUses {
   };
 
   #noteRecovery({ errors: [error, other] }: State): void {
-    if (error && !other && mayBeRefusal(error)) this.#recoveredFromRefusal.add(originOf(error.producer));
+    if (error && !other && mayBeRefusal(error)) this.#recoveredFromRefusal.add(producerKeyOf(error.producer));
   }
 
   readonly #noteExit = (exit: Exit): void => {
@@ -246,6 +246,6 @@ export class ProducerUses {
 
   /** Whether the program exits, or replaces a closed producer, when that refuses its next transaction. */
   recoversFromRefusal(producer: Value): boolean {
-    return this.#recoveredFromRefusal.has(originOf(producer));
+    return this.#recoveredFromRefusal.has(producerKeyOf(producer));
   }
 }

@@ -9,7 +9,7 @@
  */
 import { addTo } from '../../../../support/multimap.js';
 import type { Fault } from '../../../domain/errors.js';
-import { rootOf, type Site } from '../../../domain/sites.js';
+import { entrySiteOf, type Site } from '../../../domain/sites.js';
 import type { State } from '../../../domain/state.js';
 import type { Value } from '../../../domain/values.js';
 import type { Machine } from '../../../engine/machine.js';
@@ -35,12 +35,12 @@ export class ReadinessFlags implements Observer {
   /** The assignment of a flag that a failed connect has skipped. */
   leftUnsetBy({ call, site: connect }: Fault): Site | undefined {
     const creation = call?.producer.kind === 'term' ? call.producer.site : undefined;
-    if (call?.table.operation !== 'init' || !creation || rootOf(creation) !== rootOf(connect)) {
+    if (call?.table.operation !== 'init' || !creation || entrySiteOf(creation) !== entrySiteOf(connect)) {
       return undefined;
     }
     return [...this.#routine].find(
       (store) =>
-        rootOf(store) === rootOf(connect) &&
+        entrySiteOf(store) === entrySiteOf(connect) &&
         isBefore(connect, store) &&
         !this.#afterFailure.get(connect)?.has(store) &&
         mayBeTested(store.at, this.m.project.moduleOf(store.at.file)?.functions ?? []),

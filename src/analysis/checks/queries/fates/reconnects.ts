@@ -9,7 +9,7 @@
  */
 import { profileOf } from '../../../../clients/index.js';
 import { has, Status, type ErrorRecord } from '../../../domain/errors.js';
-import { rootOf, type Site } from '../../../domain/sites.js';
+import { entrySiteOf, type Site } from '../../../domain/sites.js';
 import type { Value } from '../../../domain/values.js';
 import type { Machine } from '../../../engine/machine.js';
 import type { Location } from '../../../ir/instructions.js';
@@ -32,8 +32,9 @@ export class Reconnects {
     if (name !== 'connect' || profileOf(client).behaviour.initialisedBy !== 'begin') return;
     if (this.m.entry?.kind !== 'exported') this.#reached.add(site.at);
     const creation = producer.kind === 'term' && producer.op === 'resource' ? producer.site : undefined;
-    const entry = rootOf(site);
-    if (this.#reached.has(site.at) || !state.isRoutine || !creation || rootOf(creation) === entry) return;
+    const entry = entrySiteOf(site);
+    if (this.#reached.has(site.at) || !state.isRoutine || !creation || entrySiteOf(creation) === entry)
+      return;
     addTo(this.#producers, entry, producer);
   };
 
@@ -41,7 +42,7 @@ export class Reconnects {
   afterNextConnect(error: ErrorRecord): ErrorRecord {
     const isOnlyClosed = has(error, Status.ClosedOrReplaced) && !has(error, Status.Replaced);
     return isOnlyClosed &&
-      error.faults.some(({ site }) => this.#producers.get(rootOf(site))?.has(error.producer))
+      error.faults.some(({ site }) => this.#producers.get(entrySiteOf(site))?.has(error.producer))
       ? { ...error, status: (error.status & ~Status.ClosedOrReplaced) | Status.Reconnected }
       : error;
   }

@@ -1,7 +1,7 @@
 import type { ParsedFile, SourceFile } from '../source-file.js';
 
 /** A file as the analysis sees it. */
-export interface Place {
+export interface RunFile {
   readonly name: string;
   readonly file: string;
   readonly root: string;
@@ -10,5 +10,5 @@ export interface Place {
   readonly linted?: ParsedFile | undefined;
 }
 
-export const lineOfImport = ({ source }: Place, specifier: string): number =>
+export const lineOfImport = ({ source }: RunFile, specifier: string): number =>
   source.text.split('\n').findIndex((line) => line.split(/['"`]/).includes(specifier)) + 1;
