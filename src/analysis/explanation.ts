@@ -4,7 +4,7 @@ import type { ClientId } from '../clients/index.js';
 import type { ExcuseReason } from './checks/excuse.js';
 import type { FindingKind } from './checks/finding-kind.js';
 import type { EntryKind } from './engine/entry-points/entry-kinds.js';
-import type { PathEnd } from './engine/machine.js';
+import type { PathEnd } from './engine/interpreter.js';
 import type { Operation, RowId } from '../taxonomy/index.js';
 import type { Finding } from './result.js';
 import type { UnseenReason } from './timeline-result.js';

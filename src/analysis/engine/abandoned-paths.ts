@@ -4,47 +4,54 @@ import type { Site } from '../domain/sites.js';
 import type { Outcome, State } from '../domain/state.js';
 import type { IrFunction } from '../ir/instructions.js';
 import { namesBegin } from '../selection/relevance.js';
-import type { Invocation, Limit, Machine, PathEnd } from './machine.js';
+import type { Invocation, Limit, Interpreter, PathEnd } from './interpreter.js';
 
 /** @param fn - The function that the path would have executed. */
-export function noteLimit(m: Machine, kind: Limit['kind'], site: Site, state: State, fn: IrFunction): void {
+export function noteLimit(
+  interpreter: Interpreter,
+  kind: Limit['kind'],
+  site: Site,
+  state: State,
+  fn: IrFunction,
+): void {
   // A limit in a wiring file is reported when that file is linted itself.
-  if (m.wiring) return;
+  if (interpreter.wiring) return;
   // The reserve is released at the first transaction that is not analysed in another file.
-  const isInCaller = m.reserve > 0;
-  const begins = fn.at.file === m.project.linted.file && namesBegin(fn);
-  addLimit(m, { kind, site, isInCaller, mayHideMistake: !isInCaller && (state.isBusy || begins) });
+  const isInCaller = interpreter.reserve > 0;
+  const begins = fn.at.file === interpreter.project.linted.file && namesBegin(fn);
+  addLimit(interpreter, { kind, site, isInCaller, mayHideMistake: !isInCaller && (state.isBusy || begins) });
 }
 
-export function addLimit(m: Machine, limit: Limit, entry?: IrFunction): void {
-  m.limits.push(limit);
-  m.coverage.noteGap('cut', m.isMuted, entry);
+export function addLimit(interpreter: Interpreter, limit: Limit, entry?: IrFunction): void {
+  interpreter.limits.push(limit);
+  interpreter.coverage.noteGap('cut', interpreter.isMuted, entry);
 }
 
 /** Records that an error is looked up in a table that was too large to evaluate. */
-export function noteOversizedTable(m: Machine, { errors }: State, site: Site): void {
-  if (errors.some(({ table }) => table)) addLimit(m, { kind: 'rows', site, mayHideMistake: true });
+export function noteOversizedTable(interpreter: Interpreter, { errors }: State, site: Site): void {
+  if (errors.some(({ table }) => table)) addLimit(interpreter, { kind: 'rows', site, mayHideMistake: true });
 }
 
 /**
  * The uses of `null` or `undefined` as an object or a function inside installed packages. See
  * package-calls.ts.
  */
-export const typeErrorsOf = oncePer<Machine, [], { count: number; areIgnored: boolean }>(() => ({
+export const typeErrorsOf = oncePer<Interpreter, [], { count: number; areIgnored: boolean }>(() => ({
   count: 0,
   areIgnored: false,
 }));
 
-export const ignoresTypeErrorAt = (m: Machine, { at }: Site): boolean =>
-  typeErrorsOf(m).areIgnored && m.project.isInstalled(at.file);
+export const ignoresTypeErrorAt = (interpreter: Interpreter, { at }: Site): boolean =>
+  typeErrorsOf(interpreter).areIgnored && interpreter.project.isInstalled(at.file);
 
 /** Ends a path that reaches no exit. Nothing is concluded from it, and `explain` gives the reason. */
 export function endPath(
-  m: Machine,
+  interpreter: Interpreter,
   { state, site }: Pick<Invocation, 'state' | 'site'>,
   reason: PathEnd,
 ): Outcome[] {
-  if (reason === 'nullish' && m.project.isInstalled(site.at.file)) typeErrorsOf(m).count++;
-  m.events.ended(state, site, reason);
+  if (reason === 'nullish' && interpreter.project.isInstalled(site.at.file))
+    typeErrorsOf(interpreter).count++;
+  interpreter.events.ended(state, site, reason);
   return [];
 }

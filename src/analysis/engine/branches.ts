@@ -21,7 +21,7 @@ import {
   markBounded,
   markBoundedBy,
 } from './error-flow.js';
-import { isAfterFailure, type Machine, type Position } from './machine.js';
+import { isAfterFailure, type Interpreter, type Position } from './interpreter.js';
 import { incrementedValuesOf } from './operators.js';
 import { outcomeByDefault } from './overrides.js';
 import { isTestOfBuffer } from './queues.js';
@@ -77,13 +77,13 @@ function atLoopTest(code: Branch, test: Value, [yes, no]: readonly [State, State
 }
 
 /** The roots of a test, with the counter that `this.retries++` has stored in place of its old value. */
-const steppedRootsOf = (m: Machine, test: Value): readonly Term[] =>
+const steppedRootsOf = (interpreter: Interpreter, test: Value): readonly Term[] =>
   test.kind === 'term' && ['!', '<'].includes(test.op)
-    ? test.args.flatMap((operand) => steppedRootsOf(m, operand))
-    : [...rootsOf(test), ...rootsOf(incrementedValuesOf(m).get(test) ?? test)];
+    ? test.args.flatMap((operand) => steppedRootsOf(interpreter, operand))
+    : [...rootsOf(test), ...rootsOf(incrementedValuesOf(interpreter).get(test) ?? test)];
 
 /** Whether a test reads a counter that has changed since the error: it counts attempts, not progress. */
-function countsAttempts(m: Machine, error: ErrorRecord, test: Value, site: Site): boolean {
+function countsAttempts(interpreter: Interpreter, error: ErrorRecord, test: Value, site: Site): boolean {
   // If a send has failed and the transaction is still open, a later test such as `if (failures > 0)` chooses
   // between commit and abort. It does not count attempts.
   const mayDecideTheEnd =
@@ -91,7 +91,8 @@ function countsAttempts(m: Machine, error: ErrorRecord, test: Value, site: Site)
     !error.abort &&
     !error.faults.some(({ handler }) => handler && isWithin(site, handler));
   return (
-    !mayDecideTheEnd && steppedRootsOf(m, test).some((root) => root.op === 'counter' && hasAged(error, root))
+    !mayDecideTheEnd &&
+    steppedRootsOf(interpreter, test).some((root) => root.op === 'counter' && hasAged(error, root))
   );
 }
 
@@ -100,7 +101,7 @@ function countsAttempts(m: Machine, error: ErrorRecord, test: Value, site: Site)
  * then be feasible, so the caught errors get a doubt on both.
  */
 function doubtErrors(
-  m: Machine,
+  interpreter: Interpreter,
   state: State,
   test: Value,
   side: boolean,
@@ -112,7 +113,8 @@ function doubtErrors(
   }
   // A test inside a loop adds no doubt, because each side is assumed to be taken in some iteration.
   else if (!isInLoop && hasFlag(test, PROGRESS | Flag.Shared)) {
-    const errors = caughtErrors(state) & ~errorsWhere(state, (error) => countsAttempts(m, error, test, site));
+    const errors =
+      caughtErrors(state) & ~errorsWhere(state, (error) => countsAttempts(interpreter, error, test, site));
     doubt(state, errors, site, hasFlag(test, PROGRESS) ? Reason.Progress : Reason.SharedFlag, side);
   }
 }
@@ -135,29 +137,35 @@ function doubtTransactions(state: State, test: Value, side: boolean, site: Site)
  * Makes a variable that holds the tested comparison a constant, as after `if (isLast) log(error)`. A join
  * would otherwise forget which side each path took, and a second `if (isLast)` could contradict the first.
  */
-function keepOutcome({ values }: Machine, state: State, test: Value, side: boolean): void {
+function keepOutcome({ values }: Interpreter, state: State, test: Value, side: boolean): void {
   if (!state.isBusy || test.kind !== 'term' || !['!', '===', '<'].includes(test.op)) return;
   const outcome = values.constant(side, test.flags & (Flag.Counter | Flag.Numeric));
   state.registers = state.registers.map((value) => (value === test ? outcome : value));
 }
 
-export function branch(m: Machine, state: State, code: Branch, test: Value, position: Position): Split {
-  m.events.branched(state, test, code, position.site);
+export function branch(
+  interpreter: Interpreter,
+  state: State,
+  code: Branch,
+  test: Value,
+  position: Position,
+): Split {
+  interpreter.events.branched(state, test, code, position.site);
   const isOnError = test.taint !== 0;
-  const onlyLogs = (): boolean => onlyGuards(code, (call) => isLogCall(m, call));
+  const onlyLogs = (): boolean => onlyGuards(code, (call) => isLogCall(interpreter, call));
   if (state.errors.length > 0 && isNumeric(test) && !isOnError && !onlyLogs()) {
     markBounded(state);
     if (!code.loopExit && mayCountAttempts(state, test, position)) markBounded(state, Status.Counted);
   }
-  const [yes, no] = assume(m, state, test, position.site);
-  if (yes) m.coverage.branched(code.at, yes, true);
-  if (no) m.coverage.branched(code.at, no, false);
-  if (!isOnError && isAfterFailure(m, state)) {
+  const [yes, no] = assume(interpreter, state, test, position.site);
+  if (yes) interpreter.coverage.branched(code.at, yes, true);
+  if (no) interpreter.coverage.branched(code.at, no, false);
+  if (!isOnError && isAfterFailure(interpreter, state)) {
     if (yes && no) {
-      m.events.tookSide(yes, test, true, code, position.site);
-      m.events.tookSide(no, test, false, code, position.site);
+      interpreter.events.tookSide(yes, test, true, code, position.site);
+      interpreter.events.tookSide(no, test, false, code, position.site);
     } else {
-      m.events.decided(state, [test]);
+      interpreter.events.decided(state, [test]);
     }
   }
   // For a test on an error, `host.split` has already recorded the doubts.
@@ -168,9 +176,9 @@ export function branch(m: Machine, state: State, code: Branch, test: Value, posi
       continue;
     }
     markBoundedBy(path, position.site, path === yes);
-    keepOutcome(m, path, test, path === yes);
-    if (path.errors.length > 0 && !isTestOfBuffer(m, path, test)) {
-      doubtErrors(m, path, test, path === yes, position);
+    keepOutcome(interpreter, path, test, path === yes);
+    if (path.errors.length > 0 && !isTestOfBuffer(interpreter, path, test)) {
+      doubtErrors(interpreter, path, test, path === yes, position);
     }
     doubtTransactions(path, test, path === yes, position.site);
   }

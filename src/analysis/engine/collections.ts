@@ -9,7 +9,7 @@ import { Flag, hasFlag, rootsOf, shapeOf, union, type Ref, type Term, type Value
 import type { Location } from '../ir/instructions.js';
 import { isModelCode } from '../project/project.js';
 import { age, hasIsolatedFailure, markBounded, undoAging } from './error-flow.js';
-import { isAfterFailure, type Machine, type Position } from './machine.js';
+import { isAfterFailure, type Interpreter, type Position } from './interpreter.js';
 import { itemShape } from './shapes.js';
 import { isSetUp } from './tables/tables.js';
 
@@ -26,8 +26,8 @@ export const MAX_UNROLLED = 48;
 export const UNROLLING = newMark();
 
 /** Any element of an unknown collection. */
-export function elementOf(m: Machine, source: Value, shape = shapeOf(source)): Term {
-  return m.values.term('element', [source], { shape: itemShape(m, shape), isRoot: true });
+export function elementOf(interpreter: Interpreter, source: Value, shape = shapeOf(source)): Term {
+  return interpreter.values.term('element', [source], { shape: itemShape(interpreter, shape), isRoot: true });
 }
 
 export interface Elements {
@@ -39,17 +39,22 @@ export interface Elements {
 }
 
 /** The list of a map's or a record's `[key, value]` pairs. */
-export function entriesOf(m: Machine, state: State, { site }: Ref, object: HeapObject): HeapObject {
+export function entriesOf(
+  interpreter: Interpreter,
+  state: State,
+  { site }: Ref,
+  object: HeapObject,
+): HeapObject {
   const items = [...object.fields].map(([name, value]) => {
     const key =
       object.keys?.get(name) ??
       (name.startsWith('[')
-        ? m.values.term('key', rootsOf(digest(m.values, state, value)))
-        : m.values.constant(name));
+        ? interpreter.values.term('key', rootsOf(digest(interpreter.values, state, value)))
+        : interpreter.values.constant(name));
     return allocate(
-      m,
+      interpreter,
       state,
-      site.child(m.values.constant(name), site.at),
+      site.child(interpreter.values.constant(name), site.at),
       heapObject('list', { items: [key, value] }),
     );
   });
@@ -63,30 +68,35 @@ export function entriesOf(m: Machine, state: State, { site }: Ref, object: HeapO
  * Allocates the list that iterating over a map gives. Undefined for any other value, and for a map without
  * known entries.
  */
-export function pairsOf(m: Machine, state: State, source: Value): Value | undefined {
+export function pairsOf(interpreter: Interpreter, state: State, source: Value): Value | undefined {
   const object = state.get(source);
   return object?.kind === 'map' && object.fields.size > 0 && source.kind === 'object'
-    ? allocate(m, state, source.site.child(entriesOf, source.site.at), entriesOf(m, state, source, object))
+    ? allocate(
+        interpreter,
+        state,
+        source.site.child(entriesOf, source.site.at),
+        entriesOf(interpreter, state, source, object),
+      )
     : undefined;
 }
 
 /** The values that iterating over `source` gives. */
-export function elementsOf(m: Machine, state: State, source: Value): Elements {
+export function elementsOf(interpreter: Interpreter, state: State, source: Value): Elements {
   const object = state.get(source);
-  const pairs = pairsOf(m, state, source);
-  if (pairs) return elementsOf(m, state, pairs);
-  const whole = digest(m.values, state, source);
+  const pairs = pairsOf(interpreter, state, source);
+  if (pairs) return elementsOf(interpreter, state, pairs);
+  const whole = digest(interpreter.values, state, source);
   if (object?.kind !== 'list') {
-    const element = elementOf(m, whole, object?.shape ?? shapeOf(source));
+    const element = elementOf(interpreter, whole, object?.shape ?? shapeOf(source));
     return { items: [element], isExact: false, roots: [element], digest: whole };
   }
   const items =
     object.isOpen && !object.items.some(isKeptInJoin)
-      ? [...object.items, elementOf(m, source, object.shape)]
+      ? [...object.items, elementOf(interpreter, source, object.shape)]
       : object.items;
   const roots = object.isExact
     ? []
-    : items.map((item) => rootsOf(digest(m.values, state, item))).reduce(union, []);
+    : items.map((item) => rootsOf(digest(interpreter.values, state, item))).reduce(union, []);
   return { items, isExact: object.isExact, roots, digest: whole };
 }
 
@@ -102,21 +112,23 @@ export function append(list: HeapObject, value: Value): HeapObject {
 
 /** Like {@link append}, but a table that is being built keeps all its rows in order. */
 export function appendRow(
-  m: Machine,
+  interpreter: Interpreter,
   state: State,
   list: HeapObject,
   row: Value,
   position: Position,
 ): HeapObject {
-  const isBuilding = position.round !== undefined || (!position.isInLoop && isSetUp(m, state, position));
+  const isBuilding =
+    position.round !== undefined || (!position.isInLoop && isSetUp(interpreter, state, position));
   // `append` would drop this row from a long list, and with it the reason why the list is incomplete.
   const isOversized =
-    list.items.length >= MAX_UNTRACKED_ITEMS && hasFlag(digest(m.values, state, row), Flag.Oversized);
+    list.items.length >= MAX_UNTRACKED_ITEMS &&
+    hasFlag(digest(interpreter.values, state, row), Flag.Oversized);
   if (!isOversized && (!isBuilding || !list.isExact || row.kind === 'promise')) return append(list, row);
   if (!isOversized && list.items.length < MAX_ROWS) {
     return { ...list, items: [...list.items, row], isNonEmpty: true };
   }
-  const rest = elementOf(m, oversized(m, m.values.ref(position.site)));
+  const rest = elementOf(interpreter, oversized(interpreter, interpreter.values.ref(position.site)));
   return { ...list, items: [...list.items.filter(isKeptInJoin), rest], isExact: false, isOpen: false };
 }
 
@@ -127,14 +139,14 @@ export interface ListItem {
 }
 
 /** The list of an array literal or of arguments. */
-export function listObjectOf(m: Machine, state: State, parts: readonly ListItem[]): HeapObject {
+export function listObjectOf(interpreter: Interpreter, state: State, parts: readonly ListItem[]): HeapObject {
   const items: Value[] = [];
   const written = new Map<string, Location>();
   let isExact = true;
   let isNonEmpty = false;
   for (const { value, isSpread, at } of parts) {
     if (isSpread) {
-      const elements = elementsOf(m, state, value);
+      const elements = elementsOf(interpreter, state, value);
       const source = state.get(value);
       for (const [index, place] of source?.written ?? []) {
         written.set(String(items.length + Number(index)), place);
@@ -151,35 +163,43 @@ export function listObjectOf(m: Machine, state: State, parts: readonly ListItem[
   return heapObject('list', { items, isExact, isNonEmpty, written });
 }
 
-export function allocate(m: Machine, state: State, site: Site, object: HeapObject): Value {
-  const address = m.values.ref(site);
+export function allocate(interpreter: Interpreter, state: State, site: Site, object: HeapObject): Value {
+  const address = interpreter.values.ref(site);
   state.set(address, object);
   return address;
 }
 
-export function sizeOf(m: Machine, state: State, address: Value, list: HeapObject): Value {
+export function sizeOf(interpreter: Interpreter, state: State, address: Value, list: HeapObject): Value {
   const count = list.kind === 'map' ? list.fields.size : list.items.length;
-  if (count > 0 && isAfterFailure(m, state)) m.events.decided(state, [address]);
-  if (list.isExact || (count === 0 && !list.isOpen)) return m.values.constant(count);
+  if (count > 0 && isAfterFailure(interpreter, state)) interpreter.events.decided(state, [address]);
+  if (list.isExact || (count === 0 && !list.isOpen)) return interpreter.values.constant(count);
   const site = address.kind === 'object' ? address.site : undefined;
   // The size of an input list says nothing about how far the transaction has got, unlike that of a list such
   // as `sent`, which the code fills as it goes.
   const isInput = !list.isProgress && !state.shared.has(address);
   // A counter's first argument is its minimum.
   if (list.isNonEmpty) {
-    return m.values.term('counter', [m.values.constant(1)], { site, flags: isInput ? 0 : Flag.Local });
+    return interpreter.values.term('counter', [interpreter.values.constant(1)], {
+      site,
+      flags: isInput ? 0 : Flag.Local,
+    });
   }
-  const contents = digest(m.values, state, address);
-  return isInput ? m.values.summary('size', rootsOf(contents), { site }) : m.values.term('size', [contents]);
+  const contents = digest(interpreter.values, state, address);
+  return isInput
+    ? interpreter.values.summary('size', rootsOf(contents), { site })
+    : interpreter.values.term('size', [contents]);
 }
 
 /** An unknown collection that stands for a table which is too large to evaluate. */
-export const oversized = (m: Machine, table: Value): Term =>
-  m.values.term('part', [table], { flags: Flag.Oversized });
+export const oversized = (interpreter: Interpreter, table: Value): Term =>
+  interpreter.values.term('part', [table], { flags: Flag.Oversized });
 
 /** Any element of a long list. A list that was built from an oversized table is oversized too. */
-const elementOfLong = (m: Machine, state: State, list: Value): Term =>
-  elementOf(m, hasFlag(digest(m.values, state, list), Flag.Oversized) ? oversized(m, list) : list);
+const elementOfLong = (interpreter: Interpreter, state: State, list: Value): Term =>
+  elementOf(
+    interpreter,
+    hasFlag(digest(interpreter.values, state, list), Flag.Oversized) ? oversized(interpreter, list) : list,
+  );
 
 /** One step of an iteration: the element and the iterator after it, or the end. */
 export interface Step {
@@ -188,23 +208,33 @@ export interface Step {
 }
 
 /** Advances an iterator. A collection of unknown size is assumed to have at least one element. */
-export function advance(m: Machine, state: State, iterator: Value, site: Site, isTable: boolean): Step[] {
+export function advance(
+  interpreter: Interpreter,
+  state: State,
+  iterator: Value,
+  site: Site,
+  isTable: boolean,
+): Step[] {
   if (iterator.kind !== 'cursor') return [{ state }];
   const { index, source } = iterator;
   const list = state.get(source);
   const all =
-    isTable && list?.isExact ? { items: list.items, isExact: true, roots: [] } : elementsOf(m, state, source);
+    isTable && list?.isExact
+      ? { items: list.items, isExact: true, roots: [] }
+      : elementsOf(interpreter, state, source);
   // A long list of untracked data is not unrolled. One unknown element represents all of them.
   const isLong = !isTable && all.items.length > MAX_UNROLLED && !all.items.some((item) => isKeptInJoin(item));
-  const element = isLong ? elementOfLong(m, state, source) : undefined;
+  const element = isLong ? elementOfLong(interpreter, state, source) : undefined;
   const { items, isExact, roots } = element ? { items: [element], isExact: false, roots: [element] } : all;
   const at = (path: State, position: number): Step[] => {
     const item = items[position];
-    return item ? [{ state: path, next: { item, iterator: m.values.cursor(position + 1, source) } }] : [];
+    return item
+      ? [{ state: path, next: { item, iterator: interpreter.values.cursor(position + 1, source) } }]
+      : [];
   };
   markBounded(state);
 
-  const size = list ? sizeOf(m, state, source, list) : m.values.field(source, 'length');
+  const size = list ? sizeOf(interpreter, state, source, list) : interpreter.values.field(source, 'length');
   if (index === 0 && size.kind === 'term') {
     state.facts = [...state.facts.slice(-MAX_FACTS), { term: size, holds: true, site }];
   }
@@ -216,7 +246,7 @@ export function advance(m: Machine, state: State, iterator: Value, site: Site, i
     return [{ state }];
   }
   const again = state.fork();
-  const aging = roots.map((root) => m.values.term('advanced', [root], { site }));
+  const aging = roots.map((root) => interpreter.values.term('advanced', [root], { site }));
   for (const [index, root] of roots.entries()) age(again, root, aging[index]);
   undoAging(state, aging);
   return [{ state }, ...at(again, 0)];

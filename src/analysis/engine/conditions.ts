@@ -3,7 +3,7 @@ import type { Site } from '../domain/sites.js';
 import { MAX_FACTS, type State } from '../domain/state.js';
 import { Flag, type Term, type Value } from '../domain/values.js';
 import { noteOversizedTable } from './abandoned-paths.js';
-import type { Machine } from './machine.js';
+import type { Interpreter } from './interpreter.js';
 import { isMissing, isTruthy } from './operators.js';
 
 /** The states in which a condition is true and false. */
@@ -51,7 +51,7 @@ function knownTruthOf(state: State, term: Term): boolean | undefined {
 
 const isDecided = (condition: Value): boolean => isMissing(condition) || isTruthy(condition);
 
-export function assume(m: Machine, state: State, condition: Value, site: Site): Split {
+export function assume(interpreter: Interpreter, state: State, condition: Value, site: Site): Split {
   if (condition.kind !== 'term' || isDecided(condition)) {
     return (condition.kind === 'constant' && !condition.value) || isMissing(condition)
       ? [undefined, state]
@@ -59,14 +59,14 @@ export function assume(m: Machine, state: State, condition: Value, site: Site): 
   }
   const [operand] = condition.args;
   if (condition.op === '!' && operand) {
-    const [yes, no] = assume(m, state, operand, site);
+    const [yes, no] = assume(interpreter, state, operand, site);
     return [no, yes];
   }
-  if (condition.taint !== 0 && condition.flags & Flag.Oversized) noteOversizedTable(m, state, site);
+  if (condition.taint !== 0 && condition.flags & Flag.Oversized) noteOversizedTable(interpreter, state, site);
   const known = knownTruthOf(state, condition);
   if (known !== undefined) return known ? [state, undefined] : [undefined, state];
   const [yes, no] = state.errors.some(({ bit }) => bit & condition.taint)
-    ? m.host.split(state, condition, site)
+    ? interpreter.host.split(state, condition, site)
     : [state, state.fork()];
   if (yes && no && !(condition.flags & Flag.Volatile)) {
     const facts = state.facts.slice(-MAX_FACTS);

@@ -6,7 +6,7 @@ import { oncePer } from '../../support/memoize.js';
 import type { IrFunction, IrModule, Location } from '../ir/instructions.js';
 import { relevanceOf } from '../selection/relevance.js';
 import type { Gap } from './coverage.js';
-import type { Machine } from './machine.js';
+import type { Interpreter } from './interpreter.js';
 
 type Span = Pick<Location, 'file' | 'start' | 'end'>;
 
@@ -26,7 +26,7 @@ export function functionsLeadingTo(module: IrModule, { file, start, end }: Span)
 }
 
 /** The gaps of the entry points that execute a place, or might have without their gaps. */
-export function gapsAt({ coverage, project }: Pick<Machine, 'coverage' | 'project'>, at: Span): Set<Gap> {
+export function gapsAt({ coverage, project }: Pick<Interpreter, 'coverage' | 'project'>, at: Span): Set<Gap> {
   const incomplete = [...coverage.entries].filter(([, { gaps }]) => gaps.size > 0);
   const leading = incomplete.length > 0 ? functionsLeadingTo(project.linted, at) : [];
   const reaching = incomplete.filter(
@@ -39,7 +39,7 @@ export function gapsAt({ coverage, project }: Pick<Machine, 'coverage' | 'projec
 }
 
 /** Whether each error that can reach a test has been followed there. */
-export function hasFollowedErrorsTo(m: Machine, test: Location): boolean {
-  const gaps = gapsAt(m, test);
+export function hasFollowedErrorsTo(interpreter: Interpreter, test: Location): boolean {
+  const gaps = gapsAt(interpreter, test);
   return !gaps.has('cut') && !gaps.has('lost-errors');
 }

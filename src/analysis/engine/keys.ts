@@ -5,7 +5,7 @@ import type { Outcome, State } from '../domain/state.js';
 import { Flag, shapeOf, type Value } from '../domain/values.js';
 import { allocate, elementsOf } from './collections.js';
 import { age } from './error-flow.js';
-import type { Machine, Position } from './machine.js';
+import type { Interpreter, Position } from './interpreter.js';
 import { isTableCode, resolveTable } from './tables/tables.js';
 import { forkOver } from './variables.js';
 
@@ -42,18 +42,28 @@ export const hasConstantKeys = (object: HeapObject): boolean =>
  * The list of the keys of a table. Those of other objects stay unknown, so that loops over them are not
  * unrolled.
  */
-export function keysOf(m: Machine, state: State, source: Value, position: Position): Value | undefined {
-  const address = resolveTable(m, state, source, position);
+export function keysOf(
+  interpreter: Interpreter,
+  state: State,
+  source: Value,
+  position: Position,
+): Value | undefined {
+  const address = resolveTable(interpreter, state, source, position);
   const table = address.kind === 'object' ? (state.heap.get(address) ?? state.get(address)) : undefined;
   if ((table?.kind !== 'record' && table?.kind !== 'map') || table.prototype || !hasConstantKeys(table)) {
     return undefined;
   }
   // `delete` is modelled as storing `undefined`.
-  if ([...table.fields.values()].includes(m.values.undefined) || !isTableCode(m, state, position)) {
+  if (
+    [...table.fields.values()].includes(interpreter.values.undefined) ||
+    !isTableCode(interpreter, state, position)
+  ) {
     return undefined;
   }
-  const items = [...table.fields.keys()].map((name) => table.keys?.get(name) ?? m.values.constant(name));
-  return allocate(m, state, position.site, heapObject('list', { items }));
+  const items = [...table.fields.keys()].map(
+    (name) => table.keys?.get(name) ?? interpreter.values.constant(name),
+  );
+  return allocate(interpreter, state, position.site, heapObject('list', { items }));
 }
 
 /** A look-up with an unknown key forks for each entry only if the table has at most this many. */
@@ -64,7 +74,7 @@ const MAX_DISPATCH = 8;
  * entry. Otherwise the result is a symbolic value.
  */
 export function loadComputed(
-  m: Machine,
+  interpreter: Interpreter,
   state: State,
   address: Value,
   object: HeapObject,
@@ -74,7 +84,7 @@ export function loadComputed(
   const isData =
     choices.every(({ kind }) => kind === 'constant') || choices.length > MAX_DISPATCH || key.taint !== 0;
   if (isData || object.isOpen) {
-    return m.values.term('index', [address, key], {
+    return interpreter.values.term('index', [address, key], {
       flags: object.items.length > MAX_ROWS ? Flag.Oversized : 0,
       shape: object.shape?.is === 'list' ? object.shape.item() : undefined,
     });
@@ -82,11 +92,11 @@ export function loadComputed(
   // With a counter as the key, as in `records[i]`, each iteration reads a different element.
   const indexed = choices.map((choice) =>
     choice.kind === 'term' && choice.taint === 0 && !choice.shape
-      ? m.values.term('index', [choice, key])
+      ? interpreter.values.term('index', [choice, key])
       : choice,
   );
   if (key.flags & Flag.Counter) {
-    for (const element of elementsOf(m, state, address).roots) age(state, element);
+    for (const element of elementsOf(interpreter, state, address).roots) age(state, element);
   }
   return forkOver(state, indexed, () => undefined);
 }

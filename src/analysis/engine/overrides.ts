@@ -28,7 +28,7 @@ import {
 } from '../domain/values.js';
 import { isReturnedAt } from '../ir/uses.js';
 import { isComputed } from './keys.js';
-import type { Machine, Position } from './machine.js';
+import type { Interpreter, Position } from './interpreter.js';
 
 /** Data that is written over an object: all the fields of `spread`, or one field under `key`. */
 export type Overwrite = { readonly spread: Value } | { readonly key: Value };
@@ -55,12 +55,18 @@ function mayTermHaveField({ facts }: State, source: Term, name: string): boolean
   return !facts.some(({ term, holds }) => term === source && !holds);
 }
 
-function mayHaveField(m: Machine, state: State, given: Value, name: string, depth = 4): boolean {
-  const source = nameIn(given, 'module') === undefined ? m.force(state, given) : given;
+function mayHaveField(
+  interpreter: Interpreter,
+  state: State,
+  given: Value,
+  name: string,
+  depth = 4,
+): boolean {
+  const source = nameIn(given, 'module') === undefined ? interpreter.force(state, given) : given;
   if (source.kind === 'term') return mayTermHaveField(state, source, name);
   const object = depth > 0 ? state.get(source) : undefined;
   return [...(object?.fields ?? [])].some(([field, value]) => {
-    if (field.startsWith('[...')) return mayHaveField(m, state, value, name, depth - 1);
+    if (field.startsWith('[...')) return mayHaveField(interpreter, state, value, name, depth - 1);
     const key = object?.keys?.get(field);
     return field === name || (key ? mayBeAnyName(key) : /^\[\d/.test(field));
   });
@@ -71,16 +77,16 @@ function mayHaveField(m: Machine, state: State, given: Value, name: string, dept
  * Callbacks and lists are judged as they are written. As unknown values, `onError: () => {}` would excuse a
  * handler, and `retryOn: [TIMEOUT]` a retry.
  */
-function isPlainDefault(m: Machine, state: State, value: Value): boolean {
+function isPlainDefault(interpreter: Interpreter, state: State, value: Value): boolean {
   if (value.kind === 'constant') return true;
   const object = value.kind === 'object' ? state.get(value) : undefined;
   const isLiteral = object?.kind === 'record' && !object.prototype;
-  return isLiteral && ![...reachable(m.values, state, [value], 'data')].some(isKeptInJoin);
+  return isLiteral && ![...reachable(interpreter.values, state, [value], 'data')].some(isKeptInJoin);
 }
 
 /** The fields of an object that other data may override, each with the unknown value that stands for it. */
 export function overridesBy(
-  m: Machine,
+  interpreter: Interpreter,
   state: State,
   object: HeapObject,
   overwrite: Overwrite,
@@ -88,10 +94,10 @@ export function overridesBy(
   if ('key' in overwrite && !mayBeAnyName(overwrite.key)) return [];
   const source = 'key' in overwrite ? overwrite.key : overwrite.spread;
   return [...object.fields].flatMap(([name, value]): [string, Value][] => {
-    if (isComputed(name) || !isPlainDefault(m, state, value)) return [];
-    if ('spread' in overwrite && !mayHaveField(m, state, source, name)) return [];
-    const roots = rootsOf(digest(m.values, state, value));
-    return [[name, m.values.term('default', [value, source, ...roots], { name })]];
+    if (isComputed(name) || !isPlainDefault(interpreter, state, value)) return [];
+    if ('spread' in overwrite && !mayHaveField(interpreter, state, source, name)) return [];
+    const roots = rootsOf(digest(interpreter.values, state, value));
+    return [[name, interpreter.values.term('default', [value, source, ...roots], { name })]];
   });
 }
 
@@ -101,7 +107,7 @@ const isError = (state: State, { prototype }: HeapObject): boolean => {
 };
 
 /** The first answer for each place stays, so that a retry reads the same values as the first attempt. */
-const outcomeSites = oncePer<Machine, [], Map<Site, boolean>>(() => new Map());
+const outcomeSites = oncePer<Interpreter, [], Map<Site, boolean>>(() => new Map());
 
 /**
  * Whether an object may describe what has happened, as `{ ok: true, ...metadata }` does. Its constants are
@@ -109,7 +115,7 @@ const outcomeSites = oncePer<Machine, [], Map<Site, boolean>>(() => new Map());
  * error, and of one in a transaction that is returned or follows a send, commit or abort.
  */
 export function mayBeOutcome(
-  m: Machine,
+  interpreter: Interpreter,
   state: State,
   object: HeapObject,
   { site, frame }: Position,
@@ -117,12 +123,12 @@ export function mayBeOutcome(
   const isAfterOperation =
     state.last !== undefined && !['init', 'begin'].includes(state.last.table.operation);
   const isOutcome =
-    outcomeSites(m).get(site) ??
+    outcomeSites(interpreter).get(site) ??
     (state.errors.length > 0 ||
       isError(state, object) ||
       (state.sessions.some(({ phase }) => phase !== 'unknown') &&
         (isAfterOperation || (frame !== undefined && isReturnedAt(site.at, frame.closure.fn)))));
-  outcomeSites(m).set(site, isOutcome);
+  outcomeSites(interpreter).set(site, isOutcome);
   return isOutcome;
 }
 
@@ -132,7 +138,7 @@ export function mayBeOutcome(
  * @param presets - The fields that are defaults even in an outcome: see {@link presetsIn}.
  */
 export function overrideFields(
-  m: Machine,
+  interpreter: Interpreter,
   state: State,
   address: Value,
   overwrite: Overwrite,
@@ -141,9 +147,9 @@ export function overrideFields(
 ): void {
   const object = state.get(address);
   // A compiler copies the exports of one module to another under computed keys.
-  if (!object || ('key' in overwrite && m.project.isInstalled(position.site.at.file))) return;
-  const overrides = overridesBy(m, state, object, overwrite).filter(
-    ([name]) => presets.includes(name) || !mayBeOutcome(m, state, object, position),
+  if (!object || ('key' in overwrite && interpreter.project.isInstalled(position.site.at.file))) return;
+  const overrides = overridesBy(interpreter, state, object, overwrite).filter(
+    ([name]) => presets.includes(name) || !mayBeOutcome(interpreter, state, object, position),
   );
   if (overrides.length === 0) return;
   state.set(address, withOverrides(state.heap.get(address) ?? heapObject('patch'), overrides));
@@ -157,17 +163,25 @@ export const presetsIn = (state: State, source: Value): string[] =>
  * The unknown value of a field that may have been overridden. A field that the program assigns itself, as in
  * `context.isCommitting = true`, is its own state and no option. A number may be both, as in `retries--`.
  */
-export function overrideOf(m: Machine, state: State, address: Value, name: string): Value | undefined {
+export function overrideOf(
+  interpreter: Interpreter,
+  state: State,
+  address: Value,
+  name: string,
+): Value | undefined {
   const own = state.heap.get(address);
   const override =
     own?.overrides?.get(name) ??
     (own?.fields.has(name) ? undefined : state.get(address)?.overrides?.get(name));
-  if (!override || m.project.propertyWriters(name).length === 0) return override;
+  if (!override || interpreter.project.propertyWriters(name).length === 0) return override;
   const written = own?.kind === 'patch' ? undefined : own?.fields.get(name);
   return written?.kind === 'constant' && typeof written.value === 'number' ? override : undefined;
 }
 
-/** The constant that an unknown value replaces, or else the value. Records and limits on concurrency are judged by that. */
+/**
+ * The constant that an unknown value replaces, or else the value. Records and limits on concurrency are
+ * judged by that.
+ */
 export function asWritten(value: Value): Value {
   const [written] = value.kind === 'term' && value.op === 'default' ? value.args : [];
   return written?.kind === 'constant' ? written : value;

@@ -5,11 +5,12 @@
 import { oncePer } from '../../support/memoize.js';
 import type { State } from '../domain/state.js';
 import type { Value } from '../domain/values.js';
-import type { Machine } from './machine.js';
+import type { Interpreter } from './interpreter.js';
 
-export const ownErrorNamesOf = oncePer<Machine, [], Set<unknown>>(() => new Set());
+export const ownErrorNamesOf = oncePer<Interpreter, [], Set<unknown>>(() => new Set());
 
 /** Records a constant that is stored or matched while an error of the client is handled. */
-export function noteOwnErrorName(m: Machine, { errors }: State, value: Value): void {
-  if (value.kind === 'constant' && errors.some(({ table }) => table)) ownErrorNamesOf(m).add(value.value);
+export function noteOwnErrorName(interpreter: Interpreter, { errors }: State, value: Value): void {
+  if (value.kind === 'constant' && errors.some(({ table }) => table))
+    ownErrorNamesOf(interpreter).add(value.value);
 }

@@ -1,24 +1,32 @@
 /* Ends the paths on which the process exits. */
 import type { Outcome } from '../domain/state.js';
 import { shapeOf, type Value } from '../domain/values.js';
-import type { Invocation, Machine } from './machine.js';
+import type { Invocation, Interpreter } from './interpreter.js';
 
 export function exitProcess(
-  m: Machine,
+  interpreter: Interpreter,
   { state, site }: Pick<Invocation, 'state' | 'site'>,
   isAssumed = false,
 ): Outcome[] {
-  const { entry } = m;
-  if (entry) m.host.exit({ state, kind: 'exit', value: m.values.undefined, entry, site, isAssumed });
+  const { entry } = interpreter;
+  if (entry)
+    interpreter.host.exit({
+      state,
+      kind: 'exit',
+      value: interpreter.values.undefined,
+      entry,
+      site,
+      isAssumed,
+    });
   return [];
 }
 
-export const assumeExit = (m: Machine, call: Pick<Invocation, 'state' | 'site'>): Outcome[] =>
-  exitProcess(m, call, true);
+export const assumeExit = (interpreter: Interpreter, call: Pick<Invocation, 'state' | 'site'>): Outcome[] =>
+  exitProcess(interpreter, call, true);
 
 /** If a function is typed `never` and is not seen to throw, some unknown code in it is taken to exit. */
 export function withoutImpossibleReturns(
-  m: Machine,
+  interpreter: Interpreter,
   callee: Value,
   { code, site }: Invocation,
   outcomes: Outcome[],
@@ -32,6 +40,6 @@ export function withoutImpossibleReturns(
     const { state, value, isThrow } = outcome;
     return isThrow || (value.kind === 'promise' && value.isRejected)
       ? outcome
-      : assumeExit(m, { state, site });
+      : assumeExit(interpreter, { state, site });
   });
 }

@@ -6,7 +6,7 @@ import { callMethod, callValue } from './calls/calls.js';
 import { EntryPoints } from './entry-points/entry-points.js';
 import { force, importValue, isEager, isLazy, moduleVariable, scopeOf } from './imports.js';
 import { invoke, muted } from './entry-points/invoke.js';
-import type { Host, Machine } from './machine.js';
+import type { Host, Interpreter } from './interpreter.js';
 import { Pruning } from './pruning/pruning.js';
 import { mayAffectOtherRoutes } from './servers/handler-chain.js';
 import { Summaries } from './calls/summaries.js';
@@ -20,7 +20,7 @@ import { Wiring } from './entry-points/wiring.js';
 const MAX_NESTED_PROBES = 4;
 
 export interface Setup extends Pick<
-  Machine,
+  Interpreter,
   'project' | 'models' | 'coverage' | 'hasContract' | 'isMapping'
 > {
   readonly budget: Budget;
@@ -28,10 +28,10 @@ export interface Setup extends Pick<
   readonly wiringFiles: readonly string[];
   /** If set, only those files run, to learn which dependencies or error handlers they provide. */
   readonly search: Wiring['purpose'] | undefined;
-  readonly createHost: (machine: Machine) => Host;
+  readonly createHost: (interpreter: Interpreter) => Host;
 }
 
-interface Outcome extends Pick<Machine, 'limits' | 'pruning'>, Pick<Wiring, 'handovers'> {
+interface Outcome extends Pick<Interpreter, 'limits' | 'pruning'>, Pick<Wiring, 'handovers'> {
   /** The result of a search for error handlers. */
   readonly affectsOtherRoutes: boolean;
 }
@@ -44,7 +44,7 @@ export function runEngine({ budget, createHost, wiringFiles, search, ...parts }:
   const module = parts.project.linted;
   let probes = 0;
   // Every step reads this object. With a spread and getters in its literal, V8 would make it a hash table.
-  const engine: Omit<Machine, 'host' | 'events'> = {
+  const engine: Omit<Interpreter, 'host' | 'events'> = {
     project: parts.project,
     models: parts.models,
     coverage: parts.coverage,
@@ -67,7 +67,7 @@ export function runEngine({ budget, createHost, wiringFiles, search, ...parts }:
       search !== undefined || (budget.role !== 'owner' && parts.project.isLarge),
       !search && budget.role === 'caller',
       (gap) => {
-        m.coverage.noteGap(gap, m.isMuted);
+        interpreter.coverage.noteGap(gap, interpreter.isMuted);
       },
     ),
     entry: undefined,
@@ -78,16 +78,16 @@ export function runEngine({ budget, createHost, wiringFiles, search, ...parts }:
     attached: new Map(),
     decorated: new Map(),
     previous: undefined,
-    call: (callee, call) => callValue(m, callee, call),
-    callMethod: (key, call) => callMethod(m, key, call),
-    import: (state, specifier, name, file) => importValue(m, state, specifier, name, file),
-    force: (state, value) => force(m, state, value),
-    isLazy: (value) => isLazy(m, value),
-    isEager: (value) => isEager(m, value),
-    variable: (state, owner, name) => moduleVariable(m, state, owner, name),
+    call: (callee, call) => callValue(interpreter, callee, call),
+    callMethod: (key, call) => callMethod(interpreter, key, call),
+    import: (state, specifier, name, file) => importValue(interpreter, state, specifier, name, file),
+    force: (state, value) => force(interpreter, state, value),
+    isLazy: (value) => isLazy(interpreter, value),
+    isEager: (value) => isEager(interpreter, value),
+    variable: (state, owner, name) => moduleVariable(interpreter, state, owner, name),
     topLevelClosure(fn) {
-      const owner = m.project.moduleOf(fn.at.file);
-      return owner && closureIn(m, [scopeOf(m, owner)], fn);
+      const owner = interpreter.project.moduleOf(fn.at.file);
+      return owner && closureIn(interpreter, [scopeOf(interpreter, owner)], fn);
     },
     probe(callee, receiver, isNew = false) {
       const site = new Site(callee.kind === 'closure' ? callee.fn.at : module.main.at);
@@ -95,7 +95,7 @@ export function runEngine({ budget, createHost, wiringFiles, search, ...parts }:
       const outcomes =
         ++probes > MAX_NESTED_PROBES
           ? []
-          : muted(m, () => invoke(m, { callee, receiver, args }, site, { isNew }));
+          : muted(interpreter, () => invoke(interpreter, { callee, receiver, args }, site, { isNew }));
       probes--;
       return outcomes;
     },
@@ -106,13 +106,19 @@ export function runEngine({ budget, createHost, wiringFiles, search, ...parts }:
       entryPoints.expose(state, value, registration);
     },
   };
-  const m = engine as Machine;
-  const host = createHost(m);
-  Object.assign(m, { host, events: host.events });
-  const wiring = new Wiring(m, wiringFiles, search);
-  const entryPoints = new EntryPoints(m, module, budget, wiring);
+  const interpreter = engine as Interpreter;
+  const host = createHost(interpreter);
+  Object.assign(interpreter, { host, events: host.events });
+  const wiring = new Wiring(interpreter, wiringFiles, search);
+  const entryPoints = new EntryPoints(interpreter, module, budget, wiring);
   if (search) budget.spent += wiring.run();
   else entryPoints.run();
-  const affectsOtherRoutes = search === 'error-handlers' && muted(m, () => mayAffectOtherRoutes(m));
-  return { limits: m.limits, pruning: m.pruning, handovers: wiring.handovers, affectsOtherRoutes };
+  const affectsOtherRoutes =
+    search === 'error-handlers' && muted(interpreter, () => mayAffectOtherRoutes(interpreter));
+  return {
+    limits: interpreter.limits,
+    pruning: interpreter.pruning,
+    handovers: wiring.handovers,
+    affectsOtherRoutes,
+  };
 }

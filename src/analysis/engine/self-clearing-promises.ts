@@ -11,7 +11,7 @@ import { cell, withField } from '../domain/heap.js';
 import { isWithin, type Site } from '../domain/sites.js';
 import type { State } from '../domain/state.js';
 import { isNullish, type Value } from '../domain/values.js';
-import type { Machine } from './machine.js';
+import type { Interpreter } from './interpreter.js';
 
 interface Slot {
   readonly address: Value;
@@ -24,12 +24,12 @@ interface Slot {
   isClearedAfterFailure?: boolean;
 }
 
-const clearedSlots = oncePer<Machine, [], Map<string, Slot>>(() => new Map());
-const slotsByPromise = oncePer<Machine, [], Map<Value, Slot>>(() => new Map());
+const clearedSlots = oncePer<Interpreter, [], Map<string, Slot>>(() => new Map());
+const slotsByPromise = oncePer<Interpreter, [], Map<Value, Slot>>(() => new Map());
 
 /** Records an assignment to a shared variable or field. */
 export function noteSharedAssignment(
-  m: Machine,
+  interpreter: Interpreter,
   state: State,
   address: Value,
   field: string,
@@ -40,21 +40,28 @@ export function noteSharedAssignment(
   // The promise of a set-up, such as `restarting`, may have no operation that can fail.
   const isSetUp = state.errors.length === 0 && !state.sessions.some(({ begin }) => begin);
   if (isNullish(value) && (state.isRoutine || isSetUp)) {
-    clearedSlots(m).set(key, { ...clearedSlots(m).get(key), address, field, empty: value, site });
+    clearedSlots(interpreter).set(key, {
+      ...clearedSlots(interpreter).get(key),
+      address,
+      field,
+      empty: value,
+      site,
+    });
   }
-  const slot = clearedSlots(m).get(key);
+  const slot = clearedSlots(interpreter).get(key);
   if (slot && isNullish(value) && !state.isRoutine) slot.isClearedAfterFailure = true;
   const setUp = isSetUp && value.kind === 'promise' ? value.site : undefined;
   const call = state.pending.find(({ promise }) => promise === value)?.site ?? setUp;
   if (slot && (slot.isClearedAfterFailure || setUp) && call && isWithin(slot.site, call)) {
-    slotsByPromise(m).set(value, slot);
+    slotsByPromise(interpreter).set(value, slot);
   }
 }
 
-export const isSelfClearing = (m: Machine, promise: Value): boolean => slotsByPromise(m).has(promise);
+export const isSelfClearing = (interpreter: Interpreter, promise: Value): boolean =>
+  slotsByPromise(interpreter).has(promise);
 
-export function clearSettledPromises(m: Machine, state: State): void {
-  for (const [promise, { address, field, empty }] of slotsByPromise(m)) {
+export function clearSettledPromises(interpreter: Interpreter, state: State): void {
+  for (const [promise, { address, field, empty }] of slotsByPromise(interpreter)) {
     if (state.pending.some((other) => other.promise === promise)) continue;
     const object = state.heap.get(address);
     if (object?.kind === 'cell' && object.items[0] === promise) state.set(address, cell(empty));

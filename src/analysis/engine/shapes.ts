@@ -10,7 +10,7 @@ import type { Import, IrModule } from '../ir/instructions.js';
 import { neverReturnsWith, type TypeExpression } from '../ir/type-expression.js';
 import { isInstalledDeclaration } from '../project/installed/installed-wrappers.js';
 import { isEsModule, type Export } from '../project/project.js';
-import type { Machine } from './machine.js';
+import type { Interpreter } from './interpreter.js';
 
 const LISTS: ReadonlySet<string> = new Set([
   'Array',
@@ -27,34 +27,46 @@ const LISTS: ReadonlySet<string> = new Set([
 ]);
 const TRANSPARENT: ReadonlySet<string> = new Set(['Readonly', 'Required', 'Partial', 'NonNullable']);
 
-const resolvedTypes = oncePer<Machine, [], Map<TypeExpression, Shape | undefined>>(() => new Map());
+const resolvedTypes = oncePer<Interpreter, [], Map<TypeExpression, Shape | undefined>>(() => new Map());
 
-export function resolveType(m: Machine, module: IrModule, type: TypeExpression): Shape | undefined {
-  const known = resolvedTypes(m);
+export function resolveType(
+  interpreter: Interpreter,
+  module: IrModule,
+  type: TypeExpression,
+): Shape | undefined {
+  const known = resolvedTypes(interpreter);
   if (known.has(type)) return known.get(type);
   // Store undefined first, so that a recursive type does not resolve for ever.
   known.set(type, undefined);
-  const shape = resolve(m, module, type);
+  const shape = resolve(interpreter, module, type);
   known.set(type, shape);
   return shape;
 }
 
 export const lazyType =
-  (m: Machine, module: IrModule, type: TypeExpression | undefined): LazyShape =>
+  (interpreter: Interpreter, module: IrModule, type: TypeExpression | undefined): LazyShape =>
   () =>
-    type && resolveType(m, module, type);
+    type && resolveType(interpreter, module, type);
 
 /** The shape of a member of a value with that shape. */
-export function memberShape(m: Machine, shape: Shape | undefined, name: string): Shape | undefined {
+export function memberShape(
+  interpreter: Interpreter,
+  shape: Shape | undefined,
+  name: string,
+): Shape | undefined {
   switch (shape?.is) {
     case 'object':
-      return shape.fields.has(name) ? shape.fields.get(name)?.() : memberShape(m, shape.rest, name);
+      return shape.fields.has(name) ? shape.fields.get(name)?.() : memberShape(interpreter, shape.rest, name);
     case 'list':
       return name === 'length' || name === 'size' ? undefined : shape.item();
     case 'library':
       return { is: 'library', name: memberName(shape.name, name) };
     case 'client': {
-      const member = m.host.member(new State(m.shared), m.values.term('unknown', [], { shape }), name);
+      const member = interpreter.host.member(
+        new State(interpreter.shared),
+        interpreter.values.term('unknown', [], { shape }),
+        name,
+      );
       return member?.kind === 'term' ? member.shape : undefined;
     }
     default:
@@ -73,19 +85,23 @@ export function memberName(owner: string, name: string): string {
 }
 
 /** The shape of what a function with that shape returns. */
-export function resultShape(m: Machine, shape: Shape | undefined): Shape | undefined {
+export function resultShape(interpreter: Interpreter, shape: Shape | undefined): Shape | undefined {
   if (shape?.is === 'function') return shape.returns();
   if (shape?.is === 'library') {
     return shape.name.length > 80 ? shape : { is: 'library', name: `${shape.name}()` };
   }
-  return shape?.is === 'member' ? m.host.itemShape(shape) : undefined;
+  return shape?.is === 'member' ? interpreter.host.itemShape(shape) : undefined;
 }
 
 export const awaitedShape = (shape: Shape | undefined): Shape | undefined =>
   shape?.is === 'promise' ? shape.item() : shape;
 
-export const itemShape = (m: Machine, shape: Shape | undefined): Shape | undefined =>
-  shape?.is === 'list' ? shape.item() : shape?.is === 'client' ? m.host.itemShape(shape) : undefined;
+export const itemShape = (interpreter: Interpreter, shape: Shape | undefined): Shape | undefined =>
+  shape?.is === 'list'
+    ? shape.item()
+    : shape?.is === 'client'
+      ? interpreter.host.itemShape(shape)
+      : undefined;
 
 /**
  * The shape of a union or an intersection. A client's type wins, and `Producer | Transaction` counts as the
@@ -109,66 +125,75 @@ function combine(parts: readonly Shape[]): Shape | undefined {
  * Whether a type may name a class that a CommonJS file of the project exports, as in
  * `module.exports = { Ledger }`. Without a name, the class is `module.exports` itself.
  */
-function isCommonJsClass({ project }: Machine, file: string, name: string | undefined): boolean {
+function isCommonJsClass({ project }: Interpreter, file: string, name: string | undefined): boolean {
   const isNeeded = !project.isInstalled(file) && /\.c?js$/.test(file) && project.reachesClient(file, name);
   const module = isNeeded ? project.load(file) : undefined;
   return module !== undefined && !isEsModule(module) && !module.types.has(name ?? '');
 }
 
 function importedType(
-  m: Machine,
+  interpreter: Interpreter,
   module: IrModule,
   { specifier, name }: Import,
   rest: readonly string[],
 ): Shape | undefined {
   const path = name === undefined ? rest : [name, ...rest];
-  const known = m.host.importType(specifier, path, module.file);
+  const known = interpreter.host.importType(specifier, path, module.file);
   if (known) return known;
-  const target = m.project.resolve(specifier, module.file);
+  const target = interpreter.project.resolve(specifier, module.file);
   if (target.kind === 'package') {
-    return m.host.importModule(specifier, module.file)
+    return interpreter.host.importModule(specifier, module.file)
       ? undefined
       : { is: 'library', name: `${path.reduce(memberName, `${target.name}:`)}()` };
   }
   const [first, ...others] = path;
   if (target.kind !== 'file') return undefined;
-  if (others.length === 0 && isCommonJsClass(m, target.file, first)) {
+  if (others.length === 0 && isCommonJsClass(interpreter, target.file, first)) {
     return { is: 'instance', file: module.file, name: first ?? 'default', specifier };
   }
   if (first === undefined) return undefined;
   const found =
-    m.project.findDeclaredType(target.file, first) ??
-    (m.project.reachesClient(target.file, first) || looksLikeLoggerType(first)
-      ? m.project.findExport(target.file, first)
+    interpreter.project.findDeclaredType(target.file, first) ??
+    (interpreter.project.reachesClient(target.file, first) || looksLikeLoggerType(first)
+      ? interpreter.project.findExport(target.file, first)
       : undefined);
-  const shape = exportedType(m, found, others);
-  if (others.length > 0 || !m.project.isInstalled(target.file)) {
+  const shape = exportedType(interpreter, found, others);
+  if (others.length > 0 || !interpreter.project.isInstalled(target.file)) {
     return shape;
   }
   // The class behind an installed type is whatever importing that name gives. A compiler may have renamed or
   // wrapped it.
   const isClass = found
     ? shape?.is === 'instance' && isInstalledDeclaration(shape.file)
-    : m.project.definesClass(target.file, first);
+    : interpreter.project.definesClass(target.file, first);
   return isClass ? { is: 'instance', file: module.file, name: first, specifier } : shape;
 }
 
-function exportedType(m: Machine, found: Export | undefined, others: readonly string[]): Shape | undefined {
+function exportedType(
+  interpreter: Interpreter,
+  found: Export | undefined,
+  others: readonly string[],
+): Shape | undefined {
   if (!found) return undefined;
   return typeof found.binding === 'string'
-    ? namedType(m, found.module, [found.binding, ...others])
-    : importedType(m, found.module, found.binding, others);
+    ? namedType(interpreter, found.module, [found.binding, ...others])
+    : importedType(interpreter, found.module, found.binding, others);
 }
 
-function namedType(m: Machine, module: IrModule, [name = '', ...rest]: readonly string[]): Shape | undefined {
-  const client = name === 'TransactionRunner' ? m.project.runnerClientOf(module.file) : undefined;
+function namedType(
+  interpreter: Interpreter,
+  module: IrModule,
+  [name = '', ...rest]: readonly string[],
+): Shape | undefined {
+  const client = name === 'TransactionRunner' ? interpreter.project.runnerClientOf(module.file) : undefined;
   if (client) return { is: 'runner', client, type: 'runner' };
-  const implementation = m.project.implementationOf(module.file, name);
-  if (implementation && m.project.load(implementation.file)) return { is: 'instance', ...implementation };
+  const implementation = interpreter.project.implementationOf(module.file, name);
+  if (implementation && interpreter.project.load(implementation.file))
+    return { is: 'instance', ...implementation };
   const declared = module.types.get(name);
-  if (declared) return resolveType(m, module, declared);
+  if (declared) return resolveType(interpreter, module, declared);
   const imported = module.imports.get(name);
-  if (imported) return importedType(m, module, imported, rest);
+  if (imported) return importedType(interpreter, module, imported, rest);
   return module.variables.has(name) ? { is: 'instance', file: module.file, name } : undefined;
 }
 
@@ -186,50 +211,58 @@ function withKeys(
 }
 
 function genericType(
-  m: Machine,
+  interpreter: Interpreter,
   module: IrModule,
   name: string,
   args: readonly TypeExpression[],
 ): Shape | undefined {
-  const first = lazyType(m, module, args[0]);
+  const first = lazyType(interpreter, module, args[0]);
   if (LISTS.has(name)) {
-    return { is: 'list', item: name === 'AsyncGenerator' ? first : lazyType(m, module, args.at(-1)) };
+    return {
+      is: 'list',
+      item: name === 'AsyncGenerator' ? first : lazyType(interpreter, module, args.at(-1)),
+    };
   }
   if (TRANSPARENT.has(name)) return first();
   if (name === 'Pick' || name === 'Omit') return withKeys(first(), args[1], name === 'Pick');
   if (name === 'Promise' || name === 'PromiseLike') return { is: 'promise', item: first };
   if (name === 'Awaited') return awaitedShape(first());
-  return name === 'ReturnType' || name === 'InstanceType' ? resultShape(m, first()) : undefined;
+  return name === 'ReturnType' || name === 'InstanceType' ? resultShape(interpreter, first()) : undefined;
 }
 
 function typeOfValue(
-  m: Machine,
+  interpreter: Interpreter,
   module: IrModule,
   [name = '', ...rest]: readonly string[],
 ): Shape | undefined {
   const imported = module.imports.get(name);
   const value = imported
-    ? m.host.importModule(imported.specifier, module.file)
-    : m.variable(new State(m.shared), module, name);
+    ? interpreter.host.importModule(imported.specifier, module.file)
+    : interpreter.variable(new State(interpreter.shared), module, name);
   const path = imported?.name === undefined ? rest : [imported.name, ...rest];
   return path.reduce(
-    (shape, member) => memberShape(m, shape, member),
+    (shape, member) => memberShape(interpreter, shape, member),
     value?.kind === 'term' ? value.shape : undefined,
   );
 }
 
-function resolve(m: Machine, module: IrModule, type: TypeExpression): Shape | undefined {
+function resolve(interpreter: Interpreter, module: IrModule, type: TypeExpression): Shape | undefined {
   switch (type.is) {
     case 'client':
       return type;
     case 'name':
-      return namedType(m, module, type.path) ?? genericType(m, module, type.path.join('.'), type.args);
+      return (
+        namedType(interpreter, module, type.path) ??
+        genericType(interpreter, module, type.path.join('.'), type.args)
+      );
     case 'import':
-      return importedType(m, module, { specifier: type.module, name: undefined }, type.path);
+      return importedType(interpreter, module, { specifier: type.module, name: undefined }, type.path);
     case 'typeof':
-      return typeOfValue(m, module, type.path);
+      return typeOfValue(interpreter, module, type.path);
     case 'union': {
-      const parts = type.parts.filter(({ is }) => is !== 'other').map((part) => resolveType(m, module, part));
+      const parts = type.parts
+        .filter(({ is }) => is !== 'other')
+        .map((part) => resolveType(interpreter, module, part));
       const shape = combine(parts.filter((part) => part !== undefined));
       const isPartial = parts.some((part) => part?.is !== 'object' || part.isPartial);
       return shape?.is === 'object' && isPartial ? { ...shape, isPartial } : shape;
@@ -237,14 +270,16 @@ function resolve(m: Machine, module: IrModule, type: TypeExpression): Shape | un
     case 'object':
       return {
         is: 'object',
-        fields: new Map([...type.fields].map(([name, field]) => [name, lazyType(m, module, field)])),
+        fields: new Map(
+          [...type.fields].map(([name, field]) => [name, lazyType(interpreter, module, field)]),
+        ),
       };
     case 'index':
-      return memberShape(m, resolveType(m, module, type.object), type.key);
+      return memberShape(interpreter, resolveType(interpreter, module, type.object), type.key);
     case 'function':
       return {
         is: 'function',
-        returns: lazyType(m, module, type.returns),
+        returns: lazyType(interpreter, module, type.returns),
         neverReturns: neverReturnsWith(type.returns),
       };
     default:

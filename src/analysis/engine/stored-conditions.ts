@@ -8,7 +8,7 @@ import { returning, type Outcome, type State } from '../domain/state.js';
 import type { TermOperator } from '../domain/term-operators.js';
 import type { Value } from '../domain/values.js';
 import { assume } from './conditions.js';
-import type { Machine } from './machine.js';
+import type { Interpreter } from './interpreter.js';
 
 const BOOLEAN: ReadonlySet<TermOperator> = new Set(['!', '===', 'instanceof', 'any', 'predicate']);
 
@@ -17,13 +17,13 @@ export const isErrorCondition = (value: Value): boolean =>
 
 /** Runs `assign` with `true` for the errors that pass the test, and with `false` for the others. */
 export const assignCondition = (
-  m: Machine,
+  interpreter: Interpreter,
   state: State,
   condition: Value,
   site: Site,
   assign: (path: State, value: Value) => Outcome[] | undefined,
 ): Outcome[] =>
-  assume(m, state, condition, site).flatMap((path, index) => {
-    const value = m.values.constant(index === 0);
+  assume(interpreter, state, condition, site).flatMap((path, index) => {
+    const value = interpreter.values.constant(index === 0);
     return path ? (assign(path, value) ?? returning(path, value)) : [];
   });

@@ -3,7 +3,7 @@ import { typeOf } from '../../clients/index.js';
 import { reachable } from '../domain/reachability.js';
 import { fieldNameOf, shapeOf, untyped, type Value } from '../domain/values.js';
 import { traitsOf } from '../engine/entry-points/entry-kinds.js';
-import type { Entry, Invocation, Machine } from '../engine/machine.js';
+import type { Entry, Invocation, Interpreter } from '../engine/interpreter.js';
 import { reachableFrom } from '../../support/work-list.js';
 
 /** The object of which a value is the field of that name. */
@@ -31,13 +31,13 @@ export const isUncommittedOffsets = (value: Value): boolean =>
 
 /** Whether the arguments of a call hold a value that passes a test, or that is computed from one. */
 export function derivesFrom(
-  m: Machine,
+  interpreter: Interpreter,
   { state, args }: Invocation,
   test: (source: Value) => boolean,
 ): boolean {
-  const sources = reachableFrom(reachable(m.values, state, args, 'local'), (source) => [
+  const sources = reachableFrom(reachable(interpreter.values, state, args, 'local'), (source) => [
     ...(source.kind === 'term' ? source.args : []),
-    m.awaited.get(source) ?? source,
+    interpreter.awaited.get(source) ?? source,
   ]);
   return [...sources].some(test);
 }
@@ -46,7 +46,7 @@ export function derivesFrom(
 export const isEndOfBatch = (value: Value): boolean => isBatch(ownerOf(value, 'lastOffset'));
 
 /** Whether a value is the record or the records that a consumer has delivered to the running entry point. */
-export function isDelivered({ entry }: Machine, value: Value): boolean {
+export function isDelivered({ entry }: Interpreter, value: Value): boolean {
   if (value.kind !== 'term') return false;
   const { shape, op } = value;
   if (op === 'consumed' || (isBatchHandler(entry) && isBatchRecords(value))) return true;

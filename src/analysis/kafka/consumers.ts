@@ -4,7 +4,7 @@ import { returning, type Outcome, type State } from '../domain/state.js';
 import type { Value } from '../domain/values.js';
 import { traitsOf, type EntryKind } from '../engine/entry-points/entry-kinds.js';
 import { markStopped } from '../engine/entry-points/second-call.js';
-import type { Entry, Invocation, Machine } from '../engine/machine.js';
+import type { Entry, Invocation, Interpreter } from '../engine/interpreter.js';
 import { derivesFrom, isBatchHandler, isDelivered, isPayloadField } from './batches.js';
 import type { OperationEvent } from './events.js';
 import { firstSetting, settingIn, type Setting } from './settings-reader.js';
@@ -13,8 +13,13 @@ const constantOf = (setting: Setting): unknown =>
   typeof setting === 'object' && setting.value.kind === 'constant' ? setting.value.value : setting;
 
 /** How a consumer calls the handler of that name in the options of `run()`. */
-export function consumerKind(m: Machine, state: State, options: Value, name: string): EntryKind {
-  const read = (key: string): unknown => constantOf(settingIn(m, state, options, [key]));
+export function consumerKind(
+  interpreter: Interpreter,
+  state: State,
+  options: Value,
+  name: string,
+): EntryKind {
+  const read = (key: string): unknown => constantOf(settingIn(interpreter, state, options, [key]));
   if (name !== 'eachMessage' && name !== 'eachBatch') return 'callback';
   // Without automatic resolution, a batch whose offsets were not resolved is fetched again.
   const advances =
@@ -29,16 +34,19 @@ export const isRedelivering = (entry: Entry | undefined): boolean =>
   traitsOf(entry).consumes === true || isBatchHandler(entry);
 
 /** Whether an operation shows that its entry point processes the records of a consumer. */
-export function isConsuming({ m, client, operation, invocation }: OperationEvent): boolean {
-  if (isRedelivering(m.entry)) return true;
+export function isConsuming({ interpreter, client, operation, invocation }: OperationEvent): boolean {
+  if (isRedelivering(interpreter.entry)) return true;
   // Platformatic's consumer has no handler: the program reads its stream.
   if (operation === 'send') {
-    return client === 'platformatic' && derivesFrom(m, invocation, (source) => isDelivered(m, source));
+    return (
+      client === 'platformatic' &&
+      derivesFrom(interpreter, invocation, (source) => isDelivered(interpreter, source))
+    );
   }
   // Offsets come from a consumer, unless they come with a request or are read from the broker.
   return (
     operation === 'sendOffsets' &&
-    traitsOf(m.entry).overlap !== 'requests' &&
+    traitsOf(interpreter.entry).overlap !== 'requests' &&
     !invocation.frame?.closure.fn.names.has('fetchOffsets')
   );
 }
@@ -47,10 +55,14 @@ export function isConsuming({ m, client, operation, invocation }: OperationEvent
  * The `pause()` that `eachMessage` receives. It does not rewind: once the handler returns, its record counts
  * as consumed. See `processEachMessage` in kafkajs, and `#pauseInternal` in Confluent's client.
  */
-export function callPayloadPause(m: Machine, callee: Value, call: Invocation): Outcome[] | undefined {
-  if (!isPayloadField(m.entry, callee, 'pause')) return undefined;
-  markStopped(m, call, false);
-  return [returning(call.state, m.values.library('resumeConsumer'))];
+export function callPayloadPause(
+  interpreter: Interpreter,
+  callee: Value,
+  call: Invocation,
+): Outcome[] | undefined {
+  if (!isPayloadField(interpreter.entry, callee, 'pause')) return undefined;
+  markStopped(interpreter, call, false);
+  return [returning(call.state, interpreter.values.library('resumeConsumer'))];
 }
 
 interface AutoCommit {
@@ -81,13 +93,13 @@ export const AUTO_COMMIT: Partial<Record<ClientId, AutoCommit>> = {
 
 /** What some settings say of auto-commit; `absent` if none of the keys is given. */
 export function autoCommitIn(
-  m: Machine,
+  interpreter: Interpreter,
   state: State,
   settings: readonly Value[],
   keys: AutoCommit['keys'],
 ): 'on' | 'off' | 'absent' | 'unknown' {
   const given = keys
-    .map((key) => constantOf(firstSetting(m, state, settings, key)))
+    .map((key) => constantOf(firstSetting(interpreter, state, settings, key)))
     .find((value) => value !== 'absent');
   if (given === undefined) return 'absent';
   if (given === false || given === 'false') return 'off';

@@ -7,7 +7,7 @@
 import { oncePer } from '../../support/memoize.js';
 import type { Site } from '../domain/sites.js';
 import { untyped, type Value } from '../domain/values.js';
-import type { Entry, Machine } from '../engine/machine.js';
+import type { Entry, Interpreter } from '../engine/interpreter.js';
 import type { ClientCall, Creation } from './events.js';
 import { firstSetting, settingIn } from './settings-reader.js';
 
@@ -17,25 +17,28 @@ interface Consumer {
 }
 
 /** The consumers by their values, and by their handlers. */
-const consumersOf = oncePer<Machine, [], Map<Value, Consumer>>(() => new Map());
+const consumersOf = oncePer<Interpreter, [], Map<Value, Consumer>>(() => new Map());
 
-export function noteRetries(m: Machine, { state, settings, created, site }: Creation): void {
-  const own = settingIn(m, state, settings[0] ?? m.values.undefined, ['retry']);
+export function noteRetries(interpreter: Interpreter, { state, settings, created, site }: Creation): void {
+  const own = settingIn(interpreter, state, settings[0] ?? interpreter.values.undefined, ['retry']);
   // Without a `retry` of its own, a consumer has five retries, whatever the `Kafka` object has.
-  const retries = own === 'absent' ? undefined : firstSetting(m, state, settings, ['retry', 'retries']);
-  consumersOf(m).set(created, {
+  const retries =
+    own === 'absent' ? undefined : firstSetting(interpreter, state, settings, ['retry', 'retries']);
+  consumersOf(interpreter).set(created, {
     site,
-    hasRetries: typeof retries !== 'object' || m.force(state, retries.value) !== m.values.constant(0),
+    hasRetries:
+      typeof retries !== 'object' ||
+      interpreter.force(state, retries.value) !== interpreter.values.constant(0),
   });
 }
 
-export function noteHandler(m: Machine, { receiver }: ClientCall, handler: Value): void {
-  const consumer = consumersOf(m).get(untyped(receiver));
-  if (consumer) consumersOf(m).set(handler, consumer);
+export function noteHandler(interpreter: Interpreter, { receiver }: ClientCall, handler: Value): void {
+  const consumer = consumersOf(interpreter).get(untyped(receiver));
+  if (consumer) consumersOf(interpreter).set(handler, consumer);
 }
 
 /** Where a handler's consumer is created, if it has no retries. If it is not known, any one may be it. */
-export function consumerWithoutRetries(m: Machine, { callee }: Entry): Site | undefined {
-  const own = consumersOf(m).get(callee);
-  return (own ? [own] : [...consumersOf(m).values()]).find(({ hasRetries }) => !hasRetries)?.site;
+export function consumerWithoutRetries(interpreter: Interpreter, { callee }: Entry): Site | undefined {
+  const own = consumersOf(interpreter).get(callee);
+  return (own ? [own] : [...consumersOf(interpreter).values()]).find(({ hasRetries }) => !hasRetries)?.site;
 }

@@ -6,15 +6,17 @@ import { newSession } from '../domain/sessions.js';
 import { returning, type Outcome } from '../domain/state.js';
 import type { Value } from '../domain/values.js';
 import { caughtErrors, markReplaced } from '../engine/error-flow.js';
-import type { Invocation, Machine } from '../engine/machine.js';
+import type { Invocation, Interpreter } from '../engine/interpreter.js';
 import { clientShape, kindOf, partOf } from './api.js';
 import { noteRetries } from './crashes.js';
 import type { ClientCall, Creation, Observer } from './events.js';
 import { firstSetting, type Setting } from './settings-reader.js';
 
 /** What a producer's settings have under each key that can hold its transactional id. */
-export const idsOf = (m: Machine, { client, state, settings, path }: Creation): Setting[] =>
-  profileOf(client).transactional.idKeys.map((key) => firstSetting(m, state, settings, [...path, ...key]));
+export const idsOf = (interpreter: Interpreter, { client, state, settings, path }: Creation): Setting[] =>
+  profileOf(client).transactional.idKeys.map((key) =>
+    firstSetting(interpreter, state, settings, [...path, ...key]),
+  );
 
 const BROKER_KEYS = [
   ['brokers'],
@@ -29,15 +31,15 @@ const BROKER_KEYS = [
  * same cluster.
  */
 export function clusterOf(
-  m: Machine,
+  interpreter: Interpreter,
   { state, settings, clientSettings, path }: Creation,
 ): Value | undefined {
   const objects = clientSettings ? [clientSettings, ...settings] : settings;
-  const brokers = BROKER_KEYS.map((key) => firstSetting(m, state, objects, [...path, ...key]));
+  const brokers = BROKER_KEYS.map((key) => firstSetting(interpreter, state, objects, [...path, ...key]));
   const cluster =
     brokers.find((setting) => typeof setting === 'object')?.value ??
     (brokers.includes('unknown') ? clientSettings : undefined);
-  return cluster && digest(m.values, state, cluster);
+  return cluster && digest(interpreter.values, state, cluster);
 }
 
 const creationBy = ({ state, site, code }: Invocation, created: Value) =>
@@ -50,7 +52,7 @@ export class Creations {
   readonly #hasId = new Map<Value, boolean>();
 
   constructor(
-    private readonly m: Machine,
+    private readonly interpreter: Interpreter,
     private readonly observer: Required<Observer>,
   ) {}
 
@@ -61,13 +63,13 @@ export class Creations {
   /** A new producer replaces that of the errors being handled. */
   #create(creation: Creation, producer: Value): void {
     const { state, client, path } = creation;
-    const ids = idsOf(this.m, creation);
+    const ids = idsOf(this.interpreter, creation);
     if (ids.some((id) => typeof id === 'object')) {
       this.#hasId.set(producer, true);
     } else if (ids.every((id) => id === 'absent') && !this.#hasId.has(producer)) {
       this.#hasId.set(producer, false);
     }
-    if (this.hasId(producer) !== false) this.m.host.transactionalUses++;
+    if (this.hasId(producer) !== false) this.interpreter.host.transactionalUses++;
     const previous = state.sessionOf(producer);
     // Nothing more is to be learned from the producers that it replaces.
     state.sessions = state.sessions.filter(({ isClosed }) => !isClosed);
@@ -75,13 +77,13 @@ export class Creations {
       ...newSession(client, producer, producer),
       setup: path.length === 0 ? 'new' : undefined,
     });
-    markReplaced(this.m, state, caughtErrors(state), creation.site);
+    markReplaced(this.interpreter, state, caughtErrors(state), creation.site);
     this.observer.created({ ...creation, created: producer, previous });
   }
 
   construct(client: ClientId, member: ClassMember, invocation: Invocation): Outcome[] {
     const { state, site, args, rest } = invocation;
-    const { values } = this.m;
+    const { values } = this.interpreter;
     const shape = clientShape(client, member.constructs);
     const created = values.term('resource', [], { site, shape });
     const settings = args[0] ?? rest ?? values.undefined;
@@ -109,9 +111,9 @@ export class Creations {
     const { args, rest } = invocation;
     const clientSettings = this.#inherited.get(receiver) ?? receiver;
     const inherited = profileOf(client).transactional.inheritsFromKafka ? [clientSettings] : [];
-    const settings = [args[0] ?? rest ?? this.m.values.undefined, ...inherited];
+    const settings = [args[0] ?? rest ?? this.interpreter.values.undefined, ...inherited];
     const creation = { ...creationBy(invocation, created), client, settings, clientSettings, path: [] };
-    if (!isProducer) noteRetries(this.m, creation);
+    if (!isProducer) noteRetries(this.interpreter, creation);
     if (isProducer) this.#create(creation, created);
     else this.observer.createdConsumer(creation);
   }

@@ -8,7 +8,7 @@ import type { Session } from '../domain/sessions.js';
 import type { Site } from '../domain/sites.js';
 import type { State } from '../domain/state.js';
 import type { Term, Value } from '../domain/values.js';
-import type { EngineEvents, Exit, Invocation, Machine } from '../engine/machine.js';
+import type { EngineEvents, Exit, Invocation, Interpreter } from '../engine/interpreter.js';
 import type { Location } from '../ir/instructions.js';
 import type { Operation } from '../../taxonomy/index.js';
 
@@ -29,7 +29,7 @@ export interface ClientCall {
 
 /** An operation that is about to run in, or for, a transaction. */
 export interface OperationEvent extends ClientCall {
-  readonly m: Machine;
+  readonly interpreter: Interpreter;
   readonly operation: Operation;
   readonly state: State;
   readonly site: Site;

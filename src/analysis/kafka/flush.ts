@@ -9,7 +9,7 @@ import { newError, Status, withStatus } from '../domain/errors.js';
 import { throwing, type Outcome } from '../domain/state.js';
 import { tableOf, type VariantTable } from '../domain/variants.js';
 import { followsFailure } from '../engine/later-failures.js';
-import type { Machine } from '../engine/machine.js';
+import type { Interpreter } from '../engine/interpreter.js';
 import type { ClientCall } from './events.js';
 
 const flushTable = oncePer((errors: readonly ErrorVariant[], client: ClientId) =>
@@ -21,18 +21,24 @@ const flushTable = oncePer((errors: readonly ErrorVariant[], client: ClientId) =
  * path already has an error.
  */
 export function failedFlush(
-  m: Machine,
+  interpreter: Interpreter,
   { client, name, method: { flushErrors }, producer, invocation: { state, site } }: ClientCall,
   bitOf: (table: VariantTable) => number,
 ): Outcome[] {
   const session = state.sessionOf(producer);
   if (!flushErrors || !session || session.end || session.isClosed || session.payloads.length === 0) return [];
-  if (m.previous || m.isMuted || state.errors.length > 0 || !followsFailure(m, state, site)) return [];
+  if (
+    interpreter.previous ||
+    interpreter.isMuted ||
+    state.errors.length > 0 ||
+    !followsFailure(interpreter, state, site)
+  )
+    return [];
   const { begin, payloads } = session;
   const table = flushTable(flushErrors, client);
   const call = { site, table, method: name, producer, begin };
   const error = newError(bitOf(table), producer, { site, call, begin, mask: table.all, payloads });
   const failed = state.fork();
   failed.putError(withStatus(error, Status.Queued));
-  return [throwing(failed, m.values.term('error', [], { taint: error.bit }))];
+  return [throwing(failed, interpreter.values.term('error', [], { taint: error.bit }))];
 }

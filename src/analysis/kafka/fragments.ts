@@ -9,7 +9,7 @@ import { mentionsKafka } from '../../clients/looks-like-kafka.js';
 import { looksLikeOtherSystem, looksLikeProducer, looksLikeTransactional } from '../domain/name-guesses.js';
 import { isFunction, libraryNameOf, type Term } from '../domain/values.js';
 import { pathOfTerm } from '../engine/calls/calls.js';
-import type { Invocation, Machine } from '../engine/machine.js';
+import type { Invocation, Interpreter } from '../engine/interpreter.js';
 import type { IrModule } from '../ir/instructions.js';
 import { instructionsOf } from '../ir/uses.js';
 import { rollsBack } from '../selection/relevance.js';
@@ -29,12 +29,12 @@ const originWordsOf = (call: WrittenCall, receiver: Term): string[] => [
 ];
 
 /** In a package with other dependencies and no client, a `producer` may be any library's. */
-const isNamedAfterKafka = ({ project }: Machine, call: WrittenCall, words: readonly string[]): boolean =>
+const isNamedAfterKafka = ({ project }: Interpreter, call: WrittenCall, words: readonly string[]): boolean =>
   words.some(mentionsKafka) ||
   (receiverNamesOf(call).some(looksLikeProducer) && project.dependenciesOf(call.module.file) !== 'other');
 
 /** Whether the names around a commit or an abort suggest Kafka. */
-export function endsLikeKafka(m: Machine, call: WrittenCall, receiver: Term): boolean {
+export function endsLikeKafka(interpreter: Interpreter, call: WrittenCall, receiver: Term): boolean {
   const { module, fn, code } = call;
   const method = code.path.at(-1) ?? '';
   const words = originWordsOf(call, receiver);
@@ -45,7 +45,8 @@ export function endsLikeKafka(m: Machine, call: WrittenCall, receiver: Term): bo
     return isEnd && !module.main.names.has('begin') && mentionsTransactionError(fn, module);
   }
   return (
-    isNamedAfterKafka(m, call, words) || (hasOwnHandler(code, fn) && mentionsTransactionError(fn, module))
+    isNamedAfterKafka(interpreter, call, words) ||
+    (hasOwnHandler(code, fn) && mentionsTransactionError(fn, module))
   );
 }
 
@@ -71,7 +72,7 @@ function fitsLibrdkafka(invocation: Invocation): boolean {
  * since a consumer often writes to a database.
  */
 export function endsLikeLibrdkafka(
-  m: Machine,
+  interpreter: Interpreter,
   call: WrittenCall,
   receiver: Term,
   invocation: Invocation,
@@ -82,7 +83,7 @@ export function endsLikeLibrdkafka(
   const hasTimeout = startsWithTimeout(invocation);
   return (
     (hasTimeout && args.length === 2) ||
-    ((hasTimeout || isFunction(args.at(-1))) && isNamedAfterKafka(m, call, words)) ||
+    ((hasTimeout || isFunction(args.at(-1))) && isNamedAfterKafka(interpreter, call, words)) ||
     (importsLibrdkafka(call.module) && receiverNamesOf(call).some(looksLikeProducer))
   );
 }

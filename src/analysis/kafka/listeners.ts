@@ -7,7 +7,7 @@ import { returning, type Outcome, type State } from '../domain/state.js';
 import { isFunction, constantTextOf, type Value } from '../domain/values.js';
 import { variantTable, type VariantTable } from '../domain/variants.js';
 import { mark, onCatch } from '../engine/error-flow.js';
-import type { Invocation, Machine } from '../engine/machine.js';
+import type { Invocation, Interpreter } from '../engine/interpreter.js';
 import { observe } from '../engine/promises.js';
 import { activationOf, callDetached, register, SIDE_PATH } from '../models/events.js';
 import { clientShape, kindOf, RECORD } from './api.js';
@@ -35,16 +35,17 @@ export function listenerOf(event: ClientCall, name: string): Value | undefined {
  * rejects ends the process.
  */
 export function callBack(
-  m: Machine,
+  interpreter: Interpreter,
   callback: Value,
   call: Invocation,
   args: readonly Value[],
   result: Value,
 ): Outcome[] {
-  return callDetached(m, callback, call, args).flatMap((after) => {
+  return callDetached(interpreter, callback, call, args).flatMap((after) => {
     const isRejected = after.value.kind === 'promise' && after.value.isRejected;
     observe(after.state, after.value);
-    if (isRejected && m.entry) m.host.exit({ ...after, kind: 'throw', entry: m.entry, site: call.site });
+    if (isRejected && interpreter.entry)
+      interpreter.host.exit({ ...after, kind: 'throw', entry: interpreter.entry, site: call.site });
     return isRejected ? [] : [returning(after.state, result)];
   });
 }
@@ -62,21 +63,24 @@ function takeReadyListener(state: State, producer: Value): Value | undefined {
 }
 
 /** Runs the listener that waits for a producer to connect, in the same flow. */
-export function emitReady(m: Machine, { producer, receiver, invocation }: ClientCall): Outcome[] {
+export function emitReady(
+  interpreter: Interpreter,
+  { producer, receiver, invocation }: ClientCall,
+): Outcome[] {
   const listener = takeReadyListener(invocation.state, producer);
-  const info = m.values.term('unknown', [], { site: invocation.site });
+  const info = interpreter.values.term('unknown', [], { site: invocation.site });
   return listener
-    ? callBack(m, listener, invocation, [info, info], receiver)
+    ? callBack(interpreter, listener, invocation, [info, info], receiver)
     : [returning(invocation.state, receiver)];
 }
 
 /** The listeners of the producers that a path has not connected become entry points. */
-export function exposeWaitingListeners(m: Machine, state: State): void {
+export function exposeWaitingListeners(interpreter: Interpreter, state: State): void {
   // The path that a side path has branched from may still connect them.
   if (state.marks & SIDE_PATH) return;
   for (const { producer } of state.sessions) {
     const listener = takeReadyListener(state, producer);
-    if (listener) m.expose(state, listener, { kind: 'detached' });
+    if (listener) interpreter.expose(state, listener, { kind: 'detached' });
   }
 }
 
@@ -84,7 +88,7 @@ export function exposeWaitingListeners(m: Machine, state: State): void {
  * Keeps the listener for `ready` of a producer that this path has made and not seen connected. Undefined for
  * any other call.
  */
-export function awaitReady(m: Machine, event: ClientCall): Outcome[] | undefined {
+export function awaitReady(interpreter: Interpreter, event: ClientCall): Outcome[] | undefined {
   const {
     producer,
     receiver,
@@ -101,7 +105,7 @@ export function awaitReady(m: Machine, event: ClientCall): Outcome[] | undefined
     return undefined;
   }
   state.set(producer, withField(patch, ON_READY, listener));
-  return isConnecting ? emitReady(m, event) : [returning(state, receiver)];
+  return isConnecting ? emitReady(interpreter, event) : [returning(state, receiver)];
 }
 
 /**
@@ -109,7 +113,7 @@ export function awaitReady(m: Machine, event: ClientCall): Outcome[] | undefined
  * so the listener need not surface the error.
  */
 export function reportFailedDelivery(
-  m: Machine,
+  interpreter: Interpreter,
   { client, producer, invocation }: ClientCall,
   listener: Value,
   bitOf: (table: VariantTable) => number,
@@ -118,42 +122,42 @@ export function reportFailedDelivery(
   const state = invocation.state.fork();
   const table = variantTable(client, 'send', 'callback');
   const bit = bitOf(table);
-  const report = m.values.term('result', [], { site });
-  const error = m.values.term('error', [], { taint: bit });
+  const report = interpreter.values.term('result', [], { site });
+  const error = interpreter.values.term('error', [], { taint: bit });
   const call = { site, table, producer, begin: undefined };
-  const payloads = [m.values.term('payload', [report])];
+  const payloads = [interpreter.values.term('payload', [report])];
   state.putSession({ ...newSession(client, producer, producer), phase: 'open' });
   state.putError(newError(bit, producer, { site, call, begin: undefined, mask: table.all, payloads }));
-  onCatch(m, state, error, activationOf(listener, site));
+  onCatch(interpreter, state, error, activationOf(listener, site));
   mark(state, bit, Status.Surfaced);
-  callDetached(m, listener, { ...invocation, state }, [error, report]);
+  callDetached(interpreter, listener, { ...invocation, state }, [error, report]);
 }
 
 /**
  * The functions that a method gets become entry points, with the records or payloads that the client calls
  * them with.
  */
-export function registerHandlers(m: Machine, event: ClientCall): void {
+export function registerHandlers(interpreter: Interpreter, event: ClientCall): void {
   const { client, type, method, invocation } = event;
   const { state, args, site } = invocation;
   const [first, second] = args;
   if (method.handlers && first) {
     for (const [key, handler] of state.get(first)?.fields ?? []) {
       const payload = method.handlers[key];
-      const kind = consumerKind(m, state, first, key);
-      const resolved = m.force(state, handler);
-      noteHandler(m, event, resolved);
-      m.expose(state, resolved, {
+      const kind = consumerKind(interpreter, state, first, key);
+      const resolved = interpreter.force(state, handler);
+      noteHandler(interpreter, event, resolved);
+      interpreter.expose(state, resolved, {
         kind,
         site,
         shapes: payload === undefined ? [] : [clientShape(client, payload)],
       });
     }
   } else if (first?.kind === 'constant' && second && first.value === typeOf(client, type).recordEvent) {
-    m.expose(state, second, { kind: 'listener', site, shapes: [RECORD] });
+    interpreter.expose(state, second, { kind: 'listener', site, shapes: [RECORD] });
   } else if (method.record === 'counted' && args.length === 1 && isFunction(first)) {
-    m.expose(state, first, { kind: 'listener', site, shapes: [undefined, RECORD] });
+    interpreter.expose(state, first, { kind: 'listener', site, shapes: [undefined, RECORD] });
   } else if (isListening(event) && second) {
-    register(m, second, invocation, 'detached');
+    register(interpreter, second, invocation, 'detached');
   }
 }

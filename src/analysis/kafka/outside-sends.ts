@@ -6,16 +6,18 @@
  *   catch (error) { if (error.name === 'TimeoutException') await producer.send(record); }
  */
 import type { MethodMember } from '../../clients/index.js';
-import { stackOf, type Machine } from '../engine/machine.js';
+import { stackOf, type Interpreter } from '../engine/interpreter.js';
 import type { ClientCall } from './events.js';
 import { namesException } from './named-errors.js';
 
 export const isOutsideSend = ({ membership }: MethodMember): boolean =>
   membership === 'outside' || membership === 'rejects';
 
-/** Whether no transaction precedes such a send on its path, and a function on its stack names an exception. */
+/**
+ * Whether no transaction precedes such a send on its path, and a function on its stack names an exception.
+ */
 export function isMeantAsTransactional(
-  { project }: Machine,
+  { project }: Interpreter,
   { invocation: { state, frame } }: ClientCall,
 ): boolean {
   return (

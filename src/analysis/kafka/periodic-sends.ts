@@ -20,7 +20,7 @@ import {
   type Term,
   type Value,
 } from '../domain/values.js';
-import { stackOf, type Machine } from '../engine/machine.js';
+import { stackOf, type Interpreter } from '../engine/interpreter.js';
 import { isTakenFrom } from '../engine/queues.js';
 import type { IrFunction, Location } from '../ir/instructions.js';
 import { isModelCode } from '../project/project.js';
@@ -49,7 +49,7 @@ class Successes {
   readonly changes = new Map<Site, Change | undefined>();
 }
 
-const successesOf = oncePer<Machine, [], Successes>(() => new Successes());
+const successesOf = oncePer<Interpreter, [], Successes>(() => new Successes());
 
 const followsCommit = ({ isRoutine, sessions }: State): boolean =>
   isRoutine && sessions.some(({ phase }) => phase === 'committed');
@@ -60,8 +60,9 @@ const recursionsAt = ({ invocation }: OperationEvent): IrFunction[] =>
     .map(({ closure }) => closure.fn)
     .filter((fn, depth, all) => !isModelCode(fn.at) && all.indexOf(fn) < depth);
 
-export function periodicSends(m: Machine): Observer {
-  const { loops, loopTests, recursions, timers, pauses, committed, sent, tests, changes } = successesOf(m);
+export function periodicSends(interpreter: Interpreter): Observer {
+  const { loops, loopTests, recursions, timers, pauses, committed, sent, tests, changes } =
+    successesOf(interpreter);
   const noteChange = (state: State, site: Site, change: Change): void => {
     if (state.errors.some((error) => error.table && !has(error, Status.Restarted))) {
       changes.set(site, undefined);
@@ -116,15 +117,16 @@ export function periodicSends(m: Machine): Observer {
 }
 
 /** Whether a timer has led from an error to a site, and a success sets that timer too. */
-export const isNextTick = (m: Machine, { faults }: ErrorRecord, { chain }: Site): boolean =>
+export const isNextTick = (interpreter: Interpreter, { faults }: ErrorRecord, { chain }: Site): boolean =>
   chain.some(
-    (call) => successesOf(m).timers.has(call.at) && !faults.some(({ site }) => site.chain.includes(call)),
+    (call) =>
+      successesOf(interpreter).timers.has(call.at) && !faults.some(({ site }) => site.chain.includes(call)),
   );
 
 /** Whether records come from a buffer or a variable, which a success may have changed unlike a failure. */
-const areFromState = (m: Machine, payload: Term): boolean =>
+const areFromState = (interpreter: Interpreter, payload: Term): boolean =>
   hasFlag(payload, Flag.Shared | Flag.Counter) ||
-  partsOf(payload).some((part) => part.kind === 'object' || isTakenFrom(m, part));
+  partsOf(payload).some((part) => part.kind === 'object' || isTakenFrom(interpreter, part));
 
 const readsClock = (payload: Term): boolean =>
   partsOf(payload).some((part) => part.kind === 'term' && part.op === 'volatile');
@@ -145,15 +147,15 @@ const hasInput = (payload: Term): boolean =>
  * A loop that sends the time, or pauses after a success, may be a heartbeat that extends a lease. There, the
  * change must concern both the records and the test.
  */
-function advancesOnSuccess(m: Machine, loop: Site, payload: Term): boolean {
-  const { tests, changes, pauses } = successesOf(m);
+function advancesOnSuccess(interpreter: Interpreter, loop: Site, payload: Term): boolean {
+  const { tests, changes, pauses } = successesOf(interpreter);
   const tested = [...tests]
     .flatMap(([site, test]) => (site.caller === loop.caller && isWithin(site, loop) ? partsOf(test) : []))
-    .flatMap((part) => [part, ...partsOf(m.awaited.get(part) ?? part)]);
+    .flatMap((part) => [part, ...partsOf(interpreter.awaited.get(part) ?? part)]);
   // All parameters derive from one `arguments` term, which does not relate them.
   const sent = partsOf(payload).filter((part) => part.kind !== 'term' || part.op !== 'arguments');
   const mayBeHeartbeat = readsClock(payload) || [...pauses].some((pause) => isWithin(pause, loop));
-  const isRead = ({ receiver = m.values.undefined, args }: Change): boolean => {
+  const isRead = ({ receiver = interpreter.values.undefined, args }: Change): boolean => {
     const changed = [receiver, ...args].filter((value) => tested.includes(value));
     return mayBeHeartbeat
       ? changed.flatMap(ownersOf).some((value) => sent.includes(value))
@@ -166,8 +168,8 @@ function advancesOnSuccess(m: Machine, loop: Site, payload: Term): boolean {
 }
 
 /** Whether only a success calls a method of what is sent, as in `await row.markSent()`. */
-const isChangedBySuccess = (m: Machine, payload: Term): boolean =>
-  [...successesOf(m).changes.values()].some(
+const isChangedBySuccess = (interpreter: Interpreter, payload: Term): boolean =>
+  [...successesOf(interpreter).changes.values()].some(
     (change) => change?.receiver !== undefined && partsOf(payload).includes(change.receiver),
   );
 
@@ -182,14 +184,15 @@ const areOneRecord = (payloads: readonly Term[]): boolean =>
  * run.
  */
 export function isPeriodicSend(error: ErrorRecord, event: OperationEvent): boolean {
-  const { m, site, session, payload } = event;
-  if (!payload || areFromState(m, payload)) return false;
-  const { loops, committed, sent } = successesOf(m);
+  const { interpreter, site, session, payload } = event;
+  if (!payload || areFromState(interpreter, payload)) return false;
+  const { loops, committed, sent } = successesOf(interpreter);
   if (!error.loop) {
     // A timer is not followed after a success. It must run the same function again, unlike the one in
     // `setTimeout(() => isSent || publish(order))`.
-    const isNextBeat = (): boolean => recursionsAt(event).length > 0 && !isChangedBySuccess(m, payload);
-    return isNextTick(m, error, site) && (readsClock(payload) || isNextBeat());
+    const isNextBeat = (): boolean =>
+      recursionsAt(event).length > 0 && !isChangedBySuccess(interpreter, payload);
+    return isNextTick(interpreter, error, site) && (readsClock(payload) || isNextBeat());
   }
   const isAttempt = error.table !== undefined && has(error, Status.Counted);
   return (
@@ -197,12 +200,12 @@ export function isPeriodicSend(error: ErrorRecord, event: OperationEvent): boole
     [...loops].some(({ at }) => at === error.loop?.at) &&
     committed.get(session.begin)?.has(payload) === true &&
     areOneRecord([...(sent.get(site) ?? [])]) &&
-    !advancesOnSuccess(m, error.loop, payload)
+    !advancesOnSuccess(interpreter, error.loop, payload)
   );
 }
 
-function continuesAfterSuccess(m: Machine, loop: Site): boolean {
-  const { loops, loopTests } = successesOf(m);
+function continuesAfterSuccess(interpreter: Interpreter, loop: Site): boolean {
+  const { loops, loopTests } = successesOf(interpreter);
   const loopOf = (test: Site): Site | undefined =>
     [...loops]
       .filter((around) => around.caller === test.caller && isWithin(test, around))
@@ -222,19 +225,19 @@ export function isPeriodicCall(
   fault: Fault,
   sendsElements: boolean,
 ): boolean {
-  const { m, site } = event;
+  const { interpreter, site } = event;
   const { loop } = error;
-  const { loops, sent, recursions, pauses } = successesOf(m);
+  const { loops, sent, recursions, pauses } = successesOf(interpreter);
   const callsItself = (fn: IrFunction): boolean =>
     recursions.has(fn) || [...pauses].some(({ chain }) => chain.some(({ at }) => contains(fn.at, at)));
   // A supervisor starts a heartbeat's loop again.
   const isRestarted = (inner: Site): boolean =>
     isWithin(fault.site, inner) &&
     (loop ? isWithin(inner, loop) : !isWithin(site, inner)) &&
-    continuesAfterSuccess(m, inner);
+    continuesAfterSuccess(interpreter, inner);
   return (
-    (loop && isWithin(site, loop) ? continuesAfterSuccess(m, loop) : sent.has(site)) ||
-    isNextTick(m, error, site) ||
+    (loop && isWithin(site, loop) ? continuesAfterSuccess(interpreter, loop) : sent.has(site)) ||
+    isNextTick(interpreter, error, site) ||
     (!loop && recursionsAt(event).some(callsItself)) ||
     (!sendsElements && [...loops].some(isRestarted))
   );

@@ -42,15 +42,19 @@ function isPartOf(value: Value | undefined, leaves: readonly Value[]): boolean {
  * Whether another attempt, or a send in the handler, has computed its records again from the same inputs, as
  * with an awaited encoder.
  */
-function isRecomputed({ m, payload, site }: OperationEvent, error: ErrorRecord, fault: Fault): boolean {
+function isRecomputed(
+  { interpreter, payload, site }: OperationEvent,
+  error: ErrorRecord,
+  fault: Fault,
+): boolean {
   const [failed] = fault.payloads;
   const isAttempt =
     has(error, Status.Counted) || (fault.handler !== undefined && isWithin(site, fault.handler));
   if (!payload || !failed || !isAttempt) return false;
-  const inputs = inputsOf(m, payload);
+  const inputs = inputsOf(interpreter, payload);
   return (
     inputs !== payload &&
-    inputs === inputsOf(m, failed) &&
+    inputs === inputsOf(interpreter, failed) &&
     !rootsOf(inputs).some((root) => hasAged(error, root))
   );
 }
@@ -71,7 +75,7 @@ function withoutPositions(values: Values, value: Value): Value {
  * sent, as after `Promise.allSettled`.
  */
 function isElementResent(
-  { m, payload, site, isRoutine }: OperationEvent,
+  { interpreter, payload, site, isRoutine }: OperationEvent,
   { loop }: ErrorRecord,
   fault: Fault,
 ): boolean {
@@ -79,7 +83,7 @@ function isElementResent(
   if (!payload || !failed || isRoutine || !loop || isWithin(site, loop)) return false;
   return (
     failed.roots.some(({ op }) => op === 'element') &&
-    withoutPositions(m.values, payload) === withoutPositions(m.values, failed)
+    withoutPositions(interpreter.values, payload) === withoutPositions(interpreter.values, failed)
   );
 }
 
@@ -109,14 +113,14 @@ const isRestamped = (payload: Term, error: ErrorRecord, { payloads }: Fault): bo
 
 /** False for another topic, the next element, and a record that is made from the error. */
 function mayBeRebuilt(send: OperationEvent, error: ErrorRecord, fault: Fault): boolean {
-  const { m, state, site, payload, call, invocation } = send;
+  const { interpreter, state, site, payload, call, invocation } = send;
   if (!payload || has(error, Status.Restarted)) return false;
   if (error.table?.operation !== 'send') return isRestamped(payload, error, fault);
   const isInHandler = site.at !== fault.site.at && fault.handler && isWithin(site, fault.handler);
   return (
     (isInHandler === true || !hasMovedOn(error)) &&
     hasSameDestination(call.destination, fault.call?.destination) &&
-    errorsIn(m, state, invocation.args) === 0
+    errorsIn(interpreter, state, invocation.args) === 0
   );
 }
 

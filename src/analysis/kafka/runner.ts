@@ -12,7 +12,7 @@ import { returning, throwing, type Outcome, type State } from '../domain/state.j
 import { fieldNameOf, shapeOf, type Closure, type Term, type Value } from '../domain/values.js';
 import { allocate } from '../engine/collections.js';
 import { onCatch, onThrow } from '../engine/error-flow.js';
-import { innerCall, type Invocation, type Machine, type Position } from '../engine/machine.js';
+import { innerCall, type Invocation, type Interpreter, type Position } from '../engine/interpreter.js';
 import { awaitValue, runAsync } from '../engine/promises.js';
 import type { Location } from '../ir/instructions.js';
 import { MODEL_PREFIX } from '../project/project.js';
@@ -28,7 +28,7 @@ export const isInRunner = (site: Site | undefined): boolean => site?.at === IN_R
 /** One call of `run`. */
 class Run {
   constructor(
-    private readonly m: Machine,
+    private readonly interpreter: Interpreter,
     private readonly calls: ClientCalls,
     private readonly runner: Term,
     private readonly client: ClientId,
@@ -36,29 +36,32 @@ class Run {
   ) {}
 
   #invocation(step: string, state: State, args: readonly Value[] = []): Invocation {
-    const site = this.call.site.child(this.m.values.constant(step), IN_RUNNER);
-    return { ...innerCall(this.m, this.call, site, args), state };
+    const site = this.call.site.child(this.interpreter.values.constant(step), IN_RUNNER);
+    return { ...innerCall(this.interpreter, this.call, site, args), state };
   }
 
   #awaited(outcomes: readonly Outcome[], position: Position): Outcome[] {
     return outcomes.flatMap((one) =>
-      one.isThrow ? one : awaitValue(this.m, one.state, one.value, position),
+      one.isThrow ? one : awaitValue(this.interpreter, one.state, one.value, position),
     );
   }
 
   /** What the factory returns. Nothing else that it does matters to the caller of `run`. */
   #producer(): Term {
-    const { m, runner, call } = this;
+    const { interpreter, runner, call } = this;
     const state = call.state.fork();
     state.errors = [];
     const factory = runner.op === 'resource' ? runner.args[0] : undefined;
     const made = factory
-      ? m.call(m.force(state, factory), { ...this.#invocation('create', state), isInTry: false })
+      ? interpreter.call(interpreter.force(state, factory), {
+          ...this.#invocation('create', state),
+          isInTry: false,
+        })
       : [];
     const producer = made.find(({ value }) => kindOf(value) === 'producer')?.value;
     return producer?.kind === 'term'
       ? producer
-      : partOf(m.values, runner, clientShape(this.client, 'producer'));
+      : partOf(interpreter.values, runner, clientShape(this.client, 'producer'));
   }
 
   #operate(operation: Operation, state: State, producer: Term): Outcome[] {
@@ -71,17 +74,24 @@ class Run {
 
   /** What the work gets. For a client that takes callbacks, `sendOffsets` is promisified. */
   #transaction(state: State, handle: Value): Value {
-    const { m, client } = this;
+    const { interpreter, client } = this;
     const [offsets] = methodsOf(client, 'sendOffsets');
     const method =
-      offsets && handle.kind === 'term' ? memberValue(m.values, state, handle, offsets.name) : undefined;
+      offsets && handle.kind === 'term'
+        ? memberValue(interpreter.values, state, handle, offsets.name)
+        : undefined;
     const member = memberOf(shapeOf(method));
     if (!method || member?.is !== 'method' || member.style !== 'callback') return handle;
     const fields = new Map<string, Value>([
       ['[...producer]', handle],
-      ['sendOffsets', m.values.bound(m.values.library('promisified'), handle, [method])],
+      ['sendOffsets', interpreter.values.bound(interpreter.values.library('promisified'), handle, [method])],
     ]);
-    return allocate(m, state, this.#invocation('transaction', state).site, heapObject('record', { fields }));
+    return allocate(
+      interpreter,
+      state,
+      this.#invocation('transaction', state).site,
+      heapObject('record', { fields }),
+    );
   }
 
   /** The failure of Kafka in this run, whether or not the work has caught it. */
@@ -96,24 +106,24 @@ class Run {
   }
 
   #reject({ state, value }: Outcome, producer: Term): Outcome {
-    const { m } = this;
+    const { interpreter } = this;
     const { site } = this.#invocation('reject', state);
     const failure = this.#failureIn(state);
     const error = failure
-      ? m.values.term('wrapped', [m.values.term('error', [], { taint: failure.bit })])
+      ? interpreter.values.term('wrapped', [interpreter.values.term('error', [], { taint: failure.bit })])
       : value;
-    onCatch(m, state, error, site);
+    onCatch(interpreter, state, error, site);
     // Neither of these fails, so that both change the state in place.
     if (state.sessionOf(producer)?.phase === 'open') this.#operate('abort', state, producer);
     if (failure) this.#operate('close', state, producer);
-    onThrow(m, state, error, site);
+    onThrow(interpreter, state, error, site);
     return throwing(state, error);
   }
 
   outcomes(): Outcome[] {
-    const { m, call, client } = this;
+    const { interpreter, call, client } = this;
     const producer = this.#producer();
-    const work = m.force(call.state, call.args[0] ?? m.values.term('unknown'));
+    const work = interpreter.force(call.state, call.args[0] ?? interpreter.values.term('unknown'));
     const then = (outcomes: readonly Outcome[], next: (outcome: Outcome) => Outcome[]): Outcome[] =>
       outcomes.flatMap((one) =>
         one.isThrow || this.#failureIn(one.state) ? this.#reject(one, producer) : next(one),
@@ -124,7 +134,7 @@ class Run {
         ...this.#invocation('work', begun.state, [this.#transaction(begun.state, begun.value)]),
         isInTry: true,
       };
-      return then(this.#awaited(m.call(work, inner), inner), ({ state, value }) =>
+      return then(this.#awaited(interpreter.call(work, inner), inner), ({ state, value }) =>
         then(this.#operate('commit', state, producer), (committed) => [returning(committed.state, value)]),
       );
     });
@@ -133,25 +143,29 @@ class Run {
 
 /** The outcome of `createTransactionRunner`; undefined for any other function. */
 export function createRunner(
-  m: Machine,
+  interpreter: Interpreter,
   { fn }: Closure,
   { state, site, args }: Invocation,
 ): Outcome[] | undefined {
-  const client = fn.name === 'createTransactionRunner' ? m.project.runnerClientOf(fn.at.file) : undefined;
+  const client =
+    fn.name === 'createTransactionRunner' ? interpreter.project.runnerClientOf(fn.at.file) : undefined;
   if (!client) return undefined;
   // The factory's settings are checked in its own file, wherever `run` is called.
-  if (args[0]) m.expose(state, args[0], { kind: 'callback' });
+  if (args[0]) interpreter.expose(state, args[0], { kind: 'callback' });
   return [
     returning(
       state,
-      m.values.term('resource', args.slice(0, 1), { site, shape: { is: 'runner', client, type: 'runner' } }),
+      interpreter.values.term('resource', args.slice(0, 1), {
+        site,
+        shape: { is: 'runner', client, type: 'runner' },
+      }),
     ),
   ];
 }
 
 /** The outcomes of a runner's `run`; undefined for any other function. */
 export function callRunner(
-  m: Machine,
+  interpreter: Interpreter,
   calls: ClientCalls,
   callee: Term,
   call: Invocation,
@@ -162,6 +176,6 @@ export function callRunner(
   const { state, site } = call;
 
   return fieldNameOf(callee) === 'run'
-    ? runAsync(m, state, site, () => new Run(m, calls, runner, client, call).outcomes())
+    ? runAsync(interpreter, state, site, () => new Run(interpreter, calls, runner, client, call).outcomes())
     : undefined;
 }

@@ -4,7 +4,7 @@ import type { Outcome } from '../domain/state.js';
 import type { Closure } from '../domain/values.js';
 import { onCatch } from '../engine/error-flow.js';
 import { activationOf } from '../models/events.js';
-import type { Invocation, Machine } from '../engine/machine.js';
+import type { Invocation, Interpreter } from '../engine/interpreter.js';
 import { callBack } from './listeners.js';
 
 /**
@@ -12,7 +12,7 @@ import { callBack } from './listeners.js';
  * the commit raises it again, so a callback that only logs it is correct.
  */
 export function completeJavaSend(
-  m: Machine,
+  interpreter: Interpreter,
   callback: Closure,
   call: Invocation,
   outcomes: readonly Outcome[],
@@ -20,11 +20,11 @@ export function completeJavaSend(
   const { site } = call;
   const isErrorFirst = looksLikeErrorFirst(callback.fn.parameterNames);
   return outcomes.flatMap(({ state, value, isThrow }) => {
-    if (isThrow) onCatch(m, state, value, activationOf(callback, site));
-    const error = isThrow ? value : m.values.constant(null);
-    const metadata = isThrow ? m.values.term('result', [], { site }) : value;
+    if (isThrow) onCatch(interpreter, state, value, activationOf(callback, site));
+    const error = isThrow ? value : interpreter.values.constant(null);
+    const metadata = isThrow ? interpreter.values.term('result', [], { site }) : value;
     const after = callBack(
-      m,
+      interpreter,
       callback,
       { ...call, state },
       isErrorFirst ? [error, metadata] : [metadata, error],

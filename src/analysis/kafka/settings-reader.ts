@@ -2,7 +2,7 @@
 import type { HeapObject } from '../domain/heap.js';
 import type { State } from '../domain/state.js';
 import { isNullish, constantTextOf, type Value } from '../domain/values.js';
-import type { Machine } from '../engine/machine.js';
+import type { Interpreter } from '../engine/interpreter.js';
 import { spreadsOf } from '../engine/object-literals.js';
 import { overrideOf } from '../engine/overrides.js';
 import type { Location } from '../ir/instructions.js';
@@ -20,7 +20,7 @@ export type Setting = Given | 'absent' | 'unknown';
  * other code.
  */
 function mayHaveField(
-  m: Machine,
+  interpreter: Interpreter,
   { shared }: State,
   address: Value,
   object: HeapObject,
@@ -28,17 +28,17 @@ function mayHaveField(
 ): boolean {
   if (object.prototype || [...object.fields.keys()].some((key) => /^\[\d/.test(key))) return true;
   return shared.has(address)
-    ? m.project.propertyWriters(name).length > 0
+    ? interpreter.project.propertyWriters(name).length > 0
     : object.isOpen && object.fields.size === 0;
 }
 
 export function settingIn(
-  m: Machine,
+  interpreter: Interpreter,
   state: State,
   settings: Value,
   [name, ...rest]: readonly string[],
 ): Setting {
-  const address = m.force(state, settings);
+  const address = interpreter.force(state, settings);
   if (isNullish(address)) return 'absent';
   const object = state.get(address);
   if (object?.kind !== 'record' || name === undefined) return 'unknown';
@@ -50,28 +50,28 @@ export function settingIn(
   if (!field || isOverridden) {
     // A later spread wins if it is known to have the setting.
     const spread = spreadsOf(object)
-      .map((source) => settingIn(m, state, source, [name, ...rest]))
+      .map((source) => settingIn(interpreter, state, source, [name, ...rest]))
       .findLast((found) => found !== 'absent' && !(field && found === 'unknown'));
     if (spread) return spread;
-    if (!field) return mayHaveField(m, state, address, object, name) ? 'unknown' : 'absent';
+    if (!field) return mayHaveField(interpreter, state, address, object, name) ? 'unknown' : 'absent';
   }
-  const value = m.force(state, field);
-  if (rest.length > 0) return settingIn(m, state, value, rest);
+  const value = interpreter.force(state, field);
+  if (rest.length > 0) return settingIn(interpreter, state, value, rest);
   // A producer with `{ transactionalId: 'a', ...options }` has an id, but it is not known which.
-  const override = value.kind === 'constant' ? overrideOf(m, state, address, name) : undefined;
+  const override = value.kind === 'constant' ? overrideOf(interpreter, state, address, name) : undefined;
   if (isNullish(value) || constantTextOf(value) === '') return override ? 'unknown' : 'absent';
   return { value: override ?? value, written: object.written?.get(name) };
 }
 
 /** The setting that counts: that of the first object that has it. */
 export function firstSetting(
-  m: Machine,
+  interpreter: Interpreter,
   state: State,
   objects: readonly Value[],
   path: readonly string[],
 ): Setting {
   for (const settings of objects) {
-    const found = settingIn(m, state, settings, path);
+    const found = settingIn(interpreter, state, settings, path);
     if (found !== 'absent') return found;
   }
   return 'absent';

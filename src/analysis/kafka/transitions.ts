@@ -98,7 +98,8 @@ const isRecursiveTransaction = ({ faults }: ErrorRecord, { session }: OperationE
 /** Whether an operation is a second attempt at the start or the send that has failed on its producer. */
 function isSecondAttempt(error: ErrorRecord, event: OperationEvent): boolean {
   const { operation, site, sends } = event;
-  if (operation === 'begin') return isBeginRepeated(error, site, sends) && !isNextTick(event.m, error, site);
+  if (operation === 'begin')
+    return isBeginRepeated(error, site, sends) && !isNextTick(event.interpreter, error, site);
   if (operation !== 'send' || has(error, Status.Restarted)) return operation === 'init';
   return error.faults.some((fault) => compareInTransaction(event, error, fault) === 'same');
 }
@@ -253,7 +254,7 @@ export function transition(
     !session.isEscaped &&
     (operation === 'send' || operation === 'sendOffsets' || operation === 'commit')
   ) {
-    return endPath(event.m, event, 'refused');
+    return endPath(event.interpreter, event, 'refused');
   }
   forgetClosed(state, producer);
   const failure = bit !== undefined && canFail(event) ? [fail(values, event, state.fork(), bit)] : [];

@@ -9,15 +9,15 @@ import { looksLikeContainer } from '../domain/name-guesses.js';
 import { returning } from '../domain/state.js';
 import { libraryNameOf, constantTextOf, type Value } from '../domain/values.js';
 import { caughtErrors, mark } from '../engine/error-flow.js';
-import type { Invocation, Machine, Native } from '../engine/machine.js';
+import type { Invocation, Interpreter, Native } from '../engine/interpreter.js';
 import { callUnknown } from '../engine/calls/unknown-calls.js';
 import { decoratedClasses, register, resolve, scopeCache, type Service } from './services.js';
 
 /** Gives the result of the call, unless that is the unknown `result`. */
-type Method = (m: Machine, call: Invocation, result: Value) => Value | undefined;
+type Method = (interpreter: Interpreter, call: Invocation, result: Value) => Value | undefined;
 
 /** The resolvers of awilix and the bindings of inversify. A container has one too, for its defaults. */
-const draftsOf = oncePer<Machine, [], Map<Value, Service>>(() => new Map());
+const draftsOf = oncePer<Interpreter, [], Map<Value, Service>>(() => new Map());
 
 const DEFAULTS: Service = { kind: 'class', target: undefined, lifetime: 'transient', injection: 'declared' };
 
@@ -47,8 +47,11 @@ function optionsIn({ state, args }: Invocation, index: number): Partial<Service>
 
 const drafting =
   (partsOf: (call: Invocation, container: Service | undefined) => Partial<Service>): Method =>
-  (m, call, result) => {
-    draftsOf(m).set(result, { ...DEFAULTS, ...partsOf(call, draftsOf(m).get(call.receiver)) });
+  (interpreter, call, result) => {
+    draftsOf(interpreter).set(result, {
+      ...DEFAULTS,
+      ...partsOf(call, draftsOf(interpreter).get(call.receiver)),
+    });
     return result;
   };
 
@@ -65,23 +68,23 @@ const configuring = (parts?: Partial<Service>): Method =>
 /** A binding is changed in place. */
 const scoping =
   (lifetime: Service['lifetime']): Method =>
-  (m, { receiver }) => {
-    Object.assign(draftsOf(m).get(receiver) ?? {}, { lifetime, isFinal: true });
+  (interpreter, { receiver }) => {
+    Object.assign(draftsOf(interpreter).get(receiver) ?? {}, { lifetime, isFinal: true });
     return receiver;
   };
 
 /** Until then, the target of a binding is its token. */
 const binding =
   (kind: Service['kind']): Method =>
-  (m, { state, receiver, args, code }, result) => {
-    const draft = draftsOf(m).get(receiver);
+  (interpreter, { state, receiver, args, code }, result) => {
+    const draft = draftsOf(interpreter).get(receiver);
     if (!draft?.target) return undefined;
     const service = { ...draft, kind, target: args[0] ?? draft.target };
     // Code that keeps the binding or passes it on may give it another scope.
     if (service.lifetime === 'transient' && !code?.isDiscarded) service.lifetime = undefined;
     if (kind === 'alias') service.lifetime = 'transient';
-    draftsOf(m).set(result, service);
-    register(m, state, draft.target, service);
+    draftsOf(interpreter).set(result, service);
+    register(interpreter, state, draft.target, service);
     return result;
   };
 
@@ -95,8 +98,8 @@ const PROVIDERS = { useClass: 'class', useFactory: 'factory', useValue: 'value',
 
 const providing =
   (parts: Partial<Service>): Method =>
-  (m, call) => {
-    const [token = m.values.undefined, given = token] = call.args;
+  (interpreter, call) => {
+    const [token = interpreter.values.undefined, given = token] = call.args;
     const service = {
       ...DEFAULTS,
       isFinal: true,
@@ -109,21 +112,21 @@ const providing =
       const target = call.state.get(given)?.fields.get(key);
       if (target) Object.assign(service, { kind, target });
     }
-    register(m, call.state, token, service);
+    register(interpreter, call.state, token, service);
     return call.receiver;
   };
 
-const registerResolvers: Method = (m, { state, receiver, args: [first = receiver, second] }) => {
-  const { values, attached } = m;
+const registerResolvers: Method = (interpreter, { state, receiver, args: [first = receiver, second] }) => {
+  const { values, attached } = interpreter;
   const named = Array.from(
     state.get(first)?.fields ?? [],
     ([key, one]) => [values.constant(key), one] as const,
   );
   for (const [token, one] of second ? [[first, second] as const] : named) {
-    const draft = draftsOf(m).get(one) ?? DEFAULTS;
-    register(m, state, token, {
+    const draft = draftsOf(interpreter).get(one) ?? DEFAULTS;
+    register(interpreter, state, token, {
       ...draft,
-      injection: draft.injection ?? draftsOf(m).get(receiver)?.injection,
+      injection: draft.injection ?? draftsOf(interpreter).get(receiver)?.injection,
     });
   }
   // Middleware puts a scope on the request, where it has no type.
@@ -143,8 +146,8 @@ const dispose: Method = (_, { state }) => {
 
 const METHODS: Readonly<Record<string, Method | 'resolves' | undefined>> = {
   'awilix createContainer': drafting((call) => ({ injection: 'proxy', ...optionsIn(call, 0) })),
-  'awilix createScope': (m, { state, receiver }) => {
-    state.remove([scopeCache(m)]);
+  'awilix createScope': (interpreter, { state, receiver }) => {
+    state.remove([scopeCache(interpreter)]);
     return receiver;
   },
   'awilix asClass': resolver('class'),
@@ -165,15 +168,21 @@ const METHODS: Readonly<Record<string, Method | 'resolves' | undefined>> = {
   'tsyringe resolve': 'resolves',
   'inversify Container': drafting((call) => optionsIn(call, 0)),
   // Its callback gets `bind`, or since version 7 an object that has it. The library's name serves as both.
-  'inversify ContainerModule': (m, call) => {
-    const args = [m.values.library('inversify:bind')];
+  'inversify ContainerModule': (interpreter, call) => {
+    const args = [interpreter.values.library('inversify:bind')];
     if (call.args[0]) {
-      m.call(call.args[0], { ...call, state: call.state.fork(), frame: undefined, isNew: false, args });
+      interpreter.call(call.args[0], {
+        ...call,
+        state: call.state.fork(),
+        frame: undefined,
+        isNew: false,
+        args,
+      });
     }
     return undefined;
   },
-  'inversify decorate': (m, { state, args: [, target] }) => {
-    if (target) decoratedClasses(m).add(m.force(state, target));
+  'inversify decorate': (interpreter, { state, args: [, target] }) => {
+    if (target) decoratedClasses(interpreter).add(interpreter.force(state, target));
     return undefined;
   },
   'inversify bind': bind,
@@ -200,7 +209,7 @@ export function findContainerMethod(name: string): Native | undefined {
     /^(awilix|tsyringe|inversify|typedi|@nestjs\/core):(?:.*\.)?(\w+)$/.exec(name) ?? [];
   const method = library === undefined ? undefined : METHODS[`${library} ${member ?? ''}`];
   if (!method) return undefined;
-  return (m, call) => {
+  return (interpreter, call) => {
     const {
       state,
       site,
@@ -208,17 +217,22 @@ export function findContainerMethod(name: string): Native | undefined {
       args: [token],
     } = call;
     if (method === 'resolves') {
-      const instance = token && resolve(m, state, token, site);
+      const instance = token && resolve(interpreter, state, token, site);
       // An unknown service is code of the project, and may be the recovery from an error.
       return instance
         ? [returning(state, instance)]
-        : callUnknown(m, m.values.field(receiver, 'resolve'), call, true);
+        : callUnknown(interpreter, interpreter.values.field(receiver, 'resolve'), call, true);
     }
-    const result = m.values.term('result', [], { site, shape: { is: 'library', name: `${name}()` } });
-    const value = method(m, call, result) ?? result;
-    return callUnknown(m, m.values.library(name), { ...call, isInTry: false }, true).map((outcome) => ({
-      ...outcome,
-      value,
-    }));
+    const result = interpreter.values.term('result', [], {
+      site,
+      shape: { is: 'library', name: `${name}()` },
+    });
+    const value = method(interpreter, call, result) ?? result;
+    return callUnknown(interpreter, interpreter.values.library(name), { ...call, isInTry: false }, true).map(
+      (outcome) => ({
+        ...outcome,
+        value,
+      }),
+    );
   };
 }

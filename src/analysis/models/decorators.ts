@@ -9,13 +9,19 @@ import { returning, type Outcome, type State } from '../domain/state.js';
 import { isNullish, constantTextOf, type Closure, type Value } from '../domain/values.js';
 import { allocate } from '../engine/collections.js';
 import { muted } from '../engine/entry-points/invoke.js';
-import { outerCall, type Invocation, type Machine, type Native } from '../engine/machine.js';
+import { outerCall, type Invocation, type Interpreter, type Native } from '../engine/interpreter.js';
 import { isRelevant } from '../engine/calls/unknown-calls.js';
 
 /** The first result of calling a function. It is executed whatever its size. */
-function resultOf(m: Machine, state: State, site: Site, callee: Closure, args: Value[]): Outcome | undefined {
-  const call = outerCall(m, state, site.child(callee, site.at), args);
-  return muted(m, () => m.call(callee, call)).find(({ isThrow }) => !isThrow);
+function resultOf(
+  interpreter: Interpreter,
+  state: State,
+  site: Site,
+  callee: Closure,
+  args: Value[],
+): Outcome | undefined {
+  const call = outerCall(interpreter, state, site.child(callee, site.at), args);
+  return muted(interpreter, () => interpreter.call(callee, call)).find(({ isThrow }) => !isThrow);
 }
 
 /**
@@ -23,21 +29,26 @@ function resultOf(m: Machine, state: State, site: Site, callee: Closure, args: V
  * replace it.
  */
 function replacementOf(
-  m: Machine,
+  interpreter: Interpreter,
   decorator: Closure,
   [target, key, method]: readonly [Value, Value, Value],
   { state, site }: Pick<Invocation, 'state' | 'site'>,
 ): Outcome | undefined {
   const record = (fields: Record<string, Value>): Value =>
-    allocate(m, state, site, heapObject('record', { fields: new Map(Object.entries(fields)), isOpen: true }));
+    allocate(
+      interpreter,
+      state,
+      site,
+      heapObject('record', { fields: new Map(Object.entries(fields)), isOpen: true }),
+    );
   if (decorator.fn.parameters.length < 3) {
-    return resultOf(m, state, site, decorator, [
+    return resultOf(interpreter, state, site, decorator, [
       method,
-      record({ kind: m.values.constant('method'), name: key }),
+      record({ kind: interpreter.values.constant('method'), name: key }),
     ]);
   }
   const descriptor = record({ value: method });
-  const result = resultOf(m, state, site, decorator, [target, key, descriptor]);
+  const result = resultOf(interpreter, state, site, decorator, [target, key, descriptor]);
   const value = result?.state.get(isNullish(result.value) ? descriptor : result.value)?.fields.get('value');
   return result && value && returning(result.state, value);
 }
@@ -46,8 +57,8 @@ function replacementOf(
  * The names under which a wrapper has captured the method. The functions that use them lead to what the
  * method does.
  */
-function namesOf(m: Machine, state: State, wrapper: Closure, method: Value): string[] {
-  const cells = capturedCells(m.values, wrapper);
+function namesOf(interpreter: Interpreter, state: State, wrapper: Closure, method: Value): string[] {
+  const cells = capturedCells(interpreter.values, wrapper);
   return [...wrapper.fn.captures].flatMap(({ name }, index) =>
     cells[index] && state.get(cells[index])?.items[0] === method ? name : [],
   );
@@ -57,31 +68,34 @@ function namesOf(m: Machine, state: State, wrapper: Closure, method: Value): str
  * Takes the object with the method, its key, whether the decorator is called as a factory, the decorator, and
  * the factory's arguments.
  */
-export const decorateMethod: Native = (m, { state, site, args }) => {
-  const unchanged = [returning(state, m.values.undefined)];
+export const decorateMethod: Native = (interpreter, { state, site, args }) => {
+  const unchanged = [returning(state, interpreter.values.undefined)];
   const [target, key, isFactory, written, ...factoryArgs] = args;
   const name = constantTextOf(key);
   if (!target || !key || !written || name === undefined) return unchanged;
   const method = state.get(target)?.fields.get(name);
-  if (method?.kind !== 'closure' || !isRelevant(m, method)) return unchanged;
-  const callee = m.force(state, written);
+  if (method?.kind !== 'closure' || !isRelevant(interpreter, method)) return unchanged;
+  const callee = interpreter.force(state, written);
   if (callee.kind !== 'closure') return unchanged;
 
   const made =
-    isFactory === m.values.constant(true)
-      ? resultOf(m, state.fork(), site, callee, factoryArgs)
+    isFactory === interpreter.values.constant(true)
+      ? resultOf(interpreter, state.fork(), site, callee, factoryArgs)
       : returning(state.fork(), callee);
   const { state: after, value: wrapper } =
     (made?.value.kind === 'closure'
-      ? replacementOf(m, made.value, [target, key, method], { state: made.state, site })
+      ? replacementOf(interpreter, made.value, [target, key, method], { state: made.state, site })
       : undefined) ?? {};
   const owner = after?.get(target);
   if (!after || !owner || wrapper?.kind !== 'closure') return unchanged;
   // A method that has gone through unknown code is better analysed as it is written.
-  const names = namesOf(m, after, wrapper, method);
+  const names = namesOf(interpreter, after, wrapper, method);
   if (names.length === 0) return unchanged;
-  m.project.receive(wrapper.fn.at.file, names);
-  m.decorated.set(wrapper, { at: site.at, method: m.decorated.get(method)?.method ?? method.fn });
+  interpreter.project.receive(wrapper.fn.at.file, names);
+  interpreter.decorated.set(wrapper, {
+    at: site.at,
+    method: interpreter.decorated.get(method)?.method ?? method.fn,
+  });
   after.set(target, withField(owner, name, wrapper));
-  return [returning(after, m.values.undefined)];
+  return [returning(after, interpreter.values.undefined)];
 };

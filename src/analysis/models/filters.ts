@@ -11,7 +11,7 @@ import { allocate } from '../engine/collections.js';
 import { assume } from '../engine/conditions.js';
 import { errorsIn } from '../engine/error-flow.js';
 import { noteChoice } from '../engine/tables/look-ups.js';
-import { innerCall, type Invocation, type Machine, type Native } from '../engine/machine.js';
+import { innerCall, type Invocation, type Interpreter, type Native } from '../engine/interpreter.js';
 import { hasWrites } from '../engine/calls/skipped-effects.js';
 import { isTable, noteRows } from '../engine/tables/tables.js';
 import { isRelevant } from '../engine/calls/unknown-calls.js';
@@ -21,7 +21,7 @@ import { isRelevant } from '../engine/calls/unknown-calls.js';
  * not decide it.
  */
 function variantsAccepting(
-  m: Machine,
+  interpreter: Interpreter,
   call: Invocation,
   predicate: Value,
   args: readonly Value[],
@@ -32,12 +32,12 @@ function variantsAccepting(
     return error ? variantsOf(error) : 0n;
   };
   let [accepted, rejected] = [0n, 0n];
-  for (const { state, value, isThrow } of m.call(predicate, {
-    ...innerCall(m, call, call.site, args),
+  for (const { state, value, isThrow } of interpreter.call(predicate, {
+    ...innerCall(interpreter, call, call.site, args),
     state: call.state.fork(),
   })) {
     if (isThrow) return undefined;
-    const [yes, no] = assume(m, state, value, call.site);
+    const [yes, no] = assume(interpreter, state, value, call.site);
     accepted |= variantsIn(yes);
     rejected |= variantsIn(no);
   }
@@ -48,7 +48,7 @@ function variantsAccepting(
  * One outcome for each set of rows that some variants select. Undefined unless a table is filtered by one
  * error alone.
  */
-function filterByError(m: Machine, call: Invocation): Outcome[] | undefined {
+function filterByError(interpreter: Interpreter, call: Invocation): Outcome[] | undefined {
   const {
     state,
     site,
@@ -57,15 +57,26 @@ function filterByError(m: Machine, call: Invocation): Outcome[] | undefined {
   } = call;
   const table = state.get(receiver);
   if (!table || predicate?.kind !== 'closure' || table.items.length > MAX_ROWS) return undefined;
-  const bit = errorsIn(m, state, [predicate], 'local');
+  const bit = errorsIn(interpreter, state, [predicate], 'local');
   const error = state.errors.find((one) => one.bit === bit);
-  if (!error || !isTable(state, table) || isRelevant(m, predicate) || hasWrites(m, predicate)) {
+  if (
+    !error ||
+    !isTable(state, table) ||
+    isRelevant(interpreter, predicate) ||
+    hasWrites(interpreter, predicate)
+  ) {
     return undefined;
   }
-  noteRows(m, table.items);
+  noteRows(interpreter, table.items);
   let groups: { mask: bigint; items: Value[] }[] = [{ mask: variantsOf(error), items: [] }];
   for (const [index, row] of table.items.entries()) {
-    const accepted = variantsAccepting(m, call, predicate, [row, m.values.constant(index), receiver], bit);
+    const accepted = variantsAccepting(
+      interpreter,
+      call,
+      predicate,
+      [row, interpreter.values.constant(index), receiver],
+      bit,
+    );
     if (accepted === undefined) return undefined;
     groups = groups
       .flatMap(({ mask, items }) => [
@@ -81,9 +92,9 @@ function filterByError(m: Machine, call: Invocation): Outcome[] | undefined {
     );
     path.updateErrors((one) => (one === error ? { ...one, faults } : one));
     noteChoice(path, bit, site, items.length > 0);
-    return returning(path, allocate(m, path, site, heapObject('list', { items })));
+    return returning(path, allocate(interpreter, path, site, heapObject('list', { items })));
   });
 }
 
-export const filterList: Native = (m, call) =>
-  filterByError(m, call) ?? m.call(m.values.library('unknown.filter'), call);
+export const filterList: Native = (interpreter, call) =>
+  filterByError(interpreter, call) ?? interpreter.call(interpreter.values.library('unknown.filter'), call);

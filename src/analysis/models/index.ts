@@ -3,7 +3,7 @@
  * that is analysed like the user's.
  */
 import { decorate } from '../engine/entry-points/attached.js';
-import type { Model, Models } from '../engine/machine.js';
+import type { Model, Models } from '../engine/interpreter.js';
 import { DECORATE_METHOD } from '../engine/operators.js';
 import type { Location } from '../ir/instructions.js';
 import { lowerModule } from '../ir/lower.js';

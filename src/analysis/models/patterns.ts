@@ -7,7 +7,7 @@ import { allocate } from '../engine/collections.js';
 import { assume } from '../engine/conditions.js';
 import { caughtErrors } from '../engine/error-flow.js';
 import { hasConstantKeys } from '../engine/keys.js';
-import { innerCall, type Invocation, type Machine, type Native } from '../engine/machine.js';
+import { innerCall, type Invocation, type Interpreter, type Native } from '../engine/interpreter.js';
 import { hasProperty, load, outcomesOf } from '../engine/objects.js';
 import { evaluate, isMissing, isNullishTest, negate } from '../engine/operators.js';
 import { computing } from './intrinsics.js';
@@ -39,14 +39,14 @@ const andThen = (outcomes: readonly Outcome[], next: (value: Value) => Test): Ou
 const MATCH_UNDEFINED: ReadonlySet<string> = new Set(['_', 'any', 'unknown', 'nullish', 'not', 'when']);
 
 /** Whether a modelled pattern may match `undefined`, as `P.not('X')` does and `P.string` does not. */
-function mayMatchUndefined(m: Machine, state: State, lazyPattern: Value, depth = 0): boolean {
-  const pattern = m.force(state, lazyPattern);
-  if (pattern === m.values.undefined || isMissing(pattern)) return true;
+function mayMatchUndefined(interpreter: Interpreter, state: State, lazyPattern: Value, depth = 0): boolean {
+  const pattern = interpreter.force(state, lazyPattern);
+  if (pattern === interpreter.values.undefined || isMissing(pattern)) return true;
   const object = depth < MAX_NESTING ? state.get(pattern) : undefined;
   const name = constantTextOf(object?.fields.get(OPERATOR)) ?? MEMBER.exec(libraryNameOf(pattern) ?? '')?.[2];
   if (name === undefined) return false;
   if (name === 'optional' || MATCH_UNDEFINED.has(name)) return true;
-  const mayMatch = (part: Value): boolean => mayMatchUndefined(m, state, part, depth + 1);
+  const mayMatch = (part: Value): boolean => mayMatchUndefined(interpreter, state, part, depth + 1);
   const base = object?.fields.get(BASE);
   if (base) return mayMatch(base);
   const parts = object?.items ?? [];
@@ -59,24 +59,24 @@ function mayMatchUndefined(m: Machine, state: State, lazyPattern: Value, depth =
  * A pattern for a field matches only if the key exists, unless it is `P.optional()`. That takes a test of
  * its own only if the pattern could match the `undefined` that is read from an absent key.
  */
-const dependsOnKey = (m: Machine, state: State, pattern: Value): boolean =>
-  constantTextOf(state.get(m.force(state, pattern))?.fields.get(OPERATOR)) !== 'optional' &&
-  mayMatchUndefined(m, state, pattern);
+const dependsOnKey = (interpreter: Interpreter, state: State, pattern: Value): boolean =>
+  constantTextOf(state.get(interpreter.force(state, pattern))?.fields.get(OPERATOR)) !== 'optional' &&
+  mayMatchUndefined(interpreter, state, pattern);
 
 class Matcher {
   constructor(
-    private readonly m: Machine,
+    private readonly interpreter: Interpreter,
     private readonly call: Invocation,
     private readonly value: Value,
     private readonly depth = 0,
   ) {}
 
   #holds(condition: Value): Test {
-    const { m } = this;
+    const { interpreter } = this;
     const { site } = this.call;
     return (state) =>
-      assume(m, state, condition, site.child(condition, site.at)).flatMap((path, index) =>
-        path ? returning(path, m.values.constant(index === 0)) : [],
+      assume(interpreter, state, condition, site.child(condition, site.at)).flatMap((path, index) =>
+        path ? returning(path, interpreter.values.constant(index === 0)) : [],
       );
   }
 
@@ -86,36 +86,39 @@ class Matcher {
       tests.reduce(
         (outcomes, test) =>
           outcomes.flatMap((one) => (!one.isThrow && isTrue(one) === answer ? test(one.state) : one)),
-        [returning(state, this.m.values.constant(answer))],
+        [returning(state, this.interpreter.values.constant(answer))],
       );
   }
 
   #compares(operator: string, other: Value, subject = this.value): Test {
-    return (state) => this.#holds(evaluate(this.m, state, operator, [subject, other], this.call.site))(state);
+    return (state) =>
+      this.#holds(evaluate(this.interpreter, state, operator, [subject, other], this.call.site))(state);
   }
 
   /**
    * A pattern without a model may match or not. In a handler, that makes the findings behind it uncertain.
    */
   #undecided(pattern: Value): Test {
-    const { m, value } = this;
+    const { interpreter, value } = this;
     return (state) =>
-      this.#holds(m.values.term('holding', [pattern, value], { taint: caughtErrors(state) }))(state);
+      this.#holds(interpreter.values.term('holding', [pattern, value], { taint: caughtErrors(state) }))(
+        state,
+      );
   }
 
   #wildcard(state: State, name: string): Test | undefined {
-    const { m, value, call } = this;
+    const { interpreter, value, call } = this;
     if (name === '_' || name === 'any' || name === 'unknown') return this.#while(true, []);
-    if (name === 'nullish') return this.#holds(isNullishTest(m, value));
-    if (name === 'nonNullable') return this.#holds(negate(m, isNullishTest(m, value)));
-    const type = evaluate(m, state, 'typeof', [value], call.site);
-    return TYPES.has(name) ? this.#compares('===', m.values.constant(name), type) : undefined;
+    if (name === 'nullish') return this.#holds(isNullishTest(interpreter, value));
+    if (name === 'nonNullable') return this.#holds(negate(interpreter, isNullishTest(interpreter, value)));
+    const type = evaluate(interpreter, state, 'typeof', [value], call.site);
+    return TYPES.has(name) ? this.#compares('===', interpreter.values.constant(name), type) : undefined;
   }
 
   #operator(name: string, args: readonly Value[]): Test | undefined {
-    const { m, call, value } = this;
-    const [first = m.values.undefined, second = first] = args;
-    const inner = new Matcher(m, call, value, this.depth + 1);
+    const { interpreter, call, value } = this;
+    const [first = interpreter.values.undefined, second = first] = args;
+    const inner = new Matcher(interpreter, call, value, this.depth + 1);
     const comparison = COMPARISONS.get(name);
     switch (name) {
       case 'union':
@@ -126,16 +129,18 @@ class Matcher {
           args.map((arg) => inner.#matches(arg)),
         );
       case 'optional':
-        return inner.any([m.values.undefined, first]);
+        return inner.any([interpreter.values.undefined, first]);
       case 'not':
-        return (state) => andThen(inner.#matches(first)(state), (answer) => this.#holds(negate(m, answer)));
+        return (state) =>
+          andThen(inner.#matches(first)(state), (answer) => this.#holds(negate(interpreter, answer)));
       case 'select':
         return args.length === (constantTextOf(first) === undefined ? 0 : 1)
           ? this.#while(true, [])
           : inner.#matches(second);
       case 'when': {
-        const invocation = innerCall(m, call, call.site.child(first, call.site.at), [value]);
-        return (state) => andThen(m.call(first, { ...invocation, state }), (answer) => this.#holds(answer));
+        const invocation = innerCall(interpreter, call, call.site.child(first, call.site.at), [value]);
+        return (state) =>
+          andThen(interpreter.call(first, { ...invocation, state }), (answer) => this.#holds(answer));
       }
       case 'instanceOf':
         return this.#compares('instanceof', first);
@@ -150,7 +155,9 @@ class Matcher {
             name: name === 'regex' ? 'match' : name,
             taint: value.taint || caughtErrors(state),
           };
-          return this.#holds(m.values.term('method', [value, m.force(state, first)], options))(state);
+          return this.#holds(
+            interpreter.values.term('method', [value, interpreter.force(state, first)], options),
+          )(state);
         };
       default:
         return comparison === undefined ? undefined : this.#compares(comparison, first);
@@ -171,11 +178,15 @@ class Matcher {
 
   /** Tests `key in owner`, where the matched value is `owner[key]`. */
   #isKeyOf(owner: Value, key: Value): Test {
-    const { m, call } = this;
+    const { interpreter, call } = this;
     return (state) => {
-      const known = hasProperty(m, state, key, owner, call);
+      const known = hasProperty(interpreter, state, key, owner, call);
       if (known) return this.#holds(known)(state);
-      const isDefined = this.#compares('!==', m.values.undefined, m.force(state, this.value));
+      const isDefined = this.#compares(
+        '!==',
+        interpreter.values.undefined,
+        interpreter.force(state, this.value),
+      );
       // A key can exist with the value `undefined`, as `cause` does in the errors of kafkajs. The other
       // fields of an error are absent unless they have a value.
       const mayBeUndefined = owner.kind !== 'term' || constantTextOf(key) === 'cause';
@@ -185,33 +196,33 @@ class Matcher {
 
   /** An object or a tuple of patterns. */
   #structure(object: HeapObject): Test | undefined {
-    const { m, call, value, depth } = this;
+    const { interpreter, call, value, depth } = this;
     const { kind, fields, items, isExact } = object;
     if (!isExact || !hasConstantKeys(object)) return undefined;
     if (value.kind === 'constant') return this.#while(false, []);
     const parts =
       kind === 'list'
-        ? [['length', m.values.constant(items.length)] as const, ...items.entries()]
+        ? [['length', interpreter.values.constant(items.length)] as const, ...items.entries()]
         : [...fields];
     const tests = parts.map(([name, pattern]): Test => (state) => {
-      const key = m.values.constant(name);
+      const key = interpreter.values.constant(name);
       const site = call.site.beside(object.written?.get(String(name)));
-      const needsKey = kind !== 'list' && dependsOnKey(m, state, pattern);
-      return andThen(outcomesOf(state, load(m, state, value, key, call)), (field) => {
-        const inner = new Matcher(m, { ...call, site }, field, depth + 1);
+      const needsKey = kind !== 'list' && dependsOnKey(interpreter, state, pattern);
+      return andThen(outcomesOf(state, load(interpreter, state, value, key, call)), (field) => {
+        const inner = new Matcher(interpreter, { ...call, site }, field, depth + 1);
         return this.#while(true, [
           ...(needsKey ? [inner.#isKeyOf(value, key)] : []),
           inner.#matches(pattern),
         ]);
       });
     });
-    const isMissingValue = evaluate(m, call.state, 'missing', [value], call.site);
-    return this.#while(true, [this.#holds(negate(m, isMissingValue)), ...tests]);
+    const isMissingValue = evaluate(interpreter, call.state, 'missing', [value], call.site);
+    return this.#while(true, [this.#holds(negate(interpreter, isMissingValue)), ...tests]);
   }
 
   #testFor(state: State, pattern: Value): Test | undefined {
     if (pattern.kind === 'constant' || isMissing(pattern)) {
-      return this.#compares('===', pattern, this.m.force(state, this.value));
+      return this.#compares('===', pattern, this.interpreter.force(state, this.value));
     }
     const wildcard = MEMBER.exec(libraryNameOf(pattern) ?? '')?.[2];
     if (wildcard !== undefined) return this.#wildcard(state, wildcard);
@@ -222,8 +233,10 @@ class Matcher {
 
   #matches(pattern: Value): Test {
     return (state) => {
-      if (--this.m.fuel <= 0) return this.#while(false, [])(state);
-      return (this.#testFor(state, this.m.force(state, pattern)) ?? this.#undecided(pattern))(state);
+      if (--this.interpreter.fuel <= 0) return this.#while(false, [])(state);
+      return (this.#testFor(state, this.interpreter.force(state, pattern)) ?? this.#undecided(pattern))(
+        state,
+      );
     };
   }
 
@@ -236,22 +249,25 @@ class Matcher {
 }
 
 /** The arguments of a call. One unknown value stands for those of a spread whose length is unknown. */
-const argumentsOf = (m: Machine, { args, rest }: Invocation): readonly Value[] =>
-  rest ? [...args, m.values.term('part', [rest])] : args;
+const argumentsOf = (interpreter: Interpreter, { args, rest }: Invocation): readonly Value[] =>
+  rest ? [...args, interpreter.values.term('part', [rest])] : args;
 
 const NATIVES: ReadonlyMap<string, Native> = new Map([
   // Whether the first argument matches any of the others.
   [
     'matchPattern',
-    computing((m, call, value) => new Matcher(m, call, value).any(argumentsOf(m, call).slice(1))(call.state)),
+    computing((interpreter, call, value) =>
+      new Matcher(interpreter, call, value).any(argumentsOf(interpreter, call).slice(1))(call.state),
+    ),
   ],
   // Removes and gives the guard of `.with(pattern, guard, handler)`, if there is one.
   [
     'takeGuard',
-    computing((m, { state }, patterns) => {
+    computing((interpreter, { state }, patterns) => {
       const list = state.get(patterns);
-      const guard = list?.items.length === 2 && list.items[1] ? m.force(state, list.items[1]) : undefined;
-      if (!list || !isFunction(guard)) return m.values.undefined;
+      const guard =
+        list?.items.length === 2 && list.items[1] ? interpreter.force(state, list.items[1]) : undefined;
+      if (!list || !isFunction(guard)) return interpreter.values.undefined;
       state.set(patterns, { ...list, items: list.items.slice(0, 1) });
       return guard;
     }),
@@ -259,10 +275,10 @@ const NATIVES: ReadonlyMap<string, Native> = new Map([
   // The first argument of a handler: the value, or an unknown part of it if a pattern has `P.select()`.
   [
     'selectionOf',
-    computing((m, { state, args, site }, value) => {
-      const parts = [...reachable(m.values, state, args.slice(1), 'data')];
+    computing((interpreter, { state, args, site }, value) => {
+      const parts = [...reachable(interpreter.values, state, args.slice(1), 'data')];
       return parts.some((part) => constantTextOf(state.get(part)?.fields.get(OPERATOR)) === 'select')
-        ? m.values.term('holding', [], { site, taint: caughtErrors(state) })
+        ? interpreter.values.term('holding', [], { site, taint: caughtErrors(state) })
         : value;
     }),
   ],
@@ -271,16 +287,16 @@ const NATIVES: ReadonlyMap<string, Native> = new Map([
 export function findPatternFunction(key: string): Native | undefined {
   const [, owner, name] = MEMBER.exec(key) ?? [];
   if (name === undefined) return NATIVES.get(key);
-  return computing((m, call) => {
-    const fields = new Map<string, Value>([[OPERATOR, m.values.constant(name)]]);
+  return computing((interpreter, call) => {
+    const fields = new Map<string, Value>([[OPERATOR, interpreter.values.constant(name)]]);
     if (owner !== undefined) fields.set(BASE, call.receiver);
     // Through this prototype, a chained method comes back here.
-    const prototype = m.values.library('ts-pattern:P.prototype');
+    const prototype = interpreter.values.library('ts-pattern:P.prototype');
     return allocate(
-      m,
+      interpreter,
       call.state,
       call.site,
-      heapObject('record', { fields, prototype, items: argumentsOf(m, call) }),
+      heapObject('record', { fields, prototype, items: argumentsOf(interpreter, call) }),
     );
   });
 }

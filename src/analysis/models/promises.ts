@@ -7,7 +7,7 @@ import type { Value } from '../domain/values.js';
 import { isMadeByHandler } from '../engine/calls/observers.js';
 import { allocate } from '../engine/collections.js';
 import { doubt, errorsIn, onThrow } from '../engine/error-flow.js';
-import { innerCall, type Machine, type Native } from '../engine/machine.js';
+import { innerCall, type Interpreter, type Native } from '../engine/interpreter.js';
 import { assumeExit } from '../engine/process-exit.js';
 import { awaitValue, observe, ONLY_REJECTS, settleChains, toPromise } from '../engine/promises.js';
 import { noteEffect } from '../engine/reactions.js';
@@ -132,7 +132,7 @@ export const PROMISE_MODELS: Readonly<Record<string, string>> = {
  * Whether an executor takes `reject` and never uses `resolve`, as in
  * `(_, reject) => setTimeout(reject, 2000)`.
  */
-function onlyRejects({ project }: Machine, executor: Value | undefined): boolean {
+function onlyRejects({ project }: Interpreter, executor: Value | undefined): boolean {
   if (executor?.kind !== 'closure' || executor.fn.parameterNames.length !== 2) return false;
   const { at, parameterNames } = executor.fn;
   const code = project.moduleOf(at.file)?.functions.filter((fn) => contains(at, fn.at));
@@ -146,17 +146,17 @@ function onlyRejects({ project }: Machine, executor: Value | undefined): boolean
  * `new Promise(executor)` gives a settled promise if the executor settles it, and otherwise a deferred
  * object.
  */
-const construct: Native = (m, call) => {
-  const { values } = m;
+const construct: Native = (interpreter, call) => {
+  const { values } = interpreter;
   const { state, site } = call;
-  const deferred = allocate(m, state, site, heapObject('deferred'));
+  const deferred = allocate(interpreter, state, site, heapObject('deferred'));
   const args = ['resolve', 'reject'].map((name) =>
     values.bound(values.library(`deferred.${name}`), deferred),
   );
   const before = state.last;
   state.last = undefined;
-  const inner = innerCall(m, call, site.child(construct, site.at), args);
-  return m.call(call.args[0] ?? values.undefined, inner).flatMap((outcome) => {
+  const inner = innerCall(interpreter, call, site.child(construct, site.at), args);
+  return interpreter.call(call.args[0] ?? values.undefined, inner).flatMap((outcome) => {
     const { state: after, isThrow } = outcome;
     const object = after.get(deferred) ?? heapObject('deferred');
     const settlement = object.items[0];
@@ -165,7 +165,7 @@ const construct: Native = (m, call) => {
     if (settlement || isThrow) {
       return returning(
         after,
-        toPromise(m, settlement ? returning(after, settlement) : outcome, site, operation),
+        toPromise(interpreter, settlement ? returning(after, settlement) : outcome, site, operation),
       );
     }
     const [executor] = call.args;
@@ -175,38 +175,51 @@ const construct: Native = (m, call) => {
       executor.fn.parameters.length === 0 &&
       executor.fn.restIndex === undefined;
     if (cannotSettle && !isModelCode(site.at) && isMadeByHandler(after, site)) {
-      return assumeExit(m, { state: after, site });
+      return assumeExit(interpreter, { state: after, site });
     }
     const canReject =
       operation !== undefined || executor?.kind !== 'closure' || executor.fn.parameters.length !== 1;
     const unsettled = { ...object, isOpen: operation !== undefined, isExact: !canReject };
     after.set(
       deferred,
-      onlyRejects(m, executor) ? withField(unsettled, ONLY_REJECTS, values.constant(true)) : unsettled,
+      onlyRejects(interpreter, executor)
+        ? withField(unsettled, ONLY_REJECTS, values.constant(true))
+        : unsettled,
     );
     return returning(after, deferred);
   });
 };
 
 /** The code that awaits a long-lived promise, such as `crashed`. Like a listener, it is not executed. */
-export const waitersOf = ({ values }: Machine): Value => values.term('unknown', [], { name: 'waiters' });
+export const waitersOf = ({ values }: Interpreter): Value => values.term('unknown', [], { name: 'waiters' });
 
 const settle =
   (isRejected: boolean): Native =>
-  (m, { state, site, receiver, args: [value = m.values.undefined] }) => {
+  (interpreter, { state, site, receiver, args: [value = interpreter.values.undefined] }) => {
     const object = state.get(receiver);
     // One that another entry point has made is awaited there.
     if (!object || state.shared.has(receiver)) {
-      escape(m, state, [value], site);
+      escape(interpreter, state, [value], site);
       const outlivesCalls = receiver.kind === 'object' && entrySiteOf(receiver.site) !== entrySiteOf(site);
-      if (outlivesCalls && traitsOf(m.entry).repeats) {
-        noteEffect(m, state, 'call', site, [m.values.constant(isRejected), value], waitersOf(m));
+      if (outlivesCalls && traitsOf(interpreter.entry).repeats) {
+        noteEffect(
+          interpreter,
+          state,
+          'call',
+          site,
+          [interpreter.values.constant(isRejected), value],
+          waitersOf(interpreter),
+        );
       }
     } else if (object.items.length === 0) {
-      if (isRejected) onThrow(m, state, value, site);
+      if (isRejected) onThrow(interpreter, state, value, site);
       state.set(receiver, {
         ...object,
-        items: [isRejected || value.kind !== 'promise' ? m.values.settled(site, isRejected, value) : value],
+        items: [
+          isRejected || value.kind !== 'promise'
+            ? interpreter.values.settled(site, isRejected, value)
+            : value,
+        ],
       });
       // Awaiting the deferred promise also awaits the chain that settles it.
       const call = observe(state, value) ?? state.last;
@@ -215,16 +228,21 @@ const settle =
     }
     // Interleavings are not modelled, so the rejection may really have come first.
     else if (isRejected) {
-      doubt(state, errorsIn(m, state, [value]), site, Reason.Progress);
+      doubt(state, errorsIn(interpreter, state, [value]), site, Reason.Progress);
     }
-    return [returning(state, m.values.undefined)];
+    return [returning(state, interpreter.values.undefined)];
   };
 
 const settled = (isRejected: boolean): Native =>
-  computing((m, { state, site }, value) => {
-    if (isRejected) onThrow(m, state, value, site);
+  computing((interpreter, { state, site }, value) => {
+    if (isRejected) onThrow(interpreter, state, value, site);
     else if (value.kind === 'term' && value.op === 'call') return value;
-    return toPromise(m, isRejected ? throwing(state, value) : returning(state, value), site, undefined);
+    return toPromise(
+      interpreter,
+      isRejected ? throwing(state, value) : returning(state, value),
+      site,
+      undefined,
+    );
   });
 
 export const PROMISE_NATIVES: ReadonlyMap<string, Native> = new Map([
@@ -239,22 +257,22 @@ export const PROMISE_NATIVES: ReadonlyMap<string, Native> = new Map([
   // A combinator waits for a promise on the user's behalf, while `then` only makes another chain.
   [
     'waitedFor',
-    computing((m, { state }, promise) => {
-      settleChains(m, state, promise);
+    computing((interpreter, { state }, promise) => {
+      settleChains(interpreter, state, promise);
       return promise;
     }),
   ],
   [
     'observe',
     // Only the winner of a race is awaited, so a timer that can only reject has thrown nothing yet.
-    (m, call) => {
-      const [promise = m.values.undefined] = call.args;
+    (interpreter, call) => {
+      const [promise = interpreter.values.undefined] = call.args;
       const { errors } = call.state;
-      return awaitValue(m, call.state, promise, call)
+      return awaitValue(interpreter, call.state, promise, call)
         .slice(0, 1)
         .map(({ state }) => {
           if (errors.length === 0) state.errors = errors;
-          return returning(state, m.values.undefined);
+          return returning(state, interpreter.values.undefined);
         });
     },
   ],

@@ -11,7 +11,7 @@ import { returning, type Outcome, type State } from '../domain/state.js';
 import { isFunction, type Value } from '../domain/values.js';
 import { elementsOf } from '../engine/collections.js';
 import { errorsIn, errorsWhere, mark } from '../engine/error-flow.js';
-import { innerCall, type Invocation, type Machine, type Native } from '../engine/machine.js';
+import { innerCall, type Invocation, type Interpreter, type Native } from '../engine/interpreter.js';
 import { awaitValue, isCallResult } from '../engine/promises.js';
 import { computing } from './intrinsics.js';
 
@@ -22,12 +22,20 @@ const TIMER = '$timer';
  * Remembers the timer that settles a promise, as in `new Promise((resolve) => setTimeout(resolve, 2000,
  * 'timeout'))`.
  */
-export function noteTimer(m: Machine, state: State, callback: Value, args: readonly Value[]): void {
+export function noteTimer(
+  interpreter: Interpreter,
+  state: State,
+  callback: Value,
+  args: readonly Value[],
+): void {
   if (!isFunction(callback)) return;
-  for (const address of reachable(m.values, state, [callback], 'all')) {
+  for (const address of reachable(interpreter.values, state, [callback], 'all')) {
     const object = state.heap.get(address);
     if (object?.kind === 'deferred' && object.items.length === 0 && !object.fields.has(TIMER)) {
-      state.set(address, withField(object, TIMER, m.values.bound(callback, m.values.undefined, args)));
+      state.set(
+        address,
+        withField(object, TIMER, interpreter.values.bound(callback, interpreter.values.undefined, args)),
+      );
     }
   }
 }
@@ -54,39 +62,40 @@ const PHASE_WHILE_PENDING: Partial<Record<Operation, Phase>> = {
 };
 
 /** Notes that the code has stopped waiting for the operation of a promise. */
-function giveUp(m: Machine, state: State, promise: Value): void {
-  const call = m.operationOf.get(promise);
+function giveUp(interpreter: Interpreter, state: State, promise: Value): void {
+  const call = interpreter.operationOf.get(promise);
   const session = call && state.sessionOf(call.producer);
   if (!call || !session || PHASE_WHILE_PENDING[call.table.operation] !== session.phase) return;
   state.putSession({ ...session, overdue: call });
   if (call.table.operation === 'commit') mark(state, OWN_ERROR, Status.Raced);
 }
 
-function runTimer(m: Machine, call: Invocation, promise: Value): State[] {
+function runTimer(interpreter: Interpreter, call: Invocation, promise: Value): State[] {
   const { state, site } = call;
   const timer = state.get(innermost(state, promise))?.fields.get(TIMER);
   if (!timer) return [state];
-  const outcomes = m.call(timer, innerCall(m, call, site.child(runTimer, site.at), []));
+  const outcomes = interpreter.call(timer, innerCall(interpreter, call, site.child(runTimer, site.at), []));
   return outcomes.flatMap((outcome) => (outcome.isThrow ? [] : outcome.state));
 }
 
 /** Awaits the winner of a race. */
-const finishRace: Native = computing((m, call, promises, winner): Outcome[] => {
-  const losers = elementsOf(m, call.state, promises).items.filter((promise) => promise !== winner);
+const finishRace: Native = computing((interpreter, call, promises, winner): Outcome[] => {
+  const losers = elementsOf(interpreter, call.state, promises).items.filter((promise) => promise !== winner);
   // A timer such as `sleep(ms).then(() => { throw error; })` has run ahead of time. Having lost, it has
   // thrown nothing yet.
   const own = errorsWhere(call.state, ({ table }) => !table);
   const rejected = losers.filter((loser) => innermost(call.state, loser).kind === 'promise');
-  const ignored = own & errorsIn(m, call.state, rejected) & ~errorsIn(m, call.state, [winner]);
+  const ignored =
+    own & errorsIn(interpreter, call.state, rejected) & ~errorsIn(interpreter, call.state, [winner]);
   call.state.updateErrors((error) => (error.bit & ignored ? undefined : error));
-  if (m.operationOf.has(winner) || !losers.some((loser) => m.operationOf.has(loser))) {
-    return awaitValue(m, call.state, winner, call);
+  if (interpreter.operationOf.has(winner) || !losers.some((loser) => interpreter.operationOf.has(loser))) {
+    return awaitValue(interpreter, call.state, winner, call);
   }
-  return runTimer(m, call, winner).flatMap((state) => {
+  return runTimer(interpreter, call, winner).flatMap((state) => {
     const isKnown = isFulfilled(state, winner);
-    const outcomes = awaitValue(m, state, winner, call);
+    const outcomes = awaitValue(interpreter, state, winner, call);
     for (const outcome of outcomes) {
-      for (const loser of outcome.isThrow || isKnown ? losers : []) giveUp(m, outcome.state, loser);
+      for (const loser of outcome.isThrow || isKnown ? losers : []) giveUp(interpreter, outcome.state, loser);
     }
     return outcomes;
   });
@@ -97,19 +106,21 @@ export const RACE_NATIVES: ReadonlyMap<string, Native> = new Map([
   // Whether a promise is rejected with the error of an operation.
   [
     'hasFailed',
-    computing((m, { state }, promise) =>
-      m.values.constant(
-        m.operationOf.has(promise) &&
+    computing((interpreter, { state }, promise) =>
+      interpreter.values.constant(
+        interpreter.operationOf.has(promise) &&
           innermost(state, promise).kind === 'promise' &&
-          (errorsIn(m, state, [promise]) & errorsWhere(state, ({ table }) => table !== undefined)) !== 0,
+          (errorsIn(interpreter, state, [promise]) &
+            errorsWhere(state, ({ table }) => table !== undefined)) !==
+            0,
       ),
     ),
   ],
   [
     'giveUp',
-    (m, { state, args: [promise = m.values.undefined] }) => {
-      giveUp(m, state, promise);
-      return [returning(state, m.values.undefined)];
+    (interpreter, { state, args: [promise = interpreter.values.undefined] }) => {
+      giveUp(interpreter, state, promise);
+      return [returning(state, interpreter.values.undefined)];
     },
   ],
 ]);

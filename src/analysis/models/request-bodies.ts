@@ -2,7 +2,7 @@
 import { reachable } from '../domain/reachability.js';
 import { fieldNameOf, isFunction, ownersOf, constantTextOf, type Value } from '../domain/values.js';
 import { isArgument } from '../engine/entry-points/invoke.js';
-import type { Invocation, Machine } from '../engine/machine.js';
+import type { Invocation, Interpreter } from '../engine/interpreter.js';
 
 const BODY_READER = /^(?:json|text|formData|parseBody|arrayBuffer|blob|bytes|file|toArray)$/;
 
@@ -10,9 +10,12 @@ const BODY_READER = /^(?:json|text|formData|parseBody|arrayBuffer|blob|bytes|fil
 const streamed = new WeakSet<Value>();
 
 /** Notes the promises that a listener can settle, if the call is `request.on('end', listener)`. */
-export function noteBodyListener(m: Machine, { state, receiver, args: [event, listener] }: Invocation): void {
+export function noteBodyListener(
+  interpreter: Interpreter,
+  { state, receiver, args: [event, listener] }: Invocation,
+): void {
   if (constantTextOf(event) !== 'end' || !isFunction(listener) || !isArgument(receiver)) return;
-  for (const value of reachable(m.values, state, [listener], 'local')) {
+  for (const value of reachable(interpreter.values, state, [listener], 'local')) {
     if (state.get(value)?.kind === 'deferred') streamed.add(value);
   }
 }

@@ -19,7 +19,7 @@ import { allocate } from '../engine/collections.js';
 import { transactingMembersOf } from '../engine/entry-points/dependencies.js';
 import { muted } from '../engine/entry-points/invoke.js';
 import { isComputed, nameOf } from '../engine/keys.js';
-import { outerCall, type Machine } from '../engine/machine.js';
+import { outerCall, type Interpreter } from '../engine/interpreter.js';
 import { classOfShape, patch } from '../engine/objects.js';
 import { resolveType } from '../engine/shapes.js';
 import { publish } from '../engine/shared-state.js';
@@ -48,13 +48,13 @@ export interface Service {
   isResolving?: boolean;
 }
 
-export const servicesOf = oncePer<Machine, [], Map<string, Service>>(() => new Map());
+export const servicesOf = oncePer<Interpreter, [], Map<string, Service>>(() => new Map());
 
 /** The value whose fields hold the scoped instances of a path. */
-export const scopeCache = (m: Machine): Value => m.values.library('scope');
+export const scopeCache = (interpreter: Interpreter): Value => interpreter.values.library('scope');
 
 /** The classes that a call has decorated. */
-export const decoratedClasses = oncePer<Machine, [], Set<Value>>(() => new Set());
+export const decoratedClasses = oncePer<Interpreter, [], Set<Value>>(() => new Set());
 
 /** `Symbol.for('Orders')` has the key of its text, so that a file which names it can be found. */
 function keyOf(token: Value): string {
@@ -62,73 +62,92 @@ function keyOf(token: Value): string {
   return nameOf((isSymbol ? token.args.at(-1) : undefined) ?? token);
 }
 
-export function register(m: Machine, state: State, token: Value, service: Service): void {
-  const key = keyOf(m.force(state, token));
-  const known = servicesOf(m).get(key);
-  if (service.target && !state.isBusy) publish(m, state, [service.target]);
+export function register(interpreter: Interpreter, state: State, token: Value, service: Service): void {
+  const key = keyOf(interpreter.force(state, token));
+  const known = servicesOf(interpreter).get(key);
+  if (service.target && !state.isBusy) publish(interpreter, state, [service.target]);
   if (state.isBusy || (known && known.target !== service.target)) {
-    servicesOf(m).set(key, { ...service, target: undefined });
+    servicesOf(interpreter).set(key, { ...service, target: undefined });
   } else if (known) {
     (known.repeats ??= []).push(service);
   } else {
-    servicesOf(m).set(key, service);
+    servicesOf(interpreter).set(key, service);
   }
-  m.attached.set(key, (owner, path, site) =>
-    libraryNameOf(owner)?.endsWith('cradle') ? resolve(m, path, token, site) : undefined,
+  interpreter.attached.set(key, (owner, path, site) =>
+    libraryNameOf(owner)?.endsWith('cradle') ? resolve(interpreter, path, token, site) : undefined,
   );
 }
 
 /** The class that a parameter's type stands for. */
-function declaredClass(m: Machine, state: State, { fn }: Closure, index: number): Value | undefined {
+function declaredClass(
+  interpreter: Interpreter,
+  state: State,
+  { fn }: Closure,
+  index: number,
+): Value | undefined {
   const type = instructionsOf([fn], 'hasType').find(({ from }) => from === fn.parameters[index])?.type;
-  const module = m.project.moduleOf(fn.at.file);
-  const shape = type && module && resolveType(m, module, type);
-  return shape?.is === 'instance' ? classOfShape(m, state, shape) : undefined;
+  const module = interpreter.project.moduleOf(fn.at.file);
+  const shape = type && module && resolveType(interpreter, module, type);
+  return shape?.is === 'instance' ? classOfShape(interpreter, state, shape) : undefined;
 }
 
 function argumentsFor(
-  m: Machine,
+  interpreter: Interpreter,
   state: State,
   { kind, container, injection = 'proxy' }: Service,
   target: Closure,
   site: Site,
 ): Value[] {
-  const { values } = m;
+  const { values } = interpreter;
   const { names, parameterNames } = target.fn;
   if (injection === 'proxy') {
     // What it names is resolved now, so that the call is seen to pass it on. The rest is resolved when it is
     // read.
     const fields = new Map<string, Value>([['[...base]', values.library('awilix:cradle')]]);
     for (const name of names) {
-      const dependency = resolve(m, state, values.constant(name), site);
+      const dependency = resolve(interpreter, state, values.constant(name), site);
       if (dependency) fields.set(name, dependency);
     }
-    return [allocate(m, state, site.child(names, site.at), heapObject('record', { fields, isOpen: true }))];
+    return [
+      allocate(
+        interpreter,
+        state,
+        site.child(names, site.at),
+        heapObject('record', { fields, isOpen: true }),
+      ),
+    ];
   }
   if (injection === 'declared' && kind === 'factory') return [container ?? values.term('unknown')];
   return parameterNames.map((name = '', index) => {
     const token =
       injection === 'classic'
         ? values.constant(name)
-        : (state.get(target)?.fields.get(injectedField(index)) ?? declaredClass(m, state, target, index));
+        : (state.get(target)?.fields.get(injectedField(index)) ??
+          declaredClass(interpreter, state, target, index));
     return (
-      (token && resolve(m, state, token, site)) ??
+      (token && resolve(interpreter, state, token, site)) ??
       values.term('parameter', [values.term('arguments', [], { site })], { name })
     );
   });
 }
 
 /** Calls a service's constructor or factory, and continues `state` with its first result. */
-function make(m: Machine, state: State, service: Service, target: Closure, site: Site): Value | undefined {
+function make(
+  interpreter: Interpreter,
+  state: State,
+  service: Service,
+  target: Closure,
+  site: Site,
+): Value | undefined {
   service.isResolving = true;
-  const args = argumentsFor(m, state, service, target, site);
+  const args = argumentsFor(interpreter, state, service, target, site);
   const call = {
-    ...outerCall(m, state.fork(), site, args),
-    rest: m.values.term('arguments', [], { site }),
+    ...outerCall(interpreter, state.fork(), site, args),
+    rest: interpreter.values.term('arguments', [], { site }),
     isNew: service.kind === 'class',
     isInjection: true,
   };
-  const made = muted(m, () => m.call(target, call)).find(({ isThrow }) => !isThrow);
+  const made = muted(interpreter, () => interpreter.call(target, call)).find(({ isThrow }) => !isThrow);
   service.isResolving = false;
   if (!made) return undefined;
   state.replaceHeap(new Map(made.state.heap));
@@ -144,18 +163,18 @@ const isDeclaredSingleton = ({ fn }: Closure): boolean =>
   fn.decorators.some(({ specifier, name }) => specifier === 'tsyringe' && name === 'singleton');
 
 /** A class is its own token. It may be registered under another, or in a file that the run has not read. */
-const implicitServices = oncePer<Machine, [], Map<Value, Service>>(() => new Map());
+const implicitServices = oncePer<Interpreter, [], Map<Value, Service>>(() => new Map());
 
-function serviceOfClass(m: Machine, target: Closure): Service {
+function serviceOfClass(interpreter: Interpreter, target: Closure): Service {
   const lifetime = isDeclaredSingleton(target) ? 'singleton' : undefined;
-  const service = implicitServices(m).get(target) ?? {
+  const service = implicitServices(interpreter).get(target) ?? {
     kind: 'class',
     target,
     lifetime,
     isFinal: true,
     injection: 'declared',
   };
-  implicitServices(m).set(target, service);
+  implicitServices(interpreter).set(target, service);
   return service;
 }
 
@@ -163,78 +182,92 @@ function serviceOfClass(m: Machine, target: Closure): Service {
  * Whether a class or a factory may declare a lifetime itself: with a decorator, or under a symbol such as
  * awilix's `RESOLVER`.
  */
-function mayDeclareLifetime(m: Machine, state: State, target: Closure): boolean {
+function mayDeclareLifetime(interpreter: Interpreter, state: State, target: Closure): boolean {
   const withBases = reachableFrom<Value>([target], (one) =>
-    [state.get(one)?.prototype ?? []].flat().map((base) => m.force(state, base)),
+    [state.get(one)?.prototype ?? []].flat().map((base) => interpreter.force(state, base)),
   );
   const keys = [...withBases]
     .flatMap((one) => [state.get(one), state.heap.get(one)])
     .flatMap((object) => [...(object?.fields.keys() ?? [])]);
   return (
     keys.some(isComputed) ||
-    decoratedClasses(m).has(target) ||
+    decoratedClasses(interpreter).has(target) ||
     target.fn.decorators.some(({ name, argumentPaths }) => name !== 'injectable' || argumentPaths.length > 0)
   );
 }
 
-function lifetimeOf(m: Machine, state: State, service: Service, target: Closure): Service['lifetime'] {
+function lifetimeOf(
+  interpreter: Interpreter,
+  state: State,
+  service: Service,
+  target: Closure,
+): Service['lifetime'] {
   const { lifetime, isFinal, repeats = [] } = service;
   if (repeats.some((other) => other.lifetime !== lifetime)) return undefined;
-  return !isFinal && mayDeclareLifetime(m, state, target) ? undefined : lifetime;
+  return !isFinal && mayDeclareLifetime(interpreter, state, target) ? undefined : lifetime;
 }
 
 /** The value of a token; undefined if it is not known. */
-export function resolve(m: Machine, state: State, written: Value, from: Site): Value | undefined {
-  const token = m.force(state, written);
+export function resolve(
+  interpreter: Interpreter,
+  state: State,
+  written: Value,
+  from: Site,
+): Value | undefined {
+  const token = interpreter.force(state, written);
   const service =
-    servicesOf(m).get(keyOf(token)) ?? (token.kind === 'closure' ? serviceOfClass(m, token) : undefined);
-  if (!service?.target || service.isResolving || --m.fuel <= 0) return undefined;
+    servicesOf(interpreter).get(keyOf(token)) ??
+    (token.kind === 'closure' ? serviceOfClass(interpreter, token) : undefined);
+  if (!service?.target || service.isResolving || --interpreter.fuel <= 0) return undefined;
   const { kind } = service;
-  const target = m.force(state, service.target);
+  const target = interpreter.force(state, service.target);
   if (kind === 'value') return target;
   // An alias with a lifetime of its own keeps what it has resolved.
   if (kind === 'alias') {
-    return service.lifetime !== 'transient' || servicesOf(m).get(keyOf(target))?.kind === 'alias'
+    return service.lifetime !== 'transient' || servicesOf(interpreter).get(keyOf(target))?.kind === 'alias'
       ? undefined
-      : resolve(m, state, target, from);
+      : resolve(interpreter, state, target, from);
   }
   if (target.kind !== 'closure') return undefined;
-  const lifetime = lifetimeOf(m, state, service, target);
-  if (!lifetime && (m.previous ?? state.errors.length > 0)) return undefined;
+  const lifetime = lifetimeOf(interpreter, state, service, target);
+  if (!lifetime && (interpreter.previous ?? state.errors.length > 0)) return undefined;
   const site = from.child(service, from.at);
-  if (lifetime === 'transient') return make(m, state, service, target, site);
+  if (lifetime === 'transient') return make(interpreter, state, service, target, site);
   if (lifetime === 'scoped') {
     const key = `${entrySiteOf(site).id} ${keyOf(token)}`;
-    const instance = state.heap.get(scopeCache(m))?.fields.get(key) ?? make(m, state, service, target, site);
-    if (instance) patch(state, scopeCache(m), key, instance);
+    const instance =
+      state.heap.get(scopeCache(interpreter))?.fields.get(key) ??
+      make(interpreter, state, service, target, site);
+    if (instance) patch(state, scopeCache(interpreter), key, instance);
     return instance;
   }
   const own = state.fork();
   [own.sessions, own.errors] = [[], []];
   const instance =
-    service.instance ?? make(m, own, service, target, new Site(target.fn.at).child(service, target.fn.at));
-  if (instance && !service.instance) publish(m, own, [(service.instance = instance)]);
+    service.instance ??
+    make(interpreter, own, service, target, new Site(target.fn.at).child(service, target.fn.at));
+  if (instance && !service.instance) publish(interpreter, own, [(service.instance = instance)]);
   return instance;
 }
 
 /** The one instance that a value with the type of a class stands for, under whatever token. */
-export function singletonOf(m: Machine, constructor: Closure): Value | undefined {
+export function singletonOf(interpreter: Interpreter, constructor: Closure): Value | undefined {
   const [key, service] =
-    [...servicesOf(m)].find(([, one]) => one.kind === 'class' && one.target === constructor) ?? [];
+    [...servicesOf(interpreter)].find(([, one]) => one.kind === 'class' && one.target === constructor) ?? [];
   const isRegistered = service?.lifetime === 'singleton';
   return isRegistered || isDeclaredSingleton(constructor)
     ? resolve(
-        m,
-        new State(m.shared),
-        isRegistered ? m.values.constant(key) : constructor,
+        interpreter,
+        new State(interpreter.shared),
+        isRegistered ? interpreter.values.constant(key) : constructor,
         new Site(constructor.fn.at),
       )
     : undefined;
 }
 
-export function resolveServices(m: Machine): void {
-  const { file, main, exports, functions } = m.project.linted;
-  if (servicesOf(m).size === 0) return;
+export function resolveServices(interpreter: Interpreter): void {
+  const { file, main, exports, functions } = interpreter.project.linted;
+  if (servicesOf(interpreter).size === 0) return;
   const texts = instructionsOf(functions, 'call').map(
     ({ args: [first] }) => typeof first?.value === 'object' && first.value.constant,
   );
@@ -242,11 +275,11 @@ export function resolveServices(m: Machine): void {
     part.kind === 'closure'
       ? part.fn.at.file === file
       : constantTextOf(part) === file || exports.has(nameIn(part, 'field') ?? '');
-  for (const [key, { target }] of servicesOf(m)) {
+  for (const [key, { target }] of servicesOf(interpreter)) {
     if (!main.names.has(key) && !texts.includes(key) && !ownersOf(target).some(isOwn)) continue;
-    const state = new State(m.shared);
-    const instance = resolve(m, state, m.values.constant(key), new Site(main.at));
-    const members = instance && transactingMembersOf(m, state, instance);
-    if (members) m.project.receive(file, [key, ...members]);
+    const state = new State(interpreter.shared);
+    const instance = resolve(interpreter, state, interpreter.values.constant(key), new Site(main.at));
+    const members = instance && transactingMembersOf(interpreter, state, instance);
+    if (members) interpreter.project.receive(file, [key, ...members]);
   }
 }

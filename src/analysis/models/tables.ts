@@ -7,26 +7,36 @@ import { heapObject } from '../domain/heap.js';
 import { isNullish, constantTextOf, type Value } from '../domain/values.js';
 import { allocate } from '../engine/collections.js';
 import { keysOf, nameOf } from '../engine/keys.js';
-import type { Invocation, Machine, Native } from '../engine/machine.js';
+import type { Invocation, Interpreter, Native } from '../engine/interpreter.js';
 import { hasProperty } from '../engine/objects.js';
 import { isSetUp, isTableCode } from '../engine/tables/tables.js';
 import { uninterpreted } from '../engine/calls/unknown-calls.js';
 import { computing } from './intrinsics.js';
 
-type Compute = (m: Machine, call: Invocation, first: Value, second: Value) => Value | undefined;
+type Compute = (interpreter: Interpreter, call: Invocation, first: Value, second: Value) => Value | undefined;
 
 /** A conversion of a row's constant, such as `Number(key)` in a loop over `Object.entries(TABLE)`. */
-function converted(m: Machine, { round }: Invocation, name: string, value: Value): Value | undefined {
+function converted(
+  interpreter: Interpreter,
+  { round }: Invocation,
+  name: string,
+  value: Value,
+): Value | undefined {
   const result = round && value.kind === 'constant' ? CONVERSIONS.get(name)?.(value.value) : undefined;
-  return result === undefined ? undefined : m.values.constant(result);
+  return result === undefined ? undefined : interpreter.values.constant(result);
 }
 
 /** The result of a method of constants, such as `NAMES.join('|')` or `name.endsWith('_FAILED')`. */
-export function foldedMethod(m: Machine, call: Invocation): Value | undefined {
+export function foldedMethod(interpreter: Interpreter, call: Invocation): Value | undefined {
   const { state, site, receiver, args, method: name = '' } = call;
-  if (args.length === 0) return converted(m, call, name, receiver);
+  if (args.length === 0) return converted(interpreter, call, name, receiver);
   const [text, part] = [receiver, args[0]].map(constantTextOf);
-  if (receiver.kind === 'term' || part === undefined || args.length > 1 || !isTableCode(m, state, call)) {
+  if (
+    receiver.kind === 'term' ||
+    part === undefined ||
+    args.length > 1 ||
+    !isTableCode(interpreter, state, call)
+  ) {
     return undefined;
   }
   const list = state.get(receiver);
@@ -35,47 +45,52 @@ export function foldedMethod(m: Machine, call: Invocation): Value | undefined {
     list?.isExact &&
     list.items.every((item) => item.kind === 'constant' && !isNullish(item))
   ) {
-    return m.values.constant(list.items.map(nameOf).join(part));
+    return interpreter.values.constant(list.items.map(nameOf).join(part));
   }
   if (text === undefined) return undefined;
   if (name === 'includes' || name === 'startsWith' || name === 'endsWith') {
-    return m.values.constant(text[name](part));
+    return interpreter.values.constant(text[name](part));
   }
-  const items = name === 'split' ? text.split(part).map((word) => m.values.constant(word)) : undefined;
-  return items && allocate(m, state, site, heapObject('list', { items }));
+  const items =
+    name === 'split' ? text.split(part).map((word) => interpreter.values.constant(word)) : undefined;
+  return items && allocate(interpreter, state, site, heapObject('list', { items }));
 }
 
-const hasOwn: Compute = (m, call, table, key) => hasProperty(m, call.state, key, table, call);
+const hasOwn: Compute = (interpreter, call, table, key) =>
+  hasProperty(interpreter, call.state, key, table, call);
 
 const FUNCTIONS: Readonly<Record<string, Compute>> = {
   'Object.hasOwn': hasOwn,
   'Object.hasOwnProperty.call': hasOwn,
   'Object.prototype.hasOwnProperty.call': hasOwn,
   'Reflect.has': hasOwn,
-  'Object.keys': (m, call, table) => keysOf(m, call.state, table, call),
-  'Object.create': (m, call, prototype) =>
-    prototype === m.values.constant(null) && call.args.length === 1 && isSetUp(m, call.state, call)
-      ? allocate(m, call.state, call.site, heapObject('record'))
+  'Object.keys': (interpreter, call, table) => keysOf(interpreter, call.state, table, call),
+  'Object.create': (interpreter, call, prototype) =>
+    prototype === interpreter.values.constant(null) &&
+    call.args.length === 1 &&
+    isSetUp(interpreter, call.state, call)
+      ? allocate(interpreter, call.state, call.site, heapObject('record'))
       : undefined,
-  Number: (m, call, value) => converted(m, call, 'Number', value),
-  String: (m, call, value) => converted(m, call, 'String', value),
-  RegExp: (m, { args }) => m.values.term('operator', args, { name: 'regexp' }),
+  Number: (interpreter, call, value) => converted(interpreter, call, 'Number', value),
+  String: (interpreter, call, value) => converted(interpreter, call, 'String', value),
+  RegExp: (interpreter, { args }) => interpreter.values.term('operator', args, { name: 'regexp' }),
 };
 
 export const TABLE_NATIVES: ReadonlyMap<string, Native> = new Map([
   ...Object.entries(FUNCTIONS).map(([name, compute]): [string, Native] => [
     name,
     computing(
-      (m, call, first, second) =>
-        compute(m, call, first, second) ?? uninterpreted(m, m.values.undefined, call, 'built-in', { name }),
+      (interpreter, call, first, second) =>
+        compute(interpreter, call, first, second) ??
+        uninterpreted(interpreter, interpreter.values.undefined, call, 'built-in', { name }),
     ),
   ]),
   [
     'inherited.hasOwnProperty',
     computing(
-      (m, call, key) =>
-        hasOwn(m, call, call.receiver, key) ??
-        uninterpreted(m, call.receiver, call, 'method', { name: 'hasOwnProperty' }),
+      (interpreter, call, key) =>
+        hasOwn(interpreter, call, call.receiver, key) ??
+        uninterpreted(interpreter, call.receiver, call, 'method', { name: 'hasOwnProperty' }),
     ),
   ],
 ]);

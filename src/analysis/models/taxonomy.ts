@@ -10,7 +10,7 @@ import { fieldNameOf, type Value } from '../domain/values.js';
 import { caughtErrors } from '../engine/error-flow.js';
 import { endPath } from '../engine/abandoned-paths.js';
 import { isErrorKey, lookUpByError } from '../engine/tables/look-ups.js';
-import type { Invocation, Machine, Native } from '../engine/machine.js';
+import type { Invocation, Interpreter, Native } from '../engine/interpreter.js';
 import { equals } from '../engine/operators.js';
 import { uninterpreted } from '../engine/calls/unknown-calls.js';
 import type { Primitive } from '../ir/instructions.js';
@@ -47,30 +47,30 @@ const DATA: ReadonlyMap<string, readonly unknown[]> = new Map<string, readonly u
   [`${MODULE}operations`, taxonomy.OPERATIONS],
 ]);
 
-const addresses = oncePer<Machine, [], Map<string, Value>>(() => new Map());
+const addresses = oncePer<Interpreter, [], Map<string, Value>>(() => new Map());
 
 /** Puts plain data in the shared heap. Equal data has one address. */
-function valueOf(m: Machine, data: unknown): Value {
-  if (typeof data !== 'object' || data === null) return m.values.constant(data as Primitive);
+function valueOf(interpreter: Interpreter, data: unknown): Value {
+  if (typeof data !== 'object' || data === null) return interpreter.values.constant(data as Primitive);
   const key = JSON.stringify(data);
-  const known = addresses(m).get(key);
+  const known = addresses(interpreter).get(key);
   if (known) return known;
-  const address = m.values.ref(new Site(m.project.linted.main.at));
-  const fields = new Map(Object.entries(data).map(([name, part]) => [name, valueOf(m, part)]));
-  m.shared.set(
+  const address = interpreter.values.ref(new Site(interpreter.project.linted.main.at));
+  const fields = new Map(Object.entries(data).map(([name, part]) => [name, valueOf(interpreter, part)]));
+  interpreter.shared.set(
     address,
     Array.isArray(data)
       ? heapObject('list', { items: [...fields.values()] })
       : heapObject('record', { fields }),
   );
-  addresses(m).set(key, address);
+  addresses(interpreter).set(key, address);
   return address;
 }
 
 /** Undefined if the function throws, as `rowOf` does for a name that has no row. */
-function answer(m: Machine, lookUp: LookUp, args: readonly Primitive[]): Value | undefined {
+function answer(interpreter: Interpreter, lookUp: LookUp, args: readonly Primitive[]): Value | undefined {
   try {
-    return valueOf(m, lookUp(...(args as never[])));
+    return valueOf(interpreter, lookUp(...(args as never[])));
   } catch {
     return undefined;
   }
@@ -86,32 +86,35 @@ function possibleKeys(): Primitive[] {
 }
 
 /** For each function and its other arguments, the keys whose answer is not that for an unknown key. */
-const tables = oncePer<Machine, [], Map<string, (readonly [Value, Value])[]>>(() => new Map());
+const tables = oncePer<Interpreter, [], Map<string, (readonly [Value, Value])[]>>(() => new Map());
 
 function callByError(
-  m: Machine,
+  interpreter: Interpreter,
   call: Invocation,
   lookUp: LookUp,
   args: readonly Primitive[],
   key: Value,
 ): Outcome[] {
   const position = call.args.indexOf(key);
-  const thrown = m.values.term('unknown');
-  const answerFor = (one: Primitive): Value => answer(m, lookUp, args.with(position, one)) ?? thrown;
+  const thrown = interpreter.values.term('unknown');
+  const answerFor = (one: Primitive): Value =>
+    answer(interpreter, lookUp, args.with(position, one)) ?? thrown;
   const absent = answerFor('');
   const id = [lookUp.name, ...args].join();
   const table =
-    tables(m).get(id) ??
+    tables(interpreter).get(id) ??
     possibleKeys()
-      .map((one) => [m.values.constant(one), answerFor(one)] as const)
+      .map((one) => [interpreter.values.constant(one), answerFor(one)] as const)
       .filter(([, value]) => value !== absent && value !== thrown);
-  tables(m).set(id, table);
+  tables(interpreter).set(id, table);
   // Compared directly, a field such as `error.code` also equals the error's Java name. Only `name` can really
   // hold that.
-  const subject = fieldNameOf(key) === 'name' ? key : m.values.term('verbatim', [key]);
-  const rows = table.map(([one, value]) => ({ test: equals(m, subject, one), value }));
-  return lookUpByError(m, call.state, rows, call.site, absent).flatMap((outcome) =>
-    outcome.value === thrown ? endPath(m, { state: outcome.state, site: call.site }, 'model') : outcome,
+  const subject = fieldNameOf(key) === 'name' ? key : interpreter.values.term('verbatim', [key]);
+  const rows = table.map(([one, value]) => ({ test: equals(interpreter, subject, one), value }));
+  return lookUpByError(interpreter, call.state, rows, call.site, absent).flatMap((outcome) =>
+    outcome.value === thrown
+      ? endPath(interpreter, { state: outcome.state, site: call.site }, 'model')
+      : outcome,
   );
 }
 
@@ -119,24 +122,27 @@ export function findTaxonomyFunction(name: string): Native | undefined {
   const lookUp = FUNCTIONS.get(name);
   return (
     lookUp &&
-    computing((m, call) => {
-      const given = call.args.map((arg) => m.force(call.state, arg));
+    computing((interpreter, call) => {
+      const given = call.args.map((arg) => interpreter.force(call.state, arg));
       const args = given.map((arg) => (arg.kind === 'constant' ? arg.value : undefined));
       const [key, other] = [
         ...given.filter(({ kind }) => kind !== 'constant'),
         ...(call.rest ? [call.rest] : []),
       ];
-      if (key && !other && isErrorKey(key)) return callByError(m, call, lookUp, args, key);
-      const known = key ? undefined : answer(m, lookUp, args);
+      if (key && !other && isErrorKey(key)) return callByError(interpreter, call, lookUp, args, key);
+      const known = key ? undefined : answer(interpreter, lookUp, args);
       // The answer may depend on the error that is being handled, so a branch on it is uncertain.
       return (
-        known ?? uninterpreted(m, m.values.library(name), call, 'call', { taint: caughtErrors(call.state) })
+        known ??
+        uninterpreted(interpreter, interpreter.values.library(name), call, 'call', {
+          taint: caughtErrors(call.state),
+        })
       );
     })
   );
 }
 
-export function taxonomyDataOf(m: Machine, name: string): Value | undefined {
+export function taxonomyDataOf(interpreter: Interpreter, name: string): Value | undefined {
   const data = DATA.get(name);
-  return data && valueOf(m, data);
+  return data && valueOf(interpreter, data);
 }

@@ -72,12 +72,12 @@ export async function run(messages, options) {
   const module = lowerModule({ file: 'text.ts', text, ast: sourceOf(text).ast });
   const work = { steps: 0, faults: 0 };
   const environment = { settings: NO_SETTINGS, cwd: '.', root: undefined, parser: undefined };
-  const { limits } = runChecks(module, environment, ({ m }) => {
+  const { limits } = runChecks(module, environment, ({ interpreter }) => {
     let fuel = 0;
     const count = ({ errors }: State): void => {
       // Each entry point starts with new fuel.
-      work.steps += Math.max(0, fuel - m.fuel);
-      fuel = m.fuel;
+      work.steps += Math.max(0, fuel - interpreter.fuel);
+      fuel = interpreter.fuel;
       work.faults += errors.reduce((sum, { faults }) => sum + faults.length, 1);
     };
     return {

@@ -21,7 +21,7 @@ import { callFrom } from '../queries/places.js';
 const isAfterCommit = ({ table, faults }: ErrorRecord): boolean =>
   table ? table.operation === 'commit' : faults.some(({ commit }) => commit);
 
-export const abortAfterCommit: Check = ({ m, report, fates }) => {
+export const abortAfterCommit: Check = ({ interpreter, report, fates }) => {
   const cleanUps = new CleanUpAborts();
   return {
     operation(event) {
@@ -52,7 +52,7 @@ export const abortAfterCommit: Check = ({ m, report, fates }) => {
       }
     },
     exit(exit) {
-      cleanUps.note(m, fates, exit, exit.state.errors.filter(isAfterCommit));
+      cleanUps.note(interpreter, fates, exit, exit.state.errors.filter(isAfterCommit));
     },
   };
 };

@@ -45,7 +45,7 @@ export const abortableCategory: Check = (context) => {
     },
     finish() {
       for (const [site, fault] of comparisons) {
-        if (fault && hasSecondAbort(context.m, fault, site)) {
+        if (fault && hasSecondAbort(context.interpreter, fault, site)) {
           reportFault(
             context,
             { ...fault, choices: [] },

@@ -4,8 +4,8 @@
  * A transaction is committed although one of its sends, or its offsets, failed.
  *
  * It also has one report of require-application-recoverable-path: a handler aborts after an
- * application-recoverable error, only logs it, and falls through to the commit. That commit is refused and its
- * path ends, so swallowed.ts, which judges where a path returns, never sees the error.
+ * application-recoverable error, only logs it, and falls through to the commit. That commit is refused and
+ * its path ends, so swallowed.ts, which judges where a path returns, never sees the error.
  *
  * Reported:
  *   await tx.send(record).catch(console.error);
@@ -30,7 +30,7 @@ export const commitAfterFailedSend: Check = (context) => {
   const mayBeRight = ({ doubt, call, handler }: Fault): boolean =>
     doubt !== undefined &&
     ((call !== undefined && call.table.beforeSend !== 0n) ||
-      (handler !== undefined && context.m.ownErrorHandlers.has(handler)));
+      (handler !== undefined && context.interpreter.ownErrorHandlers.has(handler)));
   const resends = new PossibleResends();
   const suspects: { readonly fault: Fault; readonly commit: Site }[] = [];
   return {

@@ -31,7 +31,7 @@ const placeOf = ({ loop }: ErrorRecord, { handler }: Fault, site: Site): Site =>
   callFrom(handler && isWithin(site, handler) ? handler : loop, site);
 
 export const defunctReuse: Check = (context) => {
-  const pools = new Pools(context.m);
+  const pools = new Pools(context.interpreter);
   const report = (
     error: ErrorRecord,
     site: Site,

@@ -53,7 +53,7 @@ export const futileRetry: Check = (context) => ({
         reportFault(context, fault, {
           kind: 'futile-retry',
           detail: endless ? 'endless' : 'same-work',
-          site: repetitionOf(context.m, error, fault, site),
+          site: repetitionOf(context.interpreter, error, fault, site),
           offender: site,
           related: site,
           unless: () => !endless && context.fates.excuseOf(error, fault, isKeptInCall),

@@ -37,7 +37,7 @@ interface Suspect {
 }
 
 export const halfRecovery: Check = (context) => {
-  const { m, fates } = context;
+  const { interpreter, fates } = context;
   const suspects: Suspect[] = [];
 
   function inspect(event: OperationEvent, error: ErrorRecord): void {
@@ -46,7 +46,7 @@ export const halfRecovery: Check = (context) => {
     const defect = defectAt(event, error);
     if (!defect || state.errors.length > 1 || !isCreatedProducer(producer)) return;
     const faults = certainFaults(error, lastingVariants(error.table));
-    if (faults.length === 0 || isOneOfSeveral(m, state, producer)) return;
+    if (faults.length === 0 || isOneOfSeveral(interpreter, state, producer)) return;
     for (const fault of faults) suspects.push({ error, fault, begin: site, defect });
   }
 
@@ -55,7 +55,7 @@ export const halfRecovery: Check = (context) => {
       for (const error of event.state.errors) if (has(error, Status.Caught)) inspect(event, error);
     },
     nextCall(event, errors) {
-      if (!traitsOf(m.entry).passesErrorsOn) for (const error of errors) inspect(event, error);
+      if (!traitsOf(interpreter.entry).passesErrorsOn) for (const error of errors) inspect(event, error);
     },
     finish() {
       for (const { error, fault, begin, defect } of suspects) {

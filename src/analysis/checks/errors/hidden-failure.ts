@@ -23,7 +23,7 @@ import { entrySiteOf } from '../../domain/sites.js';
 import { overlap, without } from '../../domain/variants.js';
 import { traitsOf } from '../../engine/entry-points/entry-kinds.js';
 import { isArgument } from '../../engine/entry-points/invoke.js';
-import type { Exit, Machine } from '../../engine/machine.js';
+import type { Exit, Interpreter } from '../../engine/interpreter.js';
 import { inDoubtVariants, variantsOfMistake } from '../../kafka/effects.js';
 import { certainFaults, reportFault, type Check } from '../check.js';
 import { excuseAt } from '../excuse.js';
@@ -34,13 +34,13 @@ import { unendedSession } from '../queries/unended-transactions.js';
 /** Identifies an entry point together with the value that it returns. */
 const resultKeyOf = ({ site, value }: Exit): string => `${entrySiteOf(site).id} ${value.id}`;
 
-const isDropped = (m: Machine, exit: Exit, error: ErrorRecord): boolean =>
+const isDropped = (interpreter: Interpreter, exit: Exit, error: ErrorRecord): boolean =>
   has(error, Status.Caught) &&
   !has(error, STORED | Status.Returned) &&
-  (surfacedAtExit(m, exit) & error.bit) === 0;
+  (surfacedAtExit(interpreter, exit) & error.bit) === 0;
 
 export const hiddenFailure: Check = (context) => {
-  const { m, fates } = context;
+  const { interpreter, fates } = context;
   /** What the entry points return after a commit. */
   const successes = new Set<string>();
   /** Whether some call ends the transaction that an earlier call has left, before it begins its own. */
@@ -53,7 +53,7 @@ export const hiddenFailure: Check = (context) => {
       return;
     }
     // A transaction that is left in a field shows that it has not ended, as a flag would.
-    if (!isDropped(m, exit, error) || outliving(m, exit).has(session.handle)) {
+    if (!isDropped(interpreter, exit, error) || outliving(interpreter, exit).has(session.handle)) {
       return;
     }
     // The unknown code in `withProducer((producer) => …)` may close the producer afterwards.

@@ -26,7 +26,7 @@ interface Suspect {
 }
 
 export const keptProducer: Check = (context) => {
-  const { m } = context;
+  const { interpreter } = context;
   const suspects: Suspect[] = [];
   /**
    * The producers that a runner's factory returns without creating them, as in `() => sharedProducer`, each
@@ -57,7 +57,7 @@ export const keptProducer: Check = (context) => {
       if (runner?.site && made && !made.chain.some(isInRunner)) {
         runners.set(
           producer,
-          runner.site.at.file === m.project.linted.file ? runner.site : site.beside(runner.site.at),
+          runner.site.at.file === interpreter.project.linted.file ? runner.site : site.beside(runner.site.at),
         );
       }
     },

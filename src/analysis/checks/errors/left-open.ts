@@ -40,7 +40,7 @@ function needsAbort(error: ErrorRecord): boolean {
   );
 }
 
-export const leftOpen: Check = ({ m, report, fates }) => {
+export const leftOpen: Check = ({ interpreter, report, fates }) => {
   const transactions = new Transactions();
   const reports: Report[] = [];
 
@@ -113,7 +113,7 @@ export const leftOpen: Check = ({ m, report, fates }) => {
         kind === 'return' || kind === 'throw'
           ? state.sessions.filter((session) => session.begin && isOpen(state, session))
           : [];
-      const kept = open.length > 0 ? outliving(m, exit) : undefined;
+      const kept = open.length > 0 ? outliving(interpreter, exit) : undefined;
       for (const session of open) {
         const { producer, handle } = session;
         if (kept?.has(handle)) continue;
@@ -137,10 +137,10 @@ export const leftOpen: Check = ({ m, report, fates }) => {
         const isMadeHere =
           producer.kind === 'term' &&
           producer.op === 'resource' &&
-          producer.site?.at.file === m.project.linted.file;
+          producer.site?.at.file === interpreter.project.linted.file;
         const hasHolder =
           !isMadeHere ||
-          isExportedOrReturned(m, producer) ||
+          isExportedOrReturned(interpreter, producer) ||
           (others?.has('close') === true && !withHandle.has(found.call)) ||
           ['abort', hasFailed ? 'own abort' : 'commit'].some((end) => others?.has(end));
         if (!hasHolder) reports.push(found);

@@ -17,7 +17,7 @@
  */
 import type { ErrorRecord, Fault } from '../../domain/errors.js';
 import { entrySiteOf, type Site } from '../../domain/sites.js';
-import type { Entry } from '../../engine/machine.js';
+import type { Entry } from '../../engine/interpreter.js';
 import { isRedelivering } from '../../kafka/consumers.js';
 import { consumerWithoutRetries } from '../../kafka/crashes.js';
 import { retriableVariants } from '../../kafka/effects.js';
@@ -48,7 +48,7 @@ function isFollowedByNewProducer(fate: Fate, error: ErrorRecord, entry: Site): b
 }
 
 export const redelivery: Check = (context) => {
-  const { m, fates } = context;
+  const { interpreter, fates } = context;
   const suspects: { readonly fault: Fault; readonly entry: Entry }[] = [];
   const withOffsets = new Set<Site | undefined>();
   /** The transactions that unknown code gets in order to send, as in `await this.handle(message, tx)`. */
@@ -75,10 +75,10 @@ export const redelivery: Check = (context) => {
     finish() {
       if (suspects.length === 0) return;
       const functions = [
-        ...m.project.linted.functions,
-        ...[...m.coverage.entries.values()].flatMap(({ calls }) => [...calls]),
+        ...interpreter.project.linted.functions,
+        ...[...interpreter.coverage.entries.values()].flatMap(({ calls }) => [...calls]),
       ];
-      const precaution = excuseAt(useOfClientMember(m, PRECAUTIONS, functions), 'rewind');
+      const precaution = excuseAt(useOfClientMember(interpreter, PRECAUTIONS, functions), 'rewind');
       for (const { fault, entry } of suspects) {
         const hasRecords = fault.payloads.length > 0 || passedOn.has(fault.begin);
         if (withOffsets.has(fault.begin) && hasRecords) {
@@ -88,7 +88,7 @@ export const redelivery: Check = (context) => {
             site: fault.handler ?? fault.site,
             related: fault.site,
             unless: () =>
-              excuseAt(consumerWithoutRetries(m, entry), 'no-retries') ??
+              excuseAt(consumerWithoutRetries(interpreter, entry), 'no-retries') ??
               precaution ??
               fates.possibleExitAfter(fault),
           });

@@ -86,7 +86,7 @@ function reportMissingAbort(context: CheckContext, call: LaterCall): void {
         ...parts,
         kind: 'futile-retry',
         detail: 'must-abort',
-        site: repetitionOf(context.m, error, fault, site),
+        site: repetitionOf(context.interpreter, error, fault, site),
       });
     } else if (operation === 'begin' && table.operation === 'commit') {
       reportFault(context, fault, {

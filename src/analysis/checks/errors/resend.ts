@@ -68,7 +68,7 @@ function reportFurtherSend(
   event: OperationEvent,
   error: ErrorRecord,
 ): void {
-  const { m } = context;
+  const { interpreter } = context;
   const { site } = event;
   const later = laterCallOf(error);
   const isCovered = later
@@ -79,13 +79,13 @@ function reportFurtherSend(
   const mayBeOwnError = ({ doubt, handler }: Fault): boolean =>
     ((doubt?.reasons ?? 0) & Reason.ErrorTest) !== 0 &&
     handler !== undefined &&
-    m.ownErrorHandlers.has(handler);
+    interpreter.ownErrorHandlers.has(handler);
   for (const fault of resentFaults(error, error.table)) {
     if (compareInTransaction(event, error, fault) !== 'unknown') continue;
     reportFault(context, fault, {
       kind: 'resend',
       detail: 'unproven',
-      site: repetitionOf(m, error, fault, site),
+      site: repetitionOf(interpreter, error, fault, site),
       offender: site,
       related: fault.site,
       isGuessed: true,
@@ -162,7 +162,7 @@ export const resend: Check = (context) => {
           ...about({ ...overdue.table, site: overdue.site }),
           kind: 'resend',
           detail: 'race',
-          site: outsideHelper(context.m, divergence(overdue.site, site), site),
+          site: outsideHelper(context.interpreter, divergence(overdue.site, site), site),
           offender: site,
           related: overdue.site,
         });
@@ -178,7 +178,7 @@ export const resend: Check = (context) => {
             kind: 'resend',
             detail:
               later ?? (fault.call?.isOutside ? 'outside' : fault.site.at === site.at ? 'loop' : 'handler'),
-            site: repetitionOf(context.m, error, fault, site),
+            site: repetitionOf(context.interpreter, error, fault, site),
             offender: site,
             related: later ? site : fault.site,
             unless: () => (later === 'flush' && repeating.has(site)) || restartBefore(context, error, fault),

@@ -28,7 +28,7 @@ import { contains, isWithin, type Site } from '../../domain/sites.js';
 import type { State } from '../../domain/state.js';
 import { union } from '../../domain/values.js';
 import { isSubset, overlap, without, type VariantTable } from '../../domain/variants.js';
-import type { Machine } from '../../engine/machine.js';
+import type { Interpreter } from '../../engine/interpreter.js';
 import { shapelessVariants, unknownVariants, variantsOfMistake } from '../../kafka/effects.js';
 import { isModelCode } from '../../project/project.js';
 import { ALL_VARIANTS, certainFaults, reportFault, type Check, type CheckContext } from '../check.js';
@@ -143,10 +143,12 @@ const decidingChoices = (fault: Fault, { choices }: Recovery): Choice[] =>
  * Where to report: the handler, or, if it is a callback that passes its error on, the function that tests the
  * error.
  */
-function reportedSiteOf(m: Machine, handler: Site, call: Site): Site {
-  const isCallback = m.project.moduleOf(handler.at.file)?.functions.some(({ at }) => at === handler.at);
+function reportedSiteOf(interpreter: Interpreter, handler: Site, call: Site): Site {
+  const isCallback = interpreter.project
+    .moduleOf(handler.at.file)
+    ?.functions.some(({ at }) => at === handler.at);
   if (!isCallback || contains(handler.at, call.at) || !isWithin(call, handler)) return handler;
-  return call.caller?.beside(functionAround(m, call.at)) ?? handler;
+  return call.caller?.beside(functionAround(interpreter, call.at)) ?? handler;
 }
 
 function reportSkip(context: CheckContext, skip: Skip, storedTests: StoredTests): void {
@@ -170,7 +172,7 @@ function reportSkip(context: CheckContext, skip: Skip, storedTests: StoredTests)
     {
       kind: 'swallowed',
       detail: 'skipped',
-      site: reportedSiteOf(context.m, handler, offender),
+      site: reportedSiteOf(context.interpreter, handler, offender),
       offender,
     },
   );
@@ -292,11 +294,11 @@ function isUsedAfterClose(
 }
 
 export const skippedRecovery: Check = (context) => {
-  const { m, fates } = context;
-  const recoveries = new Recoveries(m);
+  const { interpreter, fates } = context;
+  const recoveries = new Recoveries(interpreter);
   const storedTests = new StoredTests();
-  const keptErrors = new KeptErrors(m, fates);
-  const bypasses = new BypassedHandlers(m);
+  const keptErrors = new KeptErrors(interpreter, fates);
+  const bypasses = new BypassedHandlers(interpreter);
   /** For each operation, the handlers that branch while they hold its unknown error. */
   const branching = new Map<Site, Set<Site | undefined>>();
 

@@ -20,7 +20,7 @@ import { callFrom } from '../queries/places.js';
 /** Where an error ends up: a handler, an unknown call, or `caller` for the caller of the entry point. */
 type Sink = Site | 'caller';
 
-export const unguardedAbort: Check = ({ m, report }) => {
+export const unguardedAbort: Check = ({ interpreter, report }) => {
   /** For each abort, where the original error ends up if the abort succeeds. */
   const destinations = new Map<Site, Set<Sink>>();
   const handlers = new Map<Site, Site | undefined>();
@@ -43,9 +43,14 @@ export const unguardedAbort: Check = ({ m, report }) => {
   /** A caller that drops the error does not speak for other callers, which may need it. */
   function mayReachOtherCaller(abort: Site, sink: Sink): boolean {
     const handler = handlers.get(abort);
-    const fn = handler?.at.file === m.project.linted.file ? namedFunctionAround(m, handler) : undefined;
+    const fn =
+      handler?.at.file === interpreter.project.linted.file
+        ? namedFunctionAround(interpreter, handler)
+        : undefined;
     if (!fn || sink === 'caller' || !dropping.get(abort)?.has(sink)) return false;
-    return !sink.chain.some(({ at }) => contains(fn.at, at)) && hasUnseenCallers(m, fn, handlers.keys());
+    return (
+      !sink.chain.some(({ at }) => contains(fn.at, at)) && hasUnseenCallers(interpreter, fn, handlers.keys())
+    );
   }
   return {
     operation({ operation, state, site }) {
@@ -55,7 +60,7 @@ export const unguardedAbort: Check = ({ m, report }) => {
       }
     },
     exit({ state, value, kind }) {
-      const leaving = errorsIn(m, state, [value], 'all');
+      const leaving = errorsIn(interpreter, state, [value], 'all');
       const sinkOf = (error: ErrorRecord): Sink | undefined => (leaving & error.bit ? 'caller' : error.sink);
       const failure = state.errors.find(({ table }) => table?.operation === 'abort');
       for (const error of state.errors) {

@@ -31,7 +31,7 @@ interface Consumer {
   readonly group: Value | undefined;
 }
 
-export const autoCommit: Check = ({ m, report }) => {
+export const autoCommit: Check = ({ interpreter, report }) => {
   const consumers = new Map<Value, Consumer>();
   /** The settings that leave auto-commit on for a consumer; undefined once some path switches it off. */
   const enabled = new Map<Value, Site | undefined>();
@@ -55,21 +55,21 @@ export const autoCommit: Check = ({ m, report }) => {
       // The first entry is the consumer's own settings. The rest are shared by all clients of a `Kafka`
       // object, and are ignored if unknown.
       const known = settings.filter((part, index) => index === 0 || part.kind !== 'term');
-      const setting = autoCommitIn(m, state, known, keys);
+      const setting = autoCommitIn(interpreter, state, known, keys);
       if (
         store &&
-        !useOfClientMember(m, [store.method], m.project.linted.functions) &&
-        !['on', 'absent'].includes(autoCommitIn(m, state, known, [[store.key]]))
+        !useOfClientMember(interpreter, [store.method], interpreter.project.linted.functions) &&
+        !['on', 'absent'].includes(autoCommitIn(interpreter, state, known, [[store.key]]))
       ) {
         withoutOffsets.add(created);
       }
-      const group = firstSetting(m, state, settings, ['groupId']);
+      const group = firstSetting(interpreter, state, settings, ['groupId']);
       const place = site.beside(at);
       consumers.set(created, {
         client,
         setting,
         site: place,
-        isNative: autoCommitIn(m, state, known, [['enable.auto.commit']]) === 'on',
+        isNative: autoCommitIn(interpreter, state, known, [['enable.auto.commit']]) === 'on',
         group: typeof group === 'object' ? group.value : undefined,
       });
       if (method === undefined) note(created, setting, place);
@@ -85,7 +85,7 @@ export const autoCommit: Check = ({ m, report }) => {
       }
       const consumer = consumers.get(receiver);
       if (consumer && where?.method === name) {
-        const setting = autoCommitIn(m, state, args.slice(0, 1), where.optionKeys);
+        const setting = autoCommitIn(interpreter, state, args.slice(0, 1), where.optionKeys);
         note(
           receiver,
           setting === 'absent' ? consumer.setting : setting,
@@ -93,12 +93,12 @@ export const autoCommit: Check = ({ m, report }) => {
         );
       }
       if (method.operation !== 'sendOffsets') return;
-      const running = typedConsumers.get(m.entry?.callee);
+      const running = typedConsumers.get(interpreter.entry?.callee);
       if (running) sent.set(running, site);
-      const group = args[0] && settingIn(m, state, args[0], ['consumerGroupId']);
+      const group = args[0] && settingIn(interpreter, state, args[0], ['consumerGroupId']);
       if (typeof group === 'object') sent.set(group.value, site);
       for (const value of reachable(
-        m.values,
+        interpreter.values,
         state,
         args.filter(({ kind }) => kind !== 'closure'),
         'data',
@@ -115,7 +115,7 @@ export const autoCommit: Check = ({ m, report }) => {
           report({
             kind: 'auto-commit',
             detail: site.at !== settings?.at ? 'options' : isNative ? 'native' : 'settings',
-            site: site.at.file === m.project.linted.file ? site : call.beside(site.at),
+            site: site.at.file === interpreter.project.linted.file ? site : call.beside(site.at),
             client,
             operation: 'sendOffsets',
             call,

@@ -22,7 +22,7 @@ import { clusterOf } from '../../kafka/creations.js';
 import type { Creation, OperationEvent } from '../../kafka/events.js';
 import type { Check } from '../check.js';
 
-export const missingOffsets: Check = ({ m, report }) => {
+export const missingOffsets: Check = ({ interpreter, report }) => {
   /** For each begin, its first send of a consumed record. */
   const sends = new Map<Site, OperationEvent>();
   /** The entry point of each begin whose transaction is committed. */
@@ -39,18 +39,18 @@ export const missingOffsets: Check = ({ m, report }) => {
    * their offsets then.
    */
   const isMirror = (producer: Creation | undefined): boolean => {
-    const target = producer && clusterOf(m, producer);
-    const sources = [...consumers.values()].map((consumer) => clusterOf(m, consumer));
+    const target = producer && clusterOf(interpreter, producer);
+    const sources = [...consumers.values()].map((consumer) => clusterOf(interpreter, consumer));
     return (
       target !== undefined && sources.length > 0 && sources.every((source) => source && source !== target)
     );
   };
   const mayHaveMissedOffsets = (entry: IrFunction | undefined): boolean => {
-    const isCut = m.coverage.hasGap('cut', entry);
+    const isCut = interpreter.coverage.hasGap('cut', entry);
     // A distant caller that was cut off gets a note, and no conclusion about its whole handler.
-    if (isCut && m.project.isDistantCaller) return true;
-    const isPartial = isCut || m.coverage.hasGap('pruned', entry);
-    return isPartial && [...m.entered].some((fn) => m.project.sendsOffsets(fn));
+    if (isCut && interpreter.project.isDistantCaller) return true;
+    const isPartial = isCut || interpreter.coverage.hasGap('pruned', entry);
+    return isPartial && [...interpreter.entered].some((fn) => interpreter.project.sendsOffsets(fn));
   };
   return {
     created: (creation) => producers.set(creation.created, { ...creation, state: creation.state.fork() }),
@@ -60,7 +60,7 @@ export const missingOffsets: Check = ({ m, report }) => {
     // offsets.
     calledUnknown(_, { state, args }) {
       if (!state.isBusy || !args.some(({ kind }) => kind === 'closure')) return;
-      const given = reachable(m.values, state, args, 'all');
+      const given = reachable(interpreter.values, state, args, 'all');
       for (const { begin, handle } of state.sessions) if (begin && given.has(handle)) withOffsets.add(begin);
     },
     operation(event) {
@@ -71,11 +71,11 @@ export const missingOffsets: Check = ({ m, report }) => {
         withOffsets.add(begin ?? producer);
       }
       if (!begin || !state.isRoutine) return;
-      if (operation === 'commit') committed.set(begin, m.coverage.current);
+      if (operation === 'commit') committed.set(begin, interpreter.coverage.current);
       if (
         operation === 'send' &&
         !sends.has(begin) &&
-        derivesFrom(m, invocation, (source) => isDelivered(m, source))
+        derivesFrom(interpreter, invocation, (source) => isDelivered(interpreter, source))
       ) {
         sends.set(begin, event);
       }

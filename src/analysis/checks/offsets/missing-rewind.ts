@@ -29,7 +29,7 @@ import { DeadLetters, type AbortedFault } from '../queries/dead-letters.js';
 import { hasResolvedEarly, ResolvedOffsets } from '../queries/resolved-offsets.js';
 import { abortedFaults, mayRewind, Rewinds, REWOUND } from '../queries/rewinds.js';
 
-export const missingRewind: Check = ({ m, report, fates }) => {
+export const missingRewind: Check = ({ interpreter, report, fates }) => {
   const rewinds = new Rewinds();
   const deadLetters = new DeadLetters();
   const resolved = new ResolvedOffsets();
@@ -82,7 +82,7 @@ export const missingRewind: Check = ({ m, report, fates }) => {
       if (call.method.role === 'resolve-offset') {
         // After an error, `resolveOffset` skips the record on purpose, which is as good as a rewind.
         if (state.errors.length > 0) rewind(state, site);
-        else if (isBatchHandler(m.entry)) resolved.noteResolve(call);
+        else if (isBatchHandler(interpreter.entry)) resolved.noteResolve(call);
       }
       if (mayRewind(call)) rewind(state, site, call.name === 'seek');
       deadLetters.noteCall(call);

@@ -112,7 +112,7 @@ function positionsIn(
   return [...object.fields.values(), ...object.items].flatMap((part) => positionsIn(state, part, depth - 1));
 }
 
-export const rawOffset: Check = ({ m, report }) => ({
+export const rawOffset: Check = ({ interpreter, report }) => ({
   called({ method, client, invocation: { state, site, args } }) {
     if (
       method.operation !== 'sendOffsets' ||
@@ -122,7 +122,7 @@ export const rawOffset: Check = ({ m, report }) => ({
     ) {
       return;
     }
-    const consumed = new Consumed(m.values);
+    const consumed = new Consumed(interpreter.values);
     const isText = profileOf(client).behaviour.offsets === 'string';
     const detailOf = (value: Value, isField: boolean): DetailOf<'raw-offset'> | undefined => {
       if (!isField) return consumed.isRecord(value) || consumed.isList(value) ? 'record' : undefined;

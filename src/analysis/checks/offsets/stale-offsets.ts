@@ -26,7 +26,7 @@ const RESOLVED = newMark();
 /** The path had already resolved an offset when it called `uncommittedOffsets()`. */
 const READ_RESOLVED = newMark();
 
-export const staleOffsets: Check = ({ m, report }) => {
+export const staleOffsets: Check = ({ interpreter, report }) => {
   const stale = new Map<Site, OperationEvent>();
   /**
    * The sendOffsets calls that some path reaches with resolved offsets. One path is enough, since the others
@@ -40,8 +40,8 @@ export const staleOffsets: Check = ({ m, report }) => {
   /** Whether code that was not executed may resolve the offsets. */
   const mayResolveUnseen = (site: Site): boolean =>
     !resolving.has(entrySiteOf(site)) &&
-    (site.at.file !== m.project.linted.file ||
-      m.project.linted.functions.some(
+    (site.at.file !== interpreter.project.linted.file ||
+      interpreter.project.linted.functions.some(
         ({ at, names, depth }) =>
           depth > 0 && site.chain.some((call) => contains(at, call.at)) && names.has('resolveOffset'),
       ));
@@ -67,7 +67,7 @@ export const staleOffsets: Check = ({ m, report }) => {
     },
     operation(event) {
       const { operation, state, site, session, invocation } = event;
-      if (operation !== 'sendOffsets' || !derivesFrom(m, invocation, isUncommittedOffsets)) return;
+      if (operation !== 'sendOffsets' || !derivesFrom(interpreter, invocation, isUncommittedOffsets)) return;
       if (state.marks & READ_RESOLVED) current.add(site);
       else if (state.isRoutine && session.payloads.length > 0) stale.set(site, event);
     },

@@ -35,7 +35,7 @@ function wrongModeOf(mode: Setting): WrongMode | undefined {
   return name === 'latest' || name === 'earliest' ? name : undefined;
 }
 
-export const startPosition: Check = ({ m, report }) => {
+export const startPosition: Check = ({ interpreter, report }) => {
   /** For each consumer, its stream with a wrong mode. Undefined once any of its streams may be right. */
   const streams = new Map<Value, { readonly site: Site; readonly mode: WrongMode } | undefined>();
   /** The call that adds each consumer to a transaction. */
@@ -45,7 +45,7 @@ export const startPosition: Check = ({ m, report }) => {
   return {
     called({ client, name, receiver, invocation: { state, site, args } }) {
       if (client !== 'platformatic' || name !== 'consume' || !args[0]) return;
-      const mode = wrongModeOf(settingIn(m, state, args[0], ['mode']));
+      const mode = wrongModeOf(settingIn(interpreter, state, args[0], ['mode']));
       if (!streams.has(receiver) || !mode) streams.set(receiver, mode && { site, mode });
     },
     operation(event) {

@@ -52,13 +52,13 @@ interface Loop {
  * Whether a transaction that has sent records commits the high watermark. One that sends nothing skips to the
  * end on purpose, and an offset that also derives from the batch may be a choice between the two.
  */
-const isSendingHighWatermark = ({ m, operation, session, invocation }: OperationEvent): boolean =>
+const isSendingHighWatermark = ({ interpreter, operation, session, invocation }: OperationEvent): boolean =>
   operation === 'sendOffsets' &&
   session.payloads.length > 0 &&
-  derivesFrom(m, invocation, isHighWatermark) &&
-  !derivesFrom(m, invocation, (source) => isBatchRecords(source) || isEndOfBatch(source));
+  derivesFrom(interpreter, invocation, isHighWatermark) &&
+  !derivesFrom(interpreter, invocation, (source) => isBatchRecords(source) || isEndOfBatch(source));
 
-export const unfinishedBatch: Check = ({ m, report }) => {
+export const unfinishedBatch: Check = ({ interpreter, report }) => {
   /** The first loop over a batch under each entry point. */
   const loops = new Map<Site, Loop>();
   const unfinishedLoop = ({ marks }: State, site: Site): Loop | undefined =>
@@ -67,7 +67,7 @@ export const unfinishedBatch: Check = ({ m, report }) => {
   function afterLoop(loop: Loop, event: OperationEvent): void {
     const { operation, state, site, invocation } = event;
     if (operation === 'sendOffsets') {
-      if (derivesFrom(m, invocation, isEndOfBatch)) loop.offsets = event;
+      if (derivesFrom(interpreter, invocation, isEndOfBatch)) loop.offsets = event;
       else state.marks &= ~UNFINISHED;
     }
     // If the loop sends records, a send after it may forward the rest of the batch.

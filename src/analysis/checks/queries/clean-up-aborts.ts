@@ -5,7 +5,7 @@
 import { profileOf } from '../../../clients/index.js';
 import { has, Status, variantsOf, type ErrorRecord, type Reaction } from '../../domain/errors.js';
 import { isWithin, type Site } from '../../domain/sites.js';
-import type { Exit, Machine } from '../../engine/machine.js';
+import type { Exit, Interpreter } from '../../engine/interpreter.js';
 import { timeOuts } from '../../kafka/effects.js';
 import { surfacedAtExit } from './exits.js';
 import type { Fates } from './fates/fates.js';
@@ -61,10 +61,10 @@ export class CleanUpAborts {
    * Records, for the abort that followed each of `errors`, whether this path has handled the error properly
    * by the time it exits.
    */
-  note(m: Machine, fates: Fates, exit: Exit, errors: readonly ErrorRecord[]): void {
+  note(interpreter: Interpreter, fates: Fates, exit: Exit, errors: readonly ErrorRecord[]): void {
     for (const error of errors) {
       if (!error.abort) continue;
-      const isSurfaced = (surfacedAtExit(m, exit) & error.bit) !== 0;
+      const isSurfaced = (surfacedAtExit(interpreter, exit) & error.bit) !== 0;
       const needsNoRecovery =
         (exit.kind === 'exit' && !isReplacedByAbortError(exit, error)) || (isSurfaced && needsAbort(error));
       // Once the producer is closed or replaced, it is enough that the error has reached a handler or unknown

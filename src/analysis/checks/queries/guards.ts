@@ -21,7 +21,7 @@ import {
   constantTextOf,
   type Value,
 } from '../../domain/values.js';
-import type { Entry, Machine } from '../../engine/machine.js';
+import type { Entry, Interpreter } from '../../engine/interpreter.js';
 import { mayBeTested } from '../../ir/uses.js';
 import type { Observer } from '../../kafka/events.js';
 import { isLibraryModel } from '../../models/index.js';
@@ -121,15 +121,16 @@ export class Guards {
   readonly #first = new Map<Entry | undefined, Excuse | undefined>();
   readonly #helpers: SkippedHelpers;
 
-  constructor(private readonly m: Machine) {
-    this.#helpers = new SkippedHelpers(m, GUARDED, ({ state, site }) => {
+  constructor(private readonly interpreter: Interpreter) {
+    this.#helpers = new SkippedHelpers(interpreter, GUARDED, ({ state, site }) => {
       this.#guard(state, site, 'lock-name');
     });
   }
 
   #guard(state: State, site: Site, reason: 'lock' | 'lock-name' = 'lock'): void {
     state.marks |= GUARDED;
-    if (!this.#first.has(this.m.entry)) this.#first.set(this.m.entry, excuseAt(site, reason));
+    if (!this.#first.has(this.interpreter.entry))
+      this.#first.set(this.interpreter.entry, excuseAt(site, reason));
   }
 
   /** Whether a value comes from the `trx` of `db.transaction(async (trx) => …)`. */
@@ -155,7 +156,8 @@ export class Guards {
     storedShared: (state, value, site) => {
       const { at } = site;
       const isTestedCounter =
-        hasFlag(value, Flag.Counter) && mayBeTested(at, this.m.project.moduleOf(at.file)?.functions ?? []);
+        hasFlag(value, Flag.Counter) &&
+        mayBeTested(at, this.interpreter.project.moduleOf(at.file)?.functions ?? []);
       if (isTestedCounter || isLockLike(state, value)) this.#guard(state, site);
     },
     awaited: (state, value, { site }) => {
@@ -194,7 +196,7 @@ export class Guards {
 
   /** What may be a lock on the path to a site: a flag, a wait, a wrapper or a library's queue. */
   before({ marks }: State, site: Site): Excuse | undefined {
-    if (marks & GUARDED) return this.#first.get(this.m.entry) ?? excuseAt(site, 'lock');
+    if (marks & GUARDED) return this.#first.get(this.interpreter.entry) ?? excuseAt(site, 'lock');
     return excuseAt(
       site.chain.find(({ at }) => isLibraryModel(at)),
       'lock',
@@ -204,7 +206,7 @@ export class Guards {
   /** A function of the project that an entry point has awaited so far, and that may be a lock. */
   lockingHelperOf(entry: Site): Excuse | undefined {
     const call = this.#helpers.possibleLock(entry);
-    return call && (this.#first.get(this.m.entry) ?? excuseAt(call, 'lock'));
+    return call && (this.#first.get(this.interpreter.entry) ?? excuseAt(call, 'lock'));
   }
 
   /**

@@ -9,7 +9,7 @@
 import { addTo } from '../../../support/multimap.js';
 import { has, Status, variantsOf, type ErrorRecord, type Fault } from '../../domain/errors.js';
 import { overlap } from '../../domain/variants.js';
-import type { Exit, Machine } from '../../engine/machine.js';
+import type { Exit, Interpreter } from '../../engine/interpreter.js';
 import { statusesOf } from '../../engine/reactions.js';
 import type { Location } from '../../ir/instructions.js';
 import { lastingVariants, unknownVariants } from '../../kafka/effects.js';
@@ -23,7 +23,7 @@ export class IgnoredStatuses {
   readonly #errors = new Map<Location | undefined, Set<ErrorRecord>>();
 
   constructor(
-    private readonly m: Machine,
+    private readonly interpreter: Interpreter,
     private readonly fates: Fates,
   ) {}
 
@@ -71,7 +71,7 @@ export class IgnoredStatuses {
         }
       }
     }
-    const statuses = [statusesOf(this.m).get(handler.at) ?? new Set(), ...results.values()];
+    const statuses = [statusesOf(this.interpreter).get(handler.at) ?? new Set(), ...results.values()];
     return statuses.every(({ size }) => size < 2);
   }
 }

@@ -5,7 +5,7 @@
 import { has, Status, type ErrorRecord } from '../../domain/errors.js';
 import type { Value } from '../../domain/values.js';
 import { traitsOf } from '../../engine/entry-points/entry-kinds.js';
-import type { Machine } from '../../engine/machine.js';
+import type { Interpreter } from '../../engine/interpreter.js';
 import type { Observer } from '../../kafka/events.js';
 import { isOnProducer } from '../../kafka/transitions.js';
 import type { Fates } from './fates/fates.js';
@@ -32,10 +32,10 @@ export class KeptErrors {
   readonly #collections = new Map<ErrorRecord, Value>();
 
   constructor(
-    private readonly m: Machine,
+    private readonly interpreter: Interpreter,
     private readonly fates: Fates,
   ) {
-    this.#pools = new Pools(m);
+    this.#pools = new Pools(interpreter);
   }
 
   #noteReuse(error: ErrorRecord): void {
@@ -71,7 +71,7 @@ export class KeptErrors {
       }
     },
     nextCall: ({ operation, producer, runner }, errors) => {
-      if (operation !== 'begin' || runner || traitsOf(this.m.entry).passesErrorsOn) {
+      if (operation !== 'begin' || runner || traitsOf(this.interpreter.entry).passesErrorsOn) {
         return;
       }
       for (const error of errors) {

@@ -7,7 +7,7 @@ import { reachable } from '../../domain/reachability.js';
 import type { State } from '../../domain/state.js';
 import type { Value } from '../../domain/values.js';
 import { hasConstantKeys } from '../../engine/keys.js';
-import type { Machine } from '../../engine/machine.js';
+import type { Interpreter } from '../../engine/interpreter.js';
 import { elementInstancesOf } from '../../engine/objects.js';
 
 /** The contents of an object that may each stand for several values, like the elements of a list. */
@@ -21,7 +21,12 @@ function summarisedIn(object: HeapObject): readonly Value[] {
     : values;
 }
 
-export function isOneOfSeveral(m: Machine, state: State, producer: Value): boolean {
+export function isOneOfSeveral(interpreter: Interpreter, state: State, producer: Value): boolean {
   const summarised = [...state.shared.values(), ...state.heap.values()].flatMap(summarisedIn);
-  return reachable(m.values, state, [...summarised, ...elementInstancesOf(m)], 'data').has(producer);
+  return reachable(
+    interpreter.values,
+    state,
+    [...summarised, ...elementInstancesOf(interpreter)],
+    'data',
+  ).has(producer);
 }

@@ -14,7 +14,7 @@ import { errorNamedIn } from '../../domain/named-tests.js';
 import { isWithin, type Site } from '../../domain/sites.js';
 import type { Fact, State } from '../../domain/state.js';
 import { isSubset, overlap, without } from '../../domain/variants.js';
-import type { Machine } from '../../engine/machine.js';
+import type { Interpreter } from '../../engine/interpreter.js';
 import { shapelessVariants, unknownVariants, variantsOfMistake } from '../../kafka/effects.js';
 import { soleError } from './fates/recoveries.js';
 
@@ -30,10 +30,12 @@ export class ListedFatalErrors {
   /** For each handler, the faults for which it has thrown, closed or exited. */
   readonly #escalated = new Map<Site | undefined, Fault[]>();
 
-  constructor(private readonly m: Machine) {}
+  constructor(private readonly interpreter: Interpreter) {}
 
   /** Another file may act on the status, as in `if (!(await publish(record))) process.exit(1)`. */
-  readonly #mayImporterRecover = lazy(() => this.m.project.textsOfImporters().some(looksLikeEscalatingCode));
+  readonly #mayImporterRecover = lazy(() =>
+    this.interpreter.project.textsOfImporters().some(looksLikeEscalatingCode),
+  );
 
   /** Records a throw, a close or an exit. */
   noteEscalation(state: State, site: Site): void {

@@ -15,7 +15,7 @@ import { entrySiteOf, type Site } from '../../domain/sites.js';
 import { fieldNameOf, type Term, type Value } from '../../domain/values.js';
 import { maskOf, type VariantTable } from '../../domain/variants.js';
 import { isHandledForFramework } from '../../engine/servers/error-handlers.js';
-import type { Machine } from '../../engine/machine.js';
+import type { Interpreter } from '../../engine/interpreter.js';
 import { hasFollowedErrorsTo } from '../../engine/gaps.js';
 import type { Location } from '../../ir/instructions.js';
 import { unknownVariants } from '../../kafka/effects.js';
@@ -65,12 +65,12 @@ export const isSamePlace = (a: Site | undefined, b: Site | undefined): boolean =
  *
  * @param seesOtherErrors - The errors of other code reach the test too, and it may be meant for those.
  */
-function isMeantForKafka(m: Machine, test: Term, seesOtherErrors: boolean): boolean {
+function isMeantForKafka(interpreter: Interpreter, test: Term, seesOtherErrors: boolean): boolean {
   const question = questionOf(test);
   if (test.args.some(({ kind }) => kind === 'closure') || isCanonicalName(String(question?.expected))) {
     return false;
   }
-  if (question && isOwnField(m, question)) return false;
+  if (question && isOwnField(interpreter, question)) return false;
   if (question && isAboutKafka(question)) return true;
   // A test that names no error counts only if it is a method call or `instanceof`. Others, such as
   // `error.abortable === undefined`, check on purpose whether a field is missing.
@@ -79,14 +79,17 @@ function isMeantForKafka(m: Machine, test: Term, seesOtherErrors: boolean): bool
 }
 
 /** Fills `branches` with every branch on an operation's error, by its {@link branchKey}. */
-export function errorBranches({ m, tests }: CheckContext, branches: Map<string, ErrorBranch>): Observer {
+export function errorBranches(
+  { interpreter, tests }: CheckContext,
+  branches: Map<string, ErrorBranch>,
+): Observer {
   const records = new Map<Site, BranchRecord>();
   const computedAt = new Map<Value, Location>();
   /** An imported function that runs and handles a whole transaction is judged in its own file. */
   const isImported = ({ site, begin, handler }: Fault): boolean =>
     begin !== undefined &&
-    [userSite(site), handler].every((one) => one?.at.file !== m.project.linted.file) &&
-    m.hasContract(begin);
+    [userSite(site), handler].every((one) => one?.at.file !== interpreter.project.linted.file) &&
+    interpreter.hasContract(begin);
   return {
     tested(state, condition, site, isBranch) {
       if (!isBranch) return void computedAt.set(condition, site.at);
@@ -113,14 +116,16 @@ export function errorBranches({ m, tests }: CheckContext, branches: Map<string, 
       const live = new Set([...records.values()].flatMap((one) => (one.canBeTrue ? [...one.tests] : [])));
       for (const [site, { condition, tests: places, handlers, canBeTrue, followsSend }] of records) {
         // The analysis may have missed the error that passes the test.
-        if (!hasFollowedErrorsTo(m, site.at)) continue;
+        if (!hasFollowedErrorsTo(interpreter, site.at)) continue;
         const key = branchKey(site);
-        const seesOtherErrors = [...handlers].some((handler) => handler && m.ownErrorHandlers.has(handler));
+        const seesOtherErrors = [...handlers].some(
+          (handler) => handler && interpreter.ownErrorHandlers.has(handler),
+        );
         const isNeverTrue =
           !canBeTrue &&
           (followsSend || ![...places].some((at) => live.has(at))) &&
           branches.get(key)?.isNeverTrue !== false &&
-          alternativesOf(condition).some((test) => isMeantForKafka(m, test, seesOtherErrors));
+          alternativesOf(condition).some((test) => isMeantForKafka(interpreter, test, seesOtherErrors));
         branches.set(key, { tests: places, isNeverTrue });
       }
     },

@@ -2,7 +2,7 @@
 import { addTo } from '../../../support/multimap.js';
 import { has, Status, type ErrorRecord, type Fault, type OperationCall } from '../../domain/errors.js';
 import { contains, isWithin, type Site } from '../../domain/sites.js';
-import type { Machine } from '../../engine/machine.js';
+import type { Interpreter } from '../../engine/interpreter.js';
 import type { Location } from '../../ir/instructions.js';
 import { isModelCode } from '../../project/project.js';
 import type { Value } from '../../domain/values.js';
@@ -37,9 +37,9 @@ export function callFrom(handler: Site | undefined, site: Site): Site {
  * The range of the innermost function around a place, or of the method under a decorator; undefined at the
  * top level.
  */
-export function functionAround(m: Machine, at: Location): Location | undefined {
-  for (const decorator of m.decorated.values()) if (decorator.at === at) return decorator.method.at;
-  return m.project
+export function functionAround(interpreter: Interpreter, at: Location): Location | undefined {
+  for (const decorator of interpreter.decorated.values()) if (decorator.at === at) return decorator.method.at;
+  return interpreter.project
     .moduleOf(at.file)
     ?.functions.findLast((fn) => fn.depth > 0 && fn.at !== at && contains(fn.at, at))?.at;
 }
@@ -48,7 +48,7 @@ export function functionAround(m: Machine, at: Location): Location | undefined {
  * Whether a site's file imports its caller's file, as a subclass or a plug-in does. Such code is application
  * logic, not a general helper.
  */
-function isImporterOfCaller({ project }: Machine, { at }: Site, caller: Site): boolean {
+function isImporterOfCaller({ project }: Interpreter, { at }: Site, caller: Site): boolean {
   return [...(project.moduleOf(at.file)?.imports.values() ?? [])].some(({ specifier }) => {
     const target = project.resolve(specifier, at.file);
     return target.kind === 'file' && target.file === caller.at.file;
@@ -60,33 +60,35 @@ function isImporterOfCaller({ project }: Machine, { at }: Site, caller: Site): b
  * caller's callback, this returns the call of that function: for the loop in `retry`, the call
  * `retry(() => tx.send(record))`. Otherwise it returns `step`.
  */
-export function outsideHelper(m: Machine, step: Site, site: Site): Site {
+export function outsideHelper(interpreter: Interpreter, step: Site, site: Site): Site {
   const outer = step.chain.slice(0, -1);
   const below = site.chain
     .slice(outer.length)
     .filter(({ at }) => !isModelCode(at) && outer.every((earlier) => earlier.at !== at));
   const caller = outer.findLast(({ at }) => {
-    const around = functionAround(m, at);
+    const around = functionAround(interpreter, at);
     return around && !contains(around, step.at) && below.some((inner) => contains(around, inner.at));
   });
   // Keep `step` if the caller is itself library-like code: its file was entered after the file of `step`, or
   // is imported by it.
   const depthOf = ({ at: { file } }: Site): number => step.chain.findIndex(({ at }) => at.file === file);
-  return caller && depthOf(caller) <= depthOf(step) && !isImporterOfCaller(m, step, caller) ? caller : step;
+  return caller && depthOf(caller) <= depthOf(step) && !isImporterOfCaller(interpreter, step, caller)
+    ? caller
+    : step;
 }
 
 /**
  * The code that makes an operation run again after a fault: a loop, a call that leads back to it, or the
  * second call itself.
  */
-export function repetitionOf(m: Machine, error: ErrorRecord, fault: Fault, site: Site): Site {
+export function repetitionOf(interpreter: Interpreter, error: ErrorRecord, fault: Fault, site: Site): Site {
   const isInHandler = fault.handler && isWithin(site, fault.handler);
   // In `records.map(send)`, the loop is inside our model of `map`. If the resend comes after that call, it is
   // not an iteration of that loop.
   const loop =
     error.loop && isModelCode(error.loop.at) && !isWithin(site, error.loop) ? undefined : error.loop;
   return outsideHelper(
-    m,
+    interpreter,
     loop ?? (isInHandler ? callFrom(fault.handler, site) : divergence(fault.site, site)),
     site,
   );

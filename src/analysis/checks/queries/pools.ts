@@ -7,14 +7,14 @@ import { reachable } from '../../domain/reachability.js';
 import type { Site } from '../../domain/sites.js';
 import type { State } from '../../domain/state.js';
 import { shapeOf, type Value } from '../../domain/values.js';
-import type { Machine } from '../../engine/machine.js';
+import type { Interpreter } from '../../engine/interpreter.js';
 import { isModelCode } from '../../project/project.js';
 
 export class Pools {
   /** The collections that get a client's value on a path without an error. */
   readonly #pools = new Set<Value>();
 
-  constructor(private readonly m: Machine) {}
+  constructor(private readonly interpreter: Interpreter) {}
 
   /** Notes that `value` is added to `target`, and returns the errors whose producer it holds. */
   add(state: State, value: Value, target: Value, site: Site): ErrorRecord[] {
@@ -22,7 +22,7 @@ export class Pools {
     if (isRecord || value.kind === 'constant' || state.sessions.length === 0) {
       return [];
     }
-    const held = reachable(this.m.values, state, [value], 'data');
+    const held = reachable(this.interpreter.values, state, [value], 'data');
     const isOrdinary = state.errors.length === 0 || isModelCode(site.at);
     if (isOrdinary && [...held].some((part) => shapeOf(part)?.is === 'client')) {
       this.#pools.add(target);

@@ -5,7 +5,7 @@
 import type { Fault } from '../../domain/errors.js';
 import { contains, type Site } from '../../domain/sites.js';
 import { isLogCall } from '../../engine/calls/escalation.js';
-import type { Machine } from '../../engine/machine.js';
+import type { Interpreter } from '../../engine/interpreter.js';
 import type { Block, Location } from '../../ir/instructions.js';
 import { allInstructionsOf } from '../../ir/uses.js';
 
@@ -16,7 +16,7 @@ const ABORTS: readonly string[] = ['abort', 'abortTransaction'];
  * call, or it is in a loop that repeats the abort but not the begin.
  */
 export function hasSecondAbort(
-  { project }: Machine,
+  { project }: Interpreter,
   { site: abort, handler, begin }: Fault,
   test: Site,
 ): boolean {
@@ -47,11 +47,12 @@ export function hasSecondAbort(
 }
 
 /** Whether a branch throws, and at most logs or creates an error before. */
-export function onlyThrows(m: Machine, { instructions, terminator }: Block): boolean {
+export function onlyThrows(interpreter: Interpreter, { instructions, terminator }: Block): boolean {
   const isQuiet = instructions.every(
-    (code) => code.op !== 'call' || code.isThrown === true || isLogCall(m, code),
+    (code) => code.op !== 'call' || code.isThrown === true || isLogCall(interpreter, code),
   );
   return (
-    isQuiet && (terminator.op === 'throw' || (terminator.op === 'jump' && onlyThrows(m, terminator.target)))
+    isQuiet &&
+    (terminator.op === 'throw' || (terminator.op === 'jump' && onlyThrows(interpreter, terminator.target)))
   );
 }

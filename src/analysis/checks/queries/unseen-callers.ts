@@ -4,7 +4,7 @@
  */
 import { oncePer } from '../../../support/memoize.js';
 import { contains, type Site } from '../../domain/sites.js';
-import type { Machine } from '../../engine/machine.js';
+import type { Interpreter } from '../../engine/interpreter.js';
 import type { IrFunction, IrModule, Location } from '../../ir/instructions.js';
 import { instructionsOf } from '../../ir/uses.js';
 
@@ -16,7 +16,7 @@ const mentionsOf = oncePer(({ name }: IrFunction, { functions }: IrModule): Loca
   ].map(({ at }) => at),
 );
 
-export const namedFunctionAround = ({ project }: Machine, { at }: Site): IrFunction | undefined =>
+export const namedFunctionAround = ({ project }: Interpreter, { at }: Site): IrFunction | undefined =>
   project.moduleOf(at.file)?.functions.findLast((fn) => fn.name !== undefined && contains(fn.at, at));
 
 /** Whether a function runs code that its caller supplies, as `retry(() => publish())` does. */
@@ -24,7 +24,7 @@ export const callsParameter = (fn: IrFunction): boolean =>
   instructionsOf([fn], 'call').some(({ path }) => path.length === 1 && fn.parameterNames.includes(path[0]));
 
 /** @param seen - Sites in the function. Their call chains have the callers that are known. */
-export function hasUnseenCallers({ project }: Machine, fn: IrFunction, seen: Iterable<Site>): boolean {
+export function hasUnseenCallers({ project }: Interpreter, fn: IrFunction, seen: Iterable<Site>): boolean {
   const { linted } = project;
   const { name = '', at, isPrivate } = fn;
   if (at.file !== linted.file || linted.exports.has(name)) return true;

@@ -23,7 +23,7 @@ import type { Check, Report } from '../check.js';
 import { excuseAt, type Excuse } from '../excuse.js';
 import { Guards } from '../queries/guards.js';
 import type { DetailOf } from '../finding-kind.js';
-import type { Machine } from '../../engine/machine.js';
+import type { Interpreter } from '../../engine/interpreter.js';
 import { isOneOfSeveral } from '../queries/keyed-producers.js';
 
 /** Whether a producer is made by, or chosen for, the invocation that starts at `root`. */
@@ -54,9 +54,11 @@ function hasUnawaitedTransaction({ producer, state: { pending } }: OperationEven
 }
 
 /** Whether a producer is one of several that invocations choose from. */
-const isPooled = (m: Machine, state: State, producer: Value): boolean =>
-  isOneOfSeveral(m, state, producer) ||
-  [...m.shared.values()].some((object) => object.kind === 'map' && contentsOf(object).includes(producer));
+const isPooled = (interpreter: Interpreter, state: State, producer: Value): boolean =>
+  isOneOfSeveral(interpreter, state, producer) ||
+  [...interpreter.shared.values()].some(
+    (object) => object.kind === 'map' && contentsOf(object).includes(producer),
+  );
 
 /** The path has started a consumer. */
 const CONSUMING = newMark();
@@ -99,25 +101,25 @@ class Consumers {
   }
 }
 
-export const concurrent: Check = ({ m, report, fates }) => {
+export const concurrent: Check = ({ interpreter, report, fates }) => {
   const found = new Map<Site, Report>();
   const excuses = new Map<Site, Excuse | undefined>();
   const producers = new Map<Site, Value>();
   /** The transactional id of each producer whose id is a constant. */
   const ids = new Map<Value, string | undefined>();
-  const guards = new Guards(m);
+  const guards = new Guards(interpreter);
   const consumers = new Consumers();
   const overlapOf = (event: OperationEvent): DetailOf<'concurrent'> | undefined => {
     const { producer, state, site, runner } = event;
-    const { overlap } = traitsOf(m.entry);
+    const { overlap } = traitsOf(interpreter.entry);
     if (!runner && hasUnawaitedTransaction(event)) return 'calls';
     if (!isPerInvocation(runner ?? producer, entrySiteOf(site))) {
       return runner
         ? undefined
-        : (overlap ?? (consumers.share(m.entry?.callee, producer) ? 'consumers' : undefined));
+        : (overlap ?? (consumers.share(interpreter.entry?.callee, producer) ? 'consumers' : undefined));
     }
     if (overlap === undefined || ids.get(producer) === undefined) return undefined;
-    return reachable(m.values, state, sharedAddresses(state), 'all').has(runner ?? producer)
+    return reachable(interpreter.values, state, sharedAddresses(state), 'all').has(runner ?? producer)
       ? undefined
       : 'same-id';
   };
@@ -125,7 +127,9 @@ export const concurrent: Check = ({ m, report, fates }) => {
     ...guards.observer,
     created(creation) {
       const { created } = creation;
-      const id = constantTextOf(idsOf(m, creation).find((setting) => typeof setting === 'object')?.value);
+      const id = constantTextOf(
+        idsOf(interpreter, creation).find((setting) => typeof setting === 'object')?.value,
+      );
       ids.set(created, !ids.has(created) || ids.get(created) === id ? id : undefined);
     },
     called(event) {
@@ -137,7 +141,8 @@ export const concurrent: Check = ({ m, report, fates }) => {
       excuses.set(site, excuses.get(site) ?? guards.before(state, site));
       const detail = overlapOf(event);
       if (detail === undefined) return;
-      const isChosen = (producers.get(site) ?? producer) !== producer || isPooled(m, state, producer);
+      const isChosen =
+        (producers.get(site) ?? producer) !== producer || isPooled(interpreter, state, producer);
       excuses.set(
         site,
         excuses.get(site) ??

@@ -17,7 +17,7 @@ import type { Pending } from '../../domain/state.js';
 import { fieldNameOf, type Value } from '../../domain/values.js';
 import { traitsOf } from '../../engine/entry-points/entry-kinds.js';
 import { errorsIn } from '../../engine/error-flow.js';
-import type { Exit, Machine } from '../../engine/machine.js';
+import type { Exit, Interpreter } from '../../engine/interpreter.js';
 import { allInstructionsOf, instructionsOf } from '../../ir/uses.js';
 import { firstSetting } from '../../kafka/settings-reader.js';
 import { CLIENT_METHODS } from '../../selection/relevance.js';
@@ -39,7 +39,7 @@ const isWholeTransaction = (pending: Pending): boolean =>
  * Whether a callback of the promise decrements a counter, as in `send(record).then(() => pending--)`. The
  * program may then wait for the counter instead of the promise.
  */
-function isCountedDown({ project }: Machine, { site }: Pending): boolean {
+function isCountedDown({ project }: Interpreter, { site }: Pending): boolean {
   const { at } = userSite(site);
   return (project.moduleOf(at.file)?.functions ?? []).some(
     (fn) =>
@@ -49,9 +49,9 @@ function isCountedDown({ project }: Machine, { site }: Pending): boolean {
 }
 
 /** Whether a promise that is pending at an exit is rejected with an error that is never surfaced. */
-function isDropped(m: Machine, { state, kind, entry }: Exit, pending: Pending): boolean {
+function isDropped(interpreter: Interpreter, { state, kind, entry }: Exit, pending: Pending): boolean {
   const { promise, call, site } = pending;
-  const held = promise.kind === 'promise' && promise.isRejected ? errorsIn(m, state, [promise]) : 0;
+  const held = promise.kind === 'promise' && promise.isRejected ? errorsIn(interpreter, state, [promise]) : 0;
   // An unhandled rejection of a program's main function ends the process.
   const isMain = entry.kind === 'module' && site.chain.length === 1;
   // A whole transaction that is run by another module's function may be fire-and-forget on purpose.
@@ -72,7 +72,7 @@ function isDropped(m: Machine, { state, kind, entry }: Exit, pending: Pending): 
  * Whether a commit is pending while its function runs a `finally` block or a disposer, as after
  * `return transaction.commit()`.
  */
-function isCommitBeforeFinally({ project }: Machine, { call, site }: Pending, close: Site): boolean {
+function isCommitBeforeFinally({ project }: Interpreter, { call, site }: Pending, close: Site): boolean {
   const step = divergence(site, close);
   return (
     call.table.operation === 'commit' &&
@@ -83,7 +83,7 @@ function isCommitBeforeFinally({ project }: Machine, { call, site }: Pending, cl
   );
 }
 
-export const floating: Check = ({ m, report }) => {
+export const floating: Check = ({ interpreter, report }) => {
   const note = (
     { site, call }: Pick<Pending, 'site' | 'call'>,
     detail: DetailOf<'floating'>,
@@ -108,7 +108,7 @@ export const floating: Check = ({ m, report }) => {
   return {
     created({ client, state, settings, created }) {
       const { delaysSends = [] } = profileOf(client).behaviour;
-      if (delaysSends.some((key) => typeof firstSetting(m, state, settings, [key]) === 'object')) {
+      if (delaysSends.some((key) => typeof firstSetting(interpreter, state, settings, [key]) === 'object')) {
         delaying.add(created);
       }
     },
@@ -123,7 +123,7 @@ export const floating: Check = ({ m, report }) => {
     operation({ state, site, operation, producer, client, session: { overdue } }) {
       if (operation === 'close' && state.errors.length === 0) {
         for (const pending of state.pending) {
-          if (pending.call.producer === producer && isCommitBeforeFinally(m, pending, site)) {
+          if (pending.call.producer === producer && isCommitBeforeFinally(interpreter, pending, site)) {
             overtaken.set(pending.site, { pending, close: site });
           }
         }
@@ -136,7 +136,7 @@ export const floating: Check = ({ m, report }) => {
           pending.call.producer === producer &&
           pending.promise.kind === 'promise' &&
           !isWholeTransaction(pending) &&
-          !isCountedDown(m, pending)
+          !isCountedDown(interpreter, pending)
         ) {
           note(pending, 'before-end', site);
         }
@@ -144,7 +144,8 @@ export const floating: Check = ({ m, report }) => {
     },
     exit(exit) {
       const { state, kind, entry, value } = exit;
-      const leaving = exit.isRejection && traitsOf(entry).isDetached ? errorsIn(m, state, [value]) : 0;
+      const leaving =
+        exit.isRejection && traitsOf(entry).isDetached ? errorsIn(interpreter, state, [value]) : 0;
       for (const error of state.errors) {
         if (leaving & error.bit && !has(error, Status.Surfaced | Status.ClosedOrReplaced)) {
           for (const { call } of certainFaults(error)) {
@@ -153,7 +154,7 @@ export const floating: Check = ({ m, report }) => {
         }
       }
       for (const pending of kind === 'exit' ? [] : state.pending) {
-        if (isDropped(m, exit, pending) && !outliving(m, exit).has(pending.promise)) {
+        if (isDropped(interpreter, exit, pending) && !outliving(interpreter, exit).has(pending.promise)) {
           note(pending, isDirect(pending) ? 'never-awaited' : 'dropped', pending.call.site);
         }
       }

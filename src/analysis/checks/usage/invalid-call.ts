@@ -167,7 +167,7 @@ export const undefinedGroup: Check = ({ report }) => {
   };
 };
 
-export const invalidCall: Check = ({ m, report }) => ({
+export const invalidCall: Check = ({ interpreter, report }) => ({
   called(event) {
     const {
       method: { operation },
@@ -177,7 +177,7 @@ export const invalidCall: Check = ({ m, report }) => ({
     } = event;
     if (operation === undefined || operation === 'create') return;
     const usesGetter = (): boolean =>
-      useOfClientMember(m, transactionGettersOf(typeOf(client, type))) !== undefined;
+      useOfClientMember(interpreter, transactionGettersOf(typeOf(client, type))) !== undefined;
     const detail = detailOf(event, usesGetter);
     const wrong = detail === undefined ? wrongArgument(event) : undefined;
     // Skip this inside a library model, such as that of `promisify`, which calls the method on the user's
@@ -192,7 +192,7 @@ export const invalidCall: Check = ({ m, report }) => ({
     const isGuarded =
       code?.isOptional === true ||
       state.facts.some(({ term }) => mentions(term, name)) ||
-      m.project.propertyWriters(name).length > 0;
+      interpreter.project.propertyWriters(name).length > 0;
     if (isGuarded) return;
     const quoted = { method: name, advice: adviceFor(client, type, operation) };
     report({ ...about({ client, operation, site }), kind: 'invalid-call', detail: 'foreign-method', quoted });

@@ -12,7 +12,7 @@
 import { profileOf, profiles } from '../../../clients/index.js';
 import type { Site } from '../../domain/sites.js';
 import type { Value } from '../../domain/values.js';
-import type { Machine } from '../../engine/machine.js';
+import type { Interpreter } from '../../engine/interpreter.js';
 import { differsPerProcess } from '../../engine/calls/skipped-results.js';
 import type { Location } from '../../ir/instructions.js';
 import type { Creation } from '../../kafka/events.js';
@@ -35,24 +35,24 @@ interface SettingsReview {
 }
 
 function longTimeouts(
-  m: Machine,
+  interpreter: Interpreter,
   { client, state, settings, topicSettings = settings, at }: Creation,
 ): Problem[] {
   const limits = profileOf(client).transactional.timeoutKeys?.map((key) =>
-    firstSetting(m, state, settings, key),
+    firstSetting(interpreter, state, settings, key),
   );
   const given = limits?.find((setting) => setting !== 'absent');
   if (!limits || given === 'unknown') return [];
   const limit = given ? durationOf(given.value) : LONGEST_TRANSACTION;
   return ['message.timeout.ms', 'delivery.timeout.ms'].flatMap((setting) => {
-    const timeout = firstSetting(m, state, topicSettings, [setting]);
+    const timeout = firstSetting(interpreter, state, topicSettings, [setting]);
     return typeof timeout === 'object' && durationOf(timeout.value) > limit
       ? { detail: 'long-timeout', at: timeout.written ?? at, quoted: { setting, limit: String(limit) } }
       : [];
   });
 }
 
-function verdictOf(m: Machine, creation: Creation): SettingsReview {
+function verdictOf(interpreter: Interpreter, creation: Creation): SettingsReview {
   const { client, state, settings, path, at } = creation;
   const {
     idKeys,
@@ -61,12 +61,13 @@ function verdictOf(m: Machine, creation: Creation): SettingsReview {
     toReuseId = {},
     randomByDefault,
   } = profileOf(client).transactional;
-  const read = (key: readonly string[]): Setting => firstSetting(m, state, settings, [...path, ...key]);
+  const read = (key: readonly string[]): Setting =>
+    firstSetting(interpreter, state, settings, [...path, ...key]);
   const ids = idKeys.map(read);
   const isAbsent = ids.every((id) => id === 'absent');
   const strayKeys = isAbsent ? profiles.flatMap(({ transactional }) => transactional.idKeys) : [];
   for (const key of [...refusedIdKeys, ...strayKeys]) {
-    const stray = settings[0] && settingIn(m, state, settings[0], [...path, ...key]);
+    const stray = settings[0] && settingIn(interpreter, state, settings[0], [...path, ...key]);
     if (typeof stray !== 'object') continue;
     const quoted = { setting: key.join('.'), advice: `Name it \`${idKeys[0]?.join('.') ?? ''}\`.` };
     return { hasId: true, problems: [{ detail: 'misplaced-id', at: stray.written ?? at, quoted }] };
@@ -75,7 +76,7 @@ function verdictOf(m: Machine, creation: Creation): SettingsReview {
     return { hasId: false, problems: [{ detail: randomByDefault ? 'random-by-default' : 'no-id', at }] };
   }
   const problems = ids.flatMap((id): Problem[] =>
-    typeof id === 'object' && differsPerProcess(m, state, id.value)
+    typeof id === 'object' && differsPerProcess(interpreter, state, id.value)
       ? [{ detail: 'random-id', at: id.written ?? at }]
       : [],
   );
@@ -105,7 +106,7 @@ function verdictOf(m: Machine, creation: Creation): SettingsReview {
     .map((one) => (one === last ? one.path.join('.') : `${one.path.join('.')}: ${String(one.value)}`))
     .join(', ');
   if (last) problems.push({ detail: 'setting', at, quoted: { setting, value: String(last.value) } });
-  problems.push(...longTimeouts(m, creation));
+  problems.push(...longTimeouts(interpreter, creation));
   return { hasId: ids.some((id) => typeof id === 'object'), problems };
 }
 
@@ -113,17 +114,20 @@ function verdictOf(m: Machine, creation: Creation): SettingsReview {
  * Whether a setting that transactions need cannot be read, as in `new Producer({ ...options })` with unknown
  * options.
  */
-export function hasUnknownSettings(m: Machine, { client, state, settings, path }: Creation): boolean {
+export function hasUnknownSettings(
+  interpreter: Interpreter,
+  { client, state, settings, path }: Creation,
+): boolean {
   const { idKeys, required, toReuseId = {} } = profileOf(client).transactional;
   const keys = [
     ...idKeys,
     ...required.map((setting) => setting.path),
     ...Object.keys(toReuseId).map((key) => [key]),
   ];
-  return keys.some((key) => firstSetting(m, state, settings, [...path, ...key]) === 'unknown');
+  return keys.some((key) => firstSetting(interpreter, state, settings, [...path, ...key]) === 'unknown');
 }
 
-export const invalidProducer: Check = ({ m, report }) => {
+export const invalidProducer: Check = ({ interpreter, report }) => {
   /** The verdict of each path on which a producer is made. */
   const made = new Map<Value, { readonly creation: Creation; readonly verdicts: SettingsReview[] }>();
   const begins = new Map<Value, Site>();
@@ -135,7 +139,7 @@ export const invalidProducer: Check = ({ m, report }) => {
   return {
     created(creation) {
       const entry = made.get(creation.created) ?? { creation, verdicts: [] };
-      entry.verdicts.push(verdictOf(m, creation));
+      entry.verdicts.push(verdictOf(interpreter, creation));
       made.set(creation.created, entry);
     },
     called({ method, client, producer, invocation: { site, state, args } }) {
@@ -145,7 +149,7 @@ export const invalidProducer: Check = ({ m, report }) => {
         options &&
         options.kind !== 'closure' &&
         Object.keys(profileOf(client).transactional.toReuseId ?? {}).some(
-          (key) => settingIn(m, state, options, [key]) !== 'absent',
+          (key) => settingIn(interpreter, state, options, [key]) !== 'absent',
         )
       ) {
         initialisedWithOptions.add(producer);
@@ -175,7 +179,8 @@ export const invalidProducer: Check = ({ m, report }) => {
         const begin = begins.get(producer);
         // A producer that has a transactional id and is exported or returned is meant for transactions, even
         // if they begin in another file.
-        const isOffered = site.at.file === m.project.linted.file && isExportedOrReturned(m, producer);
+        const isOffered =
+          site.at.file === interpreter.project.linted.file && isExportedOrReturned(interpreter, producer);
         const withId = verdicts.filter(({ hasId }) => hasId);
         const relevant =
           withId.length > 0 ? withId : begin && !isSharedBegin(producer, begin) ? verdicts : [];
@@ -184,7 +189,10 @@ export const invalidProducer: Check = ({ m, report }) => {
           if (detail === 'random-id' && hasTestName(site.at.file)) continue;
           if (detail === 'fenced-on-restart' && initialisedWithOptions.has(producer)) continue;
           if (!relevant.every(({ problems }) => problems.some((other) => other.detail === detail))) continue;
-          const isRemote = at && at.file !== m.project.linted.file && site.at.file !== m.project.linted.file;
+          const isRemote =
+            at &&
+            at.file !== interpreter.project.linted.file &&
+            site.at.file !== interpreter.project.linted.file;
           report({
             kind: 'invalid-producer',
             detail,

@@ -15,7 +15,7 @@ import { profileOf } from '../../../clients/index.js';
 import type { Site } from '../../domain/sites.js';
 import type { Value } from '../../domain/values.js';
 import { traitsOf } from '../../engine/entry-points/entry-kinds.js';
-import type { Entry } from '../../engine/machine.js';
+import type { Entry } from '../../engine/interpreter.js';
 import { idsOf } from '../../kafka/creations.js';
 import { about, type Check } from '../check.js';
 import { isExportedOrReturned } from '../queries/exits.js';
@@ -27,8 +27,8 @@ import { isExportedOrReturned } from '../queries/exits.js';
 const isCertainlySet = (value: Value): boolean =>
   value.kind === 'constant' || (value.kind === 'term' && (value.op === 'template' || value.op === '+'));
 
-export const neverBegins: Check = ({ m, report }) => {
-  const { linted } = m.project;
+export const neverBegins: Check = ({ interpreter, report }) => {
+  const { linted } = interpreter.project;
   /**
    * The transactional producers that have not escaped to unknown code, and that no entry point leaves in a
    * transaction.
@@ -39,9 +39,9 @@ export const neverBegins: Check = ({ m, report }) => {
   const mayBeginElsewhere = (entry: Entry | undefined): boolean =>
     traitsOf(entry).consumes && beginners.has(entry)
       ? beginners.size > 1
-      : beginners.size > 0 || m.project.mayTransact(linted.main);
+      : beginners.size > 0 || interpreter.project.mayTransact(linted.main);
   const isInPublicField = (producer: Value): boolean =>
-    [...m.shared.values()].some(
+    [...interpreter.shared.values()].some(
       ({ fields, prototype }) =>
         prototype &&
         [...fields].some(([name, value]) => value === producer && !linted.privateFields.has(name)),
@@ -50,13 +50,13 @@ export const neverBegins: Check = ({ m, report }) => {
     created(creation) {
       const { client, site, created } = creation;
       if (profileOf(client).behaviour.operationsOn !== 'producer' || site.at.file !== linted.file) return;
-      if (idsOf(m, creation).some((id) => typeof id === 'object' && isCertainlySet(id.value))) {
+      if (idsOf(interpreter, creation).some((id) => typeof id === 'object' && isCertainlySet(id.value))) {
         idle.add(created);
       }
     },
     operation(event) {
       const { operation, producer, session, site } = event;
-      const { entry } = m;
+      const { entry } = interpreter;
       if (operation === 'begin') beginners.add(entry);
       if (session.phase !== 'unknown') {
         sendsInTransaction.add(site);
@@ -66,7 +66,7 @@ export const neverBegins: Check = ({ m, report }) => {
         !idle.has(producer) ||
         sendsInTransaction.has(site) ||
         mayBeginElsewhere(entry) ||
-        isExportedOrReturned(m, producer) ||
+        isExportedOrReturned(interpreter, producer) ||
         isInPublicField(producer);
       if (operation === 'send' && idle.has(producer)) {
         report({ ...about(event), kind: 'invalid-order', detail: 'no-transaction', unless });

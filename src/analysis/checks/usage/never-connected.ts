@@ -14,14 +14,14 @@
  */
 import { profileOf } from '../../../clients/index.js';
 import type { Value } from '../../domain/values.js';
-import type { Machine } from '../../engine/machine.js';
+import type { Interpreter } from '../../engine/interpreter.js';
 import { keyOf, nodesOf, type Node } from '../../project/references.js';
 import { about, type Check, type Report } from '../check.js';
 import { useOfClientMember } from '../queries/client-members.js';
 import { isExportedOrReturned } from '../queries/exits.js';
 
 /** Whether a producer is only in private fields, which are only read to call its methods. */
-function isPrivate({ shared, project: { linted } }: Machine, producer: Value): boolean {
+function isPrivate({ shared, project: { linted } }: Interpreter, producer: Value): boolean {
   const names = [...shared.values()].flatMap(({ fields, items }) =>
     [...fields, ...items.entries()].flatMap(([name, value]) => (value === producer ? String(name) : [])),
   );
@@ -37,7 +37,7 @@ function isPrivate({ shared, project: { linted } }: Machine, producer: Value): b
   );
 }
 
-export const neverConnected: Check = ({ m, report }) => {
+export const neverConnected: Check = ({ interpreter, report }) => {
   /**
    * The producers that this file makes and unknown code never gets, each with its first use that needs a
    * connection.
@@ -47,7 +47,7 @@ export const neverConnected: Check = ({ m, report }) => {
   const atTopLevel = new Set<Value>();
   return {
     created({ created, site, path }) {
-      const { file, main } = m.project.linted;
+      const { file, main } = interpreter.project.linted;
       if (site.at.file === file && path.length === 0) producers.set(created, undefined);
       if (site.chain.length === 1 && site.caller?.at === main.at) atTopLevel.add(created);
     },
@@ -61,7 +61,7 @@ export const neverConnected: Check = ({ m, report }) => {
       const { producer, operation, client, session } = event;
       const site = session.begin ?? event.site;
       // A route shows that this is a whole program. An exported function may rely on unseen code to connect.
-      if (m.entry?.kind === 'request' && atTopLevel.has(producer)) inRoutes.add(producer);
+      if (interpreter.entry?.kind === 'request' && atTopLevel.has(producer)) inRoutes.add(producer);
       const isFirstUse = producers.has(producer) && !producers.get(producer);
       if (isFirstUse && !session.setup && operation === profileOf(client).behaviour.needsConnect) {
         producers.set(producer, { ...about(event), kind: 'invalid-order', detail: 'not-connected', site });
@@ -70,8 +70,10 @@ export const neverConnected: Check = ({ m, report }) => {
     finish() {
       for (const [producer, found] of producers) {
         if (!found) continue;
-        const isOwn = inRoutes.has(producer) ? !isExportedOrReturned(m, producer) : isPrivate(m, producer);
-        if (isOwn && !useOfClientMember(m, ['connect'])) report(found);
+        const isOwn = inRoutes.has(producer)
+          ? !isExportedOrReturned(interpreter, producer)
+          : isPrivate(interpreter, producer);
+        if (isOwn && !useOfClientMember(interpreter, ['connect'])) report(found);
       }
     },
   };

@@ -55,7 +55,7 @@ function mayBeQueue(state: State, value: Value, call: Site | undefined): boolean
   return state.pending.some(({ promise, site }) => promise === value && site.caller !== call);
 }
 
-export const parallelSends: Check = ({ m, report }) => {
+export const parallelSends: Check = ({ interpreter, report }) => {
   const reported = new Set<Site>();
   /** The calls that may wait for their turn: for an earlier operation, a lock or an unknown wrapper. */
   const queued = new Set<Site | undefined>();
@@ -71,7 +71,7 @@ export const parallelSends: Check = ({ m, report }) => {
       const { operation, state, site, client } = event;
       if (operation !== 'send' || state.errors.length > 0 || reported.has(site)) return;
       const earlier = state.pending.find((one) => isSendInSameTransaction(one, event));
-      if (!earlier || !hasUnsafeParallelSends(client, m.project.linted.file)) return;
+      if (!earlier || !hasUnsafeParallelSends(client, interpreter.project.linted.file)) return;
       // The runner starts each send after the one before.
       if (isInRunner(event.call.begin)) return;
       const start = userSite(earlier.site);

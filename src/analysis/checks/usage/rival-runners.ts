@@ -17,7 +17,7 @@ import { contentsOf } from '../../domain/heap.js';
 import { digest } from '../../domain/reachability.js';
 import { entrySiteOf, type Site } from '../../domain/sites.js';
 import { fieldNameOf, constantTextOf, type Shape, type Term, type Value } from '../../domain/values.js';
-import type { Machine } from '../../engine/machine.js';
+import type { Interpreter } from '../../engine/interpreter.js';
 import { clusterOf, idsOf } from '../../kafka/creations.js';
 import type { Creation } from '../../kafka/events.js';
 import { about, type Check } from '../check.js';
@@ -34,10 +34,13 @@ const isRunner = (value: Value | undefined): value is Runner =>
  * A key made of the cluster and the transactional id, equal for producers that fence each other; undefined if
  * either is unknown.
  */
-function identityOf(m: Machine, creation: Creation): string | undefined {
-  const id = constantTextOf(idsOf(m, creation).find((setting) => typeof setting === 'object')?.value);
+function identityOf(interpreter: Interpreter, creation: Creation): string | undefined {
+  const id = constantTextOf(
+    idsOf(interpreter, creation).find((setting) => typeof setting === 'object')?.value,
+  );
   const { state, settings, clientSettings = settings[0] } = creation;
-  const cluster = clusterOf(m, creation) ?? (clientSettings && digest(m.values, state, clientSettings));
+  const cluster =
+    clusterOf(interpreter, creation) ?? (clientSettings && digest(interpreter.values, state, clientSettings));
   return id === undefined || !cluster ? undefined : `${cluster.id} ${id}`;
 }
 
@@ -48,7 +51,7 @@ function identityOf(m: Machine, creation: Creation): string | undefined {
 const placeOf = ({ site }: Runner, rival: Runner): Site =>
   site.chain.find(({ at }, index) => at !== rival.site.chain[index]?.at) ?? site;
 
-export const rivalRunners: Check = ({ m, report }) => {
+export const rivalRunners: Check = ({ interpreter, report }) => {
   /**
    * The results of `identityOf`, keyed by producer, by runner, and by factory function if that was run as an
    * entry point.
@@ -78,12 +81,12 @@ export const rivalRunners: Check = ({ m, report }) => {
   const isClosedUnder = (runner: Runner, site: Site): boolean =>
     closers.get(runner)?.includes(entrySiteOf(site)) ?? false;
   const isTopLevel = ({ site }: Runner): boolean =>
-    m.project.moduleOf(entrySiteOf(site).at.file)?.main.at === entrySiteOf(site).at;
+    interpreter.project.moduleOf(entrySiteOf(site).at.file)?.main.at === entrySiteOf(site).at;
   const canCoexist = (a: Runner, b: Runner): boolean =>
     a.site.at !== b.site.at ||
     entrySiteOf(a.site) === entrySiteOf(b.site) ||
     (isTopLevel(a) && isTopLevel(b));
-  const isOwn = ({ site }: Runner): boolean => entrySiteOf(site).at.file === m.project.linted.file;
+  const isOwn = ({ site }: Runner): boolean => entrySiteOf(site).at.file === interpreter.project.linted.file;
 
   function compare(a: Runner, b: Runner): void {
     const identity = identityOfRunner(a);
@@ -96,9 +99,9 @@ export const rivalRunners: Check = ({ m, report }) => {
 
   return {
     created(creation) {
-      const identity = identityOf(m, creation);
+      const identity = identityOf(interpreter, creation);
       note(creation.created, identity);
-      if (m.entry?.callee.kind === 'closure') note(m.entry.callee, identity);
+      if (interpreter.entry?.callee.kind === 'closure') note(interpreter.entry.callee, identity);
     },
     calledUnknown(callee, { site }) {
       const [runner] = callee.kind === 'term' && fieldNameOf(callee) === 'close' ? callee.args : [];
@@ -123,7 +126,7 @@ export const rivalRunners: Check = ({ m, report }) => {
         const other = runnerOf.get(earlier);
         if (other) compare(other, runner);
       }
-      const kept = [...new Set([...m.shared.values()].flatMap(contentsOf).filter(isRunner))].filter(
+      const kept = [...new Set([...interpreter.shared.values()].flatMap(contentsOf).filter(isRunner))].filter(
         (runner) => !isClosedUnder(runner, runner.site),
       );
       for (const a of kept) for (const b of kept) if (canCoexist(a, b)) compare(a, b);

@@ -35,7 +35,9 @@ const GUARDED = newMark();
 /** The same for any undecided test, which is how a commit is guarded: `if (!signal.aborted) commit()`. */
 const TESTED = newMark();
 
-/** Since its abort, the path has called unknown code that may throw or exit, as `redirect('/failed')` does. */
+/**
+ * Since its abort, the path has called unknown code that may throw or exit, as `redirect('/failed')` does.
+ */
 const MAY_HAVE_LEFT = newMark();
 
 /** The path has aborted in a client's callback, and has awaited nothing since. */
@@ -55,7 +57,7 @@ const mayDetectAbort = (test: Term): boolean =>
 
 const isAborted = ({ phase }: Session): boolean => phase === 'aborted' || phase === 'aborting';
 
-export const useAfterAbort: Check = ({ m, fates, report }) => {
+export const useAfterAbort: Check = ({ interpreter, fates, report }) => {
   /**
    * The aborts after which some path begins again. An undecided test, such as `count % 100 === 0`, may always
    * choose that path.
@@ -101,7 +103,8 @@ export const useAfterAbort: Check = ({ m, fates, report }) => {
       state.marks |= mayDetectAbort(test) ? TESTED | GUARDED : TESTED;
     },
     calledUnknown(_callee, call) {
-      if (call.state.sessions.some(isAborted) && mayReact(m, call)) call.state.marks |= MAY_HAVE_LEFT;
+      if (call.state.sessions.some(isAborted) && mayReact(interpreter, call))
+        call.state.marks |= MAY_HAVE_LEFT;
     },
     operation(event) {
       judge(event);

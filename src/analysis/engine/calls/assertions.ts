@@ -4,7 +4,7 @@ import type { Outcome } from '../../domain/state.js';
 import { Flag, hasFlag, type Closure } from '../../domain/values.js';
 import type { IrFunction } from '../../ir/instructions.js';
 import { allInstructionsOf, instructionsOf } from '../../ir/uses.js';
-import type { Invocation, Machine } from '../machine.js';
+import type { Invocation, Interpreter } from '../interpreter.js';
 import { receivesTrackedValue } from './unknown-calls.js';
 
 /** Whether a function does nothing but test its parameters, and then return or throw a new error. */
@@ -24,7 +24,7 @@ const isAssertion = oncePer((fn: IrFunction): boolean => {
  * assumed to hold, since a path does not fail twice. A count or a deadline may be what ends a retry.
  */
 export const isUnrelatedAssertion = (
-  m: Machine,
+  interpreter: Interpreter,
   { fn }: Closure,
   { state, code, args }: Invocation,
 ): boolean =>
@@ -33,7 +33,7 @@ export const isUnrelatedAssertion = (
   args[0]?.kind === 'term' &&
   isAssertion(fn) &&
   !args.some((arg) => hasFlag(arg, Flag.Counter | Flag.Volatile)) &&
-  !receivesTrackedValue(m, { state, args });
+  !receivesTrackedValue(interpreter, { state, args });
 
 /** Drops the outcomes in which an assertion throws, unless it always does. */
 export function assumePassing(outcomes: Outcome[]): Outcome[] {

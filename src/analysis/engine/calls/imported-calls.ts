@@ -9,15 +9,15 @@ import type { Site } from '../../domain/sites.js';
 import type { State } from '../../domain/state.js';
 import type { Closure } from '../../domain/values.js';
 import { isModelCode } from '../../project/project.js';
-import type { Frame, Invocation, Machine } from '../machine.js';
+import type { Frame, Invocation, Interpreter } from '../interpreter.js';
 
 /** Computes `Frame.origin` for a new call. */
 export function codeKindOf(
-  m: Machine,
+  interpreter: Interpreter,
   { fn }: Closure,
   { frame, state, code }: Invocation,
 ): Frame['codeKind'] {
-  if (fn.at.file === m.project.linted.file) return 'linted';
+  if (fn.at.file === interpreter.project.linted.file) return 'linted';
   if (!frame || frame.codeKind === 'linted') {
     return isModelCode(fn.at) || state.sessions.some(isActive) ? 'linted' : 'imported';
   }
@@ -26,24 +26,29 @@ export function codeKindOf(
 }
 
 /** The sites of the detached calls that a path without an error has executed. */
-const detachedCalls = oncePer<Machine, [], Set<Site>>(() => new Set());
+const detachedCalls = oncePer<Interpreter, [], Set<Site>>(() => new Set());
 
 /**
  * Whether imported code starts this async call without awaiting it, and a path without an error has already
  * executed it. Executing it again would find nothing new.
  */
-export function isDetachedAgain(m: Machine, closure: Closure, call: Invocation): boolean {
-  if (call.frame?.codeKind !== 'imported' || codeKindOf(m, closure, call) !== 'detached') return false;
-  const isKnown = detachedCalls(m).has(call.site);
-  if (call.state.errors.length === 0) detachedCalls(m).add(call.site);
+export function isDetachedAgain(interpreter: Interpreter, closure: Closure, call: Invocation): boolean {
+  if (call.frame?.codeKind !== 'imported' || codeKindOf(interpreter, closure, call) !== 'detached')
+    return false;
+  const isKnown = detachedCalls(interpreter).has(call.site);
+  if (call.state.errors.length === 0) detachedCalls(interpreter).add(call.site);
   return isKnown;
 }
 
 /** Whether imported code is running, and all transactions of the path are checked in their own files. */
-export function isUnderContract(m: Machine, { sessions }: State, frame: Frame | undefined): boolean {
+export function isUnderContract(
+  interpreter: Interpreter,
+  { sessions }: State,
+  frame: Frame | undefined,
+): boolean {
   if (!frame || frame.codeKind === 'linted') return false;
   const begun = sessions.filter(({ phase }) => phase !== 'unknown');
-  return begun.length > 0 && begun.every(({ begin }) => begin && m.hasContract(begin));
+  return begun.length > 0 && begun.every(({ begin }) => begin && interpreter.hasContract(begin));
 }
 
 /**
@@ -51,10 +56,11 @@ export function isUnderContract(m: Machine, { sessions }: State, frame: Frame | 
  * thrown inside it after a commit, and the ended transactions other than the last one and those with an
  * error.
  */
-export function applyContract(m: Machine, state: State, frame: Frame): void {
-  if (state.sessions.some(({ phase }) => phase === 'open') || !isUnderContract(m, state, frame)) return;
+export function applyContract(interpreter: Interpreter, state: State, frame: Frame): void {
+  if (state.sessions.some(({ phase }) => phase === 'open') || !isUnderContract(interpreter, state, frame))
+    return;
   const isInside = (site: Site | undefined): boolean =>
-    site?.chain.includes(frame.site) === true && site.at.file !== m.project.linted.file;
+    site?.chain.includes(frame.site) === true && site.at.file !== interpreter.project.linted.file;
   state.updateErrors((error) =>
     !error.table && error.faults.every(({ site, commit }) => commit && isInside(site)) ? undefined : error,
   );

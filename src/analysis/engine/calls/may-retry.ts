@@ -10,7 +10,7 @@ import type { Call, IrFunction, IrModule, Location } from '../../ir/instructions
 import { calleeNameOf, instructionsOf } from '../../ir/uses.js';
 import { isModelCode } from '../../project/project.js';
 import { fieldOf, valueAtPath } from '../imports.js';
-import type { Invocation, Machine } from '../machine.js';
+import type { Invocation, Interpreter } from '../interpreter.js';
 import { functionsIn, functionsNamed, mayReach, sourceValueOf } from './reached-code.js';
 
 const handlersIn = (functions: readonly IrFunction[]): Location[] =>
@@ -24,30 +24,38 @@ const mayRecurseWithTask = ({ name = '', names, parameters, depth }: IrFunction)
   names.has(name) && (parameters.length > 0 || depth > 1);
 
 /** A callee that cannot be read is judged by its name, and by that of its package. */
-const callsRetryLibrary = (m: Machine, call: Call, { imports }: IrModule): boolean =>
+const callsRetryLibrary = (interpreter: Interpreter, call: Call, { imports }: IrModule): boolean =>
   [...call.path, imports.get(call.path[0] ?? '')?.specifier ?? ''].some(looksLikeRetrying) &&
-  functionsNamed(m, call).length === 0;
+  functionsNamed(interpreter, call).length === 0;
 
 /**
  * Whether a call runs one of cockatiel's policies, as `this.guard.execute(task)` does. The policy may be made
  * in the same file, imported from another, or passed to the constructor.
  */
-function executesPolicy(m: Machine, call: Call, module: IrModule, receiver: Value): boolean {
+function executesPolicy(interpreter: Interpreter, call: Call, module: IrModule, receiver: Value): boolean {
   if (calleeNameOf(call) !== 'execute') return false;
   if ([...module.imports.values()].some(({ specifier }) => specifier === 'cockatiel')) return true;
   const [root, ...names] = call.path;
   const memberOf = (owner: Value | undefined, name: string): Value | undefined =>
-    owner && fieldOf(m, new State(m.shared), sourceValueOf(m, owner), name);
-  const callee = root === 'this' ? names.reduce(memberOf, receiver) : valueAtPath(m, module, call.path);
-  return callee !== undefined && functionsIn(sourceValueOf(m, callee)).some(({ at }) => isModelCode(at));
+    owner && fieldOf(interpreter, new State(interpreter.shared), sourceValueOf(interpreter, owner), name);
+  const callee =
+    root === 'this' ? names.reduce(memberOf, receiver) : valueAtPath(interpreter, module, call.path);
+  return (
+    callee !== undefined && functionsIn(sourceValueOf(interpreter, callee)).some(({ at }) => isModelCode(at))
+  );
 }
 
 /** Whether a method leads to a loop, recursion or a retry helper, or uses its callback in a `catch`. */
-export function mayRetry(m: Machine, receiver: Value, name: string, { state, args }: Invocation): boolean {
-  const method = fieldOf(m, state, receiver, name);
+export function mayRetry(
+  interpreter: Interpreter,
+  receiver: Value,
+  name: string,
+  { state, args }: Invocation,
+): boolean {
+  const method = fieldOf(interpreter, state, receiver, name);
   if (method?.kind !== 'closure') return true;
   const callbacks = args.flatMap((arg, index) => (isFunction(arg) ? [method.fn.parameterNames[index]] : []));
-  return mayReach(m, [method.fn], ({ code, fn, module }, reached) => {
+  return mayReach(interpreter, [method.fn], ({ code, fn, module }, reached) => {
     if (code.op === 'read' && callbacks.includes(code.variable.name)) {
       return handlersIn([...reached]).some((handler) => contains(handler, code.at));
     }
@@ -56,8 +64,8 @@ export function mayRetry(m: Machine, receiver: Value, name: string, { state, arg
       code.op === 'call' &&
       (hasLoop ||
         mayRecurseWithTask(fn) ||
-        callsRetryLibrary(m, code, module) ||
-        executesPolicy(m, code, module, receiver))
+        callsRetryLibrary(interpreter, code, module) ||
+        executesPolicy(interpreter, code, module, receiver))
     );
   });
 }

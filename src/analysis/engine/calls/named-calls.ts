@@ -2,11 +2,11 @@
 import { loggingNamedBy, looksLikeClassifier, recoveryNamedBy } from '../../domain/name-guesses.js';
 import { isErrorPath, isFunction, constantTextOf, type Term, type Value } from '../../domain/values.js';
 import { isOnRequest } from '../entry-points/invoke.js';
-import type { Invocation, Machine } from '../machine.js';
+import type { Invocation, Interpreter } from '../interpreter.js';
 
 /** The result of a call such as `isAbortable(error)`, which only tests the error and does not surface it. */
 export function verdictOf(
-  m: Machine,
+  interpreter: Interpreter,
   callee: Term,
   call: Invocation,
   path: readonly string[],
@@ -14,8 +14,8 @@ export function verdictOf(
   const [error = call.receiver, other] = call.args;
   const name = path.at(-1) ?? '';
   if (other || !isErrorPath(error) || call.code?.isDiscarded || !looksLikeClassifier(name)) return undefined;
-  const verdict = m.values.term('verdict', [error, callee], { name });
-  m.events.tested(call.state, verdict, call.site, false);
+  const verdict = interpreter.values.term('verdict', [error, callee], { name });
+  interpreter.events.tested(call.state, verdict, call.site, false);
   return verdict;
 }
 
@@ -24,11 +24,17 @@ const isText = (value: Value | undefined): boolean =>
   (value?.kind === 'term' && (value.op === 'template' || value.op === '+'));
 
 /** Whether a call such as `statsClient.incr('failed')` only records a failure. */
-export function onlyRecords(m: Machine, callee: Term, call: Invocation, path: readonly string[]): boolean {
+export function onlyRecords(
+  interpreter: Interpreter,
+  callee: Term,
+  call: Invocation,
+  path: readonly string[],
+): boolean {
   const { state, args, code, isNew } = call;
-  if (state.errors.length === 0 || isNew || args.some(isFunction) || m.models.isSurfacing(path)) return false;
+  if (state.errors.length === 0 || isNew || args.some(isFunction) || interpreter.models.isSurfacing(path))
+    return false;
   // A route's `ctx.error('text')` may be its response.
-  if (path.at(-1) === 'error' && m.entry?.kind === 'request' && isOnRequest(callee)) return false;
+  if (path.at(-1) === 'error' && interpreter.entry?.kind === 'request' && isOnRequest(callee)) return false;
   return loggingNamedBy(path, isText(args[0]) || code?.isDiscarded === true) === 'after-failure';
 }
 

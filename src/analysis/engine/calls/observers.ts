@@ -26,7 +26,7 @@ import {
 } from '../../project/references.js';
 import { calleeNameOf } from '../../ir/uses.js';
 import { isEmitterPackage } from '../../project/scan.js';
-import type { Machine, Position } from '../machine.js';
+import type { Interpreter, Position } from '../interpreter.js';
 import { mayEscalate } from './escalation.js';
 import { functionsAt } from './reached-code.js';
 import { isValueNamespace } from '../../../support/built-ins.js';
@@ -50,10 +50,10 @@ export class Observers {
 
   /** @param isEvent - Only an event is followed into other files. */
   constructor(
-    private readonly m: Machine,
+    private readonly interpreter: Interpreter,
     isEvent: boolean,
   ) {
-    this.#references = new References(m.project, isEvent);
+    this.#references = new References(interpreter.project, isEvent);
   }
 
   /** Where `observe` has last found a listener, a reader or an escape. */
@@ -85,13 +85,13 @@ export class Observers {
   #isLogger(node: Node): boolean {
     const { code, module } = node;
     if (code.op !== 'call') return false;
-    if (this.m.models.isDeclaredLogger(code.path)) return true;
+    if (this.interpreter.models.isDeclaredLogger(code.path)) return true;
     if (module.functions.some(({ name }) => name === calleeNameOf(code))) return false;
     // A health service has a `setStatus` too.
     return (
       calleeNameOf(code) !== 'setStatus' &&
-      this.m.models.isLogger(code.path, `${this.libraryOf(node)}:`) &&
-      !mayEscalate(this.m, functionsAt(this.m, node))
+      this.interpreter.models.isLogger(code.path, `${this.libraryOf(node)}:`) &&
+      !mayEscalate(this.interpreter, functionsAt(this.interpreter, node))
     );
   }
 
@@ -173,7 +173,7 @@ export class Observers {
 
   /** The use at which a queue's worker escapes, or gets a listener for `events` that may do more than log. */
   supervisorOf(worker: Node, events: RegExp): Node | undefined {
-    const references = new References(this.m.project, true, true);
+    const references = new References(this.interpreter.project, true, true);
     const made = references.definitionOf(worker);
     if (!made) return worker;
     references.escapes([{ node: made, keys: [] }], (...use) =>
@@ -240,9 +240,9 @@ export const isMadeByHandler = ({ errors }: State, creation: Site | undefined): 
   );
 
 /** For an event or a write after an error, the code that may observe it, if that has a place. */
-export const observersOf = oncePer<Machine, [], Map<Site, Location | undefined>>(() => new Map());
+export const observersOf = oncePer<Interpreter, [], Map<Site, Location | undefined>>(() => new Map());
 
-const answers = oncePer<Machine, [], Map<Site, boolean>>(() => new Map());
+const answers = oncePer<Interpreter, [], Map<Site, boolean>>(() => new Map());
 
 /**
  * Whether an assignment or a method call after an error has no effect that could be a recovery.
@@ -250,7 +250,7 @@ const answers = oncePer<Machine, [], Map<Site, boolean>>(() => new Map());
  * @param event - The first argument of a call, if it is a known string.
  */
 export function isUnobserved(
-  m: Machine,
+  interpreter: Interpreter,
   state: State,
   code: Instruction,
   { frame, site }: Position,
@@ -259,12 +259,12 @@ export function isUnobserved(
   const method = code.op === 'call' ? calleeNameOf(code) : undefined;
   const isClose = CLOSING.includes(method ?? '');
   const isEffect = method === undefined || method === 'emit' || isClose || CHANGING.test(method);
-  const module = isEffect ? m.project.moduleOf(code.at.file) : undefined;
+  const module = isEffect ? interpreter.project.moduleOf(code.at.file) : undefined;
   if (!module || !frame) return false;
-  const key = event === undefined ? site : site.child(m.values.constant(event), site.at);
-  let answer = answers(m).get(key);
+  const key = event === undefined ? site : site.child(interpreter.values.constant(event), site.at);
+  let answer = answers(interpreter).get(key);
   if (answer === undefined) {
-    const observers = new Observers(m, method === 'emit');
+    const observers = new Observers(interpreter, method === 'emit');
     const effect = nodesOf(frame.closure.fn, module).find((node) => node.code === code);
     const made = isClose && effect ? observers.creationOf(effect) : undefined;
     const isTemporary =
@@ -273,8 +273,8 @@ export function isUnobserved(
       observers.libraryOf(made) !== '' &&
       isMadeByHandler(state, frame.site.child(made.code, made.code.at));
     answer = isTemporary || (effect !== undefined && !observers.observe(effect, event));
-    answers(m).set(key, answer);
-    if (!answer) observersOf(m).set(site, observers.lastObserver);
+    answers(interpreter).set(key, answer);
+    if (!answer) observersOf(interpreter).set(site, observers.lastObserver);
   }
   return answer;
 }

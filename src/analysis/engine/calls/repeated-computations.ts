@@ -7,13 +7,13 @@ import type { State } from '../../domain/state.js';
 import type { Value } from '../../domain/values.js';
 import type { IrFunction } from '../../ir/instructions.js';
 import { printFunction } from '../../ir/print.js';
-import type { Machine } from '../machine.js';
+import type { Interpreter } from '../interpreter.js';
 
 /** For each symbolic result of a call, whether a path with an error has computed it too. */
-export const recomputationsOf = oncePer<Machine, [], Map<Value, boolean>>(() => new Map());
+export const recomputationsOf = oncePer<Interpreter, [], Map<Value, boolean>>(() => new Map());
 
 /** A text that is equal for two copies of a function's source. */
-export const codeOf = oncePer((fn: IrFunction, { project }: Machine): string => {
+export const codeOf = oncePer((fn: IrFunction, { project }: Interpreter): string => {
   const module = project.moduleOf(fn.at.file);
   if (!module) return `${fn.at.file}:${fn.at.start}`;
   const bodies = module.functions
@@ -22,21 +22,21 @@ export const codeOf = oncePer((fn: IrFunction, { project }: Machine): string => 
   return [...fn.names, ...bodies].join();
 });
 
-const skippedCallbacks = oncePer<Machine, [], Map<Value, Set<IrFunction>>>(() => new Map());
+const skippedCallbacks = oncePer<Interpreter, [], Map<Value, Set<IrFunction>>>(() => new Map());
 
 /**
  * Whether the callback of `orders.map(toMessage)` is skipped. It is outside a transaction, and then also in a
  * second attempt, which would otherwise get another value for the same list.
  */
-export function skipsCallback(m: Machine, state: State, items: Value, fn: IrFunction): boolean {
+export function skipsCallback(interpreter: Interpreter, state: State, items: Value, fn: IrFunction): boolean {
   if (!state.isBusy) {
-    addTo(skippedCallbacks(m), items, fn);
+    addTo(skippedCallbacks(interpreter), items, fn);
     return true;
   }
   return (
     state.errors.some((error) => !has(error, Status.Restarted)) &&
-    [...(skippedCallbacks(m).get(items) ?? [])].some(
-      (skipped) => skipped === fn || codeOf(skipped, m) === codeOf(fn, m),
+    [...(skippedCallbacks(interpreter).get(items) ?? [])].some(
+      (skipped) => skipped === fn || codeOf(skipped, interpreter) === codeOf(fn, interpreter),
     )
   );
 }

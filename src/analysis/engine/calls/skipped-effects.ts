@@ -21,7 +21,7 @@ import { reachableFrom } from '../../../support/work-list.js';
 import { nodesOf } from '../../project/references.js';
 import { age } from '../error-flow.js';
 import { setterField } from '../keys.js';
-import type { Machine } from '../machine.js';
+import type { Interpreter } from '../interpreter.js';
 import { overridesBy } from '../overrides.js';
 import { forgotten } from '../shared-state.js';
 
@@ -52,11 +52,12 @@ const writesOf = oncePer((fn: IrFunction, module: IrModule | undefined): Writes 
   };
 });
 
-const writesIn = (m: Machine, { fn }: Closure): Writes => writesOf(fn, m.project.moduleOf(fn.at.file));
+const writesIn = (interpreter: Interpreter, { fn }: Closure): Writes =>
+  writesOf(fn, interpreter.project.moduleOf(fn.at.file));
 
 /** Whether a function assigns a variable of another function, or a field. */
-export function hasWrites(m: Machine, closure: Closure): boolean {
-  const { variables, fields } = writesIn(m, closure);
+export function hasWrites(interpreter: Interpreter, closure: Closure): boolean {
+  const { variables, fields } = writesIn(interpreter, closure);
   return variables.includes(true) || fields.length > 0;
 }
 
@@ -64,9 +65,16 @@ export function hasWrites(m: Machine, closure: Closure): boolean {
  * The functions that a closure may call: those that it has captured or is given, and the methods and setters
  * that it mentions on such objects.
  */
-export function calleesOf(m: Machine, state: State, closure: Closure, given: readonly Value[]): Closure[] {
-  const captured = capturedCells(m.values, closure).flatMap((address) => state.get(address)?.items ?? []);
-  const setters = writesIn(m, closure).fields.map(setterField);
+export function calleesOf(
+  interpreter: Interpreter,
+  state: State,
+  closure: Closure,
+  given: readonly Value[],
+): Closure[] {
+  const captured = capturedCells(interpreter.values, closure).flatMap(
+    (address) => state.get(address)?.items ?? [],
+  );
+  const setters = writesIn(interpreter, closure).fields.map(setterField);
   const found = [...captured, ...given];
   for (const owner of [...captured, ...given]) {
     for (let at = state.get(owner); at; at = at.prototype && state.get(at.prototype)) {
@@ -79,22 +87,22 @@ export function calleesOf(m: Machine, state: State, closure: Closure, given: rea
 }
 
 /** Whether a value can safely be made unknown: a constant, or an object that holds no tracked value. */
-const isData = (m: Machine, state: State, value: Value | undefined): boolean =>
+const isData = (interpreter: Interpreter, state: State, value: Value | undefined): boolean =>
   value?.kind === 'constant' ||
   (value?.kind === 'object' &&
     state.get(value)?.kind !== 'deferred' &&
-    ![...reachable(m.values, state, [value], 'data')].some(isKeptInJoin));
+    ![...reachable(interpreter.values, state, [value], 'data')].some(isKeptInJoin));
 
 /** Makes an object's fields unknown if their names pass `test` and they hold only untracked data. */
 export function forgetFields(
-  m: Machine,
+  interpreter: Interpreter,
   state: State,
   address: Value,
   test: (name: string) => boolean,
 ): void {
   for (const [name, value] of state.heap.get(address)?.fields ?? []) {
-    const object = test(name) && isData(m, state, value) ? state.heap.get(address) : undefined;
-    if (object) state.set(address, withField(object, name, forgotten(m, value, address, name)));
+    const object = test(name) && isData(interpreter, state, value) ? state.heap.get(address) : undefined;
+    if (object) state.set(address, withField(object, name, forgotten(interpreter, value, address, name)));
   }
 }
 
@@ -102,14 +110,17 @@ export function forgetFields(
  * Records that an object may have gained these fields. A literal is only marked as open, because adding a
  * field would make it count as a different record.
  */
-function allowFields(m: Machine, state: State, address: Value, names: Iterable<string>): void {
+function allowFields(interpreter: Interpreter, state: State, address: Value, names: Iterable<string>): void {
   for (const name of names) {
     const object = address.kind === 'object' ? state.heap.get(address) : undefined;
     if (object?.kind !== 'record' || object.isOpen || object.fields.has(name)) continue;
     if (!object.prototype) {
       state.set(address, { ...object, isOpen: true });
     } else if (!state.get(object.prototype)?.fields.has(name)) {
-      state.set(address, withField(object, name, forgotten(m, m.values.undefined, address, name)));
+      state.set(
+        address,
+        withField(object, name, forgotten(interpreter, interpreter.values.undefined, address, name)),
+      );
     }
   }
 }
@@ -127,9 +138,9 @@ export function callbacksIn(state: State, value: Value, depth = 3): Value[] {
  * Makes the contents of a collection unknown. If it was empty, they are not those that it had when an earlier
  * error was raised.
  */
-function fill(m: Machine, state: State, address: Value, collection: HeapObject): void {
+function fill(interpreter: Interpreter, state: State, address: Value, collection: HeapObject): void {
   if (state.errors.length > 0 && !collection.isOpen && isEmptyCollection(collection)) {
-    age(state, m.values.term('filled', [address]));
+    age(state, interpreter.values.term('filled', [address]));
   }
   state.set(address, opened(collection));
 }
@@ -138,48 +149,55 @@ function fill(m: Machine, state: State, address: Value, collection: HeapObject):
  * Forgets what a function may change if it is called without being executed. `given` are its receiver and its
  * arguments, if they are known.
  */
-export function forgetWrites(m: Machine, state: State, callee: Value, given: readonly Value[] = []): void {
-  if (callee.kind === 'bound') forgetWrites(m, state, callee.target, [callee.receiver, ...callee.args]);
+export function forgetWrites(
+  interpreter: Interpreter,
+  state: State,
+  callee: Value,
+  given: readonly Value[] = [],
+): void {
+  if (callee.kind === 'bound')
+    forgetWrites(interpreter, state, callee.target, [callee.receiver, ...callee.args]);
   if (callee.kind !== 'closure') return;
-  const closures = [...reachableFrom([callee], (one) => calleesOf(m, state, one, given))];
+  const closures = [...reachableFrom([callee], (one) => calleesOf(interpreter, state, one, given))];
   const roots = [...given];
   const fields = new Set<string>();
   let resizes = false;
   for (const closure of closures) {
-    const writes = writesIn(m, closure);
+    const writes = writesIn(interpreter, closure);
     for (const name of writes.fields) fields.add(name);
     resizes ||= writes.resizes;
-    for (const [index, address] of capturedCells(m.values, closure).entries()) {
+    for (const [index, address] of capturedCells(interpreter.values, closure).entries()) {
       const cell = state.heap.get(address);
       const value = cell?.items[0];
-      if (cell && writes.variables[index] && isData(m, state, value)) {
-        state.set(address, { ...cell, items: [forgotten(m, value, address)] });
+      if (cell && writes.variables[index] && isData(interpreter, state, value)) {
+        state.set(address, { ...cell, items: [forgotten(interpreter, value, address)] });
       } else if (value?.kind === 'object') {
         roots.push(value);
         if (writes.computedKeys[index] && state.errors.length === 0) {
           const owner = state.heap.get(value);
-          const overrides = owner && overridesBy(m, state, owner, { key: m.values.term('unknown') });
+          const overrides =
+            owner && overridesBy(interpreter, state, owner, { key: interpreter.values.term('unknown') });
           if (owner) state.set(value, withOverrides(owner, overrides));
         }
         // A captured empty collection may be filled in ways that `writesOf` does not detect, so its contents
         // become unknown.
         const object = state.heap.get(value);
-        if (object && !object.isOpen && isEmptyCollection(object)) fill(m, state, value, object);
+        if (object && !object.isOpen && isEmptyCollection(object)) fill(interpreter, state, value, object);
       }
     }
   }
   if (fields.size === 0 && !resizes) return;
-  for (const root of roots) allowFields(m, state, root, fields);
-  for (const address of reachable(m.values, state, roots, 'local')) {
+  for (const root of roots) allowFields(interpreter, state, root, fields);
+  for (const address of reachable(interpreter.values, state, roots, 'local')) {
     const object = state.heap.get(address);
     if (object?.kind === 'record' || object?.kind === 'patch') {
-      forgetFields(m, state, address, (name) => fields.has(name));
+      forgetFields(interpreter, state, address, (name) => fields.has(name));
     } else if (
       resizes &&
       (object?.kind === 'list' || object?.kind === 'map') &&
       !object.items.some(isKeptInJoin)
     ) {
-      fill(m, state, address, object);
+      fill(interpreter, state, address, object);
     }
   }
 }

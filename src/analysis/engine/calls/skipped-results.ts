@@ -6,7 +6,7 @@ import { Site } from '../../domain/sites.js';
 import type { Outcome, State } from '../../domain/state.js';
 import { Flag, libraryNameOf, nameIn, type Term, type Value } from '../../domain/values.js';
 import { invoke, muted } from '../entry-points/invoke.js';
-import type { Machine } from '../machine.js';
+import type { Interpreter } from '../interpreter.js';
 
 /** Helpers that call helpers are followed this far. */
 const MAX_DEPTH = 4;
@@ -15,15 +15,16 @@ const MAX_DEPTH = 4;
  * Executes the call that a term represents, and returns its normal outcomes. There are none for a nested
  * function, because the term holds only a digest of it.
  */
-export function resultsOfCall(m: Machine, state: State, call: Term): Outcome[] {
+export function resultsOfCall(interpreter: Interpreter, state: State, call: Term): Outcome[] {
   const [first, ...args] = call.args;
   // A call with constant arguments is wrapped in a second term.
-  if (call.site) return first?.kind === 'term' ? resultsOfCall(m, state, first) : [];
-  const callee = first && m.force(state, first);
-  if (callee?.kind !== 'closure' || callee.fn.isGenerator || m.project.isTransacting(callee.fn)) return [];
-  const given = callee.fn.parameters.map((_, index) => args[index] ?? m.values.undefined);
-  const outcomes = muted(m, () =>
-    invoke(m, { callee, receiver: undefined, args: given }, new Site(callee.fn.at), {
+  if (call.site) return first?.kind === 'term' ? resultsOfCall(interpreter, state, first) : [];
+  const callee = first && interpreter.force(state, first);
+  if (callee?.kind !== 'closure' || callee.fn.isGenerator || interpreter.project.isTransacting(callee.fn))
+    return [];
+  const given = callee.fn.parameters.map((_, index) => args[index] ?? interpreter.values.undefined);
+  const outcomes = muted(interpreter, () =>
+    invoke(interpreter, { callee, receiver: undefined, args: given }, new Site(callee.fn.at), {
       isNew: call.op === 'new',
     }),
   );
@@ -34,19 +35,26 @@ export function resultsOfCall(m: Machine, state: State, call: Term): Outcome[] {
  * What a call of the project's code returns on each path, if the call was not executed. None for any other
  * value.
  */
-export const skippedResults = (m: Machine, state: State, value: Value): Outcome[] =>
-  value.kind === 'term' && nameIn(value, 'call') !== undefined ? resultsOfCall(m, state, value) : [];
+export const skippedResults = (interpreter: Interpreter, state: State, value: Value): Outcome[] =>
+  value.kind === 'term' && nameIn(value, 'call') !== undefined
+    ? resultsOfCall(interpreter, state, value)
+    : [];
 
 /**
  * Whether a value differs each time the process starts, because it is derived from the time, a random value
  * or the process id. Imported constants and helpers are followed.
  */
-export function differsPerProcess(m: Machine, state: State, given: Value, depth = MAX_DEPTH): boolean {
-  const value = m.force(state, given);
+export function differsPerProcess(
+  interpreter: Interpreter,
+  state: State,
+  given: Value,
+  depth = MAX_DEPTH,
+): boolean {
+  const value = interpreter.force(state, given);
   if (value.flags & Flag.Volatile || /^process[.:]p?pid$/.test(libraryNameOf(value) ?? '')) return true;
   if (value.kind !== 'term') return false;
-  const results = depth > 0 ? skippedResults(m, state, value) : [];
+  const results = depth > 0 ? skippedResults(interpreter, state, value) : [];
   return results.length > 0
-    ? results.every((result) => differsPerProcess(m, result.state, result.value, depth - 1))
-    : value.args.some((arg) => differsPerProcess(m, state, arg, depth));
+    ? results.every((result) => differsPerProcess(interpreter, result.state, result.value, depth - 1))
+    : value.args.some((arg) => differsPerProcess(interpreter, state, arg, depth));
 }

@@ -5,7 +5,7 @@
 import { returning, type State } from '../../domain/state.js';
 import { fieldNameOf, libraryNameOf, constantTextOf, type Term, type Value } from '../../domain/values.js';
 import { transactingMembersOf } from './dependencies.js';
-import type { Machine, Native } from '../machine.js';
+import type { Interpreter, Native } from '../interpreter.js';
 import { publish } from '../shared-state.js';
 
 /**
@@ -13,7 +13,7 @@ import { publish } from '../shared-state.js';
  * owner that passes `isOwner`.
  */
 export function attach(
-  m: Machine,
+  interpreter: Interpreter,
   state: State,
   name: string,
   value: Value,
@@ -21,12 +21,12 @@ export function attach(
 ): void {
   // A value stored during a transaction or after an error holds only on this path, so it must not be visible
   // to all handlers.
-  if (state.isBusy) m.attached.delete(name);
-  const members = state.isBusy ? undefined : transactingMembersOf(m, state, value);
+  if (state.isBusy) interpreter.attached.delete(name);
+  const members = state.isBusy ? undefined : transactingMembersOf(interpreter, state, value);
   if (!members) return;
-  publish(m, state, [value]);
-  m.attached.set(name, (owner) => (isOwner(owner) ? value : undefined));
-  m.project.receive(m.project.linted.file, [name, ...members]);
+  publish(interpreter, state, [value]);
+  interpreter.attached.set(name, (owner) => (isOwner(owner) ? value : undefined));
+  interpreter.project.receive(interpreter.project.linted.file, [name, ...members]);
 }
 
 export const isLocals = (value: Value | undefined): boolean =>
@@ -40,9 +40,12 @@ export const isLocals = (value: Value | undefined): boolean =>
 const mayBeFastify = (value: Term): boolean =>
   value.shape ? libraryNameOf(value)?.startsWith('fastify') === true : value.taint === 0;
 
-export const decorate: Native = (m, { state, receiver, args: [key, given = m.values.undefined] }) => {
+export const decorate: Native = (
+  interpreter,
+  { state, receiver, args: [key, given = interpreter.values.undefined] },
+) => {
   const name = constantTextOf(key);
-  if (name !== undefined) attach(m, state, name, given, mayBeFastify);
-  m.expose(state, given, { kind: 'callback' });
+  if (name !== undefined) attach(interpreter, state, name, given, mayBeFastify);
+  interpreter.expose(state, given, { kind: 'callback' });
   return [returning(state, receiver)];
 };

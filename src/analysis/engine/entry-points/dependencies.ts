@@ -9,7 +9,7 @@ import type { State } from '../../domain/state.js';
 import { shapeOf, constantTextOf, type Closure, type Value } from '../../domain/values.js';
 import { isModelCode } from '../../project/project.js';
 import { reachableFrom } from '../../../support/work-list.js';
-import type { Invocation, Machine } from '../machine.js';
+import type { Invocation, Interpreter } from '../interpreter.js';
 
 const CLIENT_SHAPES: ReadonlySet<string | undefined> = new Set(['client', 'member', 'runner']);
 
@@ -24,7 +24,11 @@ const mayBeCalledDirectly = (value: Value): boolean =>
  * The values that a value holds, each with its field name if it has one. A closure holds the variables that
  * it captures from enclosing functions, but not those of its module.
  */
-function partsOf(m: Machine, state: State, value: Value): (readonly [string | undefined, Value])[] {
+function partsOf(
+  interpreter: Interpreter,
+  state: State,
+  value: Value,
+): (readonly [string | undefined, Value])[] {
   const unnamed = (parts: readonly Value[]): (readonly [undefined, Value])[] =>
     parts.map((part) => [undefined, part]);
   if (value.kind === 'bound') return unnamed([value.target, value.receiver, ...value.args]);
@@ -32,7 +36,9 @@ function partsOf(m: Machine, state: State, value: Value): (readonly [string | un
   const object = state.get(value);
   const cells =
     value.kind === 'closure' && value.fn.depth > 1
-      ? capturedCells(m.values, value).filter((cell) => cell.kind === 'object' && cell.site.caller?.caller)
+      ? capturedCells(interpreter.values, value).filter(
+          (cell) => cell.kind === 'object' && cell.site.caller?.caller,
+        )
       : [];
   return [
     ...(object?.fields ?? []),
@@ -44,16 +50,20 @@ function partsOf(m: Machine, state: State, value: Value): (readonly [string | un
  * If a value is a whole module, as in `import * as publisher`, the names of its exports that reach a
  * transaction.
  */
-function exportsOf(m: Machine, value: Value): readonly string[] {
+function exportsOf(interpreter: Interpreter, value: Value): readonly string[] {
   const file = value.kind === 'term' && value.op === 'module' ? constantTextOf(value.args[0]) : undefined;
-  return file === undefined ? [] : m.project.transactionalNamesOf(file);
+  return file === undefined ? [] : interpreter.project.transactionalNamesOf(file);
 }
 
 /**
  * The names of the methods through which a value reaches a client or a transaction; undefined if it reaches
  * neither.
  */
-export function transactingMembersOf(m: Machine, state: State, root: Value): string[] | undefined {
+export function transactingMembersOf(
+  interpreter: Interpreter,
+  state: State,
+  root: Value,
+): string[] | undefined {
   if (root.kind === 'constant') return undefined;
   // Most arguments are unknown data, which holds nothing.
   if (root.kind === 'term' && root.op !== 'module' && !CLIENT_SHAPES.has(root.shape?.is)) return undefined;
@@ -61,15 +71,15 @@ export function transactingMembersOf(m: Machine, state: State, root: Value): str
   const found: Value[] = [];
   const names = new Set<string>();
   reachableFrom<Value>([root], (value) => {
-    const exported = exportsOf(m, value);
+    const exported = exportsOf(interpreter, value);
     for (const name of exported) names.add(name);
     const isTransacting =
       value.kind === 'closure'
-        ? m.project.isTransacting(value.fn)
+        ? interpreter.project.isTransacting(value.fn)
         : exported.length > 0 || CLIENT_SHAPES.has(shapeOf(value)?.is);
     if (isTransacting) found.push(value);
     if (isTransacting || value.kind === 'term' || holders.size >= MAX_SEARCHED_PARTS) return [];
-    const parts = partsOf(m, state, value).filter(([, part]) => part.kind !== 'constant');
+    const parts = partsOf(interpreter, state, value).filter(([, part]) => part.kind !== 'constant');
     for (const [name, part] of parts) {
       appendTo(holders, part, { name, holder: value });
     }
@@ -92,25 +102,28 @@ const isInlineCallback = (value: Value, { site, isNew }: Invocation): boolean =>
   value.kind === 'closure' && value.fn.at.file === site.at.file && value.fn.name === undefined && !isNew;
 
 /** Whether a call passes something that reaches a transaction. */
-export const passesDependency = (m: Machine, call: Invocation): boolean =>
-  call.args.some((arg) => !isInlineCallback(arg, call) && transactingMembersOf(m, call.state, arg));
+export const passesDependency = (interpreter: Interpreter, call: Invocation): boolean =>
+  call.args.some((arg) => !isInlineCallback(arg, call) && transactingMembersOf(interpreter, call.state, arg));
 
 /**
  * If a call passes a producer or a publisher to another file, tells the project, so that the functions which
  * use it become relevant. Returns true if the wiring files are running, since the callee must then be
  * executed.
  */
-export function notePassedDependencies(m: Machine, callee: Closure, call: Invocation): boolean {
+export function notePassedDependencies(interpreter: Interpreter, callee: Closure, call: Invocation): boolean {
   const { fn } = callee;
   const isAcrossFiles = call.frame && fn.at.file !== call.site.at.file && !isModelCode(call.site.at);
   if (!isAcrossFiles && !call.isInjection) return false;
   const dependencies = call.args.map((arg, index) => {
-    const members = isInlineCallback(arg, call) ? undefined : transactingMembersOf(m, call.state, arg);
+    const members = isInlineCallback(arg, call)
+      ? undefined
+      : transactingMembersOf(interpreter, call.state, arg);
     const parameter = mayBeCalledDirectly(arg) ? fn.parameterNames[index] : undefined;
-    if (members) m.project.receive(fn.at.file, [...members, ...(parameter === undefined ? [] : [parameter])]);
+    if (members)
+      interpreter.project.receive(fn.at.file, [...members, ...(parameter === undefined ? [] : [parameter])]);
     return members && arg;
   });
   if (dependencies.every((value) => value === undefined)) return false;
-  m.wiring?.note(callee, call, dependencies);
-  return m.wiring !== undefined;
+  interpreter.wiring?.note(callee, call, dependencies);
+  return interpreter.wiring !== undefined;
 }

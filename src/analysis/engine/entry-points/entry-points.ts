@@ -19,7 +19,7 @@ import { withGlobalMiddleware } from '../servers/global-middleware.js';
 import { traitsOf, type EntryKind } from './entry-kinds.js';
 import { exportedValue, runModule, scopeOf } from '../imports.js';
 import { invoke, type Result } from './invoke.js';
-import type { Entry, Machine, Registration } from '../machine.js';
+import type { Entry, Interpreter, Registration } from '../interpreter.js';
 import { afterErrorHandlers } from '../servers/error-handlers.js';
 import { initialState } from '../servers/middleware.js';
 import { callAgain } from './second-call.js';
@@ -50,7 +50,7 @@ export class EntryPoints {
   #isSearching = true;
 
   constructor(
-    private readonly m: Machine,
+    private readonly interpreter: Interpreter,
     private readonly module: IrModule,
     private readonly budget: Budget,
     private readonly wiring: Wiring,
@@ -59,59 +59,60 @@ export class EntryPoints {
   /** The function of an entry point. That of a decorated method is the method, and not its wrapper. */
   #functionOf({ callee }: Entry): IrFunction | undefined {
     const closure = closureOf(callee);
-    return closure && (this.m.decorated.get(closure)?.method ?? closure.fn);
+    return closure && (this.interpreter.decorated.get(closure)?.method ?? closure.fn);
   }
 
   /** Runs `run` with one entry point's share of the step budget, and charges the steps that it takes. */
   #withFuel(run: () => void): void {
-    const { m, budget } = this;
+    const { interpreter, budget } = this;
     const { grant } = budget;
-    const search = budget.callerGrant('search') + 2 * m.coverage.current.instructionCount;
-    m.fuel = budget.role === 'owner' ? grant : Math.min(grant - 1, search);
-    m.reserve = grant - m.fuel;
+    const search = budget.callerGrant('search') + 2 * interpreter.coverage.current.instructionCount;
+    interpreter.fuel = budget.role === 'owner' ? grant : Math.min(grant - 1, search);
+    interpreter.reserve = grant - interpreter.fuel;
     const { left } = budget;
-    m.pruning.startEntryPoint();
+    interpreter.pruning.startEntryPoint();
     this.#isSearching = true;
     run();
-    const spent = grant + (budget.left - left) - m.fuel - m.reserve;
+    const spent = grant + (budget.left - left) - interpreter.fuel - interpreter.reserve;
     budget.spent += spent;
-    if (m.entry?.kind !== 'module') budget.spentByFunctions += spent;
-    m.coverage.spent(spent);
-    m.reserve = 0;
-    m.fuel = budget.grant;
+    if (interpreter.entry?.kind !== 'module') budget.spentByFunctions += spent;
+    interpreter.coverage.spent(spent);
+    interpreter.reserve = 0;
+    interpreter.fuel = budget.grant;
   }
 
-  /** See {@link Machine.refuel}. */
+  /** See {@link Interpreter.refuel}. */
   refuel({ site, begin }: OperationCall): void {
-    const { m, budget, module } = this;
+    const { interpreter, budget, module } = this;
     const file = site.chain.findLast(({ at }) => !isModelCode(at))?.at.file ?? module.file;
     if (
-      m.reserve > 0 &&
+      interpreter.reserve > 0 &&
       file !== module.file &&
-      !m.project.isInstalled(file) &&
+      !interpreter.project.isInstalled(file) &&
       begin &&
-      m.hasContract(begin)
+      interpreter.hasContract(begin)
     ) {
-      const steps = this.#isSearching ? Math.min(m.reserve - 1, budget.callerGrant('checked')) : 0;
+      const steps = this.#isSearching ? Math.min(interpreter.reserve - 1, budget.callerGrant('checked')) : 0;
       this.#isSearching = false;
-      [m.fuel, m.reserve] = [m.fuel + steps, m.reserve - steps];
+      [interpreter.fuel, interpreter.reserve] = [interpreter.fuel + steps, interpreter.reserve - steps];
       return;
     }
-    [m.fuel, m.reserve] = [m.fuel + m.reserve, 0];
+    [interpreter.fuel, interpreter.reserve] = [interpreter.fuel + interpreter.reserve, 0];
     // Calls and tables measure their cost in fuel, so it is left alone while there is plenty.
-    if (m.fuel > budget.grant / 2) return;
-    for (const fn of m.entered) if (!isModelCode(fn.at)) m.fuel += budget.include(fn);
+    if (interpreter.fuel > budget.grant / 2) return;
+    for (const fn of interpreter.entered) if (!isModelCode(fn.at)) interpreter.fuel += budget.include(fn);
   }
 
   /** Whether a function is this module's and may perform an operation, or wraps one that is. */
   #isOwn(state: State, value: Value, depth = 3): boolean {
-    const { m, module } = this;
+    const { interpreter, module } = this;
     if (value.kind === 'bound') {
       return [value.target, ...value.args].some((part) => this.#isOwn(state, part, depth));
     }
     if (value.kind !== 'closure') return false;
-    if (value.fn.at.file === module.file ? isRelevant(m, value) : this.#templates.has(value.fn)) return true;
-    const cells = value.fn.depth > 1 && depth > 0 ? capturedCells(m.values, value) : [];
+    if (value.fn.at.file === module.file ? isRelevant(interpreter, value) : this.#templates.has(value.fn))
+      return true;
+    const cells = value.fn.depth > 1 && depth > 0 ? capturedCells(interpreter.values, value) : [];
     const local = cells.filter((_, index) => ([...value.fn.captures][index]?.depth ?? 0) > 0);
     return local.some((address) =>
       state.get(address)?.items.some((item) => this.#isOwn(state, item, depth - 1)),
@@ -125,7 +126,7 @@ export class EntryPoints {
   #isCalledMethod({ receiver }: Entry, fn: IrFunction): boolean {
     return (
       receiver !== undefined &&
-      this.m.shared.get(receiver)?.prototype !== undefined &&
+      this.interpreter.shared.get(receiver)?.prototype !== undefined &&
       this.module.functions.some(
         (other) => other !== fn && other.depth === fn.depth && other.names.has(fn.name ?? ''),
       )
@@ -137,7 +138,7 @@ export class EntryPoints {
    * An unknown decorator or an interceptor may run any code first, so it counts as unknown middleware.
    */
   #decorated(entry: Entry, { decorators, at, name: method = '' }: IrFunction): Entry | undefined {
-    const { models, values, shared } = this.m;
+    const { models, values, shared } = this.interpreter;
     const prototype = entry.receiver && shared.get(entry.receiver)?.prototype;
     const owner = prototype && shared.get(prototype)?.fields.get('constructor');
     const ofClass = owner?.kind === 'closure' ? owner.fn.decorators : [];
@@ -155,8 +156,9 @@ export class EntryPoints {
     );
     const isScheduled = decorators.some(({ specifier }) => models.isScheduler(`${specifier}:`));
     const queue = models.jobQueueOf(registrar);
-    const supervisor = queue && (isWrapped || hasUnknownBase(this.m, prototype, queue)) ? at : undefined;
-    if (queue && isSupervised(this.m, entry.callee, queue, supervisor)) return undefined;
+    const supervisor =
+      queue && (isWrapped || hasUnknownBase(this.interpreter, prototype, queue)) ? at : undefined;
+    if (queue && isSupervised(this.interpreter, entry.callee, queue, supervisor)) return undefined;
     return (
       kind && {
         ...entry,
@@ -170,17 +172,17 @@ export class EntryPoints {
 
   #add(entry: Entry): void {
     const fn = this.#functionOf(entry);
-    const key = entry.receiver ? this.m.values.bound(entry.callee, entry.receiver) : entry.callee;
-    if (fn) this.m.coverage.registered(fn);
-    if (fn && entry.isScheduled) this.m.coverage.scheduled.add(fn);
+    const key = entry.receiver ? this.interpreter.values.bound(entry.callee, entry.receiver) : entry.callee;
+    if (fn) this.interpreter.coverage.registered(fn);
+    if (fn && entry.isScheduled) this.interpreter.coverage.scheduled.add(fn);
     if (!fn || ((this.#kinds.has(key) || this.wiring.argumentsOf(fn)) && entry.kind === 'exported')) return;
-    if (entry.kind === 'exported' && costlyMainsOf(this.m).has(fn)) return;
+    if (entry.kind === 'exported' && costlyMainsOf(this.interpreter).has(fn)) return;
     const decorated = entry.kind === 'exported' && this.#decorated(entry, fn);
     if (decorated) {
       this.#add(decorated);
       return;
     }
-    if (entry.kind === 'exported' && isPlatformHandler(this.m, entry.callee)) {
+    if (entry.kind === 'exported' && isPlatformHandler(this.interpreter, entry.callee)) {
       this.#add({ ...entry, kind: 'job' });
       return;
     }
@@ -211,29 +213,30 @@ export class EntryPoints {
    * reports.
    */
   #placeOfImportedHandler(state: State, handler: Value, registration: Site): Location | undefined {
-    if (!isRelevant(this.m, handler) || this.#isOwn(state, handler)) {
+    if (!isRelevant(this.interpreter, handler) || this.#isOwn(state, handler)) {
       return undefined;
     }
     return registration.at.file === this.module.file
       ? registration.at
-      : placeOfErrorCallback(this.m, state, handler, registration);
+      : placeOfErrorCallback(this.interpreter, state, handler, registration);
   }
 
   /** Queues the functions that a value holds, each with the object that holds it as its receiver. */
   expose(state: State, value: Value, { site, ...registration }: Registration): void {
-    const { m } = this;
-    m.wiring?.exposed(state, value);
-    if (m.isMuted || m.previous || value.kind === 'constant' || value.kind === 'term') return;
+    const { interpreter } = this;
+    interpreter.wiring?.exposed(state, value);
+    if (interpreter.isMuted || interpreter.previous || value.kind === 'constant' || value.kind === 'term')
+      return;
     const at =
       site && traitsOf(registration).repeats ? this.#placeOfImportedHandler(state, value, site) : undefined;
     if (at) {
-      publish(m, state, [value]);
+      publish(interpreter, state, [value]);
       this.#add({ callee: value, receiver: undefined, at, ...registration });
       return;
     }
-    const found = reachable(m.values, state, [value], 'data');
+    const found = reachable(interpreter.values, state, [value], 'data');
     if (![...found].some((part) => this.#isOwn(state, part) || this.#isClass(state, part))) return;
-    publish(m, state, [value]);
+    publish(interpreter, state, [value]);
     const visited = new Set<Value>();
     const visit = (part: Value, receiver: Value | undefined): void => {
       if (this.#isClass(state, part)) {
@@ -274,12 +277,12 @@ export class EntryPoints {
         if (isOwn && template.fn.names.has(name)) overrides.push(method.fn);
       }
     }
-    const override = overrides.find((fn) => this.m.project.mayTransact(fn)) ?? overrides[0];
+    const override = overrides.find((fn) => this.interpreter.project.mayTransact(fn)) ?? overrides[0];
     return override ? { at: override.at } : {};
   }
 
   #addTemplates(state: State, constructor: IrFunction, prototype: Value): void {
-    const { project } = this.m;
+    const { project } = this.interpreter;
     const own = state.get(prototype);
     const base = own?.prototype && state.get(own.prototype)?.fields.get('constructor');
     if (base?.kind !== 'closure' || base.fn.at.file === this.module.file) return;
@@ -305,7 +308,7 @@ export class EntryPoints {
     const prototype = state.get(value)?.fields.get('prototype');
     if (!prototype) return isConstructorFunction(value.fn, this.module) && this.#isOwn(state, value);
     this.#addTemplates(state, value.fn, prototype);
-    return [...reachable(this.m.values, state, [prototype], 'data'), value].some((method) =>
+    return [...reachable(this.interpreter.values, state, [prototype], 'data'), value].some((method) =>
       this.#isOwn(state, method),
     );
   }
@@ -315,43 +318,51 @@ export class EntryPoints {
    * may exist, although the literal has no such field.
    */
   #openReceiver(receiver: Value, method: IrFunction): void {
-    const object = this.m.shared.get(receiver);
+    const object = this.interpreter.shared.get(receiver);
     if (object?.kind !== 'record' || object.prototype || object.isOpen) {
       return;
     }
     const body = this.module.functions.filter(({ at }) => contains(method.at, at));
     if (instructionsOf(body, 'read').some(({ variable }) => variable.name === 'this')) {
-      this.m.shared.set(receiver, { ...object, isOpen: true });
+      this.interpreter.shared.set(receiver, { ...object, isOpen: true });
     }
   }
 
   #enter(entry: Entry): void {
-    const { m } = this;
+    const { interpreter } = this;
     const fn = this.#functionOf(entry);
     if (!fn) return;
     const site = entry.at ? new Site(entry.at).child(fn, fn.at) : new Site(fn.at);
-    const isNew = fn.kind === 'constructor' || this.#isClass(new State(m.shared), entry.callee);
+    const isNew = fn.kind === 'constructor' || this.#isClass(new State(interpreter.shared), entry.callee);
     // A constructor, and a function that receives a dependency, set up the other entry points.
     const isSetUp = isNew || entry.args !== undefined;
-    if ((!isSetUp && m.coverage.skipsAsHarmless(fn, entry.kind !== 'exported')) || !m.coverage.begin(fn)) {
+    if (
+      (!isSetUp && interpreter.coverage.skipsAsHarmless(fn, entry.kind !== 'exported')) ||
+      !interpreter.coverage.begin(fn)
+    ) {
       return;
     }
     if (entry.receiver) this.#openReceiver(entry.receiver, fn);
-    m.entry = entry;
+    interpreter.entry = entry;
     this.#withFuel(() => {
-      const state = initialState(m, withGlobalMiddleware(m, entry), site);
-      const outcomes = afterErrorHandlers(m, entry, site, invoke(m, entry, site, { isNew, state }));
+      const state = initialState(interpreter, withGlobalMiddleware(interpreter, entry), site);
+      const outcomes = afterErrorHandlers(
+        interpreter,
+        entry,
+        site,
+        invoke(interpreter, entry, site, { isNew, state }),
+      );
       this.#finish(entry, site, isNew ? outcomes.filter(({ isThrow }) => !isThrow) : outcomes);
-      if (!isNew) callAgain(m, entry, site, outcomes);
+      if (!isNew) callAgain(interpreter, entry, site, outcomes);
     });
   }
 
   #finish(entry: Entry, site: Site, outcomes: readonly Result[]): void {
-    const { m } = this;
+    const { interpreter } = this;
     for (const { state, value, isThrow, isRejection = false } of outcomes) {
-      m.host.exit({ state, kind: isThrow ? 'throw' : 'return', value, entry, site, isRejection });
-      for (const part of isThrow ? [] : reachable(m.values, state, [value], 'data')) {
-        if (!state.get(value)?.prototype) m.returned.add(part);
+      interpreter.host.exit({ state, kind: isThrow ? 'throw' : 'return', value, entry, site, isRejection });
+      for (const part of isThrow ? [] : reachable(interpreter.values, state, [value], 'data')) {
+        if (!state.get(value)?.prototype) interpreter.returned.add(part);
       }
       if (!isThrow && state.errors.length === 0 && entry.kind !== 'module') {
         this.expose(state, value, { kind: 'exported' });
@@ -364,38 +375,38 @@ export class EntryPoints {
   }
 
   run(): void {
-    const { m, module } = this;
-    const entry: Entry = { callee: m.values.undefined, receiver: undefined, kind: 'module' };
-    m.entry = entry;
+    const { interpreter, module } = this;
+    const entry: Entry = { callee: interpreter.values.undefined, receiver: undefined, kind: 'module' };
+    interpreter.entry = entry;
     this.#withFuel(() => {
-      const { site, outcomes } = runModule(m, module);
+      const { site, outcomes } = runModule(interpreter, module);
       this.#finish(entry, site, outcomes);
     });
     this.budget.spent += this.wiring.run();
-    m.fuel = this.budget.grant;
+    interpreter.fuel = this.budget.grant;
     for (const wired of this.wiring.entries) {
-      m.coverage.registered(wired.callee.fn);
+      interpreter.coverage.registered(wired.callee.fn);
       this.#queue.push(wired);
     }
-    const site = scopeOf(m, module);
-    const state = new State(m.shared);
+    const site = scopeOf(interpreter, module);
+    const state = new State(interpreter.shared);
     for (const name of module.exports.size > 0 ? module.exports.keys() : [undefined]) {
       const isLocal = name === undefined || typeof module.exports.get(name) === 'string';
-      const value = isLocal ? exportedValue(m, state, module.file, name) : undefined;
+      const value = isLocal ? exportedValue(interpreter, state, module.file, name) : undefined;
       if (value) this.expose(state, value, { kind: 'exported' });
-      if (value) m.exported.push(value);
+      if (value) interpreter.exported.push(value);
     }
     this.#drain();
     for (const variable of module.variables.values()) {
-      const value = m.shared.get(cellOf(m, site, variable))?.items[0];
+      const value = interpreter.shared.get(cellOf(interpreter, site, variable))?.items[0];
       const isUnused =
         value &&
-        [...reachable(m.values, state, [value], 'data')].some(
+        [...reachable(interpreter.values, state, [value], 'data')].some(
           (part) =>
             part.kind === 'closure' &&
             part.fn.kind !== 'constructor' &&
             this.#isOwn(state, part) &&
-            !m.entered.has(part.fn) &&
+            !interpreter.entered.has(part.fn) &&
             !part.fn.isPrivate,
         );
       if (isUnused && (value.kind === 'object' || this.#isClass(state, value))) {
@@ -403,7 +414,7 @@ export class EntryPoints {
       }
     }
     for (const reserved of this.#reserve) {
-      if (!m.entered.has(this.#functionOf(reserved) ?? module.main)) this.#queue.push(reserved);
+      if (!interpreter.entered.has(this.#functionOf(reserved) ?? module.main)) this.#queue.push(reserved);
       this.#drain();
     }
     this.#enterRest();
@@ -414,24 +425,24 @@ export class EntryPoints {
     this.expose(state, value, { kind: 'exported' });
     for (let entry = this.#queue.shift(); entry; entry = this.#queue.shift()) {
       const fn = this.#functionOf(entry);
-      if (fn && (fn.kind === 'constructor' || !this.m.entered.has(fn))) this.#enter(entry);
+      if (fn && (fn.kind === 'constructor' || !this.interpreter.entered.has(fn))) this.#enter(entry);
     }
   }
 
   /** Runs the relevant top-level functions that no entry point has reached, callers before their callees. */
   #enterRest(): void {
-    const { m, module } = this;
+    const { interpreter, module } = this;
     const rest = module.functions.filter(
-      (fn) => fn.depth === 1 && fn.kind !== 'constructor' && m.project.isRelevant(fn),
+      (fn) => fn.depth === 1 && fn.kind !== 'constructor' && interpreter.project.isRelevant(fn),
     );
     const isCalled = (fn: IrFunction): boolean =>
-      rest.some((other) => other !== fn && !m.entered.has(other) && other.names.has(fn.name ?? ''));
+      rest.some((other) => other !== fn && !interpreter.entered.has(other) && other.names.has(fn.name ?? ''));
     for (const callersOnly of [true, false]) {
       for (const fn of rest) {
         const callee =
-          m.entered.has(fn) || (callersOnly && isCalled(fn))
+          interpreter.entered.has(fn) || (callersOnly && isCalled(fn))
             ? undefined
-            : closureIn(m, [scopeOf(m, module)], fn);
+            : closureIn(interpreter, [scopeOf(interpreter, module)], fn);
         if (callee) this.#enter({ callee, receiver: undefined, kind: 'exported' });
         this.#drain();
       }

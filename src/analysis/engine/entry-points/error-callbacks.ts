@@ -13,7 +13,7 @@ import type { State } from '../../domain/state.js';
 import { isFunction, libraryNameOf, type Value } from '../../domain/values.js';
 import type { IrModule, Location } from '../../ir/instructions.js';
 import { instructionsOf } from '../../ir/uses.js';
-import type { Machine } from '../machine.js';
+import type { Interpreter } from '../interpreter.js';
 
 /** The names of the functions that a module calls in a `catch` block or callback, or passes to `.catch()`. */
 const calledOnErrors = oncePer(({ functions }: IrModule): ReadonlySet<string> => {
@@ -41,14 +41,19 @@ const calledOnErrors = oncePer(({ functions }: IrModule): ReadonlySet<string> =>
 });
 
 /** The values that a function can reach in captured variables and in fields with these names. */
-function valuesNamed(m: Machine, state: State, handler: Value, names: ReadonlySet<string>): Value[] {
-  return [...reachable(m.values, state, [handler], 'all')].flatMap((value) => {
+function valuesNamed(
+  interpreter: Interpreter,
+  state: State,
+  handler: Value,
+  names: ReadonlySet<string>,
+): Value[] {
+  return [...reachable(interpreter.values, state, [handler], 'all')].flatMap((value) => {
     if (value.kind !== 'closure') {
       const fields = [...(state.get(value)?.fields ?? [])];
       return fields.flatMap(([name, field]) => (names.has(name) ? field : []));
     }
     const variables = [...value.fn.captures];
-    return capturedCells(m.values, value).flatMap((address, index) =>
+    return capturedCells(interpreter.values, value).flatMap((address, index) =>
       names.has(variables[index]?.name ?? '') ? (state.heap.get(address)?.items ?? []) : [],
     );
   });
@@ -59,18 +64,18 @@ function valuesNamed(m: Machine, state: State, handler: Value, names: ReadonlySe
  * `registration`: the callback itself, or else the call that leads there. Undefined if it supplies none.
  */
 export function placeOfErrorCallback(
-  m: Machine,
+  interpreter: Interpreter,
   state: State,
   handler: Value,
   registration: Site,
 ): Location | undefined {
-  const { linted } = m.project;
+  const { linted } = interpreter.project;
   const call = registration.chain.findLast(({ at }) => at.file === linted.file);
-  const module = call && m.project.moduleOf(registration.at.file);
+  const module = call && interpreter.project.moduleOf(registration.at.file);
   if (!module || module === linted) {
     return undefined;
   }
-  const callbacks = valuesNamed(m, state, handler, calledOnErrors(module));
+  const callbacks = valuesNamed(interpreter, state, handler, calledOnErrors(module));
   const own = callbacks.find(
     (callback) => callback.kind === 'closure' && callback.fn.at.file === linted.file,
   );
@@ -78,6 +83,8 @@ export function placeOfErrorCallback(
     return own.fn.at;
   }
   const isLogger = (callback: Value): boolean =>
-    !isFunction(callback) && m.models.isLogger([], libraryNameOf(callback));
-  return callbacks.some((callback) => isLogger(callback) || m.isLazy(callback)) ? call.at : undefined;
+    !isFunction(callback) && interpreter.models.isLogger([], libraryNameOf(callback));
+  return callbacks.some((callback) => isLogger(callback) || interpreter.isLazy(callback))
+    ? call.at
+    : undefined;
 }

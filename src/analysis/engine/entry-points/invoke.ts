@@ -2,7 +2,7 @@
 import { entrySiteOf, type Site } from '../../domain/sites.js';
 import { State, type Outcome } from '../../domain/state.js';
 import { fieldNameOf, ownersOf, type Value } from '../../domain/values.js';
-import { callAt, outermost, type Entry, type Machine } from '../machine.js';
+import { callAt, outermost, type Entry, type Interpreter } from '../interpreter.js';
 import { awaitValue } from '../promises.js';
 
 export interface Result extends Outcome {
@@ -33,12 +33,12 @@ export const isOnRequest = (callee: Value | undefined, entry?: Site): boolean =>
 
 /** Calls a function with unknown arguments, and awaits its result. */
 export function invoke(
-  m: Machine,
+  interpreter: Interpreter,
   { callee, receiver, shapes = [], args: given = [] }: Omit<Entry, 'kind'>,
   site: Site,
-  { isNew = false, state = new State(m.shared), argumentsAt = site } = {},
+  { isNew = false, state = new State(interpreter.shared), argumentsAt = site } = {},
 ): Result[] {
-  const { values } = m;
+  const { values } = interpreter;
   const position = outermost(site);
   const rest = values.term('arguments', [], { site: argumentsAt });
   const names = callee.kind === 'closure' && given.length > 0 ? callee.fn.parameterNames : [];
@@ -49,10 +49,10 @@ export function invoke(
       values.term('parameter', [rest], { name: names[index] ?? String(index), shape: shapes[index] }),
   );
   const self = receiver ?? values.term('this', [rest]);
-  return m.call(callee, callAt(position, state, self, args, { rest, isNew })).flatMap((outcome) =>
+  return interpreter.call(callee, callAt(position, state, self, args, { rest, isNew })).flatMap((outcome) =>
     outcome.isThrow || outcome.value.kind === 'term'
       ? [outcome]
-      : awaitValue(m, outcome.state, outcome.value, position).map((one) => ({
+      : awaitValue(interpreter, outcome.state, outcome.value, position).map((one) => ({
           isRejection: one.isThrow,
           ...one,
         })),
@@ -60,10 +60,10 @@ export function invoke(
 }
 
 /** Runs code to compute its values only. No operation fails and nothing is reported. */
-export function muted<T>(m: Machine, run: () => T): T {
-  const { isMuted, previous } = m;
-  [m.isMuted, m.previous] = [true, undefined];
+export function muted<T>(interpreter: Interpreter, run: () => T): T {
+  const { isMuted, previous } = interpreter;
+  [interpreter.isMuted, interpreter.previous] = [true, undefined];
   const result = run();
-  [m.isMuted, m.previous] = [isMuted, previous];
+  [interpreter.isMuted, interpreter.previous] = [isMuted, previous];
   return result;
 }

@@ -16,7 +16,7 @@ import { Site } from '../../domain/sites.js';
 import { newMark, State, type Outcome } from '../../domain/state.js';
 import { traitsOf } from './entry-kinds.js';
 import { invoke } from './invoke.js';
-import type { Entry, Invocation, Machine } from '../machine.js';
+import type { Entry, Invocation, Interpreter } from '../interpreter.js';
 import { afterMiddleware } from '../servers/middleware.js';
 import { searchOtherFiles } from '../servers/handler-search.js';
 import { clearSettledPromises } from '../self-clearing-promises.js';
@@ -28,11 +28,16 @@ export const STOPPED = newMark();
 export const STOPPED_BY_FAILURE = newMark();
 
 /** For each failed operation, a call on its paths that stops something. */
-export const stoppingCallsOf = oncePer<Machine, [], Map<Site, Site>>(() => new Map());
+export const stoppingCallsOf = oncePer<Interpreter, [], Map<Site, Site>>(() => new Map());
 
-export function markStopped(m: Machine, { state, site }: Invocation, isDueToFailure = false): void {
+export function markStopped(
+  interpreter: Interpreter,
+  { state, site }: Invocation,
+  isDueToFailure = false,
+): void {
   state.marks |= isDueToFailure ? STOPPED | STOPPED_BY_FAILURE : STOPPED;
-  for (const { faults } of state.errors) for (const fault of faults) stoppingCallsOf(m).set(fault.site, site);
+  for (const { faults } of state.errors)
+    for (const fault of faults) stoppingCallsOf(interpreter).set(fault.site, site);
 }
 
 /** After an error, the path has changed something that the next call can read. */
@@ -78,7 +83,7 @@ function withinLimit(starts: readonly Start[]): Start[] {
 }
 
 /** The different states from which the entry point runs again. */
-function startsAfter(m: Machine, entry: Entry, outcomes: readonly Outcome[]): Start[] {
+function startsAfter(interpreter: Interpreter, entry: Entry, outcomes: readonly Outcome[]): Start[] {
   const { repeats, consumes } = traitsOf(entry);
   const mayReplace = outcomes.some(
     ({ state }) => state.marks & WROTE_FAILURE_STATE || state.errors.some(isReplaced),
@@ -87,13 +92,18 @@ function startsAfter(m: Machine, entry: Entry, outcomes: readonly Outcome[]): St
   for (const { state, isThrow } of outcomes) {
     const isCalledAgain =
       !(state.marks & STOPPED) && (isThrow ? repeats === 'always' : repeats !== undefined);
-    const lasting = isCalledAgain ? state.errors.filter((error) => m.host.outlastsCall(state, error)) : [];
+    const lasting = isCalledAgain
+      ? state.errors.filter((error) => interpreter.host.outlastsCall(state, error))
+      : [];
     const mayRecoverLater = (state.marks & WROTE_FAILURE_STATE) !== 0 || state.recoveryBranches.length > 0;
     // After an error of its own, a consumer may exit at the next record instead of rewinding.
     const hasWrittenState = (error: ErrorRecord): boolean =>
       mayRecoverLater && (error.table ?? consumes) !== undefined && !has(error, Status.ClosedOrReplaced);
     const mayStayCached = (error: ErrorRecord): boolean =>
-      mayReplace && state.errors.length === 1 && !isReplaced(error) && m.host.outlastsCall(state, error);
+      mayReplace &&
+      state.errors.length === 1 &&
+      !isReplaced(error) &&
+      interpreter.host.outlastsCall(state, error);
     const errors = state.errors.filter(
       (error) => lasting.includes(error) || hasWrittenState(error) || mayStayCached(error),
     );
@@ -111,35 +121,40 @@ function startsAfter(m: Machine, entry: Entry, outcomes: readonly Outcome[]): St
   return withinLimit([...starts.values()]);
 }
 
-export function callAgain(m: Machine, entry: Entry, first: Site, outcomes: readonly Outcome[]): void {
+export function callAgain(
+  interpreter: Interpreter,
+  entry: Entry,
+  first: Site,
+  outcomes: readonly Outcome[],
+): void {
   let optionalSteps = 0;
-  for (const { state: before, lasting, errors } of startsAfter(m, entry, outcomes)) {
+  for (const { state: before, lasting, errors } of startsAfter(interpreter, entry, outcomes)) {
     const isOptional = lasting.length === 0 && errors.length > 0;
     if (isOptional && optionalSteps > MAX_OPTIONAL_STEPS) {
       break;
     }
-    const stepsLeft = m.fuel + m.reserve;
+    const stepsLeft = interpreter.fuel + interpreter.reserve;
     // Each start has its own site, because a summary of an earlier start would hide this one's events.
     const site = first.caller ? new Site(first.caller.at).child(first, first.at) : new Site(first.at);
-    const start = new State(m.shared);
+    const start = new State(interpreter.shared);
     start.replaceHeap(new Map(before.heap));
-    clearSettledPromises(m, start);
+    clearSettledPromises(interpreter, start);
     start.sessions = before.sessions.filter(
       (session) =>
         session.isClosed || (errors.length > 0 ? session.setup === 'new' : isSharedHandleEnded(session)),
     );
     start.recoveryBranches = before.recoveryBranches;
-    if (entry.route && errors.length > 0) searchOtherFiles(m);
-    m.events.callingAgain(errors);
-    m.previous = lasting;
-    for (const state of afterMiddleware(m, entry, start, site)) {
+    if (entry.route && errors.length > 0) searchOtherFiles(interpreter);
+    interpreter.events.callingAgain(errors);
+    interpreter.previous = lasting;
+    for (const state of afterMiddleware(interpreter, entry, start, site)) {
       // Reuse the first call's arguments, so that a look-up such as `producers.get(partition)` finds the same
       // producer.
-      for (const outcome of invoke(m, entry, site, { state, argumentsAt: first })) {
-        m.host.exit({ ...outcome, kind: outcome.isThrow ? 'throw' : 'return', entry, site });
+      for (const outcome of invoke(interpreter, entry, site, { state, argumentsAt: first })) {
+        interpreter.host.exit({ ...outcome, kind: outcome.isThrow ? 'throw' : 'return', entry, site });
       }
     }
-    m.previous = undefined;
-    optionalSteps += isOptional ? stepsLeft - m.fuel - m.reserve : 0;
+    interpreter.previous = undefined;
+    optionalSteps += isOptional ? stepsLeft - interpreter.fuel - interpreter.reserve : 0;
   }
 }

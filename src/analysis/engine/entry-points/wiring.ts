@@ -11,7 +11,7 @@ import type { Closure, Value } from '../../domain/values.js';
 import type { IrFunction, IrModule } from '../../ir/instructions.js';
 import type { Handovers } from '../../selection/wiring-candidates.js';
 import { scopeOf } from '../imports.js';
-import type { Entry, Invocation, Machine } from '../machine.js';
+import type { Entry, Invocation, Interpreter } from '../interpreter.js';
 import { publish } from '../shared-state.js';
 import { closureIn } from '../variables.js';
 
@@ -31,14 +31,14 @@ export class Wiring {
   #tableSteps = 0;
 
   constructor(
-    private readonly m: Machine,
+    private readonly interpreter: Interpreter,
     readonly files: readonly string[],
     /** The same kind of run finds the error handlers that other files register. */
     readonly purpose: 'dependencies' | 'error-handlers' = 'dependencies',
   ) {}
 
   get handovers(): Handovers {
-    return { recipients: this.#recipients, decorations: [...this.m.attached.keys()] };
+    return { recipients: this.#recipients, decorations: [...this.interpreter.attached.keys()] };
   }
 
   /** The dependencies that a function of the linted file is known to get. */
@@ -58,7 +58,7 @@ export class Wiring {
   /** Unknown code has received a value, and may call the functions in it. */
   exposed(state: State, value: Value): void {
     if (value.kind !== 'closure' || !this.#mayWire(value.fn)) return;
-    publish(this.m, state, [value]);
+    publish(this.interpreter, state, [value]);
     this.#callbacks.add(value);
   }
 
@@ -71,12 +71,12 @@ export class Wiring {
     { state, site, receiver: self }: Invocation,
     args: readonly (Value | undefined)[],
   ): void {
-    const { m, entries } = this;
+    const { interpreter, entries } = this;
     const { fn } = callee;
     const calls = this.#recipients.get(fn.at.file) ?? new Set<string>();
-    const { start, file } = m.project.isLarge ? fn.at : site.at;
+    const { start, file } = interpreter.project.isLarge ? fn.at : site.at;
     this.#recipients.set(fn.at.file, calls.add(`${start} ${file}`));
-    if (fn.at.file !== m.project.linted.file) return;
+    if (fn.at.file !== interpreter.project.linted.file) return;
     const known = entries.filter((entry) => entry.callee.fn === fn);
     if (
       known.length >= MAX_DEPENDENCY_SETS ||
@@ -86,7 +86,7 @@ export class Wiring {
     }
     const receiver = self.kind === 'object' && fn.kind !== 'constructor' ? self : undefined;
     publish(
-      m,
+      interpreter,
       state,
       [callee, receiver, ...args].filter((value) => value !== undefined),
     );
@@ -96,7 +96,7 @@ export class Wiring {
 
   /** Whether a function of a wiring file uses an import, or attaches something to a framework. */
   #mayWire(fn: IrFunction): boolean {
-    const imported = this.has(fn) ? this.m.project.moduleOf(fn.at.file)?.imports.keys() : undefined;
+    const imported = this.has(fn) ? this.interpreter.project.moduleOf(fn.at.file)?.imports.keys() : undefined;
     return (
       imported !== undefined &&
       [...FRAMEWORK_MEMBERS[this.purpose], ...imported].some((name) => fn.names.has(name))
@@ -108,15 +108,15 @@ export class Wiring {
    * has called.
    */
   #runFile(module: IrModule): void {
-    const { m } = this;
-    const scope = scopeOf(m, module);
+    const { interpreter } = this;
+    const scope = scopeOf(interpreter, module);
     const outermost = module.functions.filter((fn) => fn.depth === 1 && this.#mayWire(fn));
-    for (const closure of [undefined, ...outermost.map((fn) => closureIn(m, [scope], fn))]) {
+    for (const closure of [undefined, ...outermost.map((fn) => closureIn(interpreter, [scope], fn))]) {
       if (closure?.kind === 'closure') this.#callbacks.add(closure);
       // A probe may expose further callbacks.
       for (const callback of this.#callbacks) {
-        if (m.fuel > 0 && !this.#entered.has(callback.fn)) {
-          m.probe(callback, undefined, callback.fn.kind === 'constructor');
+        if (interpreter.fuel > 0 && !this.#entered.has(callback.fn)) {
+          interpreter.probe(callback, undefined, callback.fn.kind === 'constructor');
         }
       }
       this.#callbacks.clear();
@@ -127,24 +127,25 @@ export class Wiring {
   extend(steps: number): void {
     if (this.#tableSteps + steps > MAX_WIRING_TABLE_STEPS) return;
     this.#tableSteps += steps;
-    this.m.fuel += steps;
+    this.interpreter.fuel += steps;
   }
 
   /** Runs all wiring files, and returns the number of steps taken. */
   run(): number {
-    const { m } = this;
+    const { interpreter } = this;
     let steps = 0;
-    m.wiring = this;
-    for (const module of this.files.flatMap((file) => m.project.load(file) ?? [])) {
+    interpreter.wiring = this;
+    for (const module of this.files.flatMap((file) => interpreter.project.load(file) ?? [])) {
       // A long top level must run to its end, where the error handler is registered.
       const grant = MAX_WIRING_STEPS + 2 * module.main.instructionCount;
-      m.fuel = grant;
+      interpreter.fuel = grant;
       this.#runFile(module);
-      steps += grant - m.fuel;
+      steps += grant - interpreter.fuel;
     }
-    m.fuel = MAX_WIRING_STEPS;
-    if (!this.files.includes(m.project.linted.file)) m.models.resolveServices(m);
-    m.wiring = undefined;
-    return steps + this.#tableSteps + MAX_WIRING_STEPS - m.fuel;
+    interpreter.fuel = MAX_WIRING_STEPS;
+    if (!this.files.includes(interpreter.project.linted.file))
+      interpreter.models.resolveServices(interpreter);
+    interpreter.wiring = undefined;
+    return steps + this.#tableSteps + MAX_WIRING_STEPS - interpreter.fuel;
   }
 }

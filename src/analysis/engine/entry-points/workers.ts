@@ -17,15 +17,20 @@ import { keyOf, nodesOf, type Node } from '../../project/references.js';
 import { LISTENING, Observers } from '../calls/observers.js';
 import { functionsIn } from '../calls/reached-code.js';
 import { exportedValue } from '../imports.js';
-import type { Invocation, Machine } from '../machine.js';
+import type { Invocation, Interpreter } from '../interpreter.js';
 
 /** Whether an instruction adds a listener that may get a queue's failures, and may do more than log. */
-function addsActiveListener(m: Machine, node: Node, { failures, emitters, waits }: JobQueue): boolean {
+function addsActiveListener(
+  interpreter: Interpreter,
+  node: Node,
+  { failures, emitters, waits }: JobQueue,
+): boolean {
   if (!failures) return false;
   const { code, sources } = node;
   if (code.op === 'closure') {
     return (
-      code.fn.decorators.some(({ name = '' }) => failures.test(name)) && new Observers(m, true).mayAct(node)
+      code.fn.decorators.some(({ name = '' }) => failures.test(name)) &&
+      new Observers(interpreter, true).mayAct(node)
     );
   }
   if (code.op === 'call' && code.isMethod && waits?.test(keyOf(code.callee) ?? '')) return true;
@@ -35,44 +40,52 @@ function addsActiveListener(m: Machine, node: Node, { failures, emitters, waits 
   if (failures.test(keyOf(listener) ?? '')) return true;
   const name = keyOf(event);
   if (name !== undefined && !failures.test(name)) return false;
-  const observers = new Observers(m, true);
+  const observers = new Observers(interpreter, true);
   const library = observers.libraryOf(node);
   return (library === '' || emitters.test(library)) && observers.mayAct(sources.get(listener));
 }
 
 const activeListenerOf = oncePer(
-  (m: Machine, queue: JobQueue): Location | undefined =>
-    m.project
+  (interpreter: Interpreter, queue: JobQueue): Location | undefined =>
+    interpreter.project
       .errorHandlerFiles()
-      .flatMap((file) => m.project.load(file) ?? [])
+      .flatMap((file) => interpreter.project.load(file) ?? [])
       .flatMap((module) => module.functions.flatMap((fn) => nodesOf(fn, module)))
-      .flatMap((node) => ('at' in node.code && addsActiveListener(m, node, queue) ? node.code.at : []))[0],
+      .flatMap((node) =>
+        'at' in node.code && addsActiveListener(interpreter, node, queue) ? node.code.at : [],
+      )[0],
 );
 
 /** For each worker that is not assumed to run again, the listener that may exit or recover. */
-export const failureListenersOf = oncePer<Machine, [], Map<IrFunction, Location>>(() => new Map());
+export const failureListenersOf = oncePer<Interpreter, [], Map<IrFunction, Location>>(() => new Map());
 
 /** Where the worker of `new Worker(…)`, or the queue of `queue.process(…)`, escapes or is listened to. */
 export function supervisorOf(
-  m: Machine,
+  interpreter: Interpreter,
   library: string,
   call: Invocation,
   { failures }: JobQueue,
 ): Location | undefined {
   const { code, frame, site } = call;
-  const module = m.project.moduleOf(site.at.file);
+  const module = interpreter.project.moduleOf(site.at.file);
   if (!failures || !code || !frame || !module) return undefined;
   const node = nodesOf(frame.closure.fn, module).find((other) => other.code === code);
   const isOnInstance = library.includes('().');
   const worker = isOnInstance ? node?.sources.get(code.receiver) : node;
-  const use = worker && new Observers(m, true).supervisorOf(worker, failures);
+  const use = worker && new Observers(interpreter, true).supervisorOf(worker, failures);
   return use && ('at' in use.code ? use.code.at : site.at);
 }
 
 /** Whether an object inherits from a class that is neither the project's nor the queue's. */
-export function hasUnknownBase(m: Machine, object: Value | undefined, queue: JobQueue): boolean {
+export function hasUnknownBase(
+  interpreter: Interpreter,
+  object: Value | undefined,
+  queue: JobQueue,
+): boolean {
   if (object?.kind === 'term') return !queue.emitters.test(libraryNameOf(object) ?? '');
-  return object !== undefined && hasUnknownBase(m, m.shared.get(object)?.prototype, queue);
+  return (
+    object !== undefined && hasUnknownBase(interpreter, interpreter.shared.get(object)?.prototype, queue)
+  );
 }
 
 /**
@@ -80,14 +93,14 @@ export function hasUnknownBase(m: Machine, object: Value | undefined, queue: Job
  * in `failureListenersOf`.
  */
 export function isSupervised(
-  m: Machine,
+  interpreter: Interpreter,
   worker: Value,
   queue: JobQueue,
   supervisor: Location | undefined,
 ): boolean {
-  const listener = activeListenerOf(m, queue) ?? supervisor;
+  const listener = activeListenerOf(interpreter, queue) ?? supervisor;
   if (!listener) return false;
-  for (const fn of functionsIn(worker)) failureListenersOf(m).set(fn, listener);
+  for (const fn of functionsIn(worker)) failureListenersOf(interpreter).set(fn, listener);
   return true;
 }
 
@@ -108,17 +121,18 @@ function usesOwnExport(module: IrModule, name: string): boolean {
 }
 
 /** Whether a function is exported under a name such as `handler`, for a platform and not for the project. */
-export function isPlatformHandler(m: Machine, callee: Value): boolean {
-  const { exports, file } = m.project.linted;
-  if (m.entry?.kind !== 'module' || functionsIn(callee).some((fn) => m.entered.has(fn))) return false;
+export function isPlatformHandler(interpreter: Interpreter, callee: Value): boolean {
+  const { exports, file } = interpreter.project.linted;
+  if (interpreter.entry?.kind !== 'module' || functionsIn(callee).some((fn) => interpreter.entered.has(fn)))
+    return false;
   const valueOf = (name?: string): Value =>
-    exportedValue(m, new State(m.shared), file, name) ?? m.values.undefined;
-  const names = [...((exports.size > 0 ? exports : m.shared.get(valueOf())?.fields)?.keys() ?? [])];
+    exportedValue(interpreter, new State(interpreter.shared), file, name) ?? interpreter.values.undefined;
+  const names = [...((exports.size > 0 ? exports : interpreter.shared.get(valueOf())?.fields)?.keys() ?? [])];
   return names.some(
     (name) =>
       looksLikePlatformHandler(name, names) &&
       valueOf(name) === callee &&
-      !usesOwnExport(m.project.linted, name) &&
-      !m.project.mayImport(file, name),
+      !usesOwnExport(interpreter.project.linted, name) &&
+      !interpreter.project.mayImport(file, name),
   );
 }

@@ -11,7 +11,7 @@ import type { Value } from '../../domain/values.js';
 import { isModelCode } from '../../project/project.js';
 import { errorsIn } from '../error-flow.js';
 import { writtenPath } from '../calls/logger-calls.js';
-import type { Invocation, Machine } from '../machine.js';
+import type { Invocation, Interpreter } from '../interpreter.js';
 import { projectCallOf } from './package-calls.js';
 
 interface HookCall {
@@ -21,43 +21,47 @@ interface HookCall {
   readonly hook: Site;
 }
 
-const hookCalls = oncePer<Machine, [], Map<Site, HookCall[]>>(() => new Map());
+const hookCalls = oncePer<Interpreter, [], Map<Site, HookCall[]>>(() => new Map());
 
-function hookSiteOf(m: Machine, callee: Value, { state, site, frame }: Invocation): Site | undefined {
+function hookSiteOf(
+  interpreter: Interpreter,
+  callee: Value,
+  { state, site, frame }: Invocation,
+): Site | undefined {
   if (callee.kind === 'closure') {
     const { at } = callee.fn;
-    return isModelCode(at) || m.project.isInstalled(at.file) ? undefined : site.beside(at);
+    return isModelCode(at) || interpreter.project.isInstalled(at.file) ? undefined : site.beside(at);
   }
   // `bus.run(work, console.error)`
-  const call = projectCallOf(m.project, site);
+  const call = projectCallOf(interpreter.project, site);
   let called = frame;
   while (called && called.site !== call) {
     called = called.parent;
   }
-  return called && reachable(m.values, state, called.args, 'local').has(callee) ? call : undefined;
+  return called && reachable(interpreter.values, state, called.args, 'local').has(callee) ? call : undefined;
 }
 
-export function noteErrorHook(m: Machine, callee: Value, call: Invocation): void {
+export function noteErrorHook(interpreter: Interpreter, callee: Value, call: Invocation): void {
   const { state, site, args, code } = call;
-  if (state.errors.length === 0 || !m.project.isInstalled(site.at.file)) {
+  if (state.errors.length === 0 || !interpreter.project.isInstalled(site.at.file)) {
     return;
   }
   // The project may supply a logger, but that is not asked what to do.
-  const isLogger = code !== undefined && m.models.isLogger(writtenPath(call) ?? [], undefined);
-  const hook = isLogger ? undefined : hookSiteOf(m, callee, call);
+  const isLogger = code !== undefined && interpreter.models.isLogger(writtenPath(call) ?? [], undefined);
+  const hook = isLogger ? undefined : hookSiteOf(interpreter, callee, call);
   if (!hook) {
     return;
   }
-  const passed = errorsIn(m, state, args);
+  const passed = errorsIn(interpreter, state, args);
   for (const fault of state.errors.flatMap(({ bit, faults }) => (bit & passed ? faults : []))) {
     if (fault.handler && isWithin(site, fault.handler)) {
-      appendTo(hookCalls(m), fault.handler, { fault, hook });
+      appendTo(hookCalls(interpreter), fault.handler, { fault, hook });
     }
   }
 }
 
 /** The function of the project to which a package's handler passes an error, if there is one. */
-export function errorHookOf(m: Machine, { handler, site, mask }: Fault): Site | undefined {
-  const calls = handler && hookCalls(m).get(handler);
+export function errorHookOf(interpreter: Interpreter, { handler, site, mask }: Fault): Site | undefined {
+  const calls = handler && hookCalls(interpreter).get(handler);
   return calls?.find(({ fault }) => fault.site === site && (fault.mask & mask) !== 0n)?.hook;
 }

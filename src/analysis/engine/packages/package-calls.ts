@@ -5,14 +5,14 @@ import type { Closure, Value } from '../../domain/values.js';
 import { packageNameOf } from '../../project/installed/installed-paths.js';
 import { isModelCode, type ProjectModules } from '../../project/project.js';
 import { typeErrorsOf } from '../abandoned-paths.js';
-import type { Invocation, Machine } from '../machine.js';
+import type { Invocation, Interpreter } from '../interpreter.js';
 import { callUnknown } from '../calls/unknown-calls.js';
 
 /** The last site in the project's own code on the way to a site. */
 export const projectCallOf = (project: ProjectModules, site: Site | undefined): Site | undefined =>
   site?.chain.findLast(({ at }) => !isModelCode(at) && !project.isInstalled(at.file));
 
-export const entersPackage = ({ project }: Machine, { fn }: Closure, { site }: Invocation): boolean =>
+export const entersPackage = ({ project }: Interpreter, { fn }: Closure, { site }: Invocation): boolean =>
   project.isInstalled(fn.at.file) && !project.isInstalled(site.at.file);
 
 /**
@@ -22,13 +22,13 @@ export const entersPackage = ({ project }: Machine, { fn }: Closure, { site }: I
  * unknown code. If that does not help, the whole function is unknown code.
  */
 export function callPackage(
-  m: Machine,
+  interpreter: Interpreter,
   { fn }: Closure,
   call: Invocation,
   execute: (call: Invocation) => Outcome[],
 ): Outcome[] {
   const state = call.state.fork();
-  const typeErrors = typeErrorsOf(m);
+  const typeErrors = typeErrorsOf(interpreter);
   const { count, areIgnored } = typeErrors;
   const isSuccess = (one: Outcome): boolean => !one.isThrow && one.state.errors.length <= state.errors.length;
   const outcomes = execute(call);
@@ -36,15 +36,15 @@ export function callPackage(
   typeErrors.areIgnored = true;
   const again = execute({ ...call, state: state.fork() });
   typeErrors.areIgnored = areIgnored;
-  const unknown = m.values.library(`${packageNameOf(fn.at.file)}:${fn.name ?? ''}`);
-  return again.length > 0 ? again : callUnknown(m, unknown, { ...call, state }, true);
+  const unknown = interpreter.values.library(`${packageNameOf(fn.at.file)}:${fn.name ?? ''}`);
+  return again.length > 0 ? again : callUnknown(interpreter, unknown, { ...call, state }, true);
 }
 
 /**
  * The name of the package that makes a call on a producer, unless the project has passed that producer to it.
  */
 export function packageHolding(
-  { project }: Machine,
+  { project }: Interpreter,
   producer: Value,
   { frame, site }: Invocation,
 ): string | undefined {

@@ -20,7 +20,7 @@ import {
 } from '../../domain/values.js';
 import type { IrFunction } from '../../ir/instructions.js';
 import { hasConstantKeys } from '../keys.js';
-import type { Invocation, Machine } from '../machine.js';
+import type { Invocation, Interpreter } from '../interpreter.js';
 import { isClassified } from '../calls/results.js';
 import { isPackageSetUp } from '../tables/tables.js';
 
@@ -30,40 +30,40 @@ interface Export {
 }
 
 /** The exports of installed files whose values are unknown. */
-const unknownExports = oncePer<Machine, [], Map<Value, Export>>(() => new Map());
+const unknownExports = oncePer<Interpreter, [], Map<Value, Export>>(() => new Map());
 
 /** The methods that a helper may have replaced, in a way that the engine did not see. */
-const doubtedMethods = oncePer<Machine, [], Set<IrFunction>>(() => new Set());
+const doubtedMethods = oncePer<Interpreter, [], Set<IrFunction>>(() => new Set());
 
 /**
  * Records an export of an installed file that is unknown. That matters only if it is used like a transaction
  * or an enum.
  */
-export function noteUnknownExport(m: Machine, value: Value, exported: Export): void {
+export function noteUnknownExport(interpreter: Interpreter, value: Value, exported: Export): void {
   const isUnknown = value.kind === 'term' && !(value.shape && 'client' in value.shape);
-  if (isUnknown && m.project.isInstalled(exported.file)) {
-    unknownExports(m).set(value, exported);
+  if (isUnknown && interpreter.project.isInstalled(exported.file)) {
+    unknownExports(interpreter).set(value, exported);
   }
 }
 
 /** The export that a value is, or is a member or a result of. */
-function exportBehind(m: Machine, value: Value): Export | undefined {
-  const exports = unknownExports(m);
+function exportBehind(interpreter: Interpreter, value: Value): Export | undefined {
+  const exports = unknownExports(interpreter);
   const owner = exports.size === 0 ? undefined : ownersOf(value).find((part) => exports.has(part));
   return owner && exports.get(owner);
 }
 
 /** The installed file that has defined an object or its class. */
-function definingFile(m: Machine, state: State, object: Value | undefined): string | undefined {
+function definingFile(interpreter: Interpreter, state: State, object: Value | undefined): string | undefined {
   const maker = (object && state.get(object)?.prototype) ?? object;
   const at = maker?.kind === 'closure' ? maker.fn.at : maker?.kind === 'object' ? maker.site.at : undefined;
-  return at && m.project.isInstalled(at.file) ? at.file : undefined;
+  return at && interpreter.project.isInstalled(at.file) ? at.file : undefined;
 }
 
 /** Helpers store any function under these keys, so they say nothing about a method of that name. */
 const DESCRIPTOR_KEYS: ReadonlySet<string> = new Set(['get', 'set', 'value']);
 
-const isTransactingName = ({ project }: Machine, file: string, name: string): boolean =>
+const isTransactingName = ({ project }: Interpreter, file: string, name: string): boolean =>
   project.transactionalNamesOf(file).includes(name) ||
   project.moduleOf(file)?.functions.some((fn) => fn.name === name && project.mayTransact(fn)) === true;
 
@@ -71,32 +71,37 @@ const isTransactingName = ({ project }: Machine, file: string, name: string): bo
  * Checks a call of unknown code: it should not be a function that the package defines for transactions, as
  * `run` in `bus.run(work)`.
  */
-export function checkUnknownCall(m: Machine, callee: Value, { state, site, args, code }: Invocation): void {
-  if (callee.kind !== 'term' || m.project.installedFiles.size === 0) {
+export function checkUnknownCall(
+  interpreter: Interpreter,
+  callee: Value,
+  { state, site, args, code }: Invocation,
+): void {
+  if (callee.kind !== 'term' || interpreter.project.installedFiles.size === 0) {
     return;
   }
-  const exported = exportBehind(m, callee);
-  const name = unknownExports(m).get(callee)?.name ?? fieldNameOf(callee) ?? '';
-  const file = exported?.file ?? definingFile(m, state, callee.args[0]);
+  const exported = exportBehind(interpreter, callee);
+  const name = unknownExports(interpreter).get(callee)?.name ?? fieldNameOf(callee) ?? '';
+  const file = exported?.file ?? definingFile(interpreter, state, callee.args[0]);
   // The same holds for a function in a namespace that gets an error, as in `errors.isFatal(error)`.
   const isClassifier = (defining: string): boolean =>
-    !m.project.isInstalled(site.at.file) &&
+    !interpreter.project.isInstalled(site.at.file) &&
     args.some(({ taint }) => taint !== 0) &&
-    m.project.moduleOf(defining)?.functions.some((fn) => fn.name === name && fn.depth === 1) === true;
+    interpreter.project.moduleOf(defining)?.functions.some((fn) => fn.name === name && fn.depth === 1) ===
+      true;
   if (
     file !== undefined &&
     !DESCRIPTOR_KEYS.has(name) &&
-    (isTransactingName(m, file, name) || isClassifier(file))
+    (isTransactingName(interpreter, file, name) || isClassifier(file))
   ) {
-    m.project.noteUnread(file, name);
+    interpreter.project.noteUnread(file, name);
   }
   // In `this.producer.transaction()`, the package has created the producer, but it was lost.
   const isBegin = name === 'transaction' || name === 'beginTransaction';
   const createsProducer = (): boolean =>
-    m.project.moduleOf(site.at.file)?.main.names.has('transactionalId') === true;
-  if (isBegin && m.project.isInstalled(site.at.file) && createsProducer()) {
+    interpreter.project.moduleOf(site.at.file)?.main.names.has('transactionalId') === true;
+  if (isBegin && interpreter.project.isInstalled(site.at.file) && createsProducer()) {
     if (mentionsProducer(code?.path.join() ?? '')) {
-      m.project.noteUnread(site.at.file, name);
+      interpreter.project.noteUnread(site.at.file, name);
     }
   }
 }
@@ -105,9 +110,9 @@ export function checkUnknownCall(m: Machine, callee: Value, { state, site, args,
  * Checks a comparison in a handler: in `kindOf(error) === Kind.Fenced`, the member of the enum should be
  * known.
  */
-export function checkComparison(m: Machine, state: State, operands: readonly Value[]): void {
+export function checkComparison(interpreter: Interpreter, state: State, operands: readonly Value[]): void {
   if (
-    m.project.installedFiles.size === 0 ||
+    interpreter.project.installedFiles.size === 0 ||
     !isClassified(state) ||
     !operands.some(({ kind }) => kind === 'constant')
   ) {
@@ -116,23 +121,23 @@ export function checkComparison(m: Machine, state: State, operands: readonly Val
   for (const operand of operands) {
     const name = operand.taint === 0 ? fieldNameOf(operand) : undefined;
     const owner = operand.kind === 'term' ? operand.args[0] : undefined;
-    const file = exportBehind(m, operand)?.file ?? definingFile(m, state, owner);
+    const file = exportBehind(interpreter, operand)?.file ?? definingFile(interpreter, state, owner);
     if (file !== undefined && name !== undefined && /^[A-Z]/.test(name)) {
-      m.project.noteUnread(file, name);
+      interpreter.project.noteUnread(file, name);
     }
   }
 }
 
 /** Checks a function that is about to be executed. */
-export function checkEntered(m: Machine, { fn }: Closure): void {
-  if (doubtedMethods(m).has(fn)) {
-    m.project.noteUnread(fn.at.file, fn.name ?? '');
+export function checkEntered(interpreter: Interpreter, { fn }: Closure): void {
+  if (doubtedMethods(interpreter).has(fn)) {
+    interpreter.project.noteUnread(fn.at.file, fn.name ?? '');
   }
 }
 
 /** The methods that a call gets together with their class, as in `helper([Retry], Bus.prototype, 'run')`. */
 function namedMethods(
-  m: Machine,
+  interpreter: Interpreter,
   { state, args }: Invocation,
 ): { owner: Value; name: string; method: Closure }[] {
   const owners = args.flatMap((arg) => {
@@ -143,7 +148,7 @@ function namedMethods(
   if (owners.length === 0) {
     return [];
   }
-  const literals = [...reachable(m.values, state, args, 'local')].flatMap((part) =>
+  const literals = [...reachable(interpreter.values, state, args, 'local')].flatMap((part) =>
     contentsOf(state.get(part)),
   );
   const names = [...args, ...literals].flatMap((part) => constantTextOf(part) ?? []);
@@ -167,19 +172,21 @@ function hasUnknownMembers(state: State, value: Value): boolean {
  * Executes a call that an installed file makes, and checks the result if the callee may be a compiler's
  * helper.
  */
-export function checkedCall(m: Machine, call: Invocation, execute: () => Outcome[]): Outcome[] {
+export function checkedCall(interpreter: Interpreter, call: Invocation, execute: () => Outcome[]): Outcome[] {
   const { args, code, frame, site } = call;
-  if (!code || !m.project.isInstalled(site.at.file)) {
+  if (!code || !interpreter.project.isInstalled(site.at.file)) {
     return execute();
   }
   // A generator that is passed to a helper is a compiled `async` function. Generators are never executed.
-  if (args.some((arg) => arg.kind === 'closure' && arg.fn.isGenerator && m.project.isRelevant(arg.fn))) {
-    m.project.noteUnread(site.at.file, code.path.join('.'));
+  if (
+    args.some((arg) => arg.kind === 'closure' && arg.fn.isGenerator && interpreter.project.isRelevant(arg.fn))
+  ) {
+    interpreter.project.noteUnread(site.at.file, code.path.join('.'));
   }
-  if (!isPackageSetUp(m, call)) {
+  if (!isPackageSetUp(interpreter, call)) {
     return execute();
   }
-  const methods = namedMethods(m, call);
+  const methods = namedMethods(interpreter, call);
   const outcomes = execute();
   const results = outcomes.filter(({ isThrow }) => !isThrow);
   for (const { owner, name, method } of methods) {
@@ -188,21 +195,21 @@ export function checkedCall(m: Machine, call: Invocation, execute: () => Outcome
       return after?.kind === 'closure' && after !== method;
     });
     if (isReplaced) {
-      doubtedMethods(m).delete(method.fn);
+      doubtedMethods(interpreter).delete(method.fn);
     } else {
-      doubtedMethods(m).add(method.fn);
+      doubtedMethods(interpreter).add(method.fn);
     }
   }
   // The result may reach the project in a namespace, as `events.Bus`.
   for (const { value } of args.some(({ kind }) => kind === 'closure') ? results : []) {
-    noteUnknownExport(m, value, { file: site.at.file, name: '' });
+    noteUnknownExport(interpreter, value, { file: site.at.file, name: '' });
   }
   const getsClient = args.some(
     (arg) => arg.kind === 'term' && arg.op === 'resource' && !arg.site && shapeOf(arg)?.is === 'client',
   );
   const isKept = frame?.closure.fn.kind === 'module' && !code.isDiscarded;
   if (getsClient && isKept && results.some(({ state, value }) => hasUnknownMembers(state, value))) {
-    m.project.noteUnread(site.at.file, code.path.join('.'));
+    interpreter.project.noteUnread(site.at.file, code.path.join('.'));
   }
   return outcomes;
 }

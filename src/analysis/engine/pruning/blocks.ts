@@ -2,7 +2,7 @@
 import { has, Status } from '../../domain/errors.js';
 import type { Site } from '../../domain/sites.js';
 import type { State } from '../../domain/state.js';
-import type { Machine } from '../machine.js';
+import type { Interpreter } from '../interpreter.js';
 import { Stage } from './pruning.js';
 import {
   controlOutlinesOf,
@@ -21,8 +21,13 @@ function settledKeyOf(state: State): string | undefined {
 }
 
 /** The states that have a trait which none before them has. */
-export function pruned(m: Machine, site: Site, states: State[], live: readonly number[]): State[] {
-  if (states.length < 3 || !m.pruning.hasReached(Stage.Costly)) return states;
+export function pruned(
+  interpreter: Interpreter,
+  site: Site,
+  states: State[],
+  live: readonly number[],
+): State[] {
+  if (states.length < 3 || !interpreter.pruning.hasReached(Stage.Costly)) return states;
   const seen = new SeenTraits();
   const settled = new Set<string>();
   const kept = states.filter((state) => {
@@ -30,15 +35,15 @@ export function pruned(m: Machine, site: Site, states: State[], live: readonly n
     // Any flag may decide whether a broken producer is used again.
     const isNew = seen.add(
       state,
-      needsNoRecovery(state) ? controlOutlinesOf(locals) : outlinesOf(m, state, locals),
+      needsNoRecovery(state) ? controlOutlinesOf(locals) : outlinesOf(interpreter, state, locals),
     );
-    const key = isNew && m.pruning.hasReached(Stage.Severe) ? settledKeyOf(state) : undefined;
+    const key = isNew && interpreter.pruning.hasReached(Stage.Severe) ? settledKeyOf(state) : undefined;
     if (key === undefined) return isNew;
     const isFirst = !settled.has(key);
     settled.add(key);
-    if (!isFirst && state.errors.some(({ table }) => table)) m.pruning.noteGap('lost-errors');
+    if (!isFirst && state.errors.some(({ table }) => table)) interpreter.pruning.noteGap('lost-errors');
     return isFirst;
   });
-  if (kept.length < states.length) m.pruning.noteDropped(site);
+  if (kept.length < states.length) interpreter.pruning.noteDropped(site);
   return kept;
 }

@@ -17,7 +17,7 @@ import {
   wrapsOperation,
 } from '../calls/unknown-calls.js';
 import { passesDependency } from '../entry-points/dependencies.js';
-import type { Invocation, Machine } from '../machine.js';
+import type { Invocation, Interpreter } from '../interpreter.js';
 import { Stage, type CallStatistics } from './pruning.js';
 import { hasFailedCommit, hasOpenTransaction, needsNoRecovery, outlinesOf, SeenTraits } from './traits.js';
 
@@ -45,54 +45,84 @@ const onlyComputes = oncePer(
     ),
 );
 
-const escalatesIn = oncePer((m: Machine) => oncePer((fn: IrFunction) => mayEscalate(m, [fn])));
+const escalatesIn = oncePer((interpreter: Interpreter) =>
+  oncePer((fn: IrFunction) => mayEscalate(interpreter, [fn])),
+);
 
-const getsOnlyData = (m: Machine, call: Invocation): boolean =>
-  !receivesTrackedValue(m, call) && !passesDependency(m, call);
+const getsOnlyData = (interpreter: Interpreter, call: Invocation): boolean =>
+  !receivesTrackedValue(interpreter, call) && !passesDependency(interpreter, call);
 
 /** `encode(order)` may build the records, which must have the same form in each attempt. */
-const mayBuildRecords = (m: Machine, fn: IrFunction, { code }: Invocation): boolean =>
-  !fn.isAsync && !code?.isDiscarded && !m.isMuted && !m.previous && !m.project.isRelevant(fn);
+const mayBuildRecords = (interpreter: Interpreter, fn: IrFunction, { code }: Invocation): boolean =>
+  !fn.isAsync &&
+  !code?.isDiscarded &&
+  !interpreter.isMuted &&
+  !interpreter.previous &&
+  !interpreter.project.isRelevant(fn);
 
 /** A call is no recovery if successful paths make it too, and it cannot exit, throw or use a client. */
-function canSkipWhileBusy(m: Machine, fn: IrFunction, call: Invocation, place: CallStatistics): boolean {
+function canSkipWhileBusy(
+  interpreter: Interpreter,
+  fn: IrFunction,
+  call: Invocation,
+  place: CallStatistics,
+): boolean {
   const { state } = call;
-  const isUnrelated = isSpent(place) && place.isRoutine && !m.project.isRelevant(fn) && !escalatesIn(m)(fn);
+  const isUnrelated =
+    isSpent(place) && place.isRoutine && !interpreter.project.isRelevant(fn) && !escalatesIn(interpreter)(fn);
   const isSettled =
-    m.pruning.hasReached(Stage.Severe) && needsNoRecovery(state) && !hasOpenTransaction(state);
-  return isUnrelated && (getsOnlyData(m, call) || (isSettled && !wrapsOperation(m, call)));
+    interpreter.pruning.hasReached(Stage.Severe) && needsNoRecovery(state) && !hasOpenTransaction(state);
+  return (
+    isUnrelated && (getsOnlyData(interpreter, call) || (isSettled && !wrapsOperation(interpreter, call)))
+  );
 }
 
 /** Without a transaction or an error, a call is skipped if it has spent its steps or adds nothing. */
-function canSkipWhileIdle(m: Machine, fn: IrFunction, call: Invocation, place: CallStatistics): boolean {
-  const { project } = m;
+function canSkipWhileIdle(
+  interpreter: Interpreter,
+  fn: IrFunction,
+  call: Invocation,
+  place: CallStatistics,
+): boolean {
+  const { project } = interpreter;
   // A loop around a transaction of this file is pruned between its iterations instead.
   const isLoopBody = call.isInLoop && fn.at.file === project.linted.file && project.mayTransact(fn);
   if (isSpent(place)) return !isLoopBody || place.calls > MAX_CALLS.unrecovered;
-  if (m.wiring?.has(fn) || fn.instructionCount <= CHEAP_CALL / 2) return false;
+  if (interpreter.wiring?.has(fn) || fn.instructionCount <= CHEAP_CALL / 2) return false;
   // A muted run looks for values, and not for transactions.
-  const isUseless = project.isRelevant(fn) ? m.isMuted && project.isMereCaller(fn) : onlyComputes(fn);
-  return isUseless && getsOnlyData(m, call);
+  const isUseless = project.isRelevant(fn)
+    ? interpreter.isMuted && project.isMereCaller(fn)
+    : onlyComputes(fn);
+  return isUseless && getsOnlyData(interpreter, call);
 }
 
 /** Whether a call can count as an unknown call. */
-function canSkip(m: Machine, { fn }: Closure, call: Invocation, place: CallStatistics): boolean {
+function canSkip(
+  interpreter: Interpreter,
+  { fn }: Closure,
+  call: Invocation,
+  place: CallStatistics,
+): boolean {
   const { isBusy } = call.state;
   const isAffordable = place.calls > 0 && place.steps < COSTLY_STEPS.entryPoint;
-  const isNeeded = place.isNeeded || (isAffordable && mayBuildRecords(m, fn, call));
+  const isNeeded = place.isNeeded || (isAffordable && mayBuildRecords(interpreter, fn, call));
   if (isNeeded || isProtected(call.state, place)) return false;
-  if (!isBusy && m.pruning.costlyPlaces.has(fn.at) && !m.project.isRelevant(fn)) return getsOnlyData(m, call);
-  const canSkipHere = isBusy || m.previous ? canSkipWhileBusy : canSkipWhileIdle;
-  return m.pruning.hasReached(Stage.Costly) && canSkipHere(m, fn, call, place);
+  if (!isBusy && interpreter.pruning.costlyPlaces.has(fn.at) && !interpreter.project.isRelevant(fn))
+    return getsOnlyData(interpreter, call);
+  const canSkipHere = isBusy || interpreter.previous ? canSkipWhileBusy : canSkipWhileIdle;
+  return interpreter.pruning.hasReached(Stage.Costly) && canSkipHere(interpreter, fn, call, place);
 }
 
 /** Whether a path with an error ends at a costly call, because others like it have made that call. */
-function canDrop(m: Machine, { state, args }: Invocation, place: CallStatistics): boolean {
-  const { pruning } = m;
+function canDrop(interpreter: Interpreter, { state, args }: Invocation, place: CallStatistics): boolean {
+  const { pruning } = interpreter;
   if (state.errors.length === 0 || !isSpent(place) || !pruning.hasReached(Stage.Costly)) return false;
   if (isProtected(state, place)) return false;
   if (
-    !(place.seen ??= new SeenTraits()).add(state, needsNoRecovery(state) ? [] : outlinesOf(m, state, args))
+    !(place.seen ??= new SeenTraits()).add(
+      state,
+      needsNoRecovery(state) ? [] : outlinesOf(interpreter, state, args),
+    )
   ) {
     return true;
   }
@@ -104,18 +134,18 @@ function canDrop(m: Machine, { state, args }: Invocation, place: CallStatistics)
   return isSettled;
 }
 
-function skip(m: Machine, closure: Closure, call: Invocation): Outcome[] {
+function skip(interpreter: Interpreter, closure: Closure, call: Invocation): Outcome[] {
   // The function may have connected a new producer, or replaced a closed one.
-  if (m.project.isRelevant(closure.fn)) call.state.sessions = [];
-  return callUnknown(m, closure, call, false);
+  if (interpreter.project.isRelevant(closure.fn)) call.state.sessions = [];
+  return callUnknown(interpreter, closure, call, false);
 }
 
 /** Skips a call, or drops its path if that has errors. Reports that need all their paths are withheld. */
-function giveUp(m: Machine, closure: Closure, call: Invocation): Outcome[] {
-  const { pruning } = m;
+function giveUp(interpreter: Interpreter, closure: Closure, call: Invocation): Outcome[] {
+  const { pruning } = interpreter;
   const { errors } = call.state;
   pruning.noteDropped(call.site);
-  if (errors.length === 0) return skip(m, closure, call);
+  if (errors.length === 0) return skip(interpreter, closure, call);
   pruning.noteGap('lost-errors');
   if (!needsNoRecovery(call.state)) pruning.unfinishedEntries.add(entrySiteOf(call.site));
   for (const { faults } of errors) for (const { site } of faults) pruning.cutFaults.add(site);
@@ -124,25 +154,25 @@ function giveUp(m: Machine, closure: Closure, call: Invocation): Outcome[] {
 
 /** Calls `execute`, unless a costly run can skip the call or drop the path. */
 export function prunedCall(
-  m: Machine,
+  interpreter: Interpreter,
   closure: Closure,
   call: Invocation,
   execute: () => Outcome[],
 ): Outcome[] {
-  const { pruning } = m;
+  const { pruning } = interpreter;
   const { state, site, frame, round } = call;
   if (!frame || round || closure.fn.kind === 'constructor' || frame.closure.fn.kind === 'module') {
     return execute();
   }
   const place = pruning.placeOf(site, closure.fn);
-  place.isRoutine ||= state.isRoutine && !m.previous;
-  if (pruning.hasGivenUp(closure.fn) && !m.previous && (state.errors.length > 0 || !state.isBusy)) {
-    return giveUp(m, closure, call);
+  place.isRoutine ||= state.isRoutine && !interpreter.previous;
+  if (pruning.hasGivenUp(closure.fn) && !interpreter.previous && (state.errors.length > 0 || !state.isBusy)) {
+    return giveUp(interpreter, closure, call);
   }
-  const isSkipped = canSkip(m, closure, call, place);
-  if (isSkipped || canDrop(m, call, place)) {
+  const isSkipped = canSkip(interpreter, closure, call, place);
+  if (isSkipped || canDrop(interpreter, call, place)) {
     pruning.noteDropped(site);
-    return isSkipped ? skip(m, closure, call) : [];
+    return isSkipped ? skip(interpreter, closure, call) : [];
   }
   const { steps } = pruning;
   const { isBusy } = state;
@@ -154,7 +184,7 @@ export function prunedCall(
     outcomes.some(
       (outcome) =>
         outcome.state.errors.length === 0 &&
-        ((outcome.state.isBusy && !isBusy) || returnsTrackedValue(m, outcome)),
+        ((outcome.state.isBusy && !isBusy) || returnsTrackedValue(interpreter, outcome)),
     );
   const isCostly =
     pruning.hasReached(Stage.Costly) &&

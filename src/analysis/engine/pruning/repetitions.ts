@@ -4,7 +4,7 @@ import { isActive } from '../../domain/sessions.js';
 import { isWithin, type Site } from '../../domain/sites.js';
 import type { State } from '../../domain/state.js';
 import { isModelCode } from '../../project/project.js';
-import type { Machine } from '../machine.js';
+import type { Interpreter } from '../interpreter.js';
 import { isConstant, outlinesOf, SeenTraits, type Locals } from './traits.js';
 
 /** One execution of a loop, or the recursive calls that one activation makes at one site. */
@@ -16,13 +16,13 @@ export class Repetition {
   #firstConstants: readonly string[] | undefined;
 
   constructor(
-    private readonly m: Machine,
+    private readonly interpreter: Interpreter,
     private readonly site: Site,
-    private readonly firstStep = m.pruning.steps,
+    private readonly firstStep = interpreter.pruning.steps,
   ) {}
 
   #record(state: State, locals: Locals): { isNew: boolean; failsAgain: boolean } {
-    const outlines = outlinesOf(this.m, state, locals);
+    const outlines = outlinesOf(this.interpreter, state, locals);
     const isNew = this.#seen.add(state, outlines);
     return { isNew, failsAgain: isNew && this.#failsAgain(state, outlines) };
   }
@@ -47,7 +47,7 @@ export class Repetition {
   /** Whether a state starts an iteration. If so, sets its {@link State.settledIn}. */
   admits(state: State, locals: Locals): boolean {
     const { site } = this;
-    const { pruning } = this.m;
+    const { pruning } = this.interpreter;
     // A loop inside a transaction may be a retry, whose later iterations show the mistake.
     const isInTransaction = state.sessions.some(
       (session) => isActive(session) && !(session.begin && isWithin(session.begin, site)),

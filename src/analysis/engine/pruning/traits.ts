@@ -11,7 +11,7 @@ import { isKeptInJoin } from '../../domain/reachability.js';
 import type { Session } from '../../domain/sessions.js';
 import type { State } from '../../domain/state.js';
 import type { Value } from '../../domain/values.js';
-import type { Machine } from '../machine.js';
+import type { Interpreter } from '../interpreter.js';
 
 /** The statuses that say how far a recovery has got. */
 const STAGE = Status.Caught | Status.ClosedOrReplaced | Status.Replaced | Status.Restarted;
@@ -38,8 +38,8 @@ export const controlOutlinesOf = (locals: Locals): string[] =>
   });
 
 /** The outline of each variable, consulted field and collection. */
-export function outlinesOf(m: Machine, { heap }: State, locals: Locals): string[] {
-  const consulted = m.pruning.consultedFields();
+export function outlinesOf(interpreter: Interpreter, { heap }: State, locals: Locals): string[] {
+  const consulted = interpreter.pruning.consultedFields();
   const outlines = locals.map((value, index) => `r${index}:${outlineOf(value)}`);
   for (const [{ id }, { kind, fields, keys, items, isNonEmpty, isExact }] of heap) {
     for (const [name, value] of fields) {

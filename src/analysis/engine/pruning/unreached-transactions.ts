@@ -13,13 +13,13 @@ import { oncePer } from '../../../support/memoize.js';
 import type { State } from '../../domain/state.js';
 import type { Block, Instruction, IrFunction } from '../../ir/instructions.js';
 import { BEGIN_METHODS, CLIENT_METHODS } from '../../selection/relevance.js';
-import type { Machine } from '../machine.js';
+import type { Interpreter } from '../interpreter.js';
 
 /** The steps for which a function keeps all such states. The call may really be unreachable. */
 const MAX_RESUMED_STEPS = 20_000;
 
 /** Whether an instruction begins a transaction, or calls a function of the project that may. */
-function mayBegin({ project }: Machine, fn: IrFunction, code: Instruction): boolean {
+function mayBegin({ project }: Interpreter, fn: IrFunction, code: Instruction): boolean {
   const name = code.op === 'call' ? code.path.at(-1) : undefined;
   if (name === undefined) return false;
   if (BEGIN_METHODS.includes(name) || BEGIN_METHODS.includes(`${name}()`)) return true;
@@ -27,10 +27,12 @@ function mayBegin({ project }: Machine, fn: IrFunction, code: Instruction): bool
 }
 
 /** The blocks of each function that have such a call, and that the run has not executed yet. */
-const unreachedBlocksIn = oncePer((m: Machine) =>
+const unreachedBlocksIn = oncePer((interpreter: Interpreter) =>
   oncePer((fn: IrFunction): Set<Block> => {
-    const blocks = m.project.mayTransact(fn) ? fn.blocks : [];
-    return new Set(blocks.filter(({ instructions }) => instructions.some((code) => mayBegin(m, fn, code))));
+    const blocks = interpreter.project.mayTransact(fn) ? fn.blocks : [];
+    return new Set(
+      blocks.filter(({ instructions }) => instructions.some((code) => mayBegin(interpreter, fn, code))),
+    );
   }),
 );
 
@@ -40,14 +42,15 @@ export class UnreachedTransactions {
   #resumedUntil = 0;
 
   private constructor(
-    private readonly m: Machine,
+    private readonly interpreter: Interpreter,
     private readonly unreached: Set<Block>,
   ) {}
 
-  static in(m: Machine, fn: IrFunction): UnreachedTransactions | undefined {
-    if (m.isMuted || m.previous || fn.at.file !== m.project.linted.file) return undefined;
-    const unreached = unreachedBlocksIn(m)(fn);
-    return unreached.size > 0 ? new UnreachedTransactions(m, unreached) : undefined;
+  static in(interpreter: Interpreter, fn: IrFunction): UnreachedTransactions | undefined {
+    if (interpreter.isMuted || interpreter.previous || fn.at.file !== interpreter.project.linted.file)
+      return undefined;
+    const unreached = unreachedBlocksIn(interpreter)(fn);
+    return unreached.size > 0 ? new UnreachedTransactions(interpreter, unreached) : undefined;
   }
 
   noteReached(block: Block): void {
@@ -58,7 +61,7 @@ export class UnreachedTransactions {
   select(block: Block, all: State[], kept: State[]): State[] {
     if (kept.length === all.length || this.unreached.size === 0) return kept;
     const dropped = all.filter((state) => state.isRoutine && !state.isBusy && !kept.includes(state));
-    if (this.m.pruning.steps < this.#resumedUntil) return [...kept, ...dropped];
+    if (this.interpreter.pruning.steps < this.#resumedUntil) return [...kept, ...dropped];
     for (const state of dropped) this.#dropped.push([block, state.fork()]);
     return kept;
   }
@@ -67,7 +70,7 @@ export class UnreachedTransactions {
   takeResumed(): [Block, State][] {
     if (this.#resumedUntil > 0) this.unreached.clear();
     if (this.unreached.size === 0 || this.#dropped.length === 0) return [];
-    this.#resumedUntil = this.m.pruning.steps + MAX_RESUMED_STEPS;
+    this.#resumedUntil = this.interpreter.pruning.steps + MAX_RESUMED_STEPS;
     return this.#dropped.splice(0);
   }
 }

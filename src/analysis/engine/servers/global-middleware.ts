@@ -2,24 +2,24 @@
  * routing-controllers and tsoa mount their controllers themselves, as in `RegisterRoutes(app)`. So any
  * middleware in the package may run before a controller, and may let one request pass at a time.
  */
-import type { Entry, Machine } from '../machine.js';
+import type { Entry, Interpreter } from '../interpreter.js';
 import { layersOf } from './applications.js';
 import { searchOtherFiles } from './handler-search.js';
 
 /** Whether a file has a `@Middleware()` class with a `use` method. It counts as unknown middleware. */
-function hasMiddlewareClass(m: Machine, file: string): boolean {
-  const functions = m.project.load(file)?.functions ?? [];
+function hasMiddlewareClass(interpreter: Interpreter, file: string): boolean {
+  const functions = interpreter.project.load(file)?.functions ?? [];
   return (
     functions.some(({ name }) => name === 'use') &&
     functions.some(({ decorators }) => decorators.some(({ name }) => name === 'Middleware'))
   );
 }
 
-export function withGlobalMiddleware(m: Machine, entry: Entry): Entry {
+export function withGlobalMiddleware(interpreter: Interpreter, entry: Entry): Entry {
   if (!entry.isController) return entry;
-  searchOtherFiles(m);
-  const before = m.project.errorHandlerFiles().some((file) => hasMiddlewareClass(m, file))
-    ? [m.values.term('unknown')]
-    : layersOf(m).flatMap(({ value, isErrorHandler }) => (isErrorHandler ? [] : value));
+  searchOtherFiles(interpreter);
+  const before = interpreter.project.errorHandlerFiles().some((file) => hasMiddlewareClass(interpreter, file))
+    ? [interpreter.values.term('unknown')]
+    : layersOf(interpreter).flatMap(({ value, isErrorHandler }) => (isErrorHandler ? [] : value));
   return { ...entry, middleware: [...before, ...(entry.middleware ?? [])] };
 }

@@ -11,7 +11,7 @@ import type { Site } from '../../domain/sites.js';
 import { State } from '../../domain/state.js';
 import { isFunction, libraryNameOf, type Value } from '../../domain/values.js';
 import { instructionsOf } from '../../ir/uses.js';
-import { outerCall, type Machine } from '../machine.js';
+import { outerCall, type Interpreter } from '../interpreter.js';
 import { awaitValue } from '../promises.js';
 import { publish } from '../shared-state.js';
 
@@ -38,13 +38,14 @@ const AT_END = [
 ];
 
 /** The hooks from `addHook()`. */
-export const addedHooksOf = oncePer<Machine, [], Hook[]>(() => []);
+export const addedHooksOf = oncePer<Interpreter, [], Hook[]>(() => []);
 
 /** Whether the running code is a file that is searched for error handlers. */
-export const isRemoteCode = (m: Machine): boolean => m.wiring?.purpose === 'error-handlers';
+export const isRemoteCode = (interpreter: Interpreter): boolean =>
+  interpreter.wiring?.purpose === 'error-handlers';
 
 export function addHook(
-  m: Machine,
+  interpreter: Interpreter,
   state: State,
   name: string,
   value: Value,
@@ -52,18 +53,18 @@ export function addHook(
 ): void {
   const isBefore = BEFORE_HANDLER.includes(name);
   if (!isBefore && !AT_END.includes(name)) return;
-  publish(m, state, [value]);
-  const hooks = addedHooksOf(m);
+  publish(interpreter, state, [value]);
+  const hooks = addedHooksOf(interpreter);
   if (!hooks.some((hook) => hook.value === value && hook.name === name && hook.scope === scope)) {
-    hooks.push({ name, value, scope, isBefore, isRemote: isRemoteCode(m) });
+    hooks.push({ name, value, scope, isBefore, isRemote: isRemoteCode(interpreter) });
   }
 }
 
 /** The hooks in a route's options, such as `{ preHandler: [authenticate, authorise] }`. */
-export function hooksIn(m: Machine, state: State, options: Value): Hook[] {
+export function hooksIn(interpreter: Interpreter, state: State, options: Value): Hook[] {
   return [...BEFORE_HANDLER, ...AT_END].flatMap((name) => {
     const field = state.get(options)?.fields.get(name);
-    return [...reachable(m.values, state, field ? [field] : [], 'data')]
+    return [...reachable(interpreter.values, state, field ? [field] : [], 'data')]
       .filter((value) => isFunction(value) || value.kind === 'term')
       .map((value) => ({ name, value, isBefore: BEFORE_HANDLER.includes(name) }));
   });
@@ -82,15 +83,23 @@ const REPLY = 'fastify:reply';
  *   then be that lock. Otherwise a call of a library or of the request, such as `await request.jwtVerify()`,
  *   is no lock: the second request would wait for ever.
  */
-export function stateAfterHook(m: Machine, hook: Value, site: Site, canRelease: boolean): State | undefined {
+export function stateAfterHook(
+  interpreter: Interpreter,
+  hook: Value,
+  site: Site,
+  canRelease: boolean,
+): State | undefined {
   if (hook.kind !== 'closure') return undefined;
   if (canRelease && instructionsOf([hook.fn], 'await').length > 0) return undefined;
-  const state = new State(m.shared);
-  const call = outerCall(m, state, site, [m.values.library('fastify:request'), m.values.library(REPLY)]);
-  const results = m.call(hook, call).filter(({ isThrow }) => !isThrow);
+  const state = new State(interpreter.shared);
+  const call = outerCall(interpreter, state, site, [
+    interpreter.values.library('fastify:request'),
+    interpreter.values.library(REPLY),
+  ]);
+  const results = interpreter.call(hook, call).filter(({ isThrow }) => !isThrow);
   if (canRelease && results.some(({ value }) => mayBePending(value))) return undefined;
   const passing = results
-    .flatMap((result) => awaitValue(m, result.state, result.value, call))
+    .flatMap((result) => awaitValue(interpreter, result.state, result.value, call))
     .filter(({ isThrow }) => !isThrow);
   for (const outcome of passing) state.marks |= outcome.state.marks;
   return passing.length > 0 ? state : undefined;

@@ -11,7 +11,7 @@ import { isFunction, libraryNameOf, isNullish, type Value } from '../../domain/v
 import type { IrFunction } from '../../ir/instructions.js';
 import { isOtherScope, layersAround, type Layer } from './applications.js';
 import { addedHooksOf, isPromiseHook, stateAfterHook, type Hook } from './hooks.js';
-import { outerCall, type Entry, type Machine, type Native } from '../machine.js';
+import { outerCall, type Entry, type Interpreter, type Native } from '../interpreter.js';
 import { publish } from '../shared-state.js';
 import { unwrap, wrappersIn } from './wrapped-handlers.js';
 
@@ -19,23 +19,25 @@ import { unwrap, wrappersIn } from './wrapped-handlers.js';
  * Resolves a middleware value to its function. In `app.use(createAuth())` the imported factory was not
  * executed at the call, so it is executed now.
  */
-function resolveMiddleware(m: Machine, state: State, value: Value): Value {
-  const imported = m.force(state, value);
-  const inner = m.force(state, unwrap(m, imported));
+function resolveMiddleware(interpreter: Interpreter, state: State, value: Value): Value {
+  const imported = interpreter.force(state, value);
+  const inner = interpreter.force(state, unwrap(interpreter, imported));
   if (isFunction(inner)) return inner;
   if (value.kind !== 'term' || value.op !== 'call' || !value.args[0]) return imported;
-  const factory = resolveMiddleware(m, state, value.args[0]);
+  const factory = resolveMiddleware(interpreter, state, value.args[0]);
   // A call with constant arguments is wrapped in a second term.
   if (value.site) return factory;
   const made =
-    factory.kind === 'closure' ? m.probe(factory, undefined).find((one) => isFunction(one.value)) : undefined;
-  if (made) publish(m, made.state, [made.value]);
+    factory.kind === 'closure'
+      ? interpreter.probe(factory, undefined).find((one) => isFunction(one.value))
+      : undefined;
+  if (made) publish(interpreter, made.state, [made.value]);
   return made?.value ?? value;
 }
 
 /** The middleware of an application is resolved once for all of its routes. */
-export const resolverOf = oncePer((m: Machine) =>
-  onceByKey((value: Value) => resolveMiddleware(m, new State(m.shared), value)),
+export const resolverOf = oncePer((interpreter: Interpreter) =>
+  onceByKey((value: Value) => resolveMiddleware(interpreter, new State(interpreter.shared), value)),
 );
 
 /**
@@ -65,29 +67,30 @@ export function parameterCountOf(value: Value): number | undefined {
 const isExpressErrorHandler = (value: Value): boolean => parameterCountOf(value) === 4;
 
 /** The Fastify hooks that may apply to a route. */
-export const hooksOf = (m: Machine, { route, hooks = [] }: Entry): Hook[] => [
-  ...addedHooksOf(m).filter(({ scope }) => !isOtherScope(m, scope, route)),
+export const hooksOf = (interpreter: Interpreter, { route, hooks = [] }: Entry): Hook[] => [
+  ...addedHooksOf(interpreter).filter(({ scope }) => !isOtherScope(interpreter, scope, route)),
   ...hooks,
 ];
 
 /** The middleware of a route's applications that runs before it. Koa's middleware is its own route. */
-const layersBefore = (m: Machine, { route, callee }: Entry): Layer[] =>
-  (route ? layersAround(m, route) : []).filter(
-    ({ isBefore, isErrorHandler, value }) => isBefore && !isErrorHandler && unwrap(m, value) !== callee,
+const layersBefore = (interpreter: Interpreter, { route, callee }: Entry): Layer[] =>
+  (route ? layersAround(interpreter, route) : []).filter(
+    ({ isBefore, isErrorHandler, value }) =>
+      isBefore && !isErrorHandler && unwrap(interpreter, value) !== callee,
   );
 
 /**
  * The state with the marks that a middleware sets before it calls `next`. Undefined if the analysis cannot
  * follow it to that call, or if it may hold a lock.
  */
-function stateAtNext(m: Machine, middleware: Value, site: Site): State | undefined {
-  const { values } = m;
-  const state = new State(m.shared);
+function stateAtNext(interpreter: Interpreter, middleware: Value, site: Site): State | undefined {
+  const { values } = interpreter;
+  const state = new State(interpreter.shared);
   const isNonBlocking = (value: Value): boolean =>
-    m.models.isNonBlockingMiddleware(libraryNameOf(value) ?? '');
-  if (isNonBlocking(middleware) && !isFunction(unwrap(m, middleware))) return state;
-  const callee = resolverOf(m)(middleware);
-  if (!wrappersIn(m, m.force(state, middleware)).every(isNonBlocking)) return undefined;
+    interpreter.models.isNonBlockingMiddleware(libraryNameOf(value) ?? '');
+  if (isNonBlocking(middleware) && !isFunction(unwrap(interpreter, middleware))) return state;
+  const callee = resolverOf(interpreter)(middleware);
+  if (!wrappersIn(interpreter, interpreter.force(state, middleware)).every(isNonBlocking)) return undefined;
   if (isRouter(callee) || isExpressErrorHandler(callee)) return state;
   if (callee.kind !== 'closure' || mayWaitForEnd(callee.fn)) return undefined;
   const called = values.ref(site);
@@ -99,7 +102,7 @@ function stateAtNext(m: Machine, middleware: Value, site: Site): State | undefin
     ? [request, next]
     : [request, values.term('parameter', [request], { name: '1' }), next];
   state.set(called, cell(values.constant(false)));
-  const outcomes = m.call(callee, outerCall(m, state, site, args));
+  const outcomes = interpreter.call(callee, outerCall(interpreter, state, site, args));
   const passing = outcomes.filter(
     (outcome) => outcome.state.get(called)?.items[0] !== values.constant(false),
   );
@@ -115,53 +118,59 @@ const mayReleaseLock = (value: Value): boolean =>
  * The state in which an entry point starts. Middleware that cannot be followed to its call of `next` is an
  * unknown wrapper.
  */
-export function initialState(m: Machine, entry: Entry, site: Site): State {
+export function initialState(interpreter: Interpreter, entry: Entry, site: Site): State {
   const { middleware = [], route } = entry;
-  const state = new State(m.shared);
-  const layers = layersBefore(m, entry).filter(({ isRemote }) => !isRemote);
+  const state = new State(interpreter.shared);
+  const layers = layersBefore(interpreter, entry).filter(({ isRemote }) => !isRemote);
   const pass = (value: Value, before: State | undefined): void => {
     if (before) state.marks |= before.marks;
-    else m.events.calledUnknown(value, outerCall(m, state, site), true);
+    else interpreter.events.calledUnknown(value, outerCall(interpreter, state, site), true);
   };
   for (const value of [...layers.map((layer) => layer.value), ...middleware]) {
-    pass(value, stateAtNext(m, value, new Site(site.at)));
+    pass(value, stateAtNext(interpreter, value, new Site(site.at)));
   }
-  const hooks = route ? hooksOf(m, entry).filter(({ isRemote }) => !isRemote) : [];
+  const hooks = route ? hooksOf(interpreter, entry).filter(({ isRemote }) => !isRemote) : [];
   const isReleasedLater = hooks.some(({ isBefore }) => !isBefore) || mayReleaseLock(entry.callee);
   for (const { value } of hooks.filter(({ isBefore }) => isBefore)) {
-    const hook = resolverOf(m)(value);
+    const hook = resolverOf(interpreter)(value);
     const before = isPromiseHook(hook)
-      ? stateAfterHook(m, hook, new Site(site.at), isReleasedLater || mayReleaseLock(hook))
-      : stateAtNext(m, value, new Site(site.at));
+      ? stateAfterHook(interpreter, hook, new Site(site.at), isReleasedLater || mayReleaseLock(hook))
+      : stateAtNext(interpreter, value, new Site(site.at));
     pass(value, before);
   }
   return state;
 }
 
 /** The states in which the running middleware of a second call has called `next`. */
-const statesAtNext = oncePer<Machine, [], State[]>(() => []);
+const statesAtNext = oncePer<Interpreter, [], State[]>(() => []);
 
 /** The `next` of a second call. The path goes on in the next middleware, and does not return. */
-export const nextInSecondCall: Native = (m, { state, args: [error] }) => {
+export const nextInSecondCall: Native = (interpreter, { state, args: [error] }) => {
   if (!error || isNullish(error)) {
-    statesAtNext(m).push(state);
+    statesAtNext(interpreter).push(state);
   }
   return [];
 };
 
 /** The states in which one middleware or hook lets the next request pass. */
-function statesAfter(m: Machine, callee: Value, state: State, site: Site, isHook: boolean): State[] {
+function statesAfter(
+  interpreter: Interpreter,
+  callee: Value,
+  state: State,
+  site: Site,
+  isHook: boolean,
+): State[] {
   const count = parameterCountOf(callee);
   if (count === undefined || count === 4) {
     return [state];
   }
-  const { values } = m;
+  const { values } = interpreter;
   const rest = values.term('arguments', [], { site });
   const next = values.library('middlewareNextInSecondCall');
   const isPromise = isHook && isPromiseHook(callee);
   const args = isPromise ? [] : count === 2 ? [rest, next] : [rest, rest, next];
-  const outcomes = m.call(callee, { ...outerCall(m, state, site, args), rest });
-  const passing = statesAtNext(m).splice(0);
+  const outcomes = interpreter.call(callee, { ...outerCall(interpreter, state, site, args), rest });
+  const passing = statesAtNext(interpreter).splice(0);
   if (passing.length > 0) {
     return passing;
   }
@@ -179,16 +188,20 @@ const MAX_PASSING_STATES = 4;
  * Runs the middleware and hooks of the request that follows a failed one. They may connect or replace the
  * producer.
  */
-export function afterMiddleware(m: Machine, entry: Entry, start: State, site: Site): State[] {
+export function afterMiddleware(interpreter: Interpreter, entry: Entry, start: State, site: Site): State[] {
   const { route, middleware = [] } = entry;
-  const hooks = route ? hooksOf(m, entry).filter(({ isBefore }) => isBefore) : [];
+  const hooks = route ? hooksOf(interpreter, entry).filter(({ isBefore }) => isBefore) : [];
   const hookValues = hooks.map(({ value }) => value);
   let states = [start];
-  for (const value of [...layersBefore(m, entry).map((layer) => layer.value), ...hookValues, ...middleware]) {
-    const callee = resolverOf(m)(value);
+  for (const value of [
+    ...layersBefore(interpreter, entry).map((layer) => layer.value),
+    ...hookValues,
+    ...middleware,
+  ]) {
+    const callee = resolverOf(interpreter)(value);
     const call = site.child(callee, site.at);
     states = states
-      .flatMap((state) => statesAfter(m, callee, state, call, hookValues.includes(value)))
+      .flatMap((state) => statesAfter(interpreter, callee, state, call, hookValues.includes(value)))
       .slice(0, MAX_PASSING_STATES);
   }
   return states;

@@ -6,7 +6,7 @@ import { declaredRange } from '../../project/resolution/project-root.js';
 import type { Route } from './applications.js';
 import { errorsIn, onThrow } from '../error-flow.js';
 import { isArgument } from '../entry-points/invoke.js';
-import type { Invocation, Machine } from '../machine.js';
+import type { Invocation, Interpreter } from '../interpreter.js';
 
 /** Whether a value is an error, as opposed to a description of one such as `{ message: error.message }`. */
 export function isErrorObject(state: State, value: Value): boolean {
@@ -44,19 +44,19 @@ export const sendsErrorToFastify = (
 
 /** The outcome of Koa's `ctx.throw(503, error)`. Undefined for any other call. */
 export function throwFromContext(
-  m: Machine,
+  interpreter: Interpreter,
   callee: Term,
   { state, site, args }: Invocation,
 ): Outcome[] | undefined {
   if (fieldNameOf(callee) !== 'throw' || !isArgument(callee)) {
     return undefined;
   }
-  if (!m.entry?.route && declaredRange(site.at.file, 'koa') === undefined) {
+  if (!interpreter.entry?.route && declaredRange(site.at.file, 'koa') === undefined) {
     return undefined;
   }
   const error =
     args.find((arg) => isErrorObject(state, arg)) ??
-    m.values.term('new', [callee], { site, taint: errorsIn(m, state, args) });
-  onThrow(m, state, error, site);
+    interpreter.values.term('new', [callee], { site, taint: errorsIn(interpreter, state, args) });
+  onThrow(interpreter, state, error, site);
   return [throwing(state, error)];
 }

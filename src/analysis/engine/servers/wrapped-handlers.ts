@@ -5,17 +5,17 @@
 import { oncePer } from '../../../support/memoize.js';
 import type { State } from '../../domain/state.js';
 import { isFunction, libraryNameOf, untyped, type Value } from '../../domain/values.js';
-import type { Invocation, Machine } from '../machine.js';
+import type { Invocation, Interpreter } from '../interpreter.js';
 import { publish } from '../shared-state.js';
 
 /** Middleware whose callback computes its options or its output, as in `cors(optionsFor)`. */
 const TAKES_OPTIONS = /^(?:cors|morgan|koa-logger|hono\/logger):/;
 
-const wrapped = oncePer<Machine, [], Map<Value, Value>>(() => new Map());
+const wrapped = oncePer<Interpreter, [], Map<Value, Value>>(() => new Map());
 
 /** Records the result of an unknown call, if that may wrap its first argument. */
 export function noteWrapper(
-  m: Machine,
+  interpreter: Interpreter,
   state: State,
   result: Value,
   { args: [inner], code }: Invocation,
@@ -24,19 +24,19 @@ export function noteWrapper(
   // A method of an object, such as `body('id').custom(check)`, takes a callback for its own purposes.
   if (!/^[^()]*:[^()]*\(\)$/.test(libraryNameOf(result) ?? '')) return;
   if (TAKES_OPTIONS.test(libraryNameOf(result) ?? '')) return;
-  if (!isFunction(inner) && !m.isLazy(inner) && !wrapped(m).has(inner)) return;
-  if (!wrappersIn(m, inner).includes(result)) wrapped(m).set(result, inner);
-  if (m.isMuted) publish(m, state, [inner]);
+  if (!isFunction(inner) && !interpreter.isLazy(inner) && !wrapped(interpreter).has(inner)) return;
+  if (!wrappersIn(interpreter, inner).includes(result)) wrapped(interpreter).set(result, inner);
+  if (interpreter.isMuted) publish(interpreter, state, [inner]);
 }
 
 /** The results of the wrappers that a value consists of, outermost first. */
-export function wrappersIn(m: Machine, value: Value): Value[] {
-  const inner = wrapped(m).get(untyped(value));
-  return inner ? [untyped(value), ...wrappersIn(m, inner)] : [];
+export function wrappersIn(interpreter: Interpreter, value: Value): Value[] {
+  const inner = wrapped(interpreter).get(untyped(value));
+  return inner ? [untyped(value), ...wrappersIn(interpreter, inner)] : [];
 }
 
 /** The function inside a value's wrappers, or else the value itself. */
-export function unwrap(m: Machine, value: Value): Value {
-  const innermost = wrappersIn(m, value).at(-1);
-  return (innermost && wrapped(m).get(innermost)) ?? value;
+export function unwrap(interpreter: Interpreter, value: Value): Value {
+  const innermost = wrappersIn(interpreter, value).at(-1);
+  return (innermost && wrapped(interpreter).get(innermost)) ?? value;
 }

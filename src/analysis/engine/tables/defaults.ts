@@ -9,7 +9,7 @@ import { isImportedConstant, isNullish, type Value } from '../../domain/values.j
 import type { InstructionOf } from '../../ir/instructions.js';
 import { isModelCode } from '../../project/project.js';
 import { errorsWhere, updateFaults } from '../error-flow.js';
-import type { Frame, Machine } from '../machine.js';
+import type { Frame, Interpreter } from '../interpreter.js';
 
 /**
  * Records `site` for the errors that have failed their last test, if `isOwnTest` accepts that test and it has
@@ -39,25 +39,32 @@ function noteDefault(state: State, value: Value, site: Site, isOwnTest: (test: S
  * Whether a test was made by a function that only computes, or by the one that has given it to a library, as
  * to `otherwise`.
  */
-function isInClassifier(m: Machine, frame: Frame, test: Site): boolean {
+function isInClassifier(interpreter: Interpreter, frame: Frame, test: Site): boolean {
   const { fn } = frame.closure;
-  if (fn.isAsync || fn.kind === 'module' || m.project.isRelevant(fn)) return false;
+  if (fn.isAsync || fn.kind === 'module' || interpreter.project.isRelevant(fn)) return false;
   return (
     test.chain.includes(frame.site) ||
-    (m.models.isMatcher(frame.site.at) && test.chain.some(({ at }) => m.models.isMatcher(at)))
+    (interpreter.models.isMatcher(frame.site.at) &&
+      test.chain.some(({ at }) => interpreter.models.isMatcher(at)))
   );
 }
 
-export function noteReturnedDefault(m: Machine, state: State, frame: Frame, value: Value, site: Site): void {
+export function noteReturnedDefault(
+  interpreter: Interpreter,
+  state: State,
+  frame: Frame,
+  value: Value,
+  site: Site,
+): void {
   // `return false` is the result of a predicate, whose caller supplies the default.
   if (state.errors.length > 0 && !(value.kind === 'constant' && typeof value.value === 'boolean')) {
-    noteDefault(state, value, site, (test) => isInClassifier(m, frame, test));
+    noteDefault(state, value, site, (test) => isInClassifier(interpreter, frame, test));
   }
 }
 
 /** For the right side of `??` or `||`, a default in a pattern, or one side of `?:`. */
 export function noteAlternative(
-  m: Machine,
+  interpreter: Interpreter,
   state: State,
   frame: Frame,
   code: InstructionOf<'move'>,
@@ -65,12 +72,13 @@ export function noteAlternative(
 ): void {
   if (state.errors.length === 0 || !code.alternative) return;
   const { at, isFallback } = code.alternative;
-  const replacesMiss = isFallback && state.registers[code.to] === m.values.undefined;
+  const replacesMiss = isFallback && state.registers[code.to] === interpreter.values.undefined;
   const expression = frame.site.child(code, code.at);
   noteDefault(
     state,
     value,
     frame.site.beside(at),
-    (test) => replacesMiss || isWithin(test, expression) || (!isFallback && isInClassifier(m, frame, test)),
+    (test) =>
+      replacesMiss || isWithin(test, expression) || (!isFallback && isInClassifier(interpreter, frame, test)),
   );
 }

@@ -10,7 +10,7 @@ import { assume } from '../conditions.js';
 import { updateFaults } from '../error-flow.js';
 import { isComputed, isOversizedKey } from '../keys.js';
 import { noteOversizedTable } from '../abandoned-paths.js';
-import type { Machine } from '../machine.js';
+import type { Interpreter } from '../interpreter.js';
 import { equals, isMissing } from '../operators.js';
 import { asErrorClass } from '../calls/results.js';
 import { noteRows } from './tables.js';
@@ -37,14 +37,14 @@ export function isErrorKey(key: Value): boolean {
 }
 
 /** Whether a key, converted to a string, is `name`. */
-export function isNamed(m: Machine, key: Value, name: string): Value {
-  const { values } = m;
+export function isNamed(interpreter: Interpreter, key: Value, name: string): Value {
+  const { values } = interpreter;
   const subject = key.kind === 'term' && nameIn(key, 'built-in') === 'String' ? key.args[1] : key;
   // The fields of errors are words or numbers. Comparing them directly also recognises the codes that the
   // settings declare.
   return isErrorPath(subject) && subject.op === 'field' && !/^(?:true|false|undefined|null)$/.test(name)
-    ? equals(m, subject, values.constant(/^-?\d+$/.test(name) ? Number(name) : name))
-    : equals(m, values.term('template', [key]), values.constant(name));
+    ? equals(interpreter, subject, values.constant(/^-?\d+$/.test(name) ? Number(name) : name))
+    : equals(interpreter, values.term('template', [key]), values.constant(name));
 }
 
 /**
@@ -52,7 +52,7 @@ export function isNamed(m: Machine, key: Value, name: string): Value {
  * Undefined unless all are known.
  */
 function propertiesOf(
-  m: Machine,
+  interpreter: Interpreter,
   state: State,
   address: Value,
   outer: readonly Value[] = [],
@@ -66,7 +66,7 @@ function propertiesOf(
   let hasSpread = false;
   for (const [name, value] of table.fields) {
     if (name.startsWith('[...')) {
-      const spread = propertiesOf(m, state, m.force(state, value), [...outer, address]);
+      const spread = propertiesOf(interpreter, state, interpreter.force(state, value), [...outer, address]);
       if (!spread) return undefined;
       for (const entry of spread) properties.set(...entry);
       hasSpread = true;
@@ -79,16 +79,18 @@ function propertiesOf(
   return table.isOpen && !hasSpread ? undefined : properties;
 }
 
-function rowsOf(m: Machine, state: State, address: Value, key: Value): Row[] | undefined {
+function rowsOf(interpreter: Interpreter, state: State, address: Value, key: Value): Row[] | undefined {
   const table = state.get(address);
   if (table?.kind !== 'map') {
-    const properties = propertiesOf(m, state, address);
-    return properties && [...properties].map(([name, value]) => ({ test: isNamed(m, key, name), value }));
+    const properties = propertiesOf(interpreter, state, address);
+    return (
+      properties && [...properties].map(([name, value]) => ({ test: isNamed(interpreter, key, name), value }))
+    );
   }
   const rows = [...table.fields].flatMap(([name, value]) => {
     const own = table.keys?.get(name);
     const isKnown = own && (own.kind !== 'term' || isMissing(own) || own.shape?.is === 'member');
-    return isKnown ? { test: equals(m, key, own), value } : [];
+    return isKnown ? { test: equals(interpreter, key, own), value } : [];
   });
   return table.isOpen || rows.length < table.fields.size ? undefined : rows;
 }
@@ -97,22 +99,30 @@ function rowsOf(m: Machine, state: State, address: Value, key: Value): Row[] | u
  * The rows of a record, a list or a map. Undefined unless the key is made from an error and all the table's
  * keys are known.
  */
-export function rowsFor(m: Machine, state: State, address: Value, key: Value, site: Site): Row[] | undefined {
+export function rowsFor(
+  interpreter: Interpreter,
+  state: State,
+  address: Value,
+  key: Value,
+  site: Site,
+): Row[] | undefined {
   const table = isErrorKey(key) ? state.get(address) : undefined;
   if (!table) return undefined;
   if (
     [...table.fields.keys()].some(isOversizedKey) ||
     contentsOf(table).some((one) => hasFlag(one, Flag.Oversized))
   ) {
-    noteOversizedTable(m, state, site);
+    noteOversizedTable(interpreter, state, site);
   }
-  return rowsOf(m, state, address, key);
+  return rowsOf(interpreter, state, address, key);
 }
 
 /** Whether the error selects one of the rows. */
-export function selectsAny(m: Machine, rows: readonly Row[]): Value {
+export function selectsAny(interpreter: Interpreter, rows: readonly Row[]): Value {
   const tests = rows.map(({ test }) => test);
-  return tests.length > 1 ? m.values.term('any', tests) : (tests[0] ?? m.values.constant(false));
+  return tests.length > 1
+    ? interpreter.values.term('any', tests)
+    : (tests[0] ?? interpreter.values.constant(false));
 }
 
 /** Replaces the choices of a look-up's single tests by one: whether the table has the error. */
@@ -130,11 +140,11 @@ export function noteChoice(state: State, taint: number, site: Site, side?: boole
  * select no row.
  */
 export function lookUpByError(
-  m: Machine,
+  interpreter: Interpreter,
   state: State,
   rows: readonly Row[],
   site: Site,
-  absent: Value = m.values.undefined,
+  absent: Value = interpreter.values.undefined,
 ): Outcome[] {
   const byValue = new Map<Value, Row[]>();
   let taint = 0;
@@ -142,15 +152,15 @@ export function lookUpByError(
     appendTo(byValue, row.value, row);
     taint |= row.test.taint;
   }
-  noteRows(m, [...byValue.keys()]);
+  noteRows(interpreter, [...byValue.keys()]);
   const outcomes: Outcome[] = [];
   const { facts } = state;
   let rest = state;
   for (const [value, group] of byValue) {
-    const [yes, no] = assume(m, rest, selectsAny(m, group), site.child(value, site.at));
+    const [yes, no] = assume(interpreter, rest, selectsAny(interpreter, group), site.child(value, site.at));
     if (yes) {
       noteChoice(yes, taint, site, true);
-      outcomes.push(returning(yes, asErrorClass(m, value)));
+      outcomes.push(returning(yes, asErrorClass(interpreter, value)));
     }
     if (!no) return outcomes;
     // A path keeps only its latest facts and choices, and those about the rows would displace all others.
@@ -159,20 +169,21 @@ export function lookUpByError(
     rest = no;
   }
   noteChoice(rest, taint, site, false);
-  return [...outcomes, returning(rest, asErrorClass(m, absent))];
+  return [...outcomes, returning(rest, asErrorClass(interpreter, absent))];
 }
 
 /** Reads `table[key]` or `table.get(key)`. Undefined where {@link rowsFor} is. */
 export function readByError(
-  m: Machine,
+  interpreter: Interpreter,
   state: State,
   table: Value,
   key: Value,
   site: Site,
 ): Outcome[] | undefined {
-  const rows = rowsFor(m, state, table, key, site);
+  const rows = rowsFor(interpreter, state, table, key, site);
   for (const { test } of rows ?? []) {
-    if (test.kind === 'term' && isErrorPath(test.args[0])) m.events.tested(state, test, site, false);
+    if (test.kind === 'term' && isErrorPath(test.args[0]))
+      interpreter.events.tested(state, test, site, false);
   }
-  return rows && lookUpByError(m, state, rows, site);
+  return rows && lookUpByError(interpreter, state, rows, site);
 }

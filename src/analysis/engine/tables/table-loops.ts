@@ -14,7 +14,7 @@ import type { Block, Instruction } from '../../ir/instructions.js';
 import type { Loop } from '../../ir/loop-shapes.js';
 import { isModelCode } from '../../project/project.js';
 import { MAX_UNROLLED, oversized, pairsOf } from '../collections.js';
-import type { Frame, Machine, Position, Round } from '../machine.js';
+import type { Frame, Interpreter, Position, Round } from '../interpreter.js';
 import { holdsError, isTable, noteRows, resolveTable } from './tables.js';
 import { isRelevant } from '../calls/unknown-calls.js';
 import { cellOf } from '../variables.js';
@@ -28,9 +28,10 @@ const STEPS_PER_ROW = 30;
  * Wiring files, and entry points that have reached no transaction yet, have too few steps to build a long
  * table as well.
  */
-function addFuel(m: Machine, steps: number): void {
-  if (m.wiring) m.wiring.extend(steps);
-  else if (m.reserve > steps) [m.fuel, m.reserve] = [m.fuel + steps, m.reserve - steps];
+function addFuel(interpreter: Interpreter, steps: number): void {
+  if (interpreter.wiring) interpreter.wiring.extend(steps);
+  else if (interpreter.reserve > steps)
+    [interpreter.fuel, interpreter.reserve] = [interpreter.fuel + steps, interpreter.reserve - steps];
 }
 
 /** How one loop goes through one table. */
@@ -45,24 +46,27 @@ export class TableLoops {
   readonly #plans = new Map<Loop, Map<Value | undefined, Plan | undefined>>();
 
   constructor(
-    private readonly m: Machine,
+    private readonly interpreter: Interpreter,
     private readonly frame: Frame,
     private readonly loops: ReadonlyMap<Block, readonly Loop[]>,
   ) {}
 
   /** Whether a loop neither waits nor may perform an operation. */
   #onlyComputes({ instructions }: Loop): boolean {
-    const { m, frame } = this;
+    const { interpreter, frame } = this;
     const { fn } = frame.closure;
-    if (instructions.some(({ op }) => op === 'await') || frame.args.some((arg) => isRelevant(m, arg))) {
+    if (
+      instructions.some(({ op }) => op === 'await') ||
+      frame.args.some((arg) => isRelevant(interpreter, arg))
+    ) {
       return false;
     }
     return (
       isModelCode(fn.at) ||
       !instructions.some((code) =>
         code.op === 'closure'
-          ? m.project.isRelevant(code.fn)
-          : code.op === 'call' && m.project.isRelevantName(fn, code.path.at(-1) ?? ''),
+          ? interpreter.project.isRelevant(code.fn)
+          : code.op === 'call' && interpreter.project.isRelevantName(fn, code.path.at(-1) ?? ''),
       )
     );
   }
@@ -74,21 +78,21 @@ export class TableLoops {
     position: Position,
     outer: Round | undefined,
   ): Plan | undefined {
-    const { m } = this;
+    const { interpreter } = this;
     const list = state.get(source);
     if (!list || !isTable(state, list)) return undefined;
-    const isSearch = holdsError(m, state, position);
+    const isSearch = holdsError(interpreter, state, position);
     const onlyComputes = this.#onlyComputes(loop);
     if (!isSearch && !onlyComputes) return undefined;
-    noteRows(m, list.items);
+    noteRows(interpreter, list.items);
     const rows = list.items.length;
     const extra = rows > MAX_UNROLLED && rows <= MAX_ROWS ? STEPS_PER_ROW * rows : 0;
-    const { fuel } = m;
-    addFuel(m, extra);
-    const allowance = Math.min(ALLOWANCE.steps, m.fuel - fuel + fuel * ALLOWANCE.share);
+    const { fuel } = interpreter;
+    addFuel(interpreter, extra);
+    const allowance = Math.min(ALLOWANCE.steps, interpreter.fuel - fuel + fuel * ALLOWANCE.share);
     return {
       isSearch,
-      minFuel: outer?.minFuel ?? m.fuel - allowance,
+      minFuel: outer?.minFuel ?? interpreter.fuel - allowance,
       mayBeCut: (outer !== undefined || rows > MAX_UNROLLED) && !list.items.some(isKeptInJoin),
     };
   }
@@ -101,7 +105,7 @@ export class TableLoops {
   }
 
   #isCut(plan: Plan, rows: number): boolean {
-    return plan.mayBeCut && (rows > MAX_ROWS || this.m.fuel < plan.minFuel);
+    return plan.mayBeCut && (rows > MAX_ROWS || this.interpreter.fuel < plan.minFuel);
   }
 
   /** The plan of a loop on this path, and the index of its current row. */
@@ -112,7 +116,7 @@ export class TableLoops {
     if (cursor?.kind === 'cursor') return [plans?.get(cursor.source), cursor.index - 1];
     const variable = loop.indexing?.variable;
     const index = variable?.isCaptured
-      ? state.get(cellOf(this.m, this.frame.site, variable))?.items[0]
+      ? state.get(cellOf(this.interpreter, this.frame.site, variable))?.items[0]
       : variable && state.registers[variable.register];
     return [plans?.get(undefined), index?.kind === 'constant' ? Number(index.value) : undefined];
   }
@@ -156,7 +160,7 @@ export class TableLoops {
   siteIn(round: Round, block: Block, { op, at }: Instruction, site: Site): Site {
     const allocates = op === 'object' || op === 'list' || (op === 'call' && !round.isSearch);
     return allocates && this.loops.has(block)
-      ? this.frame.site.child(this.m.values.constant(`${site.id}${round.key}`), at)
+      ? this.frame.site.child(this.interpreter.values.constant(`${site.id}${round.key}`), at)
       : site;
   }
 
@@ -165,15 +169,16 @@ export class TableLoops {
    * limits, an unknown collection stands for the remaining rows.
    */
   iterate(header: Block, state: State, cursor: Cursor, position: Position): readonly [Cursor, boolean] {
-    const { values } = this.m;
+    const { values } = this.interpreter;
     const loop = this.loops.get(header)?.at(-1);
     if (loop?.header !== header || cursor.source.kind !== 'object') return [cursor, false];
-    const source = (cursor.index === 0 ? pairsOf(this.m, state, cursor.source) : undefined) ?? cursor.source;
+    const source =
+      (cursor.index === 0 ? pairsOf(this.interpreter, state, cursor.source) : undefined) ?? cursor.source;
     if (cursor.index === 0) this.#enter(loop, state, source, position);
     const plan = this.#plans.get(loop)?.get(source);
     if (!plan) return [cursor, false];
     return this.#isCut(plan, state.get(source)?.items.length ?? 0)
-      ? [values.cursor(0, oversized(this.m, source)), false]
+      ? [values.cursor(0, oversized(this.interpreter, source)), false]
       : [values.cursor(cursor.index, source), true];
   }
 
@@ -184,11 +189,12 @@ export class TableLoops {
     const [plan, index] = this.#progress(loop, state);
     if (code.op === 'step') {
       return plan && index !== undefined && index < MAX_ROWS && !this.#isCut(plan, index)
-        ? this.m.values.constant(index + 1)
+        ? this.interpreter.values.constant(index + 1)
         : undefined;
     }
     const list = typeof code.object === 'number' ? state.registers[code.object] : undefined;
-    if (list && index === 0) this.#enter(loop, state, resolveTable(this.m, state, list, at()), at());
+    if (list && index === 0)
+      this.#enter(loop, state, resolveTable(this.interpreter, state, list, at()), at());
     return undefined;
   }
 }

@@ -8,7 +8,7 @@ import { libraryNameOf, ownersOf, rootsOf, shapeOf, type Value } from '../../dom
 import type { IrFunction, Operand } from '../../ir/instructions.js';
 import { instructionsOf } from '../../ir/uses.js';
 import { errorsIn } from '../error-flow.js';
-import type { Invocation, Machine, Position } from '../machine.js';
+import type { Invocation, Interpreter, Position } from '../interpreter.js';
 
 /** Whether a value depends on the input or on a transaction. */
 const isVarying = (value: Value): boolean =>
@@ -26,10 +26,10 @@ export const isTable = (state: State, list: HeapObject | undefined): boolean =>
   !list.items.some((row) => isVarying(row) || contentsOf(state.get(row)).some(isVarying));
 
 /** Whether the code is in the handler of an error, or in a function that has received or captured one. */
-export function holdsError(m: Machine, state: State, { frame, site }: Position): boolean {
+export function holdsError(interpreter: Interpreter, state: State, { frame, site }: Position): boolean {
   if (!frame || state.errors.length === 0) return false;
   return (
-    errorsIn(m, state, [frame.closure, ...frame.args], 'local') !== 0 ||
+    errorsIn(interpreter, state, [frame.closure, ...frame.args], 'local') !== 0 ||
     state.errors.some(({ faults }) =>
       faults.some(({ handler }) => handler?.caller === frame.site && isWithin(site, handler)),
     )
@@ -40,30 +40,41 @@ export function holdsError(m: Machine, state: State, { frame, site }: Position):
  * Whether the code sets up data outside a transaction: at the top level, in a constructor, or in a function
  * that only computes.
  */
-export function isSetUp(m: Machine, state: State, { frame }: Position): boolean {
+export function isSetUp(interpreter: Interpreter, state: State, { frame }: Position): boolean {
   const fn = frame?.closure.fn;
   if (!fn || state.isBusy || frame.buildsException) return false;
-  return fn.kind === 'module' || fn.kind === 'constructor' || (!fn.isAsync && !m.project.isRelevant(fn));
+  return (
+    fn.kind === 'module' || fn.kind === 'constructor' || (!fn.isAsync && !interpreter.project.isRelevant(fn))
+  );
 }
 
 const isBelowTopLevel = (frame: Position['frame']): boolean =>
   frame?.parent ? isBelowTopLevel(frame.parent) : frame?.closure.fn.kind === 'module';
 
 /** Whether the code runs while an installed file is loaded, as a compiler's helper does. */
-export const isPackageSetUp = (m: Machine, { site, frame }: Position): boolean =>
-  m.project.isInstalled(site.at.file) && isBelowTopLevel(frame);
+export const isPackageSetUp = (interpreter: Interpreter, { site, frame }: Position): boolean =>
+  interpreter.project.isInstalled(site.at.file) && isBelowTopLevel(frame);
 
-export const isTableCode = (m: Machine, state: State, position: Position): boolean =>
-  isSetUp(m, state, position) || holdsError(m, state, position) || isPackageSetUp(m, position);
+export const isTableCode = (interpreter: Interpreter, state: State, position: Position): boolean =>
+  isSetUp(interpreter, state, position) ||
+  holdsError(interpreter, state, position) ||
+  isPackageSetUp(interpreter, position);
 
 /**
  * Resolves an imported collection or key, if the code may build a table from it or search it for an error.
  */
-export function resolveTable(m: Machine, state: State, value: Value, position: Position): Value {
+export function resolveTable(
+  interpreter: Interpreter,
+  state: State,
+  value: Value,
+  position: Position,
+): Value {
   if (value.kind !== 'term') return value;
   const library = libraryNameOf(value);
-  if (library !== undefined) return m.models.dataOf(m, library) ?? value;
-  return m.isLazy(value) && isTableCode(m, state, position) ? m.force(state, value) : value;
+  if (library !== undefined) return interpreter.models.dataOf(interpreter, library) ?? value;
+  return interpreter.isLazy(value) && isTableCode(interpreter, state, position)
+    ? interpreter.force(state, value)
+    : value;
 }
 
 /**
@@ -77,10 +88,10 @@ const looksLikeTable = (state: State, object: HeapObject): boolean =>
     : [...object.fields.keys()].every((key) => /^[-\dA-Z]/.test(key)));
 
 /** Whether a call may build a classifier, as `const classify = classifierFor(ROWS)` does. */
-export function passesTable(m: Machine, call: Invocation): boolean {
+export function passesTable(interpreter: Interpreter, call: Invocation): boolean {
   const { state, args, code } = call;
-  if (code?.isDiscarded || code?.isAwaited || !isSetUp(m, state, call)) return false;
-  return [...reachable(m.values, state, args, 'local')].some((part) => {
+  if (code?.isDiscarded || code?.isAwaited || !isSetUp(interpreter, state, call)) return false;
+  return [...reachable(interpreter.values, state, args, 'local')].some((part) => {
     const object = part.kind === 'object' ? state.get(part) : undefined;
     return object !== undefined && looksLikeTable(state, object);
   });
@@ -99,11 +110,11 @@ export const writtenRowsOf = oncePer((fn: IrFunction): number => {
   return rows.filter((parts) => parts.some(({ value }) => typeof value !== 'number')).length;
 });
 
-const tablesByRow = oncePer<Machine, [], Map<Value, readonly Value[]>>(() => new Map());
+const tablesByRow = oncePer<Interpreter, [], Map<Value, readonly Value[]>>(() => new Map());
 
 /** Records that these values are the rows of one table. */
-export function noteRows(m: Machine, rows: readonly Value[]): void {
-  const tables = tablesByRow(m);
+export function noteRows(interpreter: Interpreter, rows: readonly Value[]): void {
+  const tables = tablesByRow(interpreter);
   for (const row of rows) {
     if (row.kind === 'object' && (tables.get(row)?.length ?? 0) < rows.length) tables.set(row, rows);
   }
@@ -114,8 +125,8 @@ export function noteRows(m: Machine, rows: readonly Value[]): void {
  * the program assigns a field of that name somewhere, as in `error.category = row.category`. State such as
  * `{ failures: 0 }` starts equal in all rows.
  */
-export function isConstantColumn(m: Machine, row: Value, name: string): boolean {
-  const fieldOf = (address: Value): Value | undefined => m.shared.get(address)?.fields.get(name);
-  const rows = tablesByRow(m).get(row) ?? [];
+export function isConstantColumn(interpreter: Interpreter, row: Value, name: string): boolean {
+  const fieldOf = (address: Value): Value | undefined => interpreter.shared.get(address)?.fields.get(name);
+  const rows = tablesByRow(interpreter).get(row) ?? [];
   return fieldOf(row)?.kind === 'constant' && rows.some((other) => fieldOf(other) !== fieldOf(row));
 }

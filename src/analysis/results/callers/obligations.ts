@@ -43,18 +43,22 @@ export interface OperationContext {
   readonly connectsOwner: boolean;
 }
 
-export function recordContexts({ m }: CheckContext, contexts: Map<Site, OperationContext>): Observer {
+export function recordContexts(
+  { interpreter }: CheckContext,
+  contexts: Map<Site, OperationContext>,
+): Observer {
   const guarded = new Map<Site, boolean>();
   const connecting = new Set<IrFunction>();
   return {
     called({ name, receiver, invocation }) {
       if (name === 'connect' && kindOf(receiver) === 'context' && invocation.state.isRoutine) {
-        connecting.add(m.coverage.current);
+        connecting.add(interpreter.coverage.current);
       }
     },
     operation({ state, site }) {
-      const entry = m.coverage.current;
-      const isQueued = m.entry?.kind === 'worker' || site.chain.some(({ at }) => isLibraryModel(at));
+      const entry = interpreter.coverage.current;
+      const isQueued =
+        interpreter.entry?.kind === 'worker' || site.chain.some(({ at }) => isLibraryModel(at));
       if (state.errors.length === 0) {
         guarded.set(site, guarded.get(site) === true || isQueued || (state.marks & GUARDED) !== 0);
       }

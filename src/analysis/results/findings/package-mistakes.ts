@@ -8,7 +8,7 @@ import { valueFor } from '../../checks/finding-kind.js';
 import { userSite } from '../../checks/queries/places.js';
 import type { Site } from '../../domain/sites.js';
 import { errorHookOf } from '../../engine/packages/error-hooks.js';
-import type { Machine } from '../../engine/machine.js';
+import type { Interpreter } from '../../engine/interpreter.js';
 import { projectCallOf } from '../../engine/packages/package-calls.js';
 import { DESCRIPTORS } from './kind-descriptors.js';
 import type { Run } from '../runs/run-checks.js';
@@ -41,10 +41,10 @@ const REPETITIONS: ReadonlySet<Report['kind']> = new Set([
  * Moves the report of an error that a package swallows to the project's callback or override, if that gets
  * the error.
  */
-export function atErrorHook(m: Machine, report: Report): Report {
+export function atErrorHook(interpreter: Interpreter, report: Report): Report {
   const { kind, site, fault } = report;
-  const isInPackage = kind === 'swallowed' && m.project.isInstalled(userSite(site).at.file);
-  const hook = isInPackage && fault ? errorHookOf(m, fault) : undefined;
+  const isInPackage = kind === 'swallowed' && interpreter.project.isInstalled(userSite(site).at.file);
+  const hook = isInPackage && fault ? errorHookOf(interpreter, fault) : undefined;
   return hook ? { ...report, site: hook, isAtHook: true } : report;
 }
 

@@ -57,7 +57,7 @@ export const newRecording = (): Recording => ({
 });
 
 export function recordStops(
-  { m, fates }: CheckContext,
+  { interpreter, fates }: CheckContext,
   { stops, operations, creations, unknownCalls, entries }: Recording,
 ): Observer {
   /** The faults whose error has gone no further. Their reactions are known only at the end. */
@@ -105,7 +105,7 @@ export function recordStops(
       for (const session of isWrapper ? state.sessions.filter(isActive) : []) {
         stopTransaction(session, site, 'runs-once');
       }
-      if (callee === listenersOf(m)) emits.add(site);
+      if (callee === listenersOf(interpreter)) emits.add(site);
     },
     escaped(state, values, site) {
       for (const session of state.sessions) {
@@ -131,7 +131,7 @@ export function recordStops(
     },
     operation(event) {
       const { call, site, state } = event;
-      if (m.entry) entries.set(entrySiteOf(site), m.entry.kind);
+      if (interpreter.entry) entries.set(entrySiteOf(site), interpreter.entry.kind);
       operations.set(`${site.id} ${call.begin?.id ?? ''}`, call);
       for (const error of state.errors) {
         const relation = relationOf(error, event);
@@ -167,7 +167,7 @@ export function recordStops(
     },
     exit(exit) {
       const { state, kind, value } = exit;
-      const thrown = kind === 'throw' ? errorsIn(m, state, [value], 'all') : 0;
+      const thrown = kind === 'throw' ? errorsIn(interpreter, state, [value], 'all') : 0;
       for (const error of state.errors) {
         for (const fault of exit.isAssumed ? error.faults : []) stopError(fault, exit.site, 'assumed-exit');
         end(error, (thrown & error.bit) !== 0);
@@ -188,13 +188,13 @@ export function recordStops(
     finish() {
       for (const [site, faults] of tests) {
         const isOneSided =
-          !isModelCode(site.at) && m.coverage.sides.get(site.at)?.some(({ size }) => size === 0);
+          !isModelCode(site.at) && interpreter.coverage.sides.get(site.at)?.some(({ size }) => size === 0);
         // `if (error)` in a callback takes its other side without an error.
-        if (!isOneSided || m.coverage.routineBranches.has(site.at)) continue;
+        if (!isOneSided || interpreter.coverage.routineBranches.has(site.at)) continue;
         for (const fault of faults) stopError(fault, site, 'one-sided');
       }
       for (const [site, faults] of constantTests) {
-        const isOneSided = m.coverage.sides.get(site.at)?.some(({ size }) => size === 0);
+        const isOneSided = interpreter.coverage.sides.get(site.at)?.some(({ size }) => size === 0);
         if (!isOneSided || tests.has(site)) continue;
         for (const fault of faults) stopError(fault, site, 'constant-test');
       }
@@ -203,7 +203,7 @@ export function recordStops(
         for (const fault of faults) stopFor(fault, excuseOf?.(fault));
       }
       for (const fault of dropped) {
-        for (const effect of fates.effectsOf(fault)) stopFor(fault, excuseFor(m, fault, effect));
+        for (const effect of fates.effectsOf(fault)) stopFor(fault, excuseFor(interpreter, fault, effect));
       }
     },
   };

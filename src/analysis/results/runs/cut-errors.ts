@@ -13,7 +13,7 @@ import type { Observer } from '../../kafka/events.js';
 const operationsOf = ({ table, faults }: ErrorRecord): Location[] =>
   table ? faults.map(({ site }) => userSite(site).at) : [];
 
-export function cutErrors({ m, fates }: CheckContext): Observer {
+export function cutErrors({ interpreter, fates }: CheckContext): Observer {
   const cuts = new Map<Location, { readonly site: Site; readonly entry: IrFunction }>();
   const followed = new Set<Location>();
   const follow = (errors: readonly ErrorRecord[]): void => {
@@ -25,7 +25,7 @@ export function cutErrors({ m, fates }: CheckContext): Observer {
       const [error] = errors;
       if (reason !== 'recursion' || !error || has(error, Status.ClosedOrReplaced | Status.Surfaced)) return;
       if (error.faults.some((fault) => fates.signalOf(fault))) return;
-      for (const at of operationsOf(error)) cuts.set(at, { site, entry: m.coverage.current });
+      for (const at of operationsOf(error)) cuts.set(at, { site, entry: interpreter.coverage.current });
     },
     operation({ state, operation }) {
       follow(state.errors.filter(({ table }) => operation !== 'abort' || table?.operation === 'abort'));
@@ -36,8 +36,8 @@ export function cutErrors({ m, fates }: CheckContext): Observer {
     finish() {
       for (const [at, { site, entry }] of cuts) {
         // A dropped path may have been the one that follows the error.
-        if (followed.has(at) || m.coverage.hasGap('pruned', entry)) continue;
-        addLimit(m, { kind: 'recursion', site, mayHideMistake: true }, entry);
+        if (followed.has(at) || interpreter.coverage.hasGap('pruned', entry)) continue;
+        addLimit(interpreter, { kind: 'recursion', site, mayHideMistake: true }, entry);
       }
     },
   };

@@ -6,7 +6,7 @@
 import type { Report } from '../../checks/check.js';
 import type { FindingKind } from '../../checks/finding-kind.js';
 import { entrySiteOf, type Site } from '../../domain/sites.js';
-import type { Limit } from '../../engine/machine.js';
+import type { Limit } from '../../engine/interpreter.js';
 
 const SHOWN_BY_ONE_PATH: ReadonlySet<FindingKind> = new Set([
   'resend',

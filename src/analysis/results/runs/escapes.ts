@@ -7,7 +7,7 @@ import { reachable } from '../../domain/reachability.js';
 import { isActive } from '../../domain/sessions.js';
 import type { Site } from '../../domain/sites.js';
 import { isFunction, libraryNameOf, nameIn, ownersOf, type Value } from '../../domain/values.js';
-import type { Invocation, Machine } from '../../engine/machine.js';
+import type { Invocation, Interpreter } from '../../engine/interpreter.js';
 import { isCallResult } from '../../engine/promises.js';
 import { isRelevant } from '../../engine/calls/unknown-calls.js';
 import type { IrFunction } from '../../ir/instructions.js';
@@ -22,20 +22,22 @@ import { traitsOf } from '../../engine/entry-points/entry-kinds.js';
  * Whether a call gets a transaction, or a function that uses it. A service that holds the producer does not
  * count.
  */
-const getsTransaction = (m: Machine, { state, args }: Invocation, handle: Value): boolean =>
+const getsTransaction = (interpreter: Interpreter, { state, args }: Invocation, handle: Value): boolean =>
   args.some((arg) =>
     state.get(arg)?.prototype
       ? contentsOf(state.heap.get(arg)).includes(handle)
-      : [...reachable(m.values, state, [arg], 'data')].some((part) => part === handle || isRelevant(m, part)),
+      : [...reachable(interpreter.values, state, [arg], 'data')].some(
+          (part) => part === handle || isRelevant(interpreter, part),
+        ),
   );
 
 /** The function behind a value, or behind its digest. */
-function functionOf(m: Machine, value: Value): IrFunction | undefined {
-  if (value.kind === 'bound') return functionOf(m, value.target);
+function functionOf(interpreter: Interpreter, value: Value): IrFunction | undefined {
+  if (value.kind === 'bound') return functionOf(interpreter, value.target);
   if (value.kind === 'closure') return value.fn;
   const [, file, start] = /^(.*):(\d+)$/.exec(nameIn(value, 'function') ?? '') ?? [];
   return file
-    ? m.project.moduleOf(file)?.functions.findLast(({ at }) => at.start === Number(start))
+    ? interpreter.project.moduleOf(file)?.functions.findLast(({ at }) => at.start === Number(start))
     : undefined;
 }
 
@@ -45,22 +47,26 @@ const SERVER_METHODS: readonly string[] = ['listen', 'close', 'on', 'once'];
  * The function that a call may run for its caller: a generator, `limiter.schedule(() => publish())`, or
  * `new Breaker(publish).fire(record)`.
  */
-function wrappedBy(m: Machine, callee: Value, { args, code, frame }: Invocation): IrFunction | undefined {
+function wrappedBy(
+  interpreter: Interpreter,
+  callee: Value,
+  { args, code, frame }: Invocation,
+): IrFunction | undefined {
   if (callee.kind === 'closure') return callee.fn.isGenerator ? callee.fn : undefined;
   if (!code || !frame || code.form === 'new' || args.every(({ kind }) => kind === 'constant')) {
     return undefined;
   }
   // `createServer(handler).listen(port)` gets none of the handler's errors.
   if (SERVER_METHODS.includes(code.path.at(-1) ?? '')) return undefined;
-  const given = args.flatMap((arg) => functionOf(m, arg) ?? []);
+  const given = args.flatMap((arg) => functionOf(interpreter, arg) ?? []);
   const held =
     given.length > 0
       ? []
       : ownersOf(callee).flatMap((owner) => (owner.kind === 'term' ? owner.args.slice(1) : []));
   const wrapped = [
     ...given.filter(({ parameters }) => parameters.length === 0),
-    ...held.flatMap((one) => functionOf(m, one) ?? []),
-  ].find((fn) => m.project.isTransacting(fn));
+    ...held.flatMap((one) => functionOf(interpreter, one) ?? []),
+  ].find((fn) => interpreter.project.isTransacting(fn));
   const { fn } = frame.closure;
   return wrapped &&
     (code.isAwaited ||
@@ -69,7 +75,7 @@ function wrappedBy(m: Machine, callee: Value, { args, code, frame }: Invocation)
     : undefined;
 }
 
-export const recordEscapes = ({ m }: CheckContext, escapes: Map<Site, Escape>): Observer => {
+export const recordEscapes = ({ interpreter }: CheckContext, escapes: Map<Site, Escape>): Observer => {
   /**
    * The calls that get only callbacks, none of which has been seen to use the transaction. The engine runs
    * them, because a name such as `close` in their code may be the client's.
@@ -88,7 +94,8 @@ export const recordEscapes = ({ m }: CheckContext, escapes: Map<Site, Escape>): 
     // A server calls its handler for each request, and not for the code that has registered it.
     exit({ entry }) {
       if (traitsOf(entry).overlap !== 'requests') return;
-      for (const [site, { wrapped }] of escapes) if (wrapped === m.coverage.current.at) escapes.delete(site);
+      for (const [site, { wrapped }] of escapes)
+        if (wrapped === interpreter.coverage.current.at) escapes.delete(site);
     },
     calledUnknown(callee, call, isWrapper) {
       const { state, site, code } = call;
@@ -96,8 +103,8 @@ export const recordEscapes = ({ m }: CheckContext, escapes: Map<Site, Escape>): 
       const session = state.sessions.find(isActive);
       // The call was followed in an earlier iteration, which has left its transaction open.
       if (session?.begin?.chain.includes(site)) return;
-      const wrapped = session || isWrapper ? undefined : wrappedBy(m, callee, call);
-      const isPassed = session ? getsTransaction(m, call, session.handle) : wrapped !== undefined;
+      const wrapped = session || isWrapper ? undefined : wrappedBy(interpreter, callee, call);
+      const isPassed = session ? getsTransaction(interpreter, call, session.handle) : wrapped !== undefined;
       const library = libraryNameOf(callee);
       const mayBeWork =
         session && library === undefined && state.errors.length === 0 && code?.isAwaited !== false;
@@ -109,10 +116,10 @@ export const recordEscapes = ({ m }: CheckContext, escapes: Map<Site, Escape>): 
         specifier: library?.split(':').at(-2) ?? nameIn(ownersOf(callee).at(-1), 'import'),
         isPassed,
         wrapped: wrapped?.at,
-        isFromCaller: m.entry?.kind === 'exported' && library === undefined && !wrapped,
+        isFromCaller: interpreter.entry?.kind === 'exported' && library === undefined && !wrapped,
       };
       const data = call.args.filter((arg) => !isFunction(arg));
-      if (session && isPassed && !getsTransaction(m, { ...call, args: data }, session.handle)) {
+      if (session && isPassed && !getsTransaction(interpreter, { ...call, args: data }, session.handle)) {
         unconfirmed.set(site, escape);
       } else {
         escapes.set(site, escape);

@@ -1,13 +1,14 @@
 /* Records the code whose failure would make an entry point throw after a commit has succeeded. */
 import type { CheckContext } from '../../checks/check.js';
 import type { State } from '../../domain/state.js';
-import type { Position } from '../../engine/machine.js';
+import type { Position } from '../../engine/interpreter.js';
 import type { Observer } from '../../kafka/events.js';
 
-export function lateFailures({ m }: CheckContext): Observer {
+export function lateFailures({ interpreter }: CheckContext): Observer {
   // The engine lets unknown code fail only where a handler could see it.
   const noteUnhandled = ({ sessions }: State, { site, isInTry }: Position): void => {
-    if (!isInTry && sessions.some(({ phase }) => phase === 'committed')) m.coverage.failedLate(site);
+    if (!isInTry && sessions.some(({ phase }) => phase === 'committed'))
+      interpreter.coverage.failedLate(site);
   };
   return {
     calledUnknown(_callee, call) {
@@ -18,7 +19,7 @@ export function lateFailures({ m }: CheckContext): Observer {
     },
     exit({ state, kind }) {
       for (const { site, commit } of kind === 'throw' ? state.errors.flatMap(({ faults }) => faults) : []) {
-        if (commit) m.coverage.failedLate(site);
+        if (commit) interpreter.coverage.failedLate(site);
       }
     },
   };

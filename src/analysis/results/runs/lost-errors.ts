@@ -13,7 +13,7 @@ import type { Observer } from '../../kafka/events.js';
 import type { Escape } from '../../result.js';
 import { lineKeyOf } from '../line-key.js';
 
-export function recordLostErrors({ m }: CheckContext, escapes: Map<Site, Escape>): Observer {
+export function recordLostErrors({ interpreter }: CheckContext, escapes: Map<Site, Escape>): Observer {
   /** These callbacks may still turn out to be loggers, or imports that can be resolved. */
   const candidates = new Map<Site, { readonly callback: Value; readonly escape: Escape }>();
   return {
@@ -22,7 +22,7 @@ export function recordLostErrors({ m }: CheckContext, escapes: Map<Site, Escape>
       const callback = callbackOf(event) ?? (method.style === 'callback' ? invocation.rest : undefined);
       if (callback?.kind !== 'term' || !isOfTransaction(call)) return;
       // Passing an error to the callback of an export or of a route is like throwing it.
-      if (isArgument(callback) && m.entry?.kind !== 'callback') return;
+      if (isArgument(callback) && interpreter.entry?.kind !== 'callback') return;
       const escape: Escape = {
         at: userSite(site).at,
         begin: call.begin && lineKeyOf(userSite(call.begin).at),

@@ -42,7 +42,7 @@ function noteEntryPoint(
   { consumers, detached, timers, repeated }: OperationRecords,
   event: OperationEvent,
 ): void {
-  const { entry, coverage } = event.m;
+  const { entry, coverage } = event.interpreter;
   const root = entrySiteOf(event.site);
   if (traitsOf(entry).isDetached) detached.add(root);
   if (coverage.scheduled.has(coverage.current)) timers.add(root);
@@ -52,11 +52,11 @@ function noteEntryPoint(
 
 export const recordOperations = (records: OperationRecords): Observer => ({
   operation(event) {
-    const { m, state, site, call, operation, invocation } = event;
+    const { interpreter, state, site, call, operation, invocation } = event;
     records.operations.set(site, call);
     noteEntryPoint(records, event);
     if (operation === 'begin') {
-      records.producerOwners.set(site, packageHolding(m, call.producer, invocation));
+      records.producerOwners.set(site, packageHolding(interpreter, call.producer, invocation));
       if (state.pending.some((other) => other.call.begin)) records.parallelBegins.add(site);
     } else if (call.begin) {
       addTo(records.continued, call.begin, operation);

@@ -56,10 +56,10 @@ export function noteResolution({ resolutions }: Recordings, at: Location, resolu
   }
 }
 
-const recordUnknownSettings = ({ m }: CheckContext, places: Map<Location, Site>): Observer => ({
+const recordUnknownSettings = ({ interpreter }: CheckContext, places: Map<Location, Site>): Observer => ({
   created(creation) {
     const { at, site } = creation;
-    if (at.file === m.project.linted.file && hasUnknownSettings(m, creation)) {
+    if (at.file === interpreter.project.linted.file && hasUnknownSettings(interpreter, creation)) {
       places.set(at, site.beside(at));
     }
   },

@@ -26,7 +26,7 @@ function expectSameFindings(name: string, text: string, needsSummary = true): st
   const module = lowerModule({ file: name, text, ast: sourceOf(text, name).ast, nodes });
   const analysed = (minSteps?: number): { findings: string[]; applied: number } => {
     const runs: Summaries[] = [];
-    const run = runChecks(module, ENVIRONMENT, ({ m: { summaries } }) => {
+    const run = runChecks(module, ENVIRONMENT, ({ interpreter: { summaries } }) => {
       summaries.minSteps = minSteps ?? summaries.minSteps;
       runs.push(summaries);
       return {};

@@ -7,7 +7,7 @@
 import { has, Status, type ErrorRecord } from '../../../domain/errors.js';
 import type { Site } from '../../../domain/sites.js';
 import type { State } from '../../../domain/state.js';
-import type { Machine } from '../../../engine/machine.js';
+import type { Interpreter } from '../../../engine/interpreter.js';
 import { STOPPED } from '../../../engine/entry-points/second-call.js';
 import { unusableVariants } from '../../../kafka/effects.js';
 import type { Observer } from '../../../kafka/events.js';
@@ -39,7 +39,7 @@ export class BypassedHandlers {
    */
   readonly byOperation = new Map<Site, Bypass | undefined>();
 
-  constructor(private readonly m: Machine) {}
+  constructor(private readonly interpreter: Interpreter) {}
 
   readonly bypassed: Required<Observer>['bypassed'] = (state, call, handler, runHandler) => {
     const error = soleError(state);
@@ -50,7 +50,7 @@ export class BypassedHandlers {
     const kept = faults.length > 0 ? keptVariantsIn(runHandler(), error) : 0n;
     for (const { site, mask } of faults) {
       // Without fuel, the paths of the handler end as if they had exited.
-      const recovers = this.m.fuel > 0 && (mask & unusableVariants(error.table) & ~kept) !== 0n;
+      const recovers = this.interpreter.fuel > 0 && (mask & unusableVariants(error.table) & ~kept) !== 0n;
       this.byOperation.set(site, recovers ? { call, handler } : undefined);
     }
   };

@@ -10,7 +10,7 @@ import type { Site } from '../../../domain/sites.js';
 import type { State } from '../../../domain/state.js';
 import { fieldNameOf, Flag, hasFlag, constantTextOf, type Value } from '../../../domain/values.js';
 import { isArgument } from '../../../engine/entry-points/invoke.js';
-import type { Machine } from '../../../engine/machine.js';
+import type { Interpreter } from '../../../engine/interpreter.js';
 import { reactionsTo } from '../../../engine/reactions.js';
 import { hasWrites } from '../../../engine/calls/skipped-effects.js';
 import { isRelevant } from '../../../engine/calls/unknown-calls.js';
@@ -28,11 +28,11 @@ const isConnectionEvent = (event: Value): boolean =>
   /connect|close|ready/i.test(constantTextOf(event) ?? fieldNameOf(event) ?? '');
 
 /** Whether a listener is known not to use a client, write shared state or end the process. */
-const isPassive = (m: Machine, listener: Value): boolean =>
+const isPassive = (interpreter: Interpreter, listener: Value): boolean =>
   listener.kind === 'closure' &&
   !listener.fn.names.has('process') &&
-  !isRelevant(m, listener) &&
-  !hasWrites(m, listener);
+  !isRelevant(interpreter, listener) &&
+  !hasWrites(interpreter, listener);
 
 /** Its answers are final once all entry points have run. */
 export class CloseWatchers {
@@ -48,9 +48,9 @@ export class CloseWatchers {
   /** Where the time is stored after a commit, so that a watchdog can see that the commits have stopped. */
   #heartbeat: Site | undefined;
 
-  readonly #statusRead = lazy(() => useOfClientMember(this.m, STATUS_MEMBERS));
+  readonly #statusRead = lazy(() => useOfClientMember(this.interpreter, STATUS_MEMBERS));
 
-  constructor(private readonly m: Machine) {}
+  constructor(private readonly interpreter: Interpreter) {}
 
   #addEffect({ isRoutine, errors: [error] }: State, effect: Site): void {
     if (isRoutine) this.#ordinary.add(effect);
@@ -71,7 +71,7 @@ export class CloseWatchers {
       },
     }) => {
       if ((name !== 'on' && name !== 'once') || !event || !listener) return;
-      if (isConnectionEvent(event) && !isPassive(this.m, listener)) {
+      if (isConnectionEvent(event) && !isPassive(this.interpreter, listener)) {
         this.#listenedTo.set(producerKeyOf(producer), site);
       }
     },
@@ -96,13 +96,17 @@ export class CloseWatchers {
 
   /** The place through which other code may notice the close. For an exported producer, its creation. */
   watcherOf(producer: Value, fault: Fault): Site | Location | undefined {
-    const { m } = this;
+    const { interpreter } = this;
     const signal =
-      reactionsTo(m, fault).find(({ kind }) => kind === 'store')?.site ??
+      reactionsTo(interpreter, fault).find(({ kind }) => kind === 'store')?.site ??
       [...(this.#effects.get(fault.site) ?? [])].find(
         ([effect, mask]) => overlap(mask, fault.mask) && !this.#ordinary.has(effect),
       )?.[0];
     const creation = (producer.kind === 'term' ? producer.site : undefined) ?? fault.site;
-    return signal ?? this.#heartbeat ?? (isExportedOrReturned(m, producer) ? creation : this.#statusRead());
+    return (
+      signal ??
+      this.#heartbeat ??
+      (isExportedOrReturned(interpreter, producer) ? creation : this.#statusRead())
+    );
   }
 }

@@ -8,7 +8,7 @@ import type { Value } from '../../../domain/values.js';
 import { traitsOf } from '../../../engine/entry-points/entry-kinds.js';
 import { isArgument } from '../../../engine/entry-points/invoke.js';
 import { STOPPED } from '../../../engine/entry-points/second-call.js';
-import type { Exit, Machine } from '../../../engine/machine.js';
+import type { Exit, Interpreter } from '../../../engine/interpreter.js';
 import type { IrFunction } from '../../../ir/instructions.js';
 import type { Creation, Observer, OperationEvent } from '../../../kafka/events.js';
 import { exportedBy, outliving } from '../exits.js';
@@ -21,14 +21,14 @@ export class Lifetimes implements Observer {
   readonly #makers = new Map<Value, IrFunction | undefined>();
   readonly #users = new Map<Value, Set<IrFunction>>();
 
-  constructor(private readonly m: Machine) {}
+  constructor(private readonly interpreter: Interpreter) {}
 
   readonly created = ({ created }: Creation): void => {
-    this.#makers.set(created, this.m.isMuted ? undefined : this.m.coverage.current);
+    this.#makers.set(created, this.interpreter.isMuted ? undefined : this.interpreter.coverage.current);
   };
 
   readonly operation = ({ operation, producer }: OperationEvent): void => {
-    if (operation !== 'close') addTo(this.#users, producer, this.m.coverage.current);
+    if (operation !== 'close') addTo(this.#users, producer, this.interpreter.coverage.current);
   };
 
   /**
@@ -44,13 +44,16 @@ export class Lifetimes implements Observer {
 
   /** Whether the running entry point has made a producer, and exits without storing or returning it. */
   isLocal(exit: Exit, producer: Value): boolean {
-    const { m } = this;
-    return this.#makers.get(producer) === m.coverage.current && !outliving(m, exit).has(producer);
+    const { interpreter } = this;
+    return (
+      this.#makers.get(producer) === interpreter.coverage.current &&
+      !outliving(interpreter, exit).has(producer)
+    );
   }
 
   /** Whether other code has even a local producer. Final once all entry points have run. */
   isShared(producer: Value): boolean {
-    return exportedBy(this.m).has(producer) || (this.#users.get(producer)?.size ?? 0) > 1;
+    return exportedBy(this.interpreter).has(producer) || (this.#users.get(producer)?.size ?? 0) > 1;
   }
 
   /** Whether the state at an exit is enough to show that the next call gets the same producer. */
@@ -62,6 +65,6 @@ export class Lifetimes implements Observer {
     // first.
     const mayLookItUp =
       traitsOf(entry).repeats !== undefined || table?.operation === 'init' || isInMap(state, producer);
-    return mayLookItUp && outliving(this.m, exit).has(producer);
+    return mayLookItUp && outliving(this.interpreter, exit).has(producer);
   }
 }

@@ -7,7 +7,7 @@ import type { State } from '../../../domain/state.js';
 import { isNullish, ownersOf, untyped, fieldNameOf } from '../../../domain/values.js';
 import { observersOf } from '../../../engine/calls/observers.js';
 import { isOnRequest } from '../../../engine/entry-points/invoke.js';
-import type { Machine } from '../../../engine/machine.js';
+import type { Interpreter } from '../../../engine/interpreter.js';
 import { reactionsTo } from '../../../engine/reactions.js';
 import { listenersOf } from '../../../models/events.js';
 import { excuseAt, type Excuse } from '../../excuse.js';
@@ -17,16 +17,22 @@ import { waitersOf } from '../../../models/promises.js';
  * A call of unknown code in reaction to an error, which may end the process. A call on the request,
  * such as `response.sendStatus(503)` or `next(error)`, only answers it.
  */
-export const possibleExitAfter = (m: Machine, fault: Fault): Site | undefined =>
-  reactionsTo(m, fault).find(({ kind, callee }) => kind === 'call' && !isOnRequest(callee, fault.site))?.site;
+export const possibleExitAfter = (interpreter: Interpreter, fault: Fault): Site | undefined =>
+  reactionsTo(interpreter, fault).find(
+    ({ kind, callee }) => kind === 'call' && !isOnRequest(callee, fault.site),
+  )?.site;
 
 /**
  * A call of an unknown method, in reaction to an error, on an object that holds the producer:
  * `kafka.reset()` after `kafka.producer.send(record)` has failed.
  */
-export function holderCallsAfter(m: Machine, { producer }: ErrorRecord, fault: Fault): Reaction[] {
+export function holderCallsAfter(
+  interpreter: Interpreter,
+  { producer }: ErrorRecord,
+  fault: Fault,
+): Reaction[] {
   const holders = ownersOf(untyped(producer)).slice(1);
-  return reactionsTo(m, fault).filter(({ callee }) => {
+  return reactionsTo(interpreter, fault).filter(({ callee }) => {
     const [, receiver] = ownersOf(callee);
     return (
       callee && fieldNameOf(callee) !== undefined && receiver !== undefined && holders.includes(receiver)
@@ -38,9 +44,11 @@ export function holderCallsAfter(m: Machine, { producer }: ErrorRecord, fault: F
  * The events that are emitted in reaction to an error, if the program has listeners. One of those may replace
  * the producer or end the process. Settling a promise that other code awaits is such an event too.
  */
-export const eventsAfter = (m: Machine, fault: Fault): Reaction[] =>
-  reactionsTo(m, fault).filter(
-    ({ callee }) => callee === waitersOf(m) || (callee === listenersOf(m) && m.project.mayHaveListeners()),
+export const eventsAfter = (interpreter: Interpreter, fault: Fault): Reaction[] =>
+  reactionsTo(interpreter, fault).filter(
+    ({ callee }) =>
+      callee === waitersOf(interpreter) ||
+      (callee === listenersOf(interpreter) && interpreter.project.mayHaveListeners()),
   );
 
 /**
@@ -61,15 +69,19 @@ export function recoveryOf(state: State, error: ErrorRecord): 'closed' | 'replac
 }
 
 /** How a reaction may tell other code of a failure. If that code is known, the excuse points to it. */
-export function excuseFor(m: Machine, fault: Fault, reaction: Reaction | undefined): Excuse | undefined {
+export function excuseFor(
+  interpreter: Interpreter,
+  fault: Fault,
+  reaction: Reaction | undefined,
+): Excuse | undefined {
   if (!reaction) return undefined;
   const { kind, site, callee } = reaction;
-  const observer = observersOf(m).get(site);
+  const observer = observersOf(interpreter).get(site);
   // The result of an entry point has no place of its own.
   if (kind === 'result') return excuseAt(fault.handler ?? fault.site, 'result');
   if (kind === 'store') return excuseAt(observer, 'reader') ?? excuseAt(site, 'shared-write');
-  if (callee === waitersOf(m)) return excuseAt(site, 'waiter');
+  if (callee === waitersOf(interpreter)) return excuseAt(site, 'waiter');
   if (isOnRequest(callee, fault.site)) return excuseAt(site, 'answer');
-  if (callee !== listenersOf(m)) return excuseAt(site, 'unknown-code');
+  if (callee !== listenersOf(interpreter)) return excuseAt(site, 'unknown-code');
   return excuseAt(observer, 'listener') ?? excuseAt(site, 'event');
 }

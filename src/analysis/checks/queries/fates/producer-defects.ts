@@ -3,7 +3,7 @@ import { profileOf } from '../../../../clients/index.js';
 import { has, Status, variantsOf, type ErrorRecord } from '../../../domain/errors.js';
 import { isWithin } from '../../../domain/sites.js';
 import type { State } from '../../../domain/state.js';
-import type { Exit } from '../../../engine/machine.js';
+import type { Exit } from '../../../engine/interpreter.js';
 import { STOPPED } from '../../../engine/entry-points/second-call.js';
 import { unknownLocalVariants } from '../../../kafka/effects.js';
 import type { OperationEvent } from '../../../kafka/events.js';

@@ -11,7 +11,7 @@ import { newMark, type State } from '../../../domain/state.js';
 import { Flag, hasFlag, type Value } from '../../../domain/values.js';
 import { overlap } from '../../../domain/variants.js';
 import { isOnRequest } from '../../../engine/entry-points/invoke.js';
-import type { Exit, Machine } from '../../../engine/machine.js';
+import type { Exit, Interpreter } from '../../../engine/interpreter.js';
 import {
   WROTE_FAILURE_STATE,
   STOPPED,
@@ -60,17 +60,19 @@ export class ProducerUses {
   /** The errors that the running second call follows. */
   #previous: readonly ErrorRecord[] = [];
 
-  constructor(private readonly m: Machine) {
-    this.#failureState = new FailureState(m);
+  constructor(private readonly interpreter: Interpreter) {
+    this.#failureState = new FailureState(interpreter);
   }
 
   /** The errors that a path follows, until another transaction begins. */
   #errorsOf({ errors }: State): readonly ErrorRecord[] {
-    return this.m.previous ? this.#previous : errors.filter((error) => !has(error, Status.Restarted));
+    return this.interpreter.previous
+      ? this.#previous
+      : errors.filter((error) => !has(error, Status.Restarted));
   }
 
   #add(state: State, error: ErrorRecord, kind: Use['kind'], site: Site): void {
-    const time = this.m.previous ? 'next-call' : error.loop ? 'next-iteration' : 'at-once';
+    const time = this.interpreter.previous ? 'next-call' : error.loop ? 'next-iteration' : 'at-once';
     const readsFailureState = (state.marks & READS_FAILURE_STATE) !== 0;
     for (const fault of error.faults) {
       const use = {
@@ -87,8 +89,8 @@ export class ProducerUses {
   }
 
   #noteWrite(state: State, value: Value): void {
-    const errors = this.m.previous ? [] : this.#errorsOf(state);
-    for (const part of errors.length > 0 ? reachable(this.m.values, state, [value], 'local') : []) {
+    const errors = this.interpreter.previous ? [] : this.#errorsOf(state);
+    for (const part of errors.length > 0 ? reachable(this.interpreter.values, state, [value], 'local') : []) {
       this.#failureState.add(errors, part);
     }
   }
@@ -103,18 +105,18 @@ export class ProducerUses {
   #useBy(event: OperationEvent, error: ErrorRecord): Use['kind'] | undefined {
     const { operation, producer, state } = event;
     if (producer !== error.producer) {
-      return operation === 'begin' && this.m.previous ? 'replaces' : undefined;
+      return operation === 'begin' && this.interpreter.previous ? 'replaces' : undefined;
     }
     if (isRenewal(event)) {
       return 'replaces';
     }
     if (operation === 'close') {
       // A close after a loop is the shutdown, which follows the reuse.
-      return error.loop && !this.m.previous ? undefined : 'closes';
+      return error.loop && !this.interpreter.previous ? undefined : 'closes';
     }
     const isConnect = operation === 'init' && error.table?.operation !== 'init';
     // A new producer is the same value as the old one if the same line has created both.
-    const isNew = this.m.previous ? (state.marks & IS_RENEWED) !== 0 : has(error, Status.Replaced);
+    const isNew = this.interpreter.previous ? (state.marks & IS_RENEWED) !== 0 : has(error, Status.Replaced);
     if (operation === 'abort' || isConnect) {
       return undefined;
     }
@@ -132,14 +134,15 @@ export class ProducerUses {
         this.#add(state, error, kind, event.site);
       }
     }
-    for (const error of this.m.previous ?? state.errors.filter((caught) => has(caught, Status.Caught))) {
+    for (const error of this.interpreter.previous ??
+      state.errors.filter((caught) => has(caught, Status.Caught))) {
       if (completesRecovery(event, error)) this.#add(state, error, 'completes', event.site);
     }
     // A close changes what `producer.closed` or `producer.isConnected()` gives.
     if (operation === 'close') {
       this.#noteWrite(state, producer);
     }
-    if (this.m.previous && isRenewal(event)) {
+    if (this.interpreter.previous && isRenewal(event)) {
       state.marks |= IS_RENEWED;
     }
   };
@@ -155,11 +158,11 @@ export class ProducerUses {
     if (first && !other && isGivingUp(exit, first)) this.#add(state, first, 'completes', exit.site);
     const isStopped = kind === 'exit' || (state.marks & STOPPED) !== 0;
     for (const error of this.#errorsOf(state)) {
-      if (!this.m.previous) {
+      if (!this.interpreter.previous) {
         const isDueToFailure = (state.marks & STOPPED_BY_FAILURE) !== 0;
         this.#hasStopped.set(error, isDueToFailure && this.#hasStopped.get(error) !== false);
       }
-      if (isStopped || error.loop || this.m.previous) {
+      if (isStopped || error.loop || this.interpreter.previous) {
         this.#add(state, error, isStopped ? 'stops' : 'ends', exit.site);
       }
     }
@@ -180,7 +183,7 @@ export class ProducerUses {
     },
     // A method such as `controller.abort()` or `breaker.open()` may change its object.
     calledUnknown: (callee, call) => {
-      if (mayReact(this.m, call) && !isOnRequest(callee)) {
+      if (mayReact(this.interpreter, call) && !isOnRequest(callee)) {
         this.#noteSharedWrite(call.state, call.receiver.kind === 'constant' ? callee : call.receiver);
       }
     },
@@ -211,13 +214,13 @@ export class ProducerUses {
       for (const error of state.errors) {
         if (error.producer === created) this.#add(state, error, 'completes', site);
       }
-      if (this.m.previous && this.#previous.some(({ producer }) => producer === created)) {
+      if (this.interpreter.previous && this.#previous.some(({ producer }) => producer === created)) {
         state.marks |= IS_RENEWED;
       }
     },
     called: (call) => {
       const { name, producer, invocation } = call;
-      for (const error of this.m.previous && name === 'connect' ? this.#previous : []) {
+      for (const error of this.interpreter.previous && name === 'connect' ? this.#previous : []) {
         if (error.producer !== producer) continue;
         if (isRenewalByOwner(call)) invocation.state.marks |= IS_RENEWED;
         else this.#add(invocation.state, error, 'reconnects', invocation.site);

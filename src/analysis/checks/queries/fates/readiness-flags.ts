@@ -12,7 +12,7 @@ import type { Fault } from '../../../domain/errors.js';
 import { entrySiteOf, type Site } from '../../../domain/sites.js';
 import type { State } from '../../../domain/state.js';
 import type { Value } from '../../../domain/values.js';
-import type { Machine } from '../../../engine/machine.js';
+import type { Interpreter } from '../../../engine/interpreter.js';
 import { mayBeTested } from '../../../ir/uses.js';
 import type { Observer } from '../../../kafka/events.js';
 import { isBefore } from '../places.js';
@@ -24,7 +24,7 @@ export class ReadinessFlags implements Observer {
   /** For each failed operation, the stores on its paths. */
   readonly #afterFailure = new Map<Site, Set<Site>>();
 
-  constructor(private readonly m: Machine) {}
+  constructor(private readonly interpreter: Interpreter) {}
 
   readonly storedShared = ({ isRoutine, sessions, errors }: State, value: Value, store: Site): void => {
     if (value.kind !== 'constant' || sessions.some(({ begin }) => begin)) return;
@@ -43,7 +43,7 @@ export class ReadinessFlags implements Observer {
         entrySiteOf(store) === entrySiteOf(connect) &&
         isBefore(connect, store) &&
         !this.#afterFailure.get(connect)?.has(store) &&
-        mayBeTested(store.at, this.m.project.moduleOf(store.at.file)?.functions ?? []),
+        mayBeTested(store.at, this.interpreter.project.moduleOf(store.at.file)?.functions ?? []),
     );
   }
 }

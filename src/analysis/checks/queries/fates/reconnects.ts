@@ -11,7 +11,7 @@ import { profileOf } from '../../../../clients/index.js';
 import { has, Status, type ErrorRecord } from '../../../domain/errors.js';
 import { entrySiteOf, type Site } from '../../../domain/sites.js';
 import type { Value } from '../../../domain/values.js';
-import type { Machine } from '../../../engine/machine.js';
+import type { Interpreter } from '../../../engine/interpreter.js';
 import type { Location } from '../../../ir/instructions.js';
 import type { ClientCall } from '../../../kafka/events.js';
 import { addTo } from '../../../../support/multimap.js';
@@ -25,12 +25,12 @@ export class Reconnects {
    */
   readonly #reached = new Set<Location>();
 
-  constructor(private readonly m: Machine) {}
+  constructor(private readonly interpreter: Interpreter) {}
 
   readonly called = ({ name, client, producer, invocation: { site, state } }: ClientCall): void => {
     // The other clients either refuse a second connect even after a success, or are renewed by it.
     if (name !== 'connect' || profileOf(client).behaviour.initialisedBy !== 'begin') return;
-    if (this.m.entry?.kind !== 'exported') this.#reached.add(site.at);
+    if (this.interpreter.entry?.kind !== 'exported') this.#reached.add(site.at);
     const creation = producer.kind === 'term' && producer.op === 'resource' ? producer.site : undefined;
     const entry = entrySiteOf(site);
     if (this.#reached.has(site.at) || !state.isRoutine || !creation || entrySiteOf(creation) === entry)

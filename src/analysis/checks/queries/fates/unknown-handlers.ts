@@ -12,7 +12,7 @@ import { nameIn, untyped, type Value } from '../../../domain/values.js';
 import { pathOfTerm } from '../../../engine/calls/calls.js';
 import { writtenPath } from '../../../engine/calls/logger-calls.js';
 import { isOnRequest } from '../../../engine/entry-points/invoke.js';
-import type { Machine } from '../../../engine/machine.js';
+import type { Interpreter } from '../../../engine/interpreter.js';
 import { reactionsTo } from '../../../engine/reactions.js';
 import type { Observer } from '../../../kafka/events.js';
 
@@ -29,7 +29,7 @@ const wrapsCallback = (callee: Value): boolean =>
   callee.args.some((arg) => looksLikeAnswer([nameIn(untyped(arg), 'parameter') ?? '']));
 
 /** `callback(error)` and a route's `response.sendStatus(503)` tell the caller, as a rethrow does. */
-const answersCaller = ({ entry }: Machine, callee: Value): boolean =>
+const answersCaller = ({ entry }: Interpreter, callee: Value): boolean =>
   nameIn(untyped(callee), 'parameter') !== undefined ||
   wrapsCallback(callee) ||
   (entry?.kind === 'request' && isOnRequest(callee));
@@ -39,14 +39,18 @@ export class UnknownHandlers {
   /** For each failed operation, the places that pass its error on. */
   readonly #recipients = new Map<Site, Set<Site>>();
 
-  constructor(private readonly m: Machine) {}
+  constructor(private readonly interpreter: Interpreter) {}
 
   readonly observer: Observer = {
     calledUnknown: (callee, call) => {
       const { state, site } = call;
-      if (state.errors.length === 0 || answersCaller(this.m, callee)) return;
+      if (state.errors.length === 0 || answersCaller(this.interpreter, callee)) return;
       const path = writtenPath(call) ?? pathOfTerm(callee);
-      if (this.m.models.isSurfacing(path) || looksLikeAnswer(path) || recoveryNamedBy(path) === 'recovers') {
+      if (
+        this.interpreter.models.isSurfacing(path) ||
+        looksLikeAnswer(path) ||
+        recoveryNamedBy(path) === 'recovers'
+      ) {
         return;
       }
       const name = path.filter((part) => part && part !== 'this').join('.');
@@ -65,7 +69,7 @@ export class UnknownHandlers {
     const isSurfaced = has(error, Status.Surfaced);
     const recipients = isSurfaced ? this.#recipients.get(fault.site) : [];
     if (!recipients) return undefined;
-    const sites = [...recipients, ...reactionsTo(this.m, fault).map(({ site }) => site)];
+    const sites = [...recipients, ...reactionsTo(this.interpreter, fault).map(({ site }) => site)];
     const calls = sites.map((site) => this.#calls.get(site));
     return calls.includes(undefined) ? undefined : calls[0];
   }

@@ -16,16 +16,18 @@ import { digest, isClientOrFunction } from '../../../domain/reachability.js';
 import type { Heap, State } from '../../../domain/state.js';
 import { Flag, hasFlag, isNullish, nameIn, ownersOf, untyped, type Value } from '../../../domain/values.js';
 import { recomputationsOf } from '../../../engine/calls/repeated-computations.js';
-import type { Machine } from '../../../engine/machine.js';
+import type { Interpreter } from '../../../engine/interpreter.js';
 import { DELIVERY_FIELDS } from '../../../kafka/records.js';
 import { operandsOf } from './unknown-results.js';
 
 /** The objects that values hold or serialise as a whole: `job` in `encode(job)`, but not in `job.id`. */
-export const wholeObjectsIn = (m: Machine, values: Iterable<Value>): Set<Value> =>
+export const wholeObjectsIn = (interpreter: Interpreter, values: Iterable<Value>): Set<Value> =>
   reachableFrom([...values], (part) => {
     if (part.kind !== 'term' || ['field', 'function', 'parameter', 'this'].includes(part.op)) return [];
     // What was serialised only before the failure stays as it was.
-    return recomputationsOf(m).get(part) === false ? [] : [...part.args, ...operandsOf(m, part)];
+    return recomputationsOf(interpreter).get(part) === false
+      ? []
+      : [...part.args, ...operandsOf(interpreter, part)];
   });
 
 /** `(job.attempts ?? 0) + 1` counts, as `job.attempts++` does. */
@@ -89,7 +91,7 @@ export class UnknownChanges {
   /** `job` in `set(job, 'status', 'failed')`, which looks like `audit(job)`. */
   readonly #possible = new Map<Site, Set<Value>>();
 
-  constructor(private readonly m: Machine) {}
+  constructor(private readonly interpreter: Interpreter) {}
 
   #add(changes: Map<Site, Set<Value>>, { errors }: State, objects: readonly Value[]): void {
     for (const { site } of errors.flatMap(({ faults }) => faults)) {
@@ -101,16 +103,16 @@ export class UnknownChanges {
     callee,
     { state, receiver, args, code, site },
   ) => {
-    const { m } = this;
+    const { interpreter } = this;
     if (!code?.isDiscarded) return;
-    if (state.errors.length > 0 && callee.kind === 'closure' && hasWrites(m, callee)) {
+    if (state.errors.length > 0 && callee.kind === 'closure' && hasWrites(interpreter, callee)) {
       this.#add(
         this.#likely,
         state,
         args.filter(({ kind }) => kind === 'object'),
       );
     }
-    const key = constantsIn(args.map((arg) => digest(m.values, state, arg, 1))).join();
+    const key = constantsIn(args.map((arg) => digest(interpreter.values, state, arg, 1))).join();
     if (state.isRoutine) addTo(this.#routine, site.at, key);
     if (this.#routine.get(site.at)?.has(key)) return;
     this.#add(this.#likely, state, ownersOf(receiver));

@@ -8,7 +8,7 @@ import { looksLikeDeliveryTest } from '../../../domain/name-guesses.js';
 import type { Site } from '../../../domain/sites.js';
 import type { Fact } from '../../../domain/state.js';
 import { nameIn, partsOf, rootsOf, type Value } from '../../../domain/values.js';
-import type { Machine } from '../../../engine/machine.js';
+import type { Interpreter } from '../../../engine/interpreter.js';
 import type { Observer, OperationEvent } from '../../../kafka/events.js';
 import { sourcesOf } from './record-sources.js';
 import { calleePathOf, isEncoded, operandsOf } from './unknown-results.js';
@@ -17,15 +17,15 @@ import { calleePathOf, isEncoded, operandsOf } from './unknown-results.js';
  * What a test has asked about since an error: `id` in `await wasPublished(id)` and in `tried.has(id)`. A
  * `new Promise` that other code settles may be about any of the failed records.
  */
-function subjectsOf(m: Machine, test: Value, error: ErrorRecord): readonly Value[] {
+function subjectsOf(interpreter: Interpreter, test: Value, error: ErrorRecord): readonly Value[] {
   if (test.kind !== 'term') return [];
   if (['has', 'includes'].includes(nameIn(test, 'method') ?? '')) return test.args.slice(1);
   return test.roots
-    .filter((root) => root.op === 'await' && hasAged(error, root) && !isEncoded(m, root))
+    .filter((root) => root.op === 'await' && hasAged(error, root) && !isEncoded(interpreter, root))
     .flatMap((answer) =>
-      m.awaited.get(answer)?.kind === 'object'
+      interpreter.awaited.get(answer)?.kind === 'object'
         ? error.faults.flatMap(({ payloads }) => payloads)
-        : operandsOf(m, answer),
+        : operandsOf(interpreter, answer),
     );
 }
 
@@ -35,9 +35,11 @@ interface Test {
   readonly isEvident: boolean;
 }
 
-const isEvidentIn = (m: Machine, test: Value): boolean =>
+const isEvidentIn = (interpreter: Interpreter, test: Value): boolean =>
   rootsOf(test).some(
-    (root) => m.awaited.get(root)?.kind === 'object' || looksLikeDeliveryTest(calleePathOf(m, root)),
+    (root) =>
+      interpreter.awaited.get(root)?.kind === 'object' ||
+      looksLikeDeliveryTest(calleePathOf(interpreter, root)),
   );
 
 export class DuplicateTests {
@@ -46,15 +48,22 @@ export class DuplicateTests {
   /** For each repeated send, the conditions that hold on all paths to it. */
   readonly #conditions = new Map<Site, readonly Fact[]>();
 
-  constructor(private readonly m: Machine) {}
+  constructor(private readonly interpreter: Interpreter) {}
 
   readonly tookSide: NonNullable<Observer['tookSide']> = ({ errors, facts }, test, _side, _code, site) => {
     for (const error of errors.filter(({ table }) => table?.operation === 'commit')) {
       // The fact is the test without its negations.
-      const subjects = subjectsOf(this.m, facts.findLast((fact) => fact.site === site)?.term ?? test, error);
+      const subjects = subjectsOf(
+        this.interpreter,
+        facts.findLast((fact) => fact.site === site)?.term ?? test,
+        error,
+      );
       for (const fault of subjects.length > 0 ? error.faults : []) {
         const tests = this.#tests.get(fault.site) ?? new Map<Site, Test>();
-        this.#tests.set(fault.site, tests.set(site, { subjects, isEvident: isEvidentIn(this.m, test) }));
+        this.#tests.set(
+          fault.site,
+          tests.set(site, { subjects, isEvident: isEvidentIn(this.interpreter, test) }),
+        );
       }
     }
   };
@@ -70,7 +79,7 @@ export class DuplicateTests {
     hasSameRecords: boolean,
     isRoutine: (test: Site) => boolean,
   ): () => Site | undefined {
-    const { m, site, state, payload = m.values.undefined } = event;
+    const { interpreter, site, state, payload = interpreter.values.undefined } = event;
     const holdsHere = (known: Fact): boolean =>
       state.facts.some((fact) => fact.site === known.site && fact.holds === known.holds);
     this.#conditions.set(site, this.#conditions.get(site)?.filter(holdsHere) ?? state.facts);

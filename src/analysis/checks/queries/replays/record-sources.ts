@@ -13,7 +13,7 @@ import { looksLikeStamp } from '../../../domain/name-guesses.js';
 import type { Heap } from '../../../domain/state.js';
 import { Flag, hasFlag, nameIn, ownersOf, partsOf, type Term, type Value } from '../../../domain/values.js';
 import { recomputationsOf } from '../../../engine/calls/repeated-computations.js';
-import { stackOf, type Frame } from '../../../engine/machine.js';
+import { stackOf, type Frame } from '../../../engine/interpreter.js';
 import type { OperationEvent } from '../../../kafka/events.js';
 import { bodyOf } from '../../../kafka/records.js';
 import { isModelCode } from '../../../project/project.js';
@@ -22,11 +22,15 @@ import type { Inputs } from './same-inputs.js';
 import { calleePathOf, isEncoded, isFetched, isFetchedByEncoder, operandsOf } from './unknown-results.js';
 
 /** What a value is computed from, itself included. The search does not go into `inputs`. */
-export function sourcesOf({ m, state }: OperationEvent, value: Value, inputs?: ReadonlySet<Value>): Value[] {
+export function sourcesOf(
+  { interpreter, state }: OperationEvent,
+  value: Value,
+  inputs?: ReadonlySet<Value>,
+): Value[] {
   const sources = reachableFrom([value], (part) => {
     if (inputs?.has(part)) return [];
-    if (part.kind === 'term') return part.op === 'await' ? operandsOf(m, part) : part.args;
-    return m.shared.has(part) ? [] : contentsOf(state.get(part));
+    if (part.kind === 'term') return part.op === 'await' ? operandsOf(interpreter, part) : part.args;
+    return interpreter.shared.has(part) ? [] : contentsOf(state.get(part));
   });
   return [...sources].filter(({ kind }) => kind !== 'constant');
 }
@@ -36,25 +40,25 @@ export function sourcesOf({ m, state }: OperationEvent, value: Value, inputs?: R
  * `publish({ state: job.state })` reads the field again, and `publish(event)` does not.
  */
 export function valuesReadSince(event: OperationEvent, earlier: Heap): Value[] {
-  const { m, state, invocation } = event;
+  const { interpreter, state, invocation } = event;
   const copied = [invocation, ...stackOf(invocation.frame).filter(({ errors }) => errors.length > 0)]
     .flatMap(({ args }) => args)
     .filter((arg) => arg.kind === 'object' && earlier.get(arg) === state.get(arg))
     .flatMap((arg) => sourcesOf(event, arg));
-  return sourcesOf(event, bodyOf(m.values, event)).filter((source) => !copied.includes(source));
+  return sourcesOf(event, bodyOf(interpreter.values, event)).filter((source) => !copied.includes(source));
 }
 
 export const isElement = (value: Value): boolean =>
   value.kind === 'term' && ['element', 'index', 'part', 'entry'].includes(value.op);
 
 /** Whether the path has obtained a value since the error, so that the first call may have had another. */
-function isReadAnew({ m }: OperationEvent, error: ErrorRecord, source: Term): boolean {
+function isReadAnew({ interpreter }: OperationEvent, error: ErrorRecord, source: Term): boolean {
   if (source.op === 'taken' || source.op === 'consumed') return hasAged(error, source);
   // The summary of a deep term keeps only the operator of a root.
   if (source.op === 'deep') return source.name !== 'element' && hasAged(error, source);
   if (source.op !== 'await' && source.op !== 'call') return false;
-  const name = calleePathOf(m, source).at(-1) ?? '';
-  return hasAged(error, source) && !isEncoded(m, source) && !looksLikeStamp(name);
+  const name = calleePathOf(interpreter, source).at(-1) ?? '';
+  return hasAged(error, source) && !isEncoded(interpreter, source) && !looksLikeStamp(name);
 }
 
 /** Whether a send's records derive from the inputs of a repeated call, and from nothing that may be new. */
@@ -64,13 +68,13 @@ export function isMadeFrom(
   call: Frame,
   { data, counters }: Inputs,
 ): boolean {
-  const { m, state, payload = m.values.undefined } = event;
+  const { interpreter, state, payload = interpreter.values.undefined } = event;
   if (sourcesOf(event, payload, data).some((source) => counters.has(source))) return false;
-  const sources = sourcesOf(event, bodyOf(m.values, event), data);
+  const sources = sourcesOf(event, bodyOf(interpreter.values, event), data);
   const computed = sources.filter((source): source is Term => source.kind === 'term' && !data.has(source));
   const outlivesCall = (value: Value): boolean =>
     data.has(value) ||
-    m.shared.has(value) ||
+    interpreter.shared.has(value) ||
     state.get(value)?.isOpen === true ||
     hasFlag(value, Flag.Shared);
   // `queue.shift()`
@@ -85,7 +89,7 @@ export function isMadeFrom(
     root.op === 'counter' && [...call.inherited.values()].some((object) => contentsOf(object).includes(root));
   return (
     !computed.some((source) => isReadAnew(event, error, source)) &&
-    !computed.some((source) => hasAged(error, source) && isFetchedByEncoder(m, source)) &&
+    !computed.some((source) => hasAged(error, source) && isFetchedByEncoder(interpreter, source)) &&
     !computed.some((source) => isElement(source) && source.roots.some(isKeptPosition)) &&
     !error.aged.some(isDrained) &&
     (sources.some((source) => data.has(source) && nameIn(source, 'library') === undefined) ||
@@ -101,17 +105,18 @@ export function isMadeFrom(
  * an `await` in another attempt of a retry library. The latter does not count if it only adds to an argument.
  */
 export function isFetchedAgain(event: OperationEvent, error: ErrorRecord): boolean {
-  const { m } = event;
-  const body = bodyOf(m.values, event);
+  const { interpreter } = event;
+  const body = bodyOf(interpreter.values, event);
   const parts = partsOf(body);
   const addsToArgument =
-    [...wholeObjectsIn(m, [body])].some(
+    [...wholeObjectsIn(interpreter, [body])].some(
       (part) => nameIn(part, 'parameter') !== undefined && parts.includes(part),
-    ) && !parts.some((part) => isElement(part) && ownersOf(part).some((owner) => m.awaited.has(owner)));
+    ) &&
+    !parts.some((part) => isElement(part) && ownersOf(part).some((owner) => interpreter.awaited.has(owner)));
   const isLibraryRetry = error.loop !== undefined && isModelCode(error.loop.at) && !addsToArgument;
   return sourcesOf(event, body).some((source) =>
     source.kind === 'term' && source.op === 'await'
       ? isLibraryRetry && isReadAnew(event, error, source)
-      : recomputationsOf(m).get(source) === true && isFetched(m, source),
+      : recomputationsOf(interpreter).get(source) === true && isFetched(interpreter, source),
   );
 }

@@ -14,7 +14,7 @@ import { digest } from '../../../domain/reachability.js';
 import type { Site } from '../../../domain/sites.js';
 import type { Heap } from '../../../domain/state.js';
 import { nameIn, partsOf, constantTextOf, type Value } from '../../../domain/values.js';
-import { stackOf, type Frame, type Machine } from '../../../engine/machine.js';
+import { stackOf, type Frame, type Interpreter } from '../../../engine/interpreter.js';
 import type { Location } from '../../../ir/instructions.js';
 import type { Observer, OperationEvent } from '../../../kafka/events.js';
 import { isPeriodicSend, isPeriodicCall } from '../../../kafka/periodic-sends.js';
@@ -64,9 +64,9 @@ export class Repetitions {
   readonly #tests: DuplicateTests;
   readonly observer: Observer;
 
-  constructor(m: Machine) {
-    this.#changes = new UnknownChanges(m);
-    this.#tests = new DuplicateTests(m);
+  constructor(interpreter: Interpreter) {
+    this.#changes = new UnknownChanges(interpreter);
+    this.#tests = new DuplicateTests(interpreter);
     this.observer = {
       tookSide: this.#tests.tookSide,
       branched: ({ isRoutine }, test, _code, site) => {
@@ -117,13 +117,13 @@ export class Repetitions {
     fault: Fault,
     { heap, begin }: Commit,
   ): boolean {
-    const { m, state, payload = m.values.undefined } = event;
+    const { interpreter, state, payload = interpreter.values.undefined } = event;
     // A path on which the publisher takes `JSON.stringify(job)` for null has it only in the call's arguments.
     const serialised = stackOf(event.invocation.frame)
       .flatMap(({ args, errors }) => (errors.length > 0 ? args : []))
-      .flatMap((arg) => partsOf(digest(m.values, state, arg)))
+      .flatMap((arg) => partsOf(digest(interpreter.values, state, arg)))
       .filter((part) => nameIn(part, 'built-in') === 'JSON.stringify');
-    const sent = wholeObjectsIn(m, [payload, ...serialised]);
+    const sent = wholeObjectsIn(interpreter, [payload, ...serialised]);
     const [before, now] = [[...(this.#strings.get(begin) ?? [])], stringsSentBy(event)];
     // Between the attempts of a retry loop, a call such as `row.save()` is taken for bookkeeping.
     const fields = error.loop || has(error, Status.Counted) ? [] : valuesReadSince(event, heap);
@@ -142,9 +142,9 @@ export class Repetitions {
     fault: Fault,
     commit: Commit,
   ): Repetition | undefined {
-    const { m, state, site, payload, invocation } = event;
+    const { interpreter, state, site, payload, invocation } = event;
     if (!payload || !has(error, Status.Restarted) || !hasSameTopics(payload, fault)) return undefined;
-    const sent = wholeObjectsIn(m, [payload]);
+    const sent = wholeObjectsIn(interpreter, [payload]);
     if (this.#changes.arePossible(fault, sent) || hasNewSharedValue(state, commit.heap, sent)) {
       return undefined;
     }
@@ -156,9 +156,9 @@ export class Repetitions {
       const atCall = second.errors.find(({ bit }) => bit === error.bit);
       if (!first || !atCall || !has(atCall, Status.Caught) || isAged(payload, atCall)) continue;
       if (this.#mayDependOnFailure(fault, atCall, [first.site, second.site])) continue;
-      const inputs = unchangedInputsOf(m, first, second, atCall);
+      const inputs = unchangedInputsOf(interpreter, first, second, atCall);
       if (!inputs || !isMadeFrom(event, error, second, inputs)) continue;
-      if (hasChanged(state, commit.heap, wholeObjectsIn(m, inputs.data))) continue;
+      if (hasChanged(state, commit.heap, wholeObjectsIn(interpreter, inputs.data))) continue;
       const elements = sourcesOf(event, payload).filter(isElement);
       if (calls.some((call) => elements.some((element) => this.#streamed.get(call.site)?.has(element)))) {
         continue;

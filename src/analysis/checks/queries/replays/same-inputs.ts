@@ -12,7 +12,7 @@ import {
   type Value,
 } from '../../../domain/values.js';
 import { codeOf } from '../../../engine/calls/repeated-computations.js';
-import type { Frame, Machine } from '../../../engine/machine.js';
+import type { Frame, Interpreter } from '../../../engine/interpreter.js';
 import { DELIVERY_FIELDS, isAged } from '../../../kafka/records.js';
 import { isModelCode } from '../../../project/project.js';
 
@@ -49,10 +49,11 @@ function isSymbol(term: Term): boolean {
 }
 
 /** A term's name. The digest of a closure is named after its place, for which this gives its code. */
-function nameOrCodeOf(m: Machine, { op, name }: Term): string {
-  const module = op === 'function' ? m.project.moduleOf(name.slice(0, name.lastIndexOf(':'))) : undefined;
+function nameOrCodeOf(interpreter: Interpreter, { op, name }: Term): string {
+  const module =
+    op === 'function' ? interpreter.project.moduleOf(name.slice(0, name.lastIndexOf(':'))) : undefined;
   const fn = module?.functions.findLast(({ at }) => `${at.file}:${at.start}` === name);
-  return fn ? codeOf(fn, m) : name;
+  return fn ? codeOf(fn, interpreter) : name;
 }
 
 const argumentsOf = ({ closure, args, parameters }: Frame): readonly Value[] =>
@@ -64,7 +65,7 @@ class Comparison implements Inputs {
   readonly #visited = new Set<string>();
 
   constructor(
-    private readonly m: Machine,
+    private readonly interpreter: Interpreter,
     private readonly first: Frame,
     private readonly second: Frame,
     private readonly error: ErrorRecord,
@@ -74,7 +75,10 @@ class Comparison implements Inputs {
     return a.length === b.length && a.every((value, index) => this.#areSame(value, b[index]));
   }
 
-  #areSame(a: Value = this.m.values.undefined, b: Value = this.m.values.undefined): boolean {
+  #areSame(
+    a: Value = this.interpreter.values.undefined,
+    b: Value = this.interpreter.values.undefined,
+  ): boolean {
     const pair = `${a.id} ${b.id}`;
     if (this.#visited.has(pair)) return true;
     this.#visited.add(pair);
@@ -106,18 +110,18 @@ class Comparison implements Inputs {
       b?.kind === 'term' &&
       !isSymbol(a) &&
       a.op === b.op &&
-      (a.name === b.name || nameOrCodeOf(this.m, a) === nameOrCodeOf(this.m, b)) &&
+      (a.name === b.name || nameOrCodeOf(this.interpreter, a) === nameOrCodeOf(this.interpreter, b)) &&
       a.args.length === b.args.length &&
       a.args.every((arg, index) => this.#areComputedAlike(arg, b.args[index]))
     );
   }
 
   #areSameClosures(a: Closure, b: Closure): boolean {
-    const { m } = this;
-    if (a.fn !== b.fn && codeOf(a.fn, m) !== codeOf(b.fn, m)) return false;
+    const { interpreter } = this;
+    if (a.fn !== b.fn && codeOf(a.fn, interpreter) !== codeOf(b.fn, interpreter)) return false;
     const capturedBy = (closure: Closure, { inherited }: Frame): (Value | undefined)[] =>
-      capturedCells(m.values, closure).map((cell) =>
-        m.shared.has(cell) ? undefined : inherited.get(cell)?.items[0],
+      capturedCells(interpreter.values, closure).map((cell) =>
+        interpreter.shared.has(cell) ? undefined : inherited.get(cell)?.items[0],
       );
     const [before, now] = [capturedBy(a, this.first), capturedBy(b, this.second)];
     return [...a.fn.captures].every(({ writeCount }, index) => {
@@ -129,14 +133,15 @@ class Comparison implements Inputs {
 
   /** Whether an object is an instance of a class that publishes. Its fields are its state, and no input. */
   #isService(object: HeapObject): boolean {
-    const { m, second } = this;
+    const { interpreter, second } = this;
     const prototype =
-      object.prototype && (m.shared.get(object.prototype) ?? second.inherited.get(object.prototype));
+      object.prototype &&
+      (interpreter.shared.get(object.prototype) ?? second.inherited.get(object.prototype));
     return (
       prototype !== undefined &&
       [object, prototype]
         .flatMap(contentsOf)
-        .some((part) => part.kind === 'closure' && m.project.isRelevant(part.fn))
+        .some((part) => part.kind === 'closure' && interpreter.project.isRelevant(part.fn))
     );
   }
 
@@ -146,7 +151,7 @@ class Comparison implements Inputs {
     if (before.kind !== now.kind || before.prototype !== now.prototype) return false;
     if (now.kind === 'deferred' || (a === b && this.#isService(now))) return true;
     if (now.isOpen && now.kind !== 'record' && a !== b) return false;
-    if (!this.m.shared.has(b)) this.data.add(b);
+    if (!this.interpreter.shared.has(b)) this.data.add(b);
     return (
       this.areSameLists(before.items, now.items) &&
       [...before.fields.keys(), ...now.fields.keys()].every(
@@ -162,16 +167,16 @@ class Comparison implements Inputs {
  * @param error - The first call's error, as it was at the second call.
  */
 export function unchangedInputsOf(
-  m: Machine,
+  interpreter: Interpreter,
   first: Frame,
   second: Frame,
   error: ErrorRecord,
 ): Inputs | undefined {
   const inputsOf = (frame: Frame): Value[] => [
     frame.closure,
-    frame.closure.fn.kind === 'arrow' ? m.values.undefined : frame.receiver,
+    frame.closure.fn.kind === 'arrow' ? interpreter.values.undefined : frame.receiver,
     ...argumentsOf(frame),
   ];
-  const comparison = new Comparison(m, first, second, error);
+  const comparison = new Comparison(interpreter, first, second, error);
   return comparison.areSameLists(inputsOf(first), inputsOf(second)) ? comparison : undefined;
 }

@@ -9,15 +9,15 @@ import {
   nodesIn,
   sourceValueOf,
 } from '../../../engine/calls/reached-code.js';
-import type { Machine } from '../../../engine/machine.js';
+import type { Interpreter } from '../../../engine/interpreter.js';
 import { keyOf, type Node } from '../../../project/references.js';
 
 /** The callee, followed by the arguments. Empty if the value is not the result of a call. */
-function callOf(m: Machine, value: Value): readonly Value[] {
-  const call = untyped(m.awaited.get(value) ?? value);
+function callOf(interpreter: Interpreter, value: Value): readonly Value[] {
+  const call = untyped(interpreter.awaited.get(value) ?? value);
   if (call.kind !== 'term' || call.op !== 'call') return [];
   // A result that may differ each time wraps the call, together with its site.
-  return call.site && call.args[0] ? callOf(m, call.args[0]) : call.args;
+  return call.site && call.args[0] ? callOf(interpreter, call.args[0]) : call.args;
 }
 
 function nameOf(value: Value): string {
@@ -26,13 +26,14 @@ function nameOf(value: Value): string {
 }
 
 /** The names that lead to the callee: `['registry', 'encode']`. */
-export const calleePathOf = (m: Machine, value: Value): string[] =>
-  ownersOf(callOf(m, value)[0]).map(nameOf).filter(Boolean).reverse();
+export const calleePathOf = (interpreter: Interpreter, value: Value): string[] =>
+  ownersOf(callOf(interpreter, value)[0]).map(nameOf).filter(Boolean).reverse();
 
-export const isEncoded = (m: Machine, value: Value): boolean => looksLikeEncoding(calleePathOf(m, value));
+export const isEncoded = (interpreter: Interpreter, value: Value): boolean =>
+  looksLikeEncoding(calleePathOf(interpreter, value));
 
 /** Whether an instruction may get new data, as `await db.pending(shop)` does. */
-function mayFetch({ models }: Machine, { code, fn, users }: Node): boolean {
+function mayFetch({ models }: Interpreter, { code, fn, users }: Node): boolean {
   if (code.op !== 'call' || code.isDiscarded) return false;
   // `Order.encode(order).finish()` encodes too.
   if ([code.path, code.path.slice(0, -1)].some(looksLikeEncoding)) return false;
@@ -42,12 +43,14 @@ function mayFetch({ models }: Machine, { code, fn, users }: Node): boolean {
 }
 
 /** Whether the callee is named like an encoder, but its body fetches data. */
-export function isFetchedByEncoder(m: Machine, value: Value): boolean {
-  const [callee] = callOf(m, value);
+export function isFetchedByEncoder(interpreter: Interpreter, value: Value): boolean {
+  const [callee] = callOf(interpreter, value);
   return (
     callee !== undefined &&
-    isEncoded(m, value) &&
-    functionsIn(sourceValueOf(m, callee)).some((fn) => nodesIn(m, fn).some((node) => mayFetch(m, node)))
+    isEncoded(interpreter, value) &&
+    functionsIn(sourceValueOf(interpreter, callee)).some((fn) =>
+      nodesIn(interpreter, fn).some((node) => mayFetch(interpreter, node)),
+    )
   );
 }
 
@@ -55,7 +58,7 @@ export function isFetchedByEncoder(m: Machine, value: Value): boolean {
 const PURE_METHODS = /^(?:map|flatMap|filter|reduce|slice|concat|join|split|trim|replace|includes|getTime)$/;
 
 /** Whether an instruction may read or change state. The project's callees are judged by their own code. */
-function mayUseState(m: Machine, { code, sources }: Node): boolean {
+function mayUseState(interpreter: Interpreter, { code, sources }: Node): boolean {
   if (code.op === 'read') {
     return code.variable.name === 'this' || (code.variable.isCaptured && code.variable.writeCount > 1);
   }
@@ -72,20 +75,20 @@ function mayUseState(m: Machine, { code, sources }: Node): boolean {
     PURE_METHODS.test(name) ||
     looksLikeEncoding(code.path) ||
     looksLikeStamp(name) ||
-    functionsNamed(m, code).length > 0
+    functionsNamed(interpreter, code).length > 0
   );
 }
 
 /** Whether the callee is named like a query, unless its body only computes a value from its arguments. */
-export function isFetched(m: Machine, value: Value): boolean {
-  const [callee] = callOf(m, value);
-  if (!callee || !looksLikeFetching(calleePathOf(m, value).at(-1) ?? '')) return false;
-  const functions = functionsIn(sourceValueOf(m, callee));
-  return functions.length === 0 || mayReach(m, functions, (node) => mayUseState(m, node));
+export function isFetched(interpreter: Interpreter, value: Value): boolean {
+  const [callee] = callOf(interpreter, value);
+  if (!callee || !looksLikeFetching(calleePathOf(interpreter, value).at(-1) ?? '')) return false;
+  const functions = functionsIn(sourceValueOf(interpreter, callee));
+  return functions.length === 0 || mayReach(interpreter, functions, (node) => mayUseState(interpreter, node));
 }
 
 /** The arguments of the call, or the receiver of `order.serialize()`. */
-export function operandsOf(m: Machine, value: Value): readonly Value[] {
-  const [callee, ...args] = callOf(m, value);
-  return args.length === 0 && callee?.kind === 'term' && isEncoded(m, value) ? callee.args : args;
+export function operandsOf(interpreter: Interpreter, value: Value): readonly Value[] {
+  const [callee, ...args] = callOf(interpreter, value);
+  return args.length === 0 && callee?.kind === 'term' && isEncoded(interpreter, value) ? callee.args : args;
 }

@@ -26,7 +26,7 @@ export interface Round {
   readonly key: string;
   /** Whether the loop has an error to look for. Otherwise it may build another table. */
   readonly isSearch: boolean;
-  /** The {@link Machine.fuel} at which the outermost of the loops has spent its allowance. */
+  /** The {@link Interpreter.fuel} at which the outermost of the loops has spent its allowance. */
   readonly minFuel: number;
 }
 
@@ -132,14 +132,24 @@ export function callAt(
 }
 
 /** A call that no analysed function makes. */
-export function outerCall(m: Machine, state: State, site: Site, args: readonly Value[] = []): Invocation {
-  return callAt(outermost(site), state, m.values.undefined, args);
+export function outerCall(
+  interpreter: Interpreter,
+  state: State,
+  site: Site,
+  args: readonly Value[] = [],
+): Invocation {
+  return callAt(outermost(site), state, interpreter.values.undefined, args);
 }
 
 /**
  * A call that the engine or a model makes in the course of another. It has no instruction and no receiver.
  */
-export function innerCall(m: Machine, call: Invocation, site: Site, args: readonly Value[]): Invocation {
+export function innerCall(
+  interpreter: Interpreter,
+  call: Invocation,
+  site: Site,
+  args: readonly Value[],
+): Invocation {
   return {
     ...call,
     site,
@@ -147,16 +157,16 @@ export function innerCall(m: Machine, call: Invocation, site: Site, args: readon
     rest: undefined,
     code: undefined,
     isNew: false,
-    receiver: m.values.undefined,
+    receiver: interpreter.values.undefined,
   };
 }
 
 /** Whether a path has an error, or belongs to the call that follows a failed one. */
-export const isAfterFailure = (m: Machine, state: State): boolean =>
-  state.errors.length > 0 || m.previous !== undefined;
+export const isAfterFailure = (interpreter: Interpreter, state: State): boolean =>
+  state.errors.length > 0 || interpreter.previous !== undefined;
 
 /** A built-in or a library function that is implemented in TypeScript. */
-export type Native = (machine: Machine, call: Invocation) => Outcome[];
+export type Native = (interpreter: Interpreter, call: Invocation) => Outcome[];
 
 /**
  * A native, or a top-level variable of a module that is written in JavaScript and analysed like the user's
@@ -350,7 +360,7 @@ export interface Models {
    */
   find(name: string): Model | undefined;
   /** A constant table that a library exports. */
-  dataOf(m: Machine, name: string): Value | undefined;
+  dataOf(interpreter: Interpreter, name: string): Value | undefined;
   /**
    * Whether a location is in the model of a pattern matcher, whose callbacks are branches and not handlers.
    */
@@ -380,11 +390,11 @@ export interface Models {
   /** Whether a location is in the model of a package, which may run functions one at a time. */
   isLibraryModel(at: Location): boolean;
   /** The one instance that a container makes of a class, if it does. */
-  singletonOf(m: Machine, constructor: Closure): Value | undefined;
+  singletonOf(interpreter: Interpreter, constructor: Closure): Value | undefined;
   /**
    * Makes the dependency injection containers create the services that the linted file defines or mentions.
    */
-  resolveServices(m: Machine): void;
+  resolveServices(interpreter: Interpreter): void;
   /** Whether an undeclared name is a built-in. */
   isGlobal(name: string): boolean;
   isLogger(path: readonly string[], library: string | undefined): boolean;
@@ -395,7 +405,7 @@ export interface Models {
 }
 
 /** The engine's global data, and the entry points of its mutually recursive parts. */
-export interface Machine {
+export interface Interpreter {
   readonly values: Values;
   readonly project: Project;
   readonly host: Host;
