@@ -37,7 +37,7 @@ const mayCountAttempts = ({ errors }: State, test: Value, { site, isInLoop }: Po
   !isInLoop ||
   isModelCode(site.at) ||
   hasFlag(test, Flag.Counter | Flag.Volatile) ||
-  errors.some(({ faults }) => faults.some(({ handler }) => handler && isWithin(site, handler)));
+  errors.some(({ origins }) => origins.some(({ handler }) => handler && isWithin(site, handler)));
 
 /**
  * Whether a `<` test has a bound that was a constant until paths were joined, as in `i < (flag ? 1 : n)`. On
@@ -89,7 +89,7 @@ function countsAttempts(interpreter: Interpreter, error: ErrorRecord, test: Valu
   const mayDecideTheEnd =
     error.table?.operation === 'send' &&
     !error.abort &&
-    !error.faults.some(({ handler }) => handler && isWithin(site, handler));
+    !error.origins.some(({ handler }) => handler && isWithin(site, handler));
   return (
     !mayDecideTheEnd &&
     steppedRootsOf(interpreter, test).some((root) => root.op === 'counter' && hasAged(error, root))

@@ -1,6 +1,6 @@
 /*
  * Limits the cost of analysing one file. It is counted in steps: executed instructions, and the states, heaps
- * and faults that joins compare.
+ * and error origins that joins compare.
  */
 import { CALLER_STEPS, FILE_STEPS, MIN_GRANT } from '../coverage-limits.js';
 import type { IrFunction, IrModule } from '../ir/instructions.js';

@@ -93,13 +93,13 @@ export class Coverage {
 
   branched(at: Location, state: State, side: boolean): void {
     if (state.errors.length === 0) this.routineBranches.add(at);
-    for (const { table, faults } of state.errors) {
+    for (const { table, origins } of state.errors) {
       let sides = this.sides.get(at);
       if (!sides) this.sides.set(at, (sides = [new Map(), new Map()]));
       const taken = sides[side ? 0 : 1];
       taken.set(
         table,
-        faults.reduce((all, { mask }) => all | mask, taken.get(table) ?? 0n),
+        origins.reduce((all, { mask }) => all | mask, taken.get(table) ?? 0n),
       );
     }
   }

@@ -22,7 +22,7 @@ export function isMeantAsTransactional(
 ): boolean {
   return (
     state.sessions.every(({ phase }) => phase === 'unknown') &&
-    state.errors.every(({ faults }) => faults.every(({ call }) => call?.isOutside)) &&
+    state.errors.every(({ origins }) => origins.every(({ call }) => call?.isOutside)) &&
     stackOf(frame).some(({ closure: { fn } }) => {
       const module = project.moduleOf(fn.at.file);
       return module !== undefined && namesException(module, fn);

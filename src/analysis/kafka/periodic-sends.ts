@@ -6,7 +6,7 @@
  */
 import { oncePer } from '../../support/memoize.js';
 import { addTo } from '../../support/multimap.js';
-import { has, Status, type ErrorRecord, type Fault } from '../domain/errors.js';
+import { has, Status, type ErrorRecord, type ErrorOrigin } from '../domain/errors.js';
 import { contains, isWithin, type Site } from '../domain/sites.js';
 import type { State } from '../domain/state.js';
 import {
@@ -117,10 +117,10 @@ export function periodicSends(interpreter: Interpreter): Observer {
 }
 
 /** Whether a timer has led from an error to a site, and a success sets that timer too. */
-export const isNextTick = (interpreter: Interpreter, { faults }: ErrorRecord, { chain }: Site): boolean =>
+export const isNextTick = (interpreter: Interpreter, { origins }: ErrorRecord, { chain }: Site): boolean =>
   chain.some(
     (call) =>
-      successesOf(interpreter).timers.has(call.at) && !faults.some(({ site }) => site.chain.includes(call)),
+      successesOf(interpreter).timers.has(call.at) && !origins.some(({ site }) => site.chain.includes(call)),
   );
 
 /** Whether records come from a buffer or a variable, which a success may have changed unlike a failure. */
@@ -222,7 +222,7 @@ function continuesAfterSuccess(interpreter: Interpreter, loop: Site): boolean {
 export function isPeriodicCall(
   event: OperationEvent,
   error: ErrorRecord,
-  fault: Fault,
+  origin: ErrorOrigin,
   sendsElements: boolean,
 ): boolean {
   const { interpreter, site } = event;
@@ -232,7 +232,7 @@ export function isPeriodicCall(
     recursions.has(fn) || [...pauses].some(({ chain }) => chain.some(({ at }) => contains(fn.at, at)));
   // A supervisor starts a heartbeat's loop again.
   const isRestarted = (inner: Site): boolean =>
-    isWithin(fault.site, inner) &&
+    isWithin(origin.site, inner) &&
     (loop ? isWithin(inner, loop) : !isWithin(site, inner)) &&
     continuesAfterSuccess(interpreter, inner);
   return (

@@ -1,5 +1,5 @@
 /* Compares the records of a send with those that an earlier failure has left in doubt. */
-import { has, hasAged, Status, type ErrorRecord, type Fault } from '../domain/errors.js';
+import { has, hasAged, Status, type ErrorRecord, type ErrorOrigin } from '../domain/errors.js';
 import { isWithin } from '../domain/sites.js';
 import type { TermOperator } from '../domain/term-operators.js';
 import { libraryNameOf, ownersOf, rootsOf, type Term, type Value, type Values } from '../domain/values.js';
@@ -14,11 +14,11 @@ type Likeness = 'same' | 'different' | 'unknown';
  * Whether a send carries records that an error has left in doubt: those of a failed send, which come first,
  * or any of a failed flush or commit.
  */
-const isIdentical = (payload: Term | undefined, error: ErrorRecord, fault: Fault): boolean =>
+const isIdentical = (payload: Term | undefined, error: ErrorRecord, origin: ErrorOrigin): boolean =>
   payload !== undefined &&
   (error.table?.operation === 'send' && !has(error, Status.Queued)
-    ? fault.payloads[0] === payload
-    : fault.payloads.includes(payload)) &&
+    ? origin.payloads[0] === payload
+    : origin.payloads.includes(payload)) &&
   !isAged(payload, error);
 
 /** Whether a send carries the records of one that has lost a race against a timer. */
@@ -45,11 +45,11 @@ function isPartOf(value: Value | undefined, leaves: readonly Value[]): boolean {
 function isRecomputed(
   { interpreter, payload, site }: OperationEvent,
   error: ErrorRecord,
-  fault: Fault,
+  origin: ErrorOrigin,
 ): boolean {
-  const [failed] = fault.payloads;
+  const [failed] = origin.payloads;
   const isAttempt =
-    has(error, Status.Counted) || (fault.handler !== undefined && isWithin(site, fault.handler));
+    has(error, Status.Counted) || (origin.handler !== undefined && isWithin(site, origin.handler));
   if (!payload || !failed || !isAttempt) return false;
   const inputs = inputsOf(interpreter, payload);
   return (
@@ -77,9 +77,9 @@ function withoutPositions(values: Values, value: Value): Value {
 function isElementResent(
   { interpreter, payload, site, isRoutine }: OperationEvent,
   { loop }: ErrorRecord,
-  fault: Fault,
+  origin: ErrorOrigin,
 ): boolean {
-  const [failed] = fault.payloads;
+  const [failed] = origin.payloads;
   if (!payload || !failed || isRoutine || !loop || isWithin(site, loop)) return false;
   return (
     failed.roots.some(({ op }) => op === 'element') &&
@@ -88,9 +88,10 @@ function isElementResent(
 }
 
 /** Whether the handler of a failed send takes some of its records, as in `send(batch.slice(1))`. */
-function isPartResent({ payload, site }: OperationEvent, fault: Fault): boolean {
-  const [failed] = fault.payloads;
-  const isInHandler = fault.handler && isWithin(site, fault.handler) && !isWithin(fault.site, fault.handler);
+function isPartResent({ payload, site }: OperationEvent, origin: ErrorOrigin): boolean {
+  const [failed] = origin.payloads;
+  const isInHandler =
+    origin.handler && isWithin(site, origin.handler) && !isWithin(origin.site, origin.handler);
   if (!payload || !failed || !isInHandler) return false;
   return leavesOf(payload).every((leaf) => isPartOf(leaf, leavesOf(failed)));
 }
@@ -106,20 +107,20 @@ const isLibraryResult = (root: Term): boolean =>
   ownersOf(root).some((owner) => libraryNameOf(owner) !== undefined);
 
 /** Whether a send differs from an earlier one only in a package's result, such as a new timestamp. */
-const isRestamped = (payload: Term, error: ErrorRecord, { payloads }: Fault): boolean =>
+const isRestamped = (payload: Term, error: ErrorRecord, { payloads }: ErrorOrigin): boolean =>
   payloads.includes(payload) &&
   !hasMovedOn(error) &&
   payload.roots.every((root) => !hasAged(error, root) || isLibraryResult(root));
 
 /** False for another topic, the next element, and a record that is made from the error. */
-function mayBeRebuilt(send: OperationEvent, error: ErrorRecord, fault: Fault): boolean {
+function mayBeRebuilt(send: OperationEvent, error: ErrorRecord, origin: ErrorOrigin): boolean {
   const { interpreter, state, site, payload, call, invocation } = send;
   if (!payload || has(error, Status.Restarted)) return false;
-  if (error.table?.operation !== 'send') return isRestamped(payload, error, fault);
-  const isInHandler = site.at !== fault.site.at && fault.handler && isWithin(site, fault.handler);
+  if (error.table?.operation !== 'send') return isRestamped(payload, error, origin);
+  const isInHandler = site.at !== origin.site.at && origin.handler && isWithin(site, origin.handler);
   return (
     (isInHandler === true || !hasMovedOn(error)) &&
-    hasSameDestination(call.destination, fault.call?.destination) &&
+    hasSameDestination(call.destination, origin.call?.destination) &&
     errorsIn(interpreter, state, invocation.args) === 0
   );
 }
@@ -128,20 +129,29 @@ function mayBeRebuilt(send: OperationEvent, error: ErrorRecord, fault: Fault): b
  * Compares a send with a failed call of its own transaction. After `send(record)`, `send(record)` is the
  * same, `send({ ...record, topic: 'dead' })` is different, and `send(stamped(record))` is unknown.
  */
-export function compareInTransaction(send: OperationEvent, error: ErrorRecord, fault: Fault): Likeness {
+export function compareInTransaction(
+  send: OperationEvent,
+  error: ErrorRecord,
+  origin: ErrorOrigin,
+): Likeness {
   const isSame =
-    isIdentical(send.payload, error, fault) ||
-    isRecomputed(send, error, fault) ||
-    isElementResent(send, error, fault) ||
-    isPartResent(send, fault);
-  return isSame ? 'same' : mayBeRebuilt(send, error, fault) ? 'unknown' : 'different';
+    isIdentical(send.payload, error, origin) ||
+    isRecomputed(send, error, origin) ||
+    isElementResent(send, error, origin) ||
+    isPartResent(send, origin);
+  return isSame ? 'same' : mayBeRebuilt(send, error, origin) ? 'unknown' : 'different';
 }
 
 /** Compares a new transaction, by its first send, with the one that has failed. */
-export function compareTransactions({ payload }: OperationEvent, error: ErrorRecord, fault: Fault): Likeness {
-  if ([payload, ...fault.payloads].some((sent) => sent && isAged(sent, error))) return 'different';
-  if (isIdentical(payload, error, fault)) return 'same';
-  if (payload && fault.payloads.length > 0) return fault.payloads.includes(payload) ? 'unknown' : 'different';
+export function compareTransactions(
+  { payload }: OperationEvent,
+  error: ErrorRecord,
+  origin: ErrorOrigin,
+): Likeness {
+  if ([payload, ...origin.payloads].some((sent) => sent && isAged(sent, error))) return 'different';
+  if (isIdentical(payload, error, origin)) return 'same';
+  if (payload && origin.payloads.length > 0)
+    return origin.payloads.includes(payload) ? 'unknown' : 'different';
   // A transaction that carries only offsets belongs to the current record of its loop.
   return error.loop && (payload !== undefined || !hasAdvanced(error)) ? 'unknown' : 'different';
 }

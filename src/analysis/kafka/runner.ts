@@ -101,7 +101,7 @@ class Run {
       (error) =>
         error.table &&
         !has(error, Status.ClosedOrReplaced) &&
-        error.faults.some(({ begin }) => begin === site),
+        error.origins.some(({ begin }) => begin === site),
     );
   }
 

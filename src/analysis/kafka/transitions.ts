@@ -13,7 +13,7 @@ import {
   STORED,
   withStatus,
   type ErrorRecord,
-  type Fault,
+  type ErrorOrigin,
 } from '../domain/errors.js';
 import { hasEnded, type Phase, type Session } from '../domain/sessions.js';
 import { isRecursion, isWithin, type Site } from '../domain/sites.js';
@@ -67,7 +67,7 @@ export const isRenewalByOwner = ({ name, receiver, producer, invocation }: Clien
   invocation.state.sessionOf(producer)?.renewal === 'due';
 
 /** Whether a new value is only a wait, or a time or random number in the handler, as for jitter. */
-const isBackoff = ({ op, site }: Term, { handler }: Fault): boolean =>
+const isBackoff = ({ op, site }: Term, { handler }: ErrorOrigin): boolean =>
   op === 'await' || (op === 'volatile' && !!site && !!handler && isWithin(site, handler));
 
 /**
@@ -79,21 +79,21 @@ const isBeginRepeated = (error: ErrorRecord, site: Site, sends: ReadonlySet<Site
     ![...sends].some((send) => error.loop && isWithin(send, error.loop)) &&
     error.aged.every(({ op }) => op !== 'advanced')) ||
   (!has(error, STORED) &&
-    error.faults.some((fault) =>
-      fault.site === site
+    error.origins.some((origin) =>
+      origin.site === site
         ? error.aged.length === 0
-        : isRecursion(fault.site, site) && error.aged.every((root) => isBackoff(root, fault)),
+        : isRecursion(origin.site, site) && error.aged.every((root) => isBackoff(root, origin)),
     ));
 
 /** Whether a loop or recursion has led from an error to a site. */
-export const isNextRound = ({ loop, faults }: ErrorRecord, site: Site): boolean =>
-  loop !== undefined || faults.some((fault) => isRecursion(fault.site, site));
+export const isNextRound = ({ loop, origins }: ErrorRecord, site: Site): boolean =>
+  loop !== undefined || origins.some((origin) => isRecursion(origin.site, site));
 
 /**
  * Whether an operation's transaction is that of an error, begun again by a function that has called itself.
  */
-const isRecursiveTransaction = ({ faults }: ErrorRecord, { session }: OperationEvent): boolean =>
-  faults.some(({ begin }) => begin && session.begin && isRecursion(begin, session.begin));
+const isRecursiveTransaction = ({ origins }: ErrorRecord, { session }: OperationEvent): boolean =>
+  origins.some(({ begin }) => begin && session.begin && isRecursion(begin, session.begin));
 
 /** Whether an operation is a second attempt at the start or the send that has failed on its producer. */
 function isSecondAttempt(error: ErrorRecord, event: OperationEvent): boolean {
@@ -101,7 +101,7 @@ function isSecondAttempt(error: ErrorRecord, event: OperationEvent): boolean {
   if (operation === 'begin')
     return isBeginRepeated(error, site, sends) && !isNextTick(event.interpreter, error, site);
   if (operation !== 'send' || has(error, Status.Restarted)) return operation === 'init';
-  return error.faults.some((fault) => compareInTransaction(event, error, fault) === 'same');
+  return error.origins.some((origin) => compareInTransaction(event, error, origin) === 'same');
 }
 
 /** The purpose of a transaction that began after an error, judged by its first send. */
@@ -111,7 +111,9 @@ function purposeOf(error: ErrorRecord, event: OperationEvent): Relation {
   if (has(error, Status.Reused) || !isFirst) return 'unrelated';
   // A second call that also follows a success is no retry.
   if ((isRoutine && !isNextRound(error, site)) || isPeriodicSend(error, event)) return 'other-work';
-  const isDifferent = error.faults.every((fault) => compareTransactions(event, error, fault) === 'different');
+  const isDifferent = error.origins.every(
+    (origin) => compareTransactions(event, error, origin) === 'different',
+  );
   return isDifferent ? 'other-work' : 'same-work';
 }
 

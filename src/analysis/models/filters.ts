@@ -87,10 +87,10 @@ function filterByError(interpreter: Interpreter, call: Invocation): Outcome[] | 
   }
   return groups.map(({ mask, items }) => {
     const path = state.fork();
-    const faults = error.faults.flatMap((fault) =>
-      fault.mask & mask ? { ...fault, mask: fault.mask & mask } : [],
+    const origins = error.origins.flatMap((origin) =>
+      origin.mask & mask ? { ...origin, mask: origin.mask & mask } : [],
     );
-    path.updateErrors((one) => (one === error ? { ...one, faults } : one));
+    path.updateErrors((one) => (one === error ? { ...one, origins } : one));
     noteChoice(path, bit, site, items.length > 0);
     return returning(path, allocate(interpreter, path, site, heapObject('list', { items })));
   });

@@ -11,8 +11,8 @@ import { appendTo } from '../../support/multimap.js';
 export function entryPointsOf({ coverage, fates, project, consumers }: Run, nodes: Nodes): EntryPoint[] {
   const outcomes = new Map<IrFunction, ErrorOutcome[]>();
   const seen = new Set<string>();
-  for (const { entry, faults, ...end } of fates) {
-    for (const { site, call, mask } of faults) {
+  for (const { entry, origins, ...end } of fates) {
+    for (const { site, call, mask } of origins) {
       const key = `${site.id} ${Object.values(end).join()} ${mask}`;
       const node = seen.has(key) ? undefined : nodeOf(nodes, site);
       if (!node || !call) continue;

@@ -6,7 +6,7 @@ import {
   OWN_ERROR,
   variantsOf,
   type ErrorRecord,
-  type Fault,
+  type ErrorOrigin,
   type Reaction,
 } from '../../../src/analysis/domain/errors.js';
 import { Values } from '../../../src/analysis/domain/values.js';
@@ -23,9 +23,9 @@ const RAISED = newError(OWN_ERROR, new Values().term('global', [], { name: 'prod
   payloads: [],
 });
 
-const errorWith = (parts: Partial<Fault>): ErrorRecord => ({
+const errorWith = (parts: Partial<ErrorOrigin>): ErrorRecord => ({
   ...RAISED,
-  faults: RAISED.faults.map((fault) => ({ ...fault, ...parts })),
+  origins: RAISED.origins.map((fault) => ({ ...fault, ...parts })),
 });
 const reaction = (key: string): Reaction => ({
   kind: 'call',
@@ -36,8 +36,8 @@ const reaction = (key: string): Reaction => ({
 });
 
 /** The variants of an error under each doubt. */
-const masksOf = ({ faults }: ErrorRecord): [unknown, bigint][] =>
-  faults.map(({ doubt, mask }) => [doubt?.side ?? 'certain', mask]);
+const masksOf = ({ origins }: ErrorRecord): [unknown, bigint][] =>
+  origins.map(({ doubt, mask }) => [doubt?.side ?? 'certain', mask]);
 
 describe('joinErrors', () => {
   it('gives the first record itself if the second adds nothing', () => {
@@ -51,14 +51,14 @@ describe('joinErrors', () => {
     expect(masksOf(joined)).toEqual([['certain', 0b11n]]);
   });
 
-  it.each<[string, Partial<Fault>]>([
+  it.each<[string, Partial<ErrorOrigin>]>([
     ['origin', { site: newSite() }],
     ['handler', { handler: newSite() }],
     ['having a reaction', { reactions: [reaction('notify')] }],
   ])('keeps faults apart that differ in %s', (_, parts) => {
     const joined = joinErrors(RAISED, errorWith({ ...parts, mask: 0b110n }));
 
-    expect(joined.faults.map(({ mask }) => mask)).toEqual([0b11n, 0b110n]);
+    expect(joined.origins.map(({ mask }) => mask)).toEqual([0b11n, 0b110n]);
     expect(variantsOf(joined)).toBe(0b111n);
   });
 
@@ -83,12 +83,12 @@ describe('joinErrors', () => {
   });
 
   it('keeps the reactions of both sides', () => {
-    const { faults } = joinErrors(
+    const { origins } = joinErrors(
       errorWith({ doubt: yes, reactions: [reaction('a')] }),
       errorWith({ doubt: no, reactions: [reaction('b')] }),
     );
 
-    expect(faults.map(({ reactions }) => reactions.map(({ key }) => key).sort())).toEqual([['a', 'b']]);
+    expect(origins.map(({ reactions }) => reactions.map(({ key }) => key).sort())).toEqual([['a', 'b']]);
   });
 
   it('stays in doubt if only one side has reacted', () => {

@@ -31,7 +31,7 @@ it.each<[string, Partial<Pick<State, 'errors' | 'sessions'>>]>([
   ['an error does not have exactly one taint bit', { errors: [errorOf(0b110)] }],
   ["an error's taint bit does not match its origin", { errors: [errorOf(OWN_ERROR)] }],
   ['two errors have the same taint bit', { errors: [errorOf(2), errorOf(2)] }],
-  ['an error has no fault', { errors: [{ ...errorOf(2), faults: [] }] }],
+  ['an error has no fault', { errors: [{ ...errorOf(2), origins: [] }] }],
   ['a fault has no variant left', { errors: [errorOf(2, 0n)] }],
   ["a fault has a variant outside its error's table", { errors: [errorOf(2, table.all + 1n)] }],
   ['the sessions are not in strict order of their producers', { sessions: sessionsOf(second, first) }],

@@ -78,7 +78,7 @@ export async function run(messages, options) {
       // Each entry point starts with new fuel.
       work.steps += Math.max(0, fuel - interpreter.fuel);
       fuel = interpreter.fuel;
-      work.faults += errors.reduce((sum, { faults }) => sum + faults.length, 1);
+      work.faults += errors.reduce((sum, { origins }) => sum + origins.length, 1);
     };
     return {
       branched: count,

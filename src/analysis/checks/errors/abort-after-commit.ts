@@ -13,13 +13,13 @@
 import type { ErrorRecord } from '../../domain/errors.js';
 import { inDoubtVariants } from '../../kafka/effects.js';
 import { relationOf } from '../../kafka/transitions.js';
-import { certainFaults, type Check } from '../check.js';
+import { certainOrigins, type Check } from '../check.js';
 import { excuseAt } from '../excuse.js';
 import { CleanUpAborts } from '../queries/clean-up-aborts.js';
 import { callFrom } from '../queries/places.js';
 
-const isAfterCommit = ({ table, faults }: ErrorRecord): boolean =>
-  table ? table.operation === 'commit' : faults.some(({ commit }) => commit);
+const isAfterCommit = ({ table, origins }: ErrorRecord): boolean =>
+  table ? table.operation === 'commit' : origins.some(({ commit }) => commit);
 
 export const abortAfterCommit: Check = ({ interpreter, report, fates }) => {
   const cleanUps = new CleanUpAborts();
@@ -27,7 +27,7 @@ export const abortAfterCommit: Check = ({ interpreter, report, fates }) => {
     operation(event) {
       const { state, site, operation, session, client } = event;
       if (operation !== 'abort' || session.isEscaped || session.isClosed) return;
-      const earlier = state.errors.findLast(({ table }) => table?.operation !== 'abort')?.faults[0];
+      const earlier = state.errors.findLast(({ table }) => table?.operation !== 'abort')?.origins[0];
       const parts = {
         kind: 'abort-after-commit',
         site: callFrom(earlier?.handler, site),
@@ -40,14 +40,14 @@ export const abortAfterCommit: Check = ({ interpreter, report, fates }) => {
       } as const;
       if (
         session.phase === 'committed' &&
-        state.errors.every((error) => certainFaults(error).length > 0 && error.table?.operation !== 'begin')
+        state.errors.every((error) => certainOrigins(error).length > 0 && error.table?.operation !== 'begin')
       ) {
         report({ ...parts, detail: 'done', earlier });
       }
       for (const error of session.phase === 'committing' ? state.errors : []) {
         if (error.table?.operation !== 'commit' || relationOf(error, event) !== 'continuation') continue;
-        for (const fault of certainFaults(error, inDoubtVariants(error.table))) {
-          report({ ...parts, detail: 'doubt', call: fault.site, fault });
+        for (const origin of certainOrigins(error, inDoubtVariants(error.table))) {
+          report({ ...parts, detail: 'doubt', call: origin.site, origin });
         }
       }
     },

@@ -14,10 +14,10 @@
  *   await tx.abort().catch(() => process.exit(1));
  */
 import { REPEATED_ABORT } from '../../../taxonomy/index.js';
-import { has, Status, type Fault } from '../../domain/errors.js';
+import { has, Status, type ErrorOrigin } from '../../domain/errors.js';
 import { isWithin, type Site } from '../../domain/sites.js';
 import { constantTextOf } from '../../domain/values.js';
-import { reportFault, type Check } from '../check.js';
+import { reportError, type Check } from '../check.js';
 import { callFrom } from '../queries/places.js';
 import { hasSecondAbort } from '../queries/unreached-abort.js';
 
@@ -28,7 +28,7 @@ export const abortableCategory: Check = (context) => {
    * The comparisons in the handler of an abort, each with that abort's error. Undefined if the comparison can
    * be true.
    */
-  const comparisons = new Map<Site, Fault | undefined>();
+  const comparisons = new Map<Site, ErrorOrigin | undefined>();
   return {
     decided({ errors }, operands, site) {
       const matches = operands.filter((operand) => constantTextOf(operand) === ABORTABLE).length;
@@ -36,23 +36,23 @@ export const abortableCategory: Check = (context) => {
       if (!site || matches === 0 || error?.table?.operation !== 'abort' || !has(error, Status.Caught)) {
         return;
       }
-      const fault = error.faults.find(
+      const origin = error.origins.find(
         ({ handler, choices }) => handler && isWithin(site, handler) && choices.length > 0,
       );
-      if (matches > 1 || (fault && !comparisons.has(site))) {
-        comparisons.set(site, matches > 1 ? undefined : fault);
+      if (matches > 1 || (origin && !comparisons.has(site))) {
+        comparisons.set(site, matches > 1 ? undefined : origin);
       }
     },
     finish() {
-      for (const [site, fault] of comparisons) {
-        if (fault && hasSecondAbort(context.interpreter, fault, site)) {
-          reportFault(
+      for (const [site, origin] of comparisons) {
+        if (origin && hasSecondAbort(context.interpreter, origin, site)) {
+          reportError(
             context,
-            { ...fault, choices: [] },
+            { ...origin, choices: [] },
             {
               kind: 'abortable-test',
               detail: 'own',
-              site: callFrom(fault.handler, site),
+              site: callFrom(origin.handler, site),
               offender: site,
               quoted: { property: 'category', spelling: ABORTABLE },
             },

@@ -15,11 +15,11 @@
  *   await tx.commit();
  */
 import { Reason } from '../../domain/doubts.js';
-import { has, Status, type Fault } from '../../domain/errors.js';
+import { has, Status, type ErrorOrigin } from '../../domain/errors.js';
 import type { Site } from '../../domain/sites.js';
 import { maskOf } from '../../domain/variants.js';
 import { relationOf } from '../../kafka/transitions.js';
-import { certainFaults, reportFault, type Check } from '../check.js';
+import { certainOrigins, reportError, type Check } from '../check.js';
 import { PossibleResends } from '../queries/possible-resends.js';
 
 export const commitAfterFailedSend: Check = (context) => {
@@ -27,12 +27,12 @@ export const commitAfterFailedSend: Check = (context) => {
    * Whether an undecided test may let through only errors after which a commit is correct: a full local
    * queue, or an error that the application threw itself.
    */
-  const mayBeRight = ({ doubt, call, handler }: Fault): boolean =>
+  const mayBeRight = ({ doubt, call, handler }: ErrorOrigin): boolean =>
     doubt !== undefined &&
     ((call !== undefined && call.table.beforeSend !== 0n) ||
       (handler !== undefined && context.interpreter.ownErrorHandlers.has(handler)));
   const resends = new PossibleResends();
-  const suspects: { readonly fault: Fault; readonly commit: Site }[] = [];
+  const suspects: { readonly origin: ErrorOrigin; readonly commit: Site }[] = [];
   return {
     retained(state, value, _target, site) {
       resends.noteStored(state, value, site);
@@ -52,32 +52,35 @@ export const commitAfterFailedSend: Check = (context) => {
         }
         const sent = table.raised & ~table.beforeSend;
         if (!error.abort) {
-          for (const fault of certainFaults(error, sent, Reason.ErrorTest)) {
-            suspects.push({ fault, commit: site });
+          for (const origin of certainOrigins(error, sent, Reason.ErrorTest)) {
+            suspects.push({ origin, commit: site });
           }
         }
         // The handler has aborted, so the commit commits nothing. It fails with a new error, which hides the
         // original one.
         else if (!has(error, Status.Surfaced)) {
-          for (const fault of certainFaults(error, table.raised & maskOf(table, 'application-recoverable'))) {
-            reportFault(context, fault, {
+          for (const origin of certainOrigins(
+            error,
+            table.raised & maskOf(table, 'application-recoverable'),
+          )) {
+            reportError(context, origin, {
               kind: 'swallowed',
               detail: 'untested',
-              site: fault.handler ?? site,
-              unless: () => context.fates.signalOf(fault),
+              site: origin.handler ?? site,
+              unless: () => context.fates.signalOf(origin),
             });
           }
         }
       }
     },
     finish() {
-      for (const { fault, commit } of suspects) {
-        if (mayBeRight(fault)) continue;
-        const ofSend = resends.has(fault.site) ? 'maybe-resent' : 'send';
-        reportFault(context, fault, {
+      for (const { origin, commit } of suspects) {
+        if (mayBeRight(origin)) continue;
+        const ofSend = resends.has(origin.site) ? 'maybe-resent' : 'send';
+        reportError(context, origin, {
           kind: 'commit-after-failed-send',
-          detail: fault.call?.table.operation === 'send' ? ofSend : 'offsets',
-          site: fault.handler ?? commit,
+          detail: origin.call?.table.operation === 'send' ? ofSend : 'offsets',
+          site: origin.handler ?? commit,
           offender: commit,
           related: commit,
         });

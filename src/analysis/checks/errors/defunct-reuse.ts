@@ -12,11 +12,11 @@
  *     await transact(deadLetter);
  *   });
  */
-import { has, Status, type ErrorRecord, type Fault } from '../../domain/errors.js';
+import { has, Status, type ErrorRecord, type ErrorOrigin } from '../../domain/errors.js';
 import { isWithin, type Site } from '../../domain/sites.js';
 import { defunctVariants, sequenceBreakingVariants, unusableVariants } from '../../kafka/effects.js';
 import { isOnProducer, relationOf } from '../../kafka/transitions.js';
-import { certainFaults, reportFault, type Check } from '../check.js';
+import { certainOrigins, reportError, type Check } from '../check.js';
 import { isKeptInCall } from '../queries/fates/fate.js';
 import { Pools } from '../queries/pools.js';
 import type { Value } from '../../domain/values.js';
@@ -27,7 +27,7 @@ import type { DetailOf } from '../finding-kind.js';
  * Where to report: the call that leads to the operation, in the handler or else in the loop that continued
  * after the error.
  */
-const placeOf = ({ loop }: ErrorRecord, { handler }: Fault, site: Site): Site =>
+const placeOf = ({ loop }: ErrorRecord, { handler }: ErrorOrigin, site: Site): Site =>
   callFrom(handler && isWithin(site, handler) ? handler : loop, site);
 
 export const defunctReuse: Check = (context) => {
@@ -48,17 +48,18 @@ export const defunctReuse: Check = (context) => {
     ) {
       return;
     }
-    for (const fault of certainFaults(error, effect(error.table))) {
-      reportFault(context, fault, {
+    for (const origin of certainOrigins(error, effect(error.table))) {
+      reportError(context, origin, {
         kind: 'defunct-reuse',
         detail: detail === 'reused' && has(error, Status.Reconnected) ? 'reconnected' : detail,
-        site: detail === 'pooled' ? callFrom(fault.handler, site) : placeOf(error, fault, site),
+        site: detail === 'pooled' ? callFrom(origin.handler, site) : placeOf(error, origin, site),
         offender: site,
         // A handler that reuses the producer itself has the report, and may still rethrow.
-        endedBy: fault.handler && isWithin(site, fault.handler) ? undefined : endingHandlerOf(error, fault),
-        related: fault.site,
+        endedBy:
+          origin.handler && isWithin(site, origin.handler) ? undefined : endingHandlerOf(error, origin),
+        related: origin.site,
         unless: () =>
-          (pool !== undefined && !pools.has(pool)) || context.fates.excuseOf(error, fault, isKeptInCall),
+          (pool !== undefined && !pools.has(pool)) || context.fates.excuseOf(error, origin, isKeptInCall),
       });
     }
   };
@@ -74,7 +75,7 @@ export const defunctReuse: Check = (context) => {
         } else if (
           relation === 'continuation' &&
           operation === 'send' &&
-          error.faults.some(
+          error.origins.some(
             ({ handler, site: failed }) => handler && isWithin(site, handler) && failed !== site,
           )
         ) {

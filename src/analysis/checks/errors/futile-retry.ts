@@ -15,7 +15,7 @@ import type { Site } from '../../domain/sites.js';
 import { maskOf, type VariantTable } from '../../domain/variants.js';
 import { defunctVariants } from '../../kafka/effects.js';
 import { isOnProducer, relationOf } from '../../kafka/transitions.js';
-import { certainFaults, reportFault, type Check } from '../check.js';
+import { certainOrigins, reportError, type Check } from '../check.js';
 import { repetitionOf } from '../queries/places.js';
 import { isKeptInCall } from '../queries/fates/fate.js';
 
@@ -30,10 +30,10 @@ function incurableVariants(error: ErrorRecord, table: VariantTable): bigint {
  * returned if the retry is already reported as futile.
  */
 function endlessVariants(error: ErrorRecord, table: VariantTable, site: Site): bigint {
-  const isRepeated = error.loop !== undefined || error.faults.some((fault) => fault.site.at === site.at);
+  const isRepeated = error.loop !== undefined || error.origins.some((origin) => origin.site.at === site.at);
   if (!isRepeated || has(error, Status.Bounded) || error.bound) return 0n;
   if (table.operation === 'init' || table.operation === 'begin') return table.raised;
-  return certainFaults(error, defunctVariants(table)).length > 0
+  return certainOrigins(error, defunctVariants(table)).length > 0
     ? 0n
     : table.raised & maskOf(table, 'invalid-configuration');
 }
@@ -49,14 +49,14 @@ export const futileRetry: Check = (context) => ({
       if (table.operation === 'abort' && state.errors.length > 1) continue;
       if (has(error, Status.ClosedOrReplaced) || !isOnProducer(error, producer)) continue;
       const endless = endlessVariants(error, table, site);
-      for (const fault of certainFaults(error, endless || incurableVariants(error, table))) {
-        reportFault(context, fault, {
+      for (const origin of certainOrigins(error, endless || incurableVariants(error, table))) {
+        reportError(context, origin, {
           kind: 'futile-retry',
           detail: endless ? 'endless' : 'same-work',
-          site: repetitionOf(context.interpreter, error, fault, site),
+          site: repetitionOf(context.interpreter, error, origin, site),
           offender: site,
           related: site,
-          unless: () => !endless && context.fates.excuseOf(error, fault, isKeptInCall),
+          unless: () => !endless && context.fates.excuseOf(error, origin, isKeptInCall),
         });
       }
     }

@@ -15,13 +15,13 @@
  *     throw error;
  *   }
  */
-import { has, Status, type ErrorRecord, type Fault } from '../../domain/errors.js';
+import { has, Status, type ErrorRecord, type ErrorOrigin } from '../../domain/errors.js';
 import type { Site } from '../../domain/sites.js';
 import type { Value } from '../../domain/values.js';
 import { traitsOf } from '../../engine/entry-points/entry-kinds.js';
 import { lastingVariants } from '../../kafka/effects.js';
 import type { OperationEvent } from '../../kafka/events.js';
-import { certainFaults, reportFault, type Check } from '../check.js';
+import { certainOrigins, reportError, type Check } from '../check.js';
 import { isOneOfSeveral } from '../queries/keyed-producers.js';
 import { producerKeyOf } from '../queries/places.js';
 import { defectAt, type Defect } from '../queries/fates/producer-defects.js';
@@ -31,7 +31,7 @@ const isCreatedProducer = (producer: Value): boolean =>
 
 interface Suspect {
   readonly error: ErrorRecord;
-  readonly fault: Fault;
+  readonly origin: ErrorOrigin;
   readonly begin: Site;
   readonly defect: Defect;
 }
@@ -45,9 +45,9 @@ export const halfRecovery: Check = (context) => {
     if (operation !== 'begin' || runner || !error.table || !has(error, Status.ClosedOrReplaced)) return;
     const defect = defectAt(event, error);
     if (!defect || state.errors.length > 1 || !isCreatedProducer(producer)) return;
-    const faults = certainFaults(error, lastingVariants(error.table));
-    if (faults.length === 0 || isOneOfSeveral(interpreter, state, producer)) return;
-    for (const fault of faults) suspects.push({ error, fault, begin: site, defect });
+    const origins = certainOrigins(error, lastingVariants(error.table));
+    if (origins.length === 0 || isOneOfSeveral(interpreter, state, producer)) return;
+    for (const origin of origins) suspects.push({ error, origin, begin: site, defect });
   }
 
   return {
@@ -58,14 +58,14 @@ export const halfRecovery: Check = (context) => {
       if (!traitsOf(interpreter.entry).passesErrorsOn) for (const error of errors) inspect(event, error);
     },
     finish() {
-      for (const { error, fault, begin, defect } of suspects) {
-        const broken = { ...fault, mask: fates.variantsLeftWith(defect, error, fault) };
+      for (const { error, origin, begin, defect } of suspects) {
+        const broken = { ...origin, mask: fates.variantsLeftWith(defect, error, origin) };
         if (broken.mask !== 0n) {
-          reportFault(context, broken, {
+          reportError(context, broken, {
             kind: 'defunct-reuse',
             detail: defect,
             site: begin,
-            related: fault.site,
+            related: origin.site,
             producer: producerKeyOf(error.producer),
             unless: () => fates.excuseOf(error, broken),
           });

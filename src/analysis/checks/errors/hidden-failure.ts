@@ -25,7 +25,7 @@ import { traitsOf } from '../../engine/entry-points/entry-kinds.js';
 import { isArgument } from '../../engine/entry-points/invoke.js';
 import type { Exit, Interpreter } from '../../engine/interpreter.js';
 import { inDoubtVariants, variantsOfMistake } from '../../kafka/effects.js';
-import { certainFaults, reportFault, type Check } from '../check.js';
+import { certainOrigins, reportError, type Check } from '../check.js';
 import { excuseAt } from '../excuse.js';
 import { outliving, surfacedAtExit } from '../queries/exits.js';
 import { isUnrecovered } from '../queries/fates/fate.js';
@@ -62,18 +62,18 @@ export const hiddenFailure: Check = (context) => {
     }
     const result = resultKeyOf(exit);
     const survivable = without(table.raised, table.beforeSend | variantsOfMistake(table, SKIPPED_RECOVERY));
-    for (const fault of certainFaults(error, survivable)) {
-      const isInDoubt = table.operation === 'commit' && overlap(fault.mask, inDoubtVariants(table));
-      const isLikeSuccess = (): boolean => successes.has(result) && fates.returnsLikeSuccess(error, fault);
-      reportFault(context, fault, {
+    for (const origin of certainOrigins(error, survivable)) {
+      const isInDoubt = table.operation === 'commit' && overlap(origin.mask, inDoubtVariants(table));
+      const isLikeSuccess = (): boolean => successes.has(result) && fates.returnsLikeSuccess(error, origin);
+      reportError(context, origin, {
         kind: 'left-open',
         detail: isInDoubt ? 'hidden-doubt' : 'hidden-failure',
-        site: fault.handler ?? fault.site,
+        site: origin.handler ?? origin.site,
         offender: session.begin,
         unless: () =>
-          fates.excuseOf(error, fault, isUnrecovered) ??
-          fates.signalOf(fault, error) ??
-          excuseAt(fates.isHandledOnSomePath(fault) && fault.handler, 'other-path') ??
+          fates.excuseOf(error, origin, isUnrecovered) ??
+          fates.signalOf(origin, error) ??
+          excuseAt(fates.isHandledOnSomePath(origin) && origin.handler, 'other-path') ??
           (cleansUpLater || !isLikeSuccess()),
       });
     }

@@ -10,18 +10,18 @@
  * Accepted:
  *   await transact(record).catch(() => process.exit(1));
  */
-import { has, Status, type ErrorRecord, type Fault } from '../../domain/errors.js';
+import { has, Status, type ErrorRecord, type ErrorOrigin } from '../../domain/errors.js';
 import type { Site } from '../../domain/sites.js';
 import type { Value } from '../../domain/values.js';
 import { isArgument } from '../../engine/entry-points/invoke.js';
 import { lastingVariants } from '../../kafka/effects.js';
 import { isInRunner } from '../../kafka/runner.js';
-import { certainFaults, reportFault, type Check } from '../check.js';
+import { certainOrigins, reportError, type Check } from '../check.js';
 import { endingHandlerOf, producerKeyOf } from '../queries/places.js';
 
 interface Suspect {
   readonly error: ErrorRecord;
-  readonly fault: Fault;
+  readonly origin: ErrorOrigin;
   readonly begin: Site;
 }
 
@@ -44,7 +44,7 @@ export const keptProducer: Check = (context) => {
       for (const error of kind === 'throw' ? state.errors : []) thrown.add(error);
       const [error, other] = state.errors;
       if (error?.table && !other && kind !== 'side') {
-        for (const { site } of certainFaults(error, lastingVariants(error.table))) {
+        for (const { site } of certainOrigins(error, lastingVariants(error.table))) {
           isGivenUp.set(
             site,
             isGivenUp.get(site) !== false && ['exits', 'replaced'].includes(context.fates.at(exit, error)),
@@ -61,10 +61,10 @@ export const keptProducer: Check = (context) => {
         );
       }
     },
-    raised(_state, { producer, faults: [fault] }) {
+    raised(_state, { producer, origins: [origin] }) {
       const site = runners.get(producer);
-      if (site && fault) {
-        reportFault(context, fault, {
+      if (site && origin) {
+        reportError(context, origin, {
           kind: 'defunct-reuse',
           detail: 'factory',
           site,
@@ -75,35 +75,35 @@ export const keptProducer: Check = (context) => {
     nextCall({ operation, producer, runner, session, site }, errors) {
       // Skip a runner, which replaces its own producer, and a producer that is an argument, since the next
       // call may get another.
-      if (operation !== 'begin' || runner || isArgument(producer, errors[0]?.faults[0]?.site)) return;
+      if (operation !== 'begin' || runner || isArgument(producer, errors[0]?.origins[0]?.site)) return;
       // A producer that is still closed, or was replaced and not connected again, is left to
       // half-recovery.ts.
       if (session.isClosed || session.renewal === 'done') return;
       for (const error of errors) {
         const isStale = has(error, Status.Replaced) && session.phase === 'unknown';
         if (!error.table || error.producer !== producer || isStale) continue;
-        for (const fault of certainFaults(error, lastingVariants(error.table))) {
-          suspects.push({ fault, begin: site, error });
+        for (const origin of certainOrigins(error, lastingVariants(error.table))) {
+          suspects.push({ origin, begin: site, error });
         }
       }
     },
     finish() {
-      for (const { fault, begin, error } of suspects) {
-        reportFault(context, fault, {
+      for (const { origin, begin, error } of suspects) {
+        reportError(context, origin, {
           kind: 'defunct-reuse',
-          ...(error.abort && isGivenUp.get(fault.site)
+          ...(error.abort && isGivenUp.get(origin.site)
             ? { detail: 'failed-abort', related: error.abort }
             : {
                 detail: has(error, Status.ClosedOrReplaced | Status.Reconnected)
                   ? 'reconnected'
                   : 'next-call',
-                related: fault.site,
+                related: origin.site,
               }),
           site: begin,
           // If the abort has failed too, its error may have left the handler instead.
-          endedBy: thrown.has(error) ? undefined : endingHandlerOf(error, fault),
+          endedBy: thrown.has(error) ? undefined : endingHandlerOf(error, origin),
           producer: producerKeyOf(error.producer),
-          unless: () => context.fates.excuseOf(error, fault),
+          unless: () => context.fates.excuseOf(error, origin),
         });
       }
     },

@@ -18,7 +18,7 @@ import type { Site } from '../../domain/sites.js';
 import type { State } from '../../domain/state.js';
 import type { Value } from '../../domain/values.js';
 import { maskOf } from '../../domain/variants.js';
-import { about, ALL_VARIANTS, certainFaults, type Check, type Report } from '../check.js';
+import { about, ALL_VARIANTS, certainOrigins, type Check, type Report } from '../check.js';
 import type { Excuse } from '../excuse.js';
 import { isExportedOrReturned, outliving } from '../queries/exits.js';
 import { Transactions } from '../queries/places.js';
@@ -35,7 +35,7 @@ function needsAbort(error: ErrorRecord): boolean {
     return false;
   }
   return (
-    certainFaults(error, table ? table.raised & ~maskOf(table, 'application-recoverable') : ALL_VARIANTS)
+    certainOrigins(error, table ? table.raised & ~maskOf(table, 'application-recoverable') : ALL_VARIANTS)
       .length > 0
   );
 }
@@ -64,7 +64,7 @@ export const leftOpen: Check = ({ interpreter, report, fates }) => {
     state.errors.every(needsAbort);
   /** Closing or replacing the producer ends its transaction too. */
   const possibleRecovery = (error: ErrorRecord | undefined): Excuse | undefined => {
-    const excuses = error?.faults.map((fault) => fates.excuseOf(error, fault, isUnrecovered));
+    const excuses = error?.origins.map((origin) => fates.excuseOf(error, origin, isUnrecovered));
     return excuses?.every(Boolean) ? excuses[0] : undefined;
   };
   const describe = (
@@ -80,7 +80,7 @@ export const leftOpen: Check = ({ interpreter, report, fates }) => {
             kind: 'left-open',
             detail,
             related,
-            earlier: error?.faults[0],
+            earlier: error?.origins[0],
             unless: () => possibleRecovery(error),
           },
         ]

@@ -15,14 +15,14 @@
  * Accepted:
  *   try { await transactWithOffsets({ message }); } catch { process.exit(1); }
  */
-import type { ErrorRecord, Fault } from '../../domain/errors.js';
+import type { ErrorRecord, ErrorOrigin } from '../../domain/errors.js';
 import { entrySiteOf, type Site } from '../../domain/sites.js';
 import type { Entry } from '../../engine/interpreter.js';
 import { isRedelivering } from '../../kafka/consumers.js';
 import { consumerWithoutRetries } from '../../kafka/crashes.js';
 import { retriableVariants } from '../../kafka/effects.js';
 import { isInRunner } from '../../kafka/runner.js';
-import { certainFaults, reportFault, type Check } from '../check.js';
+import { certainOrigins, reportError, type Check } from '../check.js';
 import { excuseAt } from '../excuse.js';
 import { useOfClientMember } from '../queries/client-members.js';
 import type { Fate } from '../queries/fates/fate.js';
@@ -38,18 +38,18 @@ const PRECAUTIONS: readonly string[] = ['fetchOffsets', 'committed', 'seek', 'Ka
  * and closed by this call of the entry point.
  */
 function isFollowedByNewProducer(fate: Fate, error: ErrorRecord, entry: Site): boolean {
-  const { producer, faults } = error;
+  const { producer, origins } = error;
   const made = producer.kind === 'term' && producer.op === 'resource' ? producer.site : undefined;
   return (
     fate === 'replaced' ||
-    faults.some(({ site }) => isInRunner(site)) ||
+    origins.some(({ site }) => isInRunner(site)) ||
     (fate === 'closed' && made !== undefined && entrySiteOf(made) === entrySiteOf(entry))
   );
 }
 
 export const redelivery: Check = (context) => {
   const { interpreter, fates } = context;
-  const suspects: { readonly fault: Fault; readonly entry: Entry }[] = [];
+  const suspects: { readonly origin: ErrorOrigin; readonly entry: Entry }[] = [];
   const withOffsets = new Set<Site | undefined>();
   /** The transactions that unknown code gets in order to send, as in `await this.handle(message, tx)`. */
   const passedOn = new Set<Site | undefined>();
@@ -66,8 +66,8 @@ export const redelivery: Check = (context) => {
           error.table?.operation === 'commit' &&
           isFollowedByNewProducer(fates.at(exit, error), error, site)
         ) {
-          for (const fault of certainFaults(error, retriableVariants(error.table))) {
-            suspects.push({ fault, entry });
+          for (const origin of certainOrigins(error, retriableVariants(error.table))) {
+            suspects.push({ origin, entry });
           }
         }
       }
@@ -79,18 +79,18 @@ export const redelivery: Check = (context) => {
         ...[...interpreter.coverage.entries.values()].flatMap(({ calls }) => [...calls]),
       ];
       const precaution = excuseAt(useOfClientMember(interpreter, PRECAUTIONS, functions), 'rewind');
-      for (const { fault, entry } of suspects) {
-        const hasRecords = fault.payloads.length > 0 || passedOn.has(fault.begin);
-        if (withOffsets.has(fault.begin) && hasRecords) {
-          reportFault(context, fault, {
+      for (const { origin, entry } of suspects) {
+        const hasRecords = origin.payloads.length > 0 || passedOn.has(origin.begin);
+        if (withOffsets.has(origin.begin) && hasRecords) {
+          reportError(context, origin, {
             kind: 'replay',
             detail: 'redelivered',
-            site: fault.handler ?? fault.site,
-            related: fault.site,
+            site: origin.handler ?? origin.site,
+            related: origin.site,
             unless: () =>
               excuseAt(consumerWithoutRetries(interpreter, entry), 'no-retries') ??
               precaution ??
-              fates.possibleExitAfter(fault),
+              fates.possibleExitAfter(origin),
           });
         }
       }

@@ -27,14 +27,14 @@
 import { profileOf } from '../../../clients/index.js';
 import { breaksOnFailedEnd } from '../../../clients/possible-clients.js';
 import { isAccepted, type TransactionState } from '../../../taxonomy/index.js';
-import { has, Status, type ErrorRecord, type Fault } from '../../domain/errors.js';
+import { has, Status, type ErrorRecord, type ErrorOrigin } from '../../domain/errors.js';
 import { maskOf, overlap, without, type VariantTable } from '../../domain/variants.js';
 import { traitsOf } from '../../engine/entry-points/entry-kinds.js';
 import { isArgument } from '../../engine/entry-points/invoke.js';
 import { retriableVariants, timeOuts, unknownVariants, variantsLeaving } from '../../kafka/effects.js';
 import type { OperationEvent } from '../../kafka/events.js';
 import { isOnProducer } from '../../kafka/transitions.js';
-import { about, certainFaults, reportFault, type Check, type CheckContext } from '../check.js';
+import { about, certainOrigins, reportError, type Check, type CheckContext } from '../check.js';
 import type { Excuse } from '../excuse.js';
 import { isKeptInCall, type Fate } from '../queries/fates/fate.js';
 import { producerKeyOf, repetitionOf } from '../queries/places.js';
@@ -51,17 +51,17 @@ interface LaterCall {
   readonly isNextCall: boolean;
 }
 
-/** The faults that leave the transaction in a state, if that state refuses the later call. */
-const refusingFaults = ({ event, error, table }: LaterCall, state: TransactionState): Fault[] =>
+/** The error origins that leave the transaction in a state, if that state refuses the later call. */
+const refusingOrigins = ({ event, error, table }: LaterCall, state: TransactionState): ErrorOrigin[] =>
   isAccepted(state, event.operation, table.operation)
     ? []
-    : certainFaults(error, variantsLeaving(table, state));
+    : certainOrigins(error, variantsLeaving(table, state));
 
 /**
- * Whether a fault has only passed the usual test for a timeout. Platformatic's test for network errors also
- * matches a refused login, and librdkafka has an abortable error with the code `ERR__TIMED_OUT`.
+ * Whether an error origin has only passed the usual test for a timeout. Platformatic's test for network
+ * errors also matches a refused login, and librdkafka has an abortable error with the code `ERR__TIMED_OUT`.
  */
-const looksRetriable = ({ mask, pathMask = mask }: Fault, table: VariantTable): boolean =>
+const looksRetriable = ({ mask, pathMask = mask }: ErrorOrigin, table: VariantTable): boolean =>
   overlap(pathMask, retriableVariants(table)) &&
   !overlap(mask, without(maskOf(table, 'producer-abortable'), timeOuts(table)));
 
@@ -69,31 +69,31 @@ const looksRetriable = ({ mask, pathMask = mask }: Fault, table: VariantTable): 
 const excuseOf = (
   { fates }: CheckContext,
   error: ErrorRecord,
-  fault: Fault,
+  origin: ErrorOrigin,
   isKept?: (fate: Fate) => boolean,
-): Excuse | undefined => fates.excuseOf(error, fault, isKept) ?? fates.holderCallAfter(error, fault);
+): Excuse | undefined => fates.excuseOf(error, origin, isKept) ?? fates.holderCallAfter(error, origin);
 
 function reportMissingAbort(context: CheckContext, call: LaterCall): void {
   const { event, error, table, isNextCall } = call;
   const { operation, site } = event;
-  for (const fault of refusingFaults(call, 'must-abort')) {
-    if (looksRetriable(fault, table)) {
+  for (const origin of refusingOrigins(call, 'must-abort')) {
+    if (looksRetriable(origin, table)) {
       continue;
     }
-    const parts = { offender: site, related: site, unless: () => excuseOf(context, error, fault) };
+    const parts = { offender: site, related: site, unless: () => excuseOf(context, error, origin) };
     if (operation === table.operation && !isNextCall) {
-      reportFault(context, fault, {
+      reportError(context, origin, {
         ...parts,
         kind: 'futile-retry',
         detail: 'must-abort',
-        site: repetitionOf(context.interpreter, error, fault, site),
+        site: repetitionOf(context.interpreter, error, origin, site),
       });
     } else if (operation === 'begin' && table.operation === 'commit') {
-      reportFault(context, fault, {
+      reportError(context, origin, {
         ...parts,
         kind: 'left-open',
         detail: 'refused-commit',
-        site: fault.site,
+        site: origin.site,
       });
     }
   }
@@ -110,22 +110,22 @@ const isRefusedSend = ({ event, table, isNextCall }: LaterCall): boolean =>
  * Whether a handler has told an abort's error from the unknown one. `abort().catch(log)` does not, and
  * swallowed.ts decides whether such a handler may go on.
  */
-const isSelected = ({ mask, pathMask = mask }: Fault, table: VariantTable): boolean =>
+const isSelected = ({ mask, pathMask = mask }: ErrorOrigin, table: VariantTable): boolean =>
   !overlap(pathMask, unknownVariants(table));
 
 /** The other errors that make a producer unusable are left to defunct-reuse.ts. */
 function reportFailedAbort(context: CheckContext, call: LaterCall): void {
   const { event, error, table, isNextCall } = call;
   const isBeginAfterAbort = table.operation === 'abort' && event.operation === 'begin' && !isNextCall;
-  for (const fault of isBeginAfterAbort ? refusingFaults(call, 'defunct') : []) {
-    if (isSelected(fault, table)) {
-      reportFault(context, fault, {
+  for (const origin of isBeginAfterAbort ? refusingOrigins(call, 'defunct') : []) {
+    if (isSelected(origin, table)) {
+      reportError(context, origin, {
         kind: 'defunct-reuse',
         detail: 'reused',
         site: event.site,
         offender: event.site,
-        related: fault.site,
-        unless: () => excuseOf(context, error, fault, isKeptInCall),
+        related: origin.site,
+        unless: () => excuseOf(context, error, origin, isKeptInCall),
       });
     }
   }
@@ -137,27 +137,27 @@ function reportPendingEnd(context: CheckContext, call: LaterCall): void {
     return;
   }
   const isAbort = table.operation === 'abort';
-  for (const fault of refusingFaults(call, 'in-doubt')) {
-    if (isAbort && !isSelected(fault, table)) {
+  for (const origin of refusingOrigins(call, 'in-doubt')) {
+    if (isAbort && !isSelected(origin, table)) {
       continue;
     }
-    const parts = { detail: isAbort ? 'pending-abort' : 'pending-commit', related: fault.site } as const;
+    const parts = { detail: isAbort ? 'pending-abort' : 'pending-commit', related: origin.site } as const;
     if (isNextCall) {
-      reportFault(context, fault, {
+      reportError(context, origin, {
         ...parts,
         kind: 'defunct-reuse',
         site: event.site,
         producer: producerKeyOf(error.producer),
-        unless: () => excuseOf(context, error, fault),
+        unless: () => excuseOf(context, error, origin),
       });
     } else {
       context.report({
         ...about(event),
         ...parts,
         kind: 'invalid-order',
-        fault,
+        origin,
         holdsForAnyClient: true,
-        unless: () => excuseOf(context, error, fault, isKeptInCall),
+        unless: () => excuseOf(context, error, origin, isKeptInCall),
       });
     }
   }

@@ -12,7 +12,14 @@
  */
 import { RESEND } from '../../../taxonomy/index.js';
 import { Reason } from '../../domain/doubts.js';
-import { has, newStatus, Status, variantsOf, type ErrorRecord, type Fault } from '../../domain/errors.js';
+import {
+  has,
+  newStatus,
+  Status,
+  variantsOf,
+  type ErrorRecord,
+  type ErrorOrigin,
+} from '../../domain/errors.js';
 import { looksLikeRestart } from '../../domain/name-guesses.js';
 import type { Site } from '../../domain/sites.js';
 import { Flag, hasFlag, PROGRESS } from '../../domain/values.js';
@@ -23,7 +30,7 @@ import type { OperationEvent } from '../../kafka/events.js';
 import { compareInTransaction, repeatsOverdueSend } from '../../kafka/record-comparison.js';
 import { hasAdvanced } from '../../kafka/records.js';
 import { isNextRound, relationOf } from '../../kafka/transitions.js';
-import { about, certainOrAssumedFaults, reportFault, type Check, type CheckContext } from '../check.js';
+import { about, certainOrAssumedOrigins, reportError, type Check, type CheckContext } from '../check.js';
 import type { Excuse } from '../excuse.js';
 import { FurtherSends } from '../queries/further-sends.js';
 import { divergence, outsideHelper, repetitionOf } from '../queries/places.js';
@@ -37,28 +44,28 @@ const MAY_RESUME = newStatus();
 const resentVariants = (table: VariantTable): bigint =>
   variantsOfMistake(table, RESEND) | retriableStateVariants(table);
 
-/** The faults of a failed send after which no record may be sent again. */
-function resentFaults(error: ErrorRecord, table: VariantTable): Fault[] {
+/** The error origins of a failed send after which no record may be sent again. */
+function resentOrigins(error: ErrorRecord, table: VariantTable): ErrorOrigin[] {
   // A resend is wrong whichever errors an undecided test lets through, unless one of them may be a full local
   // queue, where nothing was sent.
   const mayBeFullQueue = (variantsOf(error) & table.beforeSend) !== 0n;
   const ignoredDoubts = Reason.SharedFlag | Reason.Progress | (mayBeFullQueue ? 0 : Reason.ErrorTest);
-  return certainOrAssumedFaults(error, resentVariants(table), ignoredDoubts);
+  return certainOrAssumedOrigins(error, resentVariants(table), ignoredDoubts);
 }
 
-/** The faults of a failed send whose records are sent again. */
-const failedSends = (event: OperationEvent, error: ErrorRecord, table: VariantTable): Fault[] =>
+/** The error origins of a failed send whose records are sent again. */
+const failedSends = (event: OperationEvent, error: ErrorRecord, table: VariantTable): ErrorOrigin[] =>
   relationOf(error, event) === 'retry'
-    ? resentFaults(error, table).filter((fault) => compareInTransaction(event, error, fault) === 'same')
+    ? resentOrigins(error, table).filter((origin) => compareInTransaction(event, error, origin) === 'same')
     : [];
 
 /**
  * A call on the producer's holder that may have begun another transaction, as `manager.restartTransaction()`
  * may. After a timeout the name must say so, because a retry often calls `deps.sleep()` or `this.onRetry()`.
  */
-function restartBefore({ fates }: CheckContext, error: ErrorRecord, fault: Fault): Excuse | undefined {
-  const mayBeTimeout = error.table && overlap(fault.mask, retriableVariants(error.table));
-  return fates.holderCallAfter(error, fault, mayBeTimeout ? looksLikeRestart : undefined);
+function restartBefore({ fates }: CheckContext, error: ErrorRecord, origin: ErrorOrigin): Excuse | undefined {
+  const mayBeTimeout = error.table && overlap(origin.mask, retriableVariants(error.table));
+  return fates.holderCallAfter(error, origin, mayBeTimeout ? looksLikeRestart : undefined);
 }
 
 /** Reports a send that only a failed call leads to, although its records are not known to be the same. */
@@ -76,23 +83,23 @@ function reportFurtherSend(
     : error.table?.operation === 'send';
   if (!error.table || !isCovered || relationOf(error, event) !== 'continuation') return;
   // An undecided test may select only the application's own errors, after which the transaction can go on.
-  const mayBeOwnError = ({ doubt, handler }: Fault): boolean =>
+  const mayBeOwnError = ({ doubt, handler }: ErrorOrigin): boolean =>
     ((doubt?.reasons ?? 0) & Reason.ErrorTest) !== 0 &&
     handler !== undefined &&
     interpreter.ownErrorHandlers.has(handler);
-  for (const fault of resentFaults(error, error.table)) {
-    if (compareInTransaction(event, error, fault) !== 'unknown') continue;
-    reportFault(context, fault, {
+  for (const origin of resentOrigins(error, error.table)) {
+    if (compareInTransaction(event, error, origin) !== 'unknown') continue;
+    reportError(context, origin, {
       kind: 'resend',
       detail: 'unproven',
-      site: repetitionOf(interpreter, error, fault, site),
+      site: repetitionOf(interpreter, error, origin, site),
       offender: site,
-      related: fault.site,
+      related: origin.site,
       isGuessed: true,
       unless: () =>
-        sends.alsoFollowsSuccess(site, error, fault) ||
-        mayBeOwnError(fault) ||
-        restartBefore(context, error, fault),
+        sends.alsoFollowsSuccess(site, error, origin) ||
+        mayBeOwnError(origin) ||
+        restartBefore(context, error, origin),
     });
   }
 }
@@ -117,13 +124,13 @@ const mayResume = ({ payload }: OperationEvent, error: ErrorRecord): boolean =>
   has(error, MAY_RESUME);
 
 /**
- * The faults of a failed flush, sendOffsets or commit after which records that the transaction already has
- * are sent again.
+ * The error origins of a failed flush, sendOffsets or commit after which records that the transaction already
+ * has are sent again.
  */
-function failedLaterCalls(event: OperationEvent, error: ErrorRecord, table: VariantTable): Fault[] {
+function failedLaterCalls(event: OperationEvent, error: ErrorRecord, table: VariantTable): ErrorOrigin[] {
   if (!continuesAfter(error, event) || mayResume(event, error)) return [];
-  return certainOrAssumedFaults(error, resentVariants(table), Reason.ErrorTest).filter(
-    (fault) => compareInTransaction(event, error, fault) === 'same',
+  return certainOrAssumedOrigins(error, resentVariants(table), Reason.ErrorTest).filter(
+    (origin) => compareInTransaction(event, error, origin) === 'same',
   );
 }
 
@@ -172,16 +179,16 @@ export const resend: Check = (context) => {
         if (!table || error.abort) continue;
         const later = laterCallOf(error);
         reportFurtherSend(context, sends, event, error);
-        const faults = later ? failedLaterCalls(event, error, table) : failedSends(event, error, table);
-        for (const fault of faults) {
-          reportFault(context, fault, {
+        const origins = later ? failedLaterCalls(event, error, table) : failedSends(event, error, table);
+        for (const origin of origins) {
+          reportError(context, origin, {
             kind: 'resend',
             detail:
-              later ?? (fault.call?.isOutside ? 'outside' : fault.site.at === site.at ? 'loop' : 'handler'),
-            site: repetitionOf(context.interpreter, error, fault, site),
+              later ?? (origin.call?.isOutside ? 'outside' : origin.site.at === site.at ? 'loop' : 'handler'),
+            site: repetitionOf(context.interpreter, error, origin, site),
             offender: site,
-            related: later ? site : fault.site,
-            unless: () => (later === 'flush' && repeating.has(site)) || restartBefore(context, error, fault),
+            related: later ? site : origin.site,
+            unless: () => (later === 'flush' && repeating.has(site)) || restartBefore(context, error, origin),
           });
         }
       }

@@ -23,7 +23,7 @@
 import { profileOf } from '../../../clients/index.js';
 import { SKIPPED_RECOVERY } from '../../../taxonomy/index.js';
 import { Reason } from '../../domain/doubts.js';
-import { has, Status, type Choice, type ErrorRecord, type Fault } from '../../domain/errors.js';
+import { has, Status, type Choice, type ErrorRecord, type ErrorOrigin } from '../../domain/errors.js';
 import { contains, isWithin, type Site } from '../../domain/sites.js';
 import type { State } from '../../domain/state.js';
 import { union } from '../../domain/values.js';
@@ -31,7 +31,7 @@ import { isSubset, overlap, without, type VariantTable } from '../../domain/vari
 import type { Interpreter } from '../../engine/interpreter.js';
 import { shapelessVariants, unknownVariants, variantsOfMistake } from '../../kafka/effects.js';
 import { isModelCode } from '../../project/project.js';
-import { ALL_VARIANTS, certainFaults, reportFault, type Check, type CheckContext } from '../check.js';
+import { ALL_VARIANTS, certainOrigins, reportError, type Check, type CheckContext } from '../check.js';
 import type { Excuse } from '../excuse.js';
 import type { Fates } from '../queries/fates/fates.js';
 import { isKeptInCall } from '../queries/fates/fate.js';
@@ -54,7 +54,7 @@ const TESTS_OF_STATE = ~Reason.ErrorTest;
 
 /** The unknown errors of an operation on a path that keeps their producer. */
 interface Suspect extends Kept {
-  readonly fault: Fault;
+  readonly origin: ErrorOrigin;
   readonly table: VariantTable;
   /** The variants of the operation after which some path keeps the producer. */
   readonly keptVariants: bigint;
@@ -82,8 +82,8 @@ function keepsAfterClientError({ table, keptVariants }: Suspect): boolean {
 }
 
 /** The recoveries that the suspect itself reaches on other paths. */
-const recoveriesOf = ({ fault, recovered }: Suspect): Recovery[] =>
-  [...(recovered?.bySite.values() ?? [])].filter(({ mask }) => isSubset(fault.mask, mask));
+const recoveriesOf = ({ origin, recovered }: Suspect): Recovery[] =>
+  [...(recovered?.bySite.values() ?? [])].filter(({ mask }) => isSubset(origin.mask, mask));
 
 /**
  * The recoveries that the listed errors reach and the suspect does not. If the unknown error also reaches a
@@ -91,21 +91,23 @@ const recoveriesOf = ({ fault, recovered }: Suspect): Recovery[] =>
  * which shows that they are feasible.
  */
 function skippedBy(suspect: Suspect): Recovery[] {
-  const { error, fault, table, recovered, keptVariants } = suspect;
+  const { error, origin, table, recovered, keptVariants } = suspect;
   const own = recoveriesOf(suspect);
-  const isConditional = own.some(({ site, handler }) => fault.doubt !== undefined || isWithin(site, handler));
+  const isConditional = own.some(
+    ({ site, handler }) => origin.doubt !== undefined || isWithin(site, handler),
+  );
   if (!recovered || (isConditional && !has(error, Status.Counted))) {
     return [];
   }
   // Only errors that need a new producer, or get one, count as listed. Exiting on a configuration error is
   // not a recovery.
   const needingRecovery = variantsOfMistake(table, SKIPPED_RECOVERY) | recovered.replaced;
-  const otherErrors = without(table.raised, fault.mask);
+  const otherErrors = without(table.raised, origin.mask);
   const listed = otherErrors & needingRecovery;
   const alwaysRecovered = without(listed, keptVariants);
   return [...recovered.bySite.values()].filter((recovery) =>
     own.includes(recovery)
-      ? recovery.handler === fault.handler && overlap(recovery.mask, alwaysRecovered)
+      ? recovery.handler === origin.handler && overlap(recovery.mask, alwaysRecovered)
       : overlap(recovery.mask, isConditional ? alwaysRecovered : listed),
   );
 }
@@ -117,25 +119,25 @@ function skippedBy(suspect: Suspect): Recovery[] {
  *   await tx.commit();
  */
 function isReplacedOnlyAfterOthers(suspect: Suspect, owner: Owner): boolean {
-  const { error, fault, table, isThrown } = suspect;
+  const { error, origin, table, isThrown } = suspect;
   // With librdkafka, an abort is the documented answer to a failed send.
   if (error.abort && profileOf(table.client).behaviour.refusesAbortWhenFatal) return false;
   // An unknown caller may exit after a throw, unless the recovering path shows that it does not.
   const mayEndInCaller = isThrown && !owner.throws;
-  const isCertain = fault.doubt === undefined && recoveriesOf(suspect).length === 0;
-  return isInTransaction(error) && owner.fault.site !== fault.site && isCertain && !mayEndInCaller;
+  const isCertain = origin.doubt === undefined && recoveriesOf(suspect).length === 0;
+  return isInTransaction(error) && owner.origin.site !== origin.site && isCertain && !mayEndInCaller;
 }
 
 /**
  * The tests at which the unknown error took one side and the errors that reach the recovery took the other.
  */
-const decidingChoices = (fault: Fault, { choices }: Recovery): Choice[] =>
-  fault.choices.filter(
+const decidingChoices = (origin: ErrorOrigin, { choices }: Recovery): Choice[] =>
+  origin.choices.filter(
     ({ site, side, mask }) =>
       side !== undefined &&
-      overlap(mask, fault.mask) &&
+      overlap(mask, origin.mask) &&
       choices.some(
-        (other) => other.site === site && other.side === !side && !isSubset(fault.mask, other.mask),
+        (other) => other.site === site && other.side === !side && !isSubset(origin.mask, other.mask),
       ),
   );
 
@@ -152,8 +154,8 @@ function reportedSiteOf(interpreter: Interpreter, handler: Site, call: Site): Si
 }
 
 function reportSkip(context: CheckContext, skip: Skip, storedTests: StoredTests): void {
-  const { error, fault, table, recovery } = skip;
-  const choices = decidingChoices(fault, recovery).map(storedTests.atOrigin);
+  const { error, origin, table, recovery } = skip;
+  const choices = decidingChoices(origin, recovery).map(storedTests.atOrigin);
   // A `catch` may decide, and leave the recovery to its `finally` or to the next iteration.
   const deciding = choices.at(-1)?.handler;
   const isDecidedEarlier =
@@ -163,12 +165,12 @@ function reportSkip(context: CheckContext, skip: Skip, storedTests: StoredTests)
   // Add to the report the fatal errors that the handler's list omits, which take the same path as the unknown
   // error.
   const omitted = without(variantsOfMistake(table, SKIPPED_RECOVERY), recovery.mask);
-  const mask = certainFaults(error, omitted)
-    .filter((other) => other.site === fault.site)
-    .reduce((all, other) => all | other.mask, fault.mask);
-  reportFault(
+  const mask = certainOrigins(error, omitted)
+    .filter((other) => other.site === origin.site)
+    .reduce((all, other) => all | other.mask, origin.mask);
+  reportError(
     context,
-    { ...fault, mask, handler, choices },
+    { ...origin, mask, handler, choices },
     {
       kind: 'swallowed',
       detail: 'skipped',
@@ -200,24 +202,24 @@ function reportOtherOperation(
   owner: Owner,
   isInOwner: boolean,
 ): void {
-  const { error, fault, table, isReused } = suspect;
+  const { error, origin, table, isReused } = suspect;
   // If no handler deals with the error, the reuse that follows says more.
   if (isReused && !isInOwner && !error.abort) {
     return;
   }
-  const ownHandler = fault.handler?.caller === owner.handler.caller ? fault.handler : undefined;
-  reportFault(context, fault, {
+  const ownHandler = origin.handler?.caller === owner.handler.caller ? origin.handler : undefined;
+  reportError(context, origin, {
     kind: 'swallowed',
     detail: 'other-operation',
-    site: isInOwner ? owner.handler : (ownHandler ?? divergence(owner.handler, fault.site)),
+    site: isInOwner ? owner.handler : (ownHandler ?? divergence(owner.handler, origin.site)),
     offender: callFrom(owner.handler, owner.site),
-    related: owner.fault.site,
-    quoted: { recovered: owner.fault.call?.table.operation ?? '', kept: table.operation },
+    related: owner.origin.site,
+    quoted: { recovered: owner.origin.call?.table.operation ?? '', kept: table.operation },
   });
 }
 
-function reportBypass(context: CheckContext, { fault }: Suspect, { call, handler }: Bypass): void {
-  reportFault(context, fault, { kind: 'swallowed', detail: 'unawaited', site: call, related: handler });
+function reportBypass(context: CheckContext, { origin }: Suspect, { call, handler }: Bypass): void {
+  reportError(context, origin, { kind: 'swallowed', detail: 'unawaited', site: call, related: handler });
 }
 
 /**
@@ -226,9 +228,9 @@ function reportBypass(context: CheckContext, { fault }: Suspect, { call, handler
  */
 function suspectsAmong({ fates }: CheckContext, all: readonly Kept[], recoveries: Recoveries): Suspect[] {
   const kept = all.filter(({ error, isThrown }) => {
-    const deferred = error.faults.filter((fault) => fates.isReplacedLater(error, fault));
-    for (const fault of deferred) {
-      recoveries.addDeferred(fault, isThrown);
+    const deferred = error.origins.filter((origin) => fates.isReplacedLater(error, origin));
+    for (const origin of deferred) {
+      recoveries.addDeferred(origin, isThrown);
     }
     return deferred.length === 0;
   });
@@ -237,10 +239,10 @@ function suspectsAmong({ fates }: CheckContext, all: readonly Kept[], recoveries
   const keptLike = (error: ErrorRecord): Map<Site, bigint> =>
     has(error, Status.ClosedOrReplaced) ? keptClosed : keptOpen;
   for (const { error } of kept) {
-    for (const fault of error.faults) {
-      recoveries.addEvents(fault);
+    for (const origin of error.origins) {
+      recoveries.addEvents(origin);
     }
-    for (const { site, mask } of certainFaults(error, ALL_VARIANTS, TESTS_OF_STATE)) {
+    for (const { site, mask } of certainOrigins(error, ALL_VARIANTS, TESTS_OF_STATE)) {
       keptLike(error).set(site, mask | (keptLike(error).get(site) ?? 0n));
     }
   }
@@ -250,13 +252,13 @@ function suspectsAmong({ fates }: CheckContext, all: readonly Kept[], recoveries
     if (!table) {
       return [];
     }
-    return certainFaults(error, unknownVariants(table), Reason.SharedFlag | Reason.Progress)
-      .map((fault) => ({
+    return certainOrigins(error, unknownVariants(table), Reason.SharedFlag | Reason.Progress)
+      .map((origin) => ({
         ...path,
-        fault,
+        origin,
         table,
-        keptVariants: keptLike(error).get(fault.site) ?? 0n,
-        recovered: recoveries.openTo(error, fault),
+        keptVariants: keptLike(error).get(origin.site) ?? 0n,
+        recovered: recoveries.openTo(error, origin),
       }))
       .filter(keepsAfterClientError);
   });
@@ -269,10 +271,10 @@ function excuseOf(
   suspect: Suspect,
   recovering: Recovered | undefined,
 ): Excuse | undefined {
-  const { error, fault, isReused } = suspect;
+  const { error, origin, isReused } = suspect;
   return (
-    recoveries.otherRecoveryOf(fault, recovering, isReused && !isClosed(suspect)) ??
-    (isClosed(suspect) ? undefined : fates.excuseOf(error, fault, isKeptInCall))
+    recoveries.otherRecoveryOf(origin, recovering, isReused && !isClosed(suspect)) ??
+    (isClosed(suspect) ? undefined : fates.excuseOf(error, origin, isKeptInCall))
   );
 }
 
@@ -283,14 +285,14 @@ function isUsedAfterClose(
   suspect: Suspect,
   recovering: Recovered | undefined,
 ): boolean {
-  const { error, fault, isReused, isThrown } = suspect;
-  const { fate } = fates.of(error, fault);
+  const { error, origin, isReused, isThrown } = suspect;
+  const { fate } = fates.of(error, origin);
   // A function that also throws after it has replaced its producer expects to be called again after a throw.
   const throwsAfterReplacing = recovering?.throwsAfterReplacing === true;
   if (isThrown) return throwsAfterReplacing && (fate === 'closed' || fate === 'kept');
   // A caller cannot know that it should give up if both paths return the same result.
-  const isCalledAgain = isReused || (!throwsAfterReplacing && recoveries.looksAlike(fault, recovering));
-  return isCalledAgain && fate === 'kept' && fates.variantsLeftWith('closed', error, fault) !== 0n;
+  const isCalledAgain = isReused || (!throwsAfterReplacing && recoveries.looksAlike(origin, recovering));
+  return isCalledAgain && fate === 'kept' && fates.variantsLeftWith('closed', error, origin) !== 0n;
 }
 
 export const skippedRecovery: Check = (context) => {
@@ -305,7 +307,7 @@ export const skippedRecovery: Check = (context) => {
   function noteBranch(state: State): void {
     const error = soleError(state);
     const unknown = error?.table ? unknownVariants(error.table) : 0n;
-    for (const { site, mask, handler } of error?.faults ?? []) {
+    for (const { site, mask, handler } of error?.origins ?? []) {
       if (overlap(mask, unknown)) {
         addTo(branching, site, handler);
       }
@@ -318,13 +320,13 @@ export const skippedRecovery: Check = (context) => {
    * @param recovering - The paths with which it is compared.
    */
   function confirm(suspect: Suspect, recovering: Recovered | undefined): boolean {
-    const { fault } = suspect;
+    const { origin } = suspect;
     const excuse = excuseOf(fates, recoveries, suspect, recovering);
     if (excuse) {
-      reportFault(context, fault, {
+      reportError(context, origin, {
         kind: 'swallowed',
         detail: 'skipped',
-        site: fault.site,
+        site: origin.site,
         unless: () => excuse,
       });
       return false;
@@ -334,7 +336,7 @@ export const skippedRecovery: Check = (context) => {
 
   function skipsOf(suspect: Suspect): Skip[] {
     const isTested = ({ handler }: Recovery): boolean =>
-      branching.get(suspect.fault.site)?.has(handler) === true && !isModelCode(handler.at);
+      branching.get(suspect.origin.site)?.has(handler) === true && !isModelCode(handler.at);
     const skipped = skippedBy(suspect).filter(isTested);
     return skipped.length > 0 && confirm(suspect, suspect.recovered)
       ? skipped.map((recovery) => ({ ...suspect, recovery }))
@@ -368,17 +370,17 @@ export const skippedRecovery: Check = (context) => {
       // itself.
       const listing = new Set(skips.map(({ recovery }) => recovery.handler));
       for (const suspect of suspects.filter((kept) => !isClosed(kept))) {
-        const bypass = bypasses.byOperation.get(suspect.fault.site);
-        const owner = recoveries.owners.get(suspect.fault.begin);
+        const bypass = bypasses.byOperation.get(suspect.origin.site);
+        const owner = recoveries.owners.get(suspect.origin.begin);
         if (bypass && confirm(suspect, suspect.recovered)) {
           reportBypass(context, suspect, bypass);
         } else if (
           owner &&
           !listing.has(owner.handler) &&
           isReplacedOnlyAfterOthers(suspect, owner) &&
-          confirm(suspect, recoveries.byOperation.get(owner.fault.site))
+          confirm(suspect, recoveries.byOperation.get(owner.origin.site))
         ) {
-          const isInOwner = branching.get(suspect.fault.site)?.has(owner.handler) === true;
+          const isInOwner = branching.get(suspect.origin.site)?.has(owner.handler) === true;
           reportOtherOperation(context, suspect, owner, isInOwner);
         }
       }

@@ -10,10 +10,10 @@
  *   try { await tx.send(record); } catch (error) { await tx.abort().catch(console.error); throw error; }
  */
 import { addTo } from '../../../support/multimap.js';
-import { has, Status, type ErrorRecord, type Fault } from '../../domain/errors.js';
+import { has, Status, type ErrorRecord, type ErrorOrigin } from '../../domain/errors.js';
 import { contains, isWithin, type Site } from '../../domain/sites.js';
 import { errorsIn } from '../../engine/error-flow.js';
-import { certainFaults, reportFault, type Check } from '../check.js';
+import { certainOrigins, reportError, type Check } from '../check.js';
 import { hasUnseenCallers, namedFunctionAround } from '../queries/unseen-callers.js';
 import { callFrom } from '../queries/places.js';
 
@@ -27,8 +27,8 @@ export const unguardedAbort: Check = ({ interpreter, report }) => {
   const suspects: {
     readonly abort: Site;
     readonly sink: Sink;
-    readonly fault: Fault;
-    readonly original: Fault;
+    readonly origin: ErrorOrigin;
+    readonly original: ErrorOrigin;
   }[] = [];
   /** For each abort, the handlers that drop the original error in the end. */
   const dropping = new Map<Site, Set<Sink>>();
@@ -56,7 +56,7 @@ export const unguardedAbort: Check = ({ interpreter, report }) => {
     operation({ operation, state, site }) {
       for (const { abort } of operation === 'begin' ? state.errors : []) retried.add(abort);
       if (operation === 'abort' && !handlers.get(site)) {
-        handlers.set(site, state.errors[0]?.faults[0]?.handler);
+        handlers.set(site, state.errors[0]?.origins[0]?.handler);
       }
     },
     exit({ state, value, kind }) {
@@ -65,7 +65,7 @@ export const unguardedAbort: Check = ({ interpreter, report }) => {
       const failure = state.errors.find(({ table }) => table?.operation === 'abort');
       for (const error of state.errors) {
         const { abort } = error;
-        const [original] = certainFaults(error);
+        const [original] = certainOrigins(error);
         // An error from before the transaction has not led to its abort.
         if (!abort || !original || error === failure || has(error, Status.Restarted)) continue;
         const own = sinkOf(error);
@@ -74,20 +74,20 @@ export const unguardedAbort: Check = ({ interpreter, report }) => {
         if (!failure && own) addTo(isPassedOn ? passedOn : dropping, abort, own);
         const sink = failure && sinkOf(failure);
         if (!sink || sink === own || (own && has(error, Status.Surfaced))) continue;
-        for (const fault of certainFaults(failure)) {
-          if (fault.site === abort) suspects.push({ abort, sink, fault, original });
+        for (const origin of certainOrigins(failure)) {
+          if (origin.site === abort) suspects.push({ abort, sink, origin, original });
         }
       }
     },
     finish() {
-      for (const { abort, sink, fault, original } of suspects) {
+      for (const { abort, sink, origin, original } of suspects) {
         if (!needsOriginal(abort, sink) && !mayReachOtherCaller(abort, sink)) continue;
         // If the abort's own callback passes on the wrong error, report the abort call, since that callback
         // has to change.
         const site =
           sink !== 'caller' && isWithin(sink, abort) ? abort : callFrom(handlers.get(abort), abort);
         const earlier = { ...original, handler: handlers.get(abort), choices: [] };
-        reportFault({ report }, fault, {
+        reportError({ report }, origin, {
           kind: 'unguarded-abort',
           site,
           offender: abort,

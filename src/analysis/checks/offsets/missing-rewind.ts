@@ -15,7 +15,7 @@
  *   try { await validate(message); } catch (error) { await tx.abort(); throw error; }
  *   await tx.commit();
  */
-import { has, Status, STORED, type ErrorRecord, type Fault } from '../../domain/errors.js';
+import { has, Status, STORED, type ErrorRecord, type ErrorOrigin } from '../../domain/errors.js';
 import type { Site } from '../../domain/sites.js';
 import type { State } from '../../domain/state.js';
 import { shapeOf } from '../../domain/values.js';
@@ -25,9 +25,9 @@ import type { OperationEvent } from '../../kafka/events.js';
 import { hasAdvanced } from '../../kafka/records.js';
 import { about, type Check } from '../check.js';
 import type { Excuse } from '../excuse.js';
-import { DeadLetters, type AbortedFault } from '../queries/dead-letters.js';
+import { DeadLetters, type AbortedOrigin } from '../queries/dead-letters.js';
 import { hasResolvedEarly, ResolvedOffsets } from '../queries/resolved-offsets.js';
-import { abortedFaults, mayRewind, Rewinds, REWOUND } from '../queries/rewinds.js';
+import { abortedOrigins, mayRewind, Rewinds, REWOUND } from '../queries/rewinds.js';
 
 export const missingRewind: Check = ({ interpreter, report, fates }) => {
   const rewinds = new Rewinds();
@@ -35,10 +35,12 @@ export const missingRewind: Check = ({ interpreter, report, fates }) => {
   const resolved = new ResolvedOffsets();
   /** The call that sends offsets in the transaction of each begin. */
   const offsets = new Map<Site | undefined, OperationEvent>();
-  /** The faults after which a path takes the next record. */
-  const suspects: (AbortedFault & { readonly error?: ErrorRecord })[] = [];
-  /** The faults with which a batch handler ends after it has called `resolveOffset` and then aborted. */
-  const afterResolve: Fault[] = [];
+  /** The error origins after which a path takes the next record. */
+  const suspects: (AbortedOrigin & { readonly error?: ErrorRecord })[] = [];
+  /**
+   * The error origins with which a batch handler ends after it has called `resolveOffset` and then aborted.
+   */
+  const afterResolve: ErrorOrigin[] = [];
 
   const rewind = (state: State, at: Site, isSeek = false): void => {
     rewinds.note(state, at, isSeek);
@@ -47,15 +49,15 @@ export const missingRewind: Check = ({ interpreter, report, fates }) => {
   const judge = (state: State, error: ErrorRecord): void => {
     const { abort } = error;
     if (abort && has(error, Status.Caught) && !has(error, Status.Surfaced | STORED)) {
-      for (const fault of abortedFaults(fates, state, error)) suspects.push({ fault, abort, error });
+      for (const origin of abortedOrigins(fates, state, error)) suspects.push({ origin, abort, error });
     }
   };
-  const excuseOf = (fault: Fault, error?: ErrorRecord): Excuse | undefined =>
-    rewinds.excuseOf(fault, error) ??
-    deadLetters.excuseOf(fault) ??
-    fates.signalOf(fault) ??
+  const excuseOf = (origin: ErrorOrigin, error?: ErrorRecord): Excuse | undefined =>
+    rewinds.excuseOf(origin, error) ??
+    deadLetters.excuseOf(origin) ??
+    fates.signalOf(origin) ??
     // A restart continues from the committed offsets. A new producer does not.
-    (error && fates.excuseOf(error, fault, (fate) => fate !== 'exits'));
+    (error && fates.excuseOf(error, origin, (fate) => fate !== 'exits'));
 
   return {
     operation(event) {
@@ -93,7 +95,7 @@ export const missingRewind: Check = ({ interpreter, report, fates }) => {
     exit({ state, kind, entry }) {
       if ((kind === 'return' || kind === 'throw') && hasResolvedEarly(state)) {
         for (const error of state.errors) {
-          if (!has(error, REWOUND)) afterResolve.push(...abortedFaults(fates, state, error));
+          if (!has(error, REWOUND)) afterResolve.push(...abortedOrigins(fates, state, error));
         }
       }
       if (kind !== 'return' || !traitsOf(entry).consumes) return;
@@ -103,24 +105,24 @@ export const missingRewind: Check = ({ interpreter, report, fates }) => {
     },
     finish() {
       const earlyCalls = afterResolve
-        .filter((fault) => !excuseOf(fault))
-        .flatMap((fault) => resolved.callBefore(fault, offsets.has(fault.begin)) ?? []);
+        .filter((origin) => !excuseOf(origin))
+        .flatMap((origin) => resolved.callBefore(origin, offsets.has(origin.begin)) ?? []);
       for (const { client, invocation } of new Set(earlyCalls)) {
         const { site } = invocation;
         report({ kind: 'early-resolve', site, client, operation: 'abort', call: site });
       }
-      for (const { fault, abort, error } of suspects) {
-        const sent = offsets.get(fault.begin);
-        if (!sent || !fault.handler) continue;
+      for (const { origin, abort, error } of suspects) {
+        const sent = offsets.get(origin.begin);
+        if (!sent || !origin.handler) continue;
         report({
           ...about(sent),
           kind: 'missing-rewind',
-          detail: deadLetters.isSentInFailedTransaction(fault) ? 'dead-letter' : 'next-record',
-          site: fault.handler,
+          detail: deadLetters.isSentInFailedTransaction(origin) ? 'dead-letter' : 'next-record',
+          site: origin.handler,
           offender: abort,
           related: abort,
-          fault,
-          unless: () => excuseOf(fault, error),
+          origin,
+          unless: () => excuseOf(origin, error),
         });
       }
     },

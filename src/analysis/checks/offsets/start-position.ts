@@ -55,7 +55,7 @@ export const startPosition: Check = ({ interpreter, report }) => {
       // What an exported function throws is left to its callers, which need not restart it.
       const endsProcess = kind === 'exit' || (entry.kind === 'module' && kind !== 'side');
       if (streams.size === 0 || !endsProcess) return;
-      for (const { begin } of state.errors.flatMap(({ faults, loop }) => (loop ? [] : faults))) {
+      for (const { begin } of state.errors.flatMap(({ origins, loop }) => (loop ? [] : origins))) {
         stopping.add(begin);
       }
     },

@@ -27,8 +27,8 @@ function needsAbort(error: ErrorRecord): boolean {
 
 /** Whether the abort was unguarded, so that its error has taken the place of this one in an outer handler. */
 function isReplacedByAbortError({ state, site }: Exit, error: ErrorRecord): boolean {
-  const ofAbort = state.errors.find(({ table }) => table?.operation === 'abort')?.faults[0]?.handler;
-  const own = error.faults[0]?.handler;
+  const ofAbort = state.errors.find(({ table }) => table?.operation === 'abort')?.origins[0]?.handler;
+  const own = error.origins[0]?.handler;
   if (!ofAbort || (own && isWithin(ofAbort, own))) {
     return false;
   }
@@ -46,8 +46,8 @@ const isStatus = ({ kind, value }: Reaction): boolean =>
 /** Whether a path gets past its abort and reports the failure, as `process.exitCode = 1` does. */
 function reportsStatus(fates: Fates, exit: Exit, error: ErrorRecord): boolean {
   if (exit.kind !== 'return' || isReplacedByAbortError(exit, error)) return false;
-  return error.faults.every((fault) => {
-    const reactions = fates.effectsOf(fault);
+  return error.origins.every((origin) => {
+    const reactions = fates.effectsOf(origin);
     const isReturnedToKnownCaller =
       has(error, Status.Returned) && reactions.every(({ kind }) => kind !== 'result');
     return isReturnedToKnownCaller || reactions.some(isStatus);
@@ -75,7 +75,7 @@ export class CleanUpAborts {
         (has(error, Status.ClosedOrReplaced) && (isPassedOn || reportsStatus(fates, exit, error)));
       // The flag that starts a later recovery is no status for the caller.
       const isHandledLater = (): boolean =>
-        isPassedOn && error.faults.every((fault) => fates.isReplacedLater(error, fault));
+        isPassedOn && error.origins.every((origin) => fates.isReplacedLater(error, origin));
       appendTo(this.#verdicts, error.abort, () => isHandled || isHandledLater());
     }
   }

@@ -2,7 +2,7 @@
  * Finds out what the branch behind a never-true test would do if an error reached it. This observes the
  * second run of never-true.ts, which lets errors pass such tests.
  */
-import type { Fault } from '../../domain/errors.js';
+import type { ErrorOrigin } from '../../domain/errors.js';
 import type { Site } from '../../domain/sites.js';
 import type { State } from '../../domain/state.js';
 import { type VariantTable } from '../../domain/variants.js';
@@ -21,7 +21,7 @@ export interface DeadBranch {
    * which no branch does for the unknown error.
    */
   readonly action: 'repeats' | 'recovers';
-  readonly fault: Fault;
+  readonly origin: ErrorOrigin;
   /**
    * Whether the same retry is also reached where it is correct, after a full queue or an abort that can be
    * resumed. A fix must then keep it.
@@ -33,37 +33,38 @@ export interface DeadBranch {
  * The errors that reach a retry or a recovery. `assumed` are those that were let through a never-true test.
  */
 interface Arrivals {
-  readonly assumed: Fault[];
+  readonly assumed: ErrorOrigin[];
   /** For each failed operation, the variants that reach it without passing a never-true test. */
   readonly real: Map<Site, bigint>;
 }
 
 const newArrivals = (): Arrivals => ({ assumed: [], real: new Map() });
 
-function add({ assumed, real }: Arrivals, fault: Fault): void {
-  if (assumedBranchOf(fault)) assumed.push(fault);
-  else real.set(fault.site, fault.mask | (real.get(fault.site) ?? 0n));
+function add({ assumed, real }: Arrivals, origin: ErrorOrigin): void {
+  if (assumedBranchOf(origin)) assumed.push(origin);
+  else real.set(origin.site, origin.mask | (real.get(origin.site) ?? 0n));
 }
 
 /**
- * The faults of the calls that this operation retries in the same transaction: a failed abort, or a failed
- * call whose records are sent again.
+ * The error origins of the calls that this operation retries in the same transaction: a failed abort, or a
+ * failed call whose records are sent again.
  */
-const repeatedBy = (event: OperationEvent): Fault[] =>
+const repeatedBy = (event: OperationEvent): ErrorOrigin[] =>
   event.state.errors.flatMap((error) => {
     const relation = error.table ? relationOf(error, event) : 'unrelated';
-    if (event.operation === 'abort') return relation === 'retry' ? error.faults : [];
+    if (event.operation === 'abort') return relation === 'retry' ? error.origins : [];
     return event.operation === 'send' && !error.abort && (relation === 'retry' || relation === 'continuation')
-      ? error.faults.filter((fault) => compareInTransaction(event, error, fault) === 'same')
+      ? error.origins.filter((origin) => compareInTransaction(event, error, origin) === 'same')
       : [];
   });
 
 /**
- * If the operation is the first abort after a failed send, sendOffsets or commit, the faults of that call.
+ * If the operation is the first abort after a failed send, sendOffsets or commit, the error origins of that
+ * call.
  */
-function abortedBy({ operation, state }: OperationEvent): readonly Fault[] {
+function abortedBy({ operation, state }: OperationEvent): readonly ErrorOrigin[] {
   const error = operation === 'abort' ? soleError(state) : undefined;
-  return error?.table && error.table.operation !== 'abort' && !error.abort ? error.faults : [];
+  return error?.table && error.table.operation !== 'abort' && !error.abort ? error.origins : [];
 }
 
 /** The errors after which it is right to make the same call again. */
@@ -81,30 +82,30 @@ export function deadBranches(branches: DeadBranch[]): Observer {
   const aborting = new Set<Site | undefined>();
   const noteRecovery = (state: State): void => {
     const error = soleError(state) ?? state.errors.findLast(({ table }) => table?.operation === 'abort');
-    for (const fault of error?.faults ?? []) add(recoveries, fault);
+    for (const origin of error?.origins ?? []) add(recoveries, origin);
   };
   const collect = ({ assumed, real }: Arrivals, action: DeadBranch['action']): void => {
-    for (const fault of assumed) {
-      const [site, table] = [assumedBranchOf(fault), fault.call?.table];
-      const others = real.get(fault.site) ?? 0n;
+    for (const origin of assumed) {
+      const [site, table] = [assumedBranchOf(origin), origin.call?.table];
+      const others = real.get(origin.site) ?? 0n;
       // Skip a test that makes no difference to which errors reach the action, such as one that only chooses
       // a log message.
-      if (!site || !table || (fault.mask & ~others) === 0n) continue;
+      if (!site || !table || (origin.mask & ~others) === 0n) continue;
       if (table.operation === 'abort' && action === 'repeats' && aborting.has(site)) continue;
       // If the unknown error is recovered from too, the program does not depend on this branch for its
       // recovery.
       if (action === 'recovers' && others & unknownVariants(table)) continue;
-      branches.push({ site, action, fault, hasValidUse: (others & repeatableVariants(table)) !== 0n });
+      branches.push({ site, action, origin, hasValidUse: (others & repeatableVariants(table)) !== 0n });
     }
   };
   return {
     operation(event) {
       if (event.operation === 'close') noteRecovery(event.state);
-      for (const fault of abortedBy(event)) aborting.add(assumedBranchOf(fault));
-      for (const fault of repeatedBy(event)) {
+      for (const origin of abortedBy(event)) aborting.add(assumedBranchOf(origin));
+      for (const origin of repeatedBy(event)) {
         const arrivals = repeats.get(event.site) ?? newArrivals();
         repeats.set(event.site, arrivals);
-        add(arrivals, fault);
+        add(arrivals, origin);
       }
     },
     replacing: noteRecovery,

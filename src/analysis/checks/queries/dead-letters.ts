@@ -2,7 +2,7 @@
  * Records the handlers that send a record of their own, presumably a dead letter. That excuses a missing
  * rewind, unless the handler sends it in the failed transaction and then aborts that.
  */
-import type { Fault } from '../../domain/errors.js';
+import type { ErrorOrigin } from '../../domain/errors.js';
 import { isWithin, type Site } from '../../domain/sites.js';
 import { newMark, type State } from '../../domain/state.js';
 import type { ClientCall, OperationEvent } from '../../kafka/events.js';
@@ -11,8 +11,8 @@ import { excuseAt, type Excuse } from '../excuse.js';
 /** The path has aborted a transaction together with its dead letter, and has not rewound since. */
 const DISCARDED = newMark();
 
-export interface AbortedFault {
-  readonly fault: Fault;
+export interface AbortedOrigin {
+  readonly origin: ErrorOrigin;
   readonly abort: Site;
 }
 
@@ -20,33 +20,33 @@ export class DeadLetters {
   /** For each handler, its send outside the failed transaction. */
   readonly #sends = new Map<Site | undefined, Site>();
   /**
-   * For each begin, the fault whose handler has sent a dead letter in that same transaction. It is kept here
-   * because the send removes an error of the application's own from the state.
+   * For each begin, the error origin whose handler has sent a dead letter in that same transaction. It is
+   * kept here because the send removes an error of the application's own from the state.
    */
-  readonly #inFailedTransaction = new Map<Site | undefined, Fault>();
-  #discarded: AbortedFault | undefined;
+  readonly #inFailedTransaction = new Map<Site | undefined, ErrorOrigin>();
+  #discarded: AbortedOrigin | undefined;
 
   noteCall({ method, producer, invocation: { state, site } }: ClientCall): void {
     if (method.operation !== 'send' && method.role !== 'outside-send') {
       return;
     }
     const open = method.membership === 'join' ? state.sessionOf(producer)?.begin : undefined;
-    for (const { loop, abort, faults } of state.errors) {
-      for (const fault of loop ? [] : faults) {
-        if (open && open === fault.begin && !abort) {
-          this.#inFailedTransaction.set(open, fault);
+    for (const { loop, abort, origins } of state.errors) {
+      for (const origin of loop ? [] : origins) {
+        if (open && open === origin.begin && !abort) {
+          this.#inFailedTransaction.set(open, origin);
         } else {
-          this.#sends.set(fault.handler, site);
+          this.#sends.set(origin.handler, site);
         }
       }
     }
   }
 
   noteAbort({ state, site, session }: OperationEvent): void {
-    const fault = this.#inFailedTransaction.get(session.begin);
-    if (state.errors.length === 0 && fault?.handler && isWithin(site, fault.handler)) {
+    const origin = this.#inFailedTransaction.get(session.begin);
+    if (state.errors.length === 0 && origin?.handler && isWithin(site, origin.handler)) {
       state.marks |= DISCARDED;
-      this.#discarded = { fault, abort: site };
+      this.#discarded = { origin, abort: site };
     }
   }
 
@@ -54,16 +54,16 @@ export class DeadLetters {
     state.marks &= ~DISCARDED;
   }
 
-  /** The fault whose dead letter a path has aborted. */
-  discardedOn({ errors, marks }: State): AbortedFault | undefined {
+  /** The error origin whose dead letter a path has aborted. */
+  discardedOn({ errors, marks }: State): AbortedOrigin | undefined {
     return errors.length === 0 && marks & DISCARDED ? this.#discarded : undefined;
   }
 
-  isSentInFailedTransaction({ begin, handler }: Fault): boolean {
+  isSentInFailedTransaction({ begin, handler }: ErrorOrigin): boolean {
     return this.#inFailedTransaction.get(begin)?.handler === handler;
   }
 
-  excuseOf({ handler }: Fault): Excuse | undefined {
+  excuseOf({ handler }: ErrorOrigin): Excuse | undefined {
     return excuseAt(this.#sends.get(handler), 'dead-letter');
   }
 }

@@ -4,7 +4,7 @@
  *   catch { for (const page of pagesOf(messages)) await tx.send({ topic, messages: page }); }
  */
 import { addTo } from '../../../support/multimap.js';
-import type { ErrorRecord, Fault } from '../../domain/errors.js';
+import type { ErrorRecord, ErrorOrigin } from '../../domain/errors.js';
 import type { Site } from '../../domain/sites.js';
 import type { State } from '../../domain/state.js';
 import type { Term } from '../../domain/values.js';
@@ -32,7 +32,7 @@ export class FurtherSends {
   }
 
   /** Whether a send would also run if the failed call had succeeded. Final once all entry points have run. */
-  alsoFollowsSuccess(send: Site, { loop, table }: ErrorRecord, { site }: Fault): boolean {
+  alsoFollowsSuccess(send: Site, { loop, table }: ErrorRecord, { site }: ErrorOrigin): boolean {
     if (table?.operation !== 'send') return !loop || this.#routine.has(loop);
     if (!this.#routine.has(site)) return true;
     if (send !== site) {

@@ -7,7 +7,7 @@
  * most a warning. results/notes/kept-producers.ts asks the importers.
  */
 import { addTo } from '../../../support/multimap.js';
-import { has, Status, variantsOf, type ErrorRecord, type Fault } from '../../domain/errors.js';
+import { has, Status, variantsOf, type ErrorRecord, type ErrorOrigin } from '../../domain/errors.js';
 import { overlap } from '../../domain/variants.js';
 import type { Exit, Interpreter } from '../../engine/interpreter.js';
 import { statusesOf } from '../../engine/reactions.js';
@@ -42,7 +42,7 @@ export class IgnoredStatuses {
 
   noteExit(exit: Exit): void {
     for (const error of exit.state.errors) {
-      for (const { handler } of error.faults) {
+      for (const { handler } of error.origins) {
         if (this.#mayRecover(exit, error)) {
           this.#heeded.add(handler?.at);
         } else if (exit.kind === 'return') {
@@ -52,19 +52,21 @@ export class IgnoredStatuses {
     }
   }
 
-  /** Whether the status of a fault's handler cannot tell the categories apart, and nothing acts on it. */
-  isIgnored({ call, handler }: Fault): boolean {
+  /**
+   * Whether the status of an error origin's handler cannot tell the categories apart, and nothing acts on it.
+   */
+  isIgnored({ call, handler }: ErrorOrigin): boolean {
     if (!call || !handler || lastingVariants(call.table) === 0n || this.#heeded.has(handler.at)) {
       return false;
     }
     /** For each entry point, what it returns after this handler. */
     const results = new Map<Location, Set<string>>();
     for (const error of this.#errors.get(handler.at) ?? []) {
-      for (const fault of error.faults.filter((one) => one.handler?.at === handler.at)) {
-        if (this.fates.signalOf(fault, error, true)) {
+      for (const origin of error.origins.filter((one) => one.handler?.at === handler.at)) {
+        if (this.fates.signalOf(origin, error, true)) {
           return false;
         }
-        for (const { kind, site, key } of this.fates.effectsOf(fault)) {
+        for (const { kind, site, key } of this.fates.effectsOf(origin)) {
           if (kind === 'result') {
             addTo(results, site.at, key);
           }

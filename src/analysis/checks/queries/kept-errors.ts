@@ -91,12 +91,12 @@ export class KeptErrors {
       }
     }
     const cached = [...this.#unconfirmed].filter((error) =>
-      error.faults.every((fault) => fates.isCached(error, fault)),
+      error.origins.every((origin) => fates.isCached(error, origin)),
     );
     // If one error of an operation leaves the producer cached, another that gets a new one has set a flag.
-    const caching = new Set(cached.flatMap(({ faults }) => faults.map(({ site }) => site)));
+    const caching = new Set(cached.flatMap(({ origins }) => origins.map(({ site }) => site)));
     const isFlagged = (error: ErrorRecord): boolean =>
-      error.faults.some((fault) => caching.has(fault.site) && fates.isReplacedLater(error, fault));
+      error.origins.some((origin) => caching.has(origin.site) && fates.isReplacedLater(error, origin));
     return [...this.#kept.values()].filter(
       ({ error }) => !this.#unconfirmed.has(error) || cached.includes(error) || isFlagged(error),
     );

@@ -8,7 +8,7 @@
 import { lazy } from '../../../support/memoize.js';
 import { appendTo } from '../../../support/multimap.js';
 import { categoryDoc, categoryOf, isRowId, SKIPPED_RECOVERY } from '../../../taxonomy/index.js';
-import type { Fault } from '../../domain/errors.js';
+import type { ErrorOrigin } from '../../domain/errors.js';
 import { looksLikeEscalatingCode } from '../../domain/name-guesses.js';
 import { errorNamedIn } from '../../domain/named-tests.js';
 import { isWithin, type Site } from '../../domain/sites.js';
@@ -27,8 +27,8 @@ function namesFatalError({ term, holds }: Fact): boolean {
 }
 
 export class ListedFatalErrors {
-  /** For each handler, the faults for which it has thrown, closed or exited. */
-  readonly #escalated = new Map<Site | undefined, Fault[]>();
+  /** For each handler, the error origins for which it has thrown, closed or exited. */
+  readonly #escalated = new Map<Site | undefined, ErrorOrigin[]>();
 
   constructor(private readonly interpreter: Interpreter) {}
 
@@ -39,24 +39,25 @@ export class ListedFatalErrors {
 
   /** Records a throw, a close or an exit. */
   noteEscalation(state: State, site: Site): void {
-    for (const fault of soleError(state)?.faults ?? []) {
-      const { handler, doubt } = fault;
+    for (const origin of soleError(state)?.origins ?? []) {
+      const { handler, doubt } = origin;
       if (handler && isWithin(site, handler) && (!doubt || state.facts.some(namesFatalError))) {
-        appendTo(this.#escalated, handler, fault);
+        appendTo(this.#escalated, handler, origin);
       }
     }
   }
 
-  /** Whether a fault is the unknown error, and its handler escalates only some other fatal errors. */
-  omits({ call, site, mask, handler }: Fault): boolean {
+  /** Whether an error origin is the unknown error, and its handler escalates only some other fatal errors. */
+  omits({ call, site, mask, handler }: ErrorOrigin): boolean {
     if (!call) return false;
     const unknown = mask & unknownVariants(call.table);
     const fatal = without(variantsOfMistake(call.table, SKIPPED_RECOVERY), shapelessVariants(call.table));
-    const faults = this.#escalated.get(handler)?.filter((other) => other.site === site) ?? [];
-    const maskOf = (some: readonly Fault[]): bigint => some.reduce((all, other) => all | other.mask, 0n);
+    const origins = this.#escalated.get(handler)?.filter((other) => other.site === site) ?? [];
+    const maskOf = (some: readonly ErrorOrigin[]): bigint =>
+      some.reduce((all, other) => all | other.mask, 0n);
     // `if (error instanceof KafkaJSError) throw error` leaves only the application's own errors.
-    const coversClient = isSubset(fatal, maskOf(faults.filter(({ doubt }) => !doubt)));
-    const isOmitted = overlap(maskOf(faults), fatal) && !isSubset(unknown, maskOf(faults)) && !coversClient;
+    const coversClient = isSubset(fatal, maskOf(origins.filter(({ doubt }) => !doubt)));
+    const isOmitted = overlap(maskOf(origins), fatal) && !isSubset(unknown, maskOf(origins)) && !coversClient;
     return isOmitted && !this.#mayImporterRecover();
   }
 }

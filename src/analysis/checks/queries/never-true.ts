@@ -9,7 +9,7 @@
  */
 import { profileOf } from '../../../clients/index.js';
 import { Reason } from '../../domain/doubts.js';
-import { variantsOf, type Fault } from '../../domain/errors.js';
+import { variantsOf, type ErrorOrigin } from '../../domain/errors.js';
 import { looksLikeKafkaErrorTest } from '../../domain/name-guesses.js';
 import { entrySiteOf, type Site } from '../../domain/sites.js';
 import { fieldNameOf, type Term, type Value } from '../../domain/values.js';
@@ -86,7 +86,7 @@ export function errorBranches(
   const records = new Map<Site, BranchRecord>();
   const computedAt = new Map<Value, Location>();
   /** An imported function that runs and handles a whole transaction is judged in its own file. */
-  const isImported = ({ site, begin, handler }: Fault): boolean =>
+  const isImported = ({ site, begin, handler }: ErrorOrigin): boolean =>
     begin !== undefined &&
     [userSite(site), handler].every((one) => one?.at.file !== interpreter.project.linted.file) &&
     interpreter.hasContract(begin);
@@ -94,7 +94,7 @@ export function errorBranches(
     tested(state, condition, site, isBranch) {
       if (!isBranch) return void computedAt.set(condition, site.at);
       const error = state.errors.find(({ bit }) => bit === condition.taint);
-      if (!error?.table || condition.op === 'nullish' || error.faults.every(isImported)) return;
+      if (!error?.table || condition.op === 'nullish' || error.origins.every(isImported)) return;
       if (isHandledForFramework(error, site)) return;
       const record = records.get(site) ?? {
         condition,
@@ -106,7 +106,7 @@ export function errorBranches(
       records.set(site, record);
       record.canBeTrue ||= (variantsOf(error) & ~tests.answers(condition, error).no) !== 0n;
       record.followsSend ||= error.table.operation === 'send';
-      for (const { handler } of error.faults) record.handlers.add(handler);
+      for (const { handler } of error.origins) record.handlers.add(handler);
       for (const test of alternativesOf(condition)) {
         const at = fieldNameOf(test) === undefined ? computedAt.get(test) : test.site?.at;
         record.tests.add(at ?? site.at);
@@ -156,8 +156,8 @@ function intendedVariants(condition: Term, table: VariantTable, mask: bigint): b
   }, 0n);
 }
 
-/** The never-true branch that a fault was let through in the second run, if any. */
-export const assumedBranchOf = ({ doubt }: Fault): Site | undefined =>
+/** The never-true branch that an error origin was let through in the second run, if any. */
+export const assumedBranchOf = ({ doubt }: ErrorOrigin): Site | undefined =>
   doubt?.reason === Reason.NeverTrue ? doubt.site : undefined;
 
 /**
@@ -166,10 +166,10 @@ export const assumedBranchOf = ({ doubt }: Fault): Site | undefined =>
  * through the first are let through the second too.
  */
 export function assumedPasses(isNeverTrue: ReadonlyMap<string, boolean>): AssumedPasses {
-  return (condition, site, fault) => {
+  return (condition, site, origin) => {
     const isAssumed =
       isNeverTrue.get(branchKey(site)) ??
-      (assumedBranchOf(fault) !== undefined && alternativesOf(condition).some(questionOf));
-    return isAssumed && fault.call ? intendedVariants(condition, fault.call.table, fault.mask) : 0n;
+      (assumedBranchOf(origin) !== undefined && alternativesOf(condition).some(questionOf));
+    return isAssumed && origin.call ? intendedVariants(condition, origin.call.table, origin.mask) : 0n;
   };
 }

@@ -1,6 +1,6 @@
 /* Where a finding is reported: at the code that has to change. */
 import { addTo } from '../../../support/multimap.js';
-import { has, Status, type ErrorRecord, type Fault, type OperationCall } from '../../domain/errors.js';
+import { has, Status, type ErrorRecord, type ErrorOrigin, type OperationCall } from '../../domain/errors.js';
 import { contains, isWithin, type Site } from '../../domain/sites.js';
 import type { Interpreter } from '../../engine/interpreter.js';
 import type { Location } from '../../ir/instructions.js';
@@ -78,18 +78,23 @@ export function outsideHelper(interpreter: Interpreter, step: Site, site: Site):
 }
 
 /**
- * The code that makes an operation run again after a fault: a loop, a call that leads back to it, or the
- * second call itself.
+ * The code that makes an operation run again after an error origin: a loop, a call that leads back to it, or
+ * the second call itself.
  */
-export function repetitionOf(interpreter: Interpreter, error: ErrorRecord, fault: Fault, site: Site): Site {
-  const isInHandler = fault.handler && isWithin(site, fault.handler);
+export function repetitionOf(
+  interpreter: Interpreter,
+  error: ErrorRecord,
+  origin: ErrorOrigin,
+  site: Site,
+): Site {
+  const isInHandler = origin.handler && isWithin(site, origin.handler);
   // In `records.map(send)`, the loop is inside our model of `map`. If the resend comes after that call, it is
   // not an iteration of that loop.
   const loop =
     error.loop && isModelCode(error.loop.at) && !isWithin(site, error.loop) ? undefined : error.loop;
   return outsideHelper(
     interpreter,
-    loop ?? (isInHandler ? callFrom(fault.handler, site) : divergence(fault.site, site)),
+    loop ?? (isInHandler ? callFrom(origin.handler, site) : divergence(origin.site, site)),
     site,
   );
 }
@@ -121,5 +126,5 @@ export const producerKeyOf = (producer: Value): string =>
     : String(producer.id);
 
 /** The handler that has caught an error without rethrowing it, unless that is a library's. */
-export const endingHandlerOf = (error: ErrorRecord, { handler }: Fault): Site | undefined =>
+export const endingHandlerOf = (error: ErrorRecord, { handler }: ErrorOrigin): Site | undefined =>
   has(error, Status.Caught) && handler && !isModelCode(handler.at) ? handler : undefined;

@@ -19,8 +19,8 @@ export class PossibleResends {
 
   noteStored({ errors }: State, value: Value, at: Site): void {
     if (value.kind === 'constant' || value.taint !== 0) return;
-    for (const { faults } of errors) {
-      for (const { site, handler } of faults) if (handler && isWithin(at, handler)) this.#stored.add(site);
+    for (const { origins } of errors) {
+      for (const { site, handler } of origins) if (handler && isWithin(at, handler)) this.#stored.add(site);
     }
   }
 
@@ -30,7 +30,7 @@ export class PossibleResends {
    */
   noteSend({ state, site: send }: OperationEvent): void {
     for (const error of state.errors) {
-      for (const { site } of has(error, Status.Restarted) ? [] : error.faults) {
+      for (const { site } of has(error, Status.Restarted) ? [] : error.origins) {
         if (this.#stored.has(site) || (site === send && !hasAdvanced(error))) this.#resent.add(site);
       }
     }

@@ -2,7 +2,7 @@
  * Records the calls of `resolveOffset` that come before a commit. After one, the consumer skips the input of
  * an aborted transaction even if the handler throws.
  */
-import type { Fault } from '../../domain/errors.js';
+import type { ErrorOrigin } from '../../domain/errors.js';
 import { hasEnded, isActive } from '../../domain/sessions.js';
 import { entrySiteOf, type Site } from '../../domain/sites.js';
 import { newMark, type State } from '../../domain/state.js';
@@ -48,7 +48,7 @@ export class ResolvedOffsets {
    * The call for the input of a failed transaction. A call before the begin counts only if one transaction
    * covers the whole batch, and carries its offsets.
    */
-  callBefore({ begin }: Fault, hasOffsets: boolean): ClientCall | undefined {
+  callBefore({ begin }: ErrorOrigin, hasOffsets: boolean): ClientCall | undefined {
     if (!begin) {
       return undefined;
     }

@@ -1,5 +1,5 @@
 /* Tells whether a consumer may have gone back to its committed offsets after an error. */
-import { has, newStatus, Status, type ErrorRecord, type Fault } from '../../domain/errors.js';
+import { has, newStatus, Status, type ErrorRecord, type ErrorOrigin } from '../../domain/errors.js';
 import { isWithin, type Site } from '../../domain/sites.js';
 import type { State } from '../../domain/state.js';
 import { isSubset } from '../../domain/variants.js';
@@ -7,7 +7,7 @@ import { caughtErrors, mark } from '../../engine/error-flow.js';
 import { kindOf } from '../../kafka/api.js';
 import type { ClientCall } from '../../kafka/events.js';
 import { isInRunner } from '../../kafka/runner.js';
-import { certainFaults } from '../check.js';
+import { certainOrigins } from '../check.js';
 import { excuseAt, type Excuse } from '../excuse.js';
 import type { Fates } from './fates/fates.js';
 
@@ -33,8 +33,8 @@ const READ_ONLY: ReadonlySet<string> = new Set([
 export const mayRewind = ({ receiver, method, name }: ClientCall): boolean =>
   kindOf(receiver) === 'consumer' && method.record === undefined && !READ_ONLY.has(name);
 
-/** The faults of an error that was followed by an abort, and by nothing that may stop the consumer. */
-export function abortedFaults(fates: Fates, state: State, error: ErrorRecord): Fault[] {
+/** The error origins of an error that was followed by an abort, and by nothing that may stop the consumer. */
+export function abortedOrigins(fates: Fates, state: State, error: ErrorRecord): ErrorOrigin[] {
   const { abort } = error;
   // Replacing the producer does not rewind the consumer. But a program that has only closed its producers is
   // shutting down.
@@ -45,7 +45,7 @@ export function abortedFaults(fates: Fates, state: State, error: ErrorRecord): F
       state.sessions.every(({ isClosed }) => isClosed));
   return !abort || isShutDown || has(error, Status.Reused) || state.errors.length > 1
     ? []
-    : certainFaults(error, error.table?.raised);
+    : certainOrigins(error, error.table?.raised);
 }
 
 export class Rewinds {
@@ -59,7 +59,7 @@ export class Rewinds {
 
   note(state: State, at: Site, isSeek: boolean): void {
     mark(state, caughtErrors(state), REWOUND);
-    for (const { site, mask, handler } of state.errors.flatMap(({ faults }) => faults)) {
+    for (const { site, mask, handler } of state.errors.flatMap(({ origins }) => origins)) {
       if (isSeek || !this.#calls.has(site)) {
         this.#calls.set(site, at);
       }
@@ -70,10 +70,10 @@ export class Rewinds {
   }
 
   /** Final once all entry points have run. */
-  excuseOf(fault: Fault, error: ErrorRecord | undefined): Excuse | undefined {
+  excuseOf(origin: ErrorOrigin, error: ErrorRecord | undefined): Excuse | undefined {
     const isRewound =
       (error !== undefined && has(error, REWOUND)) ||
-      isSubset(fault.mask, this.#variants.get(fault.site) ?? 0n);
-    return excuseAt(isRewound && this.#calls.get(fault.site), 'rewind');
+      isSubset(origin.mask, this.#variants.get(origin.site) ?? 0n);
+    return excuseAt(isRewound && this.#calls.get(origin.site), 'rewind');
   }
 }

@@ -16,7 +16,7 @@ export class StoredTests {
   readonly #byBranch = new Map<Site, TestSite>();
 
   readonly tested = ({ errors }: State, test: Term, site: Site, isBranch: boolean): void => {
-    const handler = errors[0]?.faults[0]?.handler;
+    const handler = errors[0]?.origins[0]?.handler;
     const testSite = this.#byTest.get(test);
     if (!isBranch) {
       this.#byTest.set(test, { site, handler });

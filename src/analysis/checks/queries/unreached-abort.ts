@@ -2,7 +2,7 @@
  * An abort never raises an abortable error, so the engine never executes a handler's branch for one. This
  * file inspects the IR of the handler instead.
  */
-import type { Fault } from '../../domain/errors.js';
+import type { ErrorOrigin } from '../../domain/errors.js';
 import { contains, type Site } from '../../domain/sites.js';
 import { isLogCall } from '../../engine/calls/escalation.js';
 import type { Interpreter } from '../../engine/interpreter.js';
@@ -17,7 +17,7 @@ const ABORTS: readonly string[] = ['abort', 'abortTransaction'];
  */
 export function hasSecondAbort(
   { project }: Interpreter,
-  { site: abort, handler, begin }: Fault,
+  { site: abort, handler, begin }: ErrorOrigin,
   test: Site,
 ): boolean {
   const functions = handler && project.moduleOf(handler.at.file)?.functions;

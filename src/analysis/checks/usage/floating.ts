@@ -21,7 +21,7 @@ import type { Exit, Interpreter } from '../../engine/interpreter.js';
 import { allInstructionsOf, instructionsOf } from '../../ir/uses.js';
 import { firstSetting } from '../../kafka/settings-reader.js';
 import { CLIENT_METHODS } from '../../selection/relevance.js';
-import { about, certainFaults, type Check } from '../check.js';
+import { about, certainOrigins, type Check } from '../check.js';
 import { outliving } from '../queries/exits.js';
 import { divergence, userSite } from '../queries/places.js';
 import type { DetailOf } from '../finding-kind.js';
@@ -64,7 +64,7 @@ function isDropped(interpreter: Interpreter, { state, kind, entry }: Exit, pendi
   }
   return state.errors.some(
     (error) =>
-      error.bit & held && error.table && !has(error, Status.Surfaced) && certainFaults(error).length > 0,
+      error.bit & held && error.table && !has(error, Status.Surfaced) && certainOrigins(error).length > 0,
   );
 }
 
@@ -148,7 +148,7 @@ export const floating: Check = ({ interpreter, report }) => {
         exit.isRejection && traitsOf(entry).isDetached ? errorsIn(interpreter, state, [value]) : 0;
       for (const error of state.errors) {
         if (leaving & error.bit && !has(error, Status.Surfaced | Status.ClosedOrReplaced)) {
-          for (const { call } of certainFaults(error)) {
+          for (const { call } of certainOrigins(error)) {
             if (call) note({ site: exit.site, call }, 'unhandled', call.site);
           }
         }

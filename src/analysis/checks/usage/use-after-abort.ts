@@ -27,7 +27,7 @@ import { Flag, hasFlag, type Term } from '../../domain/values.js';
 import { mayReact } from '../../engine/calls/unknown-calls.js';
 import type { OperationEvent } from '../../kafka/events.js';
 import { relationOf } from '../../kafka/transitions.js';
-import { about, certainFaults, type Check } from '../check.js';
+import { about, certainOrigins, type Check } from '../check.js';
 
 /** Since its abort, the path has passed an undecided test that may have detected that abort. */
 const GUARDED = newMark();
@@ -73,7 +73,7 @@ export const useAfterAbort: Check = ({ interpreter, fates, report }) => {
     // Unknown code that has got one of the errors may have thrown it, or an undecided test may have.
     const mayHaveThrown =
       (state.marks & TESTED) !== 0 ||
-      state.errors.some((error) => has(error, Status.Surfaced) || certainFaults(error).length === 0);
+      state.errors.some((error) => has(error, Status.Surfaced) || certainOrigins(error).length === 0);
     for (const error of state.errors) {
       const isRetry = relationOf(error, event) === 'retry';
       const mayBeSkipped = mayHaveThrown || ((state.marks & MAY_HAVE_LEFT) !== 0 && !isRetry);
@@ -82,17 +82,17 @@ export const useAfterAbort: Check = ({ interpreter, fates, report }) => {
       // the begin of the next batch, which follows the last retry.
       const retriesCommit = isRetry && operation === 'commit';
       if (mayBeGuarded && !retriesCommit) continue;
-      const hasAborted = error.abort === end || error.faults.some(({ site }) => site === end);
-      for (const fault of hasAborted && waitsFor(end, event) ? certainFaults(error) : []) {
+      const hasAborted = error.abort === end || error.origins.some(({ site }) => site === end);
+      for (const origin of hasAborted && waitsFor(end, event) ? certainOrigins(error) : []) {
         report({
           ...about(event),
           kind: 'invalid-order',
           detail: 'after-abort',
           related: end,
-          fault,
+          origin,
           // A wrapper may send other records, such as a dead letter, outside of a transaction.
           holdsForAnyClient: !mayBeSkipped && (operation !== 'send' || isRetry),
-          unless: () => (restarted.has(end) && !retriesCommit) || fates.possibleExitAfter(fault),
+          unless: () => (restarted.has(end) && !retriesCommit) || fates.possibleExitAfter(origin),
         });
       }
     }

@@ -62,7 +62,7 @@ export function applyContract(interpreter: Interpreter, state: State, frame: Fra
   const isInside = (site: Site | undefined): boolean =>
     site?.chain.includes(frame.site) === true && site.at.file !== interpreter.project.linted.file;
   state.updateErrors((error) =>
-    !error.table && error.faults.every(({ site, commit }) => commit && isInside(site)) ? undefined : error,
+    !error.table && error.origins.every(({ site, commit }) => commit && isInside(site)) ? undefined : error,
   );
   const last = state.sessions.findLast(({ begin }) => isInside(begin));
   if (last && state.sessions.length > 1) {

@@ -235,8 +235,8 @@ export class Observers {
 
 /** Whether a handler of the path's errors has created an object. Closing it stops nothing that ran before. */
 export const isMadeByHandler = ({ errors }: State, creation: Site | undefined): boolean =>
-  errors.some(({ faults }) =>
-    faults.some(({ handler }) => handler && creation && isWithin(creation, handler)),
+  errors.some(({ origins }) =>
+    origins.some(({ handler }) => handler && creation && isWithin(creation, handler)),
   );
 
 /** For an event or a write after an error, the code that may observe it, if that has a place. */

@@ -36,8 +36,8 @@ export function markStopped(
   isDueToFailure = false,
 ): void {
   state.marks |= isDueToFailure ? STOPPED | STOPPED_BY_FAILURE : STOPPED;
-  for (const { faults } of state.errors)
-    for (const fault of faults) stoppingCallsOf(interpreter).set(fault.site, site);
+  for (const { origins } of state.errors)
+    for (const origin of origins) stoppingCallsOf(interpreter).set(origin.site, site);
 }
 
 /** After an error, the path has changed something that the next call can read. */

@@ -4,7 +4,7 @@
  */
 import { appendTo } from '../../../support/multimap.js';
 import { oncePer } from '../../../support/memoize.js';
-import type { Fault } from '../../domain/errors.js';
+import type { ErrorOrigin } from '../../domain/errors.js';
 import { reachable } from '../../domain/reachability.js';
 import { isWithin, type Site } from '../../domain/sites.js';
 import type { Value } from '../../domain/values.js';
@@ -16,7 +16,7 @@ import { projectCallOf } from './package-calls.js';
 
 interface HookCall {
   /** The error that the hook gets, with the package's handler. */
-  readonly fault: Fault;
+  readonly origin: ErrorOrigin;
   /** The project's function, or the call in which the project passes a library's function. */
   readonly hook: Site;
 }
@@ -53,15 +53,18 @@ export function noteErrorHook(interpreter: Interpreter, callee: Value, call: Inv
     return;
   }
   const passed = errorsIn(interpreter, state, args);
-  for (const fault of state.errors.flatMap(({ bit, faults }) => (bit & passed ? faults : []))) {
-    if (fault.handler && isWithin(site, fault.handler)) {
-      appendTo(hookCalls(interpreter), fault.handler, { fault, hook });
+  for (const origin of state.errors.flatMap(({ bit, origins }) => (bit & passed ? origins : []))) {
+    if (origin.handler && isWithin(site, origin.handler)) {
+      appendTo(hookCalls(interpreter), origin.handler, { origin, hook });
     }
   }
 }
 
 /** The function of the project to which a package's handler passes an error, if there is one. */
-export function errorHookOf(interpreter: Interpreter, { handler, site, mask }: Fault): Site | undefined {
+export function errorHookOf(
+  interpreter: Interpreter,
+  { handler, site, mask }: ErrorOrigin,
+): Site | undefined {
   const calls = handler && hookCalls(interpreter).get(handler);
-  return calls?.find(({ fault }) => fault.site === site && (fault.mask & mask) !== 0n)?.hook;
+  return calls?.find(({ origin }) => origin.site === site && (origin.mask & mask) !== 0n)?.hook;
 }

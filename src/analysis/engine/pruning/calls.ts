@@ -148,7 +148,7 @@ function giveUp(interpreter: Interpreter, closure: Closure, call: Invocation): O
   if (errors.length === 0) return skip(interpreter, closure, call);
   pruning.noteGap('lost-errors');
   if (!needsNoRecovery(call.state)) pruning.unfinishedEntries.add(entrySiteOf(call.site));
-  for (const { faults } of errors) for (const { site } of faults) pruning.cutFaults.add(site);
+  for (const { origins } of errors) for (const { site } of origins) pruning.cutOrigins.add(site);
   return [];
 }
 

@@ -45,7 +45,7 @@ export class Pruning {
   /** The functions, loops and calls of the project in which paths were dropped, for `explain`. */
   readonly dropped = new Set<Location>();
   /** The failed calls of which a path was dropped although it might have recovered. */
-  readonly cutFaults = new Set<Site>();
+  readonly cutOrigins = new Set<Site>();
   /** The entry points in which such a path still had a broken producer. `check` has a note for them. */
   readonly unfinishedEntries = new Set<Site>();
   #entryStart = 0;

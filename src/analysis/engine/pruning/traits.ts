@@ -1,7 +1,7 @@
 /*
  * Decides which states a costly run keeps. A full analysis has a state for each combination of errors, flags
  * and counters. Instead, a state is kept only if it has a new trait: a value of one variable, or a pair of a
- * fault and one flag. The number of states is then a sum, and not a product.
+ * error origin and one flag. The number of states is then a sum, and not a product.
  *
  * What may excuse a finding is a trait too: how far a recovery has got, the reactions to an error, and
  * the sides of the tests that may lead to a recovery.
@@ -52,7 +52,7 @@ export function outlinesOf(interpreter: Interpreter, { heap }: State, locals: Lo
   return outlines;
 }
 
-/** A counter alternates between zero and an unknown value, and is not paired with each fault. */
+/** A counter alternates between zero and an unknown value, and is not paired with each error origin. */
 const isFlag = (outline: string): boolean => !outline.endsWith(':0') && !outline.endsWith(':?');
 
 /** In an open transaction, a local counter is paired too, because of `if (sent > 0) await tx.commit()`. */
@@ -75,7 +75,7 @@ export const hasOpenTransaction = ({ sessions }: Pick<State, 'sessions'>): boole
 
 /** The traits of the states that have passed one point. */
 export class SeenTraits {
-  /** For each subject, such as a fault, the variants with which it has had each trait. */
+  /** For each subject, such as an error origin, the variants with which it has had each trait. */
   readonly #seen = new Map<string, Map<string, bigint>>();
 
   #add(subject: string, traits: readonly string[], mask = 1n): boolean {
@@ -103,7 +103,7 @@ export class SeenTraits {
       ...(isOwnError ? [] : outlines.filter((outline) => isFlag(outline) || (isOpen && isLocal(outline)))),
     ];
     const news = [this.#add(`value ${isOpen}`, outlines), this.#add(stage, [...traits, `marks ${marks}`])];
-    for (const { call, doubt, handler, reactions, mask } of errors.flatMap(({ faults }) => faults)) {
+    for (const { call, doubt, handler, reactions, mask } of errors.flatMap(({ origins }) => origins)) {
       const handling = `handler ${handler?.at.start ?? ''} ${reactions.length > 0}`;
       news.push(this.#add(`${stage} ${call?.site.id ?? ''} ${!doubt}`, [...traits, handling], mask));
     }

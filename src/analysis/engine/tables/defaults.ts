@@ -2,13 +2,13 @@
  * Finds where a classifier supplies its default, such as the right side of
  * `TABLE[error.code] ?? 'abortable'`. Only the trace uses it.
  */
-import { has, Status, type Fault } from '../../domain/errors.js';
+import { has, Status, type ErrorOrigin } from '../../domain/errors.js';
 import { isWithin, type Site } from '../../domain/sites.js';
 import type { State } from '../../domain/state.js';
 import { isImportedConstant, isNullish, type Value } from '../../domain/values.js';
 import type { InstructionOf } from '../../ir/instructions.js';
 import { isModelCode } from '../../project/project.js';
-import { errorsWhere, updateFaults } from '../error-flow.js';
+import { errorsWhere, updateOrigins } from '../error-flow.js';
 import type { Frame, Interpreter } from '../interpreter.js';
 
 /**
@@ -19,19 +19,19 @@ function noteDefault(state: State, value: Value, site: Site, isOwnTest: (test: S
   if (isNullish(value) || (value.kind === 'term' && !isImportedConstant(value)) || isModelCode(site.at)) {
     return;
   }
-  const isUnmatched = ({ choices }: Fault): boolean => {
+  const isUnmatched = ({ choices }: ErrorOrigin): boolean => {
     const last = choices.findLast(({ side }) => side !== undefined);
     return last?.side === false && !last.fallback && isOwnTest(last.site);
   };
   // Once another transaction has begun, a default belongs to its records.
   const errors = errorsWhere(
     state,
-    (error) => !has(error, Status.Restarted) && error.faults.some(isUnmatched),
+    (error) => !has(error, Status.Restarted) && error.origins.some(isUnmatched),
   );
-  updateFaults(state, errors, (fault) => {
-    if (!isUnmatched(fault)) return {};
-    const fallback = { site, mask: fault.mask };
-    return { choices: fault.choices.map((one) => (one.fallback ? one : { ...one, fallback })) };
+  updateOrigins(state, errors, (origin) => {
+    if (!isUnmatched(origin)) return {};
+    const fallback = { site, mask: origin.mask };
+    return { choices: origin.choices.map((one) => (one.fallback ? one : { ...one, fallback })) };
   });
 }
 

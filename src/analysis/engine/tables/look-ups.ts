@@ -7,7 +7,7 @@ import type { Site } from '../../domain/sites.js';
 import { returning, type Outcome, type State } from '../../domain/state.js';
 import { Flag, hasFlag, isErrorPath, nameIn, type Value } from '../../domain/values.js';
 import { assume } from '../conditions.js';
-import { updateFaults } from '../error-flow.js';
+import { updateOrigins } from '../error-flow.js';
 import { isComputed, isOversizedKey } from '../keys.js';
 import { noteOversizedTable } from '../abandoned-paths.js';
 import type { Interpreter } from '../interpreter.js';
@@ -127,7 +127,7 @@ export function selectsAny(interpreter: Interpreter, rows: readonly Row[]): Valu
 
 /** Replaces the choices of a look-up's single tests by one: whether the table has the error. */
 export function noteChoice(state: State, taint: number, site: Site, side?: boolean): void {
-  updateFaults(state, taint, ({ choices, mask, handler }) => ({
+  updateOrigins(state, taint, ({ choices, mask, handler }) => ({
     choices: joinChoices(
       choices.filter((choice) => choice.site.caller !== site),
       side === undefined ? [] : [{ site, side, mask, handler }],

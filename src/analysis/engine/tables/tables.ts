@@ -30,8 +30,8 @@ export function holdsError(interpreter: Interpreter, state: State, { frame, site
   if (!frame || state.errors.length === 0) return false;
   return (
     errorsIn(interpreter, state, [frame.closure, ...frame.args], 'local') !== 0 ||
-    state.errors.some(({ faults }) =>
-      faults.some(({ handler }) => handler?.caller === frame.site && isWithin(site, handler)),
+    state.errors.some(({ origins }) =>
+      origins.some(({ handler }) => handler?.caller === frame.site && isWithin(site, handler)),
     )
   );
 }

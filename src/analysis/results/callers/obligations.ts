@@ -70,11 +70,11 @@ export function recordContexts(
 
 const RECOVERIES: readonly Fate[] = ['exits', 'replaced', 'discarded'];
 
-function obligationsAfter({ fate, faults }: FateRecord, { assumptions, contexts }: Run): number {
+function obligationsAfter({ fate, origins }: FateRecord, { assumptions, contexts }: Run): number {
   // Callers do not follow the failed abort of another file's transaction.
-  if (fate === 'exits' || faults.every(({ call }) => call?.table.operation === 'abort')) return 0;
+  if (fate === 'exits' || origins.every(({ call }) => call?.table.operation === 'abort')) return 0;
   // The replacement of a producer of unknown origin, such as a global one, cannot be seen.
-  const isRenewed = assumptions.size > 0 || faults.every(({ site }) => contexts.get(site)?.connectsOwner);
+  const isRenewed = assumptions.size > 0 || origins.every(({ site }) => contexts.get(site)?.connectsOwner);
   const isRecovered = RECOVERIES.includes(fate) || (fate === 'closed' && isRenewed);
   return Obligation.HandleErrors | (isRecovered ? 0 : Obligation.Recover);
 }

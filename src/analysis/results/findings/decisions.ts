@@ -1,6 +1,6 @@
 /* The conditions on the path of an error, from which its repair starts. */
 import type { TSESTree } from '@typescript-eslint/utils';
-import type { Fault } from '../../domain/errors.js';
+import type { ErrorOrigin } from '../../domain/errors.js';
 import { maskOf } from '../../domain/variants.js';
 import type { Coverage } from '../../engine/coverage.js';
 import type { Location } from '../../ir/instructions.js';
@@ -8,7 +8,7 @@ import { enclosingCatch } from '../../../support/syntax/enclosing.js';
 import type { Decision } from '../../result.js';
 
 export function decisionsOf(
-  { call, mask }: Fault,
+  { call, mask }: ErrorOrigin,
   { sides, routineBranches }: Coverage,
   nodes: ReadonlyMap<Location, TSESTree.Node>,
 ): Decision[] {

@@ -13,7 +13,7 @@ import type { Run } from '../runs/run-checks.js';
 export function recreatesProducer({ fates, intended }: Run, { call }: Report): boolean {
   const entry = entrySiteOf(call).at;
   return [...fates, ...(intended?.fates ?? [])].some(
-    ({ fate, faults }) => fate === 'replaced' && faults.some(({ site }) => entrySiteOf(site).at === entry),
+    ({ fate, origins }) => fate === 'replaced' && origins.some(({ site }) => entrySiteOf(site).at === entry),
   );
 }
 
@@ -23,25 +23,25 @@ export function recreatesProducer({ fates, intended }: Run, { call }: Report): b
  * what the code around the transaction does.
  */
 function fatesAfter({ fates, operations }: Run, { call, operation, client }: Report): FateRecord[] {
-  const own = fates.filter(({ faults }) => faults.some(({ site }) => site === call));
+  const own = fates.filter(({ origins }) => origins.some(({ site }) => site === call));
   // With most clients, it is right to keep the producer after a successful abort.
   if (operation !== 'abort' || (own.length > 0 && !breaksOnFailedSend(client))) return own;
   const begin = operations.get(call)?.begin?.at;
-  const ofTransaction = fates.filter(({ faults }) =>
-    faults.some((fault) => begin && fault.begin?.at === begin),
+  const ofTransaction = fates.filter(({ origins }) =>
+    origins.some((origin) => begin && origin.begin?.at === begin),
   );
   const aborted = [...own, ...ofTransaction.filter(({ isAborted }) => isAborted)];
   return aborted.length > 0
     ? aborted
-    : ofTransaction.filter(({ faults }) => faults[0]?.call?.table.operation === 'commit');
+    : ofTransaction.filter(({ origins }) => origins[0]?.call?.table.operation === 'commit');
 }
 
 /** A closed client of NestJS gets a new producer from the `connect()` with which the next call starts. */
-const recovers = ({ contexts }: Run, { fate, faults, mayRecoverLater = false }: FateRecord): boolean =>
+const recovers = ({ contexts }: Run, { fate, origins, mayRecoverLater = false }: FateRecord): boolean =>
   fate === 'replaced' ||
   fate === 'exits' ||
   mayRecoverLater ||
-  (fate === 'closed' && faults.every(({ site }) => contexts.get(site)?.connectsOwner));
+  (fate === 'closed' && origins.every(({ site }) => contexts.get(site)?.connectsOwner));
 
 /** Whether every path on which the call of a report fails leads to a new producer or an exit. */
 export function isRecovered(run: Run, report: Report): boolean {
@@ -60,8 +60,9 @@ export function mayBeRecoveredByCaller(run: Run, report: Report): boolean {
 
 /** The tests that some errors pass, in the handlers that reach the test at a site. */
 export function liveTestsBeside({ tests }: Run, { at }: Site): TestRecord[] {
-  const handlers = new Set([...(tests.get(at)?.faults.values() ?? [])].map(({ handler }) => handler));
+  const handlers = new Set([...(tests.get(at)?.origins.values() ?? [])].map(({ handler }) => handler));
   return [...tests.values()].filter(
-    ({ canBeTrue, faults }) => canBeTrue && [...faults.values()].some(({ handler }) => handlers.has(handler)),
+    ({ canBeTrue, origins }) =>
+      canBeTrue && [...origins.values()].some(({ handler }) => handlers.has(handler)),
   );
 }

@@ -6,7 +6,7 @@ import type { Report } from '../../checks/check.js';
 import { valueFor } from '../../checks/finding-kind.js';
 import { assumedBranchOf } from '../../checks/queries/never-true.js';
 import { isBefore, userSite } from '../../checks/queries/places.js';
-import type { Choice, Fault, OperationCall } from '../../domain/errors.js';
+import type { Choice, ErrorOrigin, OperationCall } from '../../domain/errors.js';
 import { contains, isWithin, type Site } from '../../domain/sites.js';
 import { variantsIn } from '../../domain/variants.js';
 import type { Location } from '../../ir/instructions.js';
@@ -48,7 +48,7 @@ function callsBetween(site: Site, handler: Site | undefined): Step[] {
  * The last choice that an error has made, of those that matter. A test does not if its other side leads to
  * the same place.
  */
-function decidingChoice({ choices, call }: Fault, error: NamedError | undefined): Choice | undefined {
+function decidingChoice({ choices, call }: ErrorOrigin, error: NamedError | undefined): Choice | undefined {
   const isTaken = ({ mask }: Choice): boolean =>
     !error || !call || variantsIn(call.table, mask).some(({ row }) => row === error.row);
   const areAlternatives = (a: Choice, b: Choice): boolean =>
@@ -62,7 +62,7 @@ function decidingChoice({ choices, call }: Fault, error: NamedError | undefined)
 }
 
 /** Where a classifier has supplied its default for the error. That is the line to change. */
-function defaultOf({ choices, call, mask }: Fault, error: NamedError | undefined): Site | undefined {
+function defaultOf({ choices, call, mask }: ErrorOrigin, error: NamedError | undefined): Site | undefined {
   const { fallback } = choices.findLast((choice) => choice.fallback) ?? {};
   const variants = fallback && call ? variantsIn(call.table, fallback.mask & mask) : [];
   return variants.some(({ row }) => row === (error?.row ?? 'unknown')) ? fallback?.site : undefined;
@@ -72,17 +72,17 @@ function defaultOf({ choices, call, mask }: Fault, error: NamedError | undefined
  * From the failure to the last handler, and to the test that has chosen the branch. That test may be in an
  * earlier handler.
  */
-function failureSteps(fault: Fault, error: NamedError | undefined): Step[] {
-  const { site, call, handler } = fault;
-  const neverTrue = fault.choices.find(({ site: test }) => test === assumedBranchOf(fault));
-  const choice = neverTrue ?? decidingChoice(fault, error);
+function failureSteps(origin: ErrorOrigin, error: NamedError | undefined): Step[] {
+  const { site, call, handler } = origin;
+  const neverTrue = origin.choices.find(({ site: test }) => test === assumedBranchOf(origin));
+  const choice = neverTrue ?? decidingChoice(origin, error);
   const subject = call && subjectOf(call);
   const isEarlier =
     choice?.handler && handler && choice.handler.at !== handler.at && !isWithin(handler, choice.handler);
   const first = isEarlier ? choice.handler : handler;
   const choosing =
     choice?.side === undefined ? 'the error is classified here' : 'this test chooses the branch';
-  const fallback = neverTrue ? undefined : defaultOf(fault, error);
+  const fallback = neverTrue ? undefined : defaultOf(origin, error);
   const catching = (from: Site, to: Site | undefined): Step[] => [
     ...callsBetween(from, to),
     [to, CAUGHT, 'catch'],
@@ -125,9 +125,9 @@ function withOmission(steps: readonly Step[], { kind, site, offender }: Report, 
 function stepsOf(report: Report, error: NamedError | undefined): Step[] {
   const { kind, detail, related, site, offender = site, earlier } = report;
   const action = valueFor(DESCRIPTORS[kind].lastStep, report);
-  const fault = earlier ?? report.fault;
-  if (action === undefined || (!fault && detail !== 'done')) return [];
-  const failure = fault ? failureSteps(fault, earlier ? undefined : error) : [];
+  const origin = earlier ?? report.origin;
+  if (action === undefined || (!origin && detail !== 'done')) return [];
+  const failure = origin ? failureSteps(origin, earlier ? undefined : error) : [];
   if (detail === 'other-operation') return [...failure, [offender, action]];
   if (detail === 'unawaited') {
     return [
@@ -145,7 +145,7 @@ function stepsOf(report: Report, error: NamedError | undefined): Step[] {
     return withOmission(failure, report, action);
   }
   if (detail === 'after-abort') {
-    const abort: Step[] = related === fault?.site ? [] : [[related, 'the transaction is aborted']];
+    const abort: Step[] = related === origin?.site ? [] : [[related, 'the transaction is aborted']];
     return [...failure, ...abort, [site, action]];
   }
   const isLoop = isWithin(offender, site) && !offender.chain.includes(site);

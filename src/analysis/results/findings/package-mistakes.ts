@@ -42,14 +42,14 @@ const REPETITIONS: ReadonlySet<Report['kind']> = new Set([
  * the error.
  */
 export function atErrorHook(interpreter: Interpreter, report: Report): Report {
-  const { kind, site, fault } = report;
+  const { kind, site, origin } = report;
   const isInPackage = kind === 'swallowed' && interpreter.project.isInstalled(userSite(site).at.file);
-  const hook = isInPackage && fault ? errorHookOf(interpreter, fault) : undefined;
+  const hook = isInPackage && origin ? errorHookOf(interpreter, origin) : undefined;
   return hook ? { ...report, site: hook, isAtHook: true } : report;
 }
 
 export function isMistakeOfPackage(report: Report, { project, operations }: Run): boolean {
-  const { kind, detail, site, related, fault } = report;
+  const { kind, detail, site, related, origin } = report;
   if (report.isAtHook) return false;
   const isInstalled = (one: Site | undefined): boolean =>
     one !== undefined && project.isInstalled(userSite(one).at.file);
@@ -61,8 +61,8 @@ export function isMistakeOfPackage(report: Report, { project, operations }: Run)
   // `retry(() => tx.send())` repeats, but not what a helper does with a transaction that it begins itself.
   if (!isInstalled(site)) {
     return (
-      isUnderCall(fault?.begin) &&
-      isUnderCall(fault?.handler) &&
+      isUnderCall(origin?.begin) &&
+      isUnderCall(origin?.handler) &&
       (kind === 'swallowed' || (REPETITIONS.has(kind) && report.offender?.chain.includes(call) === true))
     );
   }
@@ -70,11 +70,11 @@ export function isMistakeOfPackage(report: Report, { project, operations }: Run)
   // In `quietly(() => bus.run(work))`, the project has put its own transaction under the package's `catch`.
   if (
     kind === 'swallowed' &&
-    fault &&
-    !isUnderCall(fault.begin) &&
-    projectCallOf(project, fault.site) !== call
+    origin &&
+    !isUnderCall(origin.begin) &&
+    projectCallOf(project, origin.site) !== call
   ) {
-    return !fault.site.chain.includes(call);
+    return !origin.site.chain.includes(call);
   }
   const owner = valueFor(DESCRIPTORS[report.kind].owner, report);
   if (owner !== 'combination') return owner === 'package';
@@ -84,5 +84,5 @@ export function isMistakeOfPackage(report: Report, { project, operations }: Run)
   const parts = [report.call, related].filter((one) => one !== undefined);
   if (MISPLACED_CALLS.has(kind)) return parts.every(isUnderCall);
   // A callback's send that fails is no mistake: what matters is who handles its error.
-  return isUnderCall(fault?.handler) || parts.every(({ chain }) => chain.includes(call));
+  return isUnderCall(origin?.handler) || parts.every(({ chain }) => chain.includes(call));
 }

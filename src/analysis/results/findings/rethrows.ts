@@ -38,21 +38,21 @@ function isUncaught(handler: Site, nodes: Nodes, { detached }: Run): boolean {
 export const isLastHandler = (handler: Site, nodes: Nodes, run: Run): boolean =>
   isUncaught(handler, nodes, run) ||
   run.reports.some(
-    ({ fault }) =>
-      fault?.handler?.at === handler.at &&
-      run.timers.has(entrySiteOf(fault.handler)) &&
-      isUncaught(fault.handler, nodes, run),
+    ({ origin }) =>
+      origin?.handler?.at === handler.at &&
+      run.timers.has(entrySiteOf(origin.handler)) &&
+      isUncaught(origin.handler, nodes, run),
   );
 
 /**
  * Whether `no-unguarded-abort` would report the abort of a report next. That rule is also silent while the
  * handler swallows its error, but another report then asks for a rethrow.
  */
-export function isAbortUnguarded({ offender, fault }: Report, nodes: Nodes, { reports }: Run): boolean {
+export function isAbortUnguarded({ offender, origin }: Report, nodes: Nodes, { reports }: Run): boolean {
   if (reports.some((other) => other.kind === 'unguarded-abort' && other.offender === offender)) return true;
-  const [abort, handler] = [offender, fault?.handler].map((site) => site && nodes.get(site.at));
+  const [abort, handler] = [offender, origin?.handler].map((site) => site && nodes.get(site.at));
   if (abort?.parent?.type !== T.AwaitExpression || !handler || !contains(handler, abort)) return false;
   const guard = handlerOf(abort);
   if (guard && contains(handler, guard)) return false;
-  return reports.some(({ kind, site }) => kind === 'swallowed' && site === fault?.handler);
+  return reports.some(({ kind, site }) => kind === 'swallowed' && site === origin?.handler);
 }

@@ -130,15 +130,15 @@ function transactionsOf(
     const calls = group.flatMap(({ site }) => site.chain.flatMap(({ at }) => nodes.get(at) ?? []));
     const node = nodeOf(nodes, first?.site) ?? calls[0];
     if (!first || !node) return [];
-    const reports = run.reports.filter(({ call, fault }) => keyOf(call, fault?.begin) === key);
+    const reports = run.reports.filter(({ call, origin }) => keyOf(call, origin?.begin) === key);
     const isLeftOpen = reports.some(({ kind }) => kind === 'left-open');
     const stops = recorded.filter(
       ({ raisedAt, begin, reason }) =>
         keyOf(raisedAt, begin) === key && !(isLeftOpen && reason === 'outlives'),
     );
     const excused = run.excused.filter(
-      ({ kind, call, fault }) =>
-        keyOf(call, fault?.begin) === key && !reports.some((report) => report.kind === kind),
+      ({ kind, call, origin }) =>
+        keyOf(call, origin?.begin) === key && !reports.some((report) => report.kind === kind),
     );
     const dropped = droppedAmong(excused, calleeAt);
     const roots = new Set(group.map(({ site }) => entrySiteOf(site)));

@@ -4,12 +4,12 @@
  */
 import { appendTo } from '../../../support/multimap.js';
 import type { RowId } from '../../../taxonomy/index.js';
-import { certainFaults, type CheckContext } from '../../checks/check.js';
+import { certainOrigins, type CheckContext } from '../../checks/check.js';
 import type { Excuse } from '../../checks/excuse.js';
 import type { Ending } from '../../checks/queries/fates/fate.js';
 import { excuseFor } from '../../checks/queries/fates/path-effects.js';
 import { nestingOf, Reason } from '../../domain/doubts.js';
-import { has, Status, type ErrorRecord, type Fault, type OperationCall } from '../../domain/errors.js';
+import { has, Status, type ErrorRecord, type ErrorOrigin, type OperationCall } from '../../domain/errors.js';
 import { isActive, type Session } from '../../domain/sessions.js';
 import { entrySiteOf, type Site } from '../../domain/sites.js';
 import { Flag, hasFlag, type Value } from '../../domain/values.js';
@@ -60,44 +60,48 @@ export function recordStops(
   { interpreter, fates }: CheckContext,
   { stops, operations, creations, unknownCalls, entries }: Recording,
 ): Observer {
-  /** The faults whose error has gone no further. Their reactions are known only at the end. */
-  const dropped = new Set<Fault>();
-  /** The faults that reach each branch on an error. */
-  const tests = new Map<Site, Fault[]>();
-  /** The faults that reach each comparison of constant numbers, such as `attempt >= 1`. */
-  const constantTests = new Map<Site, Fault[]>();
+  /** The error origins whose error has gone no further. Their reactions are known only at the end. */
+  const dropped = new Set<ErrorOrigin>();
+  /** The error origins that reach each branch on an error. */
+  const tests = new Map<Site, ErrorOrigin[]>();
+  /** The error origins that reach each comparison of constant numbers, such as `attempt >= 1`. */
+  const constantTests = new Map<Site, ErrorOrigin[]>();
   const emits = new Set<Site>();
   const add = (stop: RecordedStop): void => {
     const { site, reason, subject, begin, raisedAt } = stop;
     const key = `${site.id} ${reason} ${subject} ${begin?.id ?? ''} ${raisedAt.id}`;
     stops.set(key, { ...stop, errors: new Set([...(stops.get(key)?.errors ?? []), ...(stop.errors ?? [])]) });
   };
-  const stopError = ({ call, begin, mask, site: raisedAt }: Fault, site: Site, reason: StopReason): void => {
+  const stopError = (
+    { call, begin, mask, site: raisedAt }: ErrorOrigin,
+    site: Site,
+    reason: StopReason,
+  ): void => {
     const errors = call ? rowsIn(call.table, mask) : new Set<never>();
     add({ site, reason, subject: call?.table.operation ?? 'own', begin, raisedAt, errors });
   };
   const stopTransaction = ({ begin }: Session, site: Site, reason: StopReason): void => {
     add({ site, reason, subject: 'transaction', begin, raisedAt: site });
   };
-  const noteDoubts = ({ faults }: ErrorRecord): void => {
-    for (const fault of faults) {
-      for (const { site, reason } of nestingOf(fault.doubt)) {
-        if (reason !== Reason.Escape) stopError(fault, site, DOUBT_REASONS[reason]);
+  const noteDoubts = ({ origins }: ErrorRecord): void => {
+    for (const origin of origins) {
+      for (const { site, reason } of nestingOf(origin.doubt)) {
+        if (reason !== Reason.Escape) stopError(origin, site, DOUBT_REASONS[reason]);
       }
     }
   };
   const end = (error: ErrorRecord, isThrown: boolean): void => {
     noteDoubts(error);
-    for (const fault of isThrown ? [] : error.faults) {
-      dropped.add(fault);
-      if (has(error, Status.Returned)) stopError(fault, fault.handler ?? fault.site, 'result');
+    for (const origin of isThrown ? [] : error.origins) {
+      dropped.add(origin);
+      if (has(error, Status.Returned)) stopError(origin, origin.handler ?? origin.site, 'result');
     }
   };
-  const stopFor = (fault: Fault, excuse: Excuse | undefined): void => {
+  const stopFor = (origin: ErrorOrigin, excuse: Excuse | undefined): void => {
     // An answer to the caller matters only where a check has dropped a finding for it.
-    if (excuse && excuse.reason !== 'answer') stopError(fault, fault.site.beside(excuse.at), excuse.reason);
+    if (excuse && excuse.reason !== 'answer') stopError(origin, origin.site.beside(excuse.at), excuse.reason);
   };
-  const endings: { readonly faults: readonly Fault[]; readonly ending: () => Ending }[] = [];
+  const endings: { readonly origins: readonly ErrorOrigin[]; readonly ending: () => Ending }[] = [];
   return {
     created: ({ created, site }) => creations.set(created, site),
     calledUnknown(callee, { state, site, code }, isWrapper) {
@@ -112,9 +116,9 @@ export function recordStops(
         if (isActive(session) && values.has(session.handle)) {
           stopTransaction(session, site, unknownCalls.has(site) ? 'passed' : 'handed-over');
         } else if (values.has(session.handle) || values.has(session.producer)) {
-          for (const { producer, faults } of state.errors) {
+          for (const { producer, origins } of state.errors) {
             if (producer === session.producer) {
-              for (const fault of faults) stopError(fault, site, 'producer-passed');
+              for (const origin of origins) stopError(origin, site, 'producer-passed');
             }
           }
         }
@@ -123,9 +127,10 @@ export function recordStops(
     step(state, taint, kind, site) {
       // An event is explained by its listener.
       if (kind !== 'passes-on' || emits.has(site)) return;
-      for (const { bit, faults } of state.errors) {
+      for (const { bit, origins } of state.errors) {
         if (bit & taint) {
-          for (const fault of faults) stopError(fault, site, unknownCalls.has(site) ? 'passed' : 'reported');
+          for (const origin of origins)
+            stopError(origin, site, unknownCalls.has(site) ? 'passed' : 'reported');
         }
       }
     },
@@ -137,42 +142,43 @@ export function recordStops(
         const relation = relationOf(error, event);
         if (relation !== 'unrelated') noteDoubts(error);
         if (relation === 'other-work' && isPeriodicSend(error, event)) {
-          for (const fault of error.faults) stopError(fault, error.loop ?? site, 'heartbeat');
+          for (const origin of error.origins) stopError(origin, error.loop ?? site, 'heartbeat');
         }
         if (relation === 'undecided') {
-          for (const fault of error.faults) stopError(fault, site, 'same-records');
+          for (const origin of error.origins) stopError(origin, site, 'same-records');
         }
       }
     },
     tested(state, { taint }, site, isBranch) {
-      for (const { bit, table, faults } of isBranch ? state.errors : []) {
-        for (const fault of table && bit & taint ? faults : []) appendTo(tests, site, fault);
+      for (const { bit, table, origins } of isBranch ? state.errors : []) {
+        for (const origin of table && bit & taint ? origins : []) appendTo(tests, site, origin);
       }
     },
     branched({ errors }, test, { at }, site) {
       const isConstant = test.kind === 'constant' && hasFlag(test, Flag.Numeric) && !isModelCode(at);
-      for (const { table, faults } of isConstant ? errors : []) {
-        for (const fault of table ? faults : []) appendTo(constantTests, site, fault);
+      for (const { table, origins } of isConstant ? errors : []) {
+        for (const origin of table ? origins : []) appendTo(constantTests, site, origin);
       }
     },
     ended(state, site, reason) {
-      for (const { faults } of state.errors) for (const fault of faults) stopError(fault, site, reason);
+      for (const { origins } of state.errors) for (const origin of origins) stopError(origin, site, reason);
       for (const session of state.sessions.filter(isActive)) stopTransaction(session, site, reason);
     },
     abandoned(_state, error, errors) {
       end(error, false);
       if (error.table?.operation === 'abort' && errors.length > 1) {
-        for (const fault of error.faults) stopError(fault, fault.site, 'clean-up');
+        for (const origin of error.origins) stopError(origin, origin.site, 'clean-up');
       }
     },
     exit(exit) {
       const { state, kind, value } = exit;
       const thrown = kind === 'throw' ? errorsIn(interpreter, state, [value], 'all') : 0;
       for (const error of state.errors) {
-        for (const fault of exit.isAssumed ? error.faults : []) stopError(fault, exit.site, 'assumed-exit');
+        for (const origin of exit.isAssumed ? error.origins : [])
+          stopError(origin, exit.site, 'assumed-exit');
         end(error, (thrown & error.bit) !== 0);
-        const faults = error.table ? certainFaults(error, lastingVariants(error.table)) : [];
-        endings.push({ faults, ending: fates.endingOf(exit, error) });
+        const origins = error.table ? certainOrigins(error, lastingVariants(error.table)) : [];
+        endings.push({ origins, ending: fates.endingOf(exit, error) });
       }
       for (const session of state.sessions.filter(isActive)) {
         for (const { site, reason } of nestingOf(session.doubt)) {
@@ -186,24 +192,24 @@ export function recordStops(
       }
     },
     finish() {
-      for (const [site, faults] of tests) {
+      for (const [site, origins] of tests) {
         const isOneSided =
           !isModelCode(site.at) && interpreter.coverage.sides.get(site.at)?.some(({ size }) => size === 0);
         // `if (error)` in a callback takes its other side without an error.
         if (!isOneSided || interpreter.coverage.routineBranches.has(site.at)) continue;
-        for (const fault of faults) stopError(fault, site, 'one-sided');
+        for (const origin of origins) stopError(origin, site, 'one-sided');
       }
-      for (const [site, faults] of constantTests) {
+      for (const [site, origins] of constantTests) {
         const isOneSided = interpreter.coverage.sides.get(site.at)?.some(({ size }) => size === 0);
         if (!isOneSided || tests.has(site)) continue;
-        for (const fault of faults) stopError(fault, site, 'constant-test');
+        for (const origin of origins) stopError(origin, site, 'constant-test');
       }
-      for (const { faults, ending } of endings) {
+      for (const { origins, ending } of endings) {
         const { excuseOf } = ending();
-        for (const fault of faults) stopFor(fault, excuseOf?.(fault));
+        for (const origin of origins) stopFor(origin, excuseOf?.(origin));
       }
-      for (const fault of dropped) {
-        for (const effect of fates.effectsOf(fault)) stopFor(fault, excuseFor(interpreter, fault, effect));
+      for (const origin of dropped) {
+        for (const effect of fates.effectsOf(origin)) stopFor(origin, excuseFor(interpreter, origin, effect));
       }
     },
   };

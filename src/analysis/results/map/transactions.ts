@@ -1,9 +1,9 @@
 /*
  * Groups timelines by transaction and call, and says which finding is about which of them.
  *
- * Timelines come from a second run. They keep faults apart that the first run joins, which costs precision,
- * so the findings are those of the first run, the one that the rules see. Sites of the two runs are matched
- * by their locations.
+ * Timelines come from a second run. They keep error origins apart that the first run joins, which costs
+ * precision, so the findings are those of the first run, the one that the rules see. Sites of the two runs
+ * are matched by their locations.
  */
 import { appendTo } from '../../../support/multimap.js';
 import type { TSESLint } from '@typescript-eslint/utils';
@@ -113,10 +113,10 @@ class Transactions {
       appendTo(this.#calls, key, call);
     }
     const roots = new Map<Handling, TimelineNode[]>();
-    for (const { fault, client, root } of recorder.groups) {
-      const handling = fault.call
-        ? this.#handlingOf(fault.call)
-        : client && !fault.commit && this.#group('transaction', client, fault.begin, fault.site).own;
+    for (const { origin, client, root } of recorder.groups) {
+      const handling = origin.call
+        ? this.#handlingOf(origin.call)
+        : client && !origin.commit && this.#group('transaction', client, origin.begin, origin.site).own;
       if (handling && !roots.get(handling)?.push(root)) roots.set(handling, [root]);
     }
     for (const [{ timelines }, all] of roots) timelines.push(...timelinesUnder(all, this.#positionOf));
@@ -183,12 +183,12 @@ class Transactions {
     if (needsNoError || !covered.includes(true)) withoutError.push({ finding, kind: 'left-open', mask: 0n });
   }
 
-  cover({ kind, fault, call: site, client }: Report, finding: Finding | undefined): void {
-    if (fault) {
-      const { coverage } = fault.call
-        ? this.#handlingOf(fault.call)
-        : this.#group('transaction', client, fault.begin, fault.site).own;
-      coverage.push({ finding, kind, mask: fault.mask });
+  cover({ kind, origin, call: site, client }: Report, finding: Finding | undefined): void {
+    if (origin) {
+      const { coverage } = origin.call
+        ? this.#handlingOf(origin.call)
+        : this.#group('transaction', client, origin.begin, origin.site).own;
+      coverage.push({ finding, kind, mask: origin.mask });
       return;
     }
     for (const call of this.#calls.get(siteKey(site)) ?? []) {
@@ -216,12 +216,12 @@ class Transactions {
 
 /** The finding that is reported for a check's report: its own, or one that supersedes it. */
 export function reportedFor(
-  { kind, site, fault }: Report,
+  { kind, site, origin }: Report,
   nodes: Nodes,
   { findings, allFindings }: Pick<Analysis, 'findings' | 'allFindings'>,
 ): Finding | undefined {
   const node = nodeOf(nodes, site);
-  const error = fault?.call && errorIdOf(nodes, fault.site, fault.call.table.operation);
+  const error = origin?.call && errorIdOf(nodes, origin.site, origin.call.table.operation);
   const candidates = reachableFrom(
     allFindings.filter((one) => one.kind === kind && one.node === node && one.error === error),
     (finding) => allFindings.filter((other) => isSameMistake(other, finding) || supersedes(other, finding)),

@@ -12,7 +12,7 @@ import type { Report } from '../../checks/check.js';
 import type { TestRecord } from '../../checks/errors/error-checks.js';
 import { assumedBranchOf, isSamePlace } from '../../checks/queries/never-true.js';
 import { alternativesOf, questionOf } from '../../checks/queries/questions.js';
-import type { Fault } from '../../domain/errors.js';
+import type { ErrorOrigin } from '../../domain/errors.js';
 import type { Site } from '../../domain/sites.js';
 import { finalAbortVariants } from '../../kafka/effects.js';
 import type { AssumedPasses } from '../../kafka/error-tests.js';
@@ -22,14 +22,14 @@ import type { Run, RunOptions } from './run-checks.js';
  * Whether an abort repeats the failed one. A clean-up after a deliberate abort does not: it is another call,
  * in a handler that also gets the errors of other operations.
  */
-function isRepetition({ site, handler }: Fault, abort: Site, tests: readonly TestRecord[]): boolean {
+function isRepetition({ site, handler }: ErrorOrigin, abort: Site, tests: readonly TestRecord[]): boolean {
   // The tests are from the first run, whose sites are other objects, so only locations can be compared.
   const tested = tests
-    .flatMap(({ faults }) => [...faults.values()])
-    .filter((fault) => fault.handler?.at === handler?.at);
-  const isOfAbort = ({ call }: Fault): boolean => call?.table.operation === 'abort';
-  const ofOthers = new Set(tested.filter((fault) => !isOfAbort(fault)).map((fault) => fault.handler));
-  return abort === site || !tested.some((fault) => isOfAbort(fault) && ofOthers.has(fault.handler));
+    .flatMap(({ origins }) => [...origins.values()])
+    .filter((origin) => origin.handler?.at === handler?.at);
+  const isOfAbort = ({ call }: ErrorOrigin): boolean => call?.table.operation === 'abort';
+  const ofOthers = new Set(tested.filter((origin) => !isOfAbort(origin)).map((origin) => origin.handler));
+  return abort === site || !tested.some((origin) => isOfAbort(origin) && ofOthers.has(origin.handler));
 }
 
 /** Adds the aborts that a loop would repeat after an abortable error. */
@@ -48,9 +48,9 @@ export function withAbortableRun(real: Run, runAgain: (options: RunOptions) => R
   const assumed = runAgain({ assumedPasses });
   real.budget.spent += assumed.budget.spent;
   const repeats = assumed.reports.flatMap<Report>((report) => {
-    const { kind, fault, offender } = report;
-    const test = fault && assumedBranchOf(fault);
-    if (kind !== 'abort-loop' || !test || !offender || !isRepetition(fault, offender, shared)) return [];
+    const { kind, origin, offender } = report;
+    const test = origin && assumedBranchOf(origin);
+    if (kind !== 'abort-loop' || !test || !offender || !isRepetition(origin, offender, shared)) return [];
     if (real.reports.some((other) => other.kind === kind && isSamePlace(other.offender, offender))) return [];
     // The variants were only placeholders, so the finding names none.
     return {
@@ -58,7 +58,7 @@ export function withAbortableRun(real: Run, runAgain: (options: RunOptions) => R
       kind,
       detail: 'abortable',
       related: test,
-      fault: { ...fault, mask: 0n, doubt: undefined },
+      origin: { ...origin, mask: 0n, doubt: undefined },
     };
   });
   return {

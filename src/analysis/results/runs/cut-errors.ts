@@ -10,8 +10,8 @@ import { addLimit } from '../../engine/abandoned-paths.js';
 import type { IrFunction, Location } from '../../ir/instructions.js';
 import type { Observer } from '../../kafka/events.js';
 
-const operationsOf = ({ table, faults }: ErrorRecord): Location[] =>
-  table ? faults.map(({ site }) => userSite(site).at) : [];
+const operationsOf = ({ table, origins }: ErrorRecord): Location[] =>
+  table ? origins.map(({ site }) => userSite(site).at) : [];
 
 export function cutErrors({ interpreter, fates }: CheckContext): Observer {
   const cuts = new Map<Location, { readonly site: Site; readonly entry: IrFunction }>();
@@ -24,7 +24,7 @@ export function cutErrors({ interpreter, fates }: CheckContext): Observer {
       // Any later error is that of the abort which cleans up.
       const [error] = errors;
       if (reason !== 'recursion' || !error || has(error, Status.ClosedOrReplaced | Status.Surfaced)) return;
-      if (error.faults.some((fault) => fates.signalOf(fault))) return;
+      if (error.origins.some((origin) => fates.signalOf(origin))) return;
       for (const at of operationsOf(error)) cuts.set(at, { site, entry: interpreter.coverage.current });
     },
     operation({ state, operation }) {

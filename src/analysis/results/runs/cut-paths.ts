@@ -19,10 +19,12 @@ const SHOWN_BY_ONE_PATH: ReadonlySet<FindingKind> = new Set([
 ]);
 
 /** A test of whether the paths from a site were cut off, as those of its entry point or of its failure. */
-export function cutTestOf(limits: readonly Limit[], cutFaults: ReadonlySet<Site>): (site: Site) => boolean {
+export function cutTestOf(limits: readonly Limit[], cutOrigins: ReadonlySet<Site>): (site: Site) => boolean {
   const entries = new Set(limits.flatMap(({ site, isInCaller }) => (isInCaller ? entrySiteOf(site).at : [])));
-  return (site) => cutFaults.has(site) || entries.has(entrySiteOf(site).at);
+  return (site) => cutOrigins.has(site) || entries.has(entrySiteOf(site).at);
 }
 
-export const mayBeDueToCut = ({ kind, site, call, fault }: Report, isCut: (site: Site) => boolean): boolean =>
-  !SHOWN_BY_ONE_PATH.has(kind) && [site, fault?.site ?? call].some(isCut);
+export const mayBeDueToCut = (
+  { kind, site, call, origin }: Report,
+  isCut: (site: Site) => boolean,
+): boolean => !SHOWN_BY_ONE_PATH.has(kind) && [site, origin?.site ?? call].some(isCut);

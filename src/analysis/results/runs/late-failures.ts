@@ -18,7 +18,7 @@ export function lateFailures({ interpreter }: CheckContext): Observer {
       if (value.kind === 'term') noteUnhandled(state, position);
     },
     exit({ state, kind }) {
-      for (const { site, commit } of kind === 'throw' ? state.errors.flatMap(({ faults }) => faults) : []) {
+      for (const { site, commit } of kind === 'throw' ? state.errors.flatMap(({ origins }) => origins) : []) {
         if (commit) interpreter.coverage.failedLate(site);
       }
     },

@@ -11,9 +11,9 @@ import { relationOf } from '../../kafka/transitions.js';
 export const recordRetriedErrors = (retried: Map<Site, Set<ErrorVariant>>): Observer => ({
   operation(event) {
     for (const error of event.state.errors) {
-      const { table, faults } = error;
+      const { table, origins } = error;
       if (!table || relationOf(error, event) !== 'retry') continue;
-      for (const { site, mask } of faults) {
+      for (const { site, mask } of origins) {
         retried.set(site, new Set([...(retried.get(site) ?? []), ...variantsIn(table, mask)]));
       }
     }

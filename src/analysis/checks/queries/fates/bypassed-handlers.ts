@@ -28,7 +28,7 @@ function keptVariantsIn(states: readonly State[], { bit, producer }: ErrorRecord
     .flatMap(({ errors }) =>
       errors.filter((error) => error.bit === bit && !has(error, Status.ClosedOrReplaced)),
     )
-    .flatMap(({ faults }) => faults)
+    .flatMap(({ origins }) => origins)
     .reduce((variants, { mask }) => variants | mask, 0n);
 }
 
@@ -46,9 +46,9 @@ export class BypassedHandlers {
     if (!error?.table || !isInTransaction(error) || has(error, Status.ClosedOrReplaced)) {
       return;
     }
-    const faults = error.faults.filter(({ site }) => !this.byOperation.has(site));
-    const kept = faults.length > 0 ? keptVariantsIn(runHandler(), error) : 0n;
-    for (const { site, mask } of faults) {
+    const origins = error.origins.filter(({ site }) => !this.byOperation.has(site));
+    const kept = origins.length > 0 ? keptVariantsIn(runHandler(), error) : 0n;
+    for (const { site, mask } of origins) {
       // Without fuel, the paths of the handler end as if they had exited.
       const recovers = this.interpreter.fuel > 0 && (mask & unusableVariants(error.table) & ~kept) !== 0n;
       this.byOperation.set(site, recovers ? { call, handler } : undefined);

@@ -5,7 +5,7 @@
  *   catch (error) { await producer.disconnect(); isHealthy = false; }
  */
 import { lazy } from '../../../../support/memoize.js';
-import type { Fault } from '../../../domain/errors.js';
+import type { ErrorOrigin } from '../../../domain/errors.js';
 import type { Site } from '../../../domain/sites.js';
 import type { State } from '../../../domain/state.js';
 import { fieldNameOf, Flag, hasFlag, constantTextOf, type Value } from '../../../domain/values.js';
@@ -55,7 +55,7 @@ export class CloseWatchers {
   #addEffect({ isRoutine, errors: [error] }: State, effect: Site): void {
     if (isRoutine) this.#ordinary.add(effect);
     if (!error || this.#ordinary.has(effect)) return;
-    for (const { site, mask } of error.faults) {
+    for (const { site, mask } of error.origins) {
       const effects = this.#effects.get(site) ?? new Map<Site, bigint>();
       this.#effects.set(site, effects.set(effect, mask | (effects.get(effect) ?? 0n)));
     }
@@ -95,14 +95,14 @@ export class CloseWatchers {
   }
 
   /** The place through which other code may notice the close. For an exported producer, its creation. */
-  watcherOf(producer: Value, fault: Fault): Site | Location | undefined {
+  watcherOf(producer: Value, origin: ErrorOrigin): Site | Location | undefined {
     const { interpreter } = this;
     const signal =
-      reactionsTo(interpreter, fault).find(({ kind }) => kind === 'store')?.site ??
-      [...(this.#effects.get(fault.site) ?? [])].find(
-        ([effect, mask]) => overlap(mask, fault.mask) && !this.#ordinary.has(effect),
+      reactionsTo(interpreter, origin).find(({ kind }) => kind === 'store')?.site ??
+      [...(this.#effects.get(origin.site) ?? [])].find(
+        ([effect, mask]) => overlap(mask, origin.mask) && !this.#ordinary.has(effect),
       )?.[0];
-    const creation = (producer.kind === 'term' ? producer.site : undefined) ?? fault.site;
+    const creation = (producer.kind === 'term' ? producer.site : undefined) ?? origin.site;
     return (
       signal ??
       this.#heartbeat ??

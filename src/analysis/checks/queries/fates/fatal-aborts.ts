@@ -9,7 +9,7 @@ import type { Coverage } from '../../../engine/coverage.js';
 import { STOPPED } from '../../../engine/entry-points/second-call.js';
 import type { IrFunction } from '../../../ir/instructions.js';
 import type { Observer } from '../../../kafka/events.js';
-import { certainFaults } from '../../check.js';
+import { certainOrigins } from '../../check.js';
 
 /** Whether an error is that of an abort which a broken producer would refuse. */
 const isRefusableAbort = ({ table }: ErrorRecord): boolean =>
@@ -37,7 +37,7 @@ export class FatalAborts implements Observer {
 
   readonly raised: Required<Observer>['raised'] = (_, error) => {
     if (!isRefusableAbort(error)) return;
-    for (const { site } of error.faults) this.#failed.set(site, this.coverage.current);
+    for (const { site } of error.origins) this.#failed.set(site, this.coverage.current);
   };
 
   #note(errors: readonly ErrorRecord[], isOver: boolean): void {
@@ -46,7 +46,7 @@ export class FatalAborts implements Observer {
       const record = (verdicts: Map<Site, boolean>, holds: boolean): void => {
         // A path that continues counts only if it is certain. One behind an undecided test, such as
         // `if (isShuttingDown) return`, may be infeasible.
-        for (const { site } of holds ? error.faults : certainFaults(error)) {
+        for (const { site } of holds ? error.origins : certainOrigins(error)) {
           // If the abort was repeated, its last failure decides for the first attempt too.
           for (const abort of [site, errors[0]?.abort ?? site]) {
             verdicts.set(abort, holds && verdicts.get(abort) !== false);

@@ -1,4 +1,4 @@
-import type { Fault } from '../../../domain/errors.js';
+import type { ErrorOrigin } from '../../../domain/errors.js';
 import type { Excuse } from '../../excuse.js';
 
 /** What becomes of the producer after an error. fates.ts computes it. */
@@ -38,7 +38,7 @@ export interface Ending {
   /** The path keeps it, but code that the analysis does not follow, such as a base class, gets the error. */
   readonly isOutOfSight?: boolean;
   /** Why no later call is known to get it. */
-  readonly excuseOf?: (fault: Fault) => Excuse | undefined;
+  readonly excuseOf?: (origin: ErrorOrigin) => Excuse | undefined;
 }
 
 /** Whether a later call can get a broken producer. */

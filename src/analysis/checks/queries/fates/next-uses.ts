@@ -8,14 +8,14 @@
  * A recovery behind a limit, as in `if (failures >= 5)`, is no excuse, because the calls before that limit
  * get the broken producer.
  */
-import type { ErrorRecord, Fault } from '../../../domain/errors.js';
+import type { ErrorRecord, ErrorOrigin } from '../../../domain/errors.js';
 import { includesBranch, type RecoveryBranch } from '../../../domain/recovery-branches.js';
 import { isSubset } from '../../../domain/variants.js';
 import type { Use } from './producer-uses.js';
 
 /** The variants of the uses that pass a test. */
 export const variantsWhere = (uses: readonly Use[], test: (use: Use) => boolean): bigint =>
-  uses.reduce((mask, use) => (test(use) ? mask | use.fault.mask : mask), 0n);
+  uses.reduce((mask, use) => (test(use) ? mask | use.origin.mask : mask), 0n);
 
 const isReuse = ({ kind }: Use): boolean => kind === 'reuses';
 
@@ -39,9 +39,12 @@ function recoveredBeside(branch: RecoveryBranch, uses: readonly Use[]): bigint {
   );
 }
 
-/** Whether each variant of a fault that gets to a reuse could have taken a branch that recovers instead. */
-function isExcused(reuse: Use, fault: Fault, uses: readonly Use[]): boolean {
-  const reused = reuse.fault.mask & fault.mask;
+/**
+ * Whether each variant of an error origin that gets to a reuse could have taken a branch that recovers
+ * instead.
+ */
+function isExcused(reuse: Use, origin: ErrorOrigin, uses: readonly Use[]): boolean {
+  const reused = reuse.origin.mask & origin.mask;
   const recovered = reuse.branches.reduce((mask, branch) => mask | recoveredBeside(branch, uses), 0n);
   return isSubset(reused, recovered);
 }
@@ -55,7 +58,7 @@ function isExcused(reuse: Use, fault: Fault, uses: readonly Use[]): boolean {
 export function recoversBeforeReuse(
   uses: readonly Use[],
   error: ErrorRecord,
-  fault: Fault,
+  origin: ErrorOrigin,
   hasStored: boolean,
 ): 'yes' | 'may' | 'no' {
   const afterHandler = uses.filter(
@@ -63,9 +66,9 @@ export function recoversBeforeReuse(
   );
   const inOwnNextCall = afterHandler.filter((use) => use.error === error && use.time === 'next-call');
   const next = inOwnNextCall.length > 0 ? inOwnNextCall : afterHandler;
-  const certainReuses = next.filter((use) => isReuse(use) && (use.error === error || !use.fault.doubt));
+  const certainReuses = next.filter((use) => isReuse(use) && (use.error === error || !use.origin.doubt));
   if (certainReuses.length > 0) {
-    return certainReuses.every((reuse) => isExcused(reuse, fault, uses)) ? 'may' : 'no';
+    return certainReuses.every((reuse) => isExcused(reuse, origin, uses)) ? 'may' : 'no';
   }
   // A call that creates its own producer anyway has not recovered: the failure must be the cause.
   const isDueToFailure = ({ kind, time, readsFailureState, branches }: Use): boolean =>
@@ -77,5 +80,5 @@ export function recoversBeforeReuse(
   const refused = isUsedInNextCall
     ? 0n
     : variantsWhere(next, (use) => use.kind === 'ends' && use.time === 'next-call' && use.readsFailureState);
-  return isSubset(fault.mask, recovered | refused) ? 'yes' : 'no';
+  return isSubset(origin.mask, recovered | refused) ? 'yes' : 'no';
 }

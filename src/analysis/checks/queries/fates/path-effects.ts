@@ -1,5 +1,5 @@
 /* What a single path has done about its error. */
-import { has, Status, type ErrorRecord, type Fault, type Reaction } from '../../../domain/errors.js';
+import { has, Status, type ErrorRecord, type ErrorOrigin, type Reaction } from '../../../domain/errors.js';
 import { contentsOf } from '../../../domain/heap.js';
 import { sharedAddresses } from '../../../domain/reachability.js';
 import type { Site } from '../../../domain/sites.js';
@@ -17,9 +17,9 @@ import { waitersOf } from '../../../models/promises.js';
  * A call of unknown code in reaction to an error, which may end the process. A call on the request,
  * such as `response.sendStatus(503)` or `next(error)`, only answers it.
  */
-export const possibleExitAfter = (interpreter: Interpreter, fault: Fault): Site | undefined =>
-  reactionsTo(interpreter, fault).find(
-    ({ kind, callee }) => kind === 'call' && !isOnRequest(callee, fault.site),
+export const possibleExitAfter = (interpreter: Interpreter, origin: ErrorOrigin): Site | undefined =>
+  reactionsTo(interpreter, origin).find(
+    ({ kind, callee }) => kind === 'call' && !isOnRequest(callee, origin.site),
   )?.site;
 
 /**
@@ -29,10 +29,10 @@ export const possibleExitAfter = (interpreter: Interpreter, fault: Fault): Site 
 export function holderCallsAfter(
   interpreter: Interpreter,
   { producer }: ErrorRecord,
-  fault: Fault,
+  origin: ErrorOrigin,
 ): Reaction[] {
   const holders = ownersOf(untyped(producer)).slice(1);
-  return reactionsTo(interpreter, fault).filter(({ callee }) => {
+  return reactionsTo(interpreter, origin).filter(({ callee }) => {
     const [, receiver] = ownersOf(callee);
     return (
       callee && fieldNameOf(callee) !== undefined && receiver !== undefined && holders.includes(receiver)
@@ -44,8 +44,8 @@ export function holderCallsAfter(
  * The events that are emitted in reaction to an error, if the program has listeners. One of those may replace
  * the producer or end the process. Settling a promise that other code awaits is such an event too.
  */
-export const eventsAfter = (interpreter: Interpreter, fault: Fault): Reaction[] =>
-  reactionsTo(interpreter, fault).filter(
+export const eventsAfter = (interpreter: Interpreter, origin: ErrorOrigin): Reaction[] =>
+  reactionsTo(interpreter, origin).filter(
     ({ callee }) =>
       callee === waitersOf(interpreter) ||
       (callee === listenersOf(interpreter) && interpreter.project.mayHaveListeners()),
@@ -71,17 +71,17 @@ export function recoveryOf(state: State, error: ErrorRecord): 'closed' | 'replac
 /** How a reaction may tell other code of a failure. If that code is known, the excuse points to it. */
 export function excuseFor(
   interpreter: Interpreter,
-  fault: Fault,
+  origin: ErrorOrigin,
   reaction: Reaction | undefined,
 ): Excuse | undefined {
   if (!reaction) return undefined;
   const { kind, site, callee } = reaction;
   const observer = observersOf(interpreter).get(site);
   // The result of an entry point has no place of its own.
-  if (kind === 'result') return excuseAt(fault.handler ?? fault.site, 'result');
+  if (kind === 'result') return excuseAt(origin.handler ?? origin.site, 'result');
   if (kind === 'store') return excuseAt(observer, 'reader') ?? excuseAt(site, 'shared-write');
   if (callee === waitersOf(interpreter)) return excuseAt(site, 'waiter');
-  if (isOnRequest(callee, fault.site)) return excuseAt(site, 'answer');
+  if (isOnRequest(callee, origin.site)) return excuseAt(site, 'answer');
   if (callee !== listenersOf(interpreter)) return excuseAt(site, 'unknown-code');
   return excuseAt(observer, 'listener') ?? excuseAt(site, 'event');
 }

@@ -3,7 +3,7 @@
  * next call. next-uses.ts compares those paths.
  */
 import { appendTo } from '../../../../support/multimap.js';
-import { has, Status, type ErrorRecord, type Fault } from '../../../domain/errors.js';
+import { has, Status, type ErrorRecord, type ErrorOrigin } from '../../../domain/errors.js';
 import { withBranch, type RecoveryBranch } from '../../../domain/recovery-branches.js';
 import { reachable } from '../../../domain/reachability.js';
 import type { Site } from '../../../domain/sites.js';
@@ -44,7 +44,7 @@ export interface Use {
   readonly kind: 'reuses' | 'reconnects' | 'closes' | 'replaces' | 'stops' | 'ends' | 'completes';
   readonly site: Site;
   readonly error: ErrorRecord;
-  readonly fault: Fault;
+  readonly origin: ErrorOrigin;
   readonly branches: readonly RecoveryBranch[];
   /** Where it happens: before the failed call or iteration is over, or in the next one. */
   readonly time: 'at-once' | 'next-iteration' | 'next-call';
@@ -74,17 +74,17 @@ export class ProducerUses {
   #add(state: State, error: ErrorRecord, kind: Use['kind'], site: Site): void {
     const time = this.interpreter.previous ? 'next-call' : error.loop ? 'next-iteration' : 'at-once';
     const readsFailureState = (state.marks & READS_FAILURE_STATE) !== 0;
-    for (const fault of error.faults) {
+    for (const origin of error.origins) {
       const use = {
         kind,
         site,
         error,
-        fault,
+        origin,
         branches: state.recoveryBranches,
         time,
         readsFailureState,
       } as const;
-      appendTo(this.#byOperation, fault.site, use);
+      appendTo(this.#byOperation, origin.site, use);
     }
   }
 
@@ -234,9 +234,9 @@ export class ProducerUses {
     exit: this.#noteExit,
   } satisfies Observer;
 
-  /** The uses on all paths from a fault's operation that share a variant with it. */
-  after({ site, mask }: Fault): Use[] {
-    return (this.#byOperation.get(site) ?? []).filter((use) => overlap(use.fault.mask, mask));
+  /** The uses on all paths from an error origin's operation that share a variant with it. */
+  after({ site, mask }: ErrorOrigin): Use[] {
+    return (this.#byOperation.get(site) ?? []).filter((use) => overlap(use.origin.mask, mask));
   }
 
   /**

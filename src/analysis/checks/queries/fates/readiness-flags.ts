@@ -8,7 +8,7 @@
  *   isHealthy = true;
  */
 import { addTo } from '../../../../support/multimap.js';
-import type { Fault } from '../../../domain/errors.js';
+import type { ErrorOrigin } from '../../../domain/errors.js';
 import { entrySiteOf, type Site } from '../../../domain/sites.js';
 import type { State } from '../../../domain/state.js';
 import type { Value } from '../../../domain/values.js';
@@ -29,11 +29,11 @@ export class ReadinessFlags implements Observer {
   readonly storedShared = ({ isRoutine, sessions, errors }: State, value: Value, store: Site): void => {
     if (value.kind !== 'constant' || sessions.some(({ begin }) => begin)) return;
     if (isRoutine) this.#routine.add(store);
-    for (const { site } of errors.flatMap(({ faults }) => faults)) addTo(this.#afterFailure, site, store);
+    for (const { site } of errors.flatMap(({ origins }) => origins)) addTo(this.#afterFailure, site, store);
   };
 
   /** The assignment of a flag that a failed connect has skipped. */
-  leftUnsetBy({ call, site: connect }: Fault): Site | undefined {
+  leftUnsetBy({ call, site: connect }: ErrorOrigin): Site | undefined {
     const creation = call?.producer.kind === 'term' ? call.producer.site : undefined;
     if (call?.table.operation !== 'init' || !creation || entrySiteOf(creation) !== entrySiteOf(connect)) {
       return undefined;

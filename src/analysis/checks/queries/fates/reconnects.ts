@@ -42,7 +42,7 @@ export class Reconnects {
   afterNextConnect(error: ErrorRecord): ErrorRecord {
     const isOnlyClosed = has(error, Status.ClosedOrReplaced) && !has(error, Status.Replaced);
     return isOnlyClosed &&
-      error.faults.some(({ site }) => this.#producers.get(entrySiteOf(site))?.has(error.producer))
+      error.origins.some(({ site }) => this.#producers.get(entrySiteOf(site))?.has(error.producer))
       ? { ...error, status: (error.status & ~Status.ClosedOrReplaced) | Status.Reconnected }
       : error;
   }

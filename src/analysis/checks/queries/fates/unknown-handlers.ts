@@ -5,7 +5,7 @@
  *   catch (error) { tracker.submit(error); }
  */
 import { addTo } from '../../../../support/multimap.js';
-import { has, Status, type ErrorRecord, type Fault } from '../../../domain/errors.js';
+import { has, Status, type ErrorRecord, type ErrorOrigin } from '../../../domain/errors.js';
 import { looksLikeAnswer, recoveryNamedBy } from '../../../domain/name-guesses.js';
 import type { Site } from '../../../domain/sites.js';
 import { nameIn, untyped, type Value } from '../../../domain/values.js';
@@ -58,18 +58,18 @@ export class UnknownHandlers {
     },
     step: ({ errors }, taint, kind, site) => {
       if (kind !== 'passes-on') return;
-      for (const { bit, faults } of errors) {
-        for (const fault of bit & taint ? faults : []) addTo(this.#recipients, fault.site, site);
+      for (const { bit, origins } of errors) {
+        for (const origin of bit & taint ? origins : []) addTo(this.#recipients, origin.site, site);
       }
     },
   };
 
   /** The first unknown call that a failure leads to, unless it has any other effect. */
-  onlyHandlerOf(error: ErrorRecord, fault: Fault): UnknownCall | undefined {
+  onlyHandlerOf(error: ErrorRecord, origin: ErrorOrigin): UnknownCall | undefined {
     const isSurfaced = has(error, Status.Surfaced);
-    const recipients = isSurfaced ? this.#recipients.get(fault.site) : [];
+    const recipients = isSurfaced ? this.#recipients.get(origin.site) : [];
     if (!recipients) return undefined;
-    const sites = [...recipients, ...reactionsTo(this.interpreter, fault).map(({ site }) => site)];
+    const sites = [...recipients, ...reactionsTo(this.interpreter, origin).map(({ site }) => site)];
     const calls = sites.map((site) => this.#calls.get(site));
     return calls.includes(undefined) ? undefined : calls[0];
   }

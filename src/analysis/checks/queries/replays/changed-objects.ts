@@ -4,7 +4,7 @@
  *   try { await publish(job); } catch { job.status = 'failed'; await publish(job); }
  */
 import { reachableFrom } from '../../../../support/work-list.js';
-import type { Fault } from '../../../domain/errors.js';
+import type { ErrorOrigin } from '../../../domain/errors.js';
 import type { Site } from '../../../domain/sites.js';
 import { addTo } from '../../../../support/multimap.js';
 import { hasWrites } from '../../../engine/calls/skipped-effects.js';
@@ -94,7 +94,7 @@ export class UnknownChanges {
   constructor(private readonly interpreter: Interpreter) {}
 
   #add(changes: Map<Site, Set<Value>>, { errors }: State, objects: readonly Value[]): void {
-    for (const { site } of errors.flatMap(({ faults }) => faults)) {
+    for (const { site } of errors.flatMap(({ origins }) => origins)) {
       for (const object of objects) if (object.kind !== 'constant') addTo(changes, site, object);
     }
   }
@@ -120,19 +120,19 @@ export class UnknownChanges {
     this.#add(this.#possible, state, args.slice(0, 1));
   };
 
-  /** Whether one of the objects has probably been changed since a fault. */
-  areLikely({ site }: Fault, objects: ReadonlySet<Value>): boolean {
+  /** Whether one of the objects has probably been changed since an error origin. */
+  areLikely({ site }: ErrorOrigin, objects: ReadonlySet<Value>): boolean {
     return [...(this.#likely.get(site) ?? [])].some((object) => objects.has(object));
   }
 
-  /** Whether a value is a field of an object that has had a method called since a fault. */
-  mayBeAssigned({ site }: Fault, field: Value): boolean {
+  /** Whether a value is a field of an object that has had a method called since an error origin. */
+  mayBeAssigned({ site }: ErrorOrigin, field: Value): boolean {
     const name = nameIn(field, 'field');
     const owner = name === undefined || looksLikeFixedField(name) ? undefined : ownersOf(field)[1];
     return owner !== undefined && this.#receivers.get(site)?.has(untyped(owner)) === true;
   }
 
-  arePossible({ site }: Fault, objects: ReadonlySet<Value>): boolean {
+  arePossible({ site }: ErrorOrigin, objects: ReadonlySet<Value>): boolean {
     return [...(this.#possible.get(site) ?? [])].some((object) => objects.has(object));
   }
 }

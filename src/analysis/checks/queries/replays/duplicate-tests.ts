@@ -3,7 +3,7 @@
  *
  *   catch { if (!(await wasPublished(order.id))) await publish(order); }
  */
-import { hasAged, type ErrorRecord, type Fault } from '../../../domain/errors.js';
+import { hasAged, type ErrorRecord, type ErrorOrigin } from '../../../domain/errors.js';
 import { looksLikeDeliveryTest } from '../../../domain/name-guesses.js';
 import type { Site } from '../../../domain/sites.js';
 import type { Fact } from '../../../domain/state.js';
@@ -24,7 +24,7 @@ function subjectsOf(interpreter: Interpreter, test: Value, error: ErrorRecord): 
     .filter((root) => root.op === 'await' && hasAged(error, root) && !isEncoded(interpreter, root))
     .flatMap((answer) =>
       interpreter.awaited.get(answer)?.kind === 'object'
-        ? error.faults.flatMap(({ payloads }) => payloads)
+        ? error.origins.flatMap(({ payloads }) => payloads)
         : operandsOf(interpreter, answer),
     );
 }
@@ -58,10 +58,10 @@ export class DuplicateTests {
         facts.findLast((fact) => fact.site === site)?.term ?? test,
         error,
       );
-      for (const fault of subjects.length > 0 ? error.faults : []) {
-        const tests = this.#tests.get(fault.site) ?? new Map<Site, Test>();
+      for (const origin of subjects.length > 0 ? error.origins : []) {
+        const tests = this.#tests.get(origin.site) ?? new Map<Site, Test>();
         this.#tests.set(
-          fault.site,
+          origin.site,
           tests.set(site, { subjects, isEvident: isEvidentIn(this.interpreter, test) }),
         );
       }
@@ -75,7 +75,7 @@ export class DuplicateTests {
    */
   before(
     event: OperationEvent,
-    fault: Fault,
+    origin: ErrorOrigin,
     hasSameRecords: boolean,
     isRoutine: (test: Site) => boolean,
   ): () => Site | undefined {
@@ -87,7 +87,7 @@ export class DuplicateTests {
     const isGuard = (test: Site): boolean =>
       !isRoutine(test) || this.#conditions.get(site)?.some((fact) => fact.site === test) === true;
     return () =>
-      [...(this.#tests.get(fault.site) ?? [])].find(
+      [...(this.#tests.get(origin.site) ?? [])].find(
         ([test, { subjects, isEvident }]) =>
           (isEvident || !hasSameRecords) &&
           isGuard(test) &&

@@ -9,7 +9,13 @@
  */
 import { addTo } from '../../../../support/multimap.js';
 import { nestingOf, Reason, type Doubt } from '../../../domain/doubts.js';
-import { has, Status, type ErrorRecord, type Fault, type OperationCall } from '../../../domain/errors.js';
+import {
+  has,
+  Status,
+  type ErrorRecord,
+  type ErrorOrigin,
+  type OperationCall,
+} from '../../../domain/errors.js';
 import { digest } from '../../../domain/reachability.js';
 import type { Site } from '../../../domain/sites.js';
 import type { Heap } from '../../../domain/state.js';
@@ -89,18 +95,18 @@ export class Repetitions {
     this.#commits.set(call, commit).set(site, commit);
   }
 
-  /** How a send repeats the work of the commit that has failed with, or succeeded before, a fault. */
-  find(event: OperationEvent, error: ErrorRecord, fault: Fault): Repetition | undefined {
+  /** How a send repeats the work of the commit that has failed with, or succeeded before, an error origin. */
+  find(event: OperationEvent, error: ErrorRecord, origin: ErrorOrigin): Repetition | undefined {
     const { site } = event;
-    const commit = this.#commits.get(fault.call ?? fault.commit ?? fault.site);
-    const isRetry = !fault.doubt && relationOf(error, event) === 'same-work';
-    const hasSameRecords = isRetry && compareTransactions(event, error, fault) === 'same';
+    const commit = this.#commits.get(origin.call ?? origin.commit ?? origin.site);
+    const isRetry = !origin.doubt && relationOf(error, event) === 'same-work';
+    const hasSameRecords = isRetry && compareTransactions(event, error, origin) === 'same';
     const found = hasSameRecords
       ? { error, excuse: () => undefined }
-      : fault.call && commit && this.#repeatedCall(event, error, fault, commit);
+      : origin.call && commit && this.#repeatedCall(event, error, origin, commit);
     if (!found || isFetchedAgain(event, error)) return undefined;
-    if (commit && this.#wasMutatedSince(event, error, fault, commit)) return undefined;
-    const test = this.#tests.before(event, fault, hasSameRecords, ({ at }) => this.#routine.has(at));
+    if (commit && this.#wasMutatedSince(event, error, origin, commit)) return undefined;
+    const test = this.#tests.before(event, origin, hasSameRecords, ({ at }) => this.#routine.has(at));
     return {
       error: found.error,
       excuse: () =>
@@ -114,7 +120,7 @@ export class Repetitions {
   #wasMutatedSince(
     event: OperationEvent,
     error: ErrorRecord,
-    fault: Fault,
+    origin: ErrorOrigin,
     { heap, begin }: Commit,
   ): boolean {
     const { interpreter, state, payload = interpreter.values.undefined } = event;
@@ -129,8 +135,8 @@ export class Repetitions {
     const fields = error.loop || has(error, Status.Counted) ? [] : valuesReadSince(event, heap);
     return (
       hasChanged(state, heap, sent) ||
-      this.#changes.areLikely(fault, sent) ||
-      fields.some((value) => this.#changes.mayBeAssigned(fault, value)) ||
+      this.#changes.areLikely(origin, sent) ||
+      fields.some((value) => this.#changes.mayBeAssigned(origin, value)) ||
       // `headers: { type: 'cancelled' }` has replaced `{ type: 'held' }`. An added header changes nothing.
       (before.some((text) => !now.includes(text)) && now.some((text) => !before.includes(text)))
     );
@@ -139,13 +145,13 @@ export class Repetitions {
   #repeatedCall(
     event: OperationEvent,
     error: ErrorRecord,
-    fault: Fault,
+    origin: ErrorOrigin,
     commit: Commit,
   ): Repetition | undefined {
     const { interpreter, state, site, payload, invocation } = event;
-    if (!payload || !has(error, Status.Restarted) || !hasSameTopics(payload, fault)) return undefined;
+    if (!payload || !has(error, Status.Restarted) || !hasSameTopics(payload, origin)) return undefined;
     const sent = wholeObjectsIn(interpreter, [payload]);
-    if (this.#changes.arePossible(fault, sent) || hasNewSharedValue(state, commit.heap, sent)) {
+    if (this.#changes.arePossible(origin, sent) || hasNewSharedValue(state, commit.heap, sent)) {
       return undefined;
     }
     const failed = stackOf(commit.frame);
@@ -155,7 +161,7 @@ export class Repetitions {
       if (first && hasOtherLiteralArguments(first, second)) return undefined;
       const atCall = second.errors.find(({ bit }) => bit === error.bit);
       if (!first || !atCall || !has(atCall, Status.Caught) || isAged(payload, atCall)) continue;
-      if (this.#mayDependOnFailure(fault, atCall, [first.site, second.site])) continue;
+      if (this.#mayDependOnFailure(origin, atCall, [first.site, second.site])) continue;
       const inputs = unchangedInputsOf(interpreter, first, second, atCall);
       if (!inputs || !isMadeFrom(event, error, second, inputs)) continue;
       if (hasChanged(state, commit.heap, wholeObjectsIn(interpreter, inputs.data))) continue;
@@ -163,31 +169,31 @@ export class Repetitions {
       if (calls.some((call) => elements.some((element) => this.#streamed.get(call.site)?.has(element)))) {
         continue;
       }
-      const isRoutine = (): boolean => isPeriodicCall(event, atCall, fault, elements.length > 0);
+      const isRoutine = (): boolean => isPeriodicCall(event, atCall, origin, elements.length > 0);
       return { error: atCall, excuse: () => excuseAt(isRoutine() && (atCall.loop ?? site), 'heartbeat') };
     }
     return undefined;
   }
 
   /**
-   * Whether a fault has passed an undecided test that may detect the failure. A test inside the repeated
-   * function does not if it is undecided without a failure too, as that of a batch's size is.
+   * Whether an error origin has passed an undecided test that may detect the failure. A test inside the
+   * repeated function does not if it is undecided without a failure too, as that of a batch's size is.
    */
-  #mayDependOnFailure({ doubt, site }: Fault, atCall: ErrorRecord, calls: readonly Site[]): boolean {
+  #mayDependOnFailure({ doubt, site }: ErrorOrigin, atCall: ErrorRecord, calls: readonly Site[]): boolean {
     if ((doubt?.reasons ?? 0) & ~(PUBLISHER_DOUBTS | Reason.Progress | Reason.Escape)) return true;
     const isHarmless = ({ reason, site: test }: Doubt): boolean =>
       (reason & PUBLISHER_DOUBTS) !== 0 ||
       (calls.some((call) => test.chain.includes(call)) &&
         (reason === Reason.Escape || this.#routine.has(test.at)));
     // A deeply nested doubt keeps its reasons, but not their places. Those before the call must be known.
-    const hasAllPlaces = ({ doubt: earlier }: Fault): boolean =>
+    const hasAllPlaces = ({ doubt: earlier }: ErrorOrigin): boolean =>
       nestingOf(earlier).reduce(
         (left, { reason }) => left & ~reason,
         (earlier?.reasons ?? 0) & ~PUBLISHER_DOUBTS,
       ) === 0;
     return (
       !nestingOf(doubt).every(isHarmless) ||
-      !atCall.faults.some((fault) => fault.site === site && hasAllPlaces(fault))
+      !atCall.origins.some((origin) => origin.site === site && hasAllPlaces(origin))
     );
   }
 }
