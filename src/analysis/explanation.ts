@@ -1,7 +1,7 @@
 /* What the `explain` command prints, as read-only data. */
 import type { TSESTree } from '@typescript-eslint/utils';
 import type { ClientId } from '../clients/index.js';
-import type { ExcuseReason } from './checks/excuse.js';
+import type { SilenceKind } from './checks/silence-reason.js';
 import type { FindingKind } from './checks/finding-kind.js';
 import type { EntryKind } from './engine/entry-points/entry-kinds.js';
 import type { PathEnd } from './engine/interpreter.js';
@@ -18,7 +18,7 @@ export interface FileLine {
 export type StopReason =
   | UnseenReason
   | PathEnd
-  | ExcuseReason
+  | SilenceKind
   /** It is passed to unknown code. */
   | 'passed'
   /** It is passed to a function that counts as reporting it. */

@@ -20,7 +20,7 @@ export interface Scope {
 }
 
 /** Whether some findings may be new only because the entry point that excuses them was skipped. */
-export const mayExcuse = ({ skipped }: Scope, newKinds: ReadonlySet<FindingKind>): boolean =>
+export const maySilence = ({ skipped }: Scope, newKinds: ReadonlySet<FindingKind>): boolean =>
   skipped.size > 0 && [...newKinds].some((kind) => hasTrait(kind, 'excusable'));
 
 export const wholeFile = ({ entryPoints }: Analysis): Scope => ({ entryPoints, skipped: new Set() });

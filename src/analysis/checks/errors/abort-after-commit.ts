@@ -14,7 +14,7 @@ import type { ErrorRecord } from '../../domain/errors.js';
 import { inDoubtVariants } from '../../kafka/effects.js';
 import { relationOf } from '../../kafka/transitions.js';
 import { certainOrigins, type Check } from '../check.js';
-import { excuseAt } from '../excuse.js';
+import { silenceReasonAt } from '../silence-reason.js';
 import { CleanUpAborts } from '../queries/clean-up-aborts.js';
 import { callFrom } from '../queries/places.js';
 
@@ -36,7 +36,7 @@ export const abortAfterCommit: Check = ({ interpreter, report, fates }) => {
         client,
         operation: 'commit',
         call: session.end ?? site,
-        unless: () => excuseAt(cleanUps.has(site) && site, 'clean-up-abort'),
+        unless: () => silenceReasonAt(cleanUps.has(site) && site, 'clean-up-abort'),
       } as const;
       if (
         session.phase === 'committed' &&

@@ -59,7 +59,8 @@ export const defunctReuse: Check = (context) => {
           origin.handler && isWithin(site, origin.handler) ? undefined : endingHandlerOf(error, origin),
         related: origin.site,
         unless: () =>
-          (pool !== undefined && !pools.has(pool)) || context.fates.excuseOf(error, origin, isKeptInCall),
+          (pool !== undefined && !pools.has(pool)) ||
+          context.fates.silenceReasonOf(error, origin, isKeptInCall),
       });
     }
   };

@@ -56,7 +56,7 @@ export const futileRetry: Check = (context) => ({
           site: repetitionOf(context.interpreter, error, origin, site),
           offender: site,
           related: site,
-          unless: () => !endless && context.fates.excuseOf(error, origin, isKeptInCall),
+          unless: () => !endless && context.fates.silenceReasonOf(error, origin, isKeptInCall),
         });
       }
     }

@@ -67,7 +67,7 @@ export const halfRecovery: Check = (context) => {
             site: begin,
             related: origin.site,
             producer: producerKeyOf(error.producer),
-            unless: () => fates.excuseOf(error, broken),
+            unless: () => fates.silenceReasonOf(error, broken),
           });
         }
       }

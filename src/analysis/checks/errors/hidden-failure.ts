@@ -26,7 +26,7 @@ import { isArgument } from '../../engine/entry-points/invoke.js';
 import type { Exit, Interpreter } from '../../engine/interpreter.js';
 import { inDoubtVariants, variantsOfMistake } from '../../kafka/effects.js';
 import { certainOrigins, reportError, type Check } from '../check.js';
-import { excuseAt } from '../excuse.js';
+import { silenceReasonAt } from '../silence-reason.js';
 import { outliving, surfacedAtExit } from '../queries/exits.js';
 import { isUnrecovered } from '../queries/fates/fate.js';
 import { unendedSession } from '../queries/unended-transactions.js';
@@ -71,9 +71,9 @@ export const hiddenFailure: Check = (context) => {
         site: origin.handler ?? origin.site,
         offender: session.begin,
         unless: () =>
-          fates.excuseOf(error, origin, isUnrecovered) ??
+          fates.silenceReasonOf(error, origin, isUnrecovered) ??
           fates.signalOf(origin, error) ??
-          excuseAt(fates.isHandledOnSomePath(origin) && origin.handler, 'other-path') ??
+          silenceReasonAt(fates.isHandledOnSomePath(origin) && origin.handler, 'other-path') ??
           (cleansUpLater || !isLikeSuccess()),
       });
     }

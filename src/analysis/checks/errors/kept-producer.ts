@@ -103,7 +103,7 @@ export const keptProducer: Check = (context) => {
           // If the abort has failed too, its error may have left the handler instead.
           endedBy: thrown.has(error) ? undefined : endingHandlerOf(error, origin),
           producer: producerKeyOf(error.producer),
-          unless: () => context.fates.excuseOf(error, origin),
+          unless: () => context.fates.silenceReasonOf(error, origin),
         });
       }
     },

@@ -19,7 +19,7 @@ import type { State } from '../../domain/state.js';
 import type { Value } from '../../domain/values.js';
 import { maskOf } from '../../domain/variants.js';
 import { about, ALL_VARIANTS, certainOrigins, type Check, type Report } from '../check.js';
-import type { Excuse } from '../excuse.js';
+import type { SilenceReason } from '../silence-reason.js';
 import { isExportedOrReturned, outliving } from '../queries/exits.js';
 import { Transactions } from '../queries/places.js';
 import type { DetailOf } from '../finding-kind.js';
@@ -63,9 +63,11 @@ export const leftOpen: Check = ({ interpreter, report, fates }) => {
     !session.doubt &&
     state.errors.every(needsAbort);
   /** Closing or replacing the producer ends its transaction too. */
-  const possibleRecovery = (error: ErrorRecord | undefined): Excuse | undefined => {
-    const excuses = error?.origins.map((origin) => fates.excuseOf(error, origin, isUnrecovered));
-    return excuses?.every(Boolean) ? excuses[0] : undefined;
+  const possibleRecovery = (error: ErrorRecord | undefined): SilenceReason | undefined => {
+    const silenceReasons = error?.origins.map((origin) =>
+      fates.silenceReasonOf(error, origin, isUnrecovered),
+    );
+    return silenceReasons?.every(Boolean) ? silenceReasons[0] : undefined;
   };
   const describe = (
     { client, begin: site }: Session,

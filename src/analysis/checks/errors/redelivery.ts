@@ -23,7 +23,7 @@ import { consumerWithoutRetries } from '../../kafka/crashes.js';
 import { retriableVariants } from '../../kafka/effects.js';
 import { isInRunner } from '../../kafka/runner.js';
 import { certainOrigins, reportError, type Check } from '../check.js';
-import { excuseAt } from '../excuse.js';
+import { silenceReasonAt } from '../silence-reason.js';
 import { useOfClientMember } from '../queries/client-members.js';
 import type { Fate } from '../queries/fates/fate.js';
 
@@ -78,7 +78,7 @@ export const redelivery: Check = (context) => {
         ...interpreter.project.linted.functions,
         ...[...interpreter.coverage.entries.values()].flatMap(({ calls }) => [...calls]),
       ];
-      const precaution = excuseAt(useOfClientMember(interpreter, PRECAUTIONS, functions), 'rewind');
+      const precaution = silenceReasonAt(useOfClientMember(interpreter, PRECAUTIONS, functions), 'rewind');
       for (const { origin, entry } of suspects) {
         const hasRecords = origin.payloads.length > 0 || passedOn.has(origin.begin);
         if (withOffsets.has(origin.begin) && hasRecords) {
@@ -88,7 +88,7 @@ export const redelivery: Check = (context) => {
             site: origin.handler ?? origin.site,
             related: origin.site,
             unless: () =>
-              excuseAt(consumerWithoutRetries(interpreter, entry), 'no-retries') ??
+              silenceReasonAt(consumerWithoutRetries(interpreter, entry), 'no-retries') ??
               precaution ??
               fates.possibleExitAfter(origin),
           });

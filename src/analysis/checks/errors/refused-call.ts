@@ -35,7 +35,7 @@ import { retriableVariants, timeOuts, unknownVariants, variantsLeaving } from '.
 import type { OperationEvent } from '../../kafka/events.js';
 import { isOnProducer } from '../../kafka/transitions.js';
 import { about, certainOrigins, reportError, type Check, type CheckContext } from '../check.js';
-import type { Excuse } from '../excuse.js';
+import type { SilenceReason } from '../silence-reason.js';
 import { isKeptInCall, type Fate } from '../queries/fates/fate.js';
 import { producerKeyOf, repetitionOf } from '../queries/places.js';
 import { unendedSession } from '../queries/unended-transactions.js';
@@ -66,12 +66,13 @@ const looksRetriable = ({ mask, pathMask = mask }: ErrorOrigin, table: VariantTa
   !overlap(mask, without(maskOf(table, 'producer-abortable'), timeOuts(table)));
 
 /** Why the later call may not be refused: other code may have recovered in between. */
-const excuseOf = (
+const silenceReasonOf = (
   { fates }: CheckContext,
   error: ErrorRecord,
   origin: ErrorOrigin,
   isKept?: (fate: Fate) => boolean,
-): Excuse | undefined => fates.excuseOf(error, origin, isKept) ?? fates.holderCallAfter(error, origin);
+): SilenceReason | undefined =>
+  fates.silenceReasonOf(error, origin, isKept) ?? fates.holderCallAfter(error, origin);
 
 function reportMissingAbort(context: CheckContext, call: LaterCall): void {
   const { event, error, table, isNextCall } = call;
@@ -80,7 +81,7 @@ function reportMissingAbort(context: CheckContext, call: LaterCall): void {
     if (looksRetriable(origin, table)) {
       continue;
     }
-    const parts = { offender: site, related: site, unless: () => excuseOf(context, error, origin) };
+    const parts = { offender: site, related: site, unless: () => silenceReasonOf(context, error, origin) };
     if (operation === table.operation && !isNextCall) {
       reportError(context, origin, {
         ...parts,
@@ -125,7 +126,7 @@ function reportFailedAbort(context: CheckContext, call: LaterCall): void {
         site: event.site,
         offender: event.site,
         related: origin.site,
-        unless: () => excuseOf(context, error, origin, isKeptInCall),
+        unless: () => silenceReasonOf(context, error, origin, isKeptInCall),
       });
     }
   }
@@ -148,7 +149,7 @@ function reportPendingEnd(context: CheckContext, call: LaterCall): void {
         kind: 'defunct-reuse',
         site: event.site,
         producer: producerKeyOf(error.producer),
-        unless: () => excuseOf(context, error, origin),
+        unless: () => silenceReasonOf(context, error, origin),
       });
     } else {
       context.report({
@@ -157,7 +158,7 @@ function reportPendingEnd(context: CheckContext, call: LaterCall): void {
         kind: 'invalid-order',
         origin,
         holdsForAnyClient: true,
-        unless: () => excuseOf(context, error, origin, isKeptInCall),
+        unless: () => silenceReasonOf(context, error, origin, isKeptInCall),
       });
     }
   }

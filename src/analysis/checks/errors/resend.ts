@@ -31,7 +31,7 @@ import { compareInTransaction, repeatsOverdueSend } from '../../kafka/record-com
 import { hasAdvanced } from '../../kafka/records.js';
 import { isNextRound, relationOf } from '../../kafka/transitions.js';
 import { about, certainOrAssumedOrigins, reportError, type Check, type CheckContext } from '../check.js';
-import type { Excuse } from '../excuse.js';
+import type { SilenceReason } from '../silence-reason.js';
 import { FurtherSends } from '../queries/further-sends.js';
 import { divergence, outsideHelper, repetitionOf } from '../queries/places.js';
 
@@ -63,7 +63,11 @@ const failedSends = (event: OperationEvent, error: ErrorRecord, table: VariantTa
  * A call on the producer's holder that may have begun another transaction, as `manager.restartTransaction()`
  * may. After a timeout the name must say so, because a retry often calls `deps.sleep()` or `this.onRetry()`.
  */
-function restartBefore({ fates }: CheckContext, error: ErrorRecord, origin: ErrorOrigin): Excuse | undefined {
+function restartBefore(
+  { fates }: CheckContext,
+  error: ErrorRecord,
+  origin: ErrorOrigin,
+): SilenceReason | undefined {
   const mayBeTimeout = error.table && overlap(origin.mask, retriableVariants(error.table));
   return fates.holderCallAfter(error, origin, mayBeTimeout ? looksLikeRestart : undefined);
 }

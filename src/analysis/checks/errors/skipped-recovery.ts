@@ -32,7 +32,7 @@ import type { Interpreter } from '../../engine/interpreter.js';
 import { shapelessVariants, unknownVariants, variantsOfMistake } from '../../kafka/effects.js';
 import { isModelCode } from '../../project/project.js';
 import { ALL_VARIANTS, certainOrigins, reportError, type Check, type CheckContext } from '../check.js';
-import type { Excuse } from '../excuse.js';
+import type { SilenceReason } from '../silence-reason.js';
 import type { Fates } from '../queries/fates/fates.js';
 import { isKeptInCall } from '../queries/fates/fate.js';
 import { callFrom, divergence, functionAround } from '../queries/places.js';
@@ -265,16 +265,16 @@ function suspectsAmong({ fates }: CheckContext, all: readonly Kept[], recoveries
 }
 
 /** The code that may recover on a suspect's path, although the path itself does not. */
-function excuseOf(
+function silenceReasonOf(
   fates: Fates,
   recoveries: Recoveries,
   suspect: Suspect,
   recovering: Recovered | undefined,
-): Excuse | undefined {
+): SilenceReason | undefined {
   const { error, origin, isReused } = suspect;
   return (
     recoveries.otherRecoveryOf(origin, recovering, isReused && !isClosed(suspect)) ??
-    (isClosed(suspect) ? undefined : fates.excuseOf(error, origin, isKeptInCall))
+    (isClosed(suspect) ? undefined : fates.silenceReasonOf(error, origin, isKeptInCall))
   );
 }
 
@@ -315,19 +315,19 @@ export const skippedRecovery: Check = (context) => {
   }
 
   /**
-   * Whether a suspect is reported. If other code may recover, this records the excuse for `explain`.
+   * Whether a suspect is reported. If other code may recover, this records the silence reason for `explain`.
    *
    * @param recovering - The paths with which it is compared.
    */
   function confirm(suspect: Suspect, recovering: Recovered | undefined): boolean {
     const { origin } = suspect;
-    const excuse = excuseOf(fates, recoveries, suspect, recovering);
-    if (excuse) {
+    const silenceReason = silenceReasonOf(fates, recoveries, suspect, recovering);
+    if (silenceReason) {
       reportError(context, origin, {
         kind: 'swallowed',
         detail: 'skipped',
         site: origin.site,
-        unless: () => excuse,
+        unless: () => silenceReason,
       });
       return false;
     }

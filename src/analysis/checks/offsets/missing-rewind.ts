@@ -24,7 +24,7 @@ import { isBatchHandler } from '../../kafka/batches.js';
 import type { OperationEvent } from '../../kafka/events.js';
 import { hasAdvanced } from '../../kafka/records.js';
 import { about, type Check } from '../check.js';
-import type { Excuse } from '../excuse.js';
+import type { SilenceReason } from '../silence-reason.js';
 import { DeadLetters, type AbortedOrigin } from '../queries/dead-letters.js';
 import { hasResolvedEarly, ResolvedOffsets } from '../queries/resolved-offsets.js';
 import { abortedOrigins, mayRewind, Rewinds, REWOUND } from '../queries/rewinds.js';
@@ -52,12 +52,12 @@ export const missingRewind: Check = ({ interpreter, report, fates }) => {
       for (const origin of abortedOrigins(fates, state, error)) suspects.push({ origin, abort, error });
     }
   };
-  const excuseOf = (origin: ErrorOrigin, error?: ErrorRecord): Excuse | undefined =>
-    rewinds.excuseOf(origin, error) ??
-    deadLetters.excuseOf(origin) ??
+  const silenceReasonOf = (origin: ErrorOrigin, error?: ErrorRecord): SilenceReason | undefined =>
+    rewinds.silenceReasonOf(origin, error) ??
+    deadLetters.silenceReasonOf(origin) ??
     fates.signalOf(origin) ??
     // A restart continues from the committed offsets. A new producer does not.
-    (error && fates.excuseOf(error, origin, (fate) => fate !== 'exits'));
+    (error && fates.silenceReasonOf(error, origin, (fate) => fate !== 'exits'));
 
   return {
     operation(event) {
@@ -105,7 +105,7 @@ export const missingRewind: Check = ({ interpreter, report, fates }) => {
     },
     finish() {
       const earlyCalls = afterResolve
-        .filter((origin) => !excuseOf(origin))
+        .filter((origin) => !silenceReasonOf(origin))
         .flatMap((origin) => resolved.callBefore(origin, offsets.has(origin.begin)) ?? []);
       for (const { client, invocation } of new Set(earlyCalls)) {
         const { site } = invocation;
@@ -122,7 +122,7 @@ export const missingRewind: Check = ({ interpreter, report, fates }) => {
           offender: abort,
           related: abort,
           origin,
-          unless: () => excuseOf(origin, error),
+          unless: () => silenceReasonOf(origin, error),
         });
       }
     },

@@ -6,7 +6,7 @@ import type { ErrorOrigin } from '../../domain/errors.js';
 import { isWithin, type Site } from '../../domain/sites.js';
 import { newMark, type State } from '../../domain/state.js';
 import type { ClientCall, OperationEvent } from '../../kafka/events.js';
-import { excuseAt, type Excuse } from '../excuse.js';
+import { silenceReasonAt, type SilenceReason } from '../silence-reason.js';
 
 /** The path has aborted a transaction together with its dead letter, and has not rewound since. */
 const DISCARDED = newMark();
@@ -63,7 +63,7 @@ export class DeadLetters {
     return this.#inFailedTransaction.get(begin)?.handler === handler;
   }
 
-  excuseOf({ handler }: ErrorOrigin): Excuse | undefined {
-    return excuseAt(this.#sends.get(handler), 'dead-letter');
+  silenceReasonOf({ handler }: ErrorOrigin): SilenceReason | undefined {
+    return silenceReasonAt(this.#sends.get(handler), 'dead-letter');
   }
 }

@@ -26,7 +26,7 @@ import { mayBeTested } from '../../ir/uses.js';
 import type { Observer } from '../../kafka/events.js';
 import { isLibraryModel } from '../../models/index.js';
 import { isRequestBody } from '../../models/request-bodies.js';
-import { excuseAt, type Excuse } from '../excuse.js';
+import { silenceReasonAt, type SilenceReason } from '../silence-reason.js';
 import { SkippedHelpers } from './skipped-helpers.js';
 import { divergence, isBefore } from './places.js';
 
@@ -118,7 +118,7 @@ export class Guards {
   readonly #databaseTransactions = new Set<Site>();
 
   /** The first possible lock that each entry point, or its middleware, passes. */
-  readonly #first = new Map<Entry | undefined, Excuse | undefined>();
+  readonly #first = new Map<Entry | undefined, SilenceReason | undefined>();
   readonly #helpers: SkippedHelpers;
 
   constructor(private readonly interpreter: Interpreter) {
@@ -130,7 +130,7 @@ export class Guards {
   #guard(state: State, site: Site, reason: 'lock' | 'lock-name' = 'lock'): void {
     state.marks |= GUARDED;
     if (!this.#first.has(this.interpreter.entry))
-      this.#first.set(this.interpreter.entry, excuseAt(site, reason));
+      this.#first.set(this.interpreter.entry, silenceReasonAt(site, reason));
   }
 
   /** Whether a value comes from the `trx` of `db.transaction(async (trx) => …)`. */
@@ -195,30 +195,30 @@ export class Guards {
   };
 
   /** What may be a lock on the path to a site: a flag, a wait, a wrapper or a library's queue. */
-  before({ marks }: State, site: Site): Excuse | undefined {
-    if (marks & GUARDED) return this.#first.get(this.interpreter.entry) ?? excuseAt(site, 'lock');
-    return excuseAt(
+  before({ marks }: State, site: Site): SilenceReason | undefined {
+    if (marks & GUARDED) return this.#first.get(this.interpreter.entry) ?? silenceReasonAt(site, 'lock');
+    return silenceReasonAt(
       site.chain.find(({ at }) => isLibraryModel(at)),
       'lock',
     );
   }
 
   /** A function of the project that an entry point has awaited so far, and that may be a lock. */
-  lockingHelperOf(entry: Site): Excuse | undefined {
+  lockingHelperOf(entry: Site): SilenceReason | undefined {
     const call = this.#helpers.possibleLock(entry);
-    return call && (this.#first.get(this.interpreter.entry) ?? excuseAt(call, 'lock'));
+    return call && (this.#first.get(this.interpreter.entry) ?? silenceReasonAt(call, 'lock'));
   }
 
   /**
    * Where an entry point seems to take a library's lock: it awaits a library function before its
    * transaction, and makes a call that may release it afterwards.
    */
-  libraryLockOf(entry: Site): Excuse | undefined {
+  libraryLockOf(entry: Site): SilenceReason | undefined {
     const { before = [], after = [] } = this.#calls.get(entry) ?? {};
     const taken = [...before].find(
       ([earlier]) =>
         this.#awaited.has(`${earlier}()`) && [...after].some(([later]) => mayRelease(later, earlier)),
     );
-    return excuseAt(taken?.[1], 'lock');
+    return silenceReasonAt(taken?.[1], 'lock');
   }
 }

@@ -8,7 +8,7 @@ import { kindOf } from '../../kafka/api.js';
 import type { ClientCall } from '../../kafka/events.js';
 import { isInRunner } from '../../kafka/runner.js';
 import { certainOrigins } from '../check.js';
-import { excuseAt, type Excuse } from '../excuse.js';
+import { silenceReasonAt, type SilenceReason } from '../silence-reason.js';
 import type { Fates } from './fates/fates.js';
 
 /** The consumer may have been rewound since the error. */
@@ -70,10 +70,10 @@ export class Rewinds {
   }
 
   /** Final once all entry points have run. */
-  excuseOf(origin: ErrorOrigin, error: ErrorRecord | undefined): Excuse | undefined {
+  silenceReasonOf(origin: ErrorOrigin, error: ErrorRecord | undefined): SilenceReason | undefined {
     const isRewound =
       (error !== undefined && has(error, REWOUND)) ||
       isSubset(origin.mask, this.#variants.get(origin.site) ?? 0n);
-    return excuseAt(isRewound && this.#calls.get(origin.site), 'rewind');
+    return silenceReasonAt(isRewound && this.#calls.get(origin.site), 'rewind');
   }
 }

@@ -20,7 +20,7 @@ import { traitsOf } from '../../engine/entry-points/entry-kinds.js';
 import { idsOf } from '../../kafka/creations.js';
 import type { ClientCall, OperationEvent } from '../../kafka/events.js';
 import type { Check, Report } from '../check.js';
-import { excuseAt, type Excuse } from '../excuse.js';
+import { silenceReasonAt, type SilenceReason } from '../silence-reason.js';
 import { Guards } from '../queries/guards.js';
 import type { DetailOf } from '../finding-kind.js';
 import type { Interpreter } from '../../engine/interpreter.js';
@@ -103,7 +103,7 @@ class Consumers {
 
 export const concurrent: Check = ({ interpreter, report, fates }) => {
   const found = new Map<Site, Report>();
-  const excuses = new Map<Site, Excuse | undefined>();
+  const silenceReasons = new Map<Site, SilenceReason | undefined>();
   const producers = new Map<Site, Value>();
   /** The transactional id of each producer whose id is a constant. */
   const ids = new Map<Value, string | undefined>();
@@ -138,15 +138,15 @@ export const concurrent: Check = ({ interpreter, report, fates }) => {
     operation(event) {
       const { operation, state, site, producer, client } = event;
       if (operation !== 'begin' || state.errors.length > 0) return;
-      excuses.set(site, excuses.get(site) ?? guards.before(state, site));
+      silenceReasons.set(site, silenceReasons.get(site) ?? guards.before(state, site));
       const detail = overlapOf(event);
       if (detail === undefined) return;
       const isChosen =
         (producers.get(site) ?? producer) !== producer || isPooled(interpreter, state, producer);
-      excuses.set(
+      silenceReasons.set(
         site,
-        excuses.get(site) ??
-          excuseAt(isChosen && site, 'several-producers') ??
+        silenceReasons.get(site) ??
+          silenceReasonAt(isChosen && site, 'several-producers') ??
           guards.lockingHelperOf(entrySiteOf(site)),
       );
       producers.set(site, producer);
@@ -154,7 +154,7 @@ export const concurrent: Check = ({ interpreter, report, fates }) => {
     },
     finish() {
       for (const [site, one] of found) {
-        report({ ...one, unless: () => excuses.get(site) ?? guards.libraryLockOf(entrySiteOf(site)) });
+        report({ ...one, unless: () => silenceReasons.get(site) ?? guards.libraryLockOf(entrySiteOf(site)) });
       }
     },
   };

@@ -21,7 +21,7 @@ import { isInRunner } from '../../kafka/runner.js';
 import { isLibraryModel } from '../../models/index.js';
 import { hasRelease } from '../../project/installed/releases.js';
 import type { Check } from '../check.js';
-import { excuseAt } from '../excuse.js';
+import { silenceReasonAt } from '../silence-reason.js';
 import { userSite } from '../queries/places.js';
 
 function hasUnsafeParallelSends(client: ClientId, file: string): boolean {
@@ -87,7 +87,7 @@ export const parallelSends: Check = ({ interpreter, report }) => {
         // Keyed by the earlier send, so that all sends that overlap with it give one report.
         producer: `${start.at.file}:${start.at.start}`,
         unless: () =>
-          excuseAt(
+          silenceReasonAt(
             calls.find((call) => queued.has(call) || isLibraryModel(call.at)),
             'lock',
           ),

@@ -71,12 +71,12 @@ function merged(recorded: readonly RecordedStop[], calleeAt: TextAt, testAt: Tex
 }
 
 /** One item for each place and reason. */
-function droppedAmong(excused: Run['excused'], calleeAt: TextAt): DroppedFindings[] {
+function droppedAmong(silenced: Run['silenced'], calleeAt: TextAt): DroppedFindings[] {
   const dropped = new Map<string, DroppedFindings>();
-  for (const { kind, site, excuse } of excused) {
-    const key = `${locationKey(excuse.at)} ${excuse.reason}`;
+  for (const { kind, site, silenceReason } of silenced) {
+    const key = `${locationKey(silenceReason.at)} ${silenceReason.reason}`;
     const kinds = new Set(dropped.get(key)?.kinds).add(kind);
-    dropped.set(key, { ...excuse, kinds, callee: calleeAt(site.beside(excuse.at)) });
+    dropped.set(key, { ...silenceReason, kinds, callee: calleeAt(site.beside(silenceReason.at)) });
   }
   return [...dropped.values()];
 }
@@ -136,11 +136,11 @@ function transactionsOf(
       ({ raisedAt, begin, reason }) =>
         keyOf(raisedAt, begin) === key && !(isLeftOpen && reason === 'outlives'),
     );
-    const excused = run.excused.filter(
+    const silenced = run.silenced.filter(
       ({ kind, call, origin }) =>
         keyOf(call, origin?.begin) === key && !reports.some((report) => report.kind === kind),
     );
-    const dropped = droppedAmong(excused, calleeAt);
+    const dropped = droppedAmong(silenced, calleeAt);
     const roots = new Set(group.map(({ site }) => entrySiteOf(site)));
     return [
       {

@@ -5,9 +5,9 @@
 import { appendTo } from '../../../support/multimap.js';
 import type { RowId } from '../../../taxonomy/index.js';
 import { certainOrigins, type CheckContext } from '../../checks/check.js';
-import type { Excuse } from '../../checks/excuse.js';
+import type { SilenceReason } from '../../checks/silence-reason.js';
 import type { Ending } from '../../checks/queries/fates/fate.js';
-import { excuseFor } from '../../checks/queries/fates/path-effects.js';
+import { silenceReasonFor } from '../../checks/queries/fates/path-effects.js';
 import { nestingOf, Reason } from '../../domain/doubts.js';
 import { has, Status, type ErrorRecord, type ErrorOrigin, type OperationCall } from '../../domain/errors.js';
 import { isActive, type Session } from '../../domain/sessions.js';
@@ -97,9 +97,10 @@ export function recordStops(
       if (has(error, Status.Returned)) stopError(origin, origin.handler ?? origin.site, 'result');
     }
   };
-  const stopFor = (origin: ErrorOrigin, excuse: Excuse | undefined): void => {
+  const stopFor = (origin: ErrorOrigin, silenceReason: SilenceReason | undefined): void => {
     // An answer to the caller matters only where a check has dropped a finding for it.
-    if (excuse && excuse.reason !== 'answer') stopError(origin, origin.site.beside(excuse.at), excuse.reason);
+    if (silenceReason && silenceReason.reason !== 'answer')
+      stopError(origin, origin.site.beside(silenceReason.at), silenceReason.reason);
   };
   const endings: { readonly origins: readonly ErrorOrigin[]; readonly ending: () => Ending }[] = [];
   return {
@@ -205,11 +206,12 @@ export function recordStops(
         for (const origin of origins) stopError(origin, site, 'constant-test');
       }
       for (const { origins, ending } of endings) {
-        const { excuseOf } = ending();
-        for (const origin of origins) stopFor(origin, excuseOf?.(origin));
+        const { silenceReasonOf } = ending();
+        for (const origin of origins) stopFor(origin, silenceReasonOf?.(origin));
       }
       for (const origin of dropped) {
-        for (const effect of fates.effectsOf(origin)) stopFor(origin, excuseFor(interpreter, origin, effect));
+        for (const effect of fates.effectsOf(origin))
+          stopFor(origin, silenceReasonFor(interpreter, origin, effect));
       }
     },
   };

@@ -1,5 +1,5 @@
 import type { ErrorOrigin } from '../../../domain/errors.js';
-import type { Excuse } from '../../excuse.js';
+import type { SilenceReason } from '../../silence-reason.js';
 
 /** What becomes of the producer after an error. fates.ts computes it. */
 export type Fate =
@@ -24,10 +24,10 @@ export type Fate =
   /** Nothing recovers it. */
   | 'kept';
 
-/** A fate with the code that decides it. Only `kept` has no excuse. */
+/** A fate with the code that decides it. Only `kept` has no silence reason. */
 export interface ExplainedFate {
   readonly fate: Fate;
-  readonly excuse?: Excuse | undefined;
+  readonly silenceReason?: SilenceReason | undefined;
 }
 
 /** What has become of the producer when a path leaves its entry point. */
@@ -38,7 +38,7 @@ export interface Ending {
   /** The path keeps it, but code that the analysis does not follow, such as a base class, gets the error. */
   readonly isOutOfSight?: boolean;
   /** Why no later call is known to get it. */
-  readonly excuseOf?: (origin: ErrorOrigin) => Excuse | undefined;
+  readonly silenceReasonOf?: (origin: ErrorOrigin) => SilenceReason | undefined;
 }
 
 /** Whether a later call can get a broken producer. */

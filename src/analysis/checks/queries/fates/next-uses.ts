@@ -43,7 +43,7 @@ function recoveredBeside(branch: RecoveryBranch, uses: readonly Use[]): bigint {
  * Whether each variant of an error origin that gets to a reuse could have taken a branch that recovers
  * instead.
  */
-function isExcused(reuse: Use, origin: ErrorOrigin, uses: readonly Use[]): boolean {
+function isSilenced(reuse: Use, origin: ErrorOrigin, uses: readonly Use[]): boolean {
   const reused = reuse.origin.mask & origin.mask;
   const recovered = reuse.branches.reduce((mask, branch) => mask | recoveredBeside(branch, uses), 0n);
   return isSubset(reused, recovered);
@@ -68,7 +68,7 @@ export function recoversBeforeReuse(
   const next = inOwnNextCall.length > 0 ? inOwnNextCall : afterHandler;
   const certainReuses = next.filter((use) => isReuse(use) && (use.error === error || !use.origin.doubt));
   if (certainReuses.length > 0) {
-    return certainReuses.every((reuse) => isExcused(reuse, origin, uses)) ? 'may' : 'no';
+    return certainReuses.every((reuse) => isSilenced(reuse, origin, uses)) ? 'may' : 'no';
   }
   // A call that creates its own producer anyway has not recovered: the failure must be the cause.
   const isDueToFailure = ({ kind, time, readsFailureState, branches }: Use): boolean =>

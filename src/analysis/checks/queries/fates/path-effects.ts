@@ -10,7 +10,7 @@ import { isOnRequest } from '../../../engine/entry-points/invoke.js';
 import type { Interpreter } from '../../../engine/interpreter.js';
 import { reactionsTo } from '../../../engine/reactions.js';
 import { listenersOf } from '../../../models/events.js';
-import { excuseAt, type Excuse } from '../../excuse.js';
+import { silenceReasonAt, type SilenceReason } from '../../silence-reason.js';
 import { waitersOf } from '../../../models/promises.js';
 
 /**
@@ -68,20 +68,22 @@ export function recoveryOf(state: State, error: ErrorRecord): 'closed' | 'replac
   return state.sessionOf(error.producer)?.isClosed && !hasClearedShared(state) ? 'closed' : 'replaced';
 }
 
-/** How a reaction may tell other code of a failure. If that code is known, the excuse points to it. */
-export function excuseFor(
+/**
+ * How a reaction may tell other code of a failure. If that code is known, the silence reason points to it.
+ */
+export function silenceReasonFor(
   interpreter: Interpreter,
   origin: ErrorOrigin,
   reaction: Reaction | undefined,
-): Excuse | undefined {
+): SilenceReason | undefined {
   if (!reaction) return undefined;
   const { kind, site, callee } = reaction;
   const observer = observersOf(interpreter).get(site);
   // The result of an entry point has no place of its own.
-  if (kind === 'result') return excuseAt(origin.handler ?? origin.site, 'result');
-  if (kind === 'store') return excuseAt(observer, 'reader') ?? excuseAt(site, 'shared-write');
-  if (callee === waitersOf(interpreter)) return excuseAt(site, 'waiter');
-  if (isOnRequest(callee, origin.site)) return excuseAt(site, 'answer');
-  if (callee !== listenersOf(interpreter)) return excuseAt(site, 'unknown-code');
-  return excuseAt(observer, 'listener') ?? excuseAt(site, 'event');
+  if (kind === 'result') return silenceReasonAt(origin.handler ?? origin.site, 'result');
+  if (kind === 'store') return silenceReasonAt(observer, 'reader') ?? silenceReasonAt(site, 'shared-write');
+  if (callee === waitersOf(interpreter)) return silenceReasonAt(site, 'waiter');
+  if (isOnRequest(callee, origin.site)) return silenceReasonAt(site, 'answer');
+  if (callee !== listenersOf(interpreter)) return silenceReasonAt(site, 'unknown-code');
+  return silenceReasonAt(observer, 'listener') ?? silenceReasonAt(site, 'event');
 }

@@ -29,7 +29,7 @@ import { isAged, stringsSentBy } from '../../../kafka/records.js';
 import { hasSameTopics } from '../../../kafka/topics.js';
 import { relationOf } from '../../../kafka/transitions.js';
 import { isModelCode } from '../../../project/project.js';
-import { excuseAt, type Excuse } from '../../excuse.js';
+import { silenceReasonAt, type SilenceReason } from '../../silence-reason.js';
 import { hasChanged, hasNewSharedValue, UnknownChanges, wholeObjectsIn } from './changed-objects.js';
 import { DuplicateTests } from './duplicate-tests.js';
 import { isElement, isFetchedAgain, isMadeFrom, sourcesOf, valuesReadSince } from './record-sources.js';
@@ -39,7 +39,7 @@ export interface Repetition {
   /** The error as it was when the work was started again. */
   readonly error: ErrorRecord;
   /** Why the repetition may be right. Final once all entry points have run. */
-  readonly excuse: () => Excuse | undefined;
+  readonly silenceReason: () => SilenceReason | undefined;
 }
 
 interface Commit {
@@ -102,17 +102,17 @@ export class Repetitions {
     const isRetry = !origin.doubt && relationOf(error, event) === 'same-work';
     const hasSameRecords = isRetry && compareTransactions(event, error, origin) === 'same';
     const found = hasSameRecords
-      ? { error, excuse: () => undefined }
+      ? { error, silenceReason: () => undefined }
       : origin.call && commit && this.#repeatedCall(event, error, origin, commit);
     if (!found || isFetchedAgain(event, error)) return undefined;
     if (commit && this.#wasMutatedSince(event, error, origin, commit)) return undefined;
     const test = this.#tests.before(event, origin, hasSameRecords, ({ at }) => this.#routine.has(at));
     return {
       error: found.error,
-      excuse: () =>
-        found.excuse() ??
-        excuseAt(isPeriodicSend(error, event) && (error.loop ?? site), 'heartbeat') ??
-        excuseAt(test(), 'duplicate-test'),
+      silenceReason: () =>
+        found.silenceReason() ??
+        silenceReasonAt(isPeriodicSend(error, event) && (error.loop ?? site), 'heartbeat') ??
+        silenceReasonAt(test(), 'duplicate-test'),
     };
   }
 
@@ -170,7 +170,10 @@ export class Repetitions {
         continue;
       }
       const isRoutine = (): boolean => isPeriodicCall(event, atCall, origin, elements.length > 0);
-      return { error: atCall, excuse: () => excuseAt(isRoutine() && (atCall.loop ?? site), 'heartbeat') };
+      return {
+        error: atCall,
+        silenceReason: () => silenceReasonAt(isRoutine() && (atCall.loop ?? site), 'heartbeat'),
+      };
     }
     return undefined;
   }

@@ -4,7 +4,7 @@ import type { Location } from '../ir/instructions.js';
 import { userSite } from './queries/places.js';
 
 /** src/cli/explain/reasons.ts has a sentence for each. */
-export type ExcuseReason =
+export type SilenceKind =
   // The fate of a producer
   | 'replaces'
   | 'closes'
@@ -42,15 +42,15 @@ export type ExcuseReason =
   | 'no-retries'
   | 'clean-up-abort';
 
-export interface Excuse {
-  readonly reason: ExcuseReason;
+export interface SilenceReason {
+  readonly reason: SilenceKind;
   /** The code that causes the silence. */
   readonly at: Location;
 }
 
-/** An excuse, if there is such a place. */
-export const excuseAt = (
+/** A silence reason, if there is such a place. */
+export const silenceReasonAt = (
   place: Site | Location | false | undefined,
-  reason: ExcuseReason,
-): Excuse | undefined =>
+  reason: SilenceKind,
+): SilenceReason | undefined =>
   place ? { reason, at: place instanceof Site ? userSite(place).at : place } : undefined;
