@@ -15,23 +15,23 @@ export type Trait =
   /** It combines what several entry points do, so all of them are analysed again. */
   | 'whole-file'
   /** It is dropped if another entry point makes the test true, handles the error or ends the transaction. */
-  | 'excusable';
+  | 'can-be-silenced';
 
 const TRAITS: Readonly<Record<FindingKind, readonly Trait[]>> = {
   resend: ['alters-errors', 'corrupts-output', 'needs-recovery'],
-  'abortable-test': ['excusable'],
+  'abortable-test': ['can-be-silenced'],
   'abort-loop': ['alters-errors', 'needs-recovery'],
-  swallowed: ['alters-errors', 'changes-handler', 'about-commit', 'needs-recovery', 'excusable'],
+  swallowed: ['alters-errors', 'changes-handler', 'about-commit', 'needs-recovery', 'can-be-silenced'],
   'abort-after-commit': ['alters-errors', 'changes-handler', 'about-commit', 'needs-recovery'],
   replay: ['corrupts-output', 'needs-recovery'],
   'commit-after-failed-send': ['alters-errors', 'changes-handler', 'corrupts-output', 'needs-recovery'],
-  'left-open': ['changes-handler', 'excusable'],
+  'left-open': ['changes-handler', 'can-be-silenced'],
   'futile-retry': ['needs-recovery'],
   'defunct-reuse': ['needs-recovery'],
   floating: ['alters-errors'],
   outside: [],
   'unguarded-abort': ['alters-errors'],
-  'dead-test': ['excusable'],
+  'dead-test': ['can-be-silenced'],
   'invalid-call': [],
   'invalid-producer': ['whole-file'],
   'raw-offset': [],

@@ -1,16 +1,17 @@
 /* What joins and checks assume of every state. */
 import { failInvariant } from '../../support/invariant.js';
-import { OWN_ERROR, type ErrorRecord } from './errors.js';
+import { APPLICATION_ERROR, type ErrorRecord } from './errors.js';
 import type { Site } from './sites.js';
 import type { State } from './state.js';
 
 function problemInError({ bit, table, origins }: ErrorRecord): string | undefined {
   if (bit === 0 || (bit & (bit - 1)) !== 0) return 'an error does not have exactly one taint bit';
-  if ((bit === OWN_ERROR) !== (table === undefined)) return "an error's taint bit does not match its origin";
-  if (origins.length === 0) return 'an error has no fault';
+  if ((bit === APPLICATION_ERROR) !== (table === undefined))
+    return "an error's taint bit does not match its origin";
+  if (origins.length === 0) return 'an error has no origin';
   for (const { mask } of origins) {
-    if (mask === 0n) return 'a fault has no variant left';
-    if (table && (mask & ~table.all) !== 0n) return "a fault has a variant outside its error's table";
+    if (mask === 0n) return 'an origin has no variant left';
+    if (table && (mask & ~table.all) !== 0n) return "an origin has a variant outside its error's table";
   }
   return undefined;
 }

@@ -23,7 +23,7 @@ export interface Session {
   /** The records sent in the transaction. */
   readonly payloads: readonly Term[];
   /** An operation that has lost a race against a timer, and is still pending. */
-  readonly overdue?: OperationCall | undefined;
+  readonly raceLoser?: OperationCall | undefined;
   /** Unknown code has received the handle and may have ended the transaction. */
   readonly isEscaped: boolean;
   /** A branch on the progress of the work could not be decided, so that this path may not be a real one. */
@@ -61,7 +61,9 @@ export function sessionKey(session: Session): string {
   if (session.isClosed) {
     return `${session.producer.id} closed${session.phase === 'committed' ? ' committed' : ''};`;
   }
-  const overdue = session.overdue ? `${session.overdue.site.id}/${session.overdue.payload?.id ?? ''}` : '';
-  const sites = isActive(session) ? `${session.begin?.id ?? ''} ${session.end?.id ?? ''} ${overdue}` : '';
+  const raceLoser = session.raceLoser
+    ? `${session.raceLoser.site.id}/${session.raceLoser.payload?.id ?? ''}`
+    : '';
+  const sites = isActive(session) ? `${session.begin?.id ?? ''} ${session.end?.id ?? ''} ${raceLoser}` : '';
   return `${session.producer.id} ${session.phase} ${session.setup ?? ''} ${sites} ${Number(session.isEscaped)};`;
 }

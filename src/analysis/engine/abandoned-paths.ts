@@ -24,7 +24,7 @@ export function noteLimit(
 
 export function addLimit(interpreter: Interpreter, limit: Limit, entry?: IrFunction): void {
   interpreter.limits.push(limit);
-  interpreter.coverage.noteGap('cut', interpreter.isMuted, entry);
+  interpreter.coverage.noteGap('cut', interpreter.isValuesOnly, entry);
 }
 
 /** Records that an error is looked up in a table that was too large to evaluate. */

@@ -3,7 +3,7 @@
  * finding uncertain (a doubt).
  */
 import { Reason, withDoubt } from '../domain/doubts.js';
-import { has, hasAged, Status, type ErrorRecord } from '../domain/errors.js';
+import { has, wasInvalidated, Status, type ErrorRecord } from '../domain/errors.js';
 import { isJoined } from '../domain/join.js';
 import { isWithin, type Site } from '../domain/sites.js';
 import type { State } from '../domain/state.js';
@@ -92,7 +92,7 @@ function countsAttempts(interpreter: Interpreter, error: ErrorRecord, test: Valu
     !error.origins.some(({ handler }) => handler && isWithin(site, handler));
   return (
     !mayDecideTheEnd &&
-    steppedRootsOf(interpreter, test).some((root) => root.op === 'counter' && hasAged(error, root))
+    steppedRootsOf(interpreter, test).some((root) => root.op === 'counter' && wasInvalidated(error, root))
   );
 }
 

@@ -2,13 +2,13 @@
 
 import { MAX_ROWS } from '../coverage-limits.js';
 import { heapObject, type HeapObject } from '../domain/heap.js';
-import { digest, isKeptInJoin } from '../domain/reachability.js';
+import { structuralValueOf, isKeptInJoin } from '../domain/reachability.js';
 import type { Site } from '../domain/sites.js';
 import { MAX_FACTS, newMark, type State } from '../domain/state.js';
 import { Flag, hasFlag, rootsOf, shapeOf, union, type Ref, type Term, type Value } from '../domain/values.js';
 import type { Location } from '../ir/instructions.js';
 import { isModelCode } from '../project/project.js';
-import { age, hasIsolatedFailure, markBounded, undoAging } from './error-flow.js';
+import { invalidate, hasIsolatedFailure, markBounded, undoInvalidation } from './error-flow.js';
 import { isAfterFailure, type Interpreter, type Position } from './interpreter.js';
 import { itemShape } from './shapes.js';
 import { isSetUp } from './tables/tables.js';
@@ -35,7 +35,7 @@ export interface Elements {
   readonly isExact: boolean;
   /** For a list that is not exact, the terms that take a new value in each iteration. */
   readonly roots: readonly Term[];
-  readonly digest: Value;
+  readonly structuralValue: Value;
 }
 
 /** The list of a map's or a record's `[key, value]` pairs. */
@@ -49,7 +49,7 @@ export function entriesOf(
     const key =
       object.keys?.get(name) ??
       (name.startsWith('[')
-        ? interpreter.values.term('key', rootsOf(digest(interpreter.values, state, value)))
+        ? interpreter.values.term('key', rootsOf(structuralValueOf(interpreter.values, state, value)))
         : interpreter.values.constant(name));
     return allocate(
       interpreter,
@@ -85,10 +85,10 @@ export function elementsOf(interpreter: Interpreter, state: State, source: Value
   const object = state.get(source);
   const pairs = pairsOf(interpreter, state, source);
   if (pairs) return elementsOf(interpreter, state, pairs);
-  const whole = digest(interpreter.values, state, source);
+  const whole = structuralValueOf(interpreter.values, state, source);
   if (object?.kind !== 'list') {
     const element = elementOf(interpreter, whole, object?.shape ?? shapeOf(source));
-    return { items: [element], isExact: false, roots: [element], digest: whole };
+    return { items: [element], isExact: false, roots: [element], structuralValue: whole };
   }
   const items =
     object.isOpen && !object.items.some(isKeptInJoin)
@@ -96,8 +96,8 @@ export function elementsOf(interpreter: Interpreter, state: State, source: Value
       : object.items;
   const roots = object.isExact
     ? []
-    : items.map((item) => rootsOf(digest(interpreter.values, state, item))).reduce(union, []);
-  return { items, isExact: object.isExact, roots, digest: whole };
+    : items.map((item) => rootsOf(structuralValueOf(interpreter.values, state, item))).reduce(union, []);
+  return { items, isExact: object.isExact, roots, structuralValue: whole };
 }
 
 export function append(list: HeapObject, value: Value): HeapObject {
@@ -119,11 +119,11 @@ export function appendRow(
   position: Position,
 ): HeapObject {
   const isBuilding =
-    position.round !== undefined || (!position.isInLoop && isSetUp(interpreter, state, position));
+    position.rowIteration !== undefined || (!position.isInLoop && isSetUp(interpreter, state, position));
   // `append` would drop this row from a long list, and with it the reason why the list is incomplete.
   const isOversized =
     list.items.length >= MAX_UNTRACKED_ITEMS &&
-    hasFlag(digest(interpreter.values, state, row), Flag.Oversized);
+    hasFlag(structuralValueOf(interpreter.values, state, row), Flag.Oversized);
   if (!isOversized && (!isBuilding || !list.isExact || row.kind === 'promise')) return append(list, row);
   if (!isOversized && list.items.length < MAX_ROWS) {
     return { ...list, items: [...list.items, row], isNonEmpty: true };
@@ -184,7 +184,7 @@ export function sizeOf(interpreter: Interpreter, state: State, address: Value, l
       flags: isInput ? 0 : Flag.Local,
     });
   }
-  const contents = digest(interpreter.values, state, address);
+  const contents = structuralValueOf(interpreter.values, state, address);
   return isInput
     ? interpreter.values.summary('size', rootsOf(contents), { site })
     : interpreter.values.term('size', [contents]);
@@ -198,7 +198,9 @@ export const oversized = (interpreter: Interpreter, table: Value): Term =>
 const elementOfLong = (interpreter: Interpreter, state: State, list: Value): Term =>
   elementOf(
     interpreter,
-    hasFlag(digest(interpreter.values, state, list), Flag.Oversized) ? oversized(interpreter, list) : list,
+    hasFlag(structuralValueOf(interpreter.values, state, list), Flag.Oversized)
+      ? oversized(interpreter, list)
+      : list,
   );
 
 /** One step of an iteration: the element and the iterator after it, or the end. */
@@ -246,8 +248,8 @@ export function advance(
     return [{ state }];
   }
   const again = state.fork();
-  const aging = roots.map((root) => interpreter.values.term('advanced', [root], { site }));
-  for (const [index, root] of roots.entries()) age(again, root, aging[index]);
-  undoAging(state, aging);
+  const successors = roots.map((root) => interpreter.values.term('advanced', [root], { site }));
+  for (const [index, root] of roots.entries()) invalidate(again, root, successors[index]);
+  undoInvalidation(state, successors);
   return [{ state }, ...at(again, 0)];
 }

@@ -33,7 +33,7 @@ export class Coverage {
   /** The true and the false side of each branch that a path with an error has reached. */
   readonly sides = new Map<Location, readonly [yes: Side, no: Side]>();
   /** The branches that a path without an error has reached. */
-  readonly routineBranches = new Set<Location>();
+  readonly successPathBranches = new Set<Location>();
   /** The entry points that a timer or a scheduler calls, whatever else calls them too. */
   readonly scheduled = new Set<IrFunction>();
   /** The entry points that were left out because they have no hazard. */
@@ -70,16 +70,16 @@ export class Coverage {
   }
 
   /**
-   * Records an executed function. A muted call is attributed to the top level, because every entry point can
-   * use the values that it computes.
+   * Records an executed function. A call that only computes values is attributed to the top level, because
+   * every entry point can use the values that it computes.
    */
-  called(fn: IrFunction, isMuted: boolean): void {
-    this.#reachOf(isMuted ? this.main : this.#current).calls.add(fn);
+  called(fn: IrFunction, isValuesOnly: boolean): void {
+    this.#reachOf(isValuesOnly ? this.main : this.#current).calls.add(fn);
   }
 
-  /** @param isMuted - As for {@link called}. */
-  noteGap(gap: Gap, isMuted: boolean, entry = this.#current): void {
-    this.#reachOf(isMuted ? this.main : entry).gaps.add(gap);
+  /** @param isValuesOnly - As for {@link called}. */
+  noteGap(gap: Gap, isValuesOnly: boolean, entry = this.#current): void {
+    this.#reachOf(isValuesOnly ? this.main : entry).gaps.add(gap);
   }
 
   /** Whether an entry point has a gap, or the top level whose state it starts from. */
@@ -92,7 +92,7 @@ export class Coverage {
   }
 
   branched(at: Location, state: State, side: boolean): void {
-    if (state.errors.length === 0) this.routineBranches.add(at);
+    if (state.errors.length === 0) this.successPathBranches.add(at);
     for (const { table, origins } of state.errors) {
       let sides = this.sides.get(at);
       if (!sides) this.sides.set(at, (sides = [new Map(), new Map()]));

@@ -19,15 +19,15 @@ import type { Pruning } from './pruning/pruning.js';
 import type { Wiring } from './entry-points/wiring.js';
 
 /** One iteration of a loop over a constant table. */
-export interface Round {
+export interface RowIteration {
   /** The index of the row. */
   readonly index: number;
-  /** Tells it from the other rounds of its loop, and of the loops around it in the same function. */
+  /** Tells it from the other iterations of its loop, and of the loops around it in the same function. */
   readonly key: string;
   /** Whether the loop has an error to look for. Otherwise it may build another table. */
   readonly isSearch: boolean;
-  /** The {@link Interpreter.fuel} at which the outermost of the loops has spent its allowance. */
-  readonly minFuel: number;
+  /** The {@link Interpreter.stepsLeft} at which the outermost of the loops has spent its allowance. */
+  readonly minStepsLeft: number;
 }
 
 /** One activation of a function. */
@@ -53,14 +53,14 @@ export interface Frame {
   readonly unrelatedDepth: number;
   /**
    * `imported`: the frame belongs to a call from the linted file into another file, made outside any
-   * transaction. `detached`: in addition, imported code has started it without awaiting it. `linted`: any
+   * transaction. `unawaited`: in addition, imported code has started it without awaiting it. `linted`: any
    * other frame, including a callback into the linted file.
    */
-  readonly codeKind: 'linted' | 'imported' | 'detached';
+  readonly codeKind: 'linted' | 'imported' | 'unawaited';
   /** Its result, or that of a caller, is thrown at once, as in `throw new Invalid(code)`. */
   readonly buildsException: boolean;
-  /** The round in which it was called. */
-  readonly round: Round | undefined;
+  /** The iteration in which it was called. */
+  readonly rowIteration: RowIteration | undefined;
   /** Whether a caller is inside a `try` block, or a loop. */
   readonly isInTry: boolean;
   readonly isInLoop: boolean;
@@ -74,7 +74,7 @@ export const stackOf = (frame: Frame | undefined): Frame[] =>
 export interface Position {
   readonly site: Site;
   readonly frame: Frame | undefined;
-  readonly round?: Round | undefined;
+  readonly rowIteration?: RowIteration | undefined;
   readonly isInTry: boolean;
   readonly isInLoop: boolean;
 }
@@ -83,7 +83,7 @@ export interface Position {
 export const outermost = (site: Site): Position => ({
   site,
   frame: undefined,
-  round: undefined,
+  rowIteration: undefined,
   isInTry: false,
   isInLoop: false,
 });
@@ -108,7 +108,7 @@ export interface Invocation extends Position {
  * creates a hidden class each time, which slows down every function that reads the result.
  */
 export function callAt(
-  { site, frame, round, isInTry, isInLoop }: Position,
+  { site, frame, rowIteration, isInTry, isInLoop }: Position,
   state: State,
   receiver: Value,
   args: readonly Value[],
@@ -117,7 +117,7 @@ export function callAt(
   return {
     site,
     frame,
-    round,
+    rowIteration,
     isInTry,
     isInLoop,
     state,
@@ -416,10 +416,10 @@ export interface Interpreter {
    * The keys of the calls, stores and returns seen on paths without an error. The same effect on a path with
    * an error is not a reaction to that error.
    */
-  readonly routine: Set<string>;
+  readonly onSuccessPath: Set<string>;
   readonly summaries: Summaries;
   /** The handlers that have caught an error of the application's own. */
-  readonly ownErrorHandlers: Set<Site>;
+  readonly applicationErrorHandlers: Set<Site>;
   /** The operation that each promise depends on. */
   readonly operationOf: Map<Value, OperationCall>;
   /** The unknown promise that each awaited value came from. */
@@ -437,16 +437,16 @@ export interface Interpreter {
   /** The entry point that is running. */
   entry: Entry | undefined;
   /** The steps that the running entry point may still take. */
-  fuel: number;
+  stepsLeft: number;
   /** Further steps, which the entry point gets when it reaches a transaction. */
   reserve: number;
   /**
    * Gives an entry point that has reached a transaction its reserve and, once it runs low, the steps for the
    * imported code. One that only calls a checked transaction gets a small part of its reserve.
    */
-  refuel(operation: OperationCall): void;
+  grantSteps(operation: OperationCall): void;
   /** True while code runs only to compute values. No operation fails and nothing is reported. */
-  isMuted: boolean;
+  isValuesOnly: boolean;
   /** Set while the wiring files run. */
   wiring: Wiring | undefined;
   /**

@@ -4,7 +4,7 @@ import { heapObject, type HeapObject } from '../domain/heap.js';
 import type { Outcome, State } from '../domain/state.js';
 import { Flag, shapeOf, type Value } from '../domain/values.js';
 import { allocate, elementsOf } from './collections.js';
-import { age } from './error-flow.js';
+import { invalidate } from './error-flow.js';
 import type { Interpreter, Position } from './interpreter.js';
 import { isTableCode, resolveTable } from './tables/tables.js';
 import { forkOver } from './variables.js';
@@ -96,7 +96,7 @@ export function loadComputed(
       : choice,
   );
   if (key.flags & Flag.Counter) {
-    for (const element of elementsOf(interpreter, state, address).roots) age(state, element);
+    for (const element of elementsOf(interpreter, state, address).roots) invalidate(state, element);
   }
   return forkOver(state, indexed, () => undefined);
 }

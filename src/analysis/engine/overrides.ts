@@ -11,7 +11,7 @@
 import { oncePer } from '../../support/memoize.js';
 import { heapObject, withOverrides, type HeapObject } from '../domain/heap.js';
 import { isJoined } from '../domain/join.js';
-import { digest, isKeptInJoin, reachable } from '../domain/reachability.js';
+import { structuralValueOf, isKeptInJoin, reachable } from '../domain/reachability.js';
 import type { Site } from '../domain/sites.js';
 import type { State } from '../domain/state.js';
 import type { TermOperator } from '../domain/term-operators.js';
@@ -96,7 +96,7 @@ export function overridesBy(
   return [...object.fields].flatMap(([name, value]): [string, Value][] => {
     if (isComputed(name) || !isPlainDefault(interpreter, state, value)) return [];
     if ('spread' in overwrite && !mayHaveField(interpreter, state, source, name)) return [];
-    const roots = rootsOf(digest(interpreter.values, state, value));
+    const roots = rootsOf(structuralValueOf(interpreter.values, state, value));
     return [[name, interpreter.values.term('default', [value, source, ...roots], { name })]];
   });
 }

@@ -5,7 +5,7 @@ import type { Budget } from './budget.js';
 import { callMethod, callValue } from './calls/calls.js';
 import { EntryPoints } from './entry-points/entry-points.js';
 import { force, importValue, isEager, isLazy, moduleVariable, scopeOf } from './imports.js';
-import { invoke, muted } from './entry-points/invoke.js';
+import { invoke, runForValues } from './entry-points/invoke.js';
 import type { Host, Interpreter } from './interpreter.js';
 import { Pruning } from './pruning/pruning.js';
 import { mayAffectOtherRoutes } from './servers/handler-chain.js';
@@ -52,9 +52,9 @@ export function runEngine({ budget, createHost, wiringFiles, search, ...parts }:
     isMapping: parts.isMapping,
     values: new Values(),
     shared: new Map(),
-    routine: new Set(),
+    onSuccessPath: new Set(),
     summaries: new Summaries(),
-    ownErrorHandlers: new Set(),
+    applicationErrorHandlers: new Set(),
     operationOf: new Map(),
     awaited: new Map(),
     moduleStates: new Map(),
@@ -67,13 +67,13 @@ export function runEngine({ budget, createHost, wiringFiles, search, ...parts }:
       search !== undefined || (budget.role !== 'owner' && parts.project.isLarge),
       !search && budget.role === 'caller',
       (gap) => {
-        interpreter.coverage.noteGap(gap, interpreter.isMuted);
+        interpreter.coverage.noteGap(gap, interpreter.isValuesOnly);
       },
     ),
     entry: undefined,
-    fuel: 0,
+    stepsLeft: 0,
     reserve: 0,
-    isMuted: false,
+    isValuesOnly: false,
     wiring: undefined,
     attached: new Map(),
     decorated: new Map(),
@@ -95,12 +95,12 @@ export function runEngine({ budget, createHost, wiringFiles, search, ...parts }:
       const outcomes =
         ++probes > MAX_NESTED_PROBES
           ? []
-          : muted(interpreter, () => invoke(interpreter, { callee, receiver, args }, site, { isNew }));
+          : runForValues(interpreter, () => invoke(interpreter, { callee, receiver, args }, site, { isNew }));
       probes--;
       return outcomes;
     },
-    refuel: (operation) => {
-      entryPoints.refuel(operation);
+    grantSteps: (operation) => {
+      entryPoints.grantSteps(operation);
     },
     expose: (state, value, registration) => {
       entryPoints.expose(state, value, registration);
@@ -114,7 +114,7 @@ export function runEngine({ budget, createHost, wiringFiles, search, ...parts }:
   if (search) budget.spent += wiring.run();
   else entryPoints.run();
   const affectsOtherRoutes =
-    search === 'error-handlers' && muted(interpreter, () => mayAffectOtherRoutes(interpreter));
+    search === 'error-handlers' && runForValues(interpreter, () => mayAffectOtherRoutes(interpreter));
   return {
     limits: interpreter.limits,
     pruning: interpreter.pruning,

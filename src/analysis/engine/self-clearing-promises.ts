@@ -39,7 +39,7 @@ export function noteSharedAssignment(
   const key = `${address.id}.${field}`;
   // The promise of a set-up, such as `restarting`, may have no operation that can fail.
   const isSetUp = state.errors.length === 0 && !state.sessions.some(({ begin }) => begin);
-  if (isNullish(value) && (state.isRoutine || isSetUp)) {
+  if (isNullish(value) && (state.isOnSuccessPath || isSetUp)) {
     clearedSlots(interpreter).set(key, {
       ...clearedSlots(interpreter).get(key),
       address,
@@ -49,7 +49,7 @@ export function noteSharedAssignment(
     });
   }
   const slot = clearedSlots(interpreter).get(key);
-  if (slot && isNullish(value) && !state.isRoutine) slot.isClearedAfterFailure = true;
+  if (slot && isNullish(value) && !state.isOnSuccessPath) slot.isClearedAfterFailure = true;
   const setUp = isSetUp && value.kind === 'promise' ? value.site : undefined;
   const call = state.pending.find(({ promise }) => promise === value)?.site ?? setUp;
   if (slot && (slot.isClearedAfterFailure || setUp) && call && isWithin(slot.site, call)) {

@@ -1,7 +1,7 @@
 /* The creation of producers and consumers, by a class or by a factory method. */
 import { profileOf, type ClassMember } from '../../clients/index.js';
 import type { ClientId } from '../../clients/profile.js';
-import { digest } from '../domain/reachability.js';
+import { structuralValueOf } from '../domain/reachability.js';
 import { newSession } from '../domain/sessions.js';
 import { returning, type Outcome } from '../domain/state.js';
 import type { Value } from '../domain/values.js';
@@ -39,7 +39,7 @@ export function clusterOf(
   const cluster =
     brokers.find((setting) => typeof setting === 'object')?.value ??
     (brokers.includes('unknown') ? clientSettings : undefined);
-  return cluster && digest(interpreter.values, state, cluster);
+  return cluster && structuralValueOf(interpreter.values, state, cluster);
 }
 
 const creationBy = ({ state, site, code }: Invocation, created: Value) =>

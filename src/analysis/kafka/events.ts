@@ -40,7 +40,7 @@ export interface OperationEvent extends ClientCall {
   /** The sends that have been reached so far, on any path. */
   readonly sends: ReadonlySet<Site>;
   /** A path without an error has come here before. */
-  readonly isRoutine: boolean;
+  readonly isOnSuccessPath: boolean;
 }
 
 export interface Creation {

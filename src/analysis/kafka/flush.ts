@@ -29,7 +29,7 @@ export function failedFlush(
   if (!flushErrors || !session || session.end || session.isClosed || session.payloads.length === 0) return [];
   if (
     interpreter.previous ||
-    interpreter.isMuted ||
+    interpreter.isValuesOnly ||
     state.errors.length > 0 ||
     !followsFailure(interpreter, state, site)
   )

@@ -9,7 +9,7 @@ import { variantTable, type VariantTable } from '../domain/variants.js';
 import { mark, onCatch } from '../engine/error-flow.js';
 import type { Invocation, Interpreter } from '../engine/interpreter.js';
 import { observe } from '../engine/promises.js';
-import { activationOf, callDetached, register, SIDE_PATH } from '../models/events.js';
+import { activationOf, callAndDiscard, register, SIDE_PATH } from '../models/events.js';
 import { clientShape, kindOf, RECORD } from './api.js';
 import { consumerKind } from './consumers.js';
 import { noteHandler } from './crashes.js';
@@ -41,7 +41,7 @@ export function callBack(
   args: readonly Value[],
   result: Value,
 ): Outcome[] {
-  return callDetached(interpreter, callback, call, args).flatMap((after) => {
+  return callAndDiscard(interpreter, callback, call, args).flatMap((after) => {
     const isRejected = after.value.kind === 'promise' && after.value.isRejected;
     observe(after.state, after.value);
     if (isRejected && interpreter.entry)
@@ -80,7 +80,7 @@ export function exposeWaitingListeners(interpreter: Interpreter, state: State): 
   if (state.marks & SIDE_PATH) return;
   for (const { producer } of state.sessions) {
     const listener = takeReadyListener(state, producer);
-    if (listener) interpreter.expose(state, listener, { kind: 'detached' });
+    if (listener) interpreter.expose(state, listener, { kind: 'fire-and-forget' });
   }
 }
 
@@ -130,7 +130,7 @@ export function reportFailedDelivery(
   state.putError(newError(bit, producer, { site, call, begin: undefined, mask: table.all, payloads }));
   onCatch(interpreter, state, error, activationOf(listener, site));
   mark(state, bit, Status.Surfaced);
-  callDetached(interpreter, listener, { ...invocation, state }, [error, report]);
+  callAndDiscard(interpreter, listener, { ...invocation, state }, [error, report]);
 }
 
 /**
@@ -158,6 +158,6 @@ export function registerHandlers(interpreter: Interpreter, event: ClientCall): v
   } else if (method.record === 'counted' && args.length === 1 && isFunction(first)) {
     interpreter.expose(state, first, { kind: 'listener', site, shapes: [undefined, RECORD] });
   } else if (isListening(event) && second) {
-    register(interpreter, second, invocation, 'detached');
+    register(interpreter, second, invocation, 'fire-and-forget');
   }
 }

@@ -51,8 +51,8 @@ class Successes {
 
 const successesOf = oncePer<Interpreter, [], Successes>(() => new Successes());
 
-const followsCommit = ({ isRoutine, sessions }: State): boolean =>
-  isRoutine && sessions.some(({ phase }) => phase === 'committed');
+const followsCommit = ({ isOnSuccessPath, sessions }: State): boolean =>
+  isOnSuccessPath && sessions.some(({ phase }) => phase === 'committed');
 
 /** The functions that are on the stack of an operation twice. */
 const recursionsAt = ({ invocation }: OperationEvent): IrFunction[] =>
@@ -87,9 +87,9 @@ export function periodicSends(interpreter: Interpreter): Observer {
         tests.set(site, test);
       }
     },
-    repeated({ isRoutine, sessions }, loop) {
+    repeated({ isOnSuccessPath, sessions }, loop) {
       if (
-        isRoutine &&
+        isOnSuccessPath &&
         sessions.some(({ phase, begin }) => phase === 'committed' && begin && isWithin(begin, loop))
       ) {
         loops.add(loop);
@@ -101,12 +101,12 @@ export function periodicSends(interpreter: Interpreter): Observer {
       pauses.add(timer);
     },
     created({ state, previous }) {
-      if (!state.isRoutine || previous?.phase !== 'committed') return;
+      if (!state.isOnSuccessPath || previous?.phase !== 'committed') return;
       for (const earlier of previous.payloads) addTo(committed, previous.begin, earlier);
     },
     operation(event) {
       const { state, site, operation, session, payload } = event;
-      if (!state.isRoutine) return;
+      if (!state.isOnSuccessPath) return;
       if (payload) addTo(sent, site, payload);
       for (const fn of payload ? recursionsAt(event) : []) recursions.add(fn);
       if (operation === 'begin' && session.phase === 'committed') {

@@ -1,11 +1,11 @@
 /* Compares the records of a send with those that an earlier failure has left in doubt. */
-import { has, hasAged, Status, type ErrorRecord, type ErrorOrigin } from '../domain/errors.js';
+import { has, wasInvalidated, Status, type ErrorRecord, type ErrorOrigin } from '../domain/errors.js';
 import { isWithin } from '../domain/sites.js';
 import type { TermOperator } from '../domain/term-operators.js';
 import { libraryNameOf, ownersOf, rootsOf, type Term, type Value, type Values } from '../domain/values.js';
 import { errorsIn } from '../engine/error-flow.js';
 import type { OperationEvent } from './events.js';
-import { hasAdvanced, inputsOf, isAged, isOnlyTime } from './records.js';
+import { hasAdvanced, inputsOf, isInvalidated, isOnlyTime } from './records.js';
 import { hasSameDestination } from './topics.js';
 
 type Likeness = 'same' | 'different' | 'unknown';
@@ -19,11 +19,11 @@ const isIdentical = (payload: Term | undefined, error: ErrorRecord, origin: Erro
   (error.table?.operation === 'send' && !has(error, Status.Queued)
     ? origin.payloads[0] === payload
     : origin.payloads.includes(payload)) &&
-  !isAged(payload, error);
+  !isInvalidated(payload, error);
 
 /** Whether a send carries the records of one that has lost a race against a timer. */
-export const repeatsOverdueSend = ({ payload, session }: OperationEvent): boolean =>
-  payload !== undefined && payload === session.overdue?.payload && !isOnlyTime(payload);
+export const repeatsRaceLoser = ({ payload, session }: OperationEvent): boolean =>
+  payload !== undefined && payload === session.raceLoser?.payload && !isOnlyTime(payload);
 
 const leavesOf = (value: Value): readonly Value[] =>
   value.kind === 'term' && (value.op === 'content' || value.op === 'payload')
@@ -55,7 +55,7 @@ function isRecomputed(
   return (
     inputs !== payload &&
     inputs === inputsOf(interpreter, failed) &&
-    !rootsOf(inputs).some((root) => hasAged(error, root))
+    !rootsOf(inputs).some((root) => wasInvalidated(error, root))
   );
 }
 
@@ -75,12 +75,12 @@ function withoutPositions(values: Values, value: Value): Value {
  * sent, as after `Promise.allSettled`.
  */
 function isElementResent(
-  { interpreter, payload, site, isRoutine }: OperationEvent,
+  { interpreter, payload, site, isOnSuccessPath }: OperationEvent,
   { loop }: ErrorRecord,
   origin: ErrorOrigin,
 ): boolean {
   const [failed] = origin.payloads;
-  if (!payload || !failed || isRoutine || !loop || isWithin(site, loop)) return false;
+  if (!payload || !failed || isOnSuccessPath || !loop || isWithin(site, loop)) return false;
   return (
     failed.roots.some(({ op }) => op === 'element') &&
     withoutPositions(interpreter.values, payload) === withoutPositions(interpreter.values, failed)
@@ -98,7 +98,7 @@ function isPartResent({ payload, site }: OperationEvent, origin: ErrorOrigin): b
 
 /** Whether a path has taken the next element of a loop or a queue since the error. */
 const hasMovedOn = (error: ErrorRecord): boolean =>
-  hasAdvanced(error) || error.aged.some(({ op }) => op === 'removed' || op === 'taken');
+  hasAdvanced(error) || error.invalidated.some(({ op }) => op === 'removed' || op === 'taken');
 
 /** True for `DateTime.utc().toISO()`, but not for the method of an instance, which may be a queue. */
 const isLibraryResult = (root: Term): boolean =>
@@ -110,7 +110,7 @@ const isLibraryResult = (root: Term): boolean =>
 const isRestamped = (payload: Term, error: ErrorRecord, { payloads }: ErrorOrigin): boolean =>
   payloads.includes(payload) &&
   !hasMovedOn(error) &&
-  payload.roots.every((root) => !hasAged(error, root) || isLibraryResult(root));
+  payload.roots.every((root) => !wasInvalidated(error, root) || isLibraryResult(root));
 
 /** False for another topic, the next element, and a record that is made from the error. */
 function mayBeRebuilt(send: OperationEvent, error: ErrorRecord, origin: ErrorOrigin): boolean {
@@ -148,7 +148,7 @@ export function compareTransactions(
   error: ErrorRecord,
   origin: ErrorOrigin,
 ): Likeness {
-  if ([payload, ...origin.payloads].some((sent) => sent && isAged(sent, error))) return 'different';
+  if ([payload, ...origin.payloads].some((sent) => sent && isInvalidated(sent, error))) return 'different';
   if (isIdentical(payload, error, origin)) return 'same';
   if (payload && origin.payloads.length > 0)
     return origin.payloads.includes(payload) ? 'unknown' : 'different';

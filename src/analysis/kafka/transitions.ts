@@ -6,7 +6,7 @@
 import { profileOf } from '../../clients/index.js';
 import {
   has,
-  hasAged,
+  wasInvalidated,
   joinPayloads,
   newError,
   Status,
@@ -52,7 +52,7 @@ export type Relation =
 
 export const isOnProducer = (error: ErrorRecord, producer: Value): boolean =>
   error.producer === producer &&
-  !(producer.kind === 'term' && producer.roots.some((root) => hasAged(error, root)));
+  !(producer.kind === 'term' && producer.roots.some((root) => wasInvalidated(error, root)));
 
 /**
  * Whether an operation initialises a closed producer again, with a client for which that makes it a new one.
@@ -77,16 +77,16 @@ const isBackoff = ({ op, site }: Term, { handler }: ErrorOrigin): boolean =>
 const isBeginRepeated = (error: ErrorRecord, site: Site, sends: ReadonlySet<Site>): boolean =>
   (error.loop !== undefined &&
     ![...sends].some((send) => error.loop && isWithin(send, error.loop)) &&
-    error.aged.every(({ op }) => op !== 'advanced')) ||
+    error.invalidated.every(({ op }) => op !== 'advanced')) ||
   (!has(error, STORED) &&
     error.origins.some((origin) =>
       origin.site === site
-        ? error.aged.length === 0
-        : isRecursion(origin.site, site) && error.aged.every((root) => isBackoff(root, origin)),
+        ? error.invalidated.length === 0
+        : isRecursion(origin.site, site) && error.invalidated.every((root) => isBackoff(root, origin)),
     ));
 
 /** Whether a loop or recursion has led from an error to a site. */
-export const isNextRound = ({ loop, origins }: ErrorRecord, site: Site): boolean =>
+export const isNextIteration = ({ loop, origins }: ErrorRecord, site: Site): boolean =>
   loop !== undefined || origins.some((origin) => isRecursion(origin.site, site));
 
 /**
@@ -106,11 +106,11 @@ function isSecondAttempt(error: ErrorRecord, event: OperationEvent): boolean {
 
 /** The purpose of a transaction that began after an error, judged by its first send. */
 function purposeOf(error: ErrorRecord, event: OperationEvent): Relation {
-  const { operation, session, site, isRoutine } = event;
+  const { operation, session, site, isOnSuccessPath } = event;
   const isFirst = operation === 'send' || (operation === 'commit' && session.payloads.length === 0);
   if (has(error, Status.Reused) || !isFirst) return 'unrelated';
   // A second call that also follows a success is no retry.
-  if ((isRoutine && !isNextRound(error, site)) || isPeriodicSend(error, event)) return 'other-work';
+  if ((isOnSuccessPath && !isNextIteration(error, site)) || isPeriodicSend(error, event)) return 'other-work';
   const isDifferent = error.origins.every(
     (origin) => compareTransactions(event, error, origin) === 'different',
   );
@@ -146,14 +146,14 @@ function forgetReplaced(state: State, before: readonly ErrorRecord[], current: V
  * left behind for other work.
  */
 export function advanceErrors(event: OperationEvent): ErrorRecord[] {
-  const { state, operation, site, producer, isRoutine } = event;
+  const { state, operation, site, producer, isOnSuccessPath } = event;
   const { errors } = state;
   const abandoned: ErrorRecord[] = [];
   state.updateErrors((error) => {
     const relation = relationOf(error, event);
     if (relation === 'retry' || relation === 'same-work' || relation === 'undecided') return undefined;
     if (relation === 'other-work') {
-      if (!isNextRound(error, site) && !isRecursiveTransaction(error, event) && !isRoutine) {
+      if (!isNextIteration(error, site) && !isRecursiveTransaction(error, event) && !isOnSuccessPath) {
         return withStatus(error, Status.Reused);
       }
       abandoned.push(error);
@@ -207,14 +207,15 @@ function nextSession(
           setup: session.isEscaped || session.setup !== 'new' ? undefined : 'new',
           end: undefined,
           payloads: [],
-          overdue: undefined,
+          raceLoser: undefined,
           isEscaped: false,
           doubt: undefined,
           isClosed: false,
         }
       : session;
   }
-  if (phase) return { ...session, phase, end: site, overdue: undefined, isEscaped: false, doubt: undefined };
+  if (phase)
+    return { ...session, phase, end: site, raceLoser: undefined, isEscaped: false, doubt: undefined };
   return operation === 'send' && payload
     ? { ...session, payloads: joinPayloads(session.payloads, [payload]) }
     : session;

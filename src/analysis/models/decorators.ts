@@ -8,7 +8,7 @@ import type { Site } from '../domain/sites.js';
 import { returning, type Outcome, type State } from '../domain/state.js';
 import { isNullish, constantTextOf, type Closure, type Value } from '../domain/values.js';
 import { allocate } from '../engine/collections.js';
-import { muted } from '../engine/entry-points/invoke.js';
+import { runForValues } from '../engine/entry-points/invoke.js';
 import { outerCall, type Invocation, type Interpreter, type Native } from '../engine/interpreter.js';
 import { isRelevant } from '../engine/calls/unknown-calls.js';
 
@@ -21,7 +21,7 @@ function resultOf(
   args: Value[],
 ): Outcome | undefined {
   const call = outerCall(interpreter, state, site.child(callee, site.at), args);
-  return muted(interpreter, () => interpreter.call(callee, call)).find(({ isThrow }) => !isThrow);
+  return runForValues(interpreter, () => interpreter.call(callee, call)).find(({ isThrow }) => !isThrow);
 }
 
 /**

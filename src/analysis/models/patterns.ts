@@ -233,7 +233,7 @@ class Matcher {
 
   #matches(pattern: Value): Test {
     return (state) => {
-      if (--this.interpreter.fuel <= 0) return this.#while(false, [])(state);
+      if (--this.interpreter.stepsLeft <= 0) return this.#while(false, [])(state);
       return (this.#testFor(state, this.interpreter.force(state, pattern)) ?? this.#undecided(pattern))(
         state,
       );

@@ -3,7 +3,7 @@
  * wins keeps the operation in its session until the code awaits it or ends the transaction.
  */
 import type { Operation } from '../../taxonomy/index.js';
-import { OWN_ERROR, Status } from '../domain/errors.js';
+import { APPLICATION_ERROR, Status } from '../domain/errors.js';
 import { withField } from '../domain/heap.js';
 import { reachable } from '../domain/reachability.js';
 import type { Phase } from '../domain/sessions.js';
@@ -66,8 +66,8 @@ function giveUp(interpreter: Interpreter, state: State, promise: Value): void {
   const call = interpreter.operationOf.get(promise);
   const session = call && state.sessionOf(call.producer);
   if (!call || !session || PHASE_WHILE_PENDING[call.table.operation] !== session.phase) return;
-  state.putSession({ ...session, overdue: call });
-  if (call.table.operation === 'commit') mark(state, OWN_ERROR, Status.Raced);
+  state.putSession({ ...session, raceLoser: call });
+  if (call.table.operation === 'commit') mark(state, APPLICATION_ERROR, Status.Raced);
 }
 
 function runTimer(interpreter: Interpreter, call: Invocation, promise: Value): State[] {

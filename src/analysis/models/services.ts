@@ -17,7 +17,7 @@ import {
 } from '../domain/values.js';
 import { allocate } from '../engine/collections.js';
 import { transactingMembersOf } from '../engine/entry-points/dependencies.js';
-import { muted } from '../engine/entry-points/invoke.js';
+import { runForValues } from '../engine/entry-points/invoke.js';
 import { isComputed, nameOf } from '../engine/keys.js';
 import { outerCall, type Interpreter } from '../engine/interpreter.js';
 import { classOfShape, patch } from '../engine/objects.js';
@@ -147,7 +147,9 @@ function make(
     isNew: service.kind === 'class',
     isInjection: true,
   };
-  const made = muted(interpreter, () => interpreter.call(target, call)).find(({ isThrow }) => !isThrow);
+  const made = runForValues(interpreter, () => interpreter.call(target, call)).find(
+    ({ isThrow }) => !isThrow,
+  );
   service.isResolving = false;
   if (!made) return undefined;
   state.replaceHeap(new Map(made.state.heap));
@@ -218,7 +220,7 @@ export function resolve(
   const service =
     servicesOf(interpreter).get(keyOf(token)) ??
     (token.kind === 'closure' ? serviceOfClass(interpreter, token) : undefined);
-  if (!service?.target || service.isResolving || --interpreter.fuel <= 0) return undefined;
+  if (!service?.target || service.isResolving || --interpreter.stepsLeft <= 0) return undefined;
   const { kind } = service;
   const target = interpreter.force(state, service.target);
   if (kind === 'value') return target;

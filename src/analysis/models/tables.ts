@@ -18,11 +18,11 @@ type Compute = (interpreter: Interpreter, call: Invocation, first: Value, second
 /** A conversion of a row's constant, such as `Number(key)` in a loop over `Object.entries(TABLE)`. */
 function converted(
   interpreter: Interpreter,
-  { round }: Invocation,
+  { rowIteration }: Invocation,
   name: string,
   value: Value,
 ): Value | undefined {
-  const result = round && value.kind === 'constant' ? CONVERSIONS.get(name)?.(value.value) : undefined;
+  const result = rowIteration && value.kind === 'constant' ? CONVERSIONS.get(name)?.(value.value) : undefined;
   return result === undefined ? undefined : interpreter.values.constant(result);
 }
 

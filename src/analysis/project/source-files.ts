@@ -87,28 +87,28 @@ export function filesDeclaringType(file: string, name: string, root: string): re
  * The files that provide what some imports take. One name from a barrel does not bring in all that the barrel
  * exports.
  */
-export function providersOf(imports: Iterable<ScannedImport>, file: string, root: string): string[] {
-  const providers = new Set<string>();
+export function exportersOf(imports: Iterable<ScannedImport>, file: string, root: string): string[] {
+  const exporters = new Set<string>();
   for (const { specifier, names } of imports) {
     const target = resolveSpecifier(specifier, file, root);
     if (target.kind !== 'file') continue;
     for (const found of names && isBarrel(target.file)
       ? names.map((name) => filesExporting(target.file, name, root))
       : [[]]) {
-      for (const provider of found.length > 0 ? found : [target.file]) providers.add(provider);
+      for (const exporter of found.length > 0 ? found : [target.file]) exporters.add(exporter);
     }
     for (const name of names ?? []) {
-      for (const provider of filesDeclaringType(target.file, name, root)) providers.add(provider);
+      for (const exporter of filesDeclaringType(target.file, name, root)) exporters.add(exporter);
     }
   }
-  return [...providers];
+  return [...exporters];
 }
 
-export const providersOfImport = ({ specifier, name }: Import, file: string, root: string): string[] =>
-  providersOf([{ specifier, names: name === undefined ? undefined : [name] }], file, root);
+export const exportersOfImport = ({ specifier, name }: Import, file: string, root: string): string[] =>
+  exportersOf([{ specifier, names: name === undefined ? undefined : [name] }], file, root);
 
-export const providersFor = perProject((file, root): readonly string[] =>
-  providersOf(scanFile(file).imports, file, root),
+export const exportersFor = perProject((file, root): readonly string[] =>
+  exportersOf(scanFile(file).imports, file, root),
 );
 
 /** Whether one of a file's imports names a client, under an alias too. */

@@ -4,13 +4,13 @@
  */
 import { perProject } from '../project/epoch.js';
 import { scanFile } from '../project/file-scan.js';
-import { importsClient, namesClient, providersFor } from '../project/source-files.js';
+import { importsClient, namesClient, exportersFor } from '../project/source-files.js';
 import { reachability } from '../../support/work-list.js';
 import { implementationsIn } from './implementations.js';
 
 /** The files that a file imports, and the files that implement its exported interfaces. */
 export const dependenciesOf = perProject((file, root): readonly string[] => [
-  ...providersFor(file, root),
+  ...exportersFor(file, root),
   ...Array.from(implementationsIn(file, root).values(), (implementation) => implementation.file),
 ]);
 

@@ -7,7 +7,7 @@ import { perProject } from '../project/epoch.js';
 import { scanFile } from '../project/file-scan.js';
 import { isInstalledDeclaration } from '../project/installed/installed-wrappers.js';
 import { importersOf } from '../project/package-index.js';
-import { importsClient, providersFor } from '../project/source-files.js';
+import { importsClient, exportersFor } from '../project/source-files.js';
 import { reachableFrom } from '../../support/work-list.js';
 
 export interface Implementation {
@@ -31,7 +31,7 @@ export const implementationsIn = perProject((port, root): ReadonlyMap<string, Im
     const isSibling = (other: string): boolean =>
       classes.some((one) => one.file === other && one.bases.some((base) => bases.includes(base)));
     const importsOf = (at: string): string[] =>
-      providersFor(at, root).filter((next) => next !== port && (at === file || !isSibling(next)));
+      exportersFor(at, root).filter((next) => next !== port && (at === file || !isSibling(next)));
     return [...reachableFrom([file], importsOf)].some(test);
   };
   const narrowings: ((one: (typeof classes)[number]) => boolean)[] = [

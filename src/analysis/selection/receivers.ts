@@ -5,7 +5,7 @@
 import type { Import, IrModule } from '../ir/instructions.js';
 import type { TypeExpression } from '../ir/type-expression.js';
 import { instructionsOf } from '../ir/uses.js';
-import { providersOfImport } from '../project/source-files.js';
+import { exportersOfImport } from '../project/source-files.js';
 import { exposesTransaction } from './exposure.js';
 import { Flow, keyName, methodOf, STORING_METHODS } from './flow.js';
 import { SEND_METHODS, TRANSACTION_METHODS } from './relevance.js';
@@ -67,19 +67,19 @@ function operatesOn(module: IrModule, isSource: (imported: Import) => boolean): 
 }
 
 /**
- * Whether a file may operate on a transaction that one of its imports exposes. `providers` are the imported
+ * Whether a file may operate on a transaction that one of its imports exposes. `exporters` are the imported
  * files to consider.
  */
 export function mayOperateOnImport(
   { file, lower }: Subject,
-  providers: readonly string[],
+  exporters: readonly string[],
   scope: ProjectScope,
 ): boolean {
   const exposes = exposesTransaction(scope);
-  if (!providers.some(exposes)) return false;
+  if (!exporters.some(exposes)) return false;
   const module = lower();
   return (
-    !module || operatesOn(module, (imported) => providersOfImport(imported, file, scope.root).some(exposes))
+    !module || operatesOn(module, (imported) => exportersOfImport(imported, file, scope.root).some(exposes))
   );
 }
 

@@ -9,7 +9,7 @@ import { readSource } from '../project/file-system.js';
 import { importersOf } from '../project/package-index.js';
 import { loadModule } from '../project/parse.js';
 import { withoutCommentLines, mayCall } from '../project/scan.js';
-import { providersOfImport } from '../project/source-files.js';
+import { exportersOfImport } from '../project/source-files.js';
 import { exposesTransaction, sharesTransaction } from './exposure.js';
 import { CALLABLE, DIRECT, Access, accessIn, type ModuleAccess } from './access.js';
 import { isCommonName } from './common-names.js';
@@ -78,7 +78,7 @@ export const recipientFunctionsIn = ({ file, imports }: IrModule, scope: Project
     ...[...imports].flatMap(([local, imported]) => {
       const { name = 'default' } = imported;
       const isNamed = name === 'default' ? isFunction : functions.includes(name);
-      return isNamed && providersOfImport(imported, file, scope.root).includes(other) ? local : [];
+      return isNamed && exportersOfImport(imported, file, scope.root).includes(other) ? local : [];
     }),
   ]);
 

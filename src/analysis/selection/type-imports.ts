@@ -3,7 +3,7 @@ import { onceByKey } from '../../support/memoize.js';
 import { perEpoch, perProject } from '../project/epoch.js';
 import { scanFile } from '../project/file-scan.js';
 import { readSource } from '../project/file-system.js';
-import { providersOf } from '../project/source-files.js';
+import { exportersOf } from '../project/source-files.js';
 
 const VALUE_DECLARATION = /\b(?:class|const|let|var|function|namespace)\s+([\w$]+)/g;
 
@@ -23,7 +23,7 @@ const testFor = perProject((importer, root) =>
       const rest = names?.filter((name) => !types.has(name));
       return rest?.length === 0 ? [] : { specifier, names: rest };
     });
-    return !providersOf(values, importer, root).includes(file);
+    return !exportersOf(values, importer, root).includes(file);
   }),
 );
 

@@ -5,7 +5,7 @@
 import { lazy, oncePer } from '../../support/memoize.js';
 import type { Call, IrModule, Operand } from '../ir/instructions.js';
 import { operandsOf } from '../ir/liveness.js';
-import { providersOfImport } from '../project/source-files.js';
+import { exportersOfImport } from '../project/source-files.js';
 import type { CallRoles } from './access.js';
 import { Flow } from './flow.js';
 import { ownerOf } from './member-owners.js';
@@ -38,7 +38,7 @@ const escapingImportsOf = oncePer((module: IrModule): ReadonlySet<string> => {
 export function unrelatedCallTest(module: IrModule, roles: CallRoles, root: string): (call: Call) => boolean {
   const specifierWithoutKafka = ({ path: [local = ''] }: Call): string | undefined => {
     const imported = module.imports.get(local);
-    const files = imported ? providersOfImport(imported, module.file, root) : [];
+    const files = imported ? exportersOfImport(imported, module.file, root) : [];
     return files.length > 0 && !files.some((file) => reachesCandidate(file, root))
       ? imported?.specifier
       : undefined;

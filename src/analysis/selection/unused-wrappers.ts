@@ -11,7 +11,7 @@ import { packageFolderOf } from '../project/resolution/manifest.js';
 import { sourcesWithWrappers } from '../project/package-index.js';
 import { isOwnPath } from '../project/resolution/packages.js';
 import { mentions, withoutCommentLines } from '../project/scan.js';
-import { importedFiles, providersFor } from '../project/source-files.js';
+import { importedFiles, exportersFor } from '../project/source-files.js';
 import { isDeclaration } from '../project/resolution/source-paths.js';
 import { transactingNamesIn } from '../project/installed/wrapper-outline.js';
 import { mayExpose } from './candidates.js';
@@ -19,7 +19,7 @@ import { mayExpose } from './candidates.js';
 /** A wrapper's class may call the methods of a subclass inside a transaction. */
 const mayExtendWrapper = (file: string, root: string): boolean =>
   scanFile(file).derivedClasses.length > 0 &&
-  providersFor(file, root).some((one) => !isOwnPath(one, root)) &&
+  exportersFor(file, root).some((one) => !isOwnPath(one, root)) &&
   mentions(readSource(file) ?? '', 'extends');
 
 /**
@@ -30,7 +30,7 @@ const filesWithoutTransactions = perProject((folder, root): ReadonlySet<string> 
   const files = [
     ...reachableFrom(sourcesWithWrappers(folder, root), (file) => [
       ...importedFiles(file, root),
-      ...providersFor(file, root),
+      ...exportersFor(file, root),
     ]),
   ];
   const isWrapperCode = (file: string): boolean => !isOwnPath(file, root) && !isDeclaration(file);

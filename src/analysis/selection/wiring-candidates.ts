@@ -8,7 +8,7 @@ import { readSource } from '../project/file-system.js';
 import { importersOf } from '../project/package-index.js';
 import { loadModule } from '../project/parse.js';
 import { withoutCommentLines, mayCall, mentions } from '../project/scan.js';
-import { providersOfImport } from '../project/source-files.js';
+import { exportersOfImport } from '../project/source-files.js';
 import { spellingOf } from '../project/spelling.js';
 import { Access, DIRECT } from './access.js';
 import { isCommonName, isLogLevel } from './common-names.js';
@@ -89,7 +89,7 @@ export const wiringCandidatesOf = oncePer((subject: Subject, scope: ProjectScope
   const { file, text, lower } = subject;
   const { root } = scope;
   const code = withoutCommentLines(text);
-  const { imports, providers, importers, decorators } = surroundingsOf(file, text, root);
+  const { imports, exporters, importers, decorators } = surroundingsOf(file, text, root);
   const { hasBoundary, operates, isKafkaLike, isDatabaseLike } = spellingOf(code);
   const usesAs = (kind: 'used' | 'members' | 'called', name: string): boolean => {
     const module = mayCall(code, name) ? lower() : undefined;
@@ -111,12 +111,12 @@ export const wiringCandidatesOf = oncePer((subject: Subject, scope: ProjectScope
   // The file may pass an injected producer on to an imported helper that runs the transaction.
   const usesHelper = lazy(
     () =>
-      providers.some((one) => reachOf(one, scope).whole & DIRECT) &&
-      mayUse(subject, imports, providers, scope),
+      exporters.some((one) => reachOf(one, scope).whole & DIRECT) &&
+      mayUse(subject, imports, exporters, scope),
   );
   const passesHelper = (other: string): boolean =>
     [...reachOf(other, scope).passed].some(
-      (one) => typeof one !== 'string' && providersOfImport(one, other, root).includes(file),
+      (one) => typeof one !== 'string' && exportersOfImport(one, other, root).includes(file),
     );
   const mayWire = (other: string): boolean =>
     (isKafkaLike && !isDatabaseLike) ||

@@ -5,7 +5,7 @@ const KINDS: Readonly<Record<EntryKind, string>> = {
   module: 'the top level',
   exported: 'a function whose callers are unknown',
   callback: 'a callback of code that is not analysed',
-  detached: 'the callback of a timeout or of a single event',
+  'fire-and-forget': 'the callback of a timeout or of a single event',
   listener: 'a listener, or a timer of a minute or more',
   interval: 'the callback of an interval',
   request: "a server's request handler",

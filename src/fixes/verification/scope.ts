@@ -19,9 +19,9 @@ export interface Scope {
   readonly skipped: ReadonlySet<number>;
 }
 
-/** Whether some findings may be new only because the entry point that excuses them was skipped. */
+/** Whether some findings may be new only because the entry point that silences them was skipped. */
 export const maySilence = ({ skipped }: Scope, newKinds: ReadonlySet<FindingKind>): boolean =>
-  skipped.size > 0 && [...newKinds].some((kind) => hasTrait(kind, 'excusable'));
+  skipped.size > 0 && [...newKinds].some((kind) => hasTrait(kind, 'can-be-silenced'));
 
 export const wholeFile = ({ entryPoints }: Analysis): Scope => ({ entryPoints, skipped: new Set() });
 

@@ -3,7 +3,7 @@ import { Reason, withDoubt } from '../../../src/analysis/domain/doubts.js';
 import {
   joinErrors,
   newError,
-  OWN_ERROR,
+  APPLICATION_ERROR,
   variantsOf,
   type ErrorRecord,
   type ErrorOrigin,
@@ -15,7 +15,7 @@ import { newSite } from './new-site.js';
 const [site, test] = [newSite(), newSite()];
 const yes = withDoubt(undefined, test, Reason.ErrorTest, true);
 const no = withDoubt(undefined, test, Reason.ErrorTest, false);
-const RAISED = newError(OWN_ERROR, new Values().term('global', [], { name: 'producer' }), {
+const RAISED = newError(APPLICATION_ERROR, new Values().term('global', [], { name: 'producer' }), {
   site,
   call: undefined,
   begin: undefined,

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { cell, heapObject, withField } from '../../../src/analysis/domain/heap.js';
 import {
   collectGarbage,
-  digest,
+  structuralValueOf,
   reachable,
   sharedAddresses,
 } from '../../../src/analysis/domain/reachability.js';
@@ -70,8 +70,8 @@ describe('the heap', () => {
       [c, two],
     ]);
 
-    expect(digest(values, state, a)).toBe(digest(values, state, b));
-    expect(digest(values, state, a)).not.toBe(digest(values, state, c));
+    expect(structuralValueOf(values, state, a)).toBe(structuralValueOf(values, state, b));
+    expect(structuralValueOf(values, state, a)).not.toBe(structuralValueOf(values, state, c));
   });
 });
 

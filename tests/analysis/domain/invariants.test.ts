@@ -1,6 +1,6 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { analyse } from '../../../src/analysis/index.js';
-import { newError, OWN_ERROR, type ErrorRecord } from '../../../src/analysis/domain/errors.js';
+import { newError, APPLICATION_ERROR, type ErrorRecord } from '../../../src/analysis/domain/errors.js';
 import { assertValidState } from '../../../src/analysis/domain/invariants.js';
 import { newSession, type Session } from '../../../src/analysis/domain/sessions.js';
 import { State } from '../../../src/analysis/domain/state.js';
@@ -29,11 +29,11 @@ const sessionsOf = (...producers: (typeof first)[]): Session[] =>
 
 it.each<[string, Partial<Pick<State, 'errors' | 'sessions'>>]>([
   ['an error does not have exactly one taint bit', { errors: [errorOf(0b110)] }],
-  ["an error's taint bit does not match its origin", { errors: [errorOf(OWN_ERROR)] }],
+  ["an error's taint bit does not match its origin", { errors: [errorOf(APPLICATION_ERROR)] }],
   ['two errors have the same taint bit', { errors: [errorOf(2), errorOf(2)] }],
-  ['an error has no fault', { errors: [{ ...errorOf(2), origins: [] }] }],
-  ['a fault has no variant left', { errors: [errorOf(2, 0n)] }],
-  ["a fault has a variant outside its error's table", { errors: [errorOf(2, table.all + 1n)] }],
+  ['an error has no origin', { errors: [{ ...errorOf(2), origins: [] }] }],
+  ['an origin has no variant left', { errors: [errorOf(2, 0n)] }],
+  ["an origin has a variant outside its error's table", { errors: [errorOf(2, table.all + 1n)] }],
   ['the sessions are not in strict order of their producers', { sessions: sessionsOf(second, first) }],
 ])('a state is rejected with "%s"', (problem, parts) => {
   expect(() => {

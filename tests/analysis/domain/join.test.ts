@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { Reason, withDoubt } from '../../../src/analysis/domain/doubts.js';
-import { OWN_ERROR } from '../../../src/analysis/domain/errors.js';
+import { APPLICATION_ERROR } from '../../../src/analysis/domain/errors.js';
 import { heapObject } from '../../../src/analysis/domain/heap.js';
 import { StateSet } from '../../../src/analysis/domain/join.js';
 import { newSession, type Session } from '../../../src/analysis/domain/sessions.js';
@@ -59,7 +59,7 @@ describe('StateSet', () => {
 
   it('gives up an exception that no transaction has seen, once many paths have one', () => {
     const states = Array.from('abcdefgh', (name) =>
-      stateWith([values.term('global', [], { name, taint: OWN_ERROR })]),
+      stateWith([values.term('global', [], { name, taint: APPLICATION_ERROR })]),
     );
 
     expect(setOf(...states.slice(0, 4)).size).toBe(4);

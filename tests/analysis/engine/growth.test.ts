@@ -76,8 +76,8 @@ export async function run(messages, options) {
     let fuel = 0;
     const count = ({ errors }: State): void => {
       // Each entry point starts with new fuel.
-      work.steps += Math.max(0, fuel - interpreter.fuel);
-      fuel = interpreter.fuel;
+      work.steps += Math.max(0, fuel - interpreter.stepsLeft);
+      fuel = interpreter.stepsLeft;
       work.faults += errors.reduce((sum, { origins }) => sum + origins.length, 1);
     };
     return {

@@ -30,7 +30,7 @@ export const commitAfterFailedSend: Check = (context) => {
   const mayBeRight = ({ doubt, call, handler }: ErrorOrigin): boolean =>
     doubt !== undefined &&
     ((call !== undefined && call.table.beforeSend !== 0n) ||
-      (handler !== undefined && context.interpreter.ownErrorHandlers.has(handler)));
+      (handler !== undefined && context.interpreter.applicationErrorHandlers.has(handler)));
   const resends = new PossibleResends();
   const suspects: { readonly origin: ErrorOrigin; readonly commit: Site }[] = [];
   return {
@@ -67,7 +67,7 @@ export const commitAfterFailedSend: Check = (context) => {
               kind: 'swallowed',
               detail: 'untested',
               site: origin.handler ?? site,
-              unless: () => context.fates.signalOf(origin),
+              unless: () => context.fates.failureSignalOf(origin),
             });
           }
         }

@@ -72,7 +72,7 @@ export const hiddenFailure: Check = (context) => {
         offender: session.begin,
         unless: () =>
           fates.silenceReasonOf(error, origin, isUnrecovered) ??
-          fates.signalOf(origin, error) ??
+          fates.failureSignalOf(origin, error) ??
           silenceReasonAt(fates.isHandledOnSomePath(origin) && origin.handler, 'other-path') ??
           (cleansUpLater || !isLikeSuccess()),
       });

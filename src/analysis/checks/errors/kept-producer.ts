@@ -47,7 +47,8 @@ export const keptProducer: Check = (context) => {
         for (const { site } of certainOrigins(error, lastingVariants(error.table))) {
           isGivenUp.set(
             site,
-            isGivenUp.get(site) !== false && ['exits', 'replaced'].includes(context.fates.at(exit, error)),
+            isGivenUp.get(site) !== false &&
+              ['exits', 'replaced'].includes(context.fates.fateAtExit(exit, error)),
           );
         }
       }

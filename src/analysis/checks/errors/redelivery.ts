@@ -64,7 +64,7 @@ export const redelivery: Check = (context) => {
       for (const error of state.errors) {
         if (
           error.table?.operation === 'commit' &&
-          isFollowedByNewProducer(fates.at(exit, error), error, site)
+          isFollowedByNewProducer(fates.fateAtExit(exit, error), error, site)
         ) {
           for (const origin of certainOrigins(error, retriableVariants(error.table))) {
             suspects.push({ origin, entry });

@@ -27,9 +27,9 @@ import { overlap, type VariantTable } from '../../domain/variants.js';
 import { errorsWhere, mark } from '../../engine/error-flow.js';
 import { retriableStateVariants, retriableVariants, variantsOfMistake } from '../../kafka/effects.js';
 import type { OperationEvent } from '../../kafka/events.js';
-import { compareInTransaction, repeatsOverdueSend } from '../../kafka/record-comparison.js';
+import { compareInTransaction, repeatsRaceLoser } from '../../kafka/record-comparison.js';
 import { hasAdvanced } from '../../kafka/records.js';
-import { isNextRound, relationOf } from '../../kafka/transitions.js';
+import { isNextIteration, relationOf } from '../../kafka/transitions.js';
 import { about, certainOrAssumedOrigins, reportError, type Check, type CheckContext } from '../check.js';
 import type { SilenceReason } from '../silence-reason.js';
 import { FurtherSends } from '../queries/further-sends.js';
@@ -87,10 +87,10 @@ function reportFurtherSend(
     : error.table?.operation === 'send';
   if (!error.table || !isCovered || relationOf(error, event) !== 'continuation') return;
   // An undecided test may select only the application's own errors, after which the transaction can go on.
-  const mayBeOwnError = ({ doubt, handler }: ErrorOrigin): boolean =>
+  const mayBeApplicationError = ({ doubt, handler }: ErrorOrigin): boolean =>
     ((doubt?.reasons ?? 0) & Reason.ErrorTest) !== 0 &&
     handler !== undefined &&
-    interpreter.ownErrorHandlers.has(handler);
+    interpreter.applicationErrorHandlers.has(handler);
   for (const origin of resentOrigins(error, error.table)) {
     if (compareInTransaction(event, error, origin) !== 'unknown') continue;
     reportError(context, origin, {
@@ -102,7 +102,7 @@ function reportFurtherSend(
       isGuessed: true,
       unless: () =>
         sends.alsoFollowsSuccess(site, error, origin) ||
-        mayBeOwnError(origin) ||
+        mayBeApplicationError(origin) ||
         restartBefore(context, error, origin),
     });
   }
@@ -114,7 +114,9 @@ function reportFurtherSend(
  */
 function continuesAfter(error: ErrorRecord, event: OperationEvent): boolean {
   if (!has(error, Status.Queued)) return relationOf(error, event) === 'continuation';
-  return relationOf(error, event) === 'retry' && (!event.isRoutine || isNextRound(error, event.site));
+  return (
+    relationOf(error, event) === 'retry' && (!event.isOnSuccessPath || isNextIteration(error, event.site))
+  );
 }
 
 /**
@@ -165,17 +167,17 @@ export const resend: Check = (context) => {
       const { state, site, operation, payload } = event;
       if (operation !== 'send') return;
       sends.noteSend(event);
-      const { overdue, payloads } = event.session;
+      const { raceLoser, payloads } = event.session;
       const repeatsFixedRecord = payload?.roots.length === 0 && payloads.includes(payload);
-      if (state.isRoutine && repeatsFixedRecord) repeating.add(site);
-      if (overdue && repeatsOverdueSend(event)) {
+      if (state.isOnSuccessPath && repeatsFixedRecord) repeating.add(site);
+      if (raceLoser && repeatsRaceLoser(event)) {
         context.report({
-          ...about({ ...overdue.table, site: overdue.site }),
+          ...about({ ...raceLoser.table, site: raceLoser.site }),
           kind: 'resend',
           detail: 'race',
-          site: outsideHelper(context.interpreter, divergence(overdue.site, site), site),
+          site: outsideHelper(context.interpreter, divergence(raceLoser.site, site), site),
           offender: site,
-          related: overdue.site,
+          related: raceLoser.site,
         });
       }
       for (const error of state.errors) {

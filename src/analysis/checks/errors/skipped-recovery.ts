@@ -286,7 +286,7 @@ function isUsedAfterClose(
   recovering: Recovered | undefined,
 ): boolean {
   const { error, origin, isReused, isThrown } = suspect;
-  const { fate } = fates.of(error, origin);
+  const { fate } = fates.fateAcrossPaths(error, origin);
   // A function that also throws after it has replaced its producer expects to be called again after a throw.
   const throwsAfterReplacing = recovering?.throwsAfterReplacing === true;
   if (isThrown) return throwsAfterReplacing && (fate === 'closed' || fate === 'kept');

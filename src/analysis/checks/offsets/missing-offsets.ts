@@ -70,7 +70,7 @@ export const missingOffsets: Check = ({ interpreter, report }) => {
       if (operation === 'sendOffsets' || (operation === 'commit' && isEscaped)) {
         withOffsets.add(begin ?? producer);
       }
-      if (!begin || !state.isRoutine) return;
+      if (!begin || !state.isOnSuccessPath) return;
       if (operation === 'commit') committed.set(begin, interpreter.coverage.current);
       if (
         operation === 'send' &&

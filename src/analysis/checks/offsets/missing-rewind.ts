@@ -55,7 +55,7 @@ export const missingRewind: Check = ({ interpreter, report, fates }) => {
   const silenceReasonOf = (origin: ErrorOrigin, error?: ErrorRecord): SilenceReason | undefined =>
     rewinds.silenceReasonOf(origin, error) ??
     deadLetters.silenceReasonOf(origin) ??
-    fates.signalOf(origin) ??
+    fates.failureSignalOf(origin) ??
     // A restart continues from the committed offsets. A new producer does not.
     (error && fates.silenceReasonOf(error, origin, (fate) => fate !== 'exits'));
 

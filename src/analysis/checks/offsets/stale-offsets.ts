@@ -69,7 +69,7 @@ export const staleOffsets: Check = ({ interpreter, report }) => {
       const { operation, state, site, session, invocation } = event;
       if (operation !== 'sendOffsets' || !derivesFrom(interpreter, invocation, isUncommittedOffsets)) return;
       if (state.marks & READ_RESOLVED) current.add(site);
-      else if (state.isRoutine && session.payloads.length > 0) stale.set(site, event);
+      else if (state.isOnSuccessPath && session.payloads.length > 0) stale.set(site, event);
     },
     finish() {
       for (const [site, event] of stale) {

@@ -74,7 +74,7 @@ export const unfinishedBatch: Check = ({ interpreter, report }) => {
     if (operation === 'send' && loop.sends) state.marks &= ~UNFINISHED;
     // Skip paths with a failed operation, which other rules cover. If the loop only collects, skip paths with
     // any error: it may be why the batch is abandoned.
-    const isOrdinary = loop.sends ? state.errors.every(({ table }) => !table) : state.isRoutine;
+    const isOrdinary = loop.sends ? state.errors.every(({ table }) => !table) : state.isOnSuccessPath;
     if (operation === 'commit' && isOrdinary && loop.offsets?.session.begin === event.session.begin) {
       loop.commit = site;
     }

@@ -69,7 +69,7 @@ export class CleanUpAborts {
         (exit.kind === 'exit' && !isReplacedByAbortError(exit, error)) || (isSurfaced && needsAbort(error));
       // Once the producer is closed or replaced, it is enough that the error has reached a handler or unknown
       // code, even if it goes no further.
-      const isPassedOn = isSurfaced || error.sink !== undefined;
+      const isPassedOn = isSurfaced || error.recipient !== undefined;
       const isHandled =
         needsNoRecovery ||
         (has(error, Status.ClosedOrReplaced) && (isPassedOn || reportsStatus(fates, exit, error)));

@@ -13,31 +13,31 @@ import type { OperationEvent } from '../../kafka/events.js';
 
 export class FurtherSends {
   /** What each call sends while nothing has failed. */
-  readonly #routinePayloads = new Map<Location, Set<Term | undefined>>();
+  readonly #successPathPayloads = new Map<Location, Set<Term | undefined>>();
   /** The calls that run twice in a transaction although nothing has failed. */
   readonly #repeatedCalls = new Set<Location>();
   /** The sends that are reached, and the loops that iterate, although nothing has failed. */
-  readonly #routine = new Set<Site>();
+  readonly #onSuccessPath = new Set<Site>();
 
-  noteIteration({ isRoutine }: State, loop: Site): void {
-    if (isRoutine) this.#routine.add(loop);
+  noteIteration({ isOnSuccessPath }: State, loop: Site): void {
+    if (isOnSuccessPath) this.#onSuccessPath.add(loop);
   }
 
   noteSend({ state, site, payload, session }: OperationEvent): void {
-    if (!state.isRoutine) return;
-    const earlier = this.#routinePayloads.get(site.at);
+    if (!state.isOnSuccessPath) return;
+    const earlier = this.#successPathPayloads.get(site.at);
     if (session.payloads.some((sent) => earlier?.has(sent))) this.#repeatedCalls.add(site.at);
-    addTo(this.#routinePayloads, site.at, payload);
-    this.#routine.add(site);
+    addTo(this.#successPathPayloads, site.at, payload);
+    this.#onSuccessPath.add(site);
   }
 
   /** Whether a send would also run if the failed call had succeeded. Final once all entry points have run. */
   alsoFollowsSuccess(send: Site, { loop, table }: ErrorRecord, { site }: ErrorOrigin): boolean {
-    if (table?.operation !== 'send') return !loop || this.#routine.has(loop);
-    if (!this.#routine.has(site)) return true;
+    if (table?.operation !== 'send') return !loop || this.#onSuccessPath.has(loop);
+    if (!this.#onSuccessPath.has(site)) return true;
     if (send !== site) {
-      return this.#routine.has(send) || (send.at === site.at && this.#repeatedCalls.has(site.at));
+      return this.#onSuccessPath.has(send) || (send.at === site.at && this.#repeatedCalls.has(site.at));
     }
-    return this.#repeatedCalls.has(site.at) && (!loop || this.#routine.has(loop));
+    return this.#repeatedCalls.has(site.at) && (!loop || this.#onSuccessPath.has(loop));
   }
 }

@@ -63,7 +63,7 @@ export class IgnoredStatuses {
     const results = new Map<Location, Set<string>>();
     for (const error of this.#errors.get(handler.at) ?? []) {
       for (const origin of error.origins.filter((one) => one.handler?.at === handler.at)) {
-        if (this.fates.signalOf(origin, error, true)) {
+        if (this.fates.failureSignalOf(origin, error, true)) {
           return false;
         }
         for (const { kind, site, key } of this.fates.effectsOf(origin)) {

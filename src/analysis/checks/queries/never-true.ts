@@ -119,7 +119,7 @@ export function errorBranches(
         if (!hasFollowedErrorsTo(interpreter, site.at)) continue;
         const key = branchKey(site);
         const seesOtherErrors = [...handlers].some(
-          (handler) => handler && interpreter.ownErrorHandlers.has(handler),
+          (handler) => handler && interpreter.applicationErrorHandlers.has(handler),
         );
         const isNeverTrue =
           !canBeTrue &&

@@ -80,7 +80,7 @@ class Consumers {
     }: ClientCall,
     isAfterStop: boolean,
   ): void {
-    if (!options || !state.isRoutine) return;
+    if (!options || !state.isOnSuccessPath) return;
     if (state.marks & CONSUMING && !isAfterStop) this.#later.add(receiver);
     state.marks |= CONSUMING;
     for (const handler of state.get(options)?.fields.values() ?? []) {

@@ -120,7 +120,7 @@ export const floating: Check = ({ interpreter, report }) => {
         note(pending, 'never-awaited', pending.call.site);
       }
     },
-    operation({ state, site, operation, producer, client, session: { overdue } }) {
+    operation({ state, site, operation, producer, client, session: { raceLoser } }) {
       if (operation === 'close' && state.errors.length === 0) {
         for (const pending of state.pending) {
           if (pending.call.producer === producer && isCommitBeforeFinally(interpreter, pending, site)) {
@@ -128,7 +128,7 @@ export const floating: Check = ({ interpreter, report }) => {
           }
         }
       }
-      if (operation === 'commit' && overdue) note({ site: overdue.site, call: overdue }, 'race', site);
+      if (operation === 'commit' && raceLoser) note({ site: raceLoser.site, call: raceLoser }, 'race', site);
       if (operation !== 'commit' || state.errors.length > 0) return;
       if (profileOf(client).behaviour.commitFlushes && !delaying.has(producer)) return;
       for (const pending of state.pending) {
@@ -145,7 +145,7 @@ export const floating: Check = ({ interpreter, report }) => {
     exit(exit) {
       const { state, kind, entry, value } = exit;
       const leaving =
-        exit.isRejection && traitsOf(entry).isDetached ? errorsIn(interpreter, state, [value]) : 0;
+        exit.isRejection && traitsOf(entry).isResultDiscarded ? errorsIn(interpreter, state, [value]) : 0;
       for (const error of state.errors) {
         if (leaving & error.bit && !has(error, Status.Surfaced | Status.ClosedOrReplaced)) {
           for (const { call } of certainOrigins(error)) {

@@ -14,7 +14,7 @@
  */
 import { appendTo } from '../../../support/multimap.js';
 import { contentsOf } from '../../domain/heap.js';
-import { digest } from '../../domain/reachability.js';
+import { structuralValueOf } from '../../domain/reachability.js';
 import { entrySiteOf, type Site } from '../../domain/sites.js';
 import { fieldNameOf, constantTextOf, type Shape, type Term, type Value } from '../../domain/values.js';
 import type { Interpreter } from '../../engine/interpreter.js';
@@ -40,7 +40,8 @@ function identityOf(interpreter: Interpreter, creation: Creation): string | unde
   );
   const { state, settings, clientSettings = settings[0] } = creation;
   const cluster =
-    clusterOf(interpreter, creation) ?? (clientSettings && digest(interpreter.values, state, clientSettings));
+    clusterOf(interpreter, creation) ??
+    (clientSettings && structuralValueOf(interpreter.values, state, clientSettings));
   return id === undefined || !cluster ? undefined : `${cluster.id} ${id}`;
 }
 

@@ -22,21 +22,21 @@ export function codeKindOf(
     return isModelCode(fn.at) || state.sessions.some(isActive) ? 'linted' : 'imported';
   }
   const isDropped = fn.isAsync && !isModelCode(fn.at) && code?.isDiscarded === true && !code.isAwaited;
-  return isDropped && !state.sessions.some(isActive) ? 'detached' : frame.codeKind;
+  return isDropped && !state.sessions.some(isActive) ? 'unawaited' : frame.codeKind;
 }
 
-/** The sites of the detached calls that a path without an error has executed. */
-const detachedCalls = oncePer<Interpreter, [], Set<Site>>(() => new Set());
+/** The sites of the unawaited calls that a path without an error has executed. */
+const unawaitedCalls = oncePer<Interpreter, [], Set<Site>>(() => new Set());
 
 /**
  * Whether imported code starts this async call without awaiting it, and a path without an error has already
  * executed it. Executing it again would find nothing new.
  */
-export function isDetachedAgain(interpreter: Interpreter, closure: Closure, call: Invocation): boolean {
-  if (call.frame?.codeKind !== 'imported' || codeKindOf(interpreter, closure, call) !== 'detached')
+export function isUnawaitedAgain(interpreter: Interpreter, closure: Closure, call: Invocation): boolean {
+  if (call.frame?.codeKind !== 'imported' || codeKindOf(interpreter, closure, call) !== 'unawaited')
     return false;
-  const isKnown = detachedCalls(interpreter).has(call.site);
-  if (call.state.errors.length === 0) detachedCalls(interpreter).add(call.site);
+  const isKnown = unawaitedCalls(interpreter).has(call.site);
+  if (call.state.errors.length === 0) unawaitedCalls(interpreter).add(call.site);
   return isKnown;
 }
 

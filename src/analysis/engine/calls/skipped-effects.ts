@@ -19,7 +19,7 @@ import { isFunction, type Closure, type Value } from '../../domain/values.js';
 import type { IrFunction, IrModule } from '../../ir/instructions.js';
 import { reachableFrom } from '../../../support/work-list.js';
 import { nodesOf } from '../../project/references.js';
-import { age } from '../error-flow.js';
+import { invalidate } from '../error-flow.js';
 import { setterField } from '../keys.js';
 import type { Interpreter } from '../interpreter.js';
 import { overridesBy } from '../overrides.js';
@@ -140,7 +140,7 @@ export function callbacksIn(state: State, value: Value, depth = 3): Value[] {
  */
 function fill(interpreter: Interpreter, state: State, address: Value, collection: HeapObject): void {
   if (state.errors.length > 0 && !collection.isOpen && isEmptyCollection(collection)) {
-    age(state, interpreter.values.term('filled', [address]));
+    invalidate(state, interpreter.values.term('filled', [address]));
   }
   state.set(address, opened(collection));
 }

@@ -5,7 +5,7 @@
 import { Site } from '../../domain/sites.js';
 import type { Outcome, State } from '../../domain/state.js';
 import { Flag, libraryNameOf, nameIn, type Term, type Value } from '../../domain/values.js';
-import { invoke, muted } from '../entry-points/invoke.js';
+import { invoke, runForValues } from '../entry-points/invoke.js';
 import type { Interpreter } from '../interpreter.js';
 
 /** Helpers that call helpers are followed this far. */
@@ -13,7 +13,7 @@ const MAX_DEPTH = 4;
 
 /**
  * Executes the call that a term represents, and returns its normal outcomes. There are none for a nested
- * function, because the term holds only a digest of it.
+ * function, because the term holds only a structural value of it.
  */
 export function resultsOfCall(interpreter: Interpreter, state: State, call: Term): Outcome[] {
   const [first, ...args] = call.args;
@@ -23,7 +23,7 @@ export function resultsOfCall(interpreter: Interpreter, state: State, call: Term
   if (callee?.kind !== 'closure' || callee.fn.isGenerator || interpreter.project.isTransacting(callee.fn))
     return [];
   const given = callee.fn.parameters.map((_, index) => args[index] ?? interpreter.values.undefined);
-  const outcomes = muted(interpreter, () =>
+  const outcomes = runForValues(interpreter, () =>
     invoke(interpreter, { callee, receiver: undefined, args: given }, new Site(callee.fn.at), {
       isNew: call.op === 'new',
     }),

@@ -2,7 +2,7 @@
 
 interface Traits {
   /** Its caller discards the result. */
-  readonly isDetached?: true;
+  readonly isResultDiscarded?: true;
   /**
    * Whether it is known to be called again: only after a call that returned, or also after one that threw,
    * because a framework catches the error.
@@ -22,9 +22,9 @@ const KINDS = {
   /** A function that unknown code has received. */
   callback: {},
   /** A `setTimeout` callback, or the listener of an event that fires once. */
-  detached: { isDetached: true },
-  listener: { isDetached: true, repeats: 'after-return' },
-  interval: { isDetached: true, repeats: 'after-return', overlap: 'ticks' },
+  'fire-and-forget': { isResultDiscarded: true },
+  listener: { isResultDiscarded: true, repeats: 'after-return' },
+  interval: { isResultDiscarded: true, repeats: 'after-return', overlap: 'ticks' },
   request: { repeats: 'always', overlap: 'requests' },
   /** The handler of a server that does not catch rejections. */
   'bare-request': { repeats: 'after-return', overlap: 'requests' },

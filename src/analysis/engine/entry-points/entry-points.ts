@@ -63,26 +63,26 @@ export class EntryPoints {
   }
 
   /** Runs `run` with one entry point's share of the step budget, and charges the steps that it takes. */
-  #withFuel(run: () => void): void {
+  #withOwnSteps(run: () => void): void {
     const { interpreter, budget } = this;
     const { grant } = budget;
     const search = budget.callerGrant('search') + 2 * interpreter.coverage.current.instructionCount;
-    interpreter.fuel = budget.role === 'owner' ? grant : Math.min(grant - 1, search);
-    interpreter.reserve = grant - interpreter.fuel;
+    interpreter.stepsLeft = budget.role === 'owner' ? grant : Math.min(grant - 1, search);
+    interpreter.reserve = grant - interpreter.stepsLeft;
     const { left } = budget;
     interpreter.pruning.startEntryPoint();
     this.#isSearching = true;
     run();
-    const spent = grant + (budget.left - left) - interpreter.fuel - interpreter.reserve;
+    const spent = grant + (budget.left - left) - interpreter.stepsLeft - interpreter.reserve;
     budget.spent += spent;
     if (interpreter.entry?.kind !== 'module') budget.spentByFunctions += spent;
     interpreter.coverage.spent(spent);
     interpreter.reserve = 0;
-    interpreter.fuel = budget.grant;
+    interpreter.stepsLeft = budget.grant;
   }
 
-  /** See {@link Interpreter.refuel}. */
-  refuel({ site, begin }: OperationCall): void {
+  /** See {@link Interpreter.grantSteps}. */
+  grantSteps({ site, begin }: OperationCall): void {
     const { interpreter, budget, module } = this;
     const file = site.chain.findLast(({ at }) => !isModelCode(at))?.at.file ?? module.file;
     if (
@@ -94,13 +94,17 @@ export class EntryPoints {
     ) {
       const steps = this.#isSearching ? Math.min(interpreter.reserve - 1, budget.callerGrant('checked')) : 0;
       this.#isSearching = false;
-      [interpreter.fuel, interpreter.reserve] = [interpreter.fuel + steps, interpreter.reserve - steps];
+      [interpreter.stepsLeft, interpreter.reserve] = [
+        interpreter.stepsLeft + steps,
+        interpreter.reserve - steps,
+      ];
       return;
     }
-    [interpreter.fuel, interpreter.reserve] = [interpreter.fuel + interpreter.reserve, 0];
-    // Calls and tables measure their cost in fuel, so it is left alone while there is plenty.
-    if (interpreter.fuel > budget.grant / 2) return;
-    for (const fn of interpreter.entered) if (!isModelCode(fn.at)) interpreter.fuel += budget.include(fn);
+    [interpreter.stepsLeft, interpreter.reserve] = [interpreter.stepsLeft + interpreter.reserve, 0];
+    // Calls and tables measure their cost in steps, so it is left alone while there is plenty.
+    if (interpreter.stepsLeft > budget.grant / 2) return;
+    for (const fn of interpreter.entered)
+      if (!isModelCode(fn.at)) interpreter.stepsLeft += budget.include(fn);
   }
 
   /** Whether a function is this module's and may perform an operation, or wraps one that is. */
@@ -225,7 +229,12 @@ export class EntryPoints {
   expose(state: State, value: Value, { site, ...registration }: Registration): void {
     const { interpreter } = this;
     interpreter.wiring?.exposed(state, value);
-    if (interpreter.isMuted || interpreter.previous || value.kind === 'constant' || value.kind === 'term')
+    if (
+      interpreter.isValuesOnly ||
+      interpreter.previous ||
+      value.kind === 'constant' ||
+      value.kind === 'term'
+    )
       return;
     const at =
       site && traitsOf(registration).repeats ? this.#placeOfImportedHandler(state, value, site) : undefined;
@@ -344,7 +353,7 @@ export class EntryPoints {
     }
     if (entry.receiver) this.#openReceiver(entry.receiver, fn);
     interpreter.entry = entry;
-    this.#withFuel(() => {
+    this.#withOwnSteps(() => {
       const state = initialState(interpreter, withGlobalMiddleware(interpreter, entry), site);
       const outcomes = afterErrorHandlers(
         interpreter,
@@ -378,12 +387,12 @@ export class EntryPoints {
     const { interpreter, module } = this;
     const entry: Entry = { callee: interpreter.values.undefined, receiver: undefined, kind: 'module' };
     interpreter.entry = entry;
-    this.#withFuel(() => {
+    this.#withOwnSteps(() => {
       const { site, outcomes } = runModule(interpreter, module);
       this.#finish(entry, site, outcomes);
     });
     this.budget.spent += this.wiring.run();
-    interpreter.fuel = this.budget.grant;
+    interpreter.stepsLeft = this.budget.grant;
     for (const wired of this.wiring.entries) {
       interpreter.coverage.registered(wired.callee.fn);
       this.#queue.push(wired);

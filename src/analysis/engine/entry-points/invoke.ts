@@ -60,10 +60,10 @@ export function invoke(
 }
 
 /** Runs code to compute its values only. No operation fails and nothing is reported. */
-export function muted<T>(interpreter: Interpreter, run: () => T): T {
-  const { isMuted, previous } = interpreter;
-  [interpreter.isMuted, interpreter.previous] = [true, undefined];
+export function runForValues<T>(interpreter: Interpreter, run: () => T): T {
+  const { isValuesOnly, previous } = interpreter;
+  [interpreter.isValuesOnly, interpreter.previous] = [true, undefined];
   const result = run();
-  [interpreter.isMuted, interpreter.previous] = [isMuted, previous];
+  [interpreter.isValuesOnly, interpreter.previous] = [isValuesOnly, previous];
   return result;
 }

@@ -133,7 +133,7 @@ export function callAgain(
     if (isOptional && optionalSteps > MAX_OPTIONAL_STEPS) {
       break;
     }
-    const stepsLeft = interpreter.fuel + interpreter.reserve;
+    const stepsLeft = interpreter.stepsLeft + interpreter.reserve;
     // Each start has its own site, because a summary of an earlier start would hide this one's events.
     const site = first.caller ? new Site(first.caller.at).child(first, first.at) : new Site(first.at);
     const start = new State(interpreter.shared);
@@ -155,6 +155,6 @@ export function callAgain(
       }
     }
     interpreter.previous = undefined;
-    optionalSteps += isOptional ? stepsLeft - interpreter.fuel - interpreter.reserve : 0;
+    optionalSteps += isOptional ? stepsLeft - interpreter.stepsLeft - interpreter.reserve : 0;
   }
 }

@@ -115,7 +115,7 @@ export class Wiring {
       if (closure?.kind === 'closure') this.#callbacks.add(closure);
       // A probe may expose further callbacks.
       for (const callback of this.#callbacks) {
-        if (interpreter.fuel > 0 && !this.#entered.has(callback.fn)) {
+        if (interpreter.stepsLeft > 0 && !this.#entered.has(callback.fn)) {
           interpreter.probe(callback, undefined, callback.fn.kind === 'constructor');
         }
       }
@@ -127,7 +127,7 @@ export class Wiring {
   extend(steps: number): void {
     if (this.#tableSteps + steps > MAX_WIRING_TABLE_STEPS) return;
     this.#tableSteps += steps;
-    this.interpreter.fuel += steps;
+    this.interpreter.stepsLeft += steps;
   }
 
   /** Runs all wiring files, and returns the number of steps taken. */
@@ -138,14 +138,14 @@ export class Wiring {
     for (const module of this.files.flatMap((file) => interpreter.project.load(file) ?? [])) {
       // A long top level must run to its end, where the error handler is registered.
       const grant = MAX_WIRING_STEPS + 2 * module.main.instructionCount;
-      interpreter.fuel = grant;
+      interpreter.stepsLeft = grant;
       this.#runFile(module);
-      steps += grant - interpreter.fuel;
+      steps += grant - interpreter.stepsLeft;
     }
-    interpreter.fuel = MAX_WIRING_STEPS;
+    interpreter.stepsLeft = MAX_WIRING_STEPS;
     if (!this.files.includes(interpreter.project.linted.file))
       interpreter.models.resolveServices(interpreter);
     interpreter.wiring = undefined;
-    return steps + this.#tableSteps + MAX_WIRING_STEPS - interpreter.fuel;
+    return steps + this.#tableSteps + MAX_WIRING_STEPS - interpreter.stepsLeft;
   }
 }

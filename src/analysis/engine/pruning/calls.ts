@@ -56,7 +56,7 @@ const getsOnlyData = (interpreter: Interpreter, call: Invocation): boolean =>
 const mayBuildRecords = (interpreter: Interpreter, fn: IrFunction, { code }: Invocation): boolean =>
   !fn.isAsync &&
   !code?.isDiscarded &&
-  !interpreter.isMuted &&
+  !interpreter.isValuesOnly &&
   !interpreter.previous &&
   !interpreter.project.isRelevant(fn);
 
@@ -69,7 +69,10 @@ function canSkipWhileBusy(
 ): boolean {
   const { state } = call;
   const isUnrelated =
-    isSpent(place) && place.isRoutine && !interpreter.project.isRelevant(fn) && !escalatesIn(interpreter)(fn);
+    isSpent(place) &&
+    place.isOnSuccessPath &&
+    !interpreter.project.isRelevant(fn) &&
+    !escalatesIn(interpreter)(fn);
   const isSettled =
     interpreter.pruning.hasReached(Stage.Severe) && needsNoRecovery(state) && !hasOpenTransaction(state);
   return (
@@ -89,9 +92,9 @@ function canSkipWhileIdle(
   const isLoopBody = call.isInLoop && fn.at.file === project.linted.file && project.mayTransact(fn);
   if (isSpent(place)) return !isLoopBody || place.calls > MAX_CALLS.unrecovered;
   if (interpreter.wiring?.has(fn) || fn.instructionCount <= CHEAP_CALL / 2) return false;
-  // A muted run looks for values, and not for transactions.
+  // Such a run looks for values, and not for transactions.
   const isUseless = project.isRelevant(fn)
-    ? interpreter.isMuted && project.isMereCaller(fn)
+    ? interpreter.isValuesOnly && project.isMereCaller(fn)
     : onlyComputes(fn);
   return isUseless && getsOnlyData(interpreter, call);
 }
@@ -160,12 +163,12 @@ export function prunedCall(
   execute: () => Outcome[],
 ): Outcome[] {
   const { pruning } = interpreter;
-  const { state, site, frame, round } = call;
-  if (!frame || round || closure.fn.kind === 'constructor' || frame.closure.fn.kind === 'module') {
+  const { state, site, frame, rowIteration } = call;
+  if (!frame || rowIteration || closure.fn.kind === 'constructor' || frame.closure.fn.kind === 'module') {
     return execute();
   }
   const place = pruning.placeOf(site, closure.fn);
-  place.isRoutine ||= state.isRoutine && !interpreter.previous;
+  place.isOnSuccessPath ||= state.isOnSuccessPath && !interpreter.previous;
   if (pruning.hasGivenUp(closure.fn) && !interpreter.previous && (state.errors.length > 0 || !state.isBusy)) {
     return giveUp(interpreter, closure, call);
   }

@@ -29,7 +29,7 @@ export class CallStatistics {
   steps = 0;
   calls = 0;
   /** A path without an error has made the call. */
-  isRoutine = false;
+  isOnSuccessPath = false;
   /** It has returned a client's value, or left a transaction open. */
   isNeeded = false;
   seen: SeenTraits | undefined;
@@ -38,7 +38,7 @@ export class CallStatistics {
 }
 
 export class Pruning {
-  /** The steps of the run so far, muted or not. */
+  /** The steps of the run so far, including those that only compute values. */
   steps = 0;
   /** The loops, recursive calls and functions that have been costly. They are pruned at once next time. */
   readonly costlyPlaces = new Set<Location>();

@@ -95,12 +95,14 @@ export class SeenTraits {
   add({ errors, sessions, pending, recoveryBranches, marks }: State, outlines: readonly string[]): boolean {
     const isOpen = hasOpenTransaction({ sessions });
     const stage = `${isOpen} ${errors.map(({ bit, status }) => `${bit}/${status & STAGE}`).join()}`;
-    const isOwnError = errors.length > 0 && !errors[0]?.table;
+    const isApplicationError = errors.length > 0 && !errors[0]?.table;
     const traits = [
       `${pending.length > 0} ${errors.map(({ status }) => status).join()}`,
       ...sessions.map(typestateOf),
       ...recoveryBranches.map(({ site, side }) => `${site.id}/${String(side)}`),
-      ...(isOwnError ? [] : outlines.filter((outline) => isFlag(outline) || (isOpen && isLocal(outline)))),
+      ...(isApplicationError
+        ? []
+        : outlines.filter((outline) => isFlag(outline) || (isOpen && isLocal(outline)))),
     ];
     const news = [this.#add(`value ${isOpen}`, outlines), this.#add(stage, [...traits, `marks ${marks}`])];
     for (const { call, doubt, handler, reactions, mask } of errors.flatMap(({ origins }) => origins)) {

@@ -47,7 +47,7 @@ export class UnreachedTransactions {
   ) {}
 
   static in(interpreter: Interpreter, fn: IrFunction): UnreachedTransactions | undefined {
-    if (interpreter.isMuted || interpreter.previous || fn.at.file !== interpreter.project.linted.file)
+    if (interpreter.isValuesOnly || interpreter.previous || fn.at.file !== interpreter.project.linted.file)
       return undefined;
     const unreached = unreachedBlocksIn(interpreter)(fn);
     return unreached.size > 0 ? new UnreachedTransactions(interpreter, unreached) : undefined;
@@ -60,7 +60,7 @@ export class UnreachedTransactions {
   /** The states that run a block, given those that pruning has kept. */
   select(block: Block, all: State[], kept: State[]): State[] {
     if (kept.length === all.length || this.unreached.size === 0) return kept;
-    const dropped = all.filter((state) => state.isRoutine && !state.isBusy && !kept.includes(state));
+    const dropped = all.filter((state) => state.isOnSuccessPath && !state.isBusy && !kept.includes(state));
     if (this.interpreter.pruning.steps < this.#resumedUntil) return [...kept, ...dropped];
     for (const state of dropped) this.#dropped.push([block, state.fork()]);
     return kept;

@@ -3,7 +3,7 @@
  * without failures or findings, and only after some route has failed.
  */
 import { oncePer } from '../../../support/memoize.js';
-import { muted } from '../entry-points/invoke.js';
+import { runForValues } from '../entry-points/invoke.js';
 import type { Interpreter } from '../interpreter.js';
 import { nestHandlersIn, type NestHandler } from './nest-handlers.js';
 import { runErrorPlugins } from './plugins.js';
@@ -14,10 +14,10 @@ import { Wiring } from '../entry-points/wiring.js';
  * registers.
  */
 export const searchOtherFiles = oncePer((interpreter: Interpreter): NestHandler[] => {
-  const { fuel, project, wiring } = interpreter;
+  const { stepsLeft, project, wiring } = interpreter;
   const files = project.errorHandlerFiles();
   const others = files.filter((file) => file !== project.linted.file);
-  const handlers = muted(interpreter, () => {
+  const handlers = runForValues(interpreter, () => {
     runErrorPlugins(interpreter);
     if (others.length > 0) {
       new Wiring(interpreter, others, 'error-handlers').run();
@@ -28,7 +28,7 @@ export const searchOtherFiles = oncePer((interpreter: Interpreter): NestHandler[
   });
   // The search has its own limit for each file, and does not count against the route that happens to start
   // it.
-  interpreter.fuel = fuel;
+  interpreter.stepsLeft = stepsLeft;
   interpreter.wiring = wiring;
   return handlers;
 });

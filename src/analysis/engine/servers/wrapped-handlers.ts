@@ -26,7 +26,7 @@ export function noteWrapper(
   if (TAKES_OPTIONS.test(libraryNameOf(result) ?? '')) return;
   if (!isFunction(inner) && !interpreter.isLazy(inner) && !wrapped(interpreter).has(inner)) return;
   if (!wrappersIn(interpreter, inner).includes(result)) wrapped(interpreter).set(result, inner);
-  if (interpreter.isMuted) publish(interpreter, state, [inner]);
+  if (interpreter.isValuesOnly) publish(interpreter, state, [inner]);
 }
 
 /** The results of the wrappers that a value consists of, outermost first. */

@@ -1,5 +1,5 @@
 /*
- * Runs a loop over a constant table row by row. Each iteration, called a round, keeps its own states and has
+ * Runs a loop over a constant table row by row. Each iteration keeps its own states and has
  * its own sites, so that `CODES.map((code) => ({ code }))` gives a separate object for each code.
  *
  * Beyond the limit on rows, a flagged unknown value stands for the table. The limit is reported only if an
@@ -14,7 +14,7 @@ import type { Block, Instruction } from '../../ir/instructions.js';
 import type { Loop } from '../../ir/loop-shapes.js';
 import { isModelCode } from '../../project/project.js';
 import { MAX_UNROLLED, oversized, pairsOf } from '../collections.js';
-import type { Frame, Interpreter, Position, Round } from '../interpreter.js';
+import type { Frame, Interpreter, Position, RowIteration } from '../interpreter.js';
 import { holdsError, isTable, noteRows, resolveTable } from './tables.js';
 import { isRelevant } from '../calls/unknown-calls.js';
 import { cellOf } from '../variables.js';
@@ -28,14 +28,17 @@ const STEPS_PER_ROW = 30;
  * Wiring files, and entry points that have reached no transaction yet, have too few steps to build a long
  * table as well.
  */
-function addFuel(interpreter: Interpreter, steps: number): void {
+function addSteps(interpreter: Interpreter, steps: number): void {
   if (interpreter.wiring) interpreter.wiring.extend(steps);
   else if (interpreter.reserve > steps)
-    [interpreter.fuel, interpreter.reserve] = [interpreter.fuel + steps, interpreter.reserve - steps];
+    [interpreter.stepsLeft, interpreter.reserve] = [
+      interpreter.stepsLeft + steps,
+      interpreter.reserve - steps,
+    ];
 }
 
 /** How one loop goes through one table. */
-interface Plan extends Omit<Round, 'key' | 'index'> {
+interface Plan extends Omit<RowIteration, 'key' | 'index'> {
   /** Whether the loop stops being unrolled when its allowance is spent. */
   readonly mayBeCut: boolean;
 }
@@ -76,7 +79,7 @@ export class TableLoops {
     state: State,
     source: Value,
     position: Position,
-    outer: Round | undefined,
+    outer: RowIteration | undefined,
   ): Plan | undefined {
     const { interpreter } = this;
     const list = state.get(source);
@@ -87,12 +90,15 @@ export class TableLoops {
     noteRows(interpreter, list.items);
     const rows = list.items.length;
     const extra = rows > MAX_UNROLLED && rows <= MAX_ROWS ? STEPS_PER_ROW * rows : 0;
-    const { fuel } = interpreter;
-    addFuel(interpreter, extra);
-    const allowance = Math.min(ALLOWANCE.steps, interpreter.fuel - fuel + fuel * ALLOWANCE.share);
+    const { stepsLeft } = interpreter;
+    addSteps(interpreter, extra);
+    const allowance = Math.min(
+      ALLOWANCE.steps,
+      interpreter.stepsLeft - stepsLeft + stepsLeft * ALLOWANCE.share,
+    );
     return {
       isSearch,
-      minFuel: outer?.minFuel ?? interpreter.fuel - allowance,
+      minStepsLeft: outer?.minStepsLeft ?? interpreter.stepsLeft - allowance,
       mayBeCut: (outer !== undefined || rows > MAX_UNROLLED) && !list.items.some(isKeptInJoin),
     };
   }
@@ -105,7 +111,7 @@ export class TableLoops {
   }
 
   #isCut(plan: Plan, rows: number): boolean {
-    return plan.mayBeCut && (rows > MAX_ROWS || this.interpreter.fuel < plan.minFuel);
+    return plan.mayBeCut && (rows > MAX_ROWS || this.interpreter.stepsLeft < plan.minStepsLeft);
   }
 
   /** The plan of a loop on this path, and the index of its current row. */
@@ -121,28 +127,28 @@ export class TableLoops {
     return [plans?.get(undefined), index?.kind === 'constant' ? Number(index.value) : undefined];
   }
 
-  #roundIn(loops: readonly Loop[], state: State): Round | undefined {
-    let { round } = this.frame;
+  #roundIn(loops: readonly Loop[], state: State): RowIteration | undefined {
+    let { rowIteration } = this.frame;
     let key = '';
     for (const loop of loops) {
       const [plan, index] = this.#progress(loop, state);
-      round = plan && index !== undefined ? { index, key: (key += ` ${index}`), ...plan } : undefined;
+      rowIteration = plan && index !== undefined ? { index, key: (key += ` ${index}`), ...plan } : undefined;
     }
-    return round;
+    return rowIteration;
   }
 
   /**
-   * The round of the innermost loop around a block, or around the call of its function, if that loop is over
-   * a table.
+   * The iteration of the innermost loop around a block, or around the call of its function, if that loop is
+   * over a table.
    */
-  roundAt(block: Block, state: State): Round | undefined {
+  rowIterationAt(block: Block, state: State): RowIteration | undefined {
     const loops = this.loops.get(block);
-    return loops ? this.#roundIn(loops, state) : this.frame.round;
+    return loops ? this.#roundIn(loops, state) : this.frame.rowIteration;
   }
 
   /**
-   * Equal for the states that may be joined at a loop's header: those in the same round of each loop over a
-   * table.
+   * Equal for the states that may be joined at a loop's header: those in the same iteration of each loop over
+   * a table.
    */
   keyAt(header: Block, state: State): string {
     let key = String(header.index);
@@ -154,13 +160,13 @@ export class TableLoops {
   }
 
   /**
-   * The site of an instruction in a round. The calls of a search share theirs, so that each test of the error
-   * has one site.
+   * The site of an instruction in an iteration. The calls of a search share theirs, so that each test of the
+   * error has one site.
    */
-  siteIn(round: Round, block: Block, { op, at }: Instruction, site: Site): Site {
-    const allocates = op === 'object' || op === 'list' || (op === 'call' && !round.isSearch);
+  siteIn(rowIteration: RowIteration, block: Block, { op, at }: Instruction, site: Site): Site {
+    const allocates = op === 'object' || op === 'list' || (op === 'call' && !rowIteration.isSearch);
     return allocates && this.loops.has(block)
-      ? this.frame.site.child(this.interpreter.values.constant(`${site.id}${round.key}`), at)
+      ? this.frame.site.child(this.interpreter.values.constant(`${site.id}${rowIteration.key}`), at)
       : site;
   }
 

@@ -41,7 +41,7 @@ function operation(options) {
 // bail() only rejects the result: an attempt that throws afterwards is still retried.
 async function asyncRetry(fn, options) {
   let bailed;
-  let isDetached = false;
+  let hasBailed = false;
   const bail = (error) => {
     bailed ??= { reason: error ?? new Error('Aborted') };
   };
@@ -53,11 +53,11 @@ async function asyncRetry(fn, options) {
       const isFinal = !isUnknown(error.bail) && error.bail;
       if (isFinal || isExhausted(attempt, options)) throw bailed ? bailed.reason : error;
       options?.onRetry?.(error, attempt);
-      isDetached = bailed !== undefined;
+      hasBailed = bailed !== undefined;
       continue;
     }
     // An error that made the caller give up is taken to recur, so that no later attempt succeeds.
-    if (isDetached) endPath();
+    if (hasBailed) endPath();
     if (bailed) throw bailed.reason;
     return value;
   }

@@ -1,7 +1,7 @@
 /* The calls of a module that may run a transaction, through an import or through an injected publisher. */
 import { onceByKey } from '../../../support/memoize.js';
 import type { IrModule } from '../../ir/instructions.js';
-import { providersOfImport } from '../../project/source-files.js';
+import { exportersOfImport } from '../../project/source-files.js';
 import { Access, callRolesOfNames, type CallRoles } from '../../selection/access.js';
 import { isCommonName, isLogLevel } from '../../selection/common-names.js';
 import { injectedNamesIn } from '../../selection/injected-names.js';
@@ -19,7 +19,7 @@ export function callRolesIn(module: IrModule, importers: readonly string[], scop
   const getsFunction = importers.some((importer) =>
     [...reachOf(importer, scope).passed].some(
       (passed) =>
-        typeof passed !== 'string' && providersOfImport(passed, importer, scope.root).includes(file),
+        typeof passed !== 'string' && exportersOfImport(passed, importer, scope.root).includes(file),
     ),
   );
   const parameters = new Set(functions.flatMap(({ parameterNames }) => parameterNames));

@@ -38,7 +38,7 @@ function managesPublisher(layer: Layer): boolean {
   const { module, publishers, uses } = layer;
   return instructionsOf(layer.importsPublisher ? module.functions : [], 'call').some((call) => {
     const [first = '', member] = call.path;
-    const file = layer.providersOf(first).find((provider) => publishers.has(provider));
+    const file = layer.exportersOf(first).find((exporter) => publishers.has(exporter));
     const publisher = file === undefined ? undefined : publishers.moduleOf(file);
     if (!publisher || call.isThrown) return false;
     if (uses.some((use) => use.call === call)) return publishers.contracts.hasUnknownSettings(publisher);
@@ -58,7 +58,7 @@ function isCalledByBase(layer: Layer, code: string): boolean {
     layer.publishers.has(base) ||
     layer.uses.some(({ fn }) => fn.name !== undefined && mayCall(readSource(base) ?? '', fn.name));
   return [...code.matchAll(/\bextends\s+([\w$]+)/g)].some(([, name]) =>
-    layer.providersOf(name).some(callsOverride),
+    layer.exportersOf(name).some(callsOverride),
   );
 }
 
@@ -81,9 +81,9 @@ const demandsOf = oncePer((publishers: Publishers) =>
   oncePer((module: IrModule, text: string): Demand => {
     const { file, functions } = module;
     const { scope } = publishers;
-    const { imports, providers, importers } = surroundingsOf(file, text, scope.root);
+    const { imports, exporters, importers } = surroundingsOf(file, text, scope.root);
     const uses = usesAmong(functions, callRolesIn(module, importers, scope));
-    const sources = [...providers, ...importers].filter((other) => reachesCandidate(other, scope.root));
+    const sources = [...exporters, ...importers].filter((other) => reachesCandidate(other, scope.root));
     const layer = new Layer(module, uses, sources, publishers);
     const hazards = hazardsOf(layer);
     if (

@@ -26,7 +26,7 @@ export const NAMES_KAFKA_ERROR = /KafkaJS|ERR__|fenc|retriable|abortable|isFatal
 /** Whether a call is of a wrapper in the project that does not retry. */
 function isHarmlessWrapper({ call, name, runs }: Use, layer: Layer): boolean {
   if (runs) return false;
-  const imported = layer.providersOf(call.path[0]).flatMap((file) => layer.publishers.moduleOf(file) ?? []);
+  const imported = layer.exportersOf(call.path[0]).flatMap((file) => layer.publishers.moduleOf(file) ?? []);
   const verdicts = [...imported, ...(isLocalCall(call) ? [layer.module] : [])].flatMap((module) =>
     module.functions.flatMap((fn) => (fn.name === name ? callsParameterOnce(fn, module) : [])),
   );
@@ -36,7 +36,7 @@ function isHarmlessWrapper({ call, name, runs }: Use, layer: Layer): boolean {
 export function hazardsOf(layer: Layer): Hazard[] {
   const { module, uses } = layer;
   const sourcesOf = (name: string | undefined): string[] =>
-    layer.providersOf(name).map((file) => readSource(file) ?? '');
+    layer.exportersOf(name).map((file) => readSource(file) ?? '');
   const mayClassify = (name: string): boolean => sourcesOf(name).some((text) => NAMES_KAFKA_ERROR.test(text));
   const testing = lazy(
     () => relevanceOf(module, [], [...functionsTestingErrors(module, mayClassify)]).functions,

@@ -12,7 +12,7 @@ import { reachableFrom } from '../../../support/work-list.js';
 import { contains, type Site } from '../../domain/sites.js';
 import type { IrFunction, IrModule } from '../../ir/instructions.js';
 import { isModelCode } from '../../project/project.js';
-import { providersOfImport } from '../../project/source-files.js';
+import { exportersOfImport } from '../../project/source-files.js';
 import { importedAccess } from '../../selection/reach.js';
 import { dependenciesOf } from '../../selection/candidates.js';
 import { ALL_OBLIGATIONS, combined, Obligation } from './obligations.js';
@@ -54,9 +54,9 @@ export class Layer {
   }
 
   /** The project's files that provide an imported name. */
-  providersOf(name = ''): string[] {
+  exportersOf(name = ''): string[] {
     const imported = this.module.imports.get(name);
-    return imported ? providersOfImport(imported, this.module.file, this.publishers.scope.root) : [];
+    return imported ? exportersOfImport(imported, this.module.file, this.publishers.scope.root) : [];
   }
 
   #nearestFunctions(name: string, start: readonly string[]): Callee[] {
@@ -79,7 +79,7 @@ export class Layer {
     const [first = '', member] = call.path;
     const imported = module.imports.get(first);
     if (imported) {
-      return this.#nearestFunctions(member ? name : (imported.name ?? name), this.providersOf(first));
+      return this.#nearestFunctions(member ? name : (imported.name ?? name), this.exportersOf(first));
     }
     const own = isLocalCall(call) ? module.functions.filter((fn) => fn.name === name) : [];
     return own.length > 0 ? own.map((fn) => ({ module, fn })) : this.#methodsNamed(name);

@@ -51,7 +51,7 @@ export function recordContexts(
   const connecting = new Set<IrFunction>();
   return {
     called({ name, receiver, invocation }) {
-      if (name === 'connect' && kindOf(receiver) === 'context' && invocation.state.isRoutine) {
+      if (name === 'connect' && kindOf(receiver) === 'context' && invocation.state.isOnSuccessPath) {
         connecting.add(interpreter.coverage.current);
       }
     },

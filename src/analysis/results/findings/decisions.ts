@@ -9,7 +9,7 @@ import type { Decision } from '../../result.js';
 
 export function decisionsOf(
   { call, mask }: ErrorOrigin,
-  { sides, routineBranches }: Coverage,
+  { sides, successPathBranches }: Coverage,
   nodes: ReadonlyMap<Location, TSESTree.Node>,
 ): Decision[] {
   if (!call) return [];
@@ -24,7 +24,7 @@ export function decisionsOf(
     const [yes = 0n, no = 0n] = both.map((side) => side.get(table));
     if (!test || !((yes | no) & own)) return [];
     // An error-first callback also runs after a success.
-    if (table.style === 'callback' && routineBranches.has(at) && !enclosingCatch(test)) return [];
+    if (table.style === 'callback' && successPathBranches.has(at) && !enclosingCatch(test)) return [];
     const side = (no & own) === 0n;
     const others = side ? no : yes;
     return {

@@ -23,7 +23,7 @@ function handlerOf(node: TSESTree.Node): TSESTree.Node | undefined {
 }
 
 /** Whether nothing would catch what a handler throws, as in `setInterval(() => flush().catch(handler))`. */
-function isUncaught(handler: Site, nodes: Nodes, { detached }: Run): boolean {
+function isUncaught(handler: Site, nodes: Nodes, { fireAndForget }: Run): boolean {
   for (const { at } of handler.chain.toReversed()) {
     const node = nodes.get(at);
     if (!node) continue;
@@ -31,7 +31,7 @@ function isUncaught(handler: Site, nodes: Nodes, { detached }: Run): boolean {
     if (handlerOf(thrower)) return false;
     if (rejectionHandlerOf(thrower) && discardOf(chainEnd(thrower))) return true;
   }
-  return detached.has(entrySiteOf(handler));
+  return fireAndForget.has(entrySiteOf(handler));
 }
 
 /** A timer counts even if the report's own path is another, as with `await run(); setInterval(run)`. */

@@ -179,7 +179,7 @@ export function recordStops(
           stopError(origin, exit.site, 'assumed-exit');
         end(error, (thrown & error.bit) !== 0);
         const origins = error.table ? certainOrigins(error, lastingVariants(error.table)) : [];
-        endings.push({ origins, ending: fates.endingOf(exit, error) });
+        endings.push({ origins, ending: fates.deferEnding(exit, error) });
       }
       for (const session of state.sessions.filter(isActive)) {
         for (const { site, reason } of nestingOf(session.doubt)) {
@@ -197,7 +197,7 @@ export function recordStops(
         const isOneSided =
           !isModelCode(site.at) && interpreter.coverage.sides.get(site.at)?.some(({ size }) => size === 0);
         // `if (error)` in a callback takes its other side without an error.
-        if (!isOneSided || interpreter.coverage.routineBranches.has(site.at)) continue;
+        if (!isOneSided || interpreter.coverage.successPathBranches.has(site.at)) continue;
         for (const origin of origins) stopError(origin, site, 'one-sided');
       }
       for (const [site, origins] of constantTests) {

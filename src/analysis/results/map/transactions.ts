@@ -50,7 +50,7 @@ const nodesUnder = (node: TimelineNode): TimelineNode[] => [node, ...node.childr
 
 /**
  * The timelines under the roots of one call, in all its calling contexts. The engine cuts a path that repeats
- * another, such as the next round of a recursion, so a timeline without an end is kept only for the variants
+ * another, such as the next level of a recursion, so a timeline without an end is kept only for the variants
  * that went no further in any context.
  */
 function timelinesUnder(roots: readonly TimelineNode[], positionOf: (site: Site) => Position): Timeline[] {

@@ -24,7 +24,7 @@ export function cutErrors({ interpreter, fates }: CheckContext): Observer {
       // Any later error is that of the abort which cleans up.
       const [error] = errors;
       if (reason !== 'recursion' || !error || has(error, Status.ClosedOrReplaced | Status.Surfaced)) return;
-      if (error.origins.some((origin) => fates.signalOf(origin))) return;
+      if (error.origins.some((origin) => fates.failureSignalOf(origin))) return;
       for (const at of operationsOf(error)) cuts.set(at, { site, entry: interpreter.coverage.current });
     },
     operation({ state, operation }) {

@@ -31,7 +31,7 @@ const getsTransaction = (interpreter: Interpreter, { state, args }: Invocation, 
         ),
   );
 
-/** The function behind a value, or behind its digest. */
+/** The function behind a value, or behind its structural value. */
 function functionOf(interpreter: Interpreter, value: Value): IrFunction | undefined {
   if (value.kind === 'bound') return functionOf(interpreter, value.target);
   if (value.kind === 'closure') return value.fn;

@@ -20,7 +20,7 @@ export interface OperationRecords {
   /** The entry points that get the records of a consumer, by their sites. */
   readonly consumers: Map<Site, IrFunction>;
   /** The entry points whose errors nobody catches, such as the callbacks of timers. */
-  readonly detached: Set<Site>;
+  readonly fireAndForget: Set<Site>;
   /** The entry points with an operation that a timer or a scheduler calls. */
   readonly timers: Set<Site>;
   /** The same, together with the others that are known to be called again, such as routes. */
@@ -33,18 +33,18 @@ export const newOperationRecords = (): OperationRecords => ({
   parallelBegins: new Set(),
   producerOwners: new Map(),
   consumers: new Map(),
-  detached: new Set(),
+  fireAndForget: new Set(),
   timers: new Set(),
   repeated: new Set(),
 });
 
 function noteEntryPoint(
-  { consumers, detached, timers, repeated }: OperationRecords,
+  { consumers, fireAndForget, timers, repeated }: OperationRecords,
   event: OperationEvent,
 ): void {
   const { entry, coverage } = event.interpreter;
   const root = entrySiteOf(event.site);
-  if (traitsOf(entry).isDetached) detached.add(root);
+  if (traitsOf(entry).isResultDiscarded) fireAndForget.add(root);
   if (coverage.scheduled.has(coverage.current)) timers.add(root);
   if (timers.has(root) || traitsOf(entry).repeats) repeated.add(root);
   if (isConsuming(event)) consumers.set(root, coverage.current);

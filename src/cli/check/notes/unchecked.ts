@@ -20,7 +20,7 @@ import { realPathOf } from '../../../analysis/project/file-system.js';
 import { importersOf } from '../../../analysis/project/package-index.js';
 import { hasClientDependency } from '../../../analysis/project/resolution/packages.js';
 import { projectRootOf } from '../../../analysis/project/resolution/project-root.js';
-import { providersOf } from '../../../analysis/project/source-files.js';
+import { exportersOf } from '../../../analysis/project/source-files.js';
 import { mayHaveUntracedBegin } from '../../../clients/looks-like-kafka.js';
 import { SETTINGS_KEY, settingsOf } from '../../../settings.js';
 import { isComponent } from '../../component-file.js';
@@ -43,7 +43,7 @@ import { unsearchedImporterNotes } from './unsearched-importers.js';
 /** Whether a file is the target, imports it, or is imported by it, as a base class is. */
 const isLinkedTo = ({ file, root }: RunFile, target: string): boolean =>
   file === target ||
-  providersOf(scanFile(file).imports, file, root).includes(target) ||
+  exportersOf(scanFile(file).imports, file, root).includes(target) ||
   importersOf(file, root).includes(target);
 
 /**

@@ -49,8 +49,9 @@ export class BypassedHandlers {
     const origins = error.origins.filter(({ site }) => !this.byOperation.has(site));
     const kept = origins.length > 0 ? keptVariantsIn(runHandler(), error) : 0n;
     for (const { site, mask } of origins) {
-      // Without fuel, the paths of the handler end as if they had exited.
-      const recovers = this.interpreter.fuel > 0 && (mask & unusableVariants(error.table) & ~kept) !== 0n;
+      // Without steps, the paths of the handler end as if they had exited.
+      const recovers =
+        this.interpreter.stepsLeft > 0 && (mask & unusableVariants(error.table) & ~kept) !== 0n;
       this.byOperation.set(site, recovers ? { call, handler } : undefined);
     }
   };

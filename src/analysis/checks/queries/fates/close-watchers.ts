@@ -52,8 +52,8 @@ export class CloseWatchers {
 
   constructor(private readonly interpreter: Interpreter) {}
 
-  #addEffect({ isRoutine, errors: [error] }: State, effect: Site): void {
-    if (isRoutine) this.#ordinary.add(effect);
+  #addEffect({ isOnSuccessPath, errors: [error] }: State, effect: Site): void {
+    if (isOnSuccessPath) this.#ordinary.add(effect);
     if (!error || this.#ordinary.has(effect)) return;
     for (const { site, mask } of error.origins) {
       const effects = this.#effects.get(site) ?? new Map<Site, bigint>();

@@ -17,14 +17,17 @@ const isInMap = ({ heap }: State, producer: Value): boolean =>
   [...heap.values()].some((object) => object.kind === 'map' && contentsOf(object).includes(producer));
 
 export class Lifetimes implements Observer {
-  /** The entry point that has made each producer. Code that runs muted makes one for all of them. */
+  /**
+   * The entry point that has made each producer. Code that runs only for its values makes one for all of
+   * them.
+   */
   readonly #makers = new Map<Value, IrFunction | undefined>();
   readonly #users = new Map<Value, Set<IrFunction>>();
 
   constructor(private readonly interpreter: Interpreter) {}
 
   readonly created = ({ created }: Creation): void => {
-    this.#makers.set(created, this.interpreter.isMuted ? undefined : this.interpreter.coverage.current);
+    this.#makers.set(created, this.interpreter.isValuesOnly ? undefined : this.interpreter.coverage.current);
   };
 
   readonly operation = ({ operation, producer }: OperationEvent): void => {
@@ -36,9 +39,9 @@ export class Lifetimes implements Observer {
    * caller's responsibility, and does not count.
    */
   mayRunAgain({ kind, entry, state, site }: Exit, { producer }: ErrorRecord): boolean {
-    const { isDetached, repeats } = traitsOf(entry);
+    const { isResultDiscarded, repeats } = traitsOf(entry);
     if (kind === 'exit' || kind === 'side' || entry.kind === 'module' || state.marks & STOPPED) return false;
-    const isCrash = kind === 'throw' && (isDetached ?? repeats === 'after-return');
+    const isCrash = kind === 'throw' && (isResultDiscarded ?? repeats === 'after-return');
     return !isCrash && !isArgument(producer, site);
   }
 

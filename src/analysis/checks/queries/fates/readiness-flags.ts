@@ -20,15 +20,15 @@ import { isBefore } from '../places.js';
 /** Its answers are final once all entry points have run. */
 export class ReadinessFlags implements Observer {
   /** The stores of constants before any transaction, on paths without an error. */
-  readonly #routine = new Set<Site>();
+  readonly #onSuccessPath = new Set<Site>();
   /** For each failed operation, the stores on its paths. */
   readonly #afterFailure = new Map<Site, Set<Site>>();
 
   constructor(private readonly interpreter: Interpreter) {}
 
-  readonly storedShared = ({ isRoutine, sessions, errors }: State, value: Value, store: Site): void => {
+  readonly storedShared = ({ isOnSuccessPath, sessions, errors }: State, value: Value, store: Site): void => {
     if (value.kind !== 'constant' || sessions.some(({ begin }) => begin)) return;
-    if (isRoutine) this.#routine.add(store);
+    if (isOnSuccessPath) this.#onSuccessPath.add(store);
     for (const { site } of errors.flatMap(({ origins }) => origins)) addTo(this.#afterFailure, site, store);
   };
 
@@ -38,7 +38,7 @@ export class ReadinessFlags implements Observer {
     if (call?.table.operation !== 'init' || !creation || entrySiteOf(creation) !== entrySiteOf(connect)) {
       return undefined;
     }
-    return [...this.#routine].find(
+    return [...this.#onSuccessPath].find(
       (store) =>
         entrySiteOf(store) === entrySiteOf(connect) &&
         isBefore(connect, store) &&

@@ -1,6 +1,6 @@
 /*
- * Finds the exported functions that connect the same producer on every call. Their `disconnect()` is routine,
- * and no recovery:
+ * Finds the exported functions that connect the same producer on every call. Their `disconnect()` also
+ * follows a success, and no recovery:
  *
  *   export async function publish(record) {
  *     await producer.connect();
@@ -33,7 +33,7 @@ export class Reconnects {
     if (this.interpreter.entry?.kind !== 'exported') this.#reached.add(site.at);
     const creation = producer.kind === 'term' && producer.op === 'resource' ? producer.site : undefined;
     const entry = entrySiteOf(site);
-    if (this.#reached.has(site.at) || !state.isRoutine || !creation || entrySiteOf(creation) === entry)
+    if (this.#reached.has(site.at) || !state.isOnSuccessPath || !creation || entrySiteOf(creation) === entry)
       return;
     addTo(this.#producers, entry, producer);
   };

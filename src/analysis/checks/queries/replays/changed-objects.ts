@@ -12,7 +12,7 @@ import type { Location } from '../../../ir/instructions.js';
 import type { Observer } from '../../../kafka/events.js';
 import { contentsOf, type HeapObject } from '../../../domain/heap.js';
 import { looksLikeFixedField } from '../../../domain/name-guesses.js';
-import { digest, isClientOrFunction } from '../../../domain/reachability.js';
+import { structuralValueOf, isClientOrFunction } from '../../../domain/reachability.js';
 import type { Heap, State } from '../../../domain/state.js';
 import { Flag, hasFlag, isNullish, nameIn, ownersOf, untyped, type Value } from '../../../domain/values.js';
 import { recomputationsOf } from '../../../engine/calls/repeated-computations.js';
@@ -83,7 +83,7 @@ const constantsIn = (values: readonly Value[]): number[] =>
 /** Records the objects that unknown code may have changed after each failure. */
 export class UnknownChanges {
   /** The arguments of each call on the paths without a failure. Repeating such a call changes nothing. */
-  readonly #routine = new Map<Location, Set<string>>();
+  readonly #onSuccessPath = new Map<Location, Set<string>>();
   /** `job` in `job.fail()` and in `job.errors.push(text)`. */
   readonly #likely = new Map<Site, Set<Value>>();
   /** `job` in `job.fail()`, which may assign any of its fields. */
@@ -112,9 +112,9 @@ export class UnknownChanges {
         args.filter(({ kind }) => kind === 'object'),
       );
     }
-    const key = constantsIn(args.map((arg) => digest(interpreter.values, state, arg, 1))).join();
-    if (state.isRoutine) addTo(this.#routine, site.at, key);
-    if (this.#routine.get(site.at)?.has(key)) return;
+    const key = constantsIn(args.map((arg) => structuralValueOf(interpreter.values, state, arg, 1))).join();
+    if (state.isOnSuccessPath) addTo(this.#onSuccessPath, site.at, key);
+    if (this.#onSuccessPath.get(site.at)?.has(key)) return;
     this.#add(this.#likely, state, ownersOf(receiver));
     this.#add(this.#receivers, state, [untyped(receiver)]);
     this.#add(this.#possible, state, args.slice(0, 1));

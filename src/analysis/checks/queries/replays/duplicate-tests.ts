@@ -3,7 +3,7 @@
  *
  *   catch { if (!(await wasPublished(order.id))) await publish(order); }
  */
-import { hasAged, type ErrorRecord, type ErrorOrigin } from '../../../domain/errors.js';
+import { wasInvalidated, type ErrorRecord, type ErrorOrigin } from '../../../domain/errors.js';
 import { looksLikeDeliveryTest } from '../../../domain/name-guesses.js';
 import type { Site } from '../../../domain/sites.js';
 import type { Fact } from '../../../domain/state.js';
@@ -21,7 +21,7 @@ function subjectsOf(interpreter: Interpreter, test: Value, error: ErrorRecord): 
   if (test.kind !== 'term') return [];
   if (['has', 'includes'].includes(nameIn(test, 'method') ?? '')) return test.args.slice(1);
   return test.roots
-    .filter((root) => root.op === 'await' && hasAged(error, root) && !isEncoded(interpreter, root))
+    .filter((root) => root.op === 'await' && wasInvalidated(error, root) && !isEncoded(interpreter, root))
     .flatMap((answer) =>
       interpreter.awaited.get(answer)?.kind === 'object'
         ? error.origins.flatMap(({ payloads }) => payloads)
@@ -77,7 +77,7 @@ export class DuplicateTests {
     event: OperationEvent,
     origin: ErrorOrigin,
     hasSameRecords: boolean,
-    isRoutine: (test: Site) => boolean,
+    isOnSuccessPath: (test: Site) => boolean,
   ): () => Site | undefined {
     const { interpreter, site, state, payload = interpreter.values.undefined } = event;
     const holdsHere = (known: Fact): boolean =>
@@ -85,7 +85,7 @@ export class DuplicateTests {
     this.#conditions.set(site, this.#conditions.get(site)?.filter(holdsHere) ?? state.facts);
     const sources = sourcesOf(event, payload);
     const isGuard = (test: Site): boolean =>
-      !isRoutine(test) || this.#conditions.get(site)?.some((fact) => fact.site === test) === true;
+      !isOnSuccessPath(test) || this.#conditions.get(site)?.some((fact) => fact.site === test) === true;
     return () =>
       [...(this.#tests.get(origin.site) ?? [])].find(
         ([test, { subjects, isEvident }]) =>

@@ -7,7 +7,7 @@
  * Whatever a call awaits, or gets from a function without arguments, is new unless it looks like encoding.
  */
 import { reachableFrom } from '../../../../support/work-list.js';
-import { hasAged, type ErrorRecord } from '../../../domain/errors.js';
+import { wasInvalidated, type ErrorRecord } from '../../../domain/errors.js';
 import { contentsOf } from '../../../domain/heap.js';
 import { looksLikeStamp } from '../../../domain/name-guesses.js';
 import type { Heap } from '../../../domain/state.js';
@@ -53,12 +53,12 @@ export const isElement = (value: Value): boolean =>
 
 /** Whether the path has obtained a value since the error, so that the first call may have had another. */
 function isReadAnew({ interpreter }: OperationEvent, error: ErrorRecord, source: Term): boolean {
-  if (source.op === 'taken' || source.op === 'consumed') return hasAged(error, source);
+  if (source.op === 'taken' || source.op === 'consumed') return wasInvalidated(error, source);
   // The summary of a deep term keeps only the operator of a root.
-  if (source.op === 'deep') return source.name !== 'element' && hasAged(error, source);
+  if (source.op === 'deep') return source.name !== 'element' && wasInvalidated(error, source);
   if (source.op !== 'await' && source.op !== 'call') return false;
   const name = calleePathOf(interpreter, source).at(-1) ?? '';
-  return hasAged(error, source) && !isEncoded(interpreter, source) && !looksLikeStamp(name);
+  return wasInvalidated(error, source) && !isEncoded(interpreter, source) && !looksLikeStamp(name);
 }
 
 /** Whether a send's records derive from the inputs of a repeated call, and from nothing that may be new. */
@@ -89,9 +89,9 @@ export function isMadeFrom(
     root.op === 'counter' && [...call.inherited.values()].some((object) => contentsOf(object).includes(root));
   return (
     !computed.some((source) => isReadAnew(event, error, source)) &&
-    !computed.some((source) => hasAged(error, source) && isFetchedByEncoder(interpreter, source)) &&
+    !computed.some((source) => wasInvalidated(error, source) && isFetchedByEncoder(interpreter, source)) &&
     !computed.some((source) => isElement(source) && source.roots.some(isKeptPosition)) &&
-    !error.aged.some(isDrained) &&
+    !error.invalidated.some(isDrained) &&
     (sources.some((source) => data.has(source) && nameIn(source, 'library') === undefined) ||
       // A join keeps only those sources that can change. If it has none, the inputs are what remains.
       (data.size > 0 &&

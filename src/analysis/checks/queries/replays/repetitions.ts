@@ -16,7 +16,7 @@ import {
   type ErrorOrigin,
   type OperationCall,
 } from '../../../domain/errors.js';
-import { digest } from '../../../domain/reachability.js';
+import { structuralValueOf } from '../../../domain/reachability.js';
 import type { Site } from '../../../domain/sites.js';
 import type { Heap } from '../../../domain/state.js';
 import { nameIn, partsOf, constantTextOf, type Value } from '../../../domain/values.js';
@@ -25,7 +25,7 @@ import type { Location } from '../../../ir/instructions.js';
 import type { Observer, OperationEvent } from '../../../kafka/events.js';
 import { isPeriodicSend, isPeriodicCall } from '../../../kafka/periodic-sends.js';
 import { compareTransactions } from '../../../kafka/record-comparison.js';
-import { isAged, stringsSentBy } from '../../../kafka/records.js';
+import { isInvalidated, stringsSentBy } from '../../../kafka/records.js';
 import { hasSameTopics } from '../../../kafka/topics.js';
 import { relationOf } from '../../../kafka/transitions.js';
 import { isModelCode } from '../../../project/project.js';
@@ -63,7 +63,7 @@ export class Repetitions {
   /** For each begin, the constant strings in its records. */
   readonly #strings = new Map<Site | undefined, Set<string>>();
   /** The undecided tests of the paths without a failure. */
-  readonly #routine = new Set<Location>();
+  readonly #onSuccessPath = new Set<Location>();
   /** For each call, the elements of its `for await` loops. A second call gets other ones. */
   readonly #streamed = new Map<Site | undefined, Set<Value>>();
   readonly #changes: UnknownChanges;
@@ -75,8 +75,8 @@ export class Repetitions {
     this.#tests = new DuplicateTests(interpreter);
     this.observer = {
       tookSide: this.#tests.tookSide,
-      branched: ({ isRoutine }, test, _code, site) => {
-        if (isRoutine && test.kind !== 'constant') this.#routine.add(site.at);
+      branched: ({ isOnSuccessPath }, test, _code, site) => {
+        if (isOnSuccessPath && test.kind !== 'constant') this.#onSuccessPath.add(site.at);
       },
       calledUnknown: this.#changes.calledUnknown,
       awaited: (_state, value, { site }) => {
@@ -106,7 +106,7 @@ export class Repetitions {
       : origin.call && commit && this.#repeatedCall(event, error, origin, commit);
     if (!found || isFetchedAgain(event, error)) return undefined;
     if (commit && this.#wasMutatedSince(event, error, origin, commit)) return undefined;
-    const test = this.#tests.before(event, origin, hasSameRecords, ({ at }) => this.#routine.has(at));
+    const test = this.#tests.before(event, origin, hasSameRecords, ({ at }) => this.#onSuccessPath.has(at));
     return {
       error: found.error,
       silenceReason: () =>
@@ -127,7 +127,7 @@ export class Repetitions {
     // A path on which the publisher takes `JSON.stringify(job)` for null has it only in the call's arguments.
     const serialised = stackOf(event.invocation.frame)
       .flatMap(({ args, errors }) => (errors.length > 0 ? args : []))
-      .flatMap((arg) => partsOf(digest(interpreter.values, state, arg)))
+      .flatMap((arg) => partsOf(structuralValueOf(interpreter.values, state, arg)))
       .filter((part) => nameIn(part, 'built-in') === 'JSON.stringify');
     const sent = wholeObjectsIn(interpreter, [payload, ...serialised]);
     const [before, now] = [[...(this.#strings.get(begin) ?? [])], stringsSentBy(event)];
@@ -160,7 +160,7 @@ export class Repetitions {
       const first = failed.findLast(({ closure }) => closure.fn === second.closure.fn);
       if (first && hasOtherLiteralArguments(first, second)) return undefined;
       const atCall = second.errors.find(({ bit }) => bit === error.bit);
-      if (!first || !atCall || !has(atCall, Status.Caught) || isAged(payload, atCall)) continue;
+      if (!first || !atCall || !has(atCall, Status.Caught) || isInvalidated(payload, atCall)) continue;
       if (this.#mayDependOnFailure(origin, atCall, [first.site, second.site])) continue;
       const inputs = unchangedInputsOf(interpreter, first, second, atCall);
       if (!inputs || !isMadeFrom(event, error, second, inputs)) continue;
@@ -169,10 +169,10 @@ export class Repetitions {
       if (calls.some((call) => elements.some((element) => this.#streamed.get(call.site)?.has(element)))) {
         continue;
       }
-      const isRoutine = (): boolean => isPeriodicCall(event, atCall, origin, elements.length > 0);
+      const isOnSuccessPath = (): boolean => isPeriodicCall(event, atCall, origin, elements.length > 0);
       return {
         error: atCall,
-        silenceReason: () => silenceReasonAt(isRoutine() && (atCall.loop ?? site), 'heartbeat'),
+        silenceReason: () => silenceReasonAt(isOnSuccessPath() && (atCall.loop ?? site), 'heartbeat'),
       };
     }
     return undefined;
@@ -187,7 +187,7 @@ export class Repetitions {
     const isHarmless = ({ reason, site: test }: Doubt): boolean =>
       (reason & PUBLISHER_DOUBTS) !== 0 ||
       (calls.some((call) => test.chain.includes(call)) &&
-        (reason === Reason.Escape || this.#routine.has(test.at)));
+        (reason === Reason.Escape || this.#onSuccessPath.has(test.at)));
     // A deeply nested doubt keeps its reasons, but not their places. Those before the call must be known.
     const hasAllPlaces = ({ doubt: earlier }: ErrorOrigin): boolean =>
       nestingOf(earlier).reduce(

@@ -13,7 +13,7 @@ import {
 } from '../../../domain/values.js';
 import { codeOf } from '../../../engine/calls/repeated-computations.js';
 import type { Frame, Interpreter } from '../../../engine/interpreter.js';
-import { DELIVERY_FIELDS, isAged } from '../../../kafka/records.js';
+import { DELIVERY_FIELDS, isInvalidated } from '../../../kafka/records.js';
 import { isModelCode } from '../../../project/project.js';
 
 export interface Inputs {
@@ -48,7 +48,9 @@ function isSymbol(term: Term): boolean {
   return args.length === 0 ? op !== 'volatile' && op !== 'function' : op === 'join' || op === 'deep';
 }
 
-/** A term's name. The digest of a closure is named after its place, for which this gives its code. */
+/**
+ * A term's name. The structural value of a closure is named after its place, for which this gives its code.
+ */
 function nameOrCodeOf(interpreter: Interpreter, { op, name }: Term): string {
   const module =
     op === 'function' ? interpreter.project.moduleOf(name.slice(0, name.lastIndexOf(':'))) : undefined;
@@ -93,7 +95,7 @@ class Comparison implements Inputs {
     if ([a, b].some((value) => value.kind === 'term' && isClientOrFunction(value))) return true;
     if (b.kind !== 'term') return a === b;
     const isTimestamp = hasFlag(b, Flag.Volatile) && b.roots.length === 0;
-    if (a.kind === 'term' && this.#areComputedAlike(a, b) && (isTimestamp || !isAged(b, this.error))) {
+    if (a.kind === 'term' && this.#areComputedAlike(a, b) && (isTimestamp || !isInvalidated(b, this.error))) {
       if (!isTimestamp || b.args.length > 0) this.data.add(untyped(b));
       return true;
     }

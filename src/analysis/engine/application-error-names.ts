@@ -7,10 +7,10 @@ import type { State } from '../domain/state.js';
 import type { Value } from '../domain/values.js';
 import type { Interpreter } from './interpreter.js';
 
-export const ownErrorNamesOf = oncePer<Interpreter, [], Set<unknown>>(() => new Set());
+export const applicationErrorNamesOf = oncePer<Interpreter, [], Set<unknown>>(() => new Set());
 
 /** Records a constant that is stored or matched while an error of the client is handled. */
-export function noteOwnErrorName(interpreter: Interpreter, { errors }: State, value: Value): void {
+export function noteApplicationErrorName(interpreter: Interpreter, { errors }: State, value: Value): void {
   if (value.kind === 'constant' && errors.some(({ table }) => table))
-    ownErrorNamesOf(interpreter).add(value.value);
+    applicationErrorNamesOf(interpreter).add(value.value);
 }
