@@ -47,7 +47,29 @@ describe("a send outside a transaction, whose handler tests for KIP-1050's excep
     ]);
   });
 
+  const BEAT = `async function beat(record) {
+      try { await producer.send(record); } catch { await producer.send(record); }
+    }`;
+  const TEST = "if (error.name !== 'TimeoutException') throw error;";
+
   it.each([
+    `try { await send(record); } catch (error) { ${TEST} await send(record); }`,
+    `await send(record).catch((error) => { ${TEST} return send(record); });`,
+  ])('is reported if the handler is in a caller: %s', (body) => {
+    const code = `const send = (record) => producer.send(record); export async function add(record) { ${body} }`;
+
+    expect(messagesIn(kafkajs(code))).toEqual([expect.stringContaining('sends outside any transaction')]);
+  });
+
+  it.each([
+    [
+      "a caller's test of another call's error",
+      kafkajs(`${BEAT}
+        export async function handle(db, record) {
+          try { await db.get(record); } catch (error) { ${TEST} }
+          await beat(record);
+        }`),
+    ],
     ['another test', kafkajs(resending('error.retriable'))],
     ['a producer without a transactional id', kafkajs(BY_NAME).replace("transactionalId: 'orders', ", '')],
     ['a handler that only logs', kafkajs(BY_NAME.replace(/throw error;.*/, 'console.error(error); }'))],

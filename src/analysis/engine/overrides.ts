@@ -8,7 +8,7 @@
  * The object keeps each field as it is written, so two sends of `{ topic, ...rest }` have the same records.
  * `HeapObject.overrides` has the unknown value that the program gets when it reads such a field.
  */
-import { oncePer } from '../../support/memoize.js';
+import { onceByKey, oncePer } from '../../support/memoize.js';
 import { heapObject, withOverrides, type HeapObject } from '../domain/heap.js';
 import { isJoined } from '../domain/join.js';
 import { structuralValueOf, isKeptInJoin, reachable } from '../domain/reachability.js';
@@ -72,13 +72,39 @@ function mayHaveField(
   });
 }
 
+/** Whether a value is an empty list, or a function such as `() => {}` that uses no name. */
+function isPlaceholder(state: State, owner: HeapObject, value: Value): boolean {
+  if (value.kind === 'closure') return value.fn.names.size === 0;
+  const object = value.kind === 'object' ? state.get(value) : undefined;
+  // An instance's own lists are usually its buffers.
+  return object?.kind === 'list' && object.items.length === 0 && !owner.prototype;
+}
+
+/** Whether a file that imports the linted one has such a key in an object, as in `{ onError: exit }`. */
+const isSetByImporter = oncePer(({ project }: Interpreter) =>
+  onceByKey(
+    (name: string): boolean =>
+      /^\w+$/.test(name) &&
+      project
+        .textsOfImporters()
+        .some((text) => new RegExp(`[{,]\\s*(?:async )?${name}\\s*[:(,}]`).test(text)),
+  ),
+);
+
 /**
  * Whether a field's value can be given up: a constant, or an object literal without a client or an error.
  * Callbacks and lists are judged as they are written. As unknown values, `onError: () => {}` would excuse a
- * handler, and `retryOn: [TIMEOUT]` a retry.
+ * handler, and `retryOn: [TIMEOUT]` a retry. Only a placeholder that an importer sets is given up.
  */
-function isPlainDefault(interpreter: Interpreter, state: State, value: Value): boolean {
+function isPlainDefault(
+  interpreter: Interpreter,
+  state: State,
+  owner: HeapObject,
+  name: string,
+  value: Value,
+): boolean {
   if (value.kind === 'constant') return true;
+  if (isPlaceholder(state, owner, value)) return isSetByImporter(interpreter)(name);
   const object = value.kind === 'object' ? state.get(value) : undefined;
   const isLiteral = object?.kind === 'record' && !object.prototype;
   return isLiteral && ![...reachable(interpreter.values, state, [value], 'data')].some(isKeptInJoin);
@@ -94,7 +120,7 @@ export function overridesBy(
   if ('key' in overwrite && !mayBeAnyName(overwrite.key)) return [];
   const source = 'key' in overwrite ? overwrite.key : overwrite.spread;
   return [...object.fields].flatMap(([name, value]): [string, Value][] => {
-    if (isComputed(name) || !isPlainDefault(interpreter, state, value)) return [];
+    if (isComputed(name) || !isPlainDefault(interpreter, state, object, name, value)) return [];
     if ('spread' in overwrite && !mayHaveField(interpreter, state, source, name)) return [];
     const roots = rootsOf(structuralValueOf(interpreter.values, state, value));
     return [[name, interpreter.values.term('default', [value, source, ...roots], { name })]];

@@ -6,26 +6,34 @@
  *   catch (error) { if (error.name === 'TimeoutException') await producer.send(record); }
  */
 import type { MethodMember } from '../../clients/index.js';
-import { stackOf, type Interpreter } from '../engine/interpreter.js';
+import { stackOf, type Frame, type Interpreter } from '../engine/interpreter.js';
+import type { IrFunction } from '../ir/instructions.js';
 import type { ClientCall } from './events.js';
 import { namesException } from './named-errors.js';
 
 export const isOutsideSend = ({ membership }: MethodMember): boolean =>
   membership === 'outside' || membership === 'rejects';
 
+/** The function that makes a call, and those of its callers that may catch its error. */
+const possibleHandlersOf = (frame: Frame | undefined): IrFunction[] =>
+  stackOf(frame).flatMap(({ closure: { fn } }, index, stack) =>
+    stack[index + 1]?.isInTry === false && !fn.names.has('catch') ? [] : [fn],
+  );
+
 /**
- * Whether no transaction precedes such a send on its path, and a function on its stack names an exception.
+ * Whether no transaction precedes such a send on its path, and a function that may handle its error names an
+ * exception.
  */
 export function isMeantAsTransactional(
   { project }: Interpreter,
   { invocation: { state, frame } }: ClientCall,
 ): boolean {
-  return (
-    state.sessions.every(({ phase }) => phase === 'unknown') &&
-    state.errors.every(({ origins }) => origins.every(({ call }) => call?.isOutside)) &&
-    stackOf(frame).some(({ closure: { fn } }) => {
-      const module = project.moduleOf(fn.at.file);
-      return module !== undefined && namesException(module, fn);
-    })
-  );
+  if (state.sessions.some(({ phase }) => phase !== 'unknown')) return false;
+  if (!state.errors.every(({ origins }) => origins.every(({ call }) => call?.isOutside))) return false;
+  // After a failure of such a send, this one may be its retry.
+  if (state.errors.length > 0) return true;
+  return possibleHandlersOf(frame).some((fn) => {
+    const module = project.moduleOf(fn.at.file);
+    return module !== undefined && namesException(module, fn);
+  });
 }

@@ -1,5 +1,6 @@
 /* Callbacks, flags and limits on concurrency that a spread may override are judged as they are written. */
-import { describe } from 'vitest';
+import { describe, expect, it } from 'vitest';
+import { TestProject } from '../project/project.js';
 import { HERE, itTellsApart, KAFKAJS, transaction, twins } from '../twins.js';
 
 const SHARED = `${KAFKAJS}\nconst producer = make();`;
@@ -30,6 +31,37 @@ describe('a handler', () => {
       ),
     ),
   ]);
+});
+
+describe('a default that an importer sets', () => {
+  const rulesWith = (publisher: string, options: string): string[] =>
+    new TestProject({
+      'bus.js': publisher,
+      'main.js': `import { add } from './bus.js'; await add([], ${options});`,
+    }).lint('bus.js');
+
+  it('is unknown for a callback', () => {
+    const publisher = handling('onError: () => {}', 'config.onError(error);');
+
+    expect(rulesWith(publisher, '{ onError: () => process.exit(1) }')).toEqual([]);
+    expect(rulesWith(publisher, "{ topic: 'a' }")).toEqual(['require-application-recoverable-path']);
+  });
+
+  const SEEDING = `${SHARED}
+    export async function add(messages, given) {
+      const { topics } = { topics: [], ...given };
+      const tx = await producer.transaction();
+      for (const topic of topics) await tx.send({ topic, messages }).catch(console.error);
+      await tx.commit();
+    }`;
+
+  it('is unknown for an empty list', () => {
+    expect(rulesWith(SEEDING, "{ topics: ['a'] }")).toContain('no-commit-after-failed-send');
+  });
+
+  it.fails('known miss: a loop over an empty list that no importer names is taken not to run', () => {
+    expect(rulesWith(SEEDING, 'JSON.parse(process.argv[2])')).toContain('no-commit-after-failed-send');
+  });
 });
 
 describe('a limit on concurrency', () => {

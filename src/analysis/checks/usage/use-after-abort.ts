@@ -20,11 +20,13 @@
  */
 import { isAccepted } from '../../../taxonomy/index.js';
 import { has, Status } from '../../domain/errors.js';
+import { looksLikeAnswer } from '../../domain/name-guesses.js';
 import type { Session } from '../../domain/sessions.js';
 import type { Site } from '../../domain/sites.js';
 import { newMark } from '../../domain/state.js';
 import { Flag, hasFlag, type Term } from '../../domain/values.js';
 import { mayReact } from '../../engine/calls/unknown-calls.js';
+import type { Call } from '../../ir/instructions.js';
 import type { OperationEvent } from '../../kafka/events.js';
 import { relationOf } from '../../kafka/transitions.js';
 import { about, certainOrigins, type Check } from '../check.js';
@@ -54,6 +56,10 @@ const waitsFor = (abort: Site, { state, site }: OperationEvent): boolean =>
 /** Whether a test reads state that the analysis does not know, as `this.isOpen` or `isOpen()` may. */
 const mayDetectAbort = (test: Term): boolean =>
   hasFlag(test, Flag.Local | Flag.Shared) || test.roots.at(-1)?.op === 'call';
+
+/** A response and an awaited method, as in `await db.query(text)`, are expected to return. */
+const mayLeave = (code: Call | undefined): boolean =>
+  !code || !(looksLikeAnswer(code.path) || (code.isMethod && code.isAwaited));
 
 const isAborted = ({ phase }: Session): boolean => phase === 'aborted' || phase === 'aborting';
 
@@ -103,8 +109,9 @@ export const useAfterAbort: Check = ({ interpreter, fates, report }) => {
       state.marks |= mayDetectAbort(test) ? TESTED | GUARDED : TESTED;
     },
     calledUnknown(_callee, call) {
-      if (call.state.sessions.some(isAborted) && mayReact(interpreter, call))
+      if (call.state.sessions.some(isAborted) && mayLeave(call.code) && mayReact(interpreter, call)) {
         call.state.marks |= MAY_HAVE_LEFT;
+      }
     },
     operation(event) {
       judge(event);

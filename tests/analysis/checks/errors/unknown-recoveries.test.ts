@@ -9,7 +9,7 @@ import { redirect } from 'next/navigation';
 import { program } from 'commander';`;
 
 const commitAfterAbort = (call: string): string => `${IMPORTS}
-export async function add(producer, record) {
+export async function add(producer, record, res, orders) {
   await producer.beginTransaction();
   try { await producer.send(record); }
   catch (error) {
@@ -30,6 +30,14 @@ describe('a later call', () => {
         call,
       ),
     ),
+    ...["res.status(500).send('failed')", 'await orders.markFailed(record)'].map((call) =>
+      twins(
+        `a commit after an abort and \`${call}\``,
+        commitAfterAbort,
+        call,
+        `return ${call.replace('await ', '')}`,
+      ),
+    ),
     twins(
       'a commit that is retried after an abort, in a loop over batches',
       (exit) =>
@@ -46,9 +54,10 @@ describe('a later call', () => {
       '',
       'process.exit(1);',
     ),
-    twins(
-      'a begin after a commit in doubt, unless the holder of the producer is called',
-      (call) => `${IMPORTS}
+    ...["console.warn('late')", 'link.delay(50)'].map((other) =>
+      twins(
+        `a begin after a commit in doubt and \`${other}\``,
+        (call) => `${IMPORTS}
       export async function relay(link, records) {
         for (const record of records) {
           await link.producer.beginTransaction(); ${HERE}
@@ -57,8 +66,9 @@ describe('a later call', () => {
           catch (error) { if (!(error instanceof TimeoutException)) throw error; await ${call}; }
         }
       }`,
-      "console.warn('late')",
-      'link.heal()',
+        other,
+        'link.heal()',
+      ),
     ),
   ]);
 });
@@ -79,6 +89,12 @@ describe('a resend', () => {
   itTellsApart('no-transactional-send-retry', [
     twins('after a timeout', resending('TimeoutException'), 'link.pause(50)', 'link.restartTransaction()'),
     twins('after an abortable error', resending('TransactionAbortableException'), 'null', 'link.heal()'),
+    twins(
+      'after an abortable error and a wait',
+      resending('TransactionAbortableException'),
+      'link.sleep(200)',
+      'link.heal()',
+    ),
   ]);
 });
 
