@@ -23,6 +23,7 @@ const MESSAGE_TESTS = [
   'tests/analysis/checks/errors/pending-commits.test.ts',
   'tests/analysis/engine/queues.test.ts',
   'tests/analysis/checks/errors/repeats.test.ts',
+  'tests/analysis/checks/errors/replays-in-loops-and-races.test.ts',
   'tests/analysis/checks/offsets/stale-offsets.test.ts',
   'tests/analysis/engine/tables/tables.test.ts',
   'tests/analysis/engine/late-calls.test.ts',
