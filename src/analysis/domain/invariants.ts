@@ -6,8 +6,9 @@ import type { State } from './state.js';
 
 function problemInError({ bit, table, origins }: ErrorRecord): string | undefined {
   if (bit === 0 || (bit & (bit - 1)) !== 0) return 'an error does not have exactly one taint bit';
-  if ((bit === APPLICATION_ERROR) !== (table === undefined))
+  if ((bit === APPLICATION_ERROR) !== (table === undefined)) {
     return "an error's taint bit does not match its origin";
+  }
   if (origins.length === 0) return 'an error has no origin';
   for (const { mask } of origins) {
     if (mask === 0n) return 'an origin has no variant left';

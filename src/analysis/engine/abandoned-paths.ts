@@ -50,8 +50,9 @@ export function endPath(
   { state, site }: Pick<Invocation, 'state' | 'site'>,
   reason: PathEnd,
 ): Outcome[] {
-  if (reason === 'nullish' && interpreter.project.isInstalled(site.at.file))
+  if (reason === 'nullish' && interpreter.project.isInstalled(site.at.file)) {
     typeErrorsOf(interpreter).count++;
+  }
   interpreter.events.ended(state, site, reason);
   return [];
 }

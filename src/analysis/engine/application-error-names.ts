@@ -11,6 +11,7 @@ export const applicationErrorNamesOf = oncePer<Interpreter, [], Set<unknown>>(()
 
 /** Records a constant that is stored or matched while an error of the client is handled. */
 export function noteApplicationErrorName(interpreter: Interpreter, { errors }: State, value: Value): void {
-  if (value.kind === 'constant' && errors.some(({ table }) => table))
+  if (value.kind === 'constant' && errors.some(({ table }) => table)) {
     applicationErrorNamesOf(interpreter).add(value.value);
+  }
 }

@@ -9,7 +9,7 @@ export function exitProcess(
   isAssumed = false,
 ): Outcome[] {
   const { entry } = interpreter;
-  if (entry)
+  if (entry) {
     interpreter.host.exit({
       state,
       kind: 'exit',
@@ -18,6 +18,7 @@ export function exitProcess(
       site,
       isAssumed,
     });
+  }
   return [];
 }
 

@@ -188,8 +188,9 @@ function namedType(
   const client = name === 'TransactionRunner' ? interpreter.project.runnerClientOf(module.file) : undefined;
   if (client) return { is: 'runner', client, type: 'runner' };
   const implementation = interpreter.project.implementationOf(module.file, name);
-  if (implementation && interpreter.project.load(implementation.file))
+  if (implementation && interpreter.project.load(implementation.file)) {
     return { is: 'instance', ...implementation };
+  }
   const declared = module.types.get(name);
   if (declared) return resolveType(interpreter, module, declared);
   const imported = module.imports.get(name);

@@ -32,8 +32,9 @@ export function failedFlush(
     interpreter.isValuesOnly ||
     state.errors.length > 0 ||
     !followsFailure(interpreter, state, site)
-  )
+  ) {
     return [];
+  }
   const { begin, payloads } = session;
   const table = flushTable(flushErrors, client);
   const call = { site, table, method: name, producer, begin };

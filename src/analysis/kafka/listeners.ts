@@ -44,8 +44,9 @@ export function callBack(
   return callAndDiscard(interpreter, callback, call, args).flatMap((after) => {
     const isRejected = after.value.kind === 'promise' && after.value.isRejected;
     observe(after.state, after.value);
-    if (isRejected && interpreter.entry)
+    if (isRejected && interpreter.entry) {
       interpreter.host.exit({ ...after, kind: 'throw', entry: interpreter.entry, site: call.site });
+    }
     return isRejected ? [] : [returning(after.state, result)];
   });
 }

@@ -150,8 +150,9 @@ export function compareTransactions(
 ): Likeness {
   if ([payload, ...origin.payloads].some((sent) => sent && isInvalidated(sent, error))) return 'different';
   if (isIdentical(payload, error, origin)) return 'same';
-  if (payload && origin.payloads.length > 0)
+  if (payload && origin.payloads.length > 0) {
     return origin.payloads.includes(payload) ? 'unknown' : 'different';
+  }
   // A transaction that carries only offsets belongs to the current record of its loop.
   return error.loop && (payload !== undefined || !hasAdvanced(error)) ? 'unknown' : 'different';
 }

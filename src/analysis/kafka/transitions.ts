@@ -98,8 +98,9 @@ const isRecursiveTransaction = ({ origins }: ErrorRecord, { session }: Operation
 /** Whether an operation is a second attempt at the start or the send that has failed on its producer. */
 function isSecondAttempt(error: ErrorRecord, event: OperationEvent): boolean {
   const { operation, site, sends } = event;
-  if (operation === 'begin')
+  if (operation === 'begin') {
     return isBeginRepeated(error, site, sends) && !isNextTick(event.interpreter, error, site);
+  }
   if (operation !== 'send' || has(error, Status.Restarted)) return operation === 'init';
   return error.origins.some((origin) => compareInTransaction(event, error, origin) === 'same');
 }
@@ -214,8 +215,9 @@ function nextSession(
         }
       : session;
   }
-  if (phase)
+  if (phase) {
     return { ...session, phase, end: site, raceLoser: undefined, isEscaped: false, doubt: undefined };
+  }
   return operation === 'send' && payload
     ? { ...session, payloads: joinPayloads(session.payloads, [payload]) }
     : session;

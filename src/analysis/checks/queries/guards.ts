@@ -129,8 +129,9 @@ export class Guards {
 
   #guard(state: State, site: Site, reason: 'lock' | 'lock-name' = 'lock'): void {
     state.marks |= GUARDED;
-    if (!this.#first.has(this.interpreter.entry))
+    if (!this.#first.has(this.interpreter.entry)) {
       this.#first.set(this.interpreter.entry, silenceReasonAt(site, reason));
+    }
   }
 
   /** Whether a value comes from the `trx` of `db.transaction(async (trx) => …)`. */

@@ -33,8 +33,9 @@ const unawaitedCalls = oncePer<Interpreter, [], Set<Site>>(() => new Set());
  * executed it. Executing it again would find nothing new.
  */
 export function isUnawaitedAgain(interpreter: Interpreter, closure: Closure, call: Invocation): boolean {
-  if (call.frame?.codeKind !== 'imported' || codeKindOf(interpreter, closure, call) !== 'unawaited')
+  if (call.frame?.codeKind !== 'imported' || codeKindOf(interpreter, closure, call) !== 'unawaited') {
     return false;
+  }
   const isKnown = unawaitedCalls(interpreter).has(call.site);
   if (call.state.errors.length === 0) unawaitedCalls(interpreter).add(call.site);
   return isKnown;
@@ -57,8 +58,9 @@ export function isUnderContract(
  * error.
  */
 export function applyContract(interpreter: Interpreter, state: State, frame: Frame): void {
-  if (state.sessions.some(({ phase }) => phase === 'open') || !isUnderContract(interpreter, state, frame))
+  if (state.sessions.some(({ phase }) => phase === 'open') || !isUnderContract(interpreter, state, frame)) {
     return;
+  }
   const isInside = (site: Site | undefined): boolean =>
     site?.chain.includes(frame.site) === true && site.at.file !== interpreter.project.linted.file;
   state.updateErrors((error) =>

@@ -31,8 +31,9 @@ export function onlyRecords(
   path: readonly string[],
 ): boolean {
   const { state, args, code, isNew } = call;
-  if (state.errors.length === 0 || isNew || args.some(isFunction) || interpreter.models.isSurfacing(path))
+  if (state.errors.length === 0 || isNew || args.some(isFunction) || interpreter.models.isSurfacing(path)) {
     return false;
+  }
   // A route's `ctx.error('text')` may be its response.
   if (path.at(-1) === 'error' && interpreter.entry?.kind === 'request' && isOnRequest(callee)) return false;
   return loggingNamedBy(path, isText(args[0]) || code?.isDiscarded === true) === 'after-failure';

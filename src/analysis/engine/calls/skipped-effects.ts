@@ -155,8 +155,9 @@ export function forgetWrites(
   callee: Value,
   given: readonly Value[] = [],
 ): void {
-  if (callee.kind === 'bound')
+  if (callee.kind === 'bound') {
     forgetWrites(interpreter, state, callee.target, [callee.receiver, ...callee.args]);
+  }
   if (callee.kind !== 'closure') return;
   const closures = [...reachableFrom([callee], (one) => calleesOf(interpreter, state, one, given))];
   const roots = [...given];

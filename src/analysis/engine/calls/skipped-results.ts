@@ -20,8 +20,9 @@ export function resultsOfCall(interpreter: Interpreter, state: State, call: Term
   // A call with constant arguments is wrapped in a second term.
   if (call.site) return first?.kind === 'term' ? resultsOfCall(interpreter, state, first) : [];
   const callee = first && interpreter.force(state, first);
-  if (callee?.kind !== 'closure' || callee.fn.isGenerator || interpreter.project.isTransacting(callee.fn))
+  if (callee?.kind !== 'closure' || callee.fn.isGenerator || interpreter.project.isTransacting(callee.fn)) {
     return [];
+  }
   const given = callee.fn.parameters.map((_, index) => args[index] ?? interpreter.values.undefined);
   const outcomes = runForValues(interpreter, () =>
     invoke(interpreter, { callee, receiver: undefined, args: given }, new Site(callee.fn.at), {

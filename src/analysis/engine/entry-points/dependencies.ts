@@ -119,8 +119,9 @@ export function notePassedDependencies(interpreter: Interpreter, callee: Closure
       ? undefined
       : transactingMembersOf(interpreter, call.state, arg);
     const parameter = mayBeCalledDirectly(arg) ? fn.parameterNames[index] : undefined;
-    if (members)
+    if (members) {
       interpreter.project.receive(fn.at.file, [...members, ...(parameter === undefined ? [] : [parameter])]);
+    }
     return members && arg;
   });
   if (dependencies.every((value) => value === undefined)) return false;

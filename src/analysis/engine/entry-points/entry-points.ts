@@ -103,8 +103,9 @@ export class EntryPoints {
     [interpreter.stepsLeft, interpreter.reserve] = [interpreter.stepsLeft + interpreter.reserve, 0];
     // Calls and tables measure their cost in steps, so it is left alone while there is plenty.
     if (interpreter.stepsLeft > budget.grant / 2) return;
-    for (const fn of interpreter.entered)
+    for (const fn of interpreter.entered) {
       if (!isModelCode(fn.at)) interpreter.stepsLeft += budget.include(fn);
+    }
   }
 
   /** Whether a function is this module's and may perform an operation, or wraps one that is. */
@@ -114,8 +115,9 @@ export class EntryPoints {
       return [value.target, ...value.args].some((part) => this.#isOwn(state, part, depth));
     }
     if (value.kind !== 'closure') return false;
-    if (value.fn.at.file === module.file ? isRelevant(interpreter, value) : this.#templates.has(value.fn))
+    if (value.fn.at.file === module.file ? isRelevant(interpreter, value) : this.#templates.has(value.fn)) {
       return true;
+    }
     const cells = value.fn.depth > 1 && depth > 0 ? capturedCells(interpreter.values, value) : [];
     const local = cells.filter((_, index) => ([...value.fn.captures][index]?.depth ?? 0) > 0);
     return local.some((address) =>
@@ -234,8 +236,9 @@ export class EntryPoints {
       interpreter.previous ||
       value.kind === 'constant' ||
       value.kind === 'term'
-    )
+    ) {
       return;
+    }
     const at =
       site && traitsOf(registration).repeats ? this.#placeOfImportedHandler(state, value, site) : undefined;
     if (at) {

@@ -36,8 +36,9 @@ export function markStopped(
   isDueToFailure = false,
 ): void {
   state.marks |= isDueToFailure ? STOPPED | STOPPED_BY_FAILURE : STOPPED;
-  for (const { origins } of state.errors)
+  for (const { origins } of state.errors) {
     for (const origin of origins) stoppingCallsOf(interpreter).set(origin.site, site);
+  }
 }
 
 /** After an error, the path has changed something that the next call can read. */

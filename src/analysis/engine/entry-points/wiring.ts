@@ -143,8 +143,9 @@ export class Wiring {
       steps += grant - interpreter.stepsLeft;
     }
     interpreter.stepsLeft = MAX_WIRING_STEPS;
-    if (!this.files.includes(interpreter.project.linted.file))
+    if (!this.files.includes(interpreter.project.linted.file)) {
       interpreter.models.resolveServices(interpreter);
+    }
     interpreter.wiring = undefined;
     return steps + this.#tableSteps + MAX_WIRING_STEPS - interpreter.stepsLeft;
   }

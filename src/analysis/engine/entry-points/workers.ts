@@ -123,8 +123,9 @@ function usesOwnExport(module: IrModule, name: string): boolean {
 /** Whether a function is exported under a name such as `handler`, for a platform and not for the project. */
 export function isPlatformHandler(interpreter: Interpreter, callee: Value): boolean {
   const { exports, file } = interpreter.project.linted;
-  if (interpreter.entry?.kind !== 'module' || functionsIn(callee).some((fn) => interpreter.entered.has(fn)))
+  if (interpreter.entry?.kind !== 'module' || functionsIn(callee).some((fn) => interpreter.entered.has(fn))) {
     return false;
+  }
   const valueOf = (name?: string): Value =>
     exportedValue(interpreter, new State(interpreter.shared), file, name) ?? interpreter.values.undefined;
   const names = [...((exports.size > 0 ? exports : interpreter.shared.get(valueOf())?.fields)?.keys() ?? [])];

@@ -110,8 +110,9 @@ function canSkip(
   const isAffordable = place.calls > 0 && place.steps < COSTLY_STEPS.entryPoint;
   const isNeeded = place.isNeeded || (isAffordable && mayBuildRecords(interpreter, fn, call));
   if (isNeeded || isProtected(call.state, place)) return false;
-  if (!isBusy && interpreter.pruning.costlyPlaces.has(fn.at) && !interpreter.project.isRelevant(fn))
+  if (!isBusy && interpreter.pruning.costlyPlaces.has(fn.at) && !interpreter.project.isRelevant(fn)) {
     return getsOnlyData(interpreter, call);
+  }
   const canSkipHere = isBusy || interpreter.previous ? canSkipWhileBusy : canSkipWhileIdle;
   return interpreter.pruning.hasReached(Stage.Costly) && canSkipHere(interpreter, fn, call, place);
 }

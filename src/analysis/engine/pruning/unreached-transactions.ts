@@ -47,8 +47,9 @@ export class UnreachedTransactions {
   ) {}
 
   static in(interpreter: Interpreter, fn: IrFunction): UnreachedTransactions | undefined {
-    if (interpreter.isValuesOnly || interpreter.previous || fn.at.file !== interpreter.project.linted.file)
+    if (interpreter.isValuesOnly || interpreter.previous || fn.at.file !== interpreter.project.linted.file) {
       return undefined;
+    }
     const unreached = unreachedBlocksIn(interpreter)(fn);
     return unreached.size > 0 ? new UnreachedTransactions(interpreter, unreached) : undefined;
   }

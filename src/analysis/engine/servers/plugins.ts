@@ -17,8 +17,9 @@ const mayHandleErrors = (plugin: Value): plugin is Closure =>
 
 export function addPlugin(interpreter: Interpreter, state: State, plugin: Value, parent: Value): void {
   pluginsOf(interpreter).set(plugin, parent);
-  if (mayHandleErrors(unwrap(interpreter, plugin)))
+  if (mayHandleErrors(unwrap(interpreter, plugin))) {
     publish(interpreter, state, [unwrap(interpreter, plugin)]);
+  }
 }
 
 /**

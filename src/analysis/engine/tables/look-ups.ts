@@ -182,8 +182,9 @@ export function readByError(
 ): Outcome[] | undefined {
   const rows = rowsFor(interpreter, state, table, key, site);
   for (const { test } of rows ?? []) {
-    if (test.kind === 'term' && isErrorPath(test.args[0]))
+    if (test.kind === 'term' && isErrorPath(test.args[0])) {
       interpreter.events.tested(state, test, site, false);
+    }
   }
   return rows && lookUpByError(interpreter, state, rows, site);
 }

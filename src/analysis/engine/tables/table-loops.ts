@@ -29,12 +29,14 @@ const STEPS_PER_ROW = 30;
  * table as well.
  */
 function addSteps(interpreter: Interpreter, steps: number): void {
-  if (interpreter.wiring) interpreter.wiring.extend(steps);
-  else if (interpreter.reserve > steps)
+  if (interpreter.wiring) {
+    interpreter.wiring.extend(steps);
+  } else if (interpreter.reserve > steps) {
     [interpreter.stepsLeft, interpreter.reserve] = [
       interpreter.stepsLeft + steps,
       interpreter.reserve - steps,
     ];
+  }
 }
 
 /** How one loop goes through one table. */
@@ -199,8 +201,9 @@ export class TableLoops {
         : undefined;
     }
     const list = typeof code.object === 'number' ? state.registers[code.object] : undefined;
-    if (list && index === 0)
+    if (list && index === 0) {
       this.#enter(loop, state, resolveTable(this.interpreter, state, list, at()), at());
+    }
     return undefined;
   }
 }

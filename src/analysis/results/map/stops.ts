@@ -99,8 +99,9 @@ export function recordStops(
   };
   const stopFor = (origin: ErrorOrigin, silenceReason: SilenceReason | undefined): void => {
     // An answer to the caller matters only where a check has dropped a finding for it.
-    if (silenceReason && silenceReason.reason !== 'answer')
+    if (silenceReason && silenceReason.reason !== 'answer') {
       stopError(origin, origin.site.beside(silenceReason.at), silenceReason.reason);
+    }
   };
   const endings: { readonly origins: readonly ErrorOrigin[]; readonly ending: () => Ending }[] = [];
   return {
@@ -130,8 +131,9 @@ export function recordStops(
       if (kind !== 'passes-on' || emits.has(site)) return;
       for (const { bit, origins } of state.errors) {
         if (bit & taint) {
-          for (const origin of origins)
+          for (const origin of origins) {
             stopError(origin, site, unknownCalls.has(site) ? 'passed' : 'reported');
+          }
         }
       }
     },
@@ -175,8 +177,9 @@ export function recordStops(
       const { state, kind, value } = exit;
       const thrown = kind === 'throw' ? errorsIn(interpreter, state, [value], 'all') : 0;
       for (const error of state.errors) {
-        for (const origin of exit.isAssumed ? error.origins : [])
+        for (const origin of exit.isAssumed ? error.origins : []) {
           stopError(origin, exit.site, 'assumed-exit');
+        }
         end(error, (thrown & error.bit) !== 0);
         const origins = error.table ? certainOrigins(error, lastingVariants(error.table)) : [];
         endings.push({ origins, ending: fates.deferEnding(exit, error) });
@@ -210,8 +213,9 @@ export function recordStops(
         for (const origin of origins) stopFor(origin, silenceReasonOf?.(origin));
       }
       for (const origin of dropped) {
-        for (const effect of fates.effectsOf(origin))
+        for (const effect of fates.effectsOf(origin)) {
           stopFor(origin, silenceReasonFor(interpreter, origin, effect));
+        }
       }
     },
   };

@@ -88,8 +88,9 @@ export function importersOf(linted: ExaminedFile, files: ExaminedFiles): Importe
   }
 
   const direct = workspaceImportersOf(linted.file, root);
-  if (!isIndexed(linted.file, root) || !search(direct, true))
+  if (!isIndexed(linted.file, root) || !search(direct, true)) {
     return { footprints, exist: true, isComplete: false };
+  }
   const isReached = [
     ...footprints,
     ...found.flatMap((file) => files.get(file)?.analysis?.footprint ?? []),

@@ -94,8 +94,9 @@ export const recordEscapes = ({ interpreter }: CheckContext, escapes: Map<Site, 
     // A server calls its handler for each request, and not for the code that has registered it.
     exit({ entry }) {
       if (traitsOf(entry).overlap !== 'requests') return;
-      for (const [site, { wrapped }] of escapes)
+      for (const [site, { wrapped }] of escapes) {
         if (wrapped === interpreter.coverage.current.at) escapes.delete(site);
+      }
     },
     calledUnknown(callee, call, isWrapper) {
       const { state, site, code } = call;

@@ -7,8 +7,9 @@ import type { Observer } from '../../kafka/events.js';
 export function lateFailures({ interpreter }: CheckContext): Observer {
   // The engine lets unknown code fail only where a handler could see it.
   const noteUnhandled = ({ sessions }: State, { site, isInTry }: Position): void => {
-    if (!isInTry && sessions.some(({ phase }) => phase === 'committed'))
+    if (!isInTry && sessions.some(({ phase }) => phase === 'committed')) {
       interpreter.coverage.failedLate(site);
+    }
   };
   return {
     calledUnknown(_callee, call) {

@@ -1,4 +1,7 @@
-/* Applies to the notes what the user has said about `no-unrecovered-producer` and `no-unchecked-transaction`. */
+/*
+ * Applies to the notes what the user has said about `no-unrecovered-producer` and
+ * `no-unchecked-transaction`.
+ */
 import { parseSourceFile, type SourceFile } from '../../source-file.js';
 import { suppressedReports } from '../../suppressed-reports.js';
 import type { Note, Report } from '../result.js';

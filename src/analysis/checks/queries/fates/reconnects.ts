@@ -33,8 +33,14 @@ export class Reconnects {
     if (this.interpreter.entry?.kind !== 'exported') this.#reached.add(site.at);
     const creation = producer.kind === 'term' && producer.op === 'resource' ? producer.site : undefined;
     const entry = entrySiteOf(site);
-    if (this.#reached.has(site.at) || !state.isOnSuccessPath || !creation || entrySiteOf(creation) === entry)
+    if (
+      this.#reached.has(site.at) ||
+      !state.isOnSuccessPath ||
+      !creation ||
+      entrySiteOf(creation) === entry
+    ) {
       return;
+    }
     addTo(this.#producers, entry, producer);
   };
 
