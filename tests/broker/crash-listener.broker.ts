@@ -52,12 +52,14 @@ const outputOf = (client: TestClient, code: string): Promise<string[]> =>
 // A stall of the machine can fail the second transaction too, and so hide the loss.
 const MAY_STALL = { retry: 2 };
 
-describe.concurrent.each(clientsOf('kafkajs'))('$name, after a lost produce response', (client) => {
-  it("a consumer that exits on CRASH loses the other partition's record", MAY_STALL, async () => {
-    expect(await outputOf(client, consumerWith(''))).toHaveLength(1);
-  });
+describe.runIf(clientsOf('kafkajs').length > 0)('on a real broker', () => {
+  describe.concurrent.each(clientsOf('kafkajs'))('$name, after a lost produce response', (client) => {
+    it("a consumer that exits on CRASH loses the other partition's record", MAY_STALL, async () => {
+      expect(await outputOf(client, consumerWith(''))).toHaveLength(1);
+    });
 
-  it('a consumer that exits in its handler delivers both records once', async () => {
-    expect(await outputOf(client, consumerWith('process.exit(1);'))).toEqual(['a', 'b']);
+    it('a consumer that exits in its handler delivers both records once', async () => {
+      expect(await outputOf(client, consumerWith('process.exit(1);'))).toEqual(['a', 'b']);
+    });
   });
 });

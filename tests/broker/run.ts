@@ -49,17 +49,20 @@ const env: NodeJS.ProcessEnv = {
 };
 for (const arg of args) Object.assign(env, FLAGS[arg]);
 
-const vitest = spawn(
-  process.execPath,
-  [
-    'node_modules/vitest/vitest.mjs',
-    'run',
-    '--config=tests/broker/vitest.config.ts',
-    ...args.filter((arg) => !FLAGS[arg]),
-  ],
-  { cwd: root, env, stdio: 'inherit' },
-);
-process.once('exit', () => vitest.kill());
-const [status] = (await once(vitest, 'exit')) as [number | null];
+/** Runs Vitest on this folder, and returns its exit code. */
+async function runVitest(vitestArgs: readonly string[]): Promise<number> {
+  const command = ['node_modules/vitest/vitest.mjs', 'run', '--config=tests/broker/vitest.config.ts'];
+  const vitest = spawn(process.execPath, [...command, ...vitestArgs], { cwd: root, env, stdio: 'inherit' });
+  process.once('exit', () => vitest.kill());
+  const [status] = (await once(vitest, 'exit')) as [number | null];
+  return status ?? 1;
+}
+
+// A file that does not load, or that has no test for these clients, would fail only at the end of a long run.
+// Selecting no test finds such files at once.
+const collected = env['KAFKA_TEST_CLIENTS']
+  ? await runVitest(['--testNamePattern=(?!)', '--reporter=dot'])
+  : 0;
+const status = collected || (await runVitest(args.filter((arg) => !FLAGS[arg])));
 await broker.stop();
-process.exit(status ?? 1);
+process.exit(status);
