@@ -37,7 +37,7 @@ const MISTAKES = {
     ${COMMIT}`,
   'no default': handling(ABORT),
   'a default that logs': handling(`${ABORT} else { console.error(error); }`),
-  'a close for one error': handling(`${ABORT} else ${CLOSE}`),
+  'a close for one error': `${BEGIN} try { ${SEND} ${COMMIT} } catch (error) { ${ABORT} else ${CLOSE} }`,
 };
 
 const billing = (body: string): string =>
@@ -119,6 +119,12 @@ describe.each(Object.entries(MISTAKES))('%s', (mistake, body) => {
   it('commits each record once after --fix, with a caller that replaces the producer', async () => {
     await expectEachOnce(fixed({ 'billing.js': code }), mistake === 'a resend' ? [] : ['an abortable send']);
   });
+});
+
+it('--fix copies no close() into a handler that a refused begin reaches', () => {
+  const code = billing(handling(`${ABORT} else ${CLOSE}`));
+
+  expect(fixed({ 'billing.js': code })).toBe(code);
 });
 
 it('--fix adds no default that throws into a catch that exits', async () => {
