@@ -47,6 +47,16 @@ describe('a default that an importer sets', () => {
     expect(rulesWith(publisher, "{ topic: 'a' }")).toEqual(['require-application-recoverable-path']);
   });
 
+  it.fails('known false report: only direct importers are read, so a wrapper hides the option', () => {
+    const project = new TestProject({
+      'bus.js': handling('onError: () => {}', 'config.onError(error);'),
+      'relay.js': "import { add } from './bus.js'; export const relay = (given) => add([], given);",
+      'main.js': "import { relay } from './relay.js'; await relay({ onError: () => process.exit(1) });",
+    });
+
+    expect(project.lint('bus.js')).toEqual([]);
+  });
+
   const SEEDING = `${SHARED}
     export async function add(messages, given) {
       const { topics } = { topics: [], ...given };
