@@ -8,7 +8,7 @@
  * The object keeps each field as it is written, so two sends of `{ topic, ...rest }` have the same records.
  * `HeapObject.overrides` has the unknown value that the program gets when it reads such a field.
  */
-import { onceByKey, oncePer } from '../../support/memoize.js';
+import { oncePer } from '../../support/memoize.js';
 import { heapObject, withOverrides, type HeapObject } from '../domain/heap.js';
 import { isJoined } from '../domain/join.js';
 import { structuralValueOf, isKeptInJoin, reachable } from '../domain/reachability.js';
@@ -26,7 +26,7 @@ import {
   type Term,
   type Value,
 } from '../domain/values.js';
-import { isReturnedAt } from '../ir/uses.js';
+import { instructionsOf, isReturnedAt } from '../ir/uses.js';
 import { isComputed } from './keys.js';
 import type { Interpreter, Position } from './interpreter.js';
 
@@ -80,21 +80,25 @@ function isPlaceholder(state: State, owner: HeapObject, value: Value): boolean {
   return object?.kind === 'list' && object.items.length === 0 && !owner.prototype;
 }
 
-/** Whether a file that imports the linted one has such a key in an object, as in `{ onError: exit }`. */
-const isSetByImporter = oncePer(({ project }: Interpreter) =>
-  onceByKey(
-    (name: string): boolean =>
-      /^\w+$/.test(name) &&
-      project
-        .textsOfImporters()
-        .some((text) => new RegExp(`[{,]\\s*(?:async )?${name}\\s*[:(,}]`).test(text)),
-  ),
-);
+/** Whether the project may give an option a value: another object has that key, or another file the name. */
+function mayBeSet({ project }: Interpreter, name: string): boolean {
+  const namesakes = instructionsOf(project.linted.functions, 'object')
+    .flatMap(({ properties }) => properties)
+    .filter(({ key }) => typeof key === 'object' && key.constant === name);
+  return namesakes.length > 1 || project.mayBeMentionedElsewhere(name);
+}
+
+/** Whether the linted file searches a list of this name, as in `config.fatalTypes.includes(error.type)`. */
+const isSearched = ({ project }: Interpreter, name: string): boolean =>
+  instructionsOf(project.linted.functions, 'call').some(
+    ({ path }) => path.at(-2) === name && ['includes', 'indexOf', 'some'].includes(path.at(-1) ?? ''),
+  );
 
 /**
  * Whether a field's value can be given up: a constant, or an object literal without a client or an error.
  * Callbacks and lists are judged as they are written. As unknown values, `onError: () => {}` would excuse a
- * handler, and `retryOn: [TIMEOUT]` a retry. Only a placeholder that an importer sets is given up.
+ * handler, and `retryOn: [TIMEOUT]` a retry. A placeholder is given up if the project may set it. So is
+ * an empty list that is not searched, or a loop over it would never run.
  */
 function isPlainDefault(
   interpreter: Interpreter,
@@ -104,7 +108,9 @@ function isPlainDefault(
   value: Value,
 ): boolean {
   if (value.kind === 'constant') return true;
-  if (isPlaceholder(state, owner, value)) return isSetByImporter(interpreter)(name);
+  if (isPlaceholder(state, owner, value)) {
+    return (value.kind !== 'closure' && !isSearched(interpreter, name)) || mayBeSet(interpreter, name);
+  }
   const object = value.kind === 'object' ? state.get(value) : undefined;
   const isLiteral = object?.kind === 'record' && !object.prototype;
   return isLiteral && ![...reachable(interpreter.values, state, [value], 'data')].some(isKeptInJoin);

@@ -33,7 +33,7 @@ describe('a handler', () => {
   ]);
 });
 
-describe('a default that an importer sets', () => {
+describe('a default that other code sets', () => {
   const rulesWith = (publisher: string, options: string): string[] =>
     new TestProject({
       'bus.js': publisher,
@@ -47,14 +47,33 @@ describe('a default that an importer sets', () => {
     expect(rulesWith(publisher, "{ topic: 'a' }")).toEqual(['require-application-recoverable-path']);
   });
 
-  it.fails('known false report: only direct importers are read, so a wrapper hides the option', () => {
+  it.each([
+    ['behind a wrapper', 'await relay({ onError: () => process.exit(1) });'],
+    ['in a file of settings', "import { settings } from './settings.js'; await relay(settings);"],
+    ['by an assignment', 'const given = {}; given.onError = () => process.exit(1); await relay(given);'],
+  ])('is unknown if it is set %s', (_, call) => {
     const project = new TestProject({
       'bus.js': handling('onError: () => {}', 'config.onError(error);'),
       'relay.js': "import { add } from './bus.js'; export const relay = (given) => add([], given);",
-      'main.js': "import { relay } from './relay.js'; await relay({ onError: () => process.exit(1) });",
+      'settings.js': `export const settings = { ${call.includes('settings') ? 'onError: fail' : ''} };`,
+      'main.js': `import { relay } from './relay.js'; ${call}`,
     });
 
     expect(project.lint('bus.js')).toEqual([]);
+  });
+
+  it('is unknown if its own file sets it too', () => {
+    const publisher = `${handling('onError: () => {}', 'config.onError(error);')}
+      export const addOrExit = (messages) => add(messages, { onError: () => process.exit(1) });`;
+
+    expect(rulesWith(publisher, '{}')).toEqual([]);
+  });
+
+  it('is unknown for an empty list of errors', () => {
+    const publisher = handling('fatalTypes: []', 'if (config.fatalTypes.includes(error.type)) throw error;');
+
+    expect(rulesWith(publisher, '{ fatalTypes: types }')).toEqual([]);
+    expect(rulesWith(publisher, "{ topic: 'a' }")).toEqual(['require-application-recoverable-path']);
   });
 
   const SEEDING = `${SHARED}
@@ -65,13 +84,12 @@ describe('a default that an importer sets', () => {
       await tx.commit();
     }`;
 
-  it('is unknown for an empty list', () => {
-    expect(rulesWith(SEEDING, "{ topics: ['a'] }")).toContain('no-commit-after-failed-send');
-  });
-
-  it.fails('known miss: a loop over an empty list that no importer names is taken not to run', () => {
-    expect(rulesWith(SEEDING, 'JSON.parse(process.argv[2])')).toContain('no-commit-after-failed-send');
-  });
+  it.each(["{ topics: ['a'] }", 'JSON.parse(process.argv[2])'])(
+    'lets a loop over an empty list run, with the options %s',
+    (options) => {
+      expect(rulesWith(SEEDING, options)).toContain('no-commit-after-failed-send');
+    },
+  );
 });
 
 describe('a limit on concurrency', () => {
