@@ -39,7 +39,7 @@ describe('a rethrow', () => {
         severity: 1,
         messageId: 'rethrow',
         message:
-          'A failed commit can leave `producer` unusable, and no recovery was found. Recreate the producer after a failed begin, send, commit or abort, unless every caller then exits.',
+          'A failed commit can leave `producer` unusable, and no recovery was found. Recreate the producer after a failed begin, send, commit or abort, unless every caller then exits. If a consumer calls this, exit instead.',
         line: 8,
         column: 11,
         endLine: 8,

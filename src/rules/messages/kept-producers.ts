@@ -7,7 +7,7 @@ const UNRECOVERED = 'A failed commit can leave {{producer}} unusable, and no rec
 export const KEPT_PRODUCER_MESSAGES = {
   rethrow: {
     problem: UNRECOVERED,
-    help: 'Recreate the producer after a failed begin, send, commit or abort, unless every caller then exits.',
+    help: 'Recreate the producer after a failed begin, send, commit or abort, unless every caller then exits. If a consumer calls this, exit instead.',
   },
   inConsumer: {
     problem: UNRECOVERED,
