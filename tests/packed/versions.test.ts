@@ -31,6 +31,10 @@ async function projectWith(versions: string): Promise<Project> {
   const { folder } = project;
   await succeeds(`${INSTALL} --save-dev --save-exact ${versions}`, folder);
   await copyPrograms('incorrect', 8, path.join(folder, 'mistakes'));
+  // None of those programs has an autofix.
+  const fixable = path.join(folder, 'mistakes/second-abort.ts');
+  await cp(path.join(folder, 'src/publish.ts'), fixable);
+  await plantSecondAbort(fixable);
   await writeFile(path.join(folder, 'eslint.config.js'), FLAT_CONFIG);
   await writeFile(path.join(folder, 'legacy.json'), JSON.stringify(LEGACY_CONFIG));
   return project;
