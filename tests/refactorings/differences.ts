@@ -134,6 +134,14 @@ export const DIFFERENCES: Readonly<Record<string, Difference>> = {
     changes: { 'log-and-rethrow': '+left-open' },
     cause: 'Inside of a `try` block, a call that is not awaited is taken to throw.',
   },
+  'known-misses/allowed-topics-from-json.js': {
+    changes: {
+      'move-constants': '+commit-after-failed-send',
+      'move-helpers': '+commit-after-failed-send',
+      'move-variables': '+commit-after-failed-send',
+    },
+    cause: 'The report is right. Once two files mention the option, its empty default is unknown.',
+  },
   'lookalikes/rxjs-command-bus.ts': {
     changes: { 'move-classes': '+floating +swallowed', 'move-helpers': '+floating +swallowed' },
     cause:

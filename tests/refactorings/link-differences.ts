@@ -88,4 +88,11 @@ export const LINK_DIFFERENCES: readonly LinkDifference[] = [
       'incorrect/no-futile-retry/marble-runs.js': '+futile-retry',
     },
   },
+  {
+    links: ['a function that imports on demand'],
+    cause: 'The report is right. The defaults are unknown here, and the other links judge them as written.',
+    programs: {
+      'known-misses/retry-test-off-by-default.js': '+resend',
+    },
+  },
 ];
