@@ -30,7 +30,7 @@ try {
   );
   assert.match(run('npx --no -- kafka-transactions check', 1), /\b3 errors/);
   assert.match(run('npx --no -- eslint', 1), /\b3 problems/);
-  run('npx --no -- kafka-transactions check --fix');
+  run('npx --no -- kafka-transactions check --fix --unsafe-fixes');
   run('npx --no -- eslint');
 } finally {
   rmSync(folder, { recursive: true, force: true });

@@ -19,8 +19,8 @@ const fixed = (code: string, filename = 'program.js'): string =>
 
 const WORK = 'await producer.send(record); await producer.commitTransaction();';
 const STOP = '{ await producer.close(); throw error; }';
-const exported = (body: string): string =>
-  `export async function publish(producer, record) {\n  ${body}\n}\n`;
+/** The function is not exported, so no unseen caller can get a new error. */
+const declared = (body: string): string => `async function publish(producer, record) {\n  ${body}\n}\n`;
 const closing = (send: string): string =>
   `await producer.beginTransaction(); try { ${WORK.replace('await producer.send(record);', send)} } catch (error) ${STOP}`;
 
@@ -51,7 +51,7 @@ describe.each([
 ])('with %s in the test', (_, spell) => {
   const changes = (name: string, before: (test: string) => string, after: string): void => {
     const [head = '', test = '', kept = ''] = spell(name);
-    expect(fixed(head + exported(before(test)))).toBe(kept + exported(after));
+    expect(fixed(head + declared(before(test)))).toBe(kept + declared(after));
   };
 
   it('a second send goes', () => {
@@ -84,7 +84,7 @@ describe.each([
 
 describe('the branch for fencing', () => {
   const handling = (handler: string, work = WORK): string =>
-    exported(`try { ${work} } catch (error) { ${handler} }`);
+    declared(`try { ${work} } catch (error) { ${handler} }`);
   const ABORTABLE =
     "if (error.name === 'TransactionAbortableException') { await producer.abortTransaction(); }";
   const FENCED = "if (error.name === 'ProducerFencedException')";
@@ -150,7 +150,7 @@ it('removes the log and the wait before a second send', () => {
   const wait = "console.warn('again'); await new Promise((resolve) => setTimeout(resolve, 100));";
   const twice = `try { await producer.send(record); } catch (error) { if (error.name !== 'TimeoutException') throw error; ${wait} await producer.send(record); }`;
 
-  expect(fixed(exported(closing(twice)))).toBe(exported(closing('await producer.send(record);')));
+  expect(fixed(declared(closing(twice)))).toBe(declared(closing('await producer.send(record);')));
 });
 
 it("removes a dead branch around node-rdkafka's abort in a promise", () => {
@@ -196,7 +196,7 @@ describe('a resend whose last failure reaches the clean-up', () => {
   const twice = (send: string, isTimeout: string): string =>
     `try { await ${send}; } catch (error) { if (!(${isTimeout})) throw error; await ${send}; }`;
   const program = (begin: string, work: string, cleanUp: string, commit: string): string =>
-    `\nexport async function publish(record) { ${begin}; try { ${work} } catch (error) { ${cleanUp}; throw error; } await ${commit}; }`;
+    `\nasync function publish(record) { ${begin}; try { ${work} } catch (error) { ${cleanUp}; throw error; } await ${commit}; }`;
 
   it('goes with Confluent', () => {
     const send = 'producer.send(record)';

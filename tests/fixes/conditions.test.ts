@@ -142,10 +142,10 @@ describe('removing a resend', () => {
     isLast = 'n === 3',
     pause = '',
   }) => `${top}
-export class Store {
+class Store {
   readonly limit = 3;
   constructor(private readonly logger: Logger) {}
-  async save(producer: Client, job) {
+  private async save(producer: Client, job) {
     ${begin}
     try {
       ${loop} {
@@ -198,7 +198,7 @@ export class Store {
       const { output } =
         offerOf(program({ top: `${directive}\nconst MAX = 3;`, isLast: 'n >= MAX' }), /send-retry/) ?? {};
 
-      expect(output).toContain(`${directive}\nexport class`);
+      expect(output).toContain(`${directive}\nclass`);
     },
   );
 
@@ -232,14 +232,14 @@ export class Store {
     const code = program({ top, isOther: '!(error instanceof TimeoutException)' });
     const offer = offerOf(code, /send-retry/);
 
-    expect([offer?.summary, offer?.output.split('\nexport')[0]]).toEqual(['autofix', expected]);
+    expect([offer?.summary, offer?.output.split('\nclass')[0]]).toEqual(['autofix', expected]);
   });
 
   it('removes an empty exception class that has lost its last use', () => {
     const top = 'class TimeoutException extends Error {}';
     const offer = offerOf(program({ top, isOther: '!(error instanceof TimeoutException)' }), /send-retry/);
 
-    expect([offer?.summary, offer?.output.split(' {')[0]]).toEqual(['autofix', 'export class Store']);
+    expect([offer?.summary, offer?.output.split(' {')[0]]).toEqual(['autofix', 'class Store']);
   });
 
   it('removes an unused default import beside a type', () => {
@@ -249,7 +249,7 @@ export class Store {
     });
 
     expect(offerOf(code, /send-retry/)?.output).toMatch(
-      /^import \{ type Client \} from 'node:timers\/promises';\nexport/,
+      /^import \{ type Client \} from 'node:timers\/promises';\nclass/,
     );
   });
 });
@@ -271,10 +271,16 @@ describe('adding the default', () => {
 }`;
 
   it.each([
-    ['export async function save…', 'autofix'],
-    ['exports.save = async function …', 'autofix'],
-    ['async function save…\nmodule.exports = { save };', 'autofix'],
-    ['export class Store { async save… }', 'autofix'],
+    ['async function save…', 'autofix'],
+    ['const save = async function …', 'autofix'],
+    ['class Store { private async save… }', 'autofix'],
+    ['export async function save…', 'unsafe'],
+    ['export default async function …', 'unsafe'],
+    ['async function save…\nexport { save };', 'unsafe'],
+    ['async function save…\nexport default save;', 'unsafe'],
+    ['exports.save = async function …', 'unsafe'],
+    ['async function save…\nmodule.exports = { save };', 'unsafe'],
+    ['export class Store { async save… }', 'unsafe'],
     ['export class Store extends Worker { async save… }', 'editor'],
     ['export class Store { @Cron() async save… }', 'editor'],
     ['export class Store { async save… }\nregister(new Store());', 'editor'],

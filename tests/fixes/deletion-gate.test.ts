@@ -83,7 +83,7 @@ describe('removing a second abort', () => {
 });
 
 const RESEND = `
-  export async function publish(producer, record) {
+  async function publish(producer, record) {
     await producer.beginTransaction();
     try {
       for (let attempt = 1; ; attempt++) {
@@ -104,6 +104,7 @@ const RESEND = `
 
 describe('removing a resend', () => {
   itFixes(RETRY_RULE, RESEND.replace('BETWEEN', ''), [
+    ['the function is exported', 'async function', 'export $&'],
     ['the caller began the transaction', 'await producer.beginTransaction();', ''],
     ['another call is retried too', 'await producer.send', 'await record.sign(); await producer.send'],
     ['two sends are retried', 'break;', 'await producer.send(record.audit); break;'],
@@ -115,13 +116,13 @@ describe('removing a resend', () => {
 
 describe('removing a resend whose last failure neither closes nor aborts', () => {
   const code = RESEND.replace('BETWEEN', '').replace('await producer.close();', '');
-  const PARAMETERS = /export async function publish.*/;
+  const PARAMETERS = /async function publish.*/;
 
   itFixes(RETRY_RULE, code, [
     [
       'the module has the producer',
       PARAMETERS,
-      'const producer = create(); export async function publish(record) {',
+      'const producer = create(); async function publish(record) {',
     ],
     ['the parameter has a default', 'producer, record', 'record, producer = create()'],
     ['the producer is part of a context', 'producer, record', '{ producer }, record'],
@@ -136,7 +137,7 @@ describe.each([
   ['closes', "else if (error.name === 'ProducerFencedException') { await producer.close(); throw error; }"],
 ])('adding a default that %s', (kind, closing) => {
   const code = `
-    export async function finish(${kind === 'closes' ? 'order' : 'producer, order'}) {
+    async function finish(${kind === 'closes' ? 'order' : 'producer, order'}) {
       ${kind === 'closes' ? "const producer = new KafkaProducer({ 'transactional.id': order.id });" : ''}
       try {
         await producer.beginTransaction();
@@ -153,12 +154,12 @@ describe.each([
       ? [
           ['no branch handles abortable errors', /if .*\n +else /, ''],
           ['another call may be using the producer', /order\) \{\n.*/, 'producer, order) {'],
-          ['the module has the producer', /(export .*\n)(.*)/, '$2\n$1'],
+          ['the module has the producer', /(async .*\n)(.*)/, '$2\n$1'],
           ['the closing branch does more', 'await producer.close();', 'order.cancel(); $&'],
           ['the closing branch does not rethrow', ' throw error;', ''],
         ]
       : [
-          ['the module has the producer', /(export .*)producer, /, 'const producer = create(); $1'],
+          ['the module has the producer', /(async .*)producer, /, 'const producer = create(); $1'],
           ['the function cannot reject yet', 'abortTransaction()', '$&.catch(console.warn)'],
           [
             'a branch may recover',
@@ -182,6 +183,7 @@ describe.each([
     ['a result follows the try', '// end', 'return false;'],
     ['a branch tests more than the error', "'TransactionAbortableException'", '$& || order.isDraft'],
     ['the old default does more than log', 'console.error(error)', 'order.failures++'],
+    ['the function is exported', 'async function', 'export $&'],
     ['the project calls the function', /$/, '\nexport const run = (producer) => finish(producer);'],
   ]);
 });

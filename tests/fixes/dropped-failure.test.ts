@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { KAFKAJS } from '../analysis/twins.js';
-import { offersOf } from './offered.js';
+import { EXPORTED_RESEND, offersOf } from './offered.js';
 
 it.each<[string, string, string, string, string?]>([
   ['unsafe', 'messages', 'throw error;', ''],
@@ -40,7 +40,7 @@ const SEND = `await sender.send(record).catch((error) => {
   return sender.send(record);
 });`;
 
-/** The parameters and body of a function with a resend that has an autofix. */
+/** The parameters and body of a function with a resend that loses nothing by its removal. */
 const publishing = ({ before = '', send = SEND, afterClose = '' } = {}): string => `(record) {
   ${before}
   await sender.beginTransaction();
@@ -71,8 +71,8 @@ it.each([
     exported({ send: `for (const record of [first, second]) { ${SEND} }` }),
   ],
   ['its class is only exported', `export class Orders { async publish${publishing()} }`],
-])('removing a resend is an autofix if %s', (_, code) => {
-  expect(summaryOf(code)).toBe('autofix');
+])('removing a resend depends only on unseen callers if %s', (_, code) => {
+  expect(summaryOf(code)).toBe(EXPORTED_RESEND);
 });
 
 it.each([

@@ -9,7 +9,7 @@ it.each([
   ['', /^autofix$/],
   ['await locks.release(record.key);', /^none: A rethrow would skip clean-up/],
 ])('makes a branch the default only if the rethrow skips nothing: %s', (after, summary) => {
-  const code = `export async function store(producer, record, locks) {
+  const code = `async function store(producer, record, locks) {
   try {
     await producer.send(record);
     await producer.commitTransaction();
@@ -27,7 +27,7 @@ it.each([
   expect(summaryOf(code)).toMatch(summary);
 });
 
-const resend = (loop: string) => `export async function store(producer, record) {
+const resend = (loop: string) => `async function store(producer, record) {
   await producer.beginTransaction();
   try {
     ${loop}

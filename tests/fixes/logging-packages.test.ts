@@ -5,7 +5,7 @@ import { offersOf } from './offered.js';
 const tierWith = (setUp: string, call: string): string | undefined =>
   offersOf(
     `${setUp}
-export async function publish(producer, record) {
+async function publish(producer, record) {
   await producer.beginTransaction();
   try {
     await producer.send(record);

@@ -5,6 +5,10 @@ import type { Context } from '../../src/fixes/candidate.js';
 import { rules, type RuleName } from '../../src/rules/index.js';
 import { presetWithWholeDescriptions } from '../harness/whole-descriptions.js';
 
+/** The summary for a resend whose removal would be an autofix if its function were not exported. */
+export const EXPORTED_RESEND =
+  'unsafe: Remove the retry, and send once. A timeout will now fail the call. The function is exported: check that each caller awaits it, replaces a broken producer, and does not resend after a failed commit.';
+
 /**
  * What the first report of some rules offers, with each tier and description, or with the reason for a
  * refusal.

@@ -143,8 +143,8 @@ export async function rollBack(producer: Producer) {
 });
 
 it.each([
-  [{ main: 'publish.js' }, 'autofix'],
-  [{ exports: './publish.js', private: true }, 'autofix'],
+  [{ main: 'publish.js' }, 'unsafe'],
+  [{ exports: './publish.js', private: true }, 'unsafe'],
   [{ exports: './publish.js' }, 'editor'],
   [{ types: 'publish.d.ts' }, 'editor'],
   [{ files: ['publish.js'] }, 'editor'],

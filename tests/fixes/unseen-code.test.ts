@@ -1,8 +1,8 @@
-/* Autofixes that would break code which the analysis does not execute. */
+/* Fixes that would break code which the analysis does not execute. */
 import path from 'node:path';
 import { expect, it } from 'vitest';
 import { project } from '../cli/project.js';
-import { offersOf } from './offered.js';
+import { EXPORTED_RESEND, offersOf } from './offered.js';
 
 const publisher = (parameter = 'record', loop = ''): string => `
 export async function publish(producer, ${parameter}) {
@@ -52,16 +52,16 @@ it.each<[string, Record<string, string>]>([
     'a package with a file of the same name',
     { 'job/package.json': '{}', 'job/main.js': "import './bus.js';", 'job/bus.js': '' },
   ],
-])('keeps the autofix beside %s', (_, files) => {
-  expect(summaryBeside(files)).toBe('autofix');
+])('finds no importer in %s', (_, files) => {
+  expect(summaryBeside(files)).toBe(EXPORTED_RESEND);
 });
 
 const tierOf = (code: string, file: string): string | undefined =>
   offersOf(code, file, /send-retry|around-abort/)[0]?.summary.split(':')[0];
 
 it.each([
-  ['records: readonly object[]', 'autofix'],
-  ['...records', 'autofix'],
+  ['records: readonly object[]', 'unsafe'],
+  ['...records', 'unsafe'],
   ['records: Iterable<object>', 'editor'],
   ['records', 'editor'],
 ])('gives a resend in a loop over `%s` the tier %s', (parameter, tier) => {

@@ -95,6 +95,15 @@ describe('docs/fixes.md', () => {
     }
   });
 
+  it('is right that two autofixes are unsafe fixes in an exported function', async () => {
+    const unexported = changesIn('docs/fixes.md').filter(({ before }) => before.startsWith('async function'));
+
+    expect(unexported).toHaveLength(3);
+    for (const { before } of unexported) {
+      expect(await tiersOf({ code: `export ${before}`, language: 'js' }, MAIN_RULES)).toEqual(['unsafe fix']);
+    }
+  });
+
   it('is right that a default closes no shared producer after a failed begin', async () => {
     const { before = '' } =
       changesIn('docs/fixes.md').find(({ after }) => /else \{\s+await producer.close/.test(after)) ?? {};
@@ -232,7 +241,7 @@ describe('docs/fixes.md', () => {
   it.each(cells)('says $answer for $autofix with $client', async ({ autofix, client, answer }) => {
     const spelling = SPELLINGS[client];
     const body = spelling && BODIES[autofix]?.(spelling);
-    const code = `${spelling?.setUp}\nexport async function publish(record) { ${body} }`;
+    const code = `${spelling?.setUp}\nasync function publish(record) { ${body} }`;
     const tiers = await tiersOf({ code, language: 'js' }, MAIN_RULES);
 
     expect(tiers).toHaveLength(1);

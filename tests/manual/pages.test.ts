@@ -246,7 +246,7 @@ describe('README.md', () => {
   const snippets = [resend, ...otherMistakes];
 
   /** An ESLint with the README's configuration, in a folder with nothing else but these files. */
-  function eslintWith(files: Readonly<Record<string, string>>, fix = false): ESLint {
+  function eslintWith(files: Readonly<Record<string, string>>): ESLint {
     const body = configuration?.replaceAll(/^import .*/gm, '').replace('export default', '');
     const overrideConfig = runInThisContext(`(kafkaTransactions, tseslint) => ${body?.trim()}`) as (
       ...imports: unknown[]
@@ -255,7 +255,6 @@ describe('README.md', () => {
       cwd: project(files),
       overrideConfigFile: true,
       overrideConfig: overrideConfig(plugin, tseslint),
-      fix,
     });
   }
 
@@ -286,13 +285,18 @@ describe('README.md', () => {
     expect(out).toContain(report);
   });
 
-  it('shows what --fix does, after which there is no report', async () => {
-    const [{ before, after } = { before: '', after: '' }, ...others] = changesIn('README.md');
+  async function expectFixed({ before, after }: { before: string; after: string }): Promise<void> {
+    const folder = project({ 'a.js': before });
 
-    expect(await eslintWith({ 'a.js': before }, true).lintFiles('a.js')).toMatchObject([
-      { output: after, messages: [] },
-    ]);
-    expect(others).toEqual([]);
+    expect(await invoked(['check', '--fix', '--unsafe-fixes'], folder)).toMatchObject({ code: 0 });
+    expect(readFileSync(path.join(folder, 'a.js'), 'utf8')).toBe(after);
+  }
+
+  it('shows what --unsafe-fixes does, after which there is no report', async () => {
+    const changes = changesIn('README.md');
+
+    expect(changes).toHaveLength(1);
+    for (const change of changes) await expectFixed(change);
   });
 
   it('has two hooks and a CI step that fail on a mistake in TypeScript, even without its parser', async () => {
@@ -334,14 +338,8 @@ describe('README.md', () => {
   });
 
   it.for(changesIn('examples/three-mistakes/README.md'))(
-    'shows what --fix makes of example %#, which then has no report',
-    ({ before, after }) => {
-      expect(new Linter().verifyAndFix(before, plugin.configs.strict)).toEqual({
-        fixed: true,
-        output: after,
-        messages: [],
-      });
-    },
+    'shows what --unsafe-fixes makes of example %#, which then has no report',
+    expectFixed,
   );
 
   it('links to every page of the manual', () => {

@@ -88,14 +88,14 @@ describe('the types', () => {
         "import plugin from 'eslint-plugin-kafka-transactions';\nexport default [plugin.configs.recommended];";
       await writeFile(path.join(project.folder, 'readme.config.mjs'), configuration);
       await Promise.all(files.map((file, index) => writeFile(file, changes[index]?.before ?? '')));
-      await succeeds(
-        `${BIN}eslint --config readme.config.mjs --fix example-0.js example-1.js example-2.js`,
-        project.folder,
-      );
+      const names = files.map((file) => path.basename(file)).join(' ');
+      const texts = (): Promise<string[]> => Promise.all(files.map((file) => readFile(file, 'utf8')));
 
-      expect(await Promise.all(files.map((file) => readFile(file, 'utf8')))).toEqual(
-        changes.map(({ after }) => after),
-      );
+      await run(`${BIN}eslint --config readme.config.mjs --fix ${names}`, project.folder);
+      expect(await texts()).toEqual([changes[0]?.before, changes[1]?.after, changes[2]?.before]);
+
+      await succeeds(`${BIN}kafka-transactions check --fix --unsafe-fixes ${names}`, project.folder);
+      expect(await texts()).toEqual(changes.map(({ after }) => after));
     },
     SLOW,
   );

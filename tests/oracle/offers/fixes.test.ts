@@ -3,7 +3,7 @@ import { IS_EXHAUSTIVE } from '../../harness/thoroughness.js';
 import { runsOf } from '../generated/runs.js';
 import { nameOf, newViolations } from './new-violations.js';
 import { fixedText } from './offers.js';
-import { explorable, retryPrograms } from './retries/grammar.js';
+import { explorable, PLAIN, retryPrograms, withExport, withoutExport } from './retries/grammar.js';
 import { servicePrograms } from './service-programs.js';
 
 /** How many programs of the general grammar are tried beside the retries. Few of them have an autofix. */
@@ -23,7 +23,7 @@ it.each(TRIED)('--fix breaks no invariant in generated $client programs', async 
     ...retryPrograms(client, RETRIES).map(explorable),
     ...servicePrograms(client, services),
   ]) {
-    const text = fixedText(program.text);
+    const text = withExport(fixedText(withoutExport(program.text)), PLAIN);
     if (text === program.text) continue;
     fixed++;
     const broken = await newViolations(program, await runsOf(program), text);

@@ -1,5 +1,5 @@
 // Runs a function before and after a fix, with the callers that applications have. A fix that makes the
-// function reject harms most of them, so `--fix` must hold back wherever the project shows one.
+// function reject harms most of them, so `--fix` must hold back wherever there may be one.
 
 import path from 'node:path';
 import { Linter } from 'eslint';
@@ -16,6 +16,14 @@ function fixed(files: Files): string {
   const cwd = project({ 'package.json': '{}', ...files });
   const filename = path.join(cwd, 'billing.js');
   return new Linter({ cwd }).verifyAndFix(files['billing.js'] ?? '', CONFIG, { filename }).output;
+}
+
+/** A program after the first suggestion of a rule's report, which must have no autofix. */
+function suggested(code: string, rule: string): string {
+  const report = new Linter().verify(code, CONFIG).find(({ ruleId }) => ruleId?.endsWith(rule));
+  const output = afterFirstOffer(code, report);
+  if (output === undefined || report?.fix) throw new Error(`No suggestion for ${code}`);
+  return output;
 }
 
 const BEGIN = 'await producer.beginTransaction();';
@@ -42,6 +50,8 @@ const MISTAKES = {
 
 const billing = (body: string): string =>
   `async function bill(producer, invoice) {\n${body}\n}\nexports.bill = bill;\n`;
+
+const withoutExport = (code: string): string => code.replace('exports.bill = bill;', '');
 
 const HEAD = `const { createProducer } = require('java-style-client');
 const hosts = require('hosts');
@@ -104,25 +114,32 @@ describe.each(Object.entries(MISTAKES))('%s', (mistake, body) => {
     expect(await harmsOf(inOwnFile, { ...inOwnFile, 'billing.js': fixedInOwnFile })).toEqual([]);
   });
 
-  it('would stop a timer that uses it as a package, so --fix leaves a published one alone', async () => {
-    const before = { 'billing.js': code, 'main.js': IMPORT + CALLERS['a timer'] };
-    const harmsWith = (manifest: object): Promise<string[]> =>
-      harmsOf(before, {
-        ...before,
-        'billing.js': fixed({ 'billing.js': code, 'package.json': JSON.stringify(manifest) }),
-      });
+  it.each(Object.entries(CALLERS))(
+    'is not made worse by --fix with %s outside the project',
+    async (_, caller) => {
+      const before = { 'billing.js': code, 'main.js': IMPORT + caller };
 
-    expect(await harmsWith({})).toContain('stops after a send that times out, and arrives');
-    expect(await harmsWith({ exports: './billing.js' })).toEqual([]);
+      expect(await harmsOf(before, { ...before, 'billing.js': fixed({ 'billing.js': code }) })).toEqual([]);
+    },
+  );
+
+  const rule = mistake === 'a resend' ? 'send-retry' : 'recoverable-path';
+
+  it('stops a timer after the suggestion, which is why that is no autofix', async () => {
+    const before = { 'billing.js': code, 'main.js': IMPORT + CALLERS['a timer'] };
+
+    expect(await harmsOf(before, { ...before, 'billing.js': suggested(code, rule) })).toContain(
+      'stops after a send that times out, and arrives',
+    );
   });
 
-  it('commits each record once after --fix, with a caller that replaces the producer', async () => {
-    await expectEachOnce(fixed({ 'billing.js': code }), mistake === 'a resend' ? [] : ['an abortable send']);
+  it('commits each record once after the suggestion, with the caller that it asks for', async () => {
+    await expectEachOnce(suggested(code, rule), mistake === 'a resend' ? [] : ['an abortable send']);
   });
 });
 
 it('--fix copies no close() into a handler that a refused begin reaches', () => {
-  const code = billing(handling(`${ABORT} else ${CLOSE}`));
+  const code = withoutExport(billing(handling(`${ABORT} else ${CLOSE}`)));
 
   expect(fixed({ 'billing.js': code })).toBe(code);
 });
@@ -132,18 +149,12 @@ it('--fix adds no default that throws into a catch that exits', async () => {
   const code = billing(`const record = { topic: 'invoices', value: JSON.stringify(invoice) };
     try { ${inner} } catch { process.exit(1); }`);
   const before = { 'billing.js': code, 'main.js': IMPORT + CALLERS['a consumer that redelivers'] };
+  const after = `${fixed({ 'billing.js': withoutExport(code) })}exports.bill = bill;`;
 
-  expect(await harmsOf(before, { ...before, 'billing.js': fixed({ 'billing.js': code }) })).toEqual([]);
+  expect(await harmsOf(before, { ...before, 'billing.js': after })).toEqual([]);
 });
 
 describe('with the caller that its description asks for, each record is committed once', () => {
-  function suggested(code: string, rule: string): string {
-    const report = new Linter().verify(code, CONFIG).find(({ ruleId }) => ruleId?.endsWith(rule));
-    const output = afterFirstOffer(code, report);
-    if (output === undefined || report?.fix) throw new Error(`No suggestion for ${code}`);
-    return output;
-  }
-
   it.each([
     `if (error.name === 'TimeoutException') ${SEND}`,
     `if (error.name === 'TimeoutException') { ${SEND} } else { console.error(error); }`,

@@ -204,6 +204,14 @@ try {\nreturn await work();\n} catch (e${ANY}) {\n${retry.filter}\nif (attempts 
   };
 }
 
+/** Two autofixes apply only to a function that is not exported, so a program is linted in this form. */
+export const withoutExport = (text: string): string =>
+  text.replace(/^(?:exports\.|export const )run =/m, 'const run =');
+
+/** Undoes `withoutExport`, so that a test can call the function. */
+export const withExport = (text: string, { isTyped }: Style): string =>
+  text.replace(/^const run =/m, isTyped ? 'export const run =' : 'exports.run =');
+
 export const PLAIN: Style = { isTyped: false, hasSemicolons: true };
 
 /** Up to `count` different programs. A client's list is the start of any longer one. */

@@ -9,7 +9,7 @@ import { compiledProgram, type Program } from '../../program.js';
 import { changesIn } from '../services/changes.js';
 import type { Tier } from '../services/promises.js';
 import { CLIENTS, type ClientName } from './clients.js';
-import { retryPrograms, type RetryProgram, type Style } from './grammar.js';
+import { retryPrograms, withExport, withoutExport, type RetryProgram, type Style } from './grammar.js';
 import { play, timeoutsOf } from './play.js';
 import { typeErrorsOf } from './type-errors.js';
 
@@ -32,7 +32,7 @@ const fileOf = ({ isTyped }: Style): string => (isTyped ? 'main.ts' : 'main.js')
 async function changesOf(sources: readonly Source[]): Promise<Change[]> {
   const services = new Map(
     sources.map((source) => {
-      const files = { [fileOf(source.style)]: source.program.text(source.style) };
+      const files = { [fileOf(source.style)]: withoutExport(source.program.text(source.style)) };
       return [{ entry: 'function', files } as const, source];
     }),
   );
@@ -43,8 +43,8 @@ async function changesOf(sources: readonly Source[]): Promise<Change[]> {
       .map(({ tier, file, changed }) => ({
         ...source,
         tier,
-        before: service.files[file] ?? '',
-        after: changed.files[file] ?? '',
+        before: withExport(service.files[file] ?? '', source.style),
+        after: withExport(changed.files[file] ?? '', source.style),
       })),
   );
 }
