@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { lint } from '../harness/lint.js';
-import { offersOf } from './offered.js';
+import { EXPORTED_RESEND, offersOf } from './offered.js';
 
 const offerOf = (code: string, rule: RegExp, cwd?: string) => offersOf(code, 'app.ts', rule, cwd)[0];
 const tierOf = (code: string, rule: RegExp) => offerOf(code, rule)?.summary.split(':')[0];
@@ -142,10 +142,10 @@ describe('removing a resend', () => {
     isLast = 'n === 3',
     pause = '',
   }) => `${top}
-class Store {
+export class Store {
   readonly limit = 3;
   constructor(private readonly logger: Logger) {}
-  private async save(producer: Client, job) {
+  async save(producer: Client, job) {
     ${begin}
     try {
       ${loop} {
@@ -166,24 +166,30 @@ class Store {
 }`;
 
   it.each([
-    [{}, 'autofix'],
-    [{ top: 'const MAX = 3;', isLast: 'n >= MAX' }, 'autofix'],
-    [{ isLast: 'n >= this.limit' }, 'autofix'],
-    [{ top: 'const DELAYS = [1, 2];', isLast: 'n > DELAYS.length' }, 'autofix'],
-    [{ loop: 'for (let left = 2; ; left--)', isLast: 'left === 0' }, 'autofix'],
-    [{ top: 'const MAX = Infinity;', isLast: 'n >= MAX' }, 'unsafe'],
-    [{ top: 'const MAX = -1;', isLast: 'n === MAX' }, 'unsafe'],
-    [{ isLast: 'n >= job.limit' }, 'unsafe'],
-    [{ loop: 'for (let left = job.limit; ; left--)', isLast: 'left === 0' }, 'unsafe'],
-    [{ begin: 'if (job.isAtomic) await producer.beginTransaction();' }, 'unsafe'],
-    [{ begin: 'job.isAtomic && (await producer.beginTransaction());' }, 'unsafe'],
-  ])('is an autofix only with constant attempts, in a certain transaction: %j', (parts, tier) => {
-    expect(tierOf(program(parts), /send-retry/)).toBe(tier);
-  });
+    [{}, true],
+    [{ top: 'const MAX = 3;', isLast: 'n >= MAX' }, true],
+    [{ isLast: 'n >= this.limit' }, true],
+    [{ top: 'const DELAYS = [1, 2];', isLast: 'n > DELAYS.length' }, true],
+    [{ loop: 'for (let left = 2; ; left--)', isLast: 'left === 0' }, true],
+    [{ top: 'const MAX = Infinity;', isLast: 'n >= MAX' }, false],
+    [{ top: 'const MAX = -1;', isLast: 'n === MAX' }, false],
+    [{ isLast: 'n >= job.limit' }, false],
+    [{ loop: 'for (let left = job.limit; ; left--)', isLast: 'left === 0' }, false],
+    [{ begin: 'if (job.isAtomic) await producer.beginTransaction();' }, false],
+    [{ begin: 'job.isAtomic && (await producer.beginTransaction());' }, false],
+  ])(
+    'depends only on its callers with constant attempts, in a certain transaction: %j',
+    (parts, isCertain) => {
+      const { summary } = offerOf(program(parts), /send-retry/) ?? {};
+
+      expect(summary).toMatch(/^unsafe/);
+      expect(summary === EXPORTED_RESEND).toBe(isCertain);
+    },
+  );
 
   it.each([
-    ['let done = false; for (let n = 1; !done; n++)', 'done = true;', /^autofix$/],
-    ['let done; for (let n = 1; !done; n++)', 'done = true;', /^autofix$/],
+    ['let done = false; for (let n = 1; !done; n++)', 'done = true;', EXPORTED_RESEND],
+    ['let done; for (let n = 1; !done; n++)', 'done = true;', EXPORTED_RESEND],
     ['for (let n = 0; n <= job.limit; n++)', 'break;', /^unsafe/],
     ['for (let n = 0; n < job.limit; n++)', 'break;', /^editor: .* a first attempt/],
     ['let done = job.isPreview; for (let n = 1; !done; n++)', 'done = true;', /^none/],
@@ -198,7 +204,7 @@ class Store {
       const { output } =
         offerOf(program({ top: `${directive}\nconst MAX = 3;`, isLast: 'n >= MAX' }), /send-retry/) ?? {};
 
-      expect(output).toContain(`${directive}\nclass`);
+      expect(output).toContain(`${directive}\nexport class`);
     },
   );
 
@@ -232,14 +238,14 @@ class Store {
     const code = program({ top, isOther: '!(error instanceof TimeoutException)' });
     const offer = offerOf(code, /send-retry/);
 
-    expect([offer?.summary, offer?.output.split('\nclass')[0]]).toEqual(['autofix', expected]);
+    expect([offer?.summary, offer?.output.split('\nexport')[0]]).toEqual([EXPORTED_RESEND, expected]);
   });
 
   it('removes an empty exception class that has lost its last use', () => {
     const top = 'class TimeoutException extends Error {}';
     const offer = offerOf(program({ top, isOther: '!(error instanceof TimeoutException)' }), /send-retry/);
 
-    expect([offer?.summary, offer?.output.split(' {')[0]]).toEqual(['autofix', 'class Store']);
+    expect([offer?.summary, offer?.output.split(' {')[0]]).toEqual([EXPORTED_RESEND, 'export class Store']);
   });
 
   it('removes an unused default import beside a type', () => {
@@ -249,7 +255,7 @@ class Store {
     });
 
     expect(offerOf(code, /send-retry/)?.output).toMatch(
-      /^import \{ type Client \} from 'node:timers\/promises';\nclass/,
+      /^import \{ type Client \} from 'node:timers\/promises';\nexport/,
     );
   });
 });
@@ -273,7 +279,6 @@ describe('adding the default', () => {
   it.each([
     ['async function save…', 'autofix'],
     ['const save = async function …', 'autofix'],
-    ['class Store { private async save… }', 'autofix'],
     ['export async function save…', 'unsafe'],
     ['export default async function …', 'unsafe'],
     ['async function save…\nexport { save };', 'unsafe'],
@@ -281,6 +286,7 @@ describe('adding the default', () => {
     ['exports.save = async function …', 'unsafe'],
     ['async function save…\nmodule.exports = { save };', 'unsafe'],
     ['export class Store { async save… }', 'unsafe'],
+    ['export class Store { private async save… run(name, job) { return this[name](job); } }', 'unsafe'],
     ['export class Store extends Worker { async save… }', 'editor'],
     ['export class Store { @Cron() async save… }', 'editor'],
     ['export class Store { async save… }\nregister(new Store());', 'editor'],

@@ -7,7 +7,7 @@ import { presetWithWholeDescriptions } from '../harness/whole-descriptions.js';
 
 /** The summary for a resend whose removal would be an autofix if its function were not exported. */
 export const EXPORTED_RESEND =
-  'unsafe: Remove the retry, and send once. A timeout will now fail the call. The function is exported: check that each caller awaits it, replaces a broken producer, and does not resend after a failed commit.';
+  'unsafe: Remove the retry, and send once. A timeout will now fail the call. Other code may call the function: check that each caller awaits it, recovers the producer, and does not drop the records of a failed send.';
 
 /**
  * What the first report of some rules offers, with each tier and description, or with the reason for a
