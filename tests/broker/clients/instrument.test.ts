@@ -16,3 +16,15 @@ it('stops before the commit of each transaction, but not before a resumed commit
 
   expect(reach.mock.calls.flat()).toEqual(['before commit', 'after begin', 'before commit']);
 });
+
+it('does not make a call if the application has exited at its breakpoint', async () => {
+  const commit = vi.fn(() => Promise.resolve());
+  const application = {
+    hasExited: false,
+    scenario: { reach: () => (application.hasExited = true), record: vi.fn() },
+  };
+  const producer = instrument(application as unknown as Application, { commit }, { commit: 'commit' });
+
+  await expect(producer.commit()).rejects.toThrow('The application has exited');
+  expect(commit).not.toHaveBeenCalled();
+});

@@ -12,6 +12,12 @@ export function constructing<Class extends new (...args: never[]) => object>(
   return new Proxy(original, { construct: (_, args) => create(...(args as ConstructorParameters<Class>)) });
 }
 
+/** The pause keeps a program that retries for ever from starving the other tests. */
+async function refuse(): Promise<never> {
+  await sleep(500, undefined, { ref: false });
+  throw new Error('The application has exited');
+}
+
 /**
  * Makes asynchronous methods stop at the scenario's breakpoints and report their outcome. They may return a
  * promise or take an error-first callback.
@@ -29,17 +35,15 @@ export function instrument<Target extends object>(
   let previous: Operation | undefined;
 
   async function observed(operation: Operation, call: () => unknown): Promise<unknown> {
-    if (application.hasExited) {
-      // The pause keeps a program that retries for ever from starving the other tests.
-      await sleep(500, undefined, { ref: false });
-      throw new Error('The application has exited');
-    }
+    if (application.hasExited) return refuse();
     // A commit that timed out may be complete. A fault that waits for an open transaction would never strike.
     const isResumed = operation === 'commit' && previous === 'commit';
     previous = operation;
     if (!isResumed && (operation === 'sendOffsets' || operation === 'commit' || operation === 'abort')) {
       await scenario.reach(`before ${operation}`);
     }
+    // A breakpoint can end the application. librdkafka crashes if a call overlaps the disconnect.
+    if (application.hasExited as boolean) return refuse();
     let result: unknown;
     try {
       result = await call();
