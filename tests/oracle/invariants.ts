@@ -19,6 +19,13 @@ export const INVARIANTS = {
    * sendOffsets.
    */
   'sent-again': { kinds: ['resend'], causes: ['floating'] },
+  /**
+   * Nor are they sent again after a failed commit, or an error that leaves only an abort. Most clients refuse
+   * that, so a violation is minor.
+   */
+  'sent-in-vain': { kinds: ['resend'], causes: [] },
+  /** No other records follow such a failure. A violation is minor, and confirms no claim of a duplicate. */
+  'sent-others': { kinds: ['resend'], causes: [] },
   /** A transaction is not committed without the records that failed in it. */
   'committed-without': {
     kinds: ['commit-after-failed-send'],
@@ -212,16 +219,19 @@ interface Step {
 function* checkSend({ trace, event, before, own }: Step): Generator<Violation> {
   if (event.operation !== 'send' || isPlain(event)) return;
   for (const failed of own) {
-    if (!isSend(failed) || !isAfter(event, failed) || !failedWith(failed, ...RETRIABLE)) continue;
+    if (!isSend(failed) && failed.operation !== 'commit') continue;
+    if (!isAfter(event, failed) || own.some((end) => isEnd(end) && end.beganAt > failed.beganAt)) continue;
+    if (!failedWith(failed, ...RETRIABLE, 'producer-abortable', 'invalid-configuration')) continue;
     const sent =
       failed.operation === 'send'
         ? [failed]
         : own.filter((one) => one.operation === 'send' && one.outcome === 'ok' && isAfter(failed, one));
-    if (
-      sent.some((one) => sharesRecords(event, one)) &&
-      !own.some((end) => isEnd(end) && end.beganAt > failed.beganAt)
-    ) {
+    if (!sent.some((one) => sharesRecords(event, one))) {
+      yield violation('sent-others', event, failed, true);
+    } else if (isSend(failed) && failedWith(failed, ...RETRIABLE)) {
       yield violation('sent-again', event, failed);
+    } else {
+      yield violation('sent-in-vain', event, failed, true);
     }
   }
   for (const commit of before) {

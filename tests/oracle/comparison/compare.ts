@@ -6,7 +6,7 @@ import type { Exploration } from './explore.js';
 /**
  * - `confirmed`: a run shows what the finding says, for every row that it names.
  * - `masked`: no run gets that far, because the client refuses an earlier call. The analysis assumes that a
- *   call may succeed.
+ *   call may succeed. Or a failed abort ends in an exit, so that no run shows which error was handled.
  * - `false`: neither.
  */
 export type Verdict = 'confirmed' | 'masked' | 'false';
@@ -21,6 +21,7 @@ const coversAny = (node: Finding['node'], lines: Iterable<number | undefined>): 
 function predicts(finding: Finding, { invariant, event, error }: Violation): boolean {
   const { kinds }: Reporters = INVARIANTS[invariant];
   if (!kinds.includes(finding.kind)) return false;
+  if (invariant === 'sent-others' && finding.detail !== 'unproven') return false;
   if (['unguarded-abort', 'left-open', 'floating'].includes(finding.kind)) {
     return covers(finding.call, event?.line);
   }
@@ -59,7 +60,8 @@ function unshownRows(finding: Finding, { shown, rowsOf }: Exploration): string[]
 /** Judges a finding by the runs of its program. */
 export function verdictOn(finding: Finding, exploration: Exploration): Verdict {
   if (unshownRows(finding, exploration)?.length === 0) return 'confirmed';
-  const { accepted, failedBeforeRefusal, hasRefusal } = exploration;
+  const { accepted, failedBeforeRefusal, failedBeforeExit, hasRefusal } = exploration;
+  if (finding.kind === 'unguarded-abort' && coversAny(finding.call, failedBeforeExit)) return 'masked';
   const isMasked = coversAny(finding.call, accepted)
     ? finding.error !== undefined && coversAny(finding.call, failedBeforeRefusal)
     : hasRefusal;
@@ -70,7 +72,7 @@ export function verdictOn(finding: Finding, exploration: Exploration): Verdict {
 export function describeFinding(finding: Finding, exploration: Exploration): string {
   const { kind, detail, node, operation, call } = finding;
   const rows = unshownRows(finding, exploration)?.slice(0, 3).join(', ');
-  return `${kind}${detail && `/${detail}`} on line ${node.loc.start.line} about ${operation} on line ${call.loc.start.line}${rows ? ` for ${rows}` : ''}`;
+  return `${kind}${detail ? `/${detail}` : ''} on line ${node.loc.start.line} about ${operation} on line ${call.loc.start.line}${rows ? ` for ${rows}` : ''}`;
 }
 
 /**

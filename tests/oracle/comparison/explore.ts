@@ -49,6 +49,8 @@ export interface Exploration {
   readonly accepted: ReadonlySet<number | undefined>;
   /** The lines of the failed calls after which the client refused a call of the program. */
   readonly failedBeforeRefusal: ReadonlySet<number | undefined>;
+  /** The lines of the failed calls after which the program exited. */
+  readonly failedBeforeExit: ReadonlySet<number | undefined>;
   /** Whether the client refused any call. */
   readonly hasRefusal: boolean;
 }
@@ -79,6 +81,7 @@ export async function explore<C extends Call>(plan: Plan<C>): Promise<Exploratio
   const rows = new Map<ErrorVariant, Group['rows']>();
   const accepted = new Set<number | undefined>();
   const failedBeforeRefusal = new Set<number | undefined>();
+  const failedBeforeExit = new Set<number | undefined>();
   const known = inputs && new KnownRuns(inputs);
   let hasRefusal = false;
   let runs = 0;
@@ -101,6 +104,7 @@ export async function explore<C extends Call>(plan: Plan<C>): Promise<Exploratio
     for (const [index, event] of trace.events.entries()) {
       if (!isAnsweredByClient(event)) accepted.add(event.line);
       if (event.fault && index < lastRefusal) failedBeforeRefusal.add(event.line);
+      if (event.fault && trace.exit) failedBeforeExit.add(event.line);
     }
     return known?.add(faults, trace) ?? { trace, checked: 'no' };
   }
@@ -187,6 +191,7 @@ export async function explore<C extends Call>(plan: Plan<C>): Promise<Exploratio
     runs,
     accepted,
     failedBeforeRefusal,
+    failedBeforeExit,
     hasRefusal,
   };
 }

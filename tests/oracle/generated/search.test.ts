@@ -56,6 +56,37 @@ exports.run = async (order) => {
     ]);
   });
 
+  const sending = (value: string): string => `await ${dialect.send(value)}; throw error;`;
+
+  it.each([
+    ['other records after a failed send', sending('order.other')],
+    [
+      'a resend after a configuration error',
+      `if (error.type === 'TOPIC_AUTHORIZATION_FAILED') { ${sending('order.id')} } throw error;`,
+    ],
+  ])('confirms the report of %s', async (_, handler) => {
+    const program = { ...programOf(handler), tests: ["e.type === 'TOPIC_AUTHORIZATION_FAILED'"] };
+
+    expect(analysisOfText(program.text).findings.map(({ kind }) => kind)).toContain('resend');
+    expect(await check(program)).toMatchObject({ masked: 0, falseReports: [] });
+  });
+
+  it('fails on a report of the same records if the runs send others', async () => {
+    const analysis = analysisOfText(programOf(sending('order.id')).text);
+
+    expect(await check(programOf(sending('order.other')), analysis)).toMatchObject({
+      falseReports: [expect.stringMatching(/^resend\/handler/)],
+    });
+  });
+
+  it('cannot verify an unguarded abort whose failure ends in an exit', async () => {
+    const program = programOf('await tx.abort(); throw error;');
+    const text = `${program.text.replace('exports.run', 'const work')}
+exports.run = (order) => work(order).catch((error) => { console.error(error); process.exit(1); });`;
+
+    expect(await check({ ...program, text })).toMatchObject({ masked: 1, falseReports: [] });
+  });
+
   it('fails when too few violations are reported', async () => {
     expect(await failures(wrong, analysisOfText(correct.text))).toEqual([
       expect.stringMatching(/of the violations are reported/),

@@ -4,7 +4,7 @@ export interface Tally {
   readonly runs: number;
   /** The findings of kinds that have an invariant. */
   readonly findings: number;
-  /** Those that no run reaches because the client refuses an earlier call. */
+  /** Those that no run can verify, because the client refuses an earlier call or the program exits. */
   readonly masked: number;
   /** The violations that the runs show. */
   readonly violations: number;
