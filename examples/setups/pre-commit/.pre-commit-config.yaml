@@ -1,6 +1,6 @@
 repos:
   - repo: REPOSITORY_URL
-    rev: 3fc08306c6cc0b80d4b6e0230263111e82980cd2
+    rev: f60d0bdf1b3c37fab09c33505568e8364da43555
     hooks:
       - id: kafka-transactions
         args: [--fix]
