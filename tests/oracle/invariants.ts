@@ -20,11 +20,14 @@ export const INVARIANTS = {
    */
   'sent-again': { kinds: ['resend'], causes: ['floating'] },
   /**
-   * Nor are they sent again after a failed commit, or an error that leaves only an abort. Most clients refuse
-   * that, so a violation is minor.
+   * Records are not sent again in a transaction after its commit has failed, or after an abortable or
+   * configuration error. A violation is minor: it confirms a finding, but does not require one.
    */
   'sent-in-vain': { kinds: ['resend'], causes: [] },
-  /** No other records follow such a failure. A violation is minor, and confirms no claim of a duplicate. */
+  /**
+   * No other records are sent in a transaction after a retriable, abortable or configuration error. A
+   * violation is minor, and confirms only a finding that does not say that the records are the same.
+   */
   'sent-others': { kinds: ['resend'], causes: [] },
   /** A transaction is not committed without the records that failed in it. */
   'committed-without': {

@@ -12,7 +12,10 @@ export function constructing<Class extends new (...args: never[]) => object>(
   return new Proxy(original, { construct: (_, args) => create(...(args as ConstructorParameters<Class>)) });
 }
 
-/** The pause keeps a program that retries for ever from starving the other tests. */
+/**
+ * Rejects a call of an application that has exited. The pause keeps a program that retries for ever from
+ * starving the other tests.
+ */
 async function refuse(): Promise<never> {
   await sleep(500, undefined, { ref: false });
   throw new Error('The application has exited');
