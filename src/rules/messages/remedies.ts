@@ -54,3 +54,20 @@ export const EXIT = askingFor('exit', 'exit with a failure');
 
 /** Marks advice to repeat the whole transaction after the reported error. */
 export const askingForResend = (part: Advice): Advice => askingFor('retry', askingFor('resend', part));
+
+/*
+ * The whole remedy for a broken producer, one for each situation. Each is a clause without a full stop:
+ *
+ *   advice`${capitalised(SHARED_PRODUCER_REMEDY)}.`
+ *
+ * They cover every operation, so that following one brings no second report. docs/recovery.md has the code.
+ */
+
+/** For a consumer. Its restart continues from the committed offsets, even after a commit in doubt. */
+export const CONSUMER_REMEDY = advice`${EXIT} after any error of the transaction, also a failed send or abort`;
+
+/** For a producer that later calls share. A sentence cannot teach a safe replacement, so it names the recipe. */
+export const SHARED_PRODUCER_REMEDY = advice`after any error of the transaction, ${askingFor('exit', 'exit')}, or ${askingFor('recreate', 'replace the producer')} as the publisher recipe does`;
+
+/** For a producer that each call creates. The next call has a new one already. */
+export const PER_CALL_PRODUCER_REMEDY = 'disconnect the producer in a `finally`, and rethrow';
