@@ -1,4 +1,4 @@
-// The line at the top of each rule's page that links to the recipes.
+// The line at the top of each rule's page that links to the recovery page and the recipes.
 
 import { RECIPE_PAGES } from '../../src/cli/recipes.js';
 
@@ -18,4 +18,7 @@ const links = Object.entries(LABELS).map(
 export const withRecipeLinks = (page: string): string =>
   page
     .replace(/^📖 .*\n+/mu, '')
-    .replace(HEADER_END, `📖 Recipes (\`kafka-transactions recipe\`): ${links.join(', ')}.\n\n${HEADER_END}`);
+    .replace(
+      HEADER_END,
+      `📖 [Recovering after an error](../recovery.md) has the publisher recipe and the other remedies. Whole programs: ${links.join(', ')}.\n\n${HEADER_END}`,
+    );

@@ -99,11 +99,11 @@ function stateLines(failed: Operation): string[][] {
 const formatted = (text: string): Promise<string> =>
   format(text, { parser: 'markdown', singleQuote: true, printWidth: 110 });
 
-/** The README, with a current table of the categories between its markers. */
-export async function withCategories(readme: string): Promise<string> {
+/** A page, with a current table of the categories between its markers. */
+export async function withCategories(page: string): Promise<string> {
   const body = CATEGORIES.map((category) => [category, categoryDoc(category).duty]);
   const text = await formatted(table(['Category', 'What your code does'], body));
-  return readme.replace(
+  return page.replace(
     /(?<=<!-- begin generated categories -->\n).*(?=<!-- end generated categories)/s,
     `\n${text}\n`,
   );
@@ -131,7 +131,7 @@ ${table(
 
 An error that is not listed is application-recoverable.
 
-The README says [what to do](../../README.md#what-to-do-after-an-error) for each category. The last column is what KIP-1050 specifies; [kafkajs and Platformatic differ](clients.md#after-a-failed-send).
+[Recovering after an error](../recovery.md#keeping-the-producer-after-some-errors) says what to do for each category. The last column is what KIP-1050 specifies; [kafkajs and Platformatic differ](clients.md#after-a-failed-send).
 
 ## Transaction states
 

@@ -200,7 +200,7 @@ describe('the code outside the rule pages', () => {
   const texts = documents.filter((file) => !/^docs\/(?:rules|configuration)|^README/.test(file));
 
   it.each(texts)('%s gets exactly the announced reports', (file) => {
-    const preset = /^docs\/(?:getting-started|runner|recipes)/.test(file)
+    const preset = /^docs\/(?:getting-started|recovery|runner|recipes)/.test(file)
       ? plugin.configs.strict
       : plugin.configs.recommended;
     for (const block of read(file).blocks.filter(({ language }) => /^[jt]s$/.test(language))) {
@@ -231,6 +231,13 @@ it('no documented command lets npx download another package, or fails on a git U
   const pages = documents.filter((file) => file !== 'CHANGELOG.md');
 
   expect(pages.flatMap((file) => textOf(file).match(unsafe) ?? [])).toEqual([]);
+});
+
+it('docs/recovery.md has the current categories (run npm run docs if not)', async () => {
+  const text = textOf('docs/recovery.md');
+
+  expect(text).toContain('| producer-abortable ');
+  expect(await withCategories(text)).toBe(text);
 });
 
 const SEND = /(?:transaction|producer)\.(?:send|produce)\((?:[^()]|\(\w*\))*\)/;
@@ -316,11 +323,6 @@ describe('README.md', () => {
         out: expect.stringContaining('no-transactional-send-retry') as string,
       });
     }
-  });
-
-  it('has the current categories (run npm run docs if not)', async () => {
-    expect(text).toContain('| producer-abortable ');
-    expect(await withCategories(text)).toBe(text);
   });
 
   it('shows the three mistakes that its example command reports', async () => {

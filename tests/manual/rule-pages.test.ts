@@ -41,8 +41,12 @@ describe.each(withExamples)('the page of %s', (name) => {
   );
 });
 
-it.each(Object.keys(rules))('the page of %s links to the recipes before its first section', (name) => {
-  const [top = ''] = documentOf(name).split(/^## /m);
+it.each(Object.keys(rules))(
+  'the page of %s links to the remedies and recipes before its first section',
+  (name) => {
+    const [top = ''] = documentOf(name).split(/^## /m);
 
-  for (const page of Object.values(RECIPE_PAGES)) expect(top).toContain(`](../recipes/${page})`);
-});
+    expect(top).toContain('](../recovery.md)');
+    for (const page of Object.values(RECIPE_PAGES)) expect(top).toContain(`](../recipes/${page})`);
+  },
+);
