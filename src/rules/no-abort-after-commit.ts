@@ -9,8 +9,9 @@ import { breaksOnFailedEnd } from '../clients/possible-clients.js';
 import { withoutLateAbort } from '../fixes/rules/no-abort-after-commit/index.js';
 import { createRule } from './create-rule.js';
 import { WHOLE_HANDLER_MESSAGES } from './messages/whole-handler-messages.js';
-import { ifResumable, wordsOf } from './messages/wording.js';
-import { advice, askingFor, type Advice } from './messages/remedies.js';
+import { remedyFor } from './messages/recovery-advice.js';
+import { wordsOf } from './messages/wording.js';
+import { advice, capitalised, type Advice } from './messages/remedies.js';
 
 function messageIdOf({
   detail,
@@ -28,33 +29,17 @@ function messageIdOf({
 
 /** Anticipates `no-unguarded-abort`, which is silent about an abort while this rule reports it. */
 const andGuard = ({ isAbortUnguarded }: Finding): string =>
-  isAbortUnguarded ? ", and catch and log the abort's own error" : '';
+  isAbortUnguarded ? ", and catch the abort's error" : '';
 
 const guardSentence = ({ isAbortUnguarded }: Finding): string =>
   isAbortUnguarded ? " Catch and log the abort's own error." : '';
 
 /** What to do about a commit that is in doubt. */
 function adviceFor(finding: Finding): Advice {
-  const { client, isRecovered } = finding;
-  const { recover, leaveRecords } = wordsOf(finding);
-  const abortEarlier = `Abort only for errors before the commit${andGuard(finding)}.`;
-  if (isRecovered) {
-    return `${abortEarlier} Keep the recovery or exit for a failed commit, and ${leaveRecords}.`;
-  }
-  // Platformatic's consumer recipe does not repeat a commit either.
-  if (breaksOnFailedEnd(client) || (client === 'platformatic' && finding.isInConsumer)) {
-    return advice`${abortEarlier} If the commit fails, ${recover}, and ${leaveRecords}.`;
-  }
-  const repeat = askingFor('commit', `Repeat the commit a few times ${ifResumable(finding)}`);
-  const guard = guardSentence(finding);
-  // Only these clients can tell an abortable error of a commit from the others.
-  if (client === 'rdkafka') {
-    return advice`${repeat}, abort only if \`error.isTxnRequiresAbort\`, and otherwise ${recover}.${guard}`;
-  }
-  if (client === 'kip-1050') {
-    return advice`${repeat}, abort only after an abortable error, and otherwise ${recover}.${guard}`;
-  }
-  return advice`${abortEarlier} ${repeat}, and otherwise ${recover}.`;
+  const abortEarlier = `Abort only before the commit${andGuard(finding)}.`;
+  return finding.isRecovered
+    ? `${abortEarlier} Keep the recovery or exit for a failed commit, and ${wordsOf(finding).leaveRecords}.`
+    : advice`${abortEarlier} ${capitalised(remedyFor(finding))}.`;
 }
 
 export const noAbortAfterCommit = createRule({
@@ -81,7 +66,7 @@ export const noAbortAfterCommit = createRule({
     },
     done: {
       problem: 'This abort can run after the commit {{at}} has succeeded, when there is nothing to abort.',
-      help: 'Abort only for errors before the commit{{andGuard}}.',
+      help: 'Abort only before the commit{{andGuard}}.',
     },
     doneInConsumer: {
       problem: 'This abort can run after the commit {{at}} has succeeded.',

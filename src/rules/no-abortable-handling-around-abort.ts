@@ -7,12 +7,13 @@
  */
 import type { Finding } from '../analysis/result.js';
 import { profileOf } from '../clients/index.js';
-import { breaksOnFailedEnd, breaksOnFailedSend } from '../clients/possible-clients.js';
+import { breaksOnFailedEnd } from '../clients/possible-clients.js';
 import { abortHandling } from '../fixes/rules/no-abortable-handling-around-abort.js';
 import { leavesProducerUsable, REPEATED_ABORT } from '../taxonomy/index.js';
 import { createRule } from './create-rule.js';
-import { ifResumable, wordsOf } from './messages/wording.js';
-import { advice } from './messages/remedies.js';
+import { remedyFor } from './messages/recovery-advice.js';
+import { ifResumable } from './messages/wording.js';
+import { advice, capitalised, type Advice } from './messages/remedies.js';
 
 type MessageId =
   | 'abortableTest'
@@ -40,6 +41,13 @@ function messageIdOf({ client, detail, mayBeWrapped }: Finding<'abortable-test' 
   }
 }
 
+/** The sentence that follows the first step, unless the code recovers already. */
+function thenRecover(finding: Finding): Advice {
+  if (finding.isRecovered) return '';
+  const unless = finding.mayBeRecoveredByCaller ? ', unless a caller does' : '';
+  return advice` ${capitalised(remedyFor(finding))}${unless}.`;
+}
+
 export const noAbortableHandlingAroundAbort = createRule({
   name: 'no-abortable-handling-around-abort',
   meta: {
@@ -53,29 +61,29 @@ export const noAbortableHandlingAroundAbort = createRule({
     abortableTest: {
       problem:
         'This checks the error from {{call}} for `{{spelling}}`, but a failed abort must not be treated as abortable (KIP-1050).',
-      help: 'Remove the branch{{andRecover}}.',
+      help: 'Remove the branch.{{thenRecover}}',
     },
     sharedTest: {
       problem:
         'This passes the error from {{call}} to a check for `{{spelling}}`, but a failed abort must not be treated as abortable (KIP-1050).',
-      help: 'Keep this error out of that check{{andRecover}}.',
+      help: 'Keep this error out of that check.{{thenRecover}}',
     },
     sharedLoop: {
       problem:
         'This repeats {{call}} if its error passes the check for abortable errors {{at}}, but aborting again cannot repair a failed abort (KIP-1050).',
-      help: "Keep the abort's error out of that check{{andRecover}}.",
+      help: "Keep the abort's error out of that check.{{thenRecover}}",
     },
     again: {
       problem: 'This repeats {{call}} even after {{error}}.',
-      help: 'Abort again only {{ifResumable}}{{andRecover}}.',
+      help: 'Abort again only {{ifResumable}}.{{thenRecover}}',
     },
     anyClient: {
       problem: 'This repeats {{call}} even after {{error}}.',
-      help: 'Abort once{{andRecover}}.',
+      help: 'Abort once.{{thenRecover}}',
     },
     ended: {
       problem: '{{client}} rejects a second abort once {{call}} has failed, even with {{error}}.',
-      help: 'Abort once{{andRecover}}.',
+      help: 'Abort once.{{thenRecover}}',
     },
     neverTrue: {
       problem: 'This retry never runs, because no error from {{call}} matches its condition.',
@@ -84,7 +92,7 @@ export const noAbortableHandlingAroundAbort = createRule({
     neverTrueUnlessWrapped: {
       problem:
         'This retry never runs unless a wrapper changes the errors from {{call}}, and then the second abort fails too.',
-      help: 'Abort once{{andRecover}}.',
+      help: 'Abort once.{{thenRecover}}',
     },
   },
   fixes: {
@@ -97,10 +105,8 @@ export const noAbortableHandlingAroundAbort = createRule({
     const messageId = messageIdOf(finding);
     // The example shows best why a second abort is useless if it is an error that no abort can repair.
     const about = REPEATED_ABORT.categories.filter((category) => !leavesProducerUsable(category));
-    const when = `if ${breaksOnFailedSend(finding.client) ? 'a send or ' : ''}the abort has failed`;
-    const unless = finding.mayBeRecoveredByCaller ? ', unless a caller does that' : '';
     const data = {
-      andRecover: finding.isRecovered ? '' : advice`, and ${wordsOf(finding).recover} ${when}${unless}`,
+      thenRecover: thenRecover(finding),
       ifResumable: ifResumable(finding),
     };
     return messageId === 'again' || messageId === 'anyClient'

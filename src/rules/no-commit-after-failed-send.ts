@@ -7,20 +7,18 @@ import type { Finding } from '../analysis/result.js';
 import { breaksOnFailedSend } from '../clients/possible-clients.js';
 import { surfacedSend } from '../fixes/rules/no-commit-after-failed-send.js';
 import { createRule } from './create-rule.js';
-import { restartAdvice, rethrowOrGiveUp, wordsOf } from './messages/wording.js';
-import { advice, RECREATE, type Advice } from './messages/remedies.js';
+import { recoveryAdvice, withRecovery } from './messages/recovery-advice.js';
+import { rethrowOrGiveUp } from './messages/wording.js';
+import type { Advice } from './messages/remedies.js';
 
 const MESSAGE_IDS = { send: 'records', 'maybe-resent': 'lostOrDuplicated', offsets: 'offsets' } as const;
 
 function adviceFor(finding: Finding): Advice {
-  if (finding.catchesBadRecords && !finding.hasRunner) {
-    return advice`Move the send out of the \`try\` that catches bad records. If it fails, abort and ${wordsOf(finding).recover}.`;
-  }
   if (finding.hasRunner) return 'Rethrow the error, so that the runner aborts the transaction.';
-  if (finding.isInConsumer) return advice`Abort instead of committing. ${restartAdvice(finding)}`;
+  if (finding.isInConsumer) return recoveryAdvice(finding);
   if (finding.producerOwner !== undefined) return 'Rethrow the error, so that the transaction is aborted.';
   return breaksOnFailedSend(finding.client)
-    ? advice`Abort instead of committing, ${RECREATE}, and ${rethrowOrGiveUp(finding)}.`
+    ? withRecovery(finding, `Abort, and ${rethrowOrGiveUp(finding, 'rethrow')}`)
     : `Abort instead of committing, and ${rethrowOrGiveUp(finding)}.`;
 }
 

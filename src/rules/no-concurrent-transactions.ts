@@ -30,11 +30,8 @@ const TIMER_ADVICE = {
     "Make all calls take turns, each including its read of what to send, and skip a tick until that timer's last run has ended.",
 };
 
-const QUEUE = askingFor(
-  'queue',
-  'Queue the transactions, so that each begins when the one before has ended.',
-);
-const SHARE_AND_QUEUE = askingFor('queue', 'Share one between the calls, and queue their transactions.');
+const QUEUE = askingFor('queue', 'Give it one queue for all of its callers, as the publisher recipe does.');
+const SHARE_AND_QUEUE = askingFor('queue', 'Share one, with one queue for all of its callers.');
 
 export const noConcurrentTransactions = createRule({
   name: 'no-concurrent-transactions',
@@ -61,7 +58,7 @@ export const noConcurrentTransactions = createRule({
     },
     jobs: {
       problem: 'Concurrent jobs share this producer, which allows one open transaction at a time.',
-      help: askingFor('queue', "Set the worker's concurrency to 1, or queue the transactions."),
+      help: askingFor('queue', "Set the worker's concurrency to 1, or give the producer one queue."),
     },
     calls: {
       problem: 'Concurrent calls share this producer, which allows one open transaction at a time.',
@@ -71,7 +68,7 @@ export const noConcurrentTransactions = createRule({
       problem: 'Two consumers share this producer, which allows one open transaction at a time.',
       help: askingFor(
         'queue',
-        'Give each a producer with its own transactional id, or queue the transactions.',
+        'Give each a producer with its own transactional id, or let both use one queue.',
       ),
     },
     sameId: {

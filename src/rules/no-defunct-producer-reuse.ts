@@ -8,7 +8,7 @@
  */
 import type { Finding } from '../analysis/result.js';
 import { createRule } from './create-rule.js';
-import { ifResumable, OR_EXIT, ownedProducerAdvice, restartAdvice, wordsOf } from './messages/wording.js';
+import { wordsOf } from './messages/wording.js';
 import { advice, askingFor, NEW_PRODUCER } from './messages/remedies.js';
 
 const MESSAGE_IDS = {
@@ -26,9 +26,9 @@ const MESSAGE_IDS = {
 } as const;
 
 /** An exit in a CRASH listener can lose a record, as tests/broker/crash-listener.broker.ts shows. */
-const whereToExit = ({ client, isInConsumer, recreatesProducer }: Finding): string =>
-  client === 'kafkajs' && isInConsumer && !recreatesProducer
-    ? ' Exit in the handler itself: kafkajs processes more records before it emits CRASH.'
+const whereToExit = ({ client, isInConsumer, catchesBadRecords }: Finding): string =>
+  client === 'kafkajs' && isInConsumer && !catchesBadRecords
+    ? ' Exit in the handler: a CRASH listener runs too late.'
     : '';
 
 function endingOf({ endedBy }: Finding): string {
@@ -49,11 +49,11 @@ export const noDefunctProducerReuse = createRule({
   messages: {
     reused: {
       problem: 'This reuses a producer left unusable by {{error}} from {{call}}.{{ending}}',
-      help: '{{Recover}}; an abort is not enough.',
+      help: '{{recovery}}',
     },
     nextCall: {
       problem: 'The next call gets this producer, left unusable by {{error}} from {{call}}.{{ending}}',
-      help: '{{Recover}} after this error, and after any unknown one.{{whereToExit}}',
+      help: '{{recovery}}{{whereToExit}}',
     },
     failedAbort: {
       problem: 'The next call gets this unusable producer if {{call}} fails and the abort {{at}} fails too.',
@@ -62,24 +62,21 @@ export const noDefunctProducerReuse = createRule({
     pendingCommit: {
       problem:
         'If {{call}} times out, that commit stays pending, and the producer refuses the transaction of every later call.',
-      help: askingFor(
-        'commit',
-        'Commit again {{ifResumable}}, with a limit. If that fails, {{recover}}, and {{leaveRecords}}.',
-      ),
+      help: '{{recovery}} After a failed commit, {{leaveRecords}}.',
     },
     pendingAbort: {
       problem:
         'If {{call}} times out, that abort stays pending, and the producer refuses the transaction of every later call.',
-      help: 'Abort again {{ifResumable}}, with a limit. If that fails, {{recover}}.',
+      help: '{{recovery}}',
     },
     closed: {
       problem:
         'After {{call}} fails, the producer is closed but kept, so this transaction gets the closed producer.',
-      help: '{{advice}}',
+      help: '{{recovery}}',
     },
     reconnected: {
       problem: 'After {{call}} fails, the same producer is connected again, which does not make it usable.',
-      help: '{{advice}}',
+      help: '{{recovery}}',
     },
     stale: {
       problem:
@@ -88,11 +85,14 @@ export const noDefunctProducerReuse = createRule({
     },
     unconnected: {
       problem: 'After {{call}} fails, this transaction gets a new producer that was never connected.',
-      help: advice`Let the next transaction set up ${NEW_PRODUCER} like the first one, and wait for its \`connect()\`. A \`connect()\` in the handler fails during an outage.`,
+      help: askingFor(
+        'recreate',
+        'Create and connect it inside the `try` of the next transaction, as the publisher recipe does. A `connect()` in the handler fails during an outage.',
+      ),
     },
     pooled: {
       problem: 'This keeps a producer for reuse after {{error}} from {{call}} has made it unusable.',
-      help: advice`Close it instead of keeping it, and let the next transaction create ${NEW_PRODUCER}.`,
+      help: advice`After any error of the transaction, close it, and let the next one create ${NEW_PRODUCER}.`,
     },
     factory: {
       problem:
@@ -106,12 +106,7 @@ export const noDefunctProducerReuse = createRule({
     about: ['application-recoverable'],
     data: {
       ending: endingOf(finding),
-      ifResumable: ifResumable(finding),
       whereToExit: whereToExit(finding),
-      advice: finding.isInConsumer
-        ? restartAdvice(finding)
-        : (ownedProducerAdvice(finding) ??
-          advice`Discard it and let the next transaction create ${NEW_PRODUCER}, ${OR_EXIT}.`),
       // The message of a remote finding already ends with a place in that file.
       ...(finding.remote && finding.detail === 'next-call' && { call: wordsOf(finding).method }),
     },

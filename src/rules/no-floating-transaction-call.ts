@@ -10,8 +10,7 @@ import { isFunction } from '../support/syntax/node-kinds.js';
 import { calledMethod } from '../support/syntax/static-name.js';
 import { isAwaited } from '../support/syntax/usage.js';
 import { createRule } from './create-rule.js';
-import { wordsOf } from './messages/wording.js';
-import { advice } from './messages/remedies.js';
+import { withRecovery } from './messages/recovery-advice.js';
 
 const MESSAGE_IDS = {
   'never-awaited': 'neverAwaited',
@@ -70,7 +69,7 @@ export const noFloatingTransactionCall = createRule({
     },
     unhandled: {
       problem: 'Nothing awaits this callback, so an error from {{call}} becomes an unhandled rejection.',
-      help: 'Catch it in the callback, {{advice}}',
+      help: '{{advice}}',
     },
   },
   fixes: {
@@ -84,7 +83,9 @@ export const noFloatingTransactionCall = createRule({
     const { client, operation, hasRunner, detail } = finding;
     // The runner waits for the calls of its work before it commits.
     const id = hasRunner && detail === 'before-end' ? 'dropped' : MESSAGE_IDS[detail];
-    const next = hasRunner ? 'and act on its `outcome`.' : advice`then ${wordsOf(finding).recover}.`;
+    const next = hasRunner
+      ? 'Catch it in the callback, and act on its `outcome`.'
+      : withRecovery(finding, 'Catch it in the callback');
     const givesHandle = operation === 'begin' && profileOf(client).behaviour.operationsOn === 'handle';
     return {
       messageId: id === 'neverAwaited' && givesHandle ? 'notYetBegun' : id,

@@ -5,7 +5,8 @@
  * - checks/errors/replay.ts
  */
 import { createRule } from './create-rule.js';
-import { restartAdvice, rethrowOrGiveUp, wordsOf } from './messages/wording.js';
+import { recoveryAdvice } from './messages/recovery-advice.js';
+import { rethrowOrGiveUp } from './messages/wording.js';
 import { advice, askingFor, capitalised, EXIT } from './messages/remedies.js';
 
 const MESSAGE_IDS = { doubt: 'inDoubt', done: 'done', race: 'race', redelivered: 'redelivered' } as const;
@@ -28,15 +29,12 @@ export const noReplayAfterCommit = createRule({
   messages: {
     inDoubt: {
       problem: 'This can duplicate records: the commit {{at}} may have succeeded despite {{error}}.',
-      help: askingFor(
-        'retry',
-        'Repeat the transaction only if it failed before the commit. If the commit fails, {{stop}}.',
-      ),
+      help: askingFor('retry', '{{advice}}'),
     },
     redelivered: {
       problem:
         'This can duplicate records: the commit {{at}} may have succeeded despite {{error}}, and the consumer delivers the input again if this throws.',
-      help: '{{advice}}',
+      help: '{{recovery}}',
     },
     done: {
       problem: 'This can duplicate records: it resends them after the commit {{at}} has succeeded.',
@@ -63,17 +61,13 @@ export const noReplayAfterCommit = createRule({
   },
   kinds: ['replay'],
   message(finding) {
-    const { detail, hasRunner, recreatesProducer } = finding;
-    const restart = recreatesProducer
-      ? 'Recreate the consumer too, so that it restarts from the committed offsets.'
-      : restartAdvice(finding);
     // A consumer would deliver the input again after a rethrow.
-    const stop = finding.isInConsumer
-      ? wordsOf(finding).recover
-      : rethrowOrGiveUp(finding, 'rethrow its error');
+    const inDoubt = finding.isInConsumer
+      ? recoveryAdvice(finding)
+      : `Repeat the transaction only if it failed before the commit. If the commit fails, ${rethrowOrGiveUp(finding, 'rethrow its error')}.`;
     return {
-      messageId: (hasRunner ? RUNNER_MESSAGE_IDS : MESSAGE_IDS)[detail],
-      data: { advice: restart, stop },
+      messageId: (finding.hasRunner ? RUNNER_MESSAGE_IDS : MESSAGE_IDS)[finding.detail],
+      data: { advice: inDoubt },
     };
   },
 });

@@ -5,10 +5,9 @@
  * - checks/offsets/start-position.ts
  */
 import type { Finding } from '../analysis/result.js';
-import { breaksOnFailedSend } from '../clients/possible-clients.js';
 import { redelivered } from '../fixes/rules/require-rewind-after-abort.js';
 import { createRule } from './create-rule.js';
-import { badRecordAdvice, restartAdvice } from './messages/wording.js';
+import { consumerAdvice } from './messages/recovery-advice.js';
 import { advice, askingFor, EXIT, type Advice } from './messages/remedies.js';
 
 const MESSAGE_IDS = {
@@ -23,15 +22,10 @@ const START_AT_COMMITTED = askingFor(
   "Set `mode: 'committed'`, and `fallbackMode: 'earliest'` for partitions without a committed offset.",
 );
 
-function adviceFor(finding: Finding): Advice {
-  const { client, hasRunner, catchesBadRecords } = finding;
-  if (breaksOnFailedSend(client) && !hasRunner) return restartAdvice(finding);
-  if (catchesBadRecords) return badRecordAdvice(EXIT);
-  if (hasRunner) {
-    return advice`Whatever the \`outcome\`, rewind the consumer to its committed offsets, or ${EXIT}.`;
-  }
-  return advice`Rewind the consumer to its committed offsets, or ${EXIT}.`;
-}
+const adviceFor = (finding: Finding): Advice =>
+  finding.hasRunner && !finding.catchesBadRecords
+    ? advice`Whatever the \`outcome\`, rewind the consumer to its committed offsets, or ${EXIT}.`
+    : consumerAdvice(finding);
 
 export const requireRewindAfterAbort = createRule({
   name: 'require-rewind-after-abort',

@@ -11,8 +11,9 @@ import type { Finding } from '../analysis/result.js';
 import { breaksOnFailedEnd, breaksOnFailedSend } from '../clients/possible-clients.js';
 import { isRefusal } from '../clients/refusal.js';
 import { createRule } from './create-rule.js';
-import { ifResumable, restartAdvice, wordsOf } from './messages/wording.js';
-import { advice, askingFor, NEW_PRODUCER, type Advice } from './messages/remedies.js';
+import { recoveryAdvice, withRecovery } from './messages/recovery-advice.js';
+import { wordsOf } from './messages/wording.js';
+import { askingFor, type Advice } from './messages/remedies.js';
 
 const MESSAGE_IDS = {
   'not-connected': 'notConnected',
@@ -28,15 +29,15 @@ const MESSAGE_IDS = {
 } as const;
 
 function adviceAfterAbort(finding: Finding): Advice {
-  if (finding.isInConsumer) return restartAdvice(finding);
+  if (finding.isInConsumer) return recoveryAdvice(finding);
   const isRefused = !breaksOnFailedEnd(finding.client) && isRefusal({ ...finding, operation: 'commit' });
   if (finding.failure === 'commit' && !isRefused) {
     return `Rethrow the error after the abort. The commit may have succeeded, so ${wordsOf(finding).leaveRecords}.`;
   }
-  const producer = breaksOnFailedSend(finding.client) ? advice` with ${NEW_PRODUCER}` : '';
+  if (breaksOnFailedSend(finding.client)) return withRecovery(finding, 'Rethrow after the abort');
   return askingFor(
     'resend',
-    advice`Rethrow the error after the abort, or begin a new transaction${producer} and send all of the aborted records again.`,
+    'Rethrow the error after the abort, or begin a new transaction and send all of the aborted records again.',
   );
 }
 
@@ -80,15 +81,12 @@ export const validOperationOrder = createRule({
     pendingCommit: {
       problem:
         '{{method}} is refused after the commit {{at}} has timed out, because that commit is still pending.',
-      help: askingFor(
-        'commit',
-        'Commit again {{ifResumable}}, with a limit. If that fails, {{recover}}, and {{leaveRecords}}.',
-      ),
+      help: '{{recovery}} After a failed commit, {{leaveRecords}}.',
     },
     pendingAbort: {
       problem:
         '{{method}} is refused after the abort {{at}} has timed out, because that abort is still pending.',
-      help: 'Abort again {{ifResumable}}, with a limit. If that fails, {{recover}}.',
+      help: '{{recovery}}',
     },
     ended: {
       problem: '{{method}} is called on a transaction that ended {{at}}.',
@@ -106,6 +104,6 @@ export const validOperationOrder = createRule({
   kinds: ['invalid-order'],
   message: (finding) => ({
     messageId: isSecondEnd(finding) ? 'endedTwice' : MESSAGE_IDS[finding.detail],
-    data: { advice: adviceAfterAbort(finding), ifResumable: ifResumable(finding) },
+    data: { advice: adviceAfterAbort(finding) },
   }),
 });

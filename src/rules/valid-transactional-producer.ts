@@ -16,6 +16,8 @@ const MESSAGE_IDS = {
   'long-timeout': 'longTimeout',
 } as const;
 
+const GIVE_ID = 'Give each instance its own id, which stays the same across restarts{{andSet}}.';
+
 export const validTransactionalProducer = createRule({
   name: 'valid-transactional-producer',
   meta: {
@@ -27,21 +29,21 @@ export const validTransactionalProducer = createRule({
   messages: {
     noId: {
       problem: 'This producer begins transactions but has no transactional id, so they cannot start.',
-      help: 'Give each instance its own id, which stays the same across restarts.',
+      help: GIVE_ID,
     },
     randomId: {
       problem:
         'This transactional id changes on every start, so an earlier instance is never fenced and its open transaction blocks consumers.',
-      help: 'Give each instance its own id, which stays the same across restarts.',
+      help: GIVE_ID,
     },
     randomByDefault: {
       problem:
         '{{client}} generates a random transactional id by default, so an earlier instance is never fenced.',
-      help: 'Give each instance its own id, which stays the same across restarts, and set `producerId: -1n, producerEpoch: -1`.',
+      help: GIVE_ID,
     },
     misplacedId: {
       problem: '{{client}} does not read the transactional id from `{{setting}}`.',
-      help: '{{advice}}',
+      help: 'Name it `{{key}}`{{andSet}}.',
     },
     setting: {
       problem: '{{client}} documents `{{setting}}: {{value}}` as required for transactions.',
@@ -63,6 +65,9 @@ export const validTransactionalProducer = createRule({
     setRequired: 'Set `{{setting}}: {{value}}`.{{remaining}}',
   },
   kinds: ['invalid-producer'],
-  message: ({ detail }) => ({ messageId: MESSAGE_IDS[detail] }),
+  message: ({ detail, quoted }) => ({
+    messageId: MESSAGE_IDS[detail],
+    data: { andSet: quoted?.['further'] ? `, and set \`${quoted['further']}\`` : '' },
+  }),
   candidates: requiredSetting,
 });

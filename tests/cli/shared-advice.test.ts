@@ -20,11 +20,11 @@ describe('the advice on recreating a producer', () => {
     const folder = project({ 'a.js': PUBLISHER, 'b.js': PUBLISHER, 'c.ts': PUBLISHER });
     const { out } = await invoked(['check'], folder, { columns: 120 });
 
-    expect(out.match(/ recipe /g)).toHaveLength(2);
-    expect(out.slice(out.indexOf('To recreate'))).toMatchInlineSnapshot(`
-      "To recreate a producer, close it in a \`catch\`, clear its variable even if that fails, and create one in the next call:
+    expect(out.match(/ recipe publisher /g)).toHaveLength(2);
+    expect(out.slice(out.indexOf('To replace'))).toMatchInlineSnapshot(`
+      "To replace a producer, close it in a \`catch\`, clear its variable even if that fails, and create one in the next call:
         - Create it, connect it and begin inside the \`try\` of that \`catch\`, because each of these can fail too.
-        - Run one transaction at a time: let requests wait, and let a timer skip ticks until its whole run has ended.
+        - Give each producer one queue for all of its callers, and let a timer skip ticks until its whole run has ended.
         - On shutdown, refuse new calls, wait for the rest, and then close the producer.
         - A failed commit may have succeeded, so sending its records again with the new producer can duplicate them.
       For a publisher that queues its calls and replaces its producer, run:
@@ -41,11 +41,11 @@ describe('the advice on recreating a producer', () => {
   it('says that an exit takes precedence, if the run asks for both', async () => {
     const { out } = await invoked(['check'], project({ 'a.js': PUBLISHER, 'b.js': consumer(TRANSACTION) }));
 
-    expect(out).toContain('uses the same producer, exit instead of recreating it.');
+    expect(out).toContain('uses the same producer, exit instead of replacing it.');
   });
 
   it('is left out if no report asks for a new producer', async () => {
-    expect(await printed(FLOATING)).not.toContain('To recreate');
+    expect(await printed(FLOATING)).not.toContain('To replace');
   });
 
   it('is left out for a consumer that is told to exit', async () => {
@@ -55,14 +55,16 @@ describe('the advice on recreating a producer', () => {
   });
 });
 
-it('names no recipe that exits for a consumer that is told to recreate itself', async () => {
+it('names the recipe that exits for a consumer that replaces its producer after some errors', async () => {
   const text = consumer(`try { const tx = await producer.transaction(); await tx.commit(); } catch (error) {
     if (error.type === 'INVALID_PRODUCER_EPOCH') producer = new Kafka({}).producer(settings);
   }`);
 
-  expect(await printed(text)).toContain('Recreate the producer and the consumer');
-  expect(await printed(text)).not.toMatch(/To recreate| recipe /);
-  expect(await printed(text, '-f', 'concise')).toContain('Alternatively, for a consumer that exits');
+  expect(await printed(text)).toContain(
+    'Exit with a failure after any error of the transaction, also a failed send or abort.',
+  );
+  expect(await printed(text)).toContain('recipe consumer');
+  expect(await printed(text)).not.toContain('To replace');
 });
 
 describe('the note on a kept producer', () => {
@@ -123,9 +125,9 @@ describe('the advice for a timer', () => {
   ])('names the outbox relay, and does not forbid its resend: %s', async (timer) => {
     const { out } = await invoked(['check', '-f', 'json'], project({ 'a.ts': RUN + timer }));
 
-    expect(new Set(out.match(/(?<= recipe )\w+/g))).toEqual(new Set(['outbox']));
-    expect(out).toContain('leave the records to the next run (readers must skip duplicates).');
-    expect(out).not.toMatch(/do not resend/i);
+    expect(new Set(out.match(/(?<=kafka-transactions recipe )\w+/g))).toEqual(new Set(['outbox']));
+    expect(out).toContain('replace the producer as the outbox recipe does');
+    expect(out).not.toMatch(/do not resend|the publisher recipe/i);
   });
 
   it('asks for no rethrow, which nothing would catch', async () => {
@@ -229,7 +231,7 @@ it('asks for more than a spelling if the only recovery is behind a misspelt test
   }`;
 
   expect((await checked(project({ 'a.js': text }))).reports.map(({ help }) => help)).toEqual([
-    'Recreate the producer after a failed send as well; an abort is not enough.',
+    'After any error of the transaction, exit, or replace the producer as the publisher recipe does.',
     'Correcting the check is not enough: run its recovery for unknown errors too.',
   ]);
 });

@@ -156,7 +156,7 @@ describe('a transaction whose begin was traced', () => {
     expect(await textsIn({ ...HELPER, 'main.js': main })).toEqual({
       counted: [],
       notes: [
-        'ledger.js:5 unknown-work The transaction is not checked inside `work()`, which could not be traced to a function. Import this file where that function is supplied.',
+        'ledger.js:5 unknown-work The transaction is not checked inside `work()`, which was not followed. Make sure that it repeats no send or abort, and drops no error.',
       ],
     });
   });

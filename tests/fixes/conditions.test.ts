@@ -59,12 +59,12 @@ export class Store {
     [
       'send(record)',
       'send',
-      "it can duplicate records. Abort, then send all of the transaction's records again with a new producer. Do not resend after a failed commit.",
+      'it can duplicate records. Rethrow instead. After any error of the transaction, exit, or replace the producer as the publisher recipe does.',
     ],
     [
       'abort()',
       'abort',
-      'the second abort fails too. Abort once, and recreate the producer if a send or the abort has failed.',
+      'the second abort fails too. Abort once. After any error of the transaction, exit, or replace the producer as the publisher recipe does.',
     ],
   ])('says that a wrapper may make a retry of %s run', (call, method, rest) => {
     const code = `import type { Transaction } from 'kafkajs';

@@ -62,7 +62,7 @@ describe('a transaction that stays open', () => {
     ],
   ])('must be aborted after a failed send, at a return %s', (_, body) => {
     expect(said(kafkajs(publishing(body)))).toEqual([
-      `${AFTER_ERROR} ${ABORT} After a failed send, also recreate the producer.`,
+      `${AFTER_ERROR} ${ABORT} After any error of the transaction, exit, or replace the producer as the publisher recipe does.`,
     ]);
   });
 
@@ -88,7 +88,7 @@ describe('a transaction that stays open', () => {
     } }`);
 
     expect(said(code)).toEqual([
-      'After an error, this transaction is still open when the next one begins on line 2. Abort it after the error, because it may have only some of its records. After a failed send, also recreate the producer.',
+      'After an error, this transaction is still open when the next one begins on line 2. Abort it after the error, because it may have only some of its records. After any error of the transaction, exit, or replace the producer as the publisher recipe does.',
     ]);
   });
 });
@@ -97,7 +97,7 @@ it('does not advise repeating a transaction whose commit has failed', () => {
   const body = 'await tx.commit().catch(() => tx.commit());';
 
   expect(messagesFrom('no-futile-retry', kafkajs(publishing(body)))).toEqual([
-    'This retry cannot succeed on the same producer after an application-recoverable error such as INVALID_PRODUCER_EPOCH from `commit()` (line 1). Recreate the producer and rethrow. The commit may have succeeded, so do not resend the records.',
+    'This retry cannot succeed on the same producer after an application-recoverable error such as INVALID_PRODUCER_EPOCH from `commit()` (line 1). After any error of the transaction, exit, or replace the producer as the publisher recipe does. Never resend after a failed commit.',
   ]);
 });
 
@@ -113,7 +113,7 @@ it('does not ask for a new producer where the handler already creates one', () =
   const handler = `await tx?.abort().catch(console.error); ${REPLACE} return false;`;
 
   expect(messagesFrom('no-abort-after-commit', replaceable(handler))).toEqual([
-    'kafkajs cannot abort after the commit on line 4 fails, even with a producer-retriable error such as REQUEST_TIMED_OUT. Abort only for errors before the commit. Keep the recovery or exit for a failed commit, and do not resend the records.',
+    'kafkajs cannot abort after the commit on line 4 fails, even with a producer-retriable error such as REQUEST_TIMED_OUT. Abort only before the commit. Keep the recovery or exit for a failed commit, and do not resend the records.',
   ]);
 });
 
@@ -141,7 +141,7 @@ describe('a handler without a default', () => {
     ],
   ])('is described by where unknown errors go: %s', (handler, problem) => {
     expect(messagesFrom('require-application-recoverable-path', replaceable(handler))).toEqual([
-      `${problem} After an unknown error, recreate the producer and rethrow.`,
+      `${problem} After any error of the transaction, exit, or replace the producer as the publisher recipe does, and rethrow.`,
     ]);
   });
 });
@@ -151,7 +151,7 @@ it('names the flag that a check compares with `true`', () => {
     ${publishing("await tx.abort().catch((error) => { if (has('abortable', true)(error)) return tx.abort(); throw error; });")}`);
 
   expect(messagesFrom('no-abortable-handling-around-abort', code)).toEqual([
-    'This checks the error from `abort()` (line 2) for `abortable`, but a failed abort must not be treated as abortable (KIP-1050). Remove the branch, and recreate the producer if a send or the abort has failed.',
+    'This checks the error from `abort()` (line 2) for `abortable`, but a failed abort must not be treated as abortable (KIP-1050). Remove the branch. After any error of the transaction, exit, or replace the producer as the publisher recipe does.',
   ]);
 });
 
@@ -228,7 +228,7 @@ describe('the example error of a resend', () => {
     const body = `await tx.send(record).catch((error) => (${isRetried} ? tx.send(record) : process.exit(1))); await tx.commit();`;
 
     expect(messagesFrom('no-transactional-send-retry', kafkajs(publishing(body)))).toEqual([
-      "This resends the records of `send()` (line 1) in the same transaction after a producer-retriable error such as a timeout, which can duplicate them. Abort, then send all of the transaction's records again with a new producer. Do not resend after a failed commit.",
+      'This resends the records of `send()` (line 1) in the same transaction after a producer-retriable error such as a timeout, which can duplicate them. Rethrow instead. After any error of the transaction, exit, or replace the producer as the publisher recipe does.',
     ]);
   });
 });
@@ -257,8 +257,10 @@ describe('a consumer whose handler also catches bad records', () => {
         const forward = async () => { await tx.send(JSON.parse(message.value)); };
         ${body}
       } });`);
-  const MOVE = 'out of the `try` that catches bad records. If it fails, abort and exit with a failure.';
-  const EXIT = 'Abort instead of committing. Exit with a failure';
+  const MOVE =
+    'Catch bad records in a `try` with no send. Exit with a failure after any error of the transaction, also a failed send or abort.';
+  const EXIT =
+    'can be lost. Exit with a failure after any error of the transaction, also a failed send or abort.';
 
   it.each([
     ['try { await tx.send(JSON.parse(message.value)); } catch {}', MOVE],
@@ -277,7 +279,7 @@ describe('a consumer whose handler also catches bad records', () => {
 
     expect(messagesFrom('require-application-recoverable-path', consuming(code))).toEqual([
       expect.stringContaining(
-        'Handle bad records in a separate `try`, and exit with a failure only after other errors.',
+        'Catch bad records in a `try` with no send. Exit with a failure after any error of the transaction, also a failed send or abort.',
       ),
     ]);
   });
@@ -296,7 +298,7 @@ it('a record that is too large is no example of an error that breaks a librdkafk
 
   expect(messagesFrom('no-defunct-producer-reuse', code)).toMatchInlineSnapshot(`
     [
-      "This reuses a producer left unusable by an application-recoverable error from \`produce()\` (line 5). The handler on line 5 does not recover. Recreate the producer; an abort is not enough.",
+      "This reuses a producer left unusable by an application-recoverable error from \`produce()\` (line 5). The handler on line 5 does not recover. After any error of the transaction, exit, or replace the producer as the publisher recipe does.",
     ]
   `);
 });
@@ -315,13 +317,14 @@ it.each([
   ],
   ['export const tick = () => flush().catch(console.error);', 'rethrow'],
 ])('the handler in `%s` is told to %s', (caller, action) => {
+  const recipe = /setInterval|setTimeout/.test(caller) ? 'outbox' : 'publisher';
   const code = kafkajs(
     `async function flush() { const tx = await producer.transaction(); await tx.commit(); } ${caller}`,
   );
 
   expect(messagesFrom('require-application-recoverable-path', code)).toEqual([
     expect.stringContaining(
-      `Recreate the producer and ${action}, or exit with a failure (either way, a retry may send a committed record again).`,
+      `After any error of the transaction, exit, or replace the producer as the ${recipe} recipe does, and ${action}.`,
     ),
   ]);
 });
@@ -337,5 +340,5 @@ it.each([
   );
   const [message] = messagesFrom('no-abort-after-commit', code);
 
-  expect(message?.includes("catch and log the abort's own error")).toBe(isAsked);
+  expect(message?.includes("catch the abort's error")).toBe(isAsked);
 });

@@ -27,7 +27,7 @@ describe('a consumer', () => {
     expect(said(consuming(`${ABORT} ${RECREATE} throw error;`))).toEqual([
       [
         'redelivered',
-        'This can duplicate records: the commit on line 6 may have succeeded despite a producer-retriable error such as REQUEST_TIMED_OUT, and the consumer delivers the input again if this throws. Recreate the consumer too, so that it restarts from the committed offsets.',
+        'This can duplicate records: the commit on line 6 may have succeeded despite a producer-retriable error such as REQUEST_TIMED_OUT, and the consumer delivers the input again if this throws. Exit with a failure after any error of the transaction, also a failed send or abort.',
       ],
     ]);
   });
@@ -68,7 +68,7 @@ describe('a consumer', () => {
     expect(said(consuming(`${ABORT} console.error(error);`))).toEqual([
       [
         'swallowed',
-        'This handler swallows application-recoverable errors from `commit()` (line 6), which leave the producer unusable. Exit with a failure, so that a restart continues from the committed offsets.',
+        'This handler swallows application-recoverable errors from `commit()` (line 6), which leave the producer unusable. Exit with a failure after any error of the transaction, also a failed send or abort.',
       ],
     ]);
   });
@@ -113,7 +113,7 @@ describe('a producer of unknown origin', () => {
     expect(said(exported(`try { ${WORK} } catch (error) { ${handler} }`))).toEqual([
       [
         'noDefault',
-        'This handler lists errors and has no default, so unknown errors from `beginTransaction()` (line 1) skip the recovery. After an unknown error, recreate the producer and rethrow, or exit with a failure (either way, a retry may send a committed record again).',
+        'This handler lists errors and has no default, so unknown errors from `beginTransaction()` (line 1) skip the recovery. After any error of the transaction, exit, or replace the producer as the publisher recipe does, and rethrow.',
       ],
     ]);
   });

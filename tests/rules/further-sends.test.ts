@@ -30,7 +30,7 @@ it('does not claim that the records are the same, and offers no fix', () => {
   ).toEqual([
     {
       message:
-        "This sends again in the same transaction after a producer-retriable error such as REQUEST_TIMED_OUT from `send()` (line 4), which can duplicate records. Abort, then send all of the transaction's records again with a new producer. Do not resend after a failed commit.",
+        'This sends again in the same transaction after a producer-retriable error such as REQUEST_TIMED_OUT from `send()` (line 4), which can duplicate records. Rethrow instead. After any error of the transaction, exit, or replace the producer as the publisher recipe does.',
     },
   ]);
 });

@@ -149,7 +149,7 @@ export async function save(client, row) {
         {
           messageId: 'anyClient',
           message:
-            'The commit on line 5 may have succeeded despite a producer-retriable error such as a timeout, and this abort cannot undo it. Abort only for errors before the commit. If the commit fails, recreate the producer, and do not resend the records.',
+            'The commit on line 5 may have succeeded despite a producer-retriable error such as a timeout, and this abort cannot undo it. Abort only before the commit. After any error of the transaction, exit, or replace the producer as the publisher recipe does.',
           line: 7,
           column: 11,
           endLine: 7,
@@ -178,7 +178,7 @@ export async function publish(messages) {
         {
           messageId: 'ended',
           message:
-            "kafkajs cannot abort after the commit on line 6 fails, even with a producer-retriable error such as REQUEST_TIMED_OUT. Abort only for errors before the commit, and catch and log the abort's own error. Keep the recovery or exit for a failed commit, and do not resend the records.",
+            "kafkajs cannot abort after the commit on line 6 fails, even with a producer-retriable error such as REQUEST_TIMED_OUT. Abort only before the commit, and catch the abort's error. Keep the recovery or exit for a failed commit, and do not resend the records.",
           line: 8,
           column: 11,
           endLine: 8,
@@ -222,7 +222,7 @@ export function publish(messages) {
         {
           messageId: 'ended',
           message:
-            'kafkajs cannot abort after the commit on line 6 fails, even with a producer-retriable error such as REQUEST_TIMED_OUT. Abort only for errors before the commit. If the commit fails, recreate the producer, and do not resend the records.',
+            'kafkajs cannot abort after the commit on line 6 fails, even with a producer-retriable error such as REQUEST_TIMED_OUT. Abort only before the commit. After any error of the transaction, exit, or replace the producer as the publisher recipe does.',
           line: 7,
           column: 25,
           endLine: 7,
@@ -252,7 +252,7 @@ export async function publish(messages) {
         {
           messageId: 'ended',
           message:
-            "kafkajs cannot abort after the commit on line 7 fails, even with a producer-retriable error such as REQUEST_TIMED_OUT. Abort only for errors before the commit, and catch and log the abort's own error. Keep the recovery or exit for a failed commit, and do not resend the records.",
+            "kafkajs cannot abort after the commit on line 7 fails, even with a producer-retriable error such as REQUEST_TIMED_OUT. Abort only before the commit, and catch the abort's error. Keep the recovery or exit for a failed commit, and do not resend the records.",
           line: 10,
           column: 22,
           endLine: 10,
@@ -297,7 +297,7 @@ export async function finish() {
         {
           messageId: 'inDoubt',
           message:
-            "The commit on line 4 may have succeeded despite a producer-retriable error such as ERR__TIMED_OUT, and this abort cannot undo it. Repeat the commit a few times if `error.isRetriable`, abort only if `error.isTxnRequiresAbort`, and otherwise recreate the producer. Catch and log the abort's own error.",
+            "The commit on line 4 may have succeeded despite a producer-retriable error such as ERR__TIMED_OUT, and this abort cannot undo it. Abort only before the commit, and catch the abort's error. After any error of the transaction, exit, or replace the producer as the publisher recipe does.",
           line: 6,
           column: 62,
           endLine: 6,
@@ -343,7 +343,7 @@ export function finish(done) {
         {
           messageId: 'inDoubt',
           message:
-            'The commit on line 3 may have succeeded despite a producer-retriable error such as ERR__TIMED_OUT, and this abort cannot undo it. Repeat the commit a few times if `error.isRetriable`, abort only if `error.isTxnRequiresAbort`, and otherwise recreate the producer.',
+            'The commit on line 3 may have succeeded despite a producer-retriable error such as ERR__TIMED_OUT, and this abort cannot undo it. Abort only before the commit. After any error of the transaction, exit, or replace the producer as the publisher recipe does.',
           line: 4,
           column: 23,
           endLine: 4,
@@ -388,7 +388,7 @@ export async function publish(messages) {
         {
           messageId: 'inDoubt',
           message:
-            "The commit on line 6 may have succeeded despite a producer-retriable error such as ERR__TIMED_OUT, and this abort cannot undo it. Abort only for errors before the commit, and catch and log the abort's own error. Repeat the commit a few times if `error.code === KafkaJS.ErrorCodes.ERR__TIMED_OUT`, and otherwise recreate the producer.",
+            "The commit on line 6 may have succeeded despite a producer-retriable error such as ERR__TIMED_OUT, and this abort cannot undo it. Abort only before the commit, and catch the abort's error. After any error of the transaction, exit, or replace the producer as the publisher recipe does.",
           line: 8,
           column: 11,
           endLine: 8,
@@ -444,7 +444,7 @@ export async function publish(messages) {
         {
           messageId: 'done',
           message:
-            "This abort can run after the commit on line 6 has succeeded, when there is nothing to abort. Abort only for errors before the commit, and catch and log the abort's own error.",
+            "This abort can run after the commit on line 6 has succeeded, when there is nothing to abort. Abort only before the commit, and catch the abort's error.",
           line: 10,
           column: 11,
           endLine: 10,
@@ -478,7 +478,7 @@ export class Orders {
         {
           messageId: 'ended',
           message:
-            'kafkajs cannot abort after the commit on line 9 fails, even with a producer-retriable error such as REQUEST_TIMED_OUT. Abort only for errors before the commit. If the commit fails, recreate the producer, and do not resend the records.',
+            'kafkajs cannot abort after the commit on line 9 fails, even with a producer-retriable error such as REQUEST_TIMED_OUT. Abort only before the commit. After any error of the transaction, exit, or replace the producer as the publisher recipe does.',
           line: 11,
           column: 13,
           endLine: 11,

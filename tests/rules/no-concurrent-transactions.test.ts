@@ -6,7 +6,7 @@ import { confluent, kafkajs, platformatic, rdkafka } from './clients.js';
 
 const MESSAGES = {
   requests:
-    'Concurrent requests share this producer, which allows one open transaction at a time. Queue the transactions, so that each begins when the one before has ended.',
+    'Concurrent requests share this producer, which allows one open transaction at a time. Give it one queue for all of its callers, as the publisher recipe does.',
   partitions:
     'Partitions that are consumed concurrently share this producer, which allows one open transaction at a time. Give each partition a producer with its own transactional id, or consume one partition at a time.',
   ticks:
@@ -165,7 +165,7 @@ new RuleTester().run('no-concurrent-transactions across producers and consumers'
           messageId: 'sameId',
           line: 3,
           message:
-            'Overlapping calls each create a producer or runner with the same transactional id, so they fence each other. Share one between the calls, and queue their transactions.',
+            'Overlapping calls each create a producer or runner with the same transactional id, so they fence each other. Share one, with one queue for all of its callers.',
         },
       ],
     },
@@ -178,7 +178,7 @@ new Worker('orders', (job) => publish(job.data), { concurrency: 2 });`,
           messageId: 'jobs',
           line: 3,
           message:
-            "Concurrent jobs share this producer, which allows one open transaction at a time. Set the worker's concurrency to 1, or queue the transactions.",
+            "Concurrent jobs share this producer, which allows one open transaction at a time. Set the worker's concurrency to 1, or give the producer one queue.",
         },
       ],
     },
@@ -190,7 +190,7 @@ new Worker('orders', (job) => publish(job.data), { concurrency: 2 });`,
           messageId: 'consumers',
           line: 3,
           message:
-            'Two consumers share this producer, which allows one open transaction at a time. Give each a producer with its own transactional id, or queue the transactions.',
+            'Two consumers share this producer, which allows one open transaction at a time. Give each a producer with its own transactional id, or let both use one queue.',
         },
       ],
     },

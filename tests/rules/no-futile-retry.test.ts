@@ -182,7 +182,7 @@ export async function checkpoint(offsets) {
         {
           messageId: 'mustAbort',
           message:
-            'This retry cannot succeed: after an invalid-configuration error such as GROUP_AUTHORIZATION_FAILED from `sendOffsets()` (line 5), the transaction must be aborted. Exit with a failure, so that a restart continues from the committed offsets.',
+            'This retry cannot succeed: after an invalid-configuration error such as GROUP_AUTHORIZATION_FAILED from `sendOffsets()` (line 5), the transaction must be aborted. Exit with a failure after any error of the transaction, also a failed send or abort.',
           line: 4,
           column: 3,
           endLine: 4,
@@ -207,7 +207,7 @@ export async function open() {
         {
           messageId: 'sameWork',
           message:
-            'This retry cannot succeed on the same producer after an application-recoverable error such as INVALID_PRODUCER_EPOCH from `transaction()` (line 5). Repeat the whole transaction with a new producer. Do not repeat it after a failed commit.',
+            'This retry cannot succeed on the same producer after an application-recoverable error such as INVALID_PRODUCER_EPOCH from `transaction()` (line 5). After any error of the transaction, exit, or replace the producer as the publisher recipe does. Never resend after a failed commit.',
           line: 3,
           column: 3,
           endLine: 3,
@@ -229,7 +229,7 @@ export function start(done) {
         {
           messageId: 'endless',
           message:
-            'This retries `initTransactions()` (line 3) without a limit after a producer-retriable error such as ERR__TIMED_OUT. Limit the attempts, then close the producer and rethrow.',
+            'This retries `initTransactions()` (line 3) without a limit after a producer-retriable error such as ERR__TIMED_OUT. Limit the attempts, then rethrow. After any error of the transaction, exit, or replace the producer as the publisher recipe does.',
           line: 4,
           column: 23,
           endLine: 4,
@@ -255,7 +255,7 @@ export async function start() {
         {
           messageId: 'endless',
           message:
-            'This retries `init()` (line 6) without a limit after a producer-retriable error such as ERR__TIMED_OUT. Limit the attempts, then close the producer and rethrow.',
+            'This retries `init()` (line 6) without a limit after a producer-retriable error such as ERR__TIMED_OUT. Limit the attempts, then rethrow. After any error of the transaction, exit, or replace the producer as the publisher recipe does.',
           line: 4,
           column: 3,
           endLine: 4,
@@ -283,7 +283,7 @@ export const publish = (messages) =>
         {
           messageId: 'sameWork',
           message:
-            'This retry cannot succeed on the same producer after an application-recoverable error such as INVALID_PRODUCER_EPOCH from `transaction()` (line 5). Repeat the whole transaction with a new producer. Do not repeat it after a failed commit.',
+            'This retry cannot succeed on the same producer after an application-recoverable error such as INVALID_PRODUCER_EPOCH from `transaction()` (line 5). After any error of the transaction, exit, or replace the producer as the publisher recipe does. Never resend after a failed commit.',
           line: 4,
           column: 3,
           endLine: 13,
@@ -312,7 +312,7 @@ export async function publish(messages) {
         {
           messageId: 'sameWork',
           message:
-            'This retry cannot succeed on the same producer after an application-recoverable error such as ERR__FENCED from `send()` (line 6). Repeat the whole transaction with a new producer. Do not repeat it after a failed commit.',
+            'This retry cannot succeed on the same producer after an application-recoverable error such as ERR__FENCED from `send()` (line 6). After any error of the transaction, exit, or replace the producer as the publisher recipe does. Never resend after a failed commit.',
           line: 3,
           column: 3,
           endLine: 3,
@@ -341,7 +341,7 @@ export const publish = async (messages) => {
         {
           messageId: 'endless',
           message:
-            'This retries `beginTransaction()` (line 4) without a limit after a producer-retriable error such as REQUEST_TIMED_OUT. Limit the attempts, then close the producer and rethrow.',
+            'This retries `beginTransaction()` (line 4) without a limit after a producer-retriable error such as REQUEST_TIMED_OUT. Limit the attempts, then rethrow. After any error of the transaction, exit, or replace the producer as the publisher recipe does.',
           line: 7,
           column: 12,
           endLine: 7,
@@ -370,7 +370,7 @@ export class Orders {
         {
           messageId: 'endless',
           message:
-            'This retries `transaction()` (line 8) without a limit after a producer-retriable error such as REQUEST_TIMED_OUT. Limit the attempts, then close the producer and rethrow.',
+            'This retries `transaction()` (line 8) without a limit after a producer-retriable error such as REQUEST_TIMED_OUT. Limit the attempts, then rethrow. After any error of the transaction, exit, or replace the producer as the publisher recipe does.',
           line: 6,
           column: 5,
           endLine: 6,

@@ -43,7 +43,7 @@ describe("a send outside a transaction, whose handler tests for KIP-1050's excep
     ['@platformatic/kafka', platformatic],
   ])('is reported for a resend with %s', (client, program) => {
     expect(messagesIn(program(BY_NAME))).toEqual([
-      `If this retry runs, it can duplicate the records of \`send()\` (line 3), which ${client} sends outside any transaction. Send them in a transaction, and after a failed send, abort and repeat it with a new producer. Do not resend after a failed commit.`,
+      `If this retry runs, it can duplicate the records of \`send()\` (line 3), which ${client} sends outside any transaction. Send them once, in a transaction. After any error of the transaction, exit, or replace the producer as the publisher recipe does.`,
     ]);
   });
 

@@ -7,8 +7,8 @@ import * as batches from './batch-programs.js';
 import { confluent, kafkajs, platformatic, rdkafka } from './clients.js';
 const SKIPS =
   'This handler goes on to the next record after an abort, so the next commit skips the aborted input.';
-const REWIND = `${SKIPS} Rewind the consumer to its committed offsets, or exit with a failure.`;
-const MESSAGE = `${SKIPS} Exit with a failure, so that a restart continues from the committed offsets.`;
+const REWIND = `${SKIPS} Exit with a failure after any error of the transaction, also a failed send or abort.`;
+const MESSAGE = `${SKIPS} Exit with a failure after any error of the transaction, also a failed send or abort.`;
 
 const NEXT = 'topics: [{ topic, partitions: [{ partition, offset: String(BigInt(message.offset) + 1n) }] }]';
 const SEND = "await tx.send({ topic: 'payments', messages: [message] });";

@@ -9,7 +9,7 @@ const LISTING = 'if (e instanceof ProducerFencedException) throw e; return false
 
 it('says that the status leaves the producer broken', () => {
   expect(messagesOf(javaTransaction(LISTING), 'program.js').map(({ message }) => message)).toEqual([
-    'This handler treats only listed errors as fatal, so an unknown error from `send()` (line 4) returns a status and keeps the broken producer. Recreate the producer and rethrow, or exit with a failure (either way, a retry may send a committed record again).',
+    'This handler treats only listed errors as fatal, so an unknown error from `send()` (line 4) returns a status and keeps the broken producer. After any error of the transaction, exit, or replace the producer as the publisher recipe does, and rethrow.',
   ]);
 });
 

@@ -25,15 +25,15 @@ function handling(call: 'send' | 'commit', error: string, reaction: string, afte
 
 const ABORTABLE = 'TransactionAbortableException';
 const TIMEOUT = 'TimeoutException';
-const abortAfter = (method: string): string =>
-  `If \`${method}()\` fails with this error, nothing is committed: abort and rethrow the error. If the abort fails, recreate the producer.`;
+const ABORT =
+  'Abort, and rethrow the error. After any error of the transaction, exit, or replace the producer as the publisher recipe does.';
 const START_AGAIN =
-  "Abort, then send all of the transaction's records again, with a new producer after an unknown error or a failed abort. Do not resend after a failed commit.";
+  'Abort and repeat the transaction, unless its commit failed. After any error of the transaction, exit, or replace the producer as the publisher recipe does.';
 
 describe('a transaction that must be aborted', () => {
   it.each([
     [ABORTABLE, 'a producer-abortable', START_AGAIN],
-    ['TopicAuthorizationException', 'an invalid-configuration', abortAfter('send')],
+    ['TopicAuthorizationException', 'an invalid-configuration', ABORT],
   ])('gets no resend after %s', (error, category, help) => {
     expect(textsOf(handling('send', error, 'await producer.send(record);'))).toEqual([
       `4 no-transactional-send-retry: This sends again after ${category} error such as ${error} from \`send()\` (line 3), although the transaction must be aborted. ${help}`,
@@ -59,7 +59,7 @@ describe('a transaction that must be aborted', () => {
 
   it('is not committed again', () => {
     expect(textsOf(handling('commit', ABORTABLE, 'await producer.commitTransaction();'))).toEqual([
-      `5 no-futile-retry: This retry cannot succeed: after a producer-abortable error such as ${ABORTABLE} from \`commitTransaction()\` (line 4), the transaction must be aborted. ${abortAfter('commitTransaction')}`,
+      `5 no-futile-retry: This retry cannot succeed: after a producer-abortable error such as ${ABORTABLE} from \`commitTransaction()\` (line 4), the transaction must be aborted. ${ABORT}`,
     ]);
   });
 });
@@ -136,7 +136,7 @@ async function discard(record) {
   const LOOP =
     'export async function dryRun(records) { for (const record of records) await discard(record); }';
   const HELP =
-    'Abort again if `error.code === KafkaJS.ErrorCodes.ERR__TIMED_OUT`, with a limit. If that fails, recreate the producer.';
+    'After any error of the transaction, exit, or replace the producer as the publisher recipe does.';
 
   it('refuses the next begin while it is pending', () => {
     expect(textsOf(confluent(discarding(ON_TIMEOUT) + LOOP))).toEqual([
@@ -149,7 +149,7 @@ async function discard(record) {
       "import cron from 'node-cron'; cron.schedule('* * * * *', async () => discard(await load()));";
 
     expect(textsOf(confluent(discarding(ON_TIMEOUT) + job))).toEqual([
-      `4 no-defunct-producer-reuse: If \`abort()\` (line 6) times out, that abort stays pending, and the producer refuses the transaction of every later call. ${HELP}`,
+      `4 no-defunct-producer-reuse: If \`abort()\` (line 6) times out, that abort stays pending, and the producer refuses the transaction of every later call. ${HELP.replace('publisher', 'outbox')}`,
     ]);
   });
 
@@ -163,7 +163,7 @@ async function discard(record) {
     const handler = "if (error.type !== 'REQUEST_TIMED_OUT') process.exit(1);";
 
     expect(textsOf(kafkajs(discarding(handler) + LOOP))).toEqual([
-      '4 no-defunct-producer-reuse: This reuses a producer left unusable by a producer-retriable error such as REQUEST_TIMED_OUT from `abort()` (line 6). Recreate the producer; an abort is not enough.',
+      '4 no-defunct-producer-reuse: This reuses a producer left unusable by a producer-retriable error such as REQUEST_TIMED_OUT from `abort()` (line 6). After any error of the transaction, exit, or replace the producer as the publisher recipe does.',
     ]);
   });
 });
@@ -173,13 +173,13 @@ describe('a failure that looks like a success', () => {
 
   it('is reported for a refused commit', () => {
     expect(textsOf(handling('commit', ABORTABLE, LOG))).toEqual([
-      `5 require-transaction-end: This handler drops a producer-abortable error such as ${ABORTABLE} from \`commitTransaction()\` (line 4), so the function returns as if it had committed. ${abortAfter('commitTransaction')}`,
+      `5 require-transaction-end: This handler drops a producer-abortable error such as ${ABORTABLE} from \`commitTransaction()\` (line 4), so the function returns as if it had committed. ${ABORT}`,
     ]);
   });
 
   it('is not told to abort a commit in doubt', () => {
     expect(textsOf(handling('commit', TIMEOUT, LOG))).toEqual([
-      `5 require-transaction-end: This handler drops a producer-retriable error such as ${TIMEOUT} from \`commitTransaction()\` (line 4), so the function returns as if it had committed. Recreate the producer and rethrow the error. The commit may have succeeded, so do not resend the records.`,
+      `5 require-transaction-end: This handler drops a producer-retriable error such as ${TIMEOUT} from \`commitTransaction()\` (line 4), so the function returns as if it had committed. After any error of the transaction, exit, or replace the producer as the publisher recipe does, and rethrow. The commit may have succeeded, so do not resend the records.`,
     ]);
   });
 
@@ -194,7 +194,7 @@ async function publish(record) {
 setTimeout(async () => { const row = await db.next(); await publish(row); await db.markSent(row.id); }, 1000);`);
 
     expect(textsOf(code)).toEqual([
-      expect.stringMatching(/abort and end the whole run without marking its records as sent\./),
+      expect.stringMatching(/Abort, and end the whole run without marking its records as sent\./),
     ]);
   });
 
@@ -212,7 +212,7 @@ setTimeout(async () => { const row = await db.next(); await publish(row); await 
 
     expect(textsOf(code)).toEqual([
       expect.stringMatching(
-        /require-transaction-end: .* producer-abortable error from .* abort and pass the error to your caller\./,
+        /require-transaction-end: .* producer-abortable error from .* Abort, and pass the error to your caller\./,
       ),
     ]);
   });

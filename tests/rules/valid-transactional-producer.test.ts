@@ -341,7 +341,17 @@ export function busOf() {
   return new Bus(${argument});
 }
 `),
-      errors: [{ messageId: 'noId' as const, line: 7, column: 15, endLine: 7, endColumn: 39 }],
+      errors: [
+        {
+          messageId: 'noId' as const,
+          message:
+            'This producer begins transactions but has no transactional id, so they cannot start. Give each instance its own id, which stays the same across restarts, and set `idempotent: true, maxInFlightRequests: 1`.',
+          line: 7,
+          column: 15,
+          endLine: 7,
+          endColumn: 39,
+        },
+      ],
     })),
   ],
 });

@@ -1,6 +1,7 @@
+import { clientNameIn } from '../../analysis/results/findings/client-name.js';
 import { locationKey } from '../../analysis/results/line-key.js';
 import type { Analysis, ErrorSource } from '../../analysis/result.js';
-import { profileOf, type ClientId } from '../../clients/index.js';
+import type { ClientId } from '../../clients/index.js';
 import type { Operation } from '../../taxonomy/index.js';
 import type { FileCoverage } from './result.js';
 
@@ -8,8 +9,8 @@ export const UNKNOWN_CLIENT = 'unknown';
 
 const INSIDE_TRANSACTION: readonly Operation[] = ['send', 'sendOffsets', 'commit', 'abort'];
 
-const nameOf = (client: ClientId): string =>
-  client === 'kip-1050' || client === 'kafkajs-like' ? UNKNOWN_CLIENT : profileOf(client).label;
+const nameOf = (client: ClientId, path: string): string =>
+  client === 'kip-1050' || client === 'kafkajs-like' ? UNKNOWN_CLIENT : clientNameIn(path, client);
 
 export interface AnalysedFile extends Pick<Analysis, 'sources' | 'footprint'> {
   readonly name: string;
@@ -31,8 +32,8 @@ function sharesOf(file: AnalysedFile, lost: ReadonlySet<string>): Share[] {
   const { name, path, sources, footprint } = file;
   const keyOf = ({ node: { range } }: ErrorSource): string =>
     locationKey({ file: path, start: range[0], end: range[1] });
-  return [...new Set(sources.map(({ client }) => nameOf(client)))].flatMap((client) => {
-    const own = sources.filter((source) => nameOf(source.client) === client);
+  return [...new Set(sources.map(({ client }) => nameOf(client, path)))].flatMap((client) => {
+    const own = sources.filter((source) => nameOf(source.client, path) === client);
     const starts = own.filter(({ operation }) => operation === 'begin');
     const kept = new Set(starts.filter(({ node }) => !lost.has(`${name}:${node.loc.start.line}`)).map(keyOf));
     const inside = own.filter(({ operation }) => INSIDE_TRANSACTION.includes(operation)).map(keyOf);

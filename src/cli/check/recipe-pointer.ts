@@ -10,6 +10,7 @@ import { clientsAt, type Client } from '../client-choice.js';
 import type { RecipeName } from '../recipes.js';
 import type { SourceFile } from '../source-file.js';
 import { DESCRIPTORS } from '../kind-descriptors.js';
+import { forTimer } from '../../rules/messages/recovery-advice.js';
 import type { Remedy } from '../../rules/messages/remedies.js';
 import { DO_NOT_RESEND, LEAVE_TO_NEXT_RUN } from '../../rules/messages/wording.js';
 import type { RecipePointer, Report } from './result.js';
@@ -101,8 +102,8 @@ export function recipePointerFor(
     recipePointer(name, finding.client, file, invocation, !agreesWith(name, remedies));
   const pointer = recipe && pointerTo(recipe);
   if (!pointer || !isQueueing(recipe)) return pointer;
-  const forTimer = recipe === 'publisher' ? pointerTo('outbox') : undefined;
-  return { ...pointer, queued: { commits: finding.commits(), forTimer } };
+  const outbox = recipe === 'publisher' ? pointerTo('outbox') : undefined;
+  return { ...pointer, queued: { commits: finding.commits(), forTimer: outbox } };
 }
 
 /**
@@ -130,7 +131,7 @@ export function withAdviceForTimers({ queued, ...report }: Report, footprints: r
   return {
     ...report,
     ...queued.forTimer,
-    message: report.message.replace(DO_NOT_RESEND, LEAVE_TO_NEXT_RUN),
-    help: report.help.replace(DO_NOT_RESEND, LEAVE_TO_NEXT_RUN),
+    message: forTimer(report.message).replace(DO_NOT_RESEND, LEAVE_TO_NEXT_RUN),
+    help: forTimer(report.help).replace(DO_NOT_RESEND, LEAVE_TO_NEXT_RUN),
   };
 }

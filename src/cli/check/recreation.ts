@@ -5,18 +5,18 @@ import type { ProducerApi } from './result.js';
 import type { Remedy } from '../../rules/messages/remedies.js';
 
 export const HOW_TO_RECREATE =
-  'To recreate a producer, close it in a `catch`, clear its variable even if that fails, and create one in the next call:';
+  'To replace a producer, close it in a `catch`, clear its variable even if that fails, and create one in the next call:';
 
 export const RECREATION_RULES: readonly string[] = [
   'Create it, connect it and begin inside the `try` of that `catch`, because each of these can fail too.',
-  'Run one transaction at a time: let requests wait, and let a timer skip ticks until its whole run has ended.',
+  'Give each producer one queue for all of its callers, and let a timer skip ticks until its whole run has ended.',
   'On shutdown, refuse new calls, wait for the rest, and then close the producer.',
   'A failed commit may have succeeded, so sending its records again with the new producer can duplicate them.',
 ];
 
 /** A helper's file is analysed without its callers, so its report cannot know that a consumer calls it. */
 export const EXIT_IN_CONSUMER =
-  'If a consumer that is told to exit uses the same producer, exit instead of recreating it.';
+  'If a consumer that is told to exit uses the same producer, exit instead of replacing it.';
 
 export const producerApiOf = (client: ClientId): ProducerApi =>
   client === 'confluent' || client === 'kafkajs-like' ? 'kafkajs' : client;

@@ -12,7 +12,8 @@ import { similarTable } from '../../fixes/repairs/code-table.js';
 import { nearSpelling, rowNamed } from '../../fixes/rules/no-dead-error-check.js';
 import { categoryOf, type RowId } from '../../taxonomy/index.js';
 import { constantAccess, errorSpellingOf, type ErrorSpelling } from './error-spelling.js';
-import { advice, EXIT, NEW_PRODUCER, type Advice } from './remedies.js';
+import { withRecovery } from './recovery-advice.js';
+import type { Advice } from './remedies.js';
 
 const REMOVE = 'Check for an error that this client raises, or remove the check.';
 
@@ -84,13 +85,12 @@ export function flagAdvice(finding: Finding, flag: string): Advice {
 }
 
 /** Advice for a client that has no flag for abortable errors. No short list of codes can take its place. */
-function abortableAdvice({ operation, isInConsumer, recreatesProducer }: Finding): Advice {
+function abortableAdvice(finding: Finding): Advice {
+  const { operation } = finding;
   if (operation === 'send' || operation === 'sendOffsets') {
     return 'Abort after every error before the commit, without this check.';
   }
-  return isInConsumer && !recreatesProducer
-    ? advice`Remove the check, and treat these errors like unknown ones: ${EXIT}.`
-    : advice`Remove the check, and treat these errors like unknown ones, which need ${NEW_PRODUCER}.`;
+  return withRecovery(finding, 'Remove the check');
 }
 
 /** Advice for a table of codes that does not exist, given as `Table.CONSTANT`. */

@@ -2,7 +2,7 @@
  * What a help text asks the user to do. Each phrase carries its remedy into the sentences that use it, so
  * `check` can choose a recipe and fill its JSON fields without reading the text:
  *
- *   advice`Abort, and ${RECREATE}.`  // { text: 'Abort, and recreate the producer.', remedies: ['recreate'] }
+ *   advice`Abort, and ${EXIT}.`  // { text: 'Abort, and exit with a failure.', remedies: ['exit'] }
  */
 
 /** The changes that a help text can ask for. Recipes show all but `commit` and `resend`. */
@@ -48,7 +48,6 @@ export function capitalised(part: Advice): Advice {
   return { text: text.charAt(0).toUpperCase() + text.slice(1), remedies: remediesOf(part) };
 }
 
-export const RECREATE = askingFor('recreate', 'recreate the producer');
 export const NEW_PRODUCER = askingFor('recreate', 'a new producer');
 export const EXIT = askingFor('exit', 'exit with a failure');
 
@@ -66,8 +65,8 @@ export const askingForResend = (part: Advice): Advice => askingFor('retry', aski
 /** For a consumer. Its restart continues from the committed offsets, even after a commit in doubt. */
 export const CONSUMER_REMEDY = advice`${EXIT} after any error of the transaction, also a failed send or abort`;
 
-/** For a producer that later calls share. A sentence cannot teach a safe replacement, so it names the recipe. */
+/** For a producer that later calls share. No sentence can teach its replacement, so this names a recipe. */
 export const SHARED_PRODUCER_REMEDY = advice`after any error of the transaction, ${askingFor('exit', 'exit')}, or ${askingFor('recreate', 'replace the producer')} as the publisher recipe does`;
 
-/** For a producer that each call creates. The next call has a new one already. */
-export const PER_CALL_PRODUCER_REMEDY = 'disconnect the producer in a `finally`, and rethrow';
+/** For a producer that each call creates. The next call gets a new one anyway. */
+export const PER_CALL_PRODUCER_REMEDY = 'after any error of the transaction, disconnect the producer';

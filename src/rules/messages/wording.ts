@@ -1,6 +1,6 @@
 /* The phrases that fill the placeholders of the rules' messages. */
 import type { Finding, NamedError, RemoteLocation } from '../../analysis/result.js';
-import { methodsOf, profileOf, type ErrorVariant } from '../../clients/index.js';
+import { methodsOf, type ErrorVariant } from '../../clients/index.js';
 import { categoryOfError } from '../../clients/overrides.js';
 import { breaksOnFailedSend } from '../../clients/possible-clients.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
@@ -8,7 +8,8 @@ import { isFunction } from '../../support/syntax/node-kinds.js';
 import { lastNameOf } from '../../support/syntax/static-name.js';
 import { categoryOf, rowOf, type Category, type RowId } from '../../taxonomy/index.js';
 import { errorNameAmong, RESUMABLE_TESTS } from './error-spelling.js';
-import { advice, capitalised, EXIT, RECREATE, type Advice } from './remedies.js';
+import { recoveryAdvice, withRecovery } from './recovery-advice.js';
+import type { Advice } from './remedies.js';
 
 /** The errors that most readers have met. A message names the first that applies. */
 const FAMILIAR: readonly RowId[] = [
@@ -83,15 +84,6 @@ function methodOf({ client, operation, call, remoteCall, method }: Finding): str
 const placeOf = (node: TSESTree.Node, remote: RemoteLocation | undefined): string =>
   remote ? `${remote.file}:${remote.line}` : `line ${node.loc.start.line}`;
 
-/**
- * Follows any advice to exit outside a consumer. A consumer commits its position with its records; other
- * programs cannot tell after a restart whether their last commit has succeeded.
- */
-export const RESTART_RISK = '(a restart may send a committed record again)';
-
-/** Follows the advice to recreate the producer, which has the same risk. */
-export const OR_EXIT = advice`or ${EXIT} (either way, a retry may send a committed record again)`;
-
 /** What to do with the records of a commit that may have succeeded. */
 export const DO_NOT_RESEND = 'do not resend the records';
 
@@ -111,54 +103,21 @@ export const passErrorOn = (finding: Finding, rethrow?: string): string =>
       : rethrow,
   );
 
-/**
- * What to do about a broken producer. A consumer must go back to the committed offsets, or it repeats a
- * commit that is in doubt.
- */
-function recoveryFor({ isInConsumer, startsConsumer, recreatesProducer, producerOwner }: Finding): Advice {
-  if (isInConsumer || startsConsumer) return recreatesProducer ? advice`${RECREATE} and the consumer` : EXIT;
-  return producerOwner === undefined ? RECREATE : advice`${EXIT} ${RESTART_RISK}`;
-}
-
 /** The condition under which a failed commit or abort may be repeated, in the client's own terms. */
 export function ifResumable({ client }: Finding): string {
   const test = RESUMABLE_TESTS[client];
   return test === undefined ? 'after a timeout' : `if \`${test}\``;
 }
 
-/** The advice for a consumer whose handler would otherwise stop it at the same record after each restart. */
-export const badRecordAdvice = (recover: Advice): Advice =>
-  advice`Handle bad records in a separate \`try\`, and ${recover} only after other errors.`;
-
-/** What to do about a consumer's broken producer, as a sentence. */
-export function restartAdvice(finding: Finding): Advice {
-  if (finding.catchesBadRecords) return badRecordAdvice(recoveryFor(finding));
-  return finding.recreatesProducer
-    ? advice`${capitalised(RECREATE)} and the consumer, and continue from the committed offsets.`
-    : advice`${capitalised(EXIT)}, so that a restart continues from the committed offsets.`;
-}
-
 /** How to tell the caller of a failure. If a helper only returns, its timer marks the rows as sent. */
 export const passFailureOn = (finding: Finding): string =>
   finding.isLastHandler ? 'end the whole run without marking its records as sent' : passErrorOn(finding);
 
-/** What to do with a transaction that accepts only an abort, as a sentence. */
-export function abortAdvice(finding: Finding): Advice {
-  if (finding.isInConsumer) return restartAdvice(finding);
-  const isBroken = finding.operation === 'send' && breaksOnFailedSend(finding.client);
-  const start = `If \`${methodOf(finding)}()\` fails with this error, nothing is committed: abort`;
-  return isBroken
-    ? advice`${start}, ${recoveryFor(finding)} and ${passFailureOn(finding)}.`
-    : advice`${start} and ${passFailureOn(finding)}. If the abort fails, ${recoveryFor(finding)}.`;
-}
-
-/**
- * The advice for a broken producer that only an installed package can replace; undefined for any other
- * producer.
- */
-export const ownedProducerAdvice = ({ producerOwner }: Finding): Advice | undefined =>
-  producerOwner &&
-  advice`${capitalised(EXIT)} ${RESTART_RISK}, unless '${producerOwner}' offers a way to replace its producer.`;
+/** What to do with a transaction that accepts only an abort. */
+export const abortAdvice = (finding: Finding): Advice =>
+  finding.isInConsumer
+    ? recoveryAdvice(finding)
+    : withRecovery(finding, `Abort, and ${passFailureOn(finding)}`);
 
 /** The placeholders that all messages can use, besides those of {@link Finding.quoted}. */
 export interface Words extends Record<string, Advice> {
@@ -168,10 +127,8 @@ export interface Words extends Record<string, Advice> {
   readonly call: string;
   /** See {@link errorPhrase}. */
   readonly error: string;
-  /** See {@link recoveryFor}. */
-  readonly recover: Advice;
-  /** The same, as the start of a sentence. */
-  readonly Recover: Advice;
+  /** See {@link recoveryAdvice}. */
+  readonly recovery: Advice;
   /** {@link DO_NOT_RESEND} or {@link LEAVE_TO_NEXT_RUN}. */
   readonly leaveRecords: string;
   /** The client, as the first word of a sentence. */
@@ -189,17 +146,15 @@ export interface Words extends Record<string, Advice> {
  */
 export function wordsOf(finding: Finding, about?: readonly Category[]): Words {
   const method = `\`${methodOf(finding)}()\``;
-  const { label } = profileOf(finding.client);
+  const label = finding.clientName;
   const remote = finding.remoteRelated ?? (finding.related ? undefined : finding.remoteCall);
   const place = placeOf(finding.related ?? finding.call, remote);
-  const recover = recoveryFor(finding);
   return {
     ...finding.quoted,
     method,
     call: `${method} (${placeOf(finding.call, finding.remoteCall)})`,
     error: errorPhrase(finding, about),
-    recover,
-    Recover: capitalised(recover),
+    recovery: recoveryAdvice(finding),
     leaveRecords:
       finding.timerOverlap === 'ticks' && !finding.isInConsumer ? LEAVE_TO_NEXT_RUN : DO_NOT_RESEND,
     // A package name keeps its case; a description is capitalised.

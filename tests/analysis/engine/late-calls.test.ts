@@ -51,7 +51,7 @@ describe('after `Promise.allSettled`', () => {
 
   it('a record that is sent again is reported at that send', () => {
     expect(reportsIn(settling('await transaction.send(records[index])'))).toEqual([
-      "8 This resends the records of `send()` (line 6) in the same transaction after a producer-retriable error such as ERR__TIMED_OUT, which can duplicate them. Abort, then send all of the transaction's records again, with a new producer after an unknown error or a failed abort. Do not resend after a failed commit.",
+      '8 This resends the records of `send()` (line 6) in the same transaction after a producer-retriable error such as ERR__TIMED_OUT, which can duplicate them. Abort and repeat the transaction, unless its commit failed.',
     ]);
   });
 

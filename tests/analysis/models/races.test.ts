@@ -83,7 +83,7 @@ describe('a race', () => {
     ).toContain('race');
     expect(works.flatMap(reportsIn).map(({ message }) => message)).toEqual([
       'If the timer wins the race, `send()` (line 14) is still pending at the commit on line 15. Treat the timeout as a failed send: abort instead of committing, and throw.',
-      "This resends the records of `send()` (line 14) after a timer has won the race, while that call can still write them. Abort, then send all of the transaction's records again with a new producer. Do not resend after a failed commit.",
+      'This resends the records of `send()` (line 14) after a timer has won the race, while that call can still write them. Rethrow instead. After any error of the transaction, exit, or replace the producer as the publisher recipe does.',
     ]);
   });
 

@@ -30,7 +30,7 @@ it.each(['console.error(error)', "if (error.type === 'INVALID_PRODUCER_EPOCH') p
   'asks for a new producer too before `%s`',
   (recovery) => {
     expect(adviceFor(recovery)).toEqual([
-      'Abort once, and recreate the producer if a send or the abort has failed.',
+      'Abort once. After any error of the transaction, exit, or replace the producer as the publisher recipe does.',
     ]);
   },
 );
@@ -39,6 +39,6 @@ it('allows for a recovery in an importer', () => {
   const main = "import { publish } from './bus.js'; publish({}).catch(() => process.exit(1));";
 
   expect(adviceFor('', { 'main.js': main })).toEqual([
-    'Abort once, and recreate the producer if a send or the abort has failed, unless a caller does that.',
+    'Abort once. After any error of the transaction, exit, or replace the producer as the publisher recipe does, unless a caller does.',
   ]);
 });

@@ -26,12 +26,12 @@ await kafka.consumer({}).run({
   const adviceFor = (recovery: string): string[] =>
     messagesIn(consumer(recovery)).map((message) => message.replace(/.*?\. /, ''));
 
-  it('is told to exit only if it does not recreate its producer', () => {
+  it('is told to exit, even if it replaces its producer after some errors', () => {
     expect(adviceFor('process.exit(1)')).toEqual([
-      'Exit with a failure after unknown errors too, for example in an `else` branch or as the default of a table.',
+      'Exit with a failure after any error of the transaction, also a failed send or abort.',
     ]);
     expect(adviceFor('producer = make()')).toEqual([
-      'Recreate the producer and the consumer after unknown errors too, for example in an `else` branch or as the default of a table.',
+      'Exit with a failure after any error of the transaction, also a failed send or abort.',
     ]);
   });
 });
@@ -85,6 +85,6 @@ export const add = (transaction, record) =>
   });`;
 
   expect(messagesIn(code)).toEqual([
-    "This resends the records of `send()` (line 3) in the same transaction after a producer-retriable error, which can duplicate them. Abort, then send all of the transaction's records again with a new producer. Do not resend after a failed commit.",
+    'This resends the records of `send()` (line 3) in the same transaction after a producer-retriable error, which can duplicate them. Rethrow instead. After any error of the transaction, exit, or replace the producer as the publisher recipe does.',
   ]);
 });

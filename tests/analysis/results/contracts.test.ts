@@ -108,7 +108,7 @@ export async function place(record) {
         .messages('orders.js')
         .map(({ message }) => message),
     ).toEqual([
-      'This retry cannot succeed on the same producer after an application-recoverable error such as INVALID_PRODUCER_ID_MAPPING from `transaction()` (publish.js:4). Repeat the whole transaction with a new producer. Do not repeat it after a failed commit.',
+      'This retry cannot succeed on the same producer after an application-recoverable error such as INVALID_PRODUCER_ID_MAPPING from `transaction()` (publish.js:4). After any error of the transaction, exit, or replace the producer as the publisher recipe does. Never resend after a failed commit.',
     ]);
   });
 });

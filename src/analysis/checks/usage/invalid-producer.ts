@@ -65,39 +65,48 @@ function verdictOf(interpreter: Interpreter, creation: Creation): SettingsReview
     firstSetting(interpreter, state, settings, [...path, ...key]);
   const ids = idKeys.map(read);
   const isAbsent = ids.every((id) => id === 'absent');
+  const unset = Object.entries(toReuseId).filter(([key]) => read([key]) === 'absent');
+  const forReuse = unset.map(([key, value]) => `${key}: ${value}`);
+  const missing = required.filter(
+    (setting) => setting.whenAbsent === 'fault' && read(setting.path) === 'absent',
+  );
+  const wrong = required.flatMap((setting) => {
+    const given = read(setting.path);
+    const isWrong =
+      typeof given === 'object' && given.value.kind === 'constant' && given.value.value !== setting.value;
+    return isWrong ? { ...setting, written: given.written } : [];
+  });
+  // These are not reported until the producer has an id, so the report about the id lists them.
+  const further = [...missing, ...wrong]
+    .map(({ path: key, value }) => `${key.join('.')}: ${String(value)}`)
+    .concat(forReuse)
+    .join(', ');
   const strayKeys = isAbsent ? profiles.flatMap(({ transactional }) => transactional.idKeys) : [];
   for (const key of [...refusedIdKeys, ...strayKeys]) {
     const stray = settings[0] && settingIn(interpreter, state, settings[0], [...path, ...key]);
     if (typeof stray !== 'object') continue;
-    const quoted = { setting: key.join('.'), advice: `Name it \`${idKeys[0]?.join('.') ?? ''}\`.` };
+    const quoted = { setting: key.join('.'), key: idKeys[0]?.join('.') ?? '', further };
     return { hasId: true, problems: [{ detail: 'misplaced-id', at: stray.written ?? at, quoted }] };
   }
   if (isAbsent) {
-    return { hasId: false, problems: [{ detail: randomByDefault ? 'random-by-default' : 'no-id', at }] };
+    const detail = randomByDefault ? 'random-by-default' : 'no-id';
+    return { hasId: false, problems: [{ detail, at, quoted: { further } }] };
   }
   const problems = ids.flatMap((id): Problem[] =>
     typeof id === 'object' && differsPerProcess(interpreter, state, id.value)
-      ? [{ detail: 'random-id', at: id.written ?? at }]
+      ? [{ detail: 'random-id', at: id.written ?? at, quoted: { further: forReuse.join(', ') } }]
       : [],
   );
-  const unset = Object.entries(toReuseId).filter(([key]) => read([key]) === 'absent');
   // The settings for reusing an id are not needed with a random id, which has never been used before.
-  if (unset.length > 0 && problems.length === 0) {
-    const quoted = { settings: unset.map(([key, value]) => `${key}: ${value}`).join(', ') };
-    problems.push({ detail: 'fenced-on-restart', at, quoted });
+  if (forReuse.length > 0 && problems.length === 0) {
+    problems.push({ detail: 'fenced-on-restart', at, quoted: { settings: forReuse.join(', ') } });
   }
-  const missing = required.filter(
-    (setting) => setting.whenAbsent === 'fault' && read(setting.path) === 'absent',
-  );
-  for (const { path: key, value } of required) {
-    const given = read(key);
-    if (typeof given === 'object' && given.value.kind === 'constant' && given.value.value !== value) {
-      problems.push({
-        detail: 'setting',
-        at: given.written ?? at,
-        quoted: { setting: key.join('.'), value: String(value) },
-      });
-    }
+  for (const { path: key, value, written } of wrong) {
+    problems.push({
+      detail: 'setting',
+      at: written ?? at,
+      quoted: { setting: key.join('.'), value: String(value) },
+    });
   }
   const last = missing.at(-1);
   // The message shows `setting: value`. To list several, all but the last value go into `setting`, such as

@@ -1,5 +1,6 @@
 /* What a program already does, so that the advice of a finding does not ask for it. */
 import { breaksOnFailedSend } from '../../../clients/possible-clients.js';
+import type { Operation } from '../../../taxonomy/index.js';
 import type { Report } from '../../checks/check.js';
 import type { TestRecord } from '../../checks/errors/error-checks.js';
 import { entrySiteOf, type Site } from '../../domain/sites.js';
@@ -47,6 +48,32 @@ const recovers = ({ contexts }: Run, { fate, origins, mayRecoverLater = false }:
 export function isRecovered(run: Run, report: Report): boolean {
   const own = fatesAfter(run, report);
   return own.length > 0 && own.every((record) => recovers(run, record));
+}
+
+/** The paths on which any operation fails in the entry point of a report. */
+const fatesInEntry = ({ fates }: Run, { call }: Report): FateRecord[] =>
+  fates.filter(({ origins }) => origins.some(({ site }) => entrySiteOf(site).at === entrySiteOf(call).at));
+
+const isAfter = (operation: Operation, { origins }: FateRecord): boolean =>
+  origins.some(({ call }) => call?.table.operation === operation);
+
+/** Whether a rethrown error of a send would meet the recovery that every failed commit gets. */
+export function recoversOnThrow(run: Run, report: Report): boolean {
+  const fates = fatesInEntry(run, report);
+  const afterCommit = fates.filter((record) => isAfter('commit', record));
+  const afterSend = fates.filter((record) => isAfter('send', record) && record.isFailure);
+  return [afterCommit, afterSend].every((some) => some.length > 0 && some.every((one) => recovers(run, one)));
+}
+
+/** Whether the entry point of a report creates its producer, and leaves it open after some error. */
+export function hasProducerPerCall(run: Run, report: Report): boolean {
+  // A shared producer may be stored only after its `connect()`, so a failure before the begin proves nothing.
+  const fates = fatesInEntry(run, report)
+    .filter((record) => isAfter('send', record) || isAfter('commit', record))
+    .map(({ fate }) => fate);
+  return (
+    fates.includes('discarded') && fates.every((fate) => ['discarded', 'replaced', 'exits'].includes(fate))
+  );
 }
 
 /** Whether the paths that keep the producer pass their errors on, in a file that another one imports. */

@@ -130,7 +130,7 @@ export const unknownWork = (callee: string | undefined, library: string | undefi
   reason: 'unknown-work',
   message: `The transaction is not checked inside ${callee ? `\`${callee}()\`` : 'this call'}, ${
     library === undefined
-      ? 'which could not be traced to a function. Import this file where that function is supplied.'
+      ? 'which was not followed. Make sure that it repeats no send or abort, and drops no error.'
       : `because '${library}' is not analysed. Make sure that it does not repeat a send or an abort, or drop their errors.`
   }`,
 });

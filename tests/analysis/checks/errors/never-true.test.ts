@@ -170,7 +170,7 @@ describe('a recovery behind a test that is never true', () => {
       recovering("failure.type === 'PRODUCER_FENCED'"),
     );
     expect(messagesIn(code)).toEqual([
-      'This handler recovers only from the errors that it recognises, so any other error from `transaction()` (line 3) can leave a broken producer in use. Recreate the producer after unknown errors too, for example in an `else` branch or as the default of a table.',
+      'This handler recovers only from the errors that it recognises, so any other error from `transaction()` (line 3) can leave a broken producer in use. After any error of the transaction, exit, or replace the producer as the publisher recipe does.',
       "kafkajs never sets `type` to 'PRODUCER_FENCED' here. Correcting the check is not enough: run its recovery for unknown errors too.",
     ]);
   });

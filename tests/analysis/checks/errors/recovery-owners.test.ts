@@ -148,7 +148,7 @@ it('names both paths', () => {
   const lineOf = (text: string) => code.split('\n').findLastIndex((line) => line.includes(text)) + 1;
 
   expect(lint(code, 'a.js').map(({ message }) => message)).toEqual([
-    `The producer is replaced after a failed commit (line ${lineOf('tx.commit')}), but kept after an unknown error from \`send()\` (line ${lineOf('tx.send')}), which leaves it unusable too. Recreate the producer after a failed send as well; an abort is not enough.`,
+    `The producer is replaced after a failed commit (line ${lineOf('tx.commit')}), but kept after an unknown error from \`send()\` (line ${lineOf('tx.send')}), which leaves it unusable too. After any error of the transaction, exit, or replace the producer as the publisher recipe does.`,
   ]);
 });
 

@@ -16,7 +16,7 @@ async function connected() { const made = make(); await made.connect(); return m
 async function write(current, messages) { ${transaction(undefined, 'current')} }`;
 const FENCED = "error.type === 'INVALID_PRODUCER_EPOCH'";
 const DISCARD =
-  'Discard it and let the next transaction create a new producer, or exit with a failure (either way, a retry may send a committed record again).';
+  'After any error of the transaction, exit, or replace the producer as the publisher recipe does.';
 
 const messagesOf = (code: string): string[] =>
   lint(code, 'app.js').map(({ message }) => message.replace(/`\w+\(\)` \(line \d+\)/, 'CALL'));
@@ -45,7 +45,7 @@ ${caller}`;
     ],
     [
       'producer = make();',
-      'this transaction gets a new producer that was never connected. Let the next transaction set up a new producer like the first one, and wait for its `connect()`. A `connect()` in the handler fails during an outage.',
+      'this transaction gets a new producer that was never connected. Create and connect it inside the `try` of the next transaction, as the publisher recipe does. A `connect()` in the handler fails during an outage.',
     ],
   ])('reports the half recovery %s', (handler, message) => {
     expect(messagesOf(program(handler))).toEqual([`After CALL fails, ${message}`]);
@@ -195,7 +195,7 @@ export async function publish(messages) {
 }`;
 
     expect(messagesOf(code)).toEqual([
-      'This handler swallows application-recoverable errors from CALL, and connecting the same producer again does not make it usable. Recreate the producer and rethrow, or exit with a failure (either way, a retry may send a committed record again).',
+      'This handler swallows application-recoverable errors from CALL, and connecting the same producer again does not make it usable. After any error of the transaction, exit, or replace the producer as the publisher recipe does, and rethrow.',
     ]);
     expect(offersOf(code, 'app.js', /recoverable-path/)[0]?.summary).toMatch(/^none/);
     expect(messagesOf(`${code}\nawait publish([{ value: 'once' }]);`)).toEqual([]);

@@ -167,9 +167,11 @@ describe('an installed package', () => {
     });
 
     expect(project.messages('held.ts')[0]?.message).toContain(
-      "Exit with a failure (a restart may send a committed record again), unless '@acme/kafka' offers a way to replace its producer.",
+      "Exit with a failure after any error (a restart may send a committed record again), unless '@acme/kafka' can replace its producer.",
     );
-    expect(project.messages('passed.ts')[0]?.message).toContain('Recreate the producer');
+    expect(project.messages('passed.ts')[0]?.message).toContain(
+      'replace the producer as the publisher recipe does',
+    );
   });
 
   it.each([

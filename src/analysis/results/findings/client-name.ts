@@ -1,0 +1,18 @@
+import { dirname } from 'node:path';
+import { profileOf, type ClientId } from '../../../clients/index.js';
+import { foldersUpTo } from '../../project/file-system.js';
+import { dependenciesIn } from '../../project/resolution/manifest.js';
+
+/**
+ * The name of the client that a file uses. Confluent's package has the API of node-rdkafka too, so the
+ * nearest package.json with either of them decides.
+ */
+export function clientNameIn(file: string, client: ClientId): string {
+  const { label } = profileOf(client);
+  if (client !== 'rdkafka') return label;
+  const packages = [label, profileOf('confluent').label];
+  const declared = [...foldersUpTo(dirname(file))].flatMap((folder) =>
+    packages.filter((name) => dependenciesIn(folder).has(name)),
+  );
+  return declared[0] ?? label;
+}
