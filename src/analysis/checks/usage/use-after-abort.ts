@@ -20,13 +20,13 @@
  */
 import { isAccepted } from '../../../taxonomy/index.js';
 import { has, Status } from '../../domain/errors.js';
-import { looksLikeAnswer } from '../../domain/name-guesses.js';
+import { looksLikeThrowing } from '../../domain/name-guesses.js';
 import type { Session } from '../../domain/sessions.js';
 import type { Site } from '../../domain/sites.js';
 import { newMark } from '../../domain/state.js';
-import { Flag, hasFlag, type Term } from '../../domain/values.js';
+import { Flag, hasFlag, libraryNameOf, type Term, type Value } from '../../domain/values.js';
 import { mayReact } from '../../engine/calls/unknown-calls.js';
-import type { Call } from '../../ir/instructions.js';
+import type { Invocation } from '../../engine/interpreter.js';
 import type { OperationEvent } from '../../kafka/events.js';
 import { relationOf } from '../../kafka/transitions.js';
 import { about, certainOrigins, type Check } from '../check.js';
@@ -57,9 +57,9 @@ const waitsFor = (abort: Site, { state, site }: OperationEvent): boolean =>
 const mayDetectAbort = (test: Term): boolean =>
   hasFlag(test, Flag.Local | Flag.Shared) || test.roots.at(-1)?.op === 'call';
 
-/** A response and an awaited method, as in `await db.query(text)`, are expected to return. */
-const mayLeave = (code: Call | undefined): boolean =>
-  !code || !(looksLikeAnswer(code.path) || (code.isMethod && code.isAwaited));
+/** A package's function may be imported under another name, as in `import { redirect as leave }`. */
+const mayLeave = (callee: Value, { code }: Invocation): boolean =>
+  [code?.path ?? [], libraryNameOf(callee)?.split(/[:.]/).slice(1) ?? []].some(looksLikeThrowing);
 
 const isAborted = ({ phase }: Session): boolean => phase === 'aborted' || phase === 'aborting';
 
@@ -108,8 +108,8 @@ export const useAfterAbort: Check = ({ interpreter, fates, report }) => {
       if (loopExit || test.kind !== 'term' || test.taint !== 0 || !state.sessions.some(isAborted)) return;
       state.marks |= mayDetectAbort(test) ? TESTED | GUARDED : TESTED;
     },
-    calledUnknown(_callee, call) {
-      if (call.state.sessions.some(isAborted) && mayLeave(call.code) && mayReact(interpreter, call)) {
+    calledUnknown(callee, call) {
+      if (call.state.sessions.some(isAborted) && mayLeave(callee, call) && mayReact(interpreter, call)) {
         call.state.marks |= MAY_HAVE_LEFT;
       }
     },

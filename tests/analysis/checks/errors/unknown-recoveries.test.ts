@@ -5,7 +5,8 @@ import { HERE, itTellsApart, KAFKAJS, transaction, twins } from '../../twins.js'
 
 const IMPORTS = `import { TimeoutException, TransactionAbortableException, open, withProducer } from '@acme/kafka';
 import assert from 'node:assert';
-import { redirect } from 'next/navigation';
+import { fail, notify } from '@acme/operations';
+import { notFound as missing, redirect } from 'next/navigation';
 import { program } from 'commander';`;
 
 const commitAfterAbort = (call: string): string => `${IMPORTS}
@@ -22,7 +23,15 @@ export async function add(producer, record, res, orders) {
 
 describe('a later call', () => {
   itTellsApart('valid-operation-order', [
-    ...["redirect('/failed')", "assert.fail('not sent')", "program.error('not sent')"].map((call) =>
+    ...[
+      "redirect('/failed')",
+      "assert.fail('not sent')",
+      "program.error('not sent')",
+      'missing()',
+      'orders.throwIfClosed()',
+      "fail('not sent')",
+      'orders.reject(error)',
+    ].map((call) =>
       twins(
         `a commit after an abort, without \`${call}\``,
         commitAfterAbort,
@@ -30,7 +39,14 @@ describe('a later call', () => {
         call,
       ),
     ),
-    ...["res.status(500).send('failed')", 'await orders.markFailed(record)'].map((call) =>
+    ...[
+      "res.status(500).send('failed')",
+      'await orders.markFailed(record)',
+      'orders.push(record)',
+      'orders.fail(record)',
+      'notify(record)',
+      'await notify(record)',
+    ].map((call) =>
       twins(
         `a commit after an abort and \`${call}\``,
         commitAfterAbort,
