@@ -8,6 +8,20 @@ ruleTester.run('no-futile-retry', noFutileRetry, {
   assertionOptions: { requireData: true, requireLocation: true },
   valid: [
     {
+      name: 'tries begin again a few times, and kafkajs asks for a producer id each time',
+      code: kafkajs(`
+export async function open() {
+  for (let left = 5; left > 0; left -= 1) {
+    try {
+      return await producer.transaction();
+    } catch (error) {
+      console.warn(error);
+    }
+  }
+}
+`),
+    },
+    {
       name: 'tries init again on retriable errors, with a bound',
       code: rdkafka(`
 const init = promisify(producer.initTransactions.bind(producer));
@@ -191,31 +205,6 @@ export async function checkpoint(offsets) {
       ],
     },
     {
-      name: 'tries begin again on the same producer, fenced or not',
-      code: kafkajs(`
-export async function open() {
-  for (let left = 5; left > 0; left -= 1) {
-    try {
-      return await producer.transaction();
-    } catch (error) {
-      console.warn(error);
-    }
-  }
-}
-`),
-      errors: [
-        {
-          messageId: 'sameWork',
-          message:
-            'This retry cannot succeed on the same producer after an application-recoverable error such as INVALID_PRODUCER_EPOCH from `transaction()` (line 5). After any error of the transaction, exit, or replace the producer as the publisher recipe does. Never resend after a failed commit.',
-          line: 3,
-          column: 3,
-          endLine: 3,
-          endColumn: 42,
-        },
-      ],
-    },
-    {
       name: 'tries init again for ever',
       code: rdkafka(`
 export function start(done) {
@@ -283,7 +272,7 @@ export const publish = (messages) =>
         {
           messageId: 'sameWork',
           message:
-            'This retry cannot succeed on the same producer after an application-recoverable error such as INVALID_PRODUCER_EPOCH from `transaction()` (line 5). After any error of the transaction, exit, or replace the producer as the publisher recipe does. Never resend after a failed commit.',
+            'This retry cannot succeed on the same producer after an application-recoverable error such as INVALID_PRODUCER_EPOCH from `send()` (line 7). After any error of the transaction, exit, or replace the producer as the publisher recipe does. Never resend after a failed commit.',
           line: 4,
           column: 3,
           endLine: 13,

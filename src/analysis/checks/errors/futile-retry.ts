@@ -21,8 +21,11 @@ import { isKeptInCall } from '../queries/fates/fate.js';
 
 /** The errors after which the same producer refuses a second attempt. */
 function incurableVariants(error: ErrorRecord, table: VariantTable): bigint {
-  const isBlocked = table.operation === 'begin' && profileOf(table.client).behaviour.ongoingAfterFailedBegin;
-  return isBlocked && !has(error, Status.Cancelled) ? table.raised : defunctVariants(table);
+  if (table.operation !== 'begin') return defunctVariants(table);
+  const { ongoingAfterFailedBegin, initialisedBy } = profileOf(table.client).behaviour;
+  if (ongoingAfterFailedBegin) return has(error, Status.Cancelled) ? defunctVariants(table) : table.raised;
+  // kafkajs's `transaction()` asks for a producer id until it has one, so a second call can succeed.
+  return initialisedBy === 'begin' ? 0n : defunctVariants(table);
 }
 
 /**
