@@ -23,9 +23,11 @@ import {
   nameIn,
   ownersOf,
   rootsOf,
+  union,
   type Term,
   type Value,
 } from '../domain/values.js';
+import type { IrFunction } from '../ir/instructions.js';
 import { instructionsOf, isReturnedAt } from '../ir/uses.js';
 import { isComputed } from './keys.js';
 import type { Interpreter, Position } from './interpreter.js';
@@ -72,20 +74,35 @@ function mayHaveField(
   });
 }
 
-/** Whether a value is an empty list, or a function such as `() => {}` that uses no name. */
+const returnsTrue = ({ blocks }: IrFunction): boolean =>
+  blocks.some(
+    ({ terminator: end }) =>
+      end.op === 'return' && typeof end.value === 'object' && end.value.constant === true,
+  );
+
+/**
+ * Whether a value is an empty list, or a function such as `() => {}` that uses no name. `() => true` is no
+ * placeholder: it turns something on, such as the retry of every error.
+ */
 function isPlaceholder(state: State, owner: HeapObject, value: Value): boolean {
-  if (value.kind === 'closure') return value.fn.names.size === 0;
+  if (value.kind === 'closure') return value.fn.names.size === 0 && !returnsTrue(value.fn);
   const object = value.kind === 'object' ? state.get(value) : undefined;
   // An instance's own lists are usually its buffers.
   return object?.kind === 'list' && object.items.length === 0 && !owner.prototype;
 }
 
-/** Whether the project may give an option a value: another object has that key, or another file the name. */
-function mayBeSet({ project }: Interpreter, name: string): boolean {
-  const namesakes = instructionsOf(project.linted.functions, 'object')
+/**
+ * Whether the project may give an option a value: another object has that key, or a file other than the
+ * linted one and that of the default has the name.
+ */
+function mayBeSet({ project }: Interpreter, name: string, placeholder: Value): boolean {
+  const site = placeholder.kind === 'object' ? placeholder.site : undefined;
+  const at = placeholder.kind === 'closure' ? placeholder.fn.at : site?.at;
+  const home = (at && project.moduleOf(at.file)) ?? project.linted;
+  const namesakes = instructionsOf(union(project.linted.functions, home.functions), 'object')
     .flatMap(({ properties }) => properties)
     .filter(({ key }) => typeof key === 'object' && key.constant === name);
-  return namesakes.length > 1 || project.mayBeMentionedElsewhere(name);
+  return namesakes.length > 1 || project.mayBeMentionedElsewhere(name, home.file);
 }
 
 /** Whether the linted file searches a list of this name, as in `config.fatalTypes.includes(error.type)`. */
@@ -109,7 +126,7 @@ function isPlainDefault(
 ): boolean {
   if (value.kind === 'constant') return true;
   if (isPlaceholder(state, owner, value)) {
-    return (value.kind !== 'closure' && !isSearched(interpreter, name)) || mayBeSet(interpreter, name);
+    return (value.kind !== 'closure' && !isSearched(interpreter, name)) || mayBeSet(interpreter, name, value);
   }
   const object = value.kind === 'object' ? state.get(value) : undefined;
   const isLiteral = object?.kind === 'record' && !object.prototype;

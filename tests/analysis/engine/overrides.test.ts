@@ -227,3 +227,37 @@ describe('settings', () => {
     expect(mainRulesIn(code)).toEqual([SWALLOWED]);
   });
 });
+
+describe('the default predicate of a retry helper in another file', () => {
+  const helper = (predicate: string): string => `const DEFAULTS = { attempts: 3, ${predicate} };
+    export async function retry(fn, options) {
+      const { attempts, shouldRetry, isFatal } = { ...DEFAULTS, ...options };
+      for (let attempt = 1; ; attempt++) {
+        try { return await fn(); }
+        catch (error) { if (attempt >= attempts || ${predicate.startsWith('isFatal') ? 'isFatal(error)' : '!shouldRetry(error)'}) throw error; }
+      }
+    }`;
+  const publisher = (options: string): string => `import { Kafka } from 'kafkajs';
+    import { retry } from './retry';
+    const kafka = new Kafka({ brokers: ['kafka:9092'] });
+    export const publish = (record, options) => retry(async () => {
+      const producer = kafka.producer({ transactionalId: 't', idempotent: true, maxInFlightRequests: 1 });
+      await producer.connect();
+      try {
+        const tx = await producer.transaction();
+        await tx.send(record);
+        await tx.commit();
+      } finally { await producer.disconnect(); }
+    }, ${options});`;
+
+  it.each([
+    ['shouldRetry: () => true', 'options', ['no-replay-after-commit']],
+    ['isFatal: () => false', 'options', ['no-replay-after-commit']],
+    ['shouldRetry: () => true', '{ shouldRetry: options.isSafe }', []],
+    ['isFatal: () => false', '{ isFatal: options.isUnsafe }', []],
+  ])('is judged with `%s` and the options `%s`', (predicate, options, rules) => {
+    const files = { 'retry.ts': helper(predicate), 'a.ts': publisher(options) };
+
+    expect(new TestProject(files).lint('a.ts')).toEqual(rules);
+  });
+});
