@@ -52,6 +52,15 @@ export function isConsuming({ interpreter, client, operation, invocation }: Oper
 }
 
 /**
+ * A pause holds back the next record, but does not end a loop that retries this one. A pause in the handler
+ * of an exception that is not followed, such as a record that is not due, is no answer to a later failure.
+ */
+export function markPaused(interpreter: Interpreter, call: Invocation): void {
+  const { errors, hasCaught } = call.state;
+  if (errors.length > 0 || !hasCaught || interpreter.previous) markStopped(interpreter, call);
+}
+
+/**
  * The `pause()` that `eachMessage` receives. It does not rewind: once the handler returns, its record counts
  * as consumed. See `processEachMessage` in kafkajs, and `#pauseInternal` in Confluent's client.
  */
@@ -61,7 +70,7 @@ export function callPayloadPause(
   call: Invocation,
 ): Outcome[] | undefined {
   if (!isPayloadField(interpreter.entry, callee, 'pause')) return undefined;
-  markStopped(interpreter, call, false);
+  markPaused(interpreter, call);
   return [returning(call.state, interpreter.values.library('resumeConsumer'))];
 }
 
