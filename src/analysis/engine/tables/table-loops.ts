@@ -39,6 +39,11 @@ function addSteps(interpreter: Interpreter, steps: number): void {
   }
 }
 
+const isRecursive = (frame: Frame, caller = frame.parent): boolean =>
+  caller !== undefined &&
+  (caller.closure.fn === frame.closure.fn ||
+    (caller.parent !== undefined && isRecursive(frame, caller.parent)));
+
 /** How one loop goes through one table. */
 interface Plan extends Omit<RowIteration, 'key' | 'index'> {
   /** Whether the loop stops being unrolled when its allowance is spent. */
@@ -185,9 +190,14 @@ export class TableLoops {
     if (cursor.index === 0) this.#enter(loop, state, source, position);
     const plan = this.#plans.get(loop)?.get(source);
     if (!plan) return [cursor, false];
-    return this.#isCut(plan, state.get(source)?.items.length ?? 0)
-      ? [values.cursor(0, oversized(this.interpreter, source)), false]
-      : [values.cursor(cursor.index, source), true];
+    const rows = state.get(source)?.items.length ?? 0;
+    if (!this.#isCut(plan, rows)) return [values.cursor(cursor.index, source), true];
+    // A walk through `['cause', 'errors']` is costly because it is recursive, and its list is no error table.
+    const isWalk = rows <= MAX_UNROLLED && isRecursive(this.frame);
+    return [
+      values.cursor(0, isWalk ? values.term('part', [source]) : oversized(this.interpreter, source)),
+      false,
+    ];
   }
 
   /** Follows `for (let i = 0; i < table.length; i++)`. For its `i++`, gives the next index as a constant. */

@@ -174,6 +174,21 @@ describe('a table of more than 200 rows', () => {
     expect(rulesOf(form, 'abort')).toEqual(['require-complete-analysis']);
   });
 
+  it('is not reported for the property names of a recursive walk through the error', () => {
+    const walk = `function mentions(value, depth) {
+      if (depth > 6 || value === null || value === undefined) return false;
+      if (typeof value === 'string') return value.toLowerCase().includes('unknowntopic');
+      if (Array.isArray(value)) return value.some((item) => mentions(item, depth + 1));
+      if (typeof value !== 'object') return false;
+      for (const key of ['name', 'code', 'errorCode', 'type', 'message', 'error', 'errors', 'cause']) {
+        if (mentions(value[key], depth + 1)) return true;
+      }
+      return false;
+    }`;
+
+    expect(rulesOf(walk + by("mentions(e, 0) ? 'abort' : DEFAULT"), 'renew')).toEqual([]);
+  });
+
   it('is not reported if no error is looked up in it', () => {
     expect(
       rulesOf(`${rowsOf(201)} const U = R.map((row) => row.code);` + fencedIf('e.code === 47'), 'abort'),
