@@ -4,7 +4,7 @@
  * A send starts while another of its transaction is pending, with a client that then mixes up their sequence
  * numbers.
  *
- * Missed: sends through `p-limit` or `p-queue`, whose models do not read the concurrency.
+ * Missed: sends through a limiter or a queue whose concurrency is unknown.
  *
  * Reported:
  *   await Promise.all(records.map((record) => tx.send(record)));

@@ -1,15 +1,14 @@
-import { sameNames, type Library } from './library.js';
+import type { Library } from './library.js';
 
-const FUNCTIONS = {
-  ...sameNames('', ['retry', 'series', 'waterfall', 'each', 'eachLimit']),
-  eachSeries: 'each',
-};
+const exportsOf = (names: readonly string[]): Library['exports'] =>
+  Object.fromEntries(
+    names.flatMap((name) => [
+      [`async:${name}`, name],
+      [`async/${name}:`, name],
+    ]),
+  );
 
-/**
- * The package `async`. A task either takes a callback or returns a promise, and so does each function here.
- */
-export const ASYNC: Library = {
-  source: `
+const TASKS = `
 // The analysis calls callbacks at once, so that a task has called its own by the time it returns.
 async function run(task, args) {
   const outcome = {};
@@ -36,6 +35,14 @@ function finish(promise, callbacks) {
   for (const callback of callbacks) return observe(report(promise, callback));
   return promise;
 }
+`;
+
+/**
+ * The package `async`. A task either takes a callback or returns a promise, and so does each function here.
+ */
+export const ASYNC: Library = {
+  source: `
+${TASKS}
 async function repeat({ times = 5, errorFilter }, task) {
   for (let attempt = 1; ; attempt++) {
     try {
@@ -70,17 +77,24 @@ function waterfall(tasks, ...callbacks) {
 async function runForEach(items, task) {
   for (const item of items) await run(task, [item]);
 }
-function each(items, task, ...callbacks) {
-  return finish(runForEach(items, task), callbacks);
-}
-function eachLimit(items, limit, task, ...callbacks) {
+function eachSeries(items, task, ...callbacks) {
   return finish(runForEach(items, task), callbacks);
 }
 `,
-  exports: Object.fromEntries(
-    Object.entries(FUNCTIONS).flatMap(([name, model]) => [
-      [`async:${name}`, model],
-      [`async/${name}:`, model],
-    ]),
-  ),
+  exports: { ...exportsOf(['retry', 'series', 'waterfall', 'eachSeries']), eachInTurn: 'eachSeries' },
+};
+
+/** Its functions that start several tasks at once. */
+export const ASYNC_EACH: Library = {
+  source: `
+${TASKS}
+function each(items, task, ...callbacks) {
+  return finish(Promise.all(Array.from(items).map((item) => run(task, [item]))), callbacks);
+}
+function eachLimit(items, limit, task, ...callbacks) {
+  return isAboveOne(asWritten(limit)) ? each(items, task, ...callbacks) : eachInTurn(items, task, ...callbacks);
+}
+`,
+  exports: exportsOf(['each', 'eachLimit']),
+  isParallel: true,
 };

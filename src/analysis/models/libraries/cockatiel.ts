@@ -2,7 +2,7 @@ import type { Library } from './library.js';
 
 /**
  * Breakers, bulkheads and timeouts run their function once. That they may also refuse to run it shows nothing
- * new.
+ * new. An aggressive timeout rejects while the function goes on, as p-timeout does.
  */
 export const COCKATIEL: Library = {
   source: `
@@ -76,6 +76,23 @@ function retry(errors, { maxAttempts = Infinity } = {}) {
 function once() {
   return policy((fn, call) => call(fn, {}));
 }
+class TaskCancelledError extends Error {
+  isTaskCancelledError = true;
+}
+function isTaskCancelledError(error) {
+  return error instanceof TaskCancelledError;
+}
+function isAggressive(strategy) {
+  if (!isUnknown(strategy)) return strategy === 'aggressive';
+  return exportNameOf(strategy) === 'cockatiel:TimeoutStrategy.Aggressive';
+}
+function timeout(duration, options) {
+  if (!isAggressive(options) && !isAggressive(options?.strategy)) return once();
+  return policy((fn, call) => call((context) => pTimeout(fn(context), { fallback: cancel }), {}));
+}
+function cancel() {
+  throw new TaskCancelledError();
+}
 function fallback(errors, substitute) {
   return policy(async (fn, call) => {
     try {
@@ -101,7 +118,9 @@ function wrap(outer, next, ...others) {
     'cockatiel:retry': 'retry',
     'cockatiel:circuitBreaker': 'once',
     'cockatiel:bulkhead': 'once',
-    'cockatiel:timeout': 'once',
+    'cockatiel:timeout': 'timeout',
+    'cockatiel:TaskCancelledError': 'TaskCancelledError',
+    'cockatiel:isTaskCancelledError': 'isTaskCancelledError',
     'cockatiel:fallback': 'fallback',
     'cockatiel:wrap': 'wrap',
   },

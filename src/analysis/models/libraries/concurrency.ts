@@ -8,20 +8,11 @@ const LOCKS = ['Mutex', 'MutexInterface', 'Semaphore', 'SemaphoreInterface', 'wi
 
 export const CONCURRENCY: Library = {
   source: `
-async function limit(fn, ...args) {
+async function callInTurn(fn, ...args) {
   return await fn(...args);
 }
 async function run(task) {
   return await task({});
-}
-async function enqueue(task) {
-  return await task({});
-}
-function enqueueAll(tasks) {
-  return Promise.all(tasks.map((task) => enqueue(task)));
-}
-async function onIdle() {
-  waitForCallsOf(enqueue);
 }
 async function mapInTurn(items, mapper, { stopOnError = true } = {}) {
   const results = [];
@@ -39,34 +30,73 @@ async function mapInTurn(items, mapper, { stopOnError = true } = {}) {
 }
 `,
   exports: {
+    callInTurn: 'callInTurn',
+    mapInTurn: 'mapInTurn',
+    ...Object.fromEntries(LOCKS.map((name) => [`async-mutex:${name}().runExclusive`, 'run'])),
+  },
+};
+
+/**
+ * A map, limiter or queue whose concurrency is known to be above one starts several tasks at once, like
+ * `Promise.all(items.map(mapper))`. Any other runs them in turn.
+ */
+export const PARALLEL_TASKS: Library = {
+  source: `
+function isAboveOne(concurrency) {
+  const isUnlimited = concurrency === Infinity;
+  return isUnknown(concurrency) ? !isUnknown(isUnlimited) && isUnlimited : isGiven(concurrency) && concurrency > 1;
+}
+function isParallel(options) {
+  if (isUnknown(options)) return false;
+  const concurrency = asWritten(options?.concurrency);
+  return !isGiven(concurrency) || isAboveOne(concurrency);
+}
+async function map(items, mapper, options) {
+  if (!isParallel(options)) return await mapInTurn(await items, mapper, options);
+  // Awaiting an unknown value would count as waiting for a lock.
+  const list = isUnknown(items) ? items : await items;
+  const results = list.map(async (item, index) => await mapper(isUnknown(item) ? item : await item, index));
+  if (options?.stopOnError !== false) return await Promise.all(results);
+  return await mapInTurn(results, (result) => result, options);
+}
+async function limit(fn, ...args) {
+  const isShared = isAboveOne(optionOf(this)) || isAboveOne(optionOf(this, 'concurrency'));
+  return await (isShared ? fn(...args) : callInTurn(fn, ...args));
+}
+function lacks(queue, name) {
+  const option = optionOf(queue, name);
+  return !isUnknown(option) && option === null;
+}
+function optionFor(queue, options, name) {
+  return !isUnknown(options) && isGiven(options?.[name]) ? options[name] : optionOf(queue, name);
+}
+// Before version 9, a task that times out is rejected only with throwOnTimeout.
+function mayTimeOut(queue, options) {
+  if (!isGiven(optionFor(queue, options, 'timeout'))) return false;
+  return !isOlderThan('p-queue', 9) || optionFor(queue, options, 'throwOnTimeout') === true;
+}
+async function enqueue(task, options) {
+  const isUnlimited = lacks(this, 'concurrency') && lacks(this, 'intervalCap');
+  const result = isUnlimited || isAboveOne(optionOf(this, 'concurrency')) ? task({}) : callInTurn(task, {});
+  return await (mayTimeOut(this, options) ? pTimeout(result, {}) : result);
+}
+function enqueueAll(tasks, options) {
+  return Promise.all(tasks.map((task) => enqueue.call(this, task, options)));
+}
+async function onIdle() {
+  waitForCallsOf(enqueue);
+}
+`,
+  exports: {
+    'p-map:': 'map',
+    'bluebird:map': 'map',
     'p-limit:()': 'limit',
     'p-limit:LimitFunction()': 'limit',
     'p-queue:().add': 'enqueue',
     'p-queue:().addAll': 'enqueueAll',
     'p-queue:().onIdle': 'onIdle',
     'p-queue:().onPendingZero': 'onIdle',
-    mapInTurn: 'mapInTurn',
-    ...Object.fromEntries(LOCKS.map((name) => [`async-mutex:${name}().runExclusive`, 'run'])),
+    isAboveOne: 'isAboveOne',
   },
-};
-
-/** A map without a limit of one starts several mappers at once, like `Promise.all(items.map(mapper))`. */
-export const PARALLEL_MAPS: Library = {
-  source: `
-function isParallel(options) {
-  if (isUnknown(options)) return false;
-  const concurrency = asWritten(options?.concurrency);
-  if (!isGiven(concurrency)) return true;
-  const isUnlimited = concurrency === Infinity;
-  return isUnknown(concurrency) ? !isUnknown(isUnlimited) && isUnlimited : concurrency > 1;
-}
-async function map(items, mapper, options) {
-  if (!isParallel(options) || options?.stopOnError === false) return await mapInTurn(await items, mapper, options);
-  // Awaiting an unknown value would count as waiting for a lock.
-  const list = isUnknown(items) ? items : await items;
-  return await Promise.all(list.map(async (item, index) => await mapper(isUnknown(item) ? item : await item, index)));
-}
-`,
-  exports: { 'p-map:': 'map', 'bluebird:map': 'map' },
   isParallel: true,
 };

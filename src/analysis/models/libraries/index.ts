@@ -1,8 +1,8 @@
-import { ASYNC } from './async.js';
+import { ASYNC, ASYNC_EACH } from './async.js';
 import { AWAIT_TO_JS } from './await-to-js.js';
 import { BLUEBIRD } from './bluebird.js';
 import { COCKATIEL } from './cockatiel.js';
-import { CONCURRENCY, PARALLEL_MAPS } from './concurrency.js';
+import { CONCURRENCY, PARALLEL_TASKS } from './concurrency.js';
 import { ES_TOOLKIT } from './es-toolkit.js';
 import { EXPONENTIAL_BACKOFF } from './exponential-backoff.js';
 import { GENERIC_POOL } from './generic-pool.js';
@@ -20,6 +20,7 @@ import { TS_RETRY_PROMISE } from './ts-retry-promise.js';
 
 export const LIBRARIES: readonly Library[] = [
   ASYNC,
+  ASYNC_EACH,
   AWAIT_TO_JS,
   BLUEBIRD,
   COCKATIEL,
@@ -32,7 +33,7 @@ export const LIBRARIES: readonly Library[] = [
   NODE_RETRY,
   NODE,
   OPENTELEMETRY,
-  PARALLEL_MAPS,
+  PARALLEL_TASKS,
   P_RETRY,
   P_TIMEOUT,
   RXJS,

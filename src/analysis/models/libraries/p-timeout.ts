@@ -22,5 +22,7 @@ async function pTimeout(promise, options) {
   exports: {
     'p-timeout:': 'pTimeout',
     'p-timeout:TimeoutError': 'TimeoutError',
+    'p-queue:TimeoutError': 'TimeoutError',
+    pTimeout: 'pTimeout',
   },
 };
