@@ -3,7 +3,7 @@
  * gives one state whose error can be any of the operation's variants. A path follows one failure at a time,
  * and in addition the failure of the abort that cleans up after it.
  */
-import { profileOf } from '../../clients/index.js';
+import { profileOf, type ClientId } from '../../clients/index.js';
 import {
   has,
   wasInvalidated,
@@ -95,10 +95,30 @@ export const isNextIteration = ({ loop, origins }: ErrorRecord, site: Site): boo
 const isRecursiveTransaction = ({ origins }: ErrorRecord, { session }: OperationEvent): boolean =>
   origins.some(({ begin }) => begin && session.begin && isRecursion(begin, session.begin));
 
+/** kafkajs's `transaction()` asks for a producer id until it has one, so a second call can succeed. */
+export function canRetryBegin(client: ClientId): boolean {
+  const { initialisedBy, ongoingAfterFailedBegin } = profileOf(client).behaviour;
+  return initialisedBy === 'begin' && !ongoingAfterFailedBegin;
+}
+
+/** Whether a handler guards only a begin and makes another, as in `begin().catch(() => begin())`. */
+function isBeginInHandler({ handler, site: failed }: ErrorOrigin, { site, sends }: OperationEvent): boolean {
+  const isBetween = ({ at }: Site): boolean =>
+    at.file === site.at.file && failed.at.start < at.start && at.start <= site.at.start;
+  return (
+    !!handler &&
+    isWithin(site, handler) &&
+    isBetween(site) &&
+    ![...sends].some(({ chain }) => chain.some(isBetween))
+  );
+}
+
 /** Whether an operation is a second attempt at the start or the send that has failed on its producer. */
 function isSecondAttempt(error: ErrorRecord, event: OperationEvent): boolean {
   const { operation, site, sends } = event;
   if (operation === 'begin') {
+    if (canRetryBegin(event.client) && error.origins.some((origin) => isBeginInHandler(origin, event)))
+      return true;
     return isBeginRepeated(error, site, sends) && !isNextTick(event.interpreter, error, site);
   }
   if (operation !== 'send' || has(error, Status.Restarted)) return operation === 'init';

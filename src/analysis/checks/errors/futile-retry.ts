@@ -14,18 +14,16 @@ import { has, Status, type ErrorRecord } from '../../domain/errors.js';
 import type { Site } from '../../domain/sites.js';
 import { maskOf, type VariantTable } from '../../domain/variants.js';
 import { defunctVariants } from '../../kafka/effects.js';
-import { isOnProducer, relationOf } from '../../kafka/transitions.js';
+import { canRetryBegin, isOnProducer, relationOf } from '../../kafka/transitions.js';
 import { certainOrigins, reportError, type Check } from '../check.js';
 import { repetitionOf } from '../queries/places.js';
 import { isKeptInCall } from '../queries/fates/fate.js';
 
 /** The errors after which the same producer refuses a second attempt. */
 function incurableVariants(error: ErrorRecord, table: VariantTable): bigint {
-  if (table.operation !== 'begin') return defunctVariants(table);
-  const { ongoingAfterFailedBegin, initialisedBy } = profileOf(table.client).behaviour;
-  if (ongoingAfterFailedBegin) return has(error, Status.Cancelled) ? defunctVariants(table) : table.raised;
-  // kafkajs's `transaction()` asks for a producer id until it has one, so a second call can succeed.
-  return initialisedBy === 'begin' ? 0n : defunctVariants(table);
+  if (table.operation === 'begin' && canRetryBegin(table.client)) return 0n;
+  const isBlocked = table.operation === 'begin' && profileOf(table.client).behaviour.ongoingAfterFailedBegin;
+  return isBlocked && !has(error, Status.Cancelled) ? table.raised : defunctVariants(table);
 }
 
 /**
