@@ -139,6 +139,79 @@ function withWait(
   return [node, node];
 }
 
+/** The call in some code that runs the function of a handler again. It may be in a timer. */
+const recursionIn = (
+  context: FixContext,
+  handler: Handler,
+  code: TSESTree.Node,
+): TSESTree.CallExpression | undefined =>
+  nodesIn(context.sourceCode, code)
+    .filter((node) => node.type === T.CallExpression)
+    .find((call) => contains(localCallee(context, call) ?? call.callee, handler));
+
+/** The tests that limit a recursive retry, each with its value in the last attempt. */
+function limitsOfRecursion(
+  { sourceCode }: FixContext,
+  handler: Handler,
+  recursion: TSESTree.CallExpression,
+): [TSESTree.Node, boolean][] {
+  const updates = nodesIn(sourceCode, handler).flatMap((node) =>
+    isWritten(node) && isLocal(sourceCode, node) ? (node.parent ?? []) : [],
+  );
+  return [...limitsIn(sourceCode, [handler], [...recursion.arguments, ...updates])];
+}
+
+/** A different function may do more than repeat the operation. */
+const repeatsSameCall = (
+  context: FixContext,
+  attempt: TSESTree.Node,
+  call: TSESTree.CallExpression,
+): boolean =>
+  directOperationsAt(context, call).size > 0 ||
+  nodesIn(context.sourceCode, attempt).some(
+    (node) => isCalled(node) && isSameCode(context.sourceCode, [node], [call.callee]),
+  );
+
+/** Whether the second abort also cleans up after the errors of other calls. */
+const servesOtherErrors = (context: FixContext, attempt: TSESTree.Node): boolean =>
+  context.finding.operation === 'abort' &&
+  (operationsIn(context, attempt).some((operation) => operation !== 'abort') ||
+    hasOtherFailures(context, attempt));
+
+/** The second call is deleted with its arguments, so these must not assign or record anything. */
+const hasArgumentWithEffect = (context: FixContext, call: TSESTree.CallExpression): boolean =>
+  call.arguments.some((argument) => !isFunction(argument) && mayDo(context, argument, 'write', 'record'));
+
+/** Replaces the second call with what would happen if it failed too. */
+function asFailure(
+  context: FixContext,
+  handler: Handler,
+  call: TSESTree.CallExpression,
+  errorName: string,
+): Edit | undefined {
+  const [code, second] = guardAround(context, handler, call) ?? [];
+  if (code) return second ? handled(context, handler, code, second, errorName) : undefined;
+  const isInline =
+    enclosingFunction(call) === enclosingFunction(handler.body) &&
+    (!isFunction(handler) || isChainCall(handler.parent));
+  return isInline ? thrown(context, call, errorName) : undefined;
+}
+
+/** If the first abort's failure is already logged, the second abort can simply be deleted. */
+function withoutLoggedAbort(context: FixContext, handler: Handler, call: TSESTree.CallExpression): Repair[] {
+  const statement = awaitingStatement(call);
+  const isLogged = statementsBefore(call, handler.range[0]).some((node) => onlyRecords(context, node));
+  return context.finding.operation === 'abort' && isLogged && statement && newExitOf(handler)
+    ? [{ between: [handler], change: [deleted(context.sourceCode, statement)] }]
+    : [];
+}
+
+/** In a `catch` that rethrows, throwing the abort's error would replace the original one. */
+function isInCleanUp(handler: Handler): boolean {
+  const outer = enclosingCatch(handler.parent);
+  return outer !== undefined && alwaysThrows(outer.body);
+}
+
 /** The repairs for a call in a handler that performs the failed operation again, best first. */
 export function withoutSecondCall(
   context: FixContext,
@@ -146,68 +219,36 @@ export function withoutSecondCall(
   repetition: TSESTree.CallExpression,
 ): Repair[] {
   const [repeated, call] = withWait(context, repetition);
-  const { sourceCode, finding } = context;
   const attempt = attemptOf(handler);
   const base = { between: [handler], autofix: { is: 'remove-repeat', attempt } } as const;
-  // The recursive call may be in a timer.
-  const recursion = nodesIn(sourceCode, call)
-    .filter((one) => one.type === T.CallExpression)
-    .find((one) => contains(localCallee(context, one) ?? one.callee, handler));
-  const isRecursive = recursion !== undefined;
-  const updates = nodesIn(sourceCode, handler).flatMap((one) =>
-    isWritten(one) && isLocal(sourceCode, one) ? (one.parent ?? []) : [],
-  );
-  const steps = [...(recursion?.arguments ?? []), ...updates];
-  const limits = isRecursive ? [...limitsIn(sourceCode, [handler], steps)] : [];
+  const recursion = recursionIn(context, handler, call);
+  const limits = recursion ? limitsOfRecursion(context, handler, recursion) : [];
   if (!limits.every(([test]) => canForce(context, test))) return [];
   if (limits.length > 0) return [{ ...base, change: limits.map(([test, value]) => forced(test, value)) }];
 
-  // Offer nothing if the handler calls a different function, which may do more than repeat the operation, or
-  // if its abort also cleans up after other errors.
-  const isSameCall =
-    directOperationsAt(context, repeated).size > 0 ||
-    nodesIn(sourceCode, attempt).some(
-      (one) => isCalled(one) && isSameCode(sourceCode, [one], [repeated.callee]),
-    );
-  const servesOthers =
-    finding.operation === 'abort' &&
-    (operationsIn(context, attempt).some((one) => one !== 'abort') || hasOtherFailures(context, attempt));
-  const error = errorNameOf(sourceCode, handler);
-  // The second call is deleted with its arguments, so these must not assign or record anything.
-  const losesEffects = repeated.arguments.some(
-    (one) => !isFunction(one) && mayDo(context, one, 'write', 'record'),
-  );
-  if (!error || losesEffects || servesOthers || !(isRecursive || isSameCall)) return [];
-  const [code, second] = guardAround(context, handler, call) ?? [];
-  const isInline =
-    enclosingFunction(call) === enclosingFunction(handler.body) &&
-    (!isFunction(handler) || isChainCall(handler.parent));
-  const edit = code
-    ? second && handled(context, handler, code, second, error.name)
-    : isInline && thrown(context, call, error.name);
-  const failed: Repair[] = edit
-    ? [
-        {
-          ...base,
-          change: [...error.binding, edit],
-          raisesAt: isRecursive && !code ? newExitOf(handler) : undefined,
-        },
-      ]
-    : [];
+  const error = errorNameOf(context.sourceCode, handler);
+  if (!error || hasArgumentWithEffect(context, repeated) || servesOtherErrors(context, attempt)) return [];
+  if (!recursion && !repeatsSameCall(context, attempt, repeated)) return [];
+
+  const isGuarded = guardAround(context, handler, call) !== undefined;
+  const edit = asFailure(context, handler, call, error.name);
+  const raisesAt = recursion && !isGuarded ? newExitOf(handler) : undefined;
+  const failures: Repair[] = edit ? [{ ...base, change: [...error.binding, edit], raisesAt }] : [];
   const guards = forcedGuard(context, handler, call);
-  const all = !code && isPreferred(guards, handler) ? [...guards, ...failed] : [...failed, ...guards];
-  // If the first abort's failure is already logged, the second abort can simply be deleted. Prefer that
-  // inside a `catch` that rethrows, where throwing the abort's error would replace the original one.
-  const [outer, statement] = [enclosingCatch(handler.parent), awaitingStatement(call)];
-  const isLogged = statementsBefore(call, handler.range[0]).some((one) => onlyRecords(context, one));
-  if (finding.operation === 'abort' && !code && isLogged && statement && newExitOf(handler)) {
-    const isCleanUp = outer && alwaysThrows(outer.body);
-    all.splice(isCleanUp ? 0 : 1, 0, {
-      between: [handler],
-      change: [deleted(sourceCode, statement)],
-    });
-  }
-  // Only the first repair can be an autofix, and not for an unbounded recursion, which never passed the error
-  // on.
-  return all.map((one, index) => (index > 0 || isRecursive || !edit ? { ...one, autofix: undefined } : one));
+  const deletions = isGuarded ? [] : withoutLoggedAbort(context, handler, call);
+  const repairs =
+    !isGuarded && isPreferred(guards, handler) ? [...guards, ...failures] : [...failures, ...guards];
+  if (deletions.length > 0 && isInCleanUp(handler)) return [...deletions, ...repairs.map(asSuggestion)];
+
+  // Without a limit, a recursion never passed the error on, so its repair changes what callers see.
+  const mayBeAutofix = edit !== undefined && !recursion;
+  const [preferred, ...alternatives] = repairs;
+  if (!preferred) return deletions;
+  return [
+    mayBeAutofix ? preferred : asSuggestion(preferred),
+    ...deletions,
+    ...alternatives.map(asSuggestion),
+  ];
 }
+
+const asSuggestion = (repair: Repair): Repair => ({ ...repair, autofix: undefined });
