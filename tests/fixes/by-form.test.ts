@@ -120,7 +120,7 @@ describe('the branch for fencing', () => {
     expect(report?.suggestions).toMatchObject([
       {
         messageId: 'rethrow',
-        desc: 'Rethrow `error`. Check that every caller handles the rejection.',
+        desc: 'Rethrow `error`. Check that every caller handles the rejection. A broken producer must still be recreated.',
       },
     ]);
   });

@@ -63,7 +63,12 @@ it('gives check every condition once, without promising callers an error', async
 });
 
 it.each([
-  ['leaves out what the next lint reports', [reasons.STILL_OPEN, reasons.STILL_BROKEN], ''],
+  ['leaves out what the next lint reports', [reasons.STILL_OPEN], ''],
+  [
+    'says that the producer must still be recreated, which the next lint may not report',
+    [reasons.STILL_BROKEN],
+    ' A broken producer must still be recreated.',
+  ],
   [
     'names a lesser condition if it has no other',
     [reasons.NARROWS_TYPE],
