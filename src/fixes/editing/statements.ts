@@ -54,6 +54,8 @@ export const losesComment = (source: Source, change: Change): boolean =>
     const subject = isFirstOnLine(source, comment.range[0])
       ? source.getTokenAfter(comment)
       : source.getTokenBefore(comment);
+    // A comment after a closing brace marks the end of some code, and can do so without the brace.
+    if (subject?.value === '}' && subject.range[1] <= comment.range[0]) return !isKept(comment, change);
     const isRemoved = subject && !isKept(subject, change) && !isKept(subject, change.filter(isRemoval));
     return !isKept(comment, change) || isRemoved;
   });
@@ -149,10 +151,12 @@ export function prepended(
   if (!statementListOf(next)) {
     const before = source.getTokenBefore(next)?.range ?? [start, start];
     const line = newline + indentAt(source, before[0]);
-    return [
-      replaced([before[1], start], [' {', ...lines, ''].join(line + indent)),
-      inserted(endOfLineComments(source, end), `${line}}`),
-    ];
+    const close = inserted(endOfLineComments(source, end), `${line}}`);
+    if (source.getCommentsBefore(next).length > 0 && isFirstOnLine(source, start)) {
+      const text = [...lines, ''].join(newline + indentAt(source, start));
+      return [inserted(before[1], ' {'), inserted(rangeWithComments(source, next)[0], text), close];
+    }
+    return [replaced([before[1], start], [' {', ...lines, ''].join(line + indent)), close];
   }
   const text = isFirstOnLine(source, start)
     ? [...lines, ''].join(newline + indentAt(source, start))
