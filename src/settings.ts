@@ -82,6 +82,8 @@ export interface KafkaTransactionsSettings {
   readonly crossFile?: boolean;
   /** Whether to analyse test files. The default is false. */
   readonly testFiles?: boolean;
+  /** Whether `--fix` also applies the unsafe fixes. The default is false. */
+  readonly unsafeFixes?: boolean;
   /** The result of `fingerprint()`. It is not read: it makes ESLint's cache depend on the imported files. */
   readonly fingerprint?: string;
 }
@@ -103,6 +105,7 @@ export interface Settings {
   readonly types: boolean;
   readonly crossFile: boolean;
   readonly testFiles: boolean;
+  readonly unsafeFixes: boolean;
 }
 
 const checked = new WeakMap<object, Settings>();
@@ -128,6 +131,7 @@ export function settingsOf(given: unknown): Settings {
     'types',
     'crossFile',
     'testFiles',
+    'unsafeFixes',
     'fingerprint',
   ]);
   if (fields['fingerprint'] !== undefined && typeof fields['fingerprint'] !== 'string') {
@@ -146,6 +150,7 @@ export function settingsOf(given: unknown): Settings {
     types: booleanAt(`${root}.types`, fields['types']) ?? false,
     crossFile: booleanAt(`${root}.crossFile`, fields['crossFile']) ?? true,
     testFiles: booleanAt(`${root}.testFiles`, fields['testFiles']) ?? false,
+    unsafeFixes: booleanAt(`${root}.unsafeFixes`, fields['unsafeFixes']) ?? false,
   };
   checked.set(given as object, settings);
   return settings;

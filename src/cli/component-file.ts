@@ -18,6 +18,7 @@ export function scriptsOf(path: string, configuration: Configuration): SourceFil
   const config = {
     languageOptions: { parser: typescriptParser as Linter.Parser },
     settings: {},
+    unsafeFixes: false,
     noInlineConfig: true,
     ruleIds: DEFAULT_RULE_IDS,
     severities: {},

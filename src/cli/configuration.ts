@@ -7,6 +7,7 @@ import { NAMESPACE } from '../presets.js';
 import { installedESLint, linterClasses } from '../analysis/project/linter.js';
 import { typescriptParser } from '../analysis/project/typescript-parser.js';
 import { SETTINGS_KEY, settingsOf } from '../settings.js';
+import { oncePer } from '../support/memoize.js';
 import { relativePath } from '../support/relative-path.js';
 import { reasonOf, UsageError } from './usage-error.js';
 import { isOwnId, nameInId, type RuleIds } from './rule-ids.js';
@@ -44,6 +45,8 @@ export interface ConfigurationOptions {
 export interface FileConfig {
   readonly languageOptions: Linter.LanguageOptions;
   readonly settings: Readonly<Record<string, unknown>>;
+  /** The setting of that name, which has the effect of `--unsafe-fixes`. */
+  readonly unsafeFixes: boolean;
   readonly noInlineConfig: boolean;
   readonly ruleIds: RuleIds;
   /** The plugin's rules that the ESLint configuration turns on, by name. */
@@ -160,6 +163,9 @@ async function projectESLint({
     : undefined;
 }
 
+/** `check` applies unsafe fixes itself, to label them and to print a note for each. So the rules must not. */
+const withoutUnsafeFixes = oncePer((settings: object): object => ({ ...settings, unsafeFixes: false }));
+
 function fileConfigOf(
   config: Linter.Config,
   ownSettings: unknown,
@@ -167,7 +173,7 @@ function fileConfigOf(
 ): FileConfig {
   const { languageOptions = {}, linterOptions, plugins = {}, rules = {} } = config;
   const settings = ownSettings ?? config.settings?.[SETTINGS_KEY];
-  settingsOf(settings);
+  const { unsafeFixes } = settingsOf(settings);
   const registered = Object.keys(plugins).filter((name) => plugins[name]?.meta?.name === manifest.name);
   const prefixes = registered.length > 0 ? registered : [NAMESPACE, ...aliases];
   // In a calculated configuration, each entry is an array that starts with a number. If a rule is on under
@@ -178,7 +184,11 @@ function fileConfigOf(
   const ids = new Map(enabled.map(([id]) => [nameInId(id), id]));
   return {
     languageOptions: { ...languageOptions },
-    settings: settings === undefined ? {} : { [SETTINGS_KEY]: settings },
+    settings:
+      settings === undefined
+        ? {}
+        : { [SETTINGS_KEY]: unsafeFixes ? withoutUnsafeFixes(settings as object) : settings },
+    unsafeFixes,
     noInlineConfig: linterOptions?.noInlineConfig ?? false,
     ruleIds: { prefixes, enabled: [...ids.values()] },
     severities: Object.fromEntries(severities),

@@ -36,7 +36,8 @@ Options:
       --rule NAME:LEVEL set one rule to off, warn or error; can be repeated
       --fix             apply the autofixes
       --diff            print the changes of --fix as a patch, and write nothing
-      --unsafe-fixes    with --fix or --diff, also take the unsafe fixes
+      --unsafe-fixes    with --fix or --diff, also take the unsafe fixes, as the
+                        setting unsafeFixes does
   -f, --format NAME     terminal (the default), concise, json, sarif, github or gitlab
   -o, --output FILE     write to a file instead of the terminal
       --settings JSON   the plugin's settings: a JSON file, or a JSON object

@@ -4,6 +4,10 @@ import type { FindingKind } from '../analysis/checks/finding-kind.js';
 export type Trait =
   /** Its fix changes which errors leave a function. */
   | 'alters-errors'
+  /** Its fix changes which errors leave a function only if it adds a `throw`. */
+  | 'may-raise'
+  /** Its usual fix removes a retry. */
+  | 'removes-retry'
   /** Its fix changes how a handler deals with a failure. */
   | 'changes-handler'
   /** It duplicates or loses records. That is worse than a crash, so no fix may make it reachable. */
@@ -18,9 +22,9 @@ export type Trait =
   | 'can-be-silenced';
 
 const TRAITS: Readonly<Record<FindingKind, readonly Trait[]>> = {
-  resend: ['alters-errors', 'corrupts-output', 'needs-recovery'],
-  'abortable-test': ['can-be-silenced'],
-  'abort-loop': ['alters-errors', 'needs-recovery'],
+  resend: ['alters-errors', 'removes-retry', 'corrupts-output', 'needs-recovery'],
+  'abortable-test': ['may-raise', 'can-be-silenced'],
+  'abort-loop': ['alters-errors', 'removes-retry', 'needs-recovery'],
   swallowed: ['alters-errors', 'changes-handler', 'about-commit', 'needs-recovery', 'can-be-silenced'],
   'abort-after-commit': ['alters-errors', 'changes-handler', 'about-commit', 'needs-recovery'],
   replay: ['corrupts-output', 'needs-recovery'],

@@ -21,8 +21,9 @@ const WORK = 'await producer.send(record); await producer.commitTransaction();';
 const STOP = '{ await producer.close(); throw error; }';
 /** The function is not exported, so no unseen caller can get a new error. */
 const declared = (body: string): string => `async function publish(producer, record) {\n  ${body}\n}\n`;
+/** The commit's argument rules out a restart, so that the fix removes the resend. */
 const closing = (send: string): string =>
-  `await producer.beginTransaction(); try { ${WORK.replace('await producer.send(record);', send)} } catch (error) ${STOP}`;
+  `await producer.beginTransaction(); try { ${send} await producer.commitTransaction(5000); } catch (error) ${STOP}`;
 
 describe.each([
   [

@@ -1,6 +1,6 @@
 /*
- * The four autofixes. Each table starts from a program that `--fix` changes, and each twin fails one
- * condition.
+ * The four autofixes that delete code. Each table starts from a program that `--fix` changes, and each twin
+ * fails one condition.
  */
 import { describe, expect, it } from 'vitest';
 import { analyse } from '../../src/analysis/index.js';
@@ -82,6 +82,7 @@ describe('removing a second abort', () => {
   ]);
 });
 
+// The commit's argument rules out a restart, so that the fix removes the resend.
 const RESEND = `
   async function publish(producer, record) {
     await producer.beginTransaction();
@@ -95,7 +96,7 @@ const RESEND = `
           BETWEEN
         }
       }
-      await producer.commitTransaction();
+      await producer.commitTransaction(5000);
     } catch (error) {
       await producer.close();
       throw error;

@@ -40,13 +40,14 @@ const SEND = `await sender.send(record).catch((error) => {
   return sender.send(record);
 });`;
 
+// The commit's argument rules out a restart, so that the fix removes the resend.
 /** The parameters and body of a function with a resend that loses nothing by its removal. */
 const publishing = ({ before = '', send = SEND, afterClose = '' } = {}): string => `(record) {
   ${before}
   await sender.beginTransaction();
   try {
     ${send}
-    await sender.commitTransaction();
+    await sender.commitTransaction(5000);
   } catch (error) {
     await sender.close();
     ${afterClose}

@@ -27,11 +27,12 @@ it.each([
   expect(summaryOf(code)).toMatch(summary);
 });
 
+// The commit's argument rules out a restart, so that the fix removes the resend.
 const resend = (loop: string) => `async function store(producer, record) {
   await producer.beginTransaction();
   try {
     ${loop}
-    await producer.commitTransaction();
+    await producer.commitTransaction(5000);
   } catch (failure) {
     await producer.close();
     throw failure;

@@ -2,6 +2,7 @@
 import { expect, it } from 'vitest';
 import { offersOf } from './offered.js';
 
+// The commit's argument rules out a restart, so that the fix removes the resend.
 const tierWith = (setUp: string, call: string): string | undefined =>
   offersOf(
     `${setUp}
@@ -14,7 +15,7 @@ async function publish(producer, record) {
     ${call};
     await producer.send(record);
   }
-  await producer.commitTransaction();
+  await producer.commitTransaction(5000);
   ${call};
 }`,
     'publish.js',

@@ -150,10 +150,11 @@ it.each([
   [{ files: ['publish.js'] }, 'editor'],
   [{ main: 'publish.js', publishConfig: { access: 'public' } }, 'editor'],
 ])('counts the users of a published package as callers: %j', (manifest, tier) => {
+  // The commit's argument rules out a restart, so that the fix removes the resend.
   const code = `export async function publish(producer, record) {
   await producer.beginTransaction();
   try { await producer.send(record); } catch (error) { if (error.name !== 'TimeoutException') throw error; await producer.send(record); }
-  await producer.commitTransaction();
+  await producer.commitTransaction(5000);
 }`;
   const cwd = project({ 'package.json': JSON.stringify(manifest), 'publish.js': code });
 

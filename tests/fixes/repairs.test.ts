@@ -42,7 +42,9 @@ it.each(readdirSync(folder))('%s', async (file) => {
 });
 
 it('keeps TypeScript compiling under strict, without unused names', () => {
-  const programs = casesIn('typed.ts.diff').results.flatMap(({ before, after }) => [before, after]);
+  const programs = ['typed.ts.diff', 'restart.ts.diff']
+    .flatMap((file) => casesIn(file).results)
+    .flatMap(({ before, after }) => [before, after]);
   const texts = new Map(programs.map((text, index) => [path.join(folder, `${index}.ts`), text]));
   const options = {
     strict: true,

@@ -4,6 +4,7 @@ import { expect, it } from 'vitest';
 import { project } from '../cli/project.js';
 import { EXPORTED_RESEND, offersOf } from './offered.js';
 
+// The commit's argument rules out a restart, so that the fix removes the resend.
 const publisher = (parameter = 'record', loop = ''): string => `
 export async function publish(producer, ${parameter}) {
   await producer.beginTransaction();
@@ -12,7 +13,7 @@ export async function publish(producer, ${parameter}) {
       if (error.name !== 'TimeoutException') throw error;
       return producer.send(record);
     });
-    await producer.commitTransaction();
+    await producer.commitTransaction(5000);
   } catch (error) {
     await producer.close();
     throw error;

@@ -90,17 +90,19 @@ describe('docs/fixes.md', () => {
 
     expect(new Set(documentedTiers)).toEqual(new Set(Object.values(TIERS_BY_HEADING)));
     expect(offered).toEqual(documentedTiers.map((tier, index) => [tier, changes[index]?.after]));
-    for (const [, heading = ''] of FIXES_PAGE.matchAll(/^### ((?:Remove|Add) .*)/gm)) {
+    for (const [, heading = ''] of FIXES_PAGE.matchAll(/^### ((?:Restart|Remove|Add) .*)/gm)) {
       expect(blocksUnder(FIXES_PAGE, heading), heading).not.toEqual([]);
     }
   });
 
   it('is right that two autofixes are unsafe fixes in an exported function', async () => {
-    const unexported = changesIn('docs/fixes.md').filter(({ before }) => before.startsWith('async function'));
+    const unexported = changesIn('docs/fixes.md').filter(({ before }) => /^async function/m.test(before));
 
     expect(unexported).toHaveLength(3);
     for (const { before } of unexported) {
-      expect(await tiersOf({ code: `export ${before}`, language: 'js' }, MAIN_RULES)).toEqual(['unsafe fix']);
+      const code = before.replace(/^async function/m, 'export $&');
+
+      expect(await tiersOf({ code, language: 'js' }, MAIN_RULES)).toEqual(['unsafe fix']);
     }
   });
 
@@ -190,8 +192,14 @@ describe('docs/fixes.md', () => {
     },
   };
 
-  /** For each row of the table, a function's body that meets every condition but the one on the client. */
+  /** For each autofix, a function's body that meets every condition but the one on the client. */
   const BODIES: Readonly<Record<string, (client: Spelling) => string>> = {
+    'Restart the transaction': ({ begin, send, commit, close, isTimeout }) => `${begin};
+      try {
+        try { await ${send}; }
+        catch (error) { if (!(${isTimeout})) throw error; await ${send}; }
+        await ${commit};
+      } catch (error) { await ${close}; throw error; }`,
     'Remove a branch': ({ begin, abort, close }) => `${begin};
       try { await ${abort}; }
       catch (error) {
@@ -206,11 +214,12 @@ describe('docs/fixes.md', () => {
         throw error;
       }
       await ${commit};`,
+    // An argument of `commitTransaction()` rules out a restart.
     'Remove a resend': ({ begin, send, commit, close, isTimeout }) => `${begin};
       try {
         try { await ${send}; }
         catch (error) { if (!(${isTimeout})) throw error; await ${send}; }
-        await ${commit};
+        await ${commit.replace('Transaction()', 'Transaction(5000)')};
       } catch (error) { await ${close}; throw error; }`,
     'Add the default': ({ begin, commit, abort, close, isAbortable, isFenced }) => `${begin};
       try { await ${commit}; }
@@ -220,28 +229,32 @@ describe('docs/fixes.md', () => {
       }`,
   };
 
-  const [head = [], , ...rows] = (/^## Autofixes\n[^|]*((?:\|.*\n)+)/m.exec(FIXES_PAGE)?.[1] ?? '')
-    .trimEnd()
-    .split('\n')
-    .map((line) => line.split(/ *\| */).slice(1, -1));
-  const clients = head.slice(1);
-  const cells = rows.flatMap(([link = '', ...answers]) =>
-    answers.map((answer, column) => ({
-      autofix: /^\[(.*?)\]/.exec(link)?.[1] ?? '',
-      client: clients[column] ?? '',
-      answer,
+  const sections = Array.from(
+    FIXES_PAGE.matchAll(/^### (.*)\n\nClients: (.*)\.$/gm),
+    ([, autofix = '', list = '']) => ({
+      autofix,
+      clients: list.replace('the ', '').split(', '),
+    }),
+  );
+  const cells = sections.flatMap(({ autofix, clients }) =>
+    Object.keys(SPELLINGS).map((client) => ({
+      autofix,
+      client,
+      answer: clients.includes(client) ? 'yes' : 'no',
     })),
   );
 
-  it('has a table with each autofix and each client', () => {
-    expect(clients).toEqual(Object.keys(SPELLINGS));
-    expect([...new Set(cells.map(({ autofix }) => autofix))]).toEqual(Object.keys(BODIES));
+  it('names the clients of each autofix', () => {
+    expect(sections.map(({ autofix }) => autofix)).toEqual(Object.keys(BODIES));
+    expect(new Set(sections.flatMap(({ clients }) => clients))).toEqual(new Set(Object.keys(SPELLINGS)));
   });
 
   it.each(cells)('says $answer for $autofix with $client', async ({ autofix, client, answer }) => {
     const spelling = SPELLINGS[client];
     const body = spelling && BODIES[autofix]?.(spelling);
-    const code = `${spelling?.setUp}\nasync function publish(record) { ${body} }`;
+    // In an exported function, a resend has no other autofix than the restart.
+    const modifier = autofix === 'Restart the transaction' ? 'export ' : '';
+    const code = `${spelling?.setUp}\n${modifier}async function publish(record) { ${body} }`;
     const tiers = await tiersOf({ code, language: 'js' }, MAIN_RULES);
 
     expect(tiers).toHaveLength(1);

@@ -92,7 +92,7 @@ describe('the types', () => {
       const texts = (): Promise<string[]> => Promise.all(files.map((file) => readFile(file, 'utf8')));
 
       await run(`${BIN}eslint --config readme.config.mjs --fix ${names}`, project.folder);
-      expect(await texts()).toEqual([changes[0]?.before, changes[1]?.after, changes[2]?.before]);
+      expect(await texts()).toEqual([changes[0]?.after, changes[1]?.after, changes[2]?.before]);
 
       await succeeds(`${BIN}kafka-transactions check --fix --unsafe-fixes ${names}`, project.folder);
       expect(await texts()).toEqual(changes.map(({ after }) => after));

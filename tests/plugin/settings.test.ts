@@ -85,16 +85,17 @@ describe('wrong settings', () => {
   it.each<[unknown, string]>([
     [
       null,
-      `${root} is null, but must be an object with the keys modules, errors, surface, log, types, crossFile, testFiles, fingerprint.`,
+      `${root} is null, but must be an object with the keys modules, errors, surface, log, types, crossFile, testFiles, unsafeFixes, fingerprint.`,
     ],
     [
       [],
-      `${root} is [], but must be an object with the keys modules, errors, surface, log, types, crossFile, testFiles, fingerprint.`,
+      `${root} is [], but must be an object with the keys modules, errors, surface, log, types, crossFile, testFiles, unsafeFixes, fingerprint.`,
     ],
     [
       { module: {} },
-      `${root} has the key module, which is not one of modules, errors, surface, log, types, crossFile, testFiles, fingerprint.`,
+      `${root} has the key module, which is not one of modules, errors, surface, log, types, crossFile, testFiles, unsafeFixes, fingerprint.`,
     ],
+    [{ unsafeFixes: 'yes' }, `${root}.unsafeFixes is "yes", but must be true or false.`],
     [{ modules: ['./kafka'] }, `${root}.modules is ["./kafka"], but must be an object.`],
     [{ modules: { './kafka': 'kafka' } }, `${root}.modules['./kafka'] is "kafka", but must be ${CLIENTS}.`],
     [

@@ -40,7 +40,7 @@ function changeOf(
     const linted = lintSourceFile({ ...file, text }, { rules: plugin.rules, severities, fixes });
     if ('failure' in linted) return `${linted.message} (after a fix, which is not written)`;
     text = linted.output ?? text;
-    const takesSuggestion = unsafeFixes && notes.length < MAX_SUGGESTIONS;
+    const takesSuggestion = (unsafeFixes || file.config.unsafeFixes) && notes.length < MAX_SUGGESTIONS;
     const reports = linted.messages.map((one) => reportOf(one, file, linted, invocation));
     const report = reports.find((one) => takesSuggestion && fixes(one.rule) && unsafeFixOf(one));
     const edit = report && unsafeFixOf(report);

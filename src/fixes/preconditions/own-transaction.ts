@@ -46,10 +46,11 @@ function choosesReceiver(source: Source, send: TSESTree.Node, fn: TSESTree.Node)
   return values.length > 1 || [receiver, ...values].some(({ type }) => BRANCHING.includes(type));
 }
 
+/** Whether a begin always runs before a node, in its function or in one around it. */
+export const followsBegin = (context: FixContext, node: TSESTree.Node, from = 0): boolean =>
+  statementsBefore(node, from).some((statement) => alwaysBegins(context, statement));
+
 export function isAlwaysInOwnTransaction(context: FixContext, send: TSESTree.Node): boolean {
   const fn = enclosingFunction(send) ?? context.sourceCode.ast;
-  return (
-    statementsBefore(send, fn.range[0]).some((statement) => alwaysBegins(context, statement)) &&
-    !choosesReceiver(context.sourceCode, send, fn)
-  );
+  return followsBegin(context, send, fn.range[0]) && !choosesReceiver(context.sourceCode, send, fn);
 }

@@ -23,14 +23,14 @@ import { statementListOf } from '../editing/statements.js';
 import type { RetryLoop } from './retry-loop.js';
 
 /** The length of an array literal that nothing changes, such as a list of delays. */
-function lengthOf(source: Source, expression: TSESTree.Node): number | undefined {
+export function lengthOf(source: Source, expression: TSESTree.Node): number | undefined {
   const array = resolved(source, expression);
   if (array.type !== T.ArrayExpression || usesOf(source, expression).some(isMutated)) return undefined;
   return array.elements.some((one) => one?.type === T.SpreadElement) ? undefined : array.elements.length;
 }
 
 /** The value of an expression when a loop starts, if that is a constant. */
-function initialValueOf(
+export function initialValueOf(
   context: FixContext,
   loop: LoopNode,
   expression: TSESTree.Node,

@@ -19,7 +19,10 @@ function fixed(files: Files): string {
 }
 
 /** A program after the first suggestion of a rule's report, which must have no autofix. */
-function suggested(code: string, rule: string): string {
+function suggested(program: string, rule: string): string {
+  // The commit's argument rules out a restart, so that a resend gets the suggestion that removes it.
+  const code =
+    rule === 'send-retry' ? program.replace('commitTransaction()', 'commitTransaction(5000)') : program;
   const report = new Linter().verify(code, CONFIG).find(({ ruleId }) => ruleId?.endsWith(rule));
   const output = afterFirstOffer(code, report);
   if (output === undefined || report?.fix) throw new Error(`No suggestion for ${code}`);

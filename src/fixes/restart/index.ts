@@ -1,0 +1,50 @@
+/*
+ * The autofix "Restart the transaction". It keeps a retry, and gives each attempt a transaction of its own:
+ *
+ *     } catch (error) {
+ *       if (error.name !== 'TimeoutException') throw error;
+ *   +   await producer.abortTransaction();
+ *   +   await producer.beginTransaction();
+ *       await producer.send(record);
+ *     }
+ *
+ * The abort discards everything in the transaction, so the conditions ensure that the resend replaces all
+ * of it. They do not look at callers, because a call that succeeded still succeeds.
+ */
+import { categoryOf, RETRIABLE_CATEGORIES, type Category } from '../../taxonomy/index.js';
+import type { FixContext, Unnamed } from '../candidate.js';
+import { restartEdits } from './edits.js';
+import { hasJavaApi } from './java-api.js';
+import { lastFailureRejects } from './last-failure.js';
+import { holdsOnlyThisSend } from './only-send.js';
+import { retryOf } from './retry.js';
+import { sendsSameRecords } from './same-records.js';
+
+const CURABLE: readonly Category[] = [...RETRIABLE_CATEGORIES, 'producer-abortable'];
+
+/** After any other error, the abort would fail or the new transaction would meet the same error. */
+function followsOnlyCurableErrors({ analysis, finding }: FixContext): boolean {
+  const errors = analysis.retriedErrorsOf(finding.call);
+  return (
+    errors.length > 0 &&
+    errors.every(({ row }) => row !== 'local' && CURABLE.includes(categoryOf(row, 'send')))
+  );
+}
+
+const CONDITIONS = [
+  followsOnlyCurableErrors,
+  holdsOnlyThisSend,
+  sendsSameRecords,
+  lastFailureRejects,
+  hasJavaApi,
+];
+
+/** The restart for a resend, if it meets every condition. It is never offered as a suggestion. */
+export function withRestart(given: FixContext): Unnamed[] {
+  // The fix neither deletes nor skips a call, so a logger may be recognised by its name.
+  const context = { ...given, mayGuess: () => true };
+  const retry = retryOf(context);
+  if (!retry || !CONDITIONS.every((holds) => holds(context, retry))) return [];
+  const change = restartEdits(context.sourceCode, retry);
+  return change ? [{ change, autofix: { is: 'restart' } }] : [];
+}

@@ -1,0 +1,184 @@
+/* Evaluates expressions over the counters and flags of a retry loop. Any other value is unknown. */
+import { contains, enclosingFunction } from '../../support/syntax/enclosing.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
+import { isAbsentValue, isLoop } from '../../support/syntax/node-kinds.js';
+import { unwrapped } from '../../support/syntax/unwrapped.js';
+import { variableOf, type Variable } from '../../support/syntax/variables.js';
+import { nodesIn } from '../../support/syntax/walk.js';
+import type { FixContext } from '../candidate.js';
+import { initialValueOf } from '../repairs/attempt-count.js';
+import type { RetryLoop } from '../repairs/retry-loop.js';
+
+/** `'absent'` is null or undefined, and `'error'` is the caught error. */
+type Value = number | boolean | 'absent' | 'error' | 'unknown';
+
+export type Values = ReadonlyMap<Variable, Value>;
+
+interface Result {
+  readonly value: Value;
+  /** The variables after the evaluation. */
+  readonly values: Values;
+}
+
+const OPERATORS: Readonly<Record<string, (a: number, b: number) => Value>> = {
+  '+': (a, b) => a + b,
+  '-': (a, b) => a - b,
+  '<': (a, b) => a < b,
+  '<=': (a, b) => a <= b,
+  '>': (a, b) => a > b,
+  '>=': (a, b) => a >= b,
+  '==': (a, b) => a === b,
+  '===': (a, b) => a === b,
+  '!=': (a, b) => a !== b,
+  '!==': (a, b) => a !== b,
+};
+
+function applied(operator: string, a: Value, b: Value): Value {
+  if (typeof a === 'number' && typeof b === 'number') return OPERATORS[operator]?.(a, b) ?? 'unknown';
+  const isComparable = a !== 'unknown' && b !== 'unknown' && typeof a === typeof b;
+  if (!isComparable || !/^[=!]=/.test(operator)) return 'unknown';
+  // `null === undefined` is false, and two errors may differ.
+  const isUndecided = a === b && (a === 'error' || (a === 'absent' && operator.length === 3));
+  return isUndecided ? 'unknown' : (a === b) === operator.startsWith('=');
+}
+
+const mayBe = (truth: boolean, value: Value): boolean =>
+  value === 'unknown' || (value !== 'absent' && Boolean(value)) === truth;
+
+export class LoopVariables {
+  /** The values with which the loop starts. Only these variables are tracked. */
+  readonly initial = new Map<Variable, Value>();
+
+  constructor(
+    readonly context: FixContext,
+    readonly retry: RetryLoop,
+  ) {
+    for (const node of nodesIn(context.sourceCode, retry.loop)) {
+      const variable = variableOf(context.sourceCode, node);
+      const declarator = variable?.defs[0]?.node;
+      if (variable && declarator?.type === T.VariableDeclarator && this.#isOwn(variable, declarator)) {
+        const isBefore = !contains(retry.loop.body, declarator);
+        const [first] = isBefore ? this.evaluate(declarator, new Map([[variable, 'unknown']])) : [];
+        this.initial.set(variable, first?.values.get(variable) ?? 'unknown');
+      }
+    }
+  }
+
+  /** Whether a variable is new each time that the loop starts, and nothing but the loop assigns it. */
+  #isOwn({ references }: Variable, declarator: TSESTree.VariableDeclarator): boolean {
+    const { loop } = this.retry;
+    const fn = enclosingFunction(loop);
+    const outerLoops = this.context.sourceCode.getAncestors(loop).filter(isLoop);
+    const writes = references.filter((use) => use.isWrite() && !use.init).map(({ identifier }) => identifier);
+    return (
+      declarator.id.type === T.Identifier &&
+      !('left' in (declarator.parent.parent as object)) &&
+      enclosingFunction(declarator) === fn &&
+      outerLoops.every((outer) => contains(outer.body, declarator)) &&
+      writes.every((name) => contains(loop, name) && enclosingFunction(name) === fn)
+    );
+  }
+
+  areWrittenIn(code: TSESTree.Node): boolean {
+    return this.#writtenIn(code).length > 0;
+  }
+
+  #writtenIn(code: TSESTree.Node): Variable[] {
+    return [...this.initial.keys()].filter(({ references }) =>
+      references.some((use) => use.isWrite() && contains(code, use.identifier)),
+    );
+  }
+
+  /** The variables after a test, on each path on which it has the given outcome. */
+  assuming(test: TSESTree.Node, truth: boolean, values: Values): Values[] {
+    return this.evaluate(test, values).flatMap((result) => (mayBe(truth, result.value) ? result.values : []));
+  }
+
+  /** There are several results if an unknown operand of `&&` or `||` decides what is evaluated. */
+  evaluate(expression: TSESTree.Node, values: Values): Result[] {
+    const node = unwrapped(expression);
+    switch (node.type) {
+      case T.VariableDeclarator:
+        if (!node.init) return [this.#assigned(node.id, { value: 'absent', values })];
+        return this.evaluate(node.init, values).map((result) => this.#assigned(node.id, result));
+      case T.AssignmentExpression:
+        return this.#assignment(node, values);
+      case T.UpdateExpression: {
+        const old = this.#read(node.argument, values);
+        const result = this.#assigned(node.argument, {
+          value: applied(node.operator.charAt(0), old, 1),
+          values,
+        });
+        return [node.prefix ? result : { ...result, value: old }];
+      }
+      case T.BinaryExpression:
+        return this.evaluate(node.left, values).flatMap((left) =>
+          this.evaluate(node.right, left.values).map((right) => ({
+            ...right,
+            value: applied(node.operator, left.value, right.value),
+          })),
+        );
+      case T.LogicalExpression:
+        return node.operator === '??' ? [this.#other(node, values)] : this.#logical(node, values);
+      case T.UnaryExpression:
+        if (node.operator !== '!') return [this.#other(node, values)];
+        return this.evaluate(node.argument, values).map((result) => ({
+          ...result,
+          value: result.value === 'unknown' ? 'unknown' : mayBe(false, result.value),
+        }));
+      case T.SequenceExpression:
+        return node.expressions.reduce<Result[]>(
+          (results, part) => results.flatMap((result) => this.evaluate(part, result.values)),
+          [{ value: 'unknown', values }],
+        );
+      default:
+        return [this.#other(node, values)];
+    }
+  }
+
+  #assignment({ left, operator, right }: TSESTree.AssignmentExpression, values: Values): Result[] {
+    return this.evaluate(right, values).map((result) => {
+      const value =
+        operator === '='
+          ? result.value
+          : applied(operator.slice(0, -1), this.#read(left, values), result.value);
+      return this.#assigned(left, { ...result, value });
+    });
+  }
+
+  #logical({ left, operator, right }: TSESTree.LogicalExpression, values: Values): Result[] {
+    const deciding = operator === '||';
+    return this.evaluate(left, values).flatMap((result) => [
+      ...(mayBe(deciding, result.value) ? [result] : []).map(({ value, values: after }) => ({
+        value: value === 'unknown' ? deciding : value,
+        values: after,
+      })),
+      ...(mayBe(!deciding, result.value) ? this.evaluate(right, result.values) : []),
+    ]);
+  }
+
+  /** Any other expression. A counter that it assigns, as `sleep(++attempt)` does, becomes unknown. */
+  #other(node: TSESTree.Node, values: Values): Result {
+    const forgotten = this.#writtenIn(node).map((variable) => [variable, 'unknown'] as const);
+    return { value: this.#read(node, values), values: new Map([...values, ...forgotten]) };
+  }
+
+  #assigned(target: TSESTree.Node, { value, values }: Result): Result {
+    const variable = variableOf(this.context.sourceCode, unwrapped(target));
+    const isTracked = variable && values.has(variable);
+    return {
+      value,
+      values: isTracked ? new Map(values).set(variable, value) : this.#other(target, values).values,
+    };
+  }
+
+  #read(node: TSESTree.Node, values: Values): Value {
+    if (isAbsentValue(node)) return 'absent';
+    const variable = variableOf(this.context.sourceCode, node);
+    const tracked = variable && values.get(variable);
+    if (tracked !== undefined) return tracked;
+    if (variable?.defs[0]?.name === this.retry.handler.param) return 'error';
+    const isVarying = variable?.references.some((use) => use.isWrite() && !use.init);
+    return (isVarying ? undefined : initialValueOf(this.context, this.retry.loop, node)) ?? 'unknown';
+  }
+}

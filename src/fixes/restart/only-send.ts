@@ -1,0 +1,142 @@
+/* The abort of a restart must discard nothing but the failed send, because only that send is repeated. */
+import { contains, enclosingFunction } from '../../support/syntax/enclosing.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
+import { alwaysLeaves, exitsOf, isJump } from '../../support/syntax/exits.js';
+import { discardOf } from '../../support/syntax/promise-chain.js';
+import { calledMethod, lastNameOf } from '../../support/syntax/static-name.js';
+import { unwrapped, wrapped } from '../../support/syntax/unwrapped.js';
+import { isAwaited } from '../../support/syntax/usage.js';
+import { isParameter, resolved } from '../../support/syntax/variables.js';
+import { nodesIn } from '../../support/syntax/walk.js';
+import { directOperationsAt, isPromiseCall, localCallee, reaches } from '../calls.js';
+import type { FixContext } from '../candidate.js';
+import { enclosingStatement, siblingsAfter } from '../editing/statements.js';
+import { mayDo } from '../effects.js';
+import { followsBegin } from '../preconditions/own-transaction.js';
+import { aliasesOf, allNodesOf, isSameReference, referencesLike, rootOf } from './references.js';
+import { receiverOf, type Retry } from './retry.js';
+
+export function holdsOnlyThisSend(context: FixContext, retry: Retry): boolean {
+  const { sourceCode } = context;
+  const { begin, send, resend, code } = retry;
+  const end = send === resend ? code.range[1] : resend.range[1];
+  const fn = enclosingFunction(send) ?? sourceCode.ast;
+  const between = nodesIn(sourceCode, fn).filter(
+    (node) => begin.range[1] <= node.range[0] && node.range[1] <= end && !isOffPath(context, retry, node),
+  );
+  return (
+    !between.some((node) => isOtherOperation(context, retry, node) || mayUseProducer(context, retry, node)) &&
+    !hasStraySend(context, retry) &&
+    !isLentOut(context, retry)
+  );
+}
+
+/** Whether a node is in a branch of a handler from which no path leads to the restart. */
+function isOffPath({ sourceCode }: FixContext, { send, resend }: Retry, node: TSESTree.Node): boolean {
+  const ancestors = [...sourceCode.getAncestors(node), node];
+  const own = ancestors.filter((ancestor) => !contains(ancestor, resend));
+  const handler = ancestors.findLast((ancestor) => ancestor.type === T.CatchClause);
+  const isInCallback = enclosingFunction(resend) !== enclosingFunction(send) && node.range[0] > send.range[1];
+  if (!isInCallback && !(handler && !contains(handler, send))) return false;
+  const [branch] = own;
+  const fork = send === resend ? undefined : branch?.parent;
+  if (fork?.type === T.IfStatement && branch === fork.consequent) return true;
+  if (branch?.type === T.SwitchCase && fork && branch.consequent.some(alwaysLeaves)) {
+    return node.range[0] >= (branch.test ?? node).range[1] || !branch.test;
+  }
+  return own.slice(1).some((ancestor) => {
+    const rest = enclosingStatement(ancestor) === ancestor ? [ancestor, ...siblingsAfter(ancestor)] : [];
+    const isOwnFlow =
+      enclosingFunction(ancestor) === enclosingFunction(resend) && !isCaughtAgain(ancestor, own);
+    return isOwnFlow && rest.some(alwaysLeaves) && !exitsOf(rest).some(isJump);
+  });
+}
+
+/** Whether a `throw` after a statement would only reach a `catch` among some ancestors. */
+const isCaughtAgain = (statement: TSESTree.Node, ancestors: readonly TSESTree.Node[]): boolean =>
+  ancestors.some((node) => node.type === T.TryStatement && contains(node.block, statement));
+
+const isOtherOperation = (context: FixContext, { send, resend }: Retry, node: TSESTree.Node): boolean =>
+  node.type === T.CallExpression &&
+  node !== send &&
+  node !== resend &&
+  !isPromiseCall(context.sourceCode, node) &&
+  context.analysis.operationsAt(node).size + directOperationsAt(context, node).size > 0;
+
+/** Whether a node runs code that the analysis does not follow, and that may send with the producer. */
+function mayUseProducer(context: FixContext, retry: Retry, node: TSESTree.Node): boolean {
+  const { sourceCode } = context;
+  const { send, resend, producer } = retry;
+  const isBeforeSend = node.range[1] <= send.range[0];
+  // `await pending` or `yield` lets other code run in the transaction.
+  if (node.type === T.YieldExpression) return true;
+  if (node.type === T.AwaitExpression) return isBeforeSend && mayDo(context, node, 'unknown');
+  if (node.type !== T.CallExpression && node.type !== T.NewExpression) return false;
+  if (node === send || node === resend || !mayDo(context, node, 'unknown')) return false;
+  if (node.type === T.CallExpression && isPromiseCall(sourceCode, node)) return false;
+  const references = [...aliasesOf(sourceCode, producer), ...holdersOf(context, producer, node)];
+  return (
+    references.some((reference) => contains(node, reference)) ||
+    reaches(context, node, (call) => isCallback(context, call) || passesProducer(context, producer, call))
+  );
+}
+
+/** The `this` of `audit(this)` or `this.inherited()`, if the producer is `this.producer`. */
+function holdersOf(context: FixContext, producer: TSESTree.Node, call: TSESTree.Node): TSESTree.Node[] {
+  if (producer.type !== T.MemberExpression) return [];
+  const isFollowed = call.type === T.CallExpression && localCallee(context, call) !== undefined;
+  return nodesIn(context.sourceCode, call).filter((node) => {
+    if (!isSameReference(context.sourceCode, node, producer.object)) return false;
+    const { parent } = wrapped(node);
+    return parent?.type !== T.MemberExpression || (!isFollowed && 'callee' in call && call.callee === parent);
+  });
+}
+
+const passesProducer = (context: FixContext, producer: TSESTree.Node, call: TSESTree.Node): boolean =>
+  'callee' in call &&
+  mayDo(context, call, 'unknown') &&
+  nodesIn(context.sourceCode, call).some((node) => isSameReference(context.sourceCode, node, producer));
+
+/** A caller that passes `onRetry` or `hooks` may have the producer too. */
+function isCallback(context: FixContext, call: TSESTree.Node): boolean {
+  const { sourceCode } = context;
+  if (call.type !== T.CallExpression || !mayDo(context, call, 'unknown')) return false;
+  const root = rootOf(call.callee);
+  if (![root, rootOf(resolved(sourceCode, root))].some((name) => isParameter(sourceCode, name))) return false;
+  // `order.toJSON()` only computes a value.
+  return root === unwrapped(call.callee) || isAwaited(call) || discardOf(wrapped(call)) !== undefined;
+}
+
+/** Whether other code in the file sends without a begin of its own, and so may join this transaction. */
+function hasStraySend(context: FixContext, { send, resend, producer }: Retry): boolean {
+  const { sourceCode, analysis } = context;
+  return allNodesOf(sourceCode).some((call) => {
+    if (call.type !== T.CallExpression || call === send || call === resend) return false;
+    const receiver = resolved(sourceCode, receiverOf(call));
+    const isOnProducer =
+      /^send(?:OffsetsToTransaction)?$/.test(calledMethod(call)?.name ?? '') &&
+      [receiver, receiverOf(call)].some((node) => lastNameOf(node) === lastNameOf(producer));
+    const operations = analysis.operationsAt(call);
+    const sends = operations.has('send') || operations.has('sendOffsets');
+    const isSource = sends && !operations.has('begin') && analysis.sources.some(({ node }) => node === call);
+    return (isOnProducer || isSource) && !followsBegin(context, call);
+  });
+}
+
+/**
+ * Whether unknown code gets the producer and may still use it during the retry, as in
+ * `startHeartbeat(producer)`.
+ */
+function isLentOut(context: FixContext, { send, producer }: Retry): boolean {
+  const { sourceCode } = context;
+  return referencesLike(sourceCode, producer).some((reference) => {
+    const value = wrapped(reference);
+    const argument = value.parent?.type === T.Property ? value.parent.parent : value;
+    const call = argument.parent;
+    if (!call || !('callee' in call) || call.callee === argument || !mayDo(context, call, 'unknown')) {
+      return false;
+    }
+    const isInOrder = enclosingFunction(call) === enclosingFunction(send) && isAwaited(call);
+    return !isInOrder && !(isAwaited(call) && followsBegin(context, call));
+  });
+}

@@ -1,0 +1,117 @@
+/*
+ * The resend must carry every record of the failed send, because the restart discards those that were
+ * written.
+ */
+import { contains, enclosingFunction } from '../../support/syntax/enclosing.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
+import { isFunction } from '../../support/syntax/node-kinds.js';
+import { calledMethod, memberName } from '../../support/syntax/static-name.js';
+import { isMutated } from '../../support/syntax/usage.js';
+import { globalPathOf, variableOf } from '../../support/syntax/variables.js';
+import { nodesIn } from '../../support/syntax/walk.js';
+import { reachableFrom } from '../../support/work-list.js';
+import { isPromiseCall, localCallee, reaches } from '../calls.js';
+import type { FixContext, Source } from '../candidate.js';
+import { isSameCode } from '../editing/statements.js';
+import { doesOnly, mayDo } from '../effects.js';
+import { aliasesOf, isAssigned, isInConstructor, referencesLike } from './references.js';
+import type { Retry } from './retry.js';
+
+/** The variables and the fields of `this` that some code reads. */
+const inputsIn = (source: Source, code: readonly TSESTree.Node[]): TSESTree.Node[] =>
+  code
+    .flatMap((part) => nodesIn(source, part))
+    .filter((node) =>
+      node.type === T.MemberExpression ? node.object.type === T.ThisExpression : variableOf(source, node),
+    );
+
+function initialiserOf(source: Source, name: TSESTree.Node): TSESTree.Node[] {
+  const declarator = variableOf(source, name)?.defs[0]?.node;
+  return declarator?.type === T.VariableDeclarator && declarator.init ? [declarator.init] : [];
+}
+
+/** `[...messages]` is empty the second time if `messages` is an iterator, such as `map.values()`. */
+const mayDrainIterator = (source: Source, node: TSESTree.Node): boolean =>
+  (node.type === T.SpreadElement && node.parent.type !== T.ObjectExpression) ||
+  (node.type === T.CallExpression && globalPathOf(source, node.callee) === 'Array.from');
+
+export function sendsSameRecords(context: FixContext, retry: Retry): boolean {
+  const { sourceCode } = context;
+  const { send, resend, code } = retry;
+  const [first, second] = [inputsIn(sourceCode, send.arguments), inputsIn(sourceCode, resend.arguments)];
+  const isSame =
+    isSameCode(sourceCode, send.arguments, resend.arguments) &&
+    first.every(
+      (input, index) => variableOf(sourceCode, input) === variableOf(sourceCode, second[index] ?? send),
+    );
+  // A second argument that is a function is Java's callback, which would learn of an aborted record.
+  if (!isSame || send.arguments.some(isFunction)) return false;
+
+  // Each attempt evaluates the arguments again, with the constants of the loop and the helpers behind them.
+  const evaluated = reachableFrom<TSESTree.Node>(send.arguments, (part) => [
+    ...inputsIn(sourceCode, [part])
+      .flatMap((input) => initialiserOf(sourceCode, input))
+      .filter((init) => contains(code, init)),
+    ...nodesIn(sourceCode, part).flatMap((node) =>
+      node.type === T.CallExpression ? (localCallee(context, node) ?? []) : [],
+    ),
+  ]);
+  const isRepeatable = (part: TSESTree.Node): boolean =>
+    doesOnly(context, part, 'compute', 'log', 'record') &&
+    !nodesIn(sourceCode, part).some((node) => mayDrainIterator(sourceCode, node));
+  if (![...evaluated].every(isRepeatable)) return false;
+
+  const inputs = inputsIn(sourceCode, [...evaluated]);
+  // After `const record = { messages }`, a change of `messages` changes the record.
+  const parts = reachableFrom(inputs, (input) =>
+    inputsIn(sourceCode, initialiserOf(sourceCode, input)).filter((part) => enclosingFunction(part)),
+  );
+  const isHelpersOwn = (node: TSESTree.Node): boolean =>
+    [...evaluated].some(
+      (part) => isFunction(part) && contains(part, variableOf(sourceCode, node)?.identifiers[0] ?? send),
+    );
+  const during = (references: readonly TSESTree.Node[]): TSESTree.Node[] =>
+    references.filter((node) => !isHelpersOwn(node) && mayRunDuring(retry, node));
+  return (
+    !during(inputs.flatMap((input) => referencesLike(sourceCode, input))).some((node) =>
+      isAssigned(sourceCode, node),
+    ) &&
+    !during([...parts].flatMap((part) => aliasesOf(sourceCode, part))).some(
+      (node) => isMutated(node) || isPassedOn(context, retry, node),
+    )
+  );
+}
+
+/** Whether code is part of the retry, or of another function that can run while the retry waits. */
+function mayRunDuring({ send, code }: Retry, node: TSESTree.Node): boolean {
+  const fn = enclosingFunction(node);
+  return (
+    contains(code, node) || (fn !== undefined && fn !== enclosingFunction(send) && !isInConstructor(node))
+  );
+}
+
+/** `record.topic` and `${record.key}` give no access to the record. */
+function isScalarRead(value: TSESTree.Node): boolean {
+  const { parent } = value;
+  if (parent?.type === T.TemplateLiteral) return parent.parent.type !== T.TaggedTemplateExpression;
+  if (parent?.type !== T.MemberExpression || parent.object !== value) return false;
+  return ['topic', 'partition', 'id', 'length'].includes(memberName(parent) ?? '') || isScalarRead(parent);
+}
+
+/** Whether the retry gives a value to code that may change it, as in `dropAcknowledged(messages)`. */
+function isPassedOn(context: FixContext, { send, resend, code }: Retry, value: TSESTree.Node): boolean {
+  const { sourceCode } = context;
+  if (!contains(code, value) || contains(send, value) || contains(resend, value)) return false;
+  if (isScalarRead(value)) return false;
+  return sourceCode.getAncestors(value).some((call) => {
+    if (call.type !== T.CallExpression || !contains(code, call) || isPromiseCall(sourceCode, call)) {
+      return false;
+    }
+    const operands = [...call.arguments, calledMethod(call)?.receiver ?? []].flat();
+    return (
+      context.analysis.operationsAt(call).size === 0 &&
+      operands.some((operand) => contains(operand, value)) &&
+      (mayDo(context, call, 'unknown', 'write') || reaches(context, call, isMutated))
+    );
+  });
+}

@@ -1,0 +1,46 @@
+/*
+ * kafkajs and Platformatic can lose the first record after an abort, so a restart is wrong for a wrapper
+ * around them, even if it has the Java client's methods.
+ */
+import { dirname, join } from 'node:path';
+import { MAX_SCANNED_BYTES } from '../../analysis/coverage-limits.js';
+import { perProject } from '../../analysis/project/epoch.js';
+import { foldersUpTo, isFile, readSource } from '../../analysis/project/file-system.js';
+import { dependenciesIn } from '../../analysis/project/resolution/manifest.js';
+import { membersOf } from '../../analysis/project/resolution/workspace.js';
+import { forksOf } from '../../clients/forks.js';
+import { AST_TOKEN_TYPES } from '../../support/syntax/estree.js';
+import type { FixContext } from '../candidate.js';
+
+const PACKAGES = ['kafkajs', '@platformatic/kafka'].flatMap((name) => [name, ...forksOf(name)]);
+/** Matches `node_modules/kafkajs` and `npm:kafkajs@2`, but not `instrumentation-kafkajs`. */
+const PACKAGE_NAME = new RegExp(`(?<![\\w.-])(?:${PACKAGES.join('|')})(?![\\w.-])`);
+const LOCK_FILES = [
+  'package-lock.json',
+  'npm-shrinkwrap.json',
+  'yarn.lock',
+  'pnpm-lock.yaml',
+  'bun.lock',
+  'bun.lockb',
+  'deno.lock',
+];
+
+/** A lock file that cannot be read, such as Bun's binary one, may name any package. */
+function mayLockClient(file: string): boolean {
+  const text = readSource(file, MAX_SCANNED_BYTES);
+  return text === undefined ? isFile(file) : PACKAGE_NAME.test(text);
+}
+
+const namesClient = perProject((folder, root): boolean => {
+  const above = [...foldersUpTo(folder, root)];
+  return (
+    [...above, ...membersOf(root)].some((member) => PACKAGE_NAME.test([...dependenciesIn(member)].join())) ||
+    above.some((parent) => LOCK_FILES.some((name) => mayLockClient(join(parent, name))))
+  );
+});
+
+export const mayWrapOtherClient = ({ sourceCode, location: { file, root } }: FixContext): boolean =>
+  namesClient(dirname(file), root) ||
+  sourceCode.ast.tokens.some(
+    ({ type, value }) => type === AST_TOKEN_TYPES.String && PACKAGES.includes(value.slice(1, -1)),
+  );

@@ -1,0 +1,21 @@
+/* The setting `unsafeFixes`, with which `eslint --fix` applies unsafe fixes too. */
+import type { TSESTree } from '@typescript-eslint/utils';
+import { inserted, spanOf, type Change } from './editing/change.js';
+import type { Option } from './option.js';
+import { concernedBy } from './verification/scope.js';
+
+/**
+ * An unsafe fix, widened so that ESLint applies it apart from the fixes that it was not verified with. ESLint
+ * skips a fix that overlaps an earlier one, and lints again. So the fix covers its function and the entry
+ * points that run it. It starts one character into them, so that an autofix of the same function goes first.
+ *
+ * @param unit - The function around the change, or the program.
+ */
+export function widenedUnsafeFix(option: Option<string>, unit: TSESTree.Node): Change {
+  const { analysis, sourceCode } = option.of;
+  const entryPoints = concernedBy(option, analysis, sourceCode) ?? analysis.entryPoints;
+  const [start, end] = spanOf([unit, ...[...entryPoints].flatMap(({ node }) => node ?? [])]);
+  const change = [...option.change, ...option.cleanUp];
+  const [from, to] = spanOf(change);
+  return [inserted(Math.min(start + 1, from)), ...change, inserted(Math.max(end, to))];
+}
