@@ -40,8 +40,17 @@ describe('a transaction that must be aborted', () => {
     ]);
   });
 
-  it('gets a suggestion that does not speak of a timeout', () => {
+  it('is restarted by the autofix', () => {
     const [report] = messagesOf(handling('send', ABORTABLE, 'await producer.send(record);'), 'orders.js');
+
+    expect(report?.fix?.text).toContain(
+      'await producer.abortTransaction(); await producer.beginTransaction(); await producer.send(record);',
+    );
+  });
+
+  it('gets a suggestion that does not speak of a timeout, if a restart cannot help', () => {
+    const code = handling('send', 'TopicAuthorizationException', 'await producer.send(record);');
+    const [report] = messagesOf(code, 'orders.js');
 
     expect(report?.fix).toBeUndefined();
     expect(report?.suggestions?.map(({ desc }) => desc)).toEqual([

@@ -123,7 +123,7 @@ consumer.run({ eachMessage: handle });`;
     };
   }
 
-  it('remove the second send, with its handler and its import', () => {
+  it('restart the transaction before the second send', () => {
     const program = (reaction: string): string =>
       handler(`
   try {
@@ -136,14 +136,10 @@ consumer.run({ eachMessage: handle });`;
 `);
 
     expect(offersOf(program('await producer.send(record);'), RETRY)).toEqual({
-      // Nothing aborts or closes after the last failure.
-      fix: undefined,
-      suggestions: [
-        handler('\n  await producer.send(record);\n  await producer.commitTransaction();\n').replace(
-          ' TimeoutException,',
-          '',
-        ),
-      ],
+      fix: program(`await producer.abortTransaction();
+    await producer.beginTransaction();
+    await producer.send(record);`),
+      suggestions: [],
     });
   });
 
