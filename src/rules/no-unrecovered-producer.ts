@@ -1,23 +1,27 @@
 /*
  * The checks behind this rule, in src/analysis:
  *
+ * - results/runs/failures.ts
  * - results/notes/kept-producers.ts
- * - checks/queries/ignored-statuses.ts
  */
-import { isFileSkipped, reportedFindings, switchOn, unrecoveredProducersOf } from '../analysis/index.js';
+import { isFileSkipped, keptProducersOf, switchOn } from '../analysis/index.js';
 import type { Finding } from '../analysis/result.js';
 import { documentationUrl } from '../documentation-url.js';
 import { headOf, type Rule } from './create-rule.js';
-import { joined, recordDiagnostic, templatesOf, wordingWith } from './messages/diagnostics.js';
-import { KEPT_PRODUCER_MESSAGES, messageIdOf } from './messages/kept-producers.js';
+import { joined, recordDiagnostic, templatesOf, wordingWith, type Wording } from './messages/diagnostics.js';
+import { KEPT_PRODUCER_MESSAGES, messageIdOf, placeholdersOf } from './messages/kept-producers.js';
 
 const name = 'no-unrecovered-producer';
 
-/** Whether the help of a finding's rule asks for a new producer or an exit. */
-const asksForRecovery = (finding: Finding, rules: readonly Rule[]): boolean =>
-  rules
-    .flatMap(({ kinds, remedies }) => (remedies && kinds.includes(finding.kind) ? remedies(finding) : []))
-    .some((remedy) => remedy === 'recreate' || remedy === 'exit');
+/** A test of whether the help of a finding's rule asks for a new producer or an exit. */
+export const asksForRecovery =
+  (rules: readonly Rule[]) =>
+  (finding: Finding): boolean =>
+    finding.kind === 'swallowed' ||
+    finding.kind === 'defunct-reuse' ||
+    rules
+      .flatMap(({ kinds, remedies }) => (remedies && kinds.includes(finding.kind) ? remedies(finding) : []))
+      .some((remedy) => remedy === 'recreate' || remedy === 'exit');
 
 /** @param allRules - Their reports may already give this rule's advice. */
 export const noUnrecoveredProducer = (allRules: () => readonly Rule[]): Rule => ({
@@ -25,7 +29,7 @@ export const noUnrecoveredProducer = (allRules: () => readonly Rule[]): Rule => 
   meta: {
     type: 'suggestion',
     docs: {
-      description: 'disallow keeping a producer after a failed commit, unless a caller is seen to recover',
+      description: 'disallow keeping a producer after a failed commit or send, unless a recovery is seen',
       preset: 'strict',
       warnsInStrict: true,
       url: documentationUrl(name),
@@ -39,22 +43,22 @@ export const noUnrecoveredProducer = (allRules: () => readonly Rule[]): Rule => 
     switchOn([], sourceCode, context);
     return {
       'Program:exit'() {
-        const findings = reportedFindings(sourceCode, context);
-        const covered = findings.flatMap((finding) =>
-          asksForRecovery(finding, allRules()) ? finding.commits() : [],
-        );
-        for (const kept of unrecoveredProducersOf(sourceCode, context, covered)) {
+        for (const kept of keptProducersOf(sourceCode, context, asksForRecovery(allRules()))) {
+          if (kept.isSearchCut) continue;
           const [loc, messageId, data] = [
             headOf(kept.node, sourceCode),
             messageIdOf(kept),
-            { producer: kept.producer },
+            placeholdersOf(kept),
           ];
-          const wording = wordingWith(KEPT_PRODUCER_MESSAGES[messageId], data);
+          const textsFrom = (folder?: string): Wording & { readonly message: string } => {
+            const wording = wordingWith(KEPT_PRODUCER_MESSAGES[messageId], placeholdersOf(kept, folder));
+            return { ...wording, message: joined(wording) };
+          };
           recordDiagnostic(sourceCode, {
             rule: name,
             start: loc.start,
-            ...wording,
-            message: joined(wording),
+            ...textsFrom(),
+            relativeTo: textsFrom,
           });
           context.report({ loc, messageId, data });
         }

@@ -21,12 +21,12 @@ const service = (handler: string, rest = ''): string =>
 
 const UPDATE = "context.status.update('failed');";
 const CALLS = [
-  [UPDATE, 'context.status.update', 6],
-  ['submit({ error });', 'submit', 6],
-  ['try { throw new Failure(error.message); } catch {}', 'BaseError', 9],
+  [UPDATE, 'context.status.update', "`context.status.update('failed')` (line 6)"],
+  ['submit({ error });', 'submit', '`submit({ error })` (line 6)'],
+  ['try { throw new Failure(error.message); } catch {}', 'BaseError', '`super(text)` (line 9)'],
 ] as const;
 
-it.each(CALLS)('names the handler and the call of `%s`, and passes', async (handler, name, line) => {
+it.each(CALLS)('names the handler and the call of `%s`, and passes', async (handler, _name, reaction) => {
   const { code, reports, notes } = await checked(service(handler), '--error-on-unchecked');
 
   expect({ code, reports }).toEqual({ code: 0, reports: [] });
@@ -35,7 +35,11 @@ it.each(CALLS)('names the handler and the call of `%s`, and passes', async (hand
       kind: 'kept-producer',
       file: 'app.js',
       line: handler.includes('catch') ? 6 : 5,
-      message: `This handler swallows errors that leave the producer unusable, unless \`${name}()\` at app.js:${line} handles them. The analysis does not follow that call. If it only records the failure, list it in the setting \`log\` to get a report. If it leads to an exit or a new producer, list it in \`surface\`. Pass settings with --settings.`,
+      message: `A failed commit can leave \`producer\` unusable, and no recovery was found, unless ${reaction} leads to one. After any error of the transaction, exit, or replace the producer as the publisher recipe does. If a consumer calls this, exit.`,
+      recreate: 'kafkajs',
+      recipe:
+        'For a publisher that queues its calls and replaces its producer, run: kafka-transactions recipe publisher --client kafkajs --js',
+      recipeCommand: 'kafka-transactions recipe publisher --client kafkajs --js',
     },
   ]);
 });
@@ -52,24 +56,25 @@ it.each(CALLS)('lets the settings decide on `%s`', async (handler, name) => {
 });
 
 it.each([
-  'process.exit(1);',
-  'done(error);',
-  'context.job.reject(error);',
-  'res.status(500).json(error);',
-  'return false;',
-  'await producer.disconnect();',
-])('has no note if the handler continues with `%s`', async (rest) => {
-  expect((await checked(service(UPDATE + rest))).notes).toEqual([]);
+  ['process.exit(1);', 0],
+  ['await producer.disconnect();', 0],
+  ['done(error);', 1],
+  ['context.job.reject(error);', 1],
+  ['res.status(500).json(error);', 1],
+  ['return false;', 1],
+])('if the handler continues with `%s`, has %i notes', async (rest, count) => {
+  expect((await checked(service(UPDATE + rest))).notes).toHaveLength(count);
 });
 
-it('has no note if the rule is off', async () => {
-  expect((await checked(service(UPDATE), '--rule', `${RULE}: off`)).notes).toEqual([]);
+it('has the note if the main rule is off, and none if the warning is', async () => {
+  expect((await checked(service(UPDATE), '--rule', `${RULE}: off`)).notes).toHaveLength(1);
+  expect((await checked(service(UPDATE), '--rule', 'no-unrecovered-producer: off')).notes).toEqual([]);
 });
 
 it('counts the producer of two handlers once', async () => {
   const other = 'export const renew = async (messages) => { await publish(messages).catch(submit); };';
   const { out } = await invoked(['check', '--format', 'concise'], service(UPDATE, other));
 
-  expect(out.match(/This handler swallows/g)).toHaveLength(2);
+  expect(out.match(/no recovery was found/g)).toHaveLength(2);
   expect(out).toContain('1 producer may stay unusable');
 });

@@ -89,23 +89,21 @@ it('says how the entry point is called, and gives the kind of each finding', asy
   expect(out).toMatch(/no-concurrent-transactions: .* \[concurrent\/ticks\]/);
 });
 
-it.each([
-  ['', 'no recovery was found'],
-  ['extends Worker', 'the analysis cannot see whether the code that gets the error recovers'],
-])('agrees with the note on the method of `class Job %s`', async (base, text) => {
+it.each(['', 'extends Worker'])('agrees with the note on the method of `class Job %s`', async (base) => {
   const cwd = project({
     'a.js': `${HEAD} export class Job ${base} { work(messages) { return publish(messages); } }`,
   });
 
-  expect((await invoked(['check', '-f', 'json'], cwd)).out).toContain(text);
+  expect((await invoked(['check', '-f', 'json'], cwd)).out).toContain('no recovery was found');
   expect((await invoked(['explain', 'a.js'], cwd)).out).toContain(
     'not known whether the callers use it again',
   );
 });
 
 it("does not point a timer's note to the publisher, which would queue its runs", async () => {
-  const cwd = project({ 'a.js': timer('', 'throw error;', '', 100) });
-  const { notes } = JSON.parse((await invoked(['check', '-f', 'json'], cwd)).out) as { notes: unknown[] };
+  const cwd = project({ 'a.js': timer("import { giveUp } from './gone.js';", 'giveUp(error);', '', 100) });
+  const { out } = await invoked(['check', '-f', 'json', '--rule', 'no-concurrent-transactions: off'], cwd);
+  const { notes } = JSON.parse(out) as { notes: unknown[] };
 
   expect(notes).toMatchObject([{ kind: 'kept-producer' }]);
   expect(notes[0]).toHaveProperty('recipeCommand', 'kafka-transactions recipe outbox --client kafkajs --js');

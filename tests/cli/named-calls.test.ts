@@ -37,10 +37,13 @@ it.each([
   'restartApplication(error);',
   'await app.shutdown();',
   "ctx.error('failed'); ctx.requestRestart();",
-  "done(new Error('failed'));",
   'exitingReporter.report(error);',
 ])('accepts `%s`', async (handler) => {
   expect(await verdictOn(handler)).toEqual([]);
+});
+
+it('treats an error for the callback as a rethrow, which keeps the producer', async () => {
+  expect(await verdictOn("done(new Error('failed'));")).toEqual(['note']);
 });
 
 it.each([

@@ -96,7 +96,7 @@ describe('a producer that a failed commit can break', () => {
           line: 7,
           recipeCommand: 'kafka-transactions recipe publisher --client kafkajs --js',
           message: expect.stringMatching(
-            /`this\.producer`.*Recreate the producer after a failed begin/,
+            /`this\.producer`.*replace the producer as the publisher recipe does/,
           ) as string,
         },
       ],

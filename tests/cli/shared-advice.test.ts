@@ -68,12 +68,9 @@ it('names the recipe that exits for a consumer that replaces its producer after 
 });
 
 describe('the note on a kept producer', () => {
-  it('is left out of the terminal only, if a report asks for a new producer', async () => {
-    const json = await printed(PUBLISHER, '-f', 'json');
-
+  it('is left out if a report asks for a new producer', async () => {
     expect(await printed(PUBLISHER)).not.toMatch(/\bnote/);
-    expect(json).toContain(NOTE);
-    expect(json).not.toContain('commitKeys');
+    expect(await printed(PUBLISHER, '-f', 'json')).not.toContain(NOTE);
   });
 
   it('stays for another transaction', async () => {
@@ -83,8 +80,9 @@ describe('the note on a kept producer', () => {
     expect(await printed(PUBLISHER + other)).toContain(NOTE);
   });
 
-  it('stays if the baseline hides the report', async () => {
-    expect(await printed(PUBLISHER, '--suppress-all')).toContain(NOTE);
+  it('stays out if the baseline hides the report, as the warning does in ESLint', async () => {
+    expect(await printed(PUBLISHER, '--suppress-all')).toMatch(/^No new problems/);
+    expect(await printed(PUBLISHER, '--suppress-all')).not.toContain(NOTE);
   });
 });
 
@@ -146,8 +144,8 @@ describe('the advice for a timer', () => {
   it.each([PUBLISHER, `${KAFKAJS}export ${PUBLISH}`])(
     'names the relay in the file that it calls, unless a route calls that too (%#)',
     async (helper) => {
-      const head = "import { publish as run } from './a.js';";
-      const files = { 'a.js': helper, 'b.js': `${head} setInterval(() => run().catch(console.error), 500);` };
+      const head = "import { publish as run } from './a.js'; import { giveUp } from './gone.js';";
+      const files = { 'a.js': helper, 'b.js': `${head} setInterval(() => run().catch(giveUp), 500);` };
       async function adviceInHelper(folder: string): Promise<string> {
         const { reports, notes } = await checked(folder);
         return JSON.stringify([...reports, ...notes].filter(({ file }) => file === 'a.js'));

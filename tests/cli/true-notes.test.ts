@@ -66,7 +66,7 @@ export class Report extends Base {
   },
 );
 
-it('accepts a handler that passes a new error to a wrapped callback', async () => {
+it('notes a kept producer although its handler passes a new error to a wrapped callback', async () => {
   const app = `${KAFKAJS}
 import { errors, once } from 'toolbox';
 const producer = make();
@@ -76,7 +76,9 @@ export async function write(messages, callback) {
   try { ${transaction()} } catch (error) { process.nextTick(() => context.finish(errors.Internal.describe(error.message))); }
 }`;
 
-  expect(await notesOn({ 'app.js': app })).toBe('');
+  expect(await notesOn({ 'app.js': app })).toContain(
+    'A failed commit can leave `producer` unusable, and no recovery was found, unless `process.nextTick(…)` (line 11) leads to one.',
+  );
 });
 
 it.each([
@@ -127,7 +129,9 @@ it('does not miss a recovery because an abortable error escapes after a failed a
   });
 
   expect(await notesOn(publisher('await restartProducer()'))).toBe('');
-  expect(await notesOn(publisher('throw error'))).toContain('no recovery was found');
+  // A wrapper with the Java client's API may have recovered before it throws.
+  expect(await notesOn(publisher('throw error'))).toBe('');
+  expect(await notesOn(publisher('return false'))).toContain('no recovery was found');
 });
 
 it('leaves a discarded transaction to its report', async () => {

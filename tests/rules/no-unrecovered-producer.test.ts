@@ -37,9 +37,9 @@ describe('a rethrow', () => {
       {
         ruleId: `kafka-transactions/${RULE}`,
         severity: 1,
-        messageId: 'rethrow',
+        messageId: 'kept',
         message:
-          'A failed commit can leave `producer` unusable, and no recovery was found. Recreate the producer after a failed begin, send, commit or abort, unless every caller then exits. If a consumer calls this, exit instead.',
+          'A failed commit can leave `producer` unusable, and no recovery was found. After any error of the transaction, exit, or replace the producer as the publisher recipe does. If a consumer calls this, exit.',
         line: 8,
         column: 11,
         endLine: 8,
@@ -61,7 +61,7 @@ describe('a rethrow', () => {
     const project = new TestProject({ 'bus.js': consumer }, { ...plugin.configs.strict, rules });
 
     expect(project.messages('bus.js').map(({ message }) => message)).toEqual([
-      'A failed commit can leave `producer` unusable, and no recovery was found. Make sure that the process exits with a failure, so that a restart continues from the committed offsets.',
+      'A failed commit can leave `producer` unusable, and no recovery was found. Exit with a failure after any error of the transaction, also a failed send or abort.',
     ]);
   });
 
@@ -82,14 +82,22 @@ describe('a rethrow', () => {
         'main.js': "import { add } from './a.js'; await add({}).catch(() => process.exit(1));",
       },
     ],
-    [
-      'gives the error to unknown code',
-      { 'a.js': caller('await publish(record).catch((error) => giveUp(error));') },
-    ],
     ['has the report', { 'a.js': caller('await publish(record).catch(console.error);') }],
     ['exits, in a folder without a client dependency', { 'package.json': '{}', 'a.js': EXITS }],
   ])('gets none if an importer %s', (_name, files) => {
     expect(rulesIn({ 'bus.js': RETHROWS, ...files })).toEqual([]);
+  });
+
+  it('names the unknown code that an importer gives the error to', () => {
+    const project = projectOf({
+      'bus.js': RETHROWS,
+      'a.js': caller('await publish(record).catch((error) => giveUp(error));'),
+    });
+
+    expect(project.messages('bus.js').map(({ message }) => message)).toEqual([
+      'A failed commit can leave `producer` unusable, and no recovery was found, unless `giveUp(error)` (a.js:4) leads to one. After any error of the transaction, exit, or replace the producer as the publisher recipe does. If a consumer calls this, exit.',
+    ]);
+    expect(project.lint('a.js')).toEqual([]);
   });
 
   it('gets none if another package of the workspace exits', () => {
@@ -144,7 +152,7 @@ describe('one status for all errors', () => {
       {
         line: 10,
         message:
-          'This handler returns the same status for every error, and keeps a producer that may be unusable. No caller was found that recovers because of that status. Recreate the producer or exit, here or in the caller, and do not resend after a failed commit.',
+          'A failed commit can leave `producer` unusable, and no recovery was found. After any error of the transaction, exit, or replace the producer as the publisher recipe does. If a consumer calls this, exit.',
       },
     ]);
   });
@@ -153,8 +161,8 @@ describe('one status for all errors', () => {
     ["if (!(await publish(record))) console.warn('lost');", [RULE]],
     ['return { status: (await publish(record)) ? 201 : 503 };', [RULE]],
     ['if (!(await publish(record))) process.exit(1);', []],
-    ['if (!(await publish(record))) await giveUp();', []],
-    ['if (!(await publish(record))) isHealthy = false;', []],
+    ['if (!(await publish(record))) await giveUp();', [RULE]],
+    ['if (!(await publish(record))) isHealthy = false;', [RULE]],
   ])('with the caller `%s`', (body, rules) => {
     expect(rulesIn({ 'bus.js': RETURNS_FALSE, 'a.js': caller(body) })).toEqual(rules);
   });

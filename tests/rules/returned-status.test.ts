@@ -55,6 +55,44 @@ it.each([
   expect(project.lint('bus.js')).toEqual(rules);
 });
 
+it.each([
+  [
+    'in another function',
+    "export function check(order) { if (!order.id) throw new Error('No id'); }",
+    [SWALLOWED],
+  ],
+  ['in a shutdown hook', "process.on('SIGTERM', () => { server.close(); process.exit(0); });", [SWALLOWED]],
+  [
+    'after the status',
+    "export async function add(order) { if ((await publish(order)) === false) throw new Error('Not sent'); }",
+    [SWALLOWED],
+  ],
+])('still reports it if one importer only logs, and has a throw or an exit %s', (_name, other, rules) => {
+  const project = new TestProject({
+    'bus.js': javaTransaction(LISTING),
+    'app.js': `import { publish } from './bus.js';
+      export async function log(record) { if ((await publish(record)) === false) console.warn('failed'); }
+      ${other}`,
+  });
+
+  expect(project.lint('bus.js')).toEqual(rules);
+});
+
+it.each([
+  ["console.warn('failed')", [SWALLOWED]],
+  ['process.exit(1)', []],
+])('counts a Response as a status, which an importer answers with `%s`', (answer, rules) => {
+  const project = new TestProject({
+    'bus.js': javaTransaction(
+      'if (e instanceof ProducerFencedException) throw e; return new Response(null, { status: 503 });',
+    ),
+    'app.js': `import { publish } from './bus.js';
+      export async function add(record) { if ((await publish(record))?.status === 503) ${answer}; }`,
+  });
+
+  expect(project.lint('bus.js')).toEqual(rules);
+});
+
 describe('one status for all errors', () => {
   const PUBLISH = `export async function publish(record) {
   await producer.beginTransaction();
@@ -67,8 +105,6 @@ describe('one status for all errors', () => {
   await producer.commitTransaction();
   return true;
 }`;
-  const NOTE =
-    'This handler returns the same status for every error, and keeps a producer that may be unusable. No caller was found that recovers because of that status. Recreate the producer or exit, here or in the caller, and do not resend after a failed commit.';
 
   /** The places of the note. No such handler is reported by the main rule. */
   async function notesIn(files: Record<string, string>): Promise<string[]> {
@@ -77,7 +113,7 @@ describe('one status for all errors', () => {
     );
 
     expect(reports.filter(({ rule }) => rule === SWALLOWED)).toEqual([]);
-    return notes.filter(({ message }) => message === NOTE).map(({ file, line }) => `${file}:${line}`);
+    return notes.filter(({ kind }) => kind === 'kept-producer').map(({ file, line }) => `${file}:${line}`);
   }
 
   it('gets a note if no caller is found', async () => {
@@ -94,8 +130,8 @@ describe('one status for all errors', () => {
   it.each([
     ['another file imports it', { 'app.js': "export { publish } from './bus.js';" }],
     ['its package is published', { 'package.json': '{ "exports": "./bus.js" }' }],
-  ])('gets no note if %s', async (_name, files) => {
-    expect(await notesIn({ 'bus.js': PUBLISH, ...files })).toEqual([]);
+  ])('gets a note even if %s', async (_name, files) => {
+    expect(await notesIn({ 'bus.js': PUBLISH, ...files })).toEqual(['bus.js:5']);
   });
 
   it.each([
@@ -103,17 +139,23 @@ describe('one status for all errors', () => {
     'await producer.close();',
     "throw new Error('Not published');",
     'await restartService();',
-    'process.exitCode = 1;',
   ])('gets no note if a caller in the file answers with `%s`', async (answer) => {
     const caller = `export async function handle(record) { if (!(await publish(record))) { ${answer} } }`;
 
     expect(await notesIn({ 'bus.js': `${PUBLISH}\n${caller}` })).toEqual([]);
   });
 
-  it('gets no note in a function that unknown code calls', async () => {
+  it('gets a note if an exported caller only sets the exit code, since it can be called again', async () => {
+    const caller =
+      'export async function handle(record) { if (!(await publish(record))) process.exitCode = 1; }';
+
+    expect(await notesIn({ 'bus.js': `${PUBLISH}\n${caller}` })).toEqual(['bus.js:5']);
+  });
+
+  it('gets a note in a function that unknown code calls', async () => {
     const registered = `${PUBLISH.replace('export ', '')}\nsupervisor.register(publish);`;
 
-    expect(await notesIn({ 'bus.js': registered })).toEqual([]);
+    expect(await notesIn({ 'bus.js': registered })).toEqual(['bus.js:5']);
   });
 
   it('is not assumed where the status tells the categories apart', async () => {

@@ -16,14 +16,18 @@ export const dependenciesOf = perProject((file, root): readonly string[] => [
 
 /**
  * Whether a file's text suggests that it begins or ends a Kafka transaction. Without a client import, a
- * commit or an abort is not enough: too many other APIs have them, and a helper that only ends a transaction
- * is executed anyway when it is passed one.
+ * commit or an abort is not enough, because too many other APIs have them. The text must also show Kafka,
+ * for example by naming one of its exceptions.
  */
 export function isCandidate(file: string, root: string): boolean {
-  const { isKafkaLike, hasBoundary, begins, mentionsTransaction, isDatabaseLike } = scanFile(file).spelling;
+  const { spelling } = scanFile(file);
+  const { isKafkaLike, hasBoundary, begins, mentionsTransaction, isDatabaseLike } = spelling;
   // A consumer has a `commit` too.
   if (hasBoundary && mentionsTransaction && importsClient(file, root)) return true;
-  return !isDatabaseLike && (isKafkaLike || (begins && reachesClient(file, root)));
+  return (
+    !isDatabaseLike &&
+    (isKafkaLike || (hasBoundary && spelling.identifiesClient) || (begins && reachesClient(file, root)))
+  );
 }
 
 /**

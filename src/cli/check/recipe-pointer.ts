@@ -110,7 +110,7 @@ export function recipePointerFor(
  * The recipe that suits the callers of some commits in all checked files. None suits a timer that shares them
  * with other callers.
  */
-export function recipeForCallers(
+function recipeForCallers(
   commits: readonly string[],
   footprints: readonly Footprint[],
 ): 'publisher' | 'outbox' | undefined {

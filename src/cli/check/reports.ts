@@ -67,8 +67,6 @@ export function reportOf(
     ...(finding && recipePointerFor(finding, remedies, file, invocation)),
     ...(finding?.isInConsumer && remedies.includes('exit') && { exitingConsumer: finding.client }),
     ...(recreate && { recreate }),
-    ...(finding &&
-      (remedies.includes('recreate') || remedies.includes('exit')) && { commitKeys: finding.commits() }),
     ...(fix && { fix: { ...fix, description: textOf(description) ?? '' } }),
     suggestions: suggestions.map((suggestion, index) => ({
       description: textOf(suggest[index]?.description) ?? suggestion.desc,

@@ -69,8 +69,6 @@ export interface Report extends Partial<RecipePointer> {
   readonly hasNoKnownFix?: true;
   /** Present if the help asks a publisher for a new producer: the API of that producer. */
   readonly recreate?: ProducerApi;
-  /** If the help asks for a new producer or an exit: the commits of the transaction. Not printed. */
-  readonly commitKeys?: readonly string[];
 }
 
 export const unsafeFixOf = ({ suggestions }: Report): Report['suggestions'][number] | undefined =>
@@ -110,8 +108,6 @@ export interface Note extends Partial<RecipePointer> {
   readonly recreate?: ProducerApi;
   /** Equal for the notes on several handlers of one producer. Not printed. */
   readonly producerKey?: string;
-  /** For a kept producer: the commits after which it is kept. Not printed. */
-  readonly commitKeys?: readonly string[];
   /** The rule whose level and disable comments apply to it, and where that rule would report. Not printed. */
   readonly asWarning?: { readonly rule: AdvisoryRule; readonly column: number };
 }

@@ -1,24 +1,46 @@
 /* What `no-unrecovered-producer` and the notes of `check` say of a producer that is kept. */
 import type { KeptProducer } from '../../analysis/results/notes/kept-producers.js';
+import { relativePath } from '../../support/relative-path.js';
 import type { Wording } from './diagnostics.js';
+import { forTimer } from './recovery-advice.js';
+import {
+  advice,
+  adviceText,
+  capitalised,
+  CONSUMER_REMEDY,
+  remediesOf,
+  SHARED_PRODUCER_REMEDY,
+} from './remedies.js';
 
-const UNRECOVERED = 'A failed commit can leave {{producer}} unusable, and no recovery was found.';
+const PROBLEM =
+  'A failed {{operation}} can leave {{producer}} unusable, and no recovery was found{{reaction}}.';
+
+const SHARED = capitalised(SHARED_PRODUCER_REMEDY);
 
 export const KEPT_PRODUCER_MESSAGES = {
-  rethrow: {
-    problem: UNRECOVERED,
-    help: 'Recreate the producer after a failed begin, send, commit or abort, unless every caller then exits. If a consumer calls this, exit instead.',
-  },
-  inConsumer: {
-    problem: UNRECOVERED,
-    help: 'Make sure that the process exits with a failure, so that a restart continues from the committed offsets.',
-  },
-  status: {
-    problem:
-      'This handler returns the same status for every error, and keeps a producer that may be unusable. No caller was found that recovers because of that status.',
-    help: 'Recreate the producer or exit, here or in the caller, and do not resend after a failed commit.',
+  kept: { problem: PROBLEM, help: advice`${SHARED}. If a consumer calls this, exit.` },
+  inConsumer: { problem: PROBLEM, help: advice`${capitalised(CONSUMER_REMEDY)}.` },
+  inTimer: {
+    problem: PROBLEM,
+    help: { text: `${forTimer(adviceText(SHARED))}.`, remedies: remediesOf(SHARED) },
   },
 } as const satisfies Record<string, Wording>;
 
-export const messageIdOf = ({ cause, isInConsumer }: KeptProducer): keyof typeof KEPT_PRODUCER_MESSAGES =>
-  cause === 'status' ? cause : isInConsumer ? 'inConsumer' : 'rethrow';
+export function messageIdOf({ calledBy }: KeptProducer): keyof typeof KEPT_PRODUCER_MESSAGES {
+  if (calledBy === 'consumer') return 'inConsumer';
+  return calledBy === 'timer' ? 'inTimer' : 'kept';
+}
+
+function reactionText({ reaction }: KeptProducer, folder: string | undefined): string {
+  if (!reaction) return '';
+  const { code, path, line } = reaction;
+  const file = path !== undefined && folder !== undefined ? relativePath(path, folder) : reaction.file;
+  return `, unless \`${code}\` (${file === undefined ? 'line ' : `${file}:`}${line}) leads to one`;
+}
+
+/** @param folder - Other files are named relative to it. By default, that is the linted file's folder. */
+export const placeholdersOf = (kept: KeptProducer, folder?: string): Record<string, string> => ({
+  operation: kept.operation,
+  producer: kept.name === undefined ? 'the producer' : `\`${kept.name}\``,
+  reaction: reactionText(kept, folder),
+});

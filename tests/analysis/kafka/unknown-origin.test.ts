@@ -181,7 +181,7 @@ it.each([
   ['!this.producer', []],
   ['this.producer == null', []],
   ['this.producer === null', []],
-  ['!this.other', ['kept-producer']],
+  ['!this.other', ['require-transaction-end']],
 ])('knows that an inferred producer exists after it has failed: `if (%s) return`', async (test, kinds) => {
   const code = `export const methods = {
   async close() { if (${test}) return; await this.producer.disconnect().finally(() => { this.producer = null; }); },
@@ -194,7 +194,7 @@ it.each([
     } catch (error) { await this.close(); throw error; }
   },
 };`;
-  const { notes } = await checked(project({ 'a.js': code }));
+  const { reports, notes } = await checked(project({ 'a.js': code }));
 
-  expect(notes.map(({ kind }) => kind)).toEqual(kinds);
+  expect([...reports.map(({ rule }) => rule), ...notes.map(({ kind }) => kind)]).toEqual(kinds);
 });

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { parseForESLint } from '@typescript-eslint/parser';
 import { analyseSource } from '../../../src/analysis/analyse.js';
-import { analysisOf, skipReasonOf } from '../../../src/analysis/index.js';
+import { analysisOf, examinedFileOf, skipReasonOf } from '../../../src/analysis/index.js';
 import type { Analysis } from '../../../src/analysis/result.js';
 import { importersOf } from '../../../src/analysis/project/package-index.js';
 import type { Parser } from '../../../src/analysis/project/parse.js';
@@ -42,7 +42,7 @@ export function lostFindings(file: string, cwd: string): string[] {
   // Both analyses would be the same run.
   if (!reason && importers.length === 0) return [];
   const selected = findingsIn(analysisOf(source, context));
-  const everything = analyseSource(source, file, {
+  const everything = analyseSource(source, examinedFileOf(context, source, undefined), {
     settings: NO_SETTINGS,
     cwd,
     root,

@@ -3,18 +3,16 @@
  *
  *   catch (error) { if (error instanceof ProducerFencedException) throw error; return false; }
  *
- * Their result does not tell the caller to recover, because that is what the throw is for.
+ * Their result does not tell the caller to recover, because that is what the throw is for. An importer that
+ * recovers all the same is found by results/notes/heeded-statuses.ts.
  */
-import { lazy } from '../../../support/memoize.js';
 import { appendTo } from '../../../support/multimap.js';
 import { categoryDoc, categoryOf, isRowId, SKIPPED_RECOVERY } from '../../../taxonomy/index.js';
 import type { ErrorOrigin } from '../../domain/errors.js';
-import { looksLikeEscalatingCode } from '../../domain/name-guesses.js';
 import { errorNamedIn } from '../../domain/named-tests.js';
 import { isWithin, type Site } from '../../domain/sites.js';
 import type { Fact, State } from '../../domain/state.js';
 import { isSubset, overlap, without } from '../../domain/variants.js';
-import type { Interpreter } from '../../engine/interpreter.js';
 import { shapelessVariants, unknownVariants, variantsOfMistake } from '../../kafka/effects.js';
 import { soleError } from './fates/recoveries.js';
 
@@ -29,13 +27,6 @@ function namesFatalError({ term, holds }: Fact): boolean {
 export class ListedFatalErrors {
   /** For each handler, the error origins for which it has thrown, closed or exited. */
   readonly #escalated = new Map<Site | undefined, ErrorOrigin[]>();
-
-  constructor(private readonly interpreter: Interpreter) {}
-
-  /** Another file may act on the status, as in `if (!(await publish(record))) process.exit(1)`. */
-  readonly #mayImporterRecover = lazy(() =>
-    this.interpreter.project.textsOfImporters().some(looksLikeEscalatingCode),
-  );
 
   /** Records a throw, a close or an exit. */
   noteEscalation(state: State, site: Site): void {
@@ -57,7 +48,6 @@ export class ListedFatalErrors {
       some.reduce((all, other) => all | other.mask, 0n);
     // `if (error instanceof KafkaJSError) throw error` leaves only the application's own errors.
     const coversClient = isSubset(fatal, maskOf(origins.filter(({ doubt }) => !doubt)));
-    const isOmitted = overlap(maskOf(origins), fatal) && !isSubset(unknown, maskOf(origins)) && !coversClient;
-    return isOmitted && !this.#mayImporterRecover();
+    return overlap(maskOf(origins), fatal) && !isSubset(unknown, maskOf(origins)) && !coversClient;
   }
 }

@@ -9,7 +9,7 @@ export const commitsIn = ({ operations }: Run): OperationCall[] =>
   [...operations.values()].filter(({ table }) => table.operation === 'commit');
 
 /** The commits of the transaction that a report is about, as keys from line-key.ts. */
-export function commitLinesOf({ call }: Report, run: Run): string[] {
+export function commitLinesOf({ call }: Pick<Report, 'call'>, run: Run): string[] {
   const ownBegin = run.operations.get(call)?.begin ?? call;
   return commitsIn(run)
     .filter(({ site, begin }) => site === call || begin === ownBegin)

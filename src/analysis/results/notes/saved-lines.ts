@@ -1,6 +1,8 @@
 /* Importers are analysed with the saved copy of a file, whose lines may differ from those in an editor. */
 import type { Source } from '../../../support/syntax/estree.js';
 import { readSource } from '../../project/file-system.js';
+import { lineKeyOf } from '../line-key.js';
+import type { ExaminedFile } from './importers.js';
 
 export const isSaved = (file: string, { text }: Source): boolean => readSource(file) === text;
 
@@ -12,4 +14,11 @@ export function savedLineOf(file: string, source: Source, line: number): number 
     lines.flatMap((text, index) => (text.trim() === wanted ? index + 1 : []));
   const [now, saved] = [placesIn(source.lines), placesIn(readSource(file)?.split(/\r\n|[\r\n]/) ?? [])];
   return now.length === saved.length ? saved[now.indexOf(line)] : undefined;
+}
+
+/** The key that importers have for a line. Undefined if that line of the linted file has unsaved changes. */
+export function savedKeyOf({ file, source }: ExaminedFile, key: string): string | undefined {
+  if (!source || !key.startsWith(`${file}:`)) return key;
+  const line = savedLineOf(file, source, Number(key.slice(file.length + 1)));
+  return line === undefined ? undefined : lineKeyOf({ file, line });
 }

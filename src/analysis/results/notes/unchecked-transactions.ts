@@ -7,7 +7,7 @@ import { isInstalledFor } from '../../project/installed/installed-paths.js';
 import { hasClientDependency } from '../../project/resolution/packages.js';
 import { projectRootOf } from '../../project/resolution/project-root.js';
 import { resolveSpecifier } from '../../project/resolution/resolver.js';
-import type { CommitFate, Escape, Footprint } from '../../result.js';
+import type { FailureFate, Escape, Footprint } from '../../result.js';
 import { lineKeyOf, locationKey } from '../line-key.js';
 import {
   footprintsOf,
@@ -66,12 +66,12 @@ export function untracedIn(linted: ExaminedFile): UncheckedTransaction[] {
 function causeOfEscape(
   { callee, specifier, wrapped, losesError }: Escape,
   linted: ExaminedFile,
-  commits: readonly CommitFate[],
+  commits: readonly FailureFate[],
 ): Cause {
   if (losesError) return UNKNOWN_CALLBACK;
   if (wrapped) {
-    const own = commits.filter(({ entry }) => entry === lineKeyOf(wrapped));
-    return unknownWrapper(own.length > 0 && !own.some(({ isKept }) => isKept));
+    const own = commits.filter(({ entry }) => lineKeyOf(entry) === lineKeyOf(wrapped));
+    return unknownWrapper(own.length > 0 && !own.some(({ keeping }) => keeping));
   }
   const target =
     specifier === undefined ? undefined : resolveSpecifier(specifier, linted.file, projectRootFor(linted));
@@ -92,7 +92,9 @@ function unfollowedWork(
   hasCallers: (file: string) => boolean,
 ): { found: UncheckedTransaction[]; lost: Location[] } {
   const begins = footprints.flatMap((footprint) => footprint.begins);
-  const commits = footprints.flatMap((footprint) => footprint.commits);
+  const commits = footprints
+    .flatMap((footprint) => footprint.failures)
+    .filter(({ operation }) => operation === 'commit');
   const escapes = footprints
     .flatMap((footprint) => footprint.escapes)
     .filter(

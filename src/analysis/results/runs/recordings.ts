@@ -11,6 +11,7 @@ import type { Observer } from '../../kafka/events.js';
 import type { Escape } from '../../result.js';
 import { recordContexts, type OperationContext } from '../callers/obligations.js';
 import { recordEscapes } from './escapes.js';
+import { recordFailures, type Failure } from './failures.js';
 import { lateFailures } from './late-failures.js';
 import { recordLostErrors } from './lost-errors.js';
 import { producerFates, type FateRecord } from './producer-fates.js';
@@ -28,6 +29,7 @@ export interface Recordings {
   readonly tests: Map<Location, TestRecord>;
   readonly branches: Map<string, ErrorBranch>;
   readonly fates: FateRecord[];
+  readonly failures: Failure[];
   /** The errors after which the operation at a site is tried again. */
   readonly retried: Map<Site, Set<ErrorVariant>>;
   /** The places in the module that create a producer from settings that are not fully known there. */
@@ -42,6 +44,7 @@ export const newRecordings = (): Recordings => ({
   tests: new Map(),
   branches: new Map(),
   fates: [],
+  failures: [],
   retried: new Map(),
   unknownSettings: new Map(),
   resolutions: new Map(),
@@ -68,6 +71,7 @@ const recordUnknownSettings = ({ interpreter }: CheckContext, places: Map<Locati
 export const startRecorders = (context: CheckContext, recordings: Recordings): Observer[] => [
   errorBranches(context, recordings.branches),
   producerFates(context, recordings.fates),
+  recordFailures(context, recordings.failures),
   lateFailures(context),
   recordContexts(context, recordings.contexts),
   recordEscapes(context, recordings.escapes),

@@ -8,7 +8,6 @@ import { painter } from '../../terminal/paint.js';
 import { githubText } from './github.js';
 import { gitlabIssues } from './gitlab.js';
 import { isReportOf } from '../notes/advisory-rules.js';
-import { isCoveredBy } from '../notes/kept-producers.js';
 import { printablePatch } from './patch.js';
 import type { CheckResult } from '../result.js';
 import { sarifLog } from './sarif.js';
@@ -25,13 +24,7 @@ interface PrintOptions {
   readonly color?: boolean | undefined;
 }
 
-const INTERNAL_FIELDS: readonly string[] = [
-  'asWarning',
-  'commitKeys',
-  'exitingConsumer',
-  'hasNoKnownFix',
-  'producerKey',
-];
+const INTERNAL_FIELDS: readonly string[] = ['asWarning', 'exitingConsumer', 'hasNoKnownFix', 'producerKey'];
 
 const withoutInternals = (key: string, value: unknown): unknown =>
   INTERNAL_FIELDS.includes(key) ? undefined : value;
@@ -45,8 +38,7 @@ export function printResult(all: CheckResult, { format, patch, output, color }: 
   const notes = all.notes.filter(
     (note) =>
       !all.reports.some(({ file, message }) => file === note.file && message === note.message) &&
-      !all.reports.some((report) => isReportOf(note, report)) &&
-      !(format === 'terminal' && isCoveredBy(all.reports, note)),
+      !all.reports.some((report) => isReportOf(note, report)),
   );
   const result = { ...all, notes };
   const root = repositoryOf(io.cwd) ?? io.cwd;

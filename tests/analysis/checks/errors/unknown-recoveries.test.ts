@@ -104,6 +104,12 @@ export async function add(link, record) {
 describe('a resend', () => {
   itTellsApart('no-transactional-send-retry', [
     twins('after a timeout', resending('TimeoutException'), 'link.pause(50)', 'link.restartTransaction()'),
+    twins(
+      "after a call of the producer's own method",
+      resending('TransactionAbortableException'),
+      'link.markFailed(record)',
+      'link.producer.resetTransaction()',
+    ),
     twins('after an abortable error', resending('TransactionAbortableException'), 'null', 'link.heal()'),
     twins(
       'after an abortable error and a wait',

@@ -35,8 +35,6 @@ export interface Ending {
   readonly fate: Fate;
   /** The path keeps it, but a listener, an error handler or the next call may replace it. */
   readonly mayRecoverLater?: boolean;
-  /** The path keeps it, but code that the analysis does not follow, such as a base class, gets the error. */
-  readonly isOutOfSight?: boolean;
   /** Why no later call is known to get it. */
   readonly silenceReasonOf?: (origin: ErrorOrigin) => SilenceReason | undefined;
 }

@@ -23,7 +23,7 @@ export const possibleExitAfter = (interpreter: Interpreter, origin: ErrorOrigin)
   )?.site;
 
 /**
- * A call of an unknown method, in reaction to an error, on an object that holds the producer:
+ * A call of an unknown method, in reaction to an error, on the producer or an object that holds it:
  * `kafka.reset()` after `kafka.producer.send(record)` has failed.
  */
 export function holderCallsAfter(
@@ -31,7 +31,7 @@ export function holderCallsAfter(
   { producer }: ErrorRecord,
   origin: ErrorOrigin,
 ): Reaction[] {
-  const holders = ownersOf(untyped(producer)).slice(1);
+  const holders = [producer, ...ownersOf(untyped(producer))];
   return reactionsTo(interpreter, origin).filter(({ callee }) => {
     const [, receiver] = ownersOf(callee);
     return (

@@ -1,0 +1,109 @@
+/*
+ * Sorts the effects of a failure whose consequences the analysis does not see:
+ *
+ *   restartApplication();  // counts as a recovery, as does a function that the setting `surface` lists
+ *   callback(error);       // tells the caller, as a rethrow does
+ *   tracker.submit(error); // may lead to a recovery, like `isHealthy = false`, so a warning names it
+ */
+import { addTo, appendTo } from '../../../../support/multimap.js';
+import type { ErrorOrigin } from '../../../domain/errors.js';
+import { looksLikeAnswer, recoveryNamedBy } from '../../../domain/name-guesses.js';
+import type { Site } from '../../../domain/sites.js';
+import { nameIn, untyped, type Value } from '../../../domain/values.js';
+import { overlap } from '../../../domain/variants.js';
+import { pathOfTerm } from '../../../engine/calls/calls.js';
+import { writtenPath } from '../../../engine/calls/logger-calls.js';
+import { isOnRequest } from '../../../engine/entry-points/invoke.js';
+import type { Interpreter } from '../../../engine/interpreter.js';
+import { reactionsTo } from '../../../engine/reactions.js';
+import { instructionsOf } from '../../../ir/uses.js';
+import type { Observer } from '../../../kafka/events.js';
+import { functionAround } from '../places.js';
+
+/** Whether unknown code has made a function from the caller's callback, as `once(callback)` does. */
+const wrapsCallback = (callee: Value): boolean =>
+  callee.kind === 'term' &&
+  callee.op === 'call' &&
+  callee.args.some((arg) => looksLikeAnswer([nameIn(untyped(arg), 'parameter') ?? '']));
+
+/** `callback(error)` and a route's `response.sendStatus(503)` tell the caller, as a rethrow does. */
+const answersCaller = ({ entry }: Interpreter, callee: Value): boolean =>
+  nameIn(untyped(callee), 'parameter') !== undefined ||
+  wrapsCallback(callee) ||
+  (entry?.kind === 'request' && isOnRequest(callee));
+
+/** Code that receives the error of a failed operation. */
+interface Recipient {
+  readonly site: Site;
+  /** The variants that it receives. */
+  readonly mask: bigint;
+}
+
+/** Its answers are final once all entry points have run. */
+export class UnseenEffects {
+  /** By the site of the operation. */
+  readonly #recipients = new Map<Site, Recipient[]>();
+  /** The unknown calls that answer the caller, and those that recover by their names or the settings. */
+  readonly #calls = new Map<'answer' | 'recovery', Set<Site>>();
+
+  constructor(private readonly interpreter: Interpreter) {}
+
+  readonly observer: Observer = {
+    calledUnknown: (callee, call) => {
+      if (call.state.errors.length === 0) return;
+      const path = writtenPath(call) ?? pathOfTerm(callee);
+      if (recoveryNamedBy(path) === 'recovers' || this.interpreter.models.isSurfacing(path))
+        addTo(this.#calls, 'recovery', call.site);
+      if (answersCaller(this.interpreter, callee) || looksLikeAnswer(path)) {
+        addTo(this.#calls, 'answer', call.site);
+      }
+    },
+    step: ({ errors }, taint, kind, site) => {
+      if (kind !== 'passes-on') return;
+      for (const origin of errors.flatMap(({ bit, origins }) => (bit & taint ? origins : []))) {
+        appendTo(this.#recipients, origin.site, { site, mask: origin.mask });
+      }
+    },
+  };
+
+  #isAnswer(site: Site): boolean {
+    return this.#calls.get('answer')?.has(site) === true;
+  }
+
+  /** The effects on the paths of an error origin that a success does not have. */
+  #sitesAfter(origin: ErrorOrigin): Site[] {
+    const reactions = reactionsTo(this.interpreter, origin).filter(({ kind }) => kind !== 'result');
+    const recipients = (this.#recipients.get(origin.site) ?? []).filter(({ mask }) =>
+      overlap(mask, origin.mask),
+    );
+    return [...new Set([...reactions, ...recipients].map(({ site }) => site))];
+  }
+
+  /** Whether a call on the way to an effect is of a function that the setting `surface` lists. */
+  #isListed({ chain }: Site): boolean {
+    const { project, models } = this.interpreter;
+    return chain.some(({ at }) => {
+      const around = functionAround(this.interpreter, at);
+      const module = project.moduleOf(at.file);
+      const fn = module?.functions.find((one) => one.at === around) ?? module?.main;
+      const call = fn && instructionsOf([fn], 'call').find((one) => one.at === at);
+      return call !== undefined && models.isSurfacing(call.path);
+    });
+  }
+
+  /** Whether the failure leads to a call that recovers according to its name, or to the settings. */
+  isDeclaredRecovery(origin: ErrorOrigin): boolean {
+    const recoveries = this.#calls.get('recovery');
+    return this.#sitesAfter(origin).some((site) => recoveries?.has(site) === true || this.#isListed(site));
+  }
+
+  /** Whether the failure leads to a call of the caller's callback, or to a response. */
+  answersCaller(origin: ErrorOrigin): boolean {
+    return this.#sitesAfter(origin).some((site) => this.#isAnswer(site));
+  }
+
+  /** The first effect of a failure that may lead to a recovery. */
+  possibleRecoveryAfter(origin: ErrorOrigin): Site | undefined {
+    return this.#sitesAfter(origin).find((site) => !this.#isAnswer(site));
+  }
+}

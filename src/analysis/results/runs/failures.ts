@@ -1,0 +1,193 @@
+/*
+ * Records, for each entry point, whether a producer stays in use after a failure that can make it unusable.
+ *
+ * An error needs evidence of a mistake, so a flag or an unknown call that may be the recovery withholds it.
+ * This file asks the opposite question, for a warning: is a recovery seen? It is enough that one path from
+ * the same error recovers, because the other paths may be infeasible or belong to a shutdown:
+ *
+ *   catch (error) { if (producer === current) producer = undefined; throw error; }
+ */
+import { breaksOnFailedEnd, breaksOnFailedSend } from '../../../clients/possible-clients.js';
+import { appendTo } from '../../../support/multimap.js';
+import type { CheckContext } from '../../checks/check.js';
+import type { Fate } from '../../checks/queries/fates/fate.js';
+import { callFrom, userSite } from '../../checks/queries/places.js';
+import { has, Status, type ErrorOrigin, type ErrorRecord, type OperationCall } from '../../domain/errors.js';
+import { entrySiteOf, type Site } from '../../domain/sites.js';
+import type { State } from '../../domain/state.js';
+import { constantTextOf, ownersOf } from '../../domain/values.js';
+import { without } from '../../domain/variants.js';
+import { isArgument } from '../../engine/entry-points/invoke.js';
+import { failureListenersOf } from '../../engine/entry-points/workers.js';
+import { errorsIn } from '../../engine/error-flow.js';
+import type { Exit, Interpreter } from '../../engine/interpreter.js';
+import { statusesOf } from '../../engine/reactions.js';
+import type { IrFunction } from '../../ir/instructions.js';
+import { lastingVariants, unknownVariants } from '../../kafka/effects.js';
+import type { Observer } from '../../kafka/events.js';
+import { listenersOf } from '../../models/events.js';
+import { isModelCode } from '../../project/project.js';
+import type { FailureFate, Keeping } from '../../result.js';
+
+export interface Failure extends Pick<FailureFate, 'hasUnknownCallers' | 'keeping'> {
+  readonly call: OperationCall;
+  readonly entry: IrFunction;
+}
+
+/** A path from a failed call to the end of its entry point, or to the next transaction. */
+interface Path extends Omit<Failure, 'keeping'> {
+  readonly error: ErrorRecord;
+  readonly origin: ErrorOrigin;
+  /** The errors on the path. There are two if the abort has failed too. */
+  readonly errorCount: number;
+  /** The path has passed a test such as `failures >= 5`, so earlier failures do not take it. */
+  readonly isBehindLimit: boolean;
+  /** The entry point throws or returns the error. */
+  readonly propagates: boolean;
+  /** What the path alone does with the producer. Call it once all entry points have run. */
+  readonly fate: () => Fate;
+}
+
+/** The events with which the modelled job queues report a failed job. */
+const JOB_FAILURES: readonly string[] = ['failed', 'global:failed', 'fail', 'processing_error', 'error'];
+
+/** The errors of a call after which its producer must be recovered. */
+function breakingVariants({ table, begin, isOutside }: OperationCall): bigint {
+  const { operation, client } = table;
+  // A send into a transaction that other code has begun is left to that code.
+  if (isOutside || (!begin && operation !== 'commit')) return 0n;
+  const lasting = lastingVariants(table);
+  if (operation === 'commit') return breaksOnFailedEnd(client) ? lasting : lasting & unknownVariants(table);
+  if (client === 'kip-1050') return lasting & unknownVariants(table);
+  return operation === 'send' && breaksOnFailedSend(client) ? lasting : 0n;
+}
+
+/** Whether an entry point implements a stream, as `_write()` does. Its error destroys that stream. */
+function isStreamMethod({ project, coverage }: Interpreter, { entry }: Exit): boolean {
+  const { name = '', at } = coverage.current;
+  const names = project.moduleOf(at.file)?.main.names ?? [];
+  // The options of a stream's constructor have the same functions, without the underscore.
+  return (
+    /^_?(?:writev?|transform|flush|final)$/.test(name) &&
+    (name.startsWith('_') || entry.kind === 'callback') &&
+    [...names].some((one) => /^(?:Writable|Duplex|Transform)(?:Stream)?$/.test(one))
+  );
+}
+
+/** Whether no later call follows an exit, because the process or the script ends, or the calls are stopped. */
+function isLastCall({ fates }: CheckContext, exit: Exit, error: ErrorRecord): boolean {
+  return !fates.lifetimes.mayRunAgain(exit, error) && !isArgument(error.producer, exit.site);
+}
+
+/** Whether a path ends with a producer that is replaced, closed or never used again. */
+const isRecovered = ({ fates }: CheckContext, { error, origin, fate }: Path): boolean =>
+  (fate() !== 'kept' && fate() !== 'returned') || fates.isRecoverySeen(error, origin);
+
+/**
+ * Whether unknown code has passed the producer in: to the entry point, or to a constructor or a factory of
+ * the same file. A container, which calls a decorated constructor, does not get the errors of its methods.
+ */
+function belongsToCaller({ project }: Interpreter, { producer, site }: OperationCall): boolean {
+  if (isArgument(producer, site)) return true;
+  if (!isArgument(producer) || userSite(site).at.file !== project.linted.file) return false;
+  const passed = ownersOf(producer).find((owner) => owner.kind === 'term' && owner.op === 'arguments');
+  const receiver = passed?.kind === 'term' && passed.site ? entrySiteOf(passed.site).at : undefined;
+  return !project.linted.functions.some(({ at, decorators }) => at === receiver && decorators.length > 0);
+}
+
+/** The handler's own code that leads to an effect. For `.catch()`, that is the code in its callback. */
+function writtenIn(handler: Site | undefined, effect: Site): Site {
+  const call = callFrom(handler, effect);
+  const below = effect.chain.slice(effect.chain.indexOf(call));
+  return below.find(({ at }) => !isModelCode(at)) ?? userSite(call);
+}
+
+function keepingOf({ interpreter, fates }: CheckContext, path: Path): Keeping {
+  const { error, origin, call, entry, propagates } = path;
+  const { handler } = origin;
+  const tellsErrorsApart = (statusesOf(interpreter).get(handler?.at)?.size ?? 0) > 1;
+  const tellsCaller = propagates || tellsErrorsApart || fates.unseenEffects.answersCaller(origin);
+  const endsError = has(error, Status.Returned) || !tellsCaller;
+  const reaction = fates.unseenEffects.possibleRecoveryAfter(origin);
+  const emitted = fates.effectsOf(origin).filter(({ callee }) => callee === listenersOf(interpreter));
+  return {
+    handler: endsError && handler && !isModelCode(handler.at) ? handler.at : undefined,
+    reaction: reaction && writtenIn(handler, reaction).at,
+    events: [
+      ...emitted.map(({ value }) => constantTextOf(value)),
+      ...(failureListenersOf(interpreter).has(entry) ? JOB_FAILURES : []),
+    ],
+    // A wrapper with the Java client's API may recover before it throws.
+    isLeftToCaller: tellsCaller && (belongsToCaller(interpreter, call) || call.table.client === 'kip-1050'),
+  };
+}
+
+/** The paths from one call that keep the producer after an error from which no other path recovers. */
+function keepingPaths(context: CheckContext, paths: readonly Path[]): Path[] {
+  const recovering = new Set(paths.filter((path) => isRecovered(context, path)));
+  // A recovery after a failed abort does not help the path on which that abort succeeds.
+  const recoveredBeside = ({ errorCount }: Path): bigint =>
+    [...recovering]
+      .filter((other) => other.errorCount <= errorCount && !other.isBehindLimit)
+      .reduce((mask, { origin }) => mask | origin.mask, 0n);
+  return paths.filter(
+    (path) =>
+      !recovering.has(path) &&
+      without(path.origin.mask & breakingVariants(path.call), recoveredBeside(path)) !== 0n,
+  );
+}
+
+export function recordFailures(context: CheckContext, failures: Failure[]): Observer {
+  const { interpreter, fates } = context;
+  const pathsByCall = new Map<Site, Path[]>();
+
+  function add(state: State, error: ErrorRecord, ending: Pick<Path, 'fate' | 'propagates'>): void {
+    const { entry, coverage } = interpreter;
+    for (const origin of error.origins) {
+      if (!origin.call || (origin.mask & breakingVariants(origin.call)) === 0n) continue;
+      appendTo(pathsByCall, origin.site, {
+        ...ending,
+        error,
+        origin,
+        call: origin.call,
+        entry: coverage.current,
+        hasUnknownCallers: entry?.kind === 'exported' || entry?.kind === 'callback',
+        errorCount: state.errors.length,
+        isBehindLimit: state.recoveryBranches.some(({ kind }) => kind === 'limit'),
+      });
+    }
+  }
+
+  return {
+    operation(event) {
+      for (const error of event.operation === 'begin' ? event.state.errors : []) {
+        const fate = has(error, Status.Caught) ? fates.fateAtBegin(event, error) : undefined;
+        if (fate) add(event.state, error, { fate: () => fate, propagates: false });
+      }
+    },
+    exit(exit) {
+      const { state, kind, value } = exit;
+      // The analysis of the caller that has begun the transaction decides.
+      if (kind === 'side' || exit.entry.isInTransaction) return;
+      for (const error of state.errors.filter(({ table }) => table)) {
+        const propagates = kind === 'throw' || (errorsIn(interpreter, state, [value]) & error.bit) !== 0;
+        const endsStream = isStreamMethod(interpreter, exit) && (propagates || has(error, Status.Surfaced));
+        const isUnhandledRejection = !propagates && !has(error, Status.Caught | Status.Surfaced);
+        const isLast = endsStream || isUnhandledRejection || isLastCall(context, exit, error);
+        const ending = fates.deferEnding(exit, error);
+        add(state, error, { fate: () => (isLast ? 'stopped' : ending().fate), propagates });
+      }
+    },
+    finish() {
+      for (const [first, ...others] of pathsByCall.values()) {
+        if (!first) continue;
+        const { call, entry, hasUnknownCallers } = first;
+        const keepings = keepingPaths(context, [first, ...others]).map((path) => keepingOf(context, path));
+        const distinct = new Map(keepings.map((keeping) => [JSON.stringify(keeping), keeping]));
+        for (const keeping of distinct.size > 0 ? distinct.values() : [undefined]) {
+          failures.push({ call, entry, hasUnknownCallers, keeping });
+        }
+      }
+    },
+  };
+}
