@@ -61,7 +61,9 @@ describe.each(all)('the rule %s', (name, rule) => {
   it('has whole sentences as messages', () => {
     for (const [, message] of ownMessages(rule)) {
       expect(message).toMatch(/^(?:[A-Z`]|\{\{(?:advice|call|client|method)\}\})/);
-      expect(message).toMatch(/(?:\.|\{\{advice\}\}|\.\{\{(?:remaining|afterAbort|guard|whereToExit)\}\})$/);
+      expect(message).toMatch(
+        /(?:\.|\{\{(?:advice|recovery)\}\})(?:\{\{(?:remaining|afterAbort|guard|whereToExit|thenRecover)\}\})?$/,
+      );
     }
     expect(rule.meta.docs?.description).toMatch(/^(?:disallow|require) /);
   });
