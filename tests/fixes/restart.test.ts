@@ -94,6 +94,26 @@ describe('the API is that of the Java client', () => {
       '',
     ],
     [
+      'the producer is an object literal without an abort',
+      `const client = createProducer();
+      const producer = {
+        beginTransaction: client.beginTransaction.bind(client),
+        send: client.send.bind(client),
+        commitTransaction: client.commitTransaction.bind(client),
+        rollBack: client.abortTransaction.bind(client),
+      };
+      export async function publish(record) {
+        await producer.beginTransaction();
+        try { await producer.send(record); } catch (error) {
+          if (error.name !== 'TimeoutException') throw error;
+          await producer.send(record);
+        }
+        await producer.commitTransaction();
+      }`,
+      'rollBack',
+      'abortTransaction',
+    ],
+    [
       'the variable is reassigned',
       `let producer = createProducer();
       export function reset() { producer = createProducer(); }
@@ -342,6 +362,23 @@ describe('the transaction holds only this send', () => {
       '',
     ],
     [
+      'something with the name of a logger is awaited first',
+      `export class Publisher {
+        constructor(producer, auditLog) { this.producer = producer; this.auditLog = auditLog; }
+        async publish(record) {
+          await this.producer.beginTransaction();
+          await this.auditLog.log(record.id);
+          try { await this.producer.send(record); } catch (error) {
+            if (error.name !== 'TimeoutException') throw error;
+            await this.producer.send(record);
+          }
+          await this.producer.commitTransaction();
+        }
+      }`,
+      'await this.auditLog',
+      'this.auditLog',
+    ],
+    [
       'a generator yields to its caller first',
       `export async function* publish(producer, record) {
         await producer.beginTransaction();
@@ -411,6 +448,23 @@ describe('the transaction holds only this send', () => {
       }`,
       '= audit(',
       '= await audit(',
+    ],
+    [
+      'an overlapping call aborts after its begin is refused',
+      `export async function publish(producer, record) {
+        try { await producer.beginTransaction();
+          try { await producer.send(record); } catch (error) {
+            if (error.name !== 'TimeoutException') throw error;
+            await producer.send(record);
+          }
+          await producer.commitTransaction();
+        } catch (error) {
+          await producer.abortTransaction().catch(() => producer.close());
+          throw error;
+        }
+      }`,
+      'try { await producer.beginTransaction();',
+      'await producer.beginTransaction(); try {',
     ],
     [
       'a timer sends without a begin of its own',
@@ -524,6 +578,51 @@ describe('the retry repeats all of that send, and nothing else', () => {
       }`,
       ': Array.from(messages)',
       '',
+    ],
+    [
+      'the records are the iterator of a map',
+      `export async function publish(producer, latest) {
+        const messages = latest.values();
+        await producer.beginTransaction();
+        try { await producer.send({ topic: 'orders', messages }); } catch (error) {
+          if (error.name !== 'TimeoutException') throw error;
+          await producer.send({ topic: 'orders', messages });
+        }
+        await producer.commitTransaction();
+      }`,
+      'latest.values()',
+      '[...latest.values()]',
+    ],
+    [
+      'the records come from a generator',
+      `function* encode(orders) { for (const order of orders) yield { value: JSON.stringify(order) }; }
+      export async function publish(producer, orders) {
+        const batch = { topic: 'orders', messages: encode(orders) };
+        await producer.beginTransaction();
+        try { await producer.send(batch); } catch (error) {
+          if (error.name !== 'TimeoutException') throw error;
+          await producer.send(batch);
+        }
+        await producer.commitTransaction();
+      }`,
+      'messages: encode(orders)',
+      'messages: Array.from(encode(orders))',
+    ],
+    [
+      'an overlapping call replaces the argument before its begin is refused',
+      `export class Publisher {
+        constructor(producer) { this.producer = producer; }
+        async publish(record) {
+          this.current = record; await this.producer.beginTransaction();
+          try { await this.producer.send(this.current); } catch (error) {
+            if (error.name !== 'TimeoutException') throw error;
+            await this.producer.send(this.current);
+          }
+          await this.producer.commitTransaction();
+        }
+      }`,
+      'this.current = record; await this.producer.beginTransaction();',
+      'await this.producer.beginTransaction(); this.current = record;',
     ],
     [
       'the argument is reassigned',
@@ -723,6 +822,19 @@ describe('the retry ends in a send or a throw', () => {
       '',
     ],
     [
+      'the commit is left to the caller, which may commit after a failure',
+      `export async function publish(producer, record) {
+        await producer.beginTransaction();
+        try { await producer.send(record); } catch (error) {
+          if (error.name !== 'TimeoutException') throw error;
+          await producer.send(record);
+        }
+        // committed by the caller
+      }`,
+      '// committed by the caller',
+      'await producer.commitTransaction();',
+    ],
+    [
       'a finally discards the error',
       `export async function publish(producer, record) {
         await producer.beginTransaction();
@@ -741,6 +853,30 @@ describe('the retry ends in a send or a throw', () => {
       '',
     ],
   ])('not if %s', expectExcluded);
+});
+
+describe('an outer handler aborts after every error', () => {
+  it.each([
+    ['without a guard', 'await producer.abortTransaction();'],
+    ['with a callback as its guard', 'await producer.abortTransaction().catch(() => producer.close());'],
+    ['in a try of its own', 'try { await producer.abortTransaction(); } catch { await producer.close(); }'],
+  ])('restarts if it does so %s', (_name, abort) => {
+    const code = `export async function publish(producer, record) {
+      await producer.beginTransaction();
+      try {
+        try { await producer.send(record); } catch (error) {
+          if (error.name !== 'TimeoutException') throw error;
+          await producer.send(record);
+        }
+        await producer.commitTransaction();
+      } catch (error) {
+        ${abort}
+        throw error;
+      }
+    }`;
+
+    expect(autofixed(code)).toMatch(RESTART);
+  });
 });
 
 describe('the project has no client that a wrapper could hide', () => {
@@ -854,6 +990,26 @@ describe('in TypeScript, the type has abortTransaction()', () => {
 
     expect(autofixed(callback, 'publish.ts')).toBeUndefined();
     expect(autofixed(callback.replace('unknown', 'Promise<unknown>'), 'publish.ts')).toMatch(RESTART);
+  });
+
+  it('not if a directive hides a type error of the begin', () => {
+    const optional = `interface Producer { abortTransaction(): Promise<void> }
+    export async function publish(producer: Producer | undefined, record: string) {
+      // @ts-expect-error It is set at start-up.
+      await producer.beginTransaction();
+      // @ts-expect-error
+      try { await producer.send(record); } catch (error) {
+        if ((error as Error).name !== 'TimeoutException') throw error;
+        // @ts-expect-error
+        await producer.send(record);
+      }
+      // @ts-expect-error
+      await producer.commitTransaction();
+    }`;
+    const required = optional.replace(' | undefined', '').replaceAll('@ts-expect-error', '');
+
+    expect(autofixed(optional, 'publish.ts')).toBeUndefined();
+    expect(autofixed(required, 'publish.ts')).toMatch(RESTART);
   });
 
   it('needs no type if the file calls the method', () => {

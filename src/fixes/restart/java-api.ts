@@ -48,12 +48,30 @@ export function hasJavaApi(context: FixContext, retry: Retry): boolean {
   return (
     fitsApi &&
     [begin, resend].every((call) => calls.some(({ node }) => node === call)) &&
+    !isLiteralWithoutAbort(context, producer) &&
+    !suppressesTypeError(sourceCode, begin) &&
     isStable(context, producer) &&
     isVisibleAtRestart(sourceCode, retry) &&
     (!target.isTyped || callsAbort || typeAllowsAbort(context, calledMethod(resend)?.receiver ?? producer)) &&
     !mayWrapOtherClient(context)
   );
 }
+
+/** `const bus = { beginTransaction, send, commitTransaction }` passes on only some methods. */
+function isLiteralWithoutAbort(context: FixContext, producer: TSESTree.Node): boolean {
+  const { node } = definitionOf(context, { source: context.sourceCode, node: producer });
+  return (
+    node.type === T.ObjectExpression &&
+    !node.properties.some(
+      (property) =>
+        property.type === T.Property && staticName(property.key, property.computed) === 'abortTransaction',
+    )
+  );
+}
+
+/** The added calls would have the same type error as the begin, without its `@ts-expect-error`. */
+const suppressesTypeError = (source: Source, begin: TSESTree.CallExpression): boolean =>
+  source.getCommentsBefore(begin.parent).some(({ value }) => /@ts-(?:expect-error|ignore)/.test(value));
 
 /** Whether a name or a field still holds the same producer after the send. */
 function isStable(context: FixContext, expression: TSESTree.Node): boolean {

@@ -9,6 +9,7 @@ import { globalPathOf } from '../../support/syntax/variables.js';
 import { categoryOf } from '../../taxonomy/index.js';
 import { operationsIn } from '../calls.js';
 import type { FixContext, Source } from '../candidate.js';
+import { statementsAfter } from '../editing/statements.js';
 import { outcomesIn } from '../verification/recovery.js';
 import type { Retry } from './retry.js';
 
@@ -39,6 +40,9 @@ function rejectsUnlessAbortable({ analysis }: FixContext, resend: TSESTree.Node)
 export function lastFailureRejects(context: FixContext, { send, resend, handler, code }: Retry): boolean {
   const { sourceCode } = context;
   const fn = enclosingFunction(send) ?? sourceCode.ast;
+  // A caller that commits may also do so after a failure, in a `finally`.
+  const following = [send, resend].flatMap(statementsAfter);
+  if (!following.some((statement) => operationsIn(context, statement).includes('commit'))) return false;
   const attempts = sourceCode
     .getAncestors(resend)
     .filter((node) => node.type === T.TryStatement)

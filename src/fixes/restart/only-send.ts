@@ -13,6 +13,7 @@ import type { FixContext } from '../candidate.js';
 import { enclosingStatement, siblingsAfter } from '../editing/statements.js';
 import { mayDo } from '../effects.js';
 import { followsBegin } from '../preconditions/own-transaction.js';
+import { outcomesIn } from '../verification/recovery.js';
 import { aliasesOf, allNodesOf, isSameReference, referencesLike, rootOf } from './references.js';
 import { receiverOf, type Retry } from './retry.js';
 
@@ -27,6 +28,7 @@ export function holdsOnlyThisSend(context: FixContext, retry: Retry): boolean {
   return (
     !between.some((node) => isOtherOperation(context, retry, node) || mayUseProducer(context, retry, node)) &&
     !hasStraySend(context, retry) &&
+    !abortsAfterFailedBegin(context, retry) &&
     !isLentOut(context, retry)
   );
 }
@@ -70,7 +72,8 @@ function mayUseProducer(context: FixContext, retry: Retry, node: TSESTree.Node):
   const isBeforeSend = node.range[1] <= send.range[0];
   // `await pending` or `yield` lets other code run in the transaction.
   if (node.type === T.YieldExpression) return true;
-  if (node.type === T.AwaitExpression) return isBeforeSend && mayDo(context, node, 'unknown');
+  // Despite its name, `await auditLog.log(…)` may write to a topic.
+  if (node.type === T.AwaitExpression) return isBeforeSend && mayDo(context, node, 'unknown', 'record');
   if (node.type !== T.CallExpression && node.type !== T.NewExpression) return false;
   if (node === send || node === resend || !mayDo(context, node, 'unknown')) return false;
   if (node.type === T.CallExpression && isPromiseCall(sourceCode, node)) return false;
@@ -122,6 +125,13 @@ function hasStraySend(context: FixContext, { send, resend, producer }: Retry): b
     return (isOnProducer || isSource) && !followsBegin(context, call);
   });
 }
+
+/**
+ * An overlapping call whose begin is refused would abort this transaction, and a third could begin its own.
+ * The restart would then abort that one.
+ */
+const abortsAfterFailedBegin = ({ analysis }: FixContext, { begin }: Retry): boolean =>
+  outcomesIn(analysis, begin).some(({ isAborted }) => isAborted);
 
 /**
  * Whether unknown code gets the producer and may still use it during the retry, as in

@@ -10,10 +10,11 @@ import { isMutated } from '../../support/syntax/usage.js';
 import { globalPathOf, variableOf } from '../../support/syntax/variables.js';
 import { nodesIn } from '../../support/syntax/walk.js';
 import { reachableFrom } from '../../support/work-list.js';
-import { isPromiseCall, localCallee, reaches } from '../calls.js';
+import { functionOf, isPromiseCall, localCallee, reaches } from '../calls.js';
 import type { FixContext, Source } from '../candidate.js';
 import { isSameCode } from '../editing/statements.js';
 import { doesOnly, mayDo } from '../effects.js';
+import { followsBegin } from '../preconditions/own-transaction.js';
 import { aliasesOf, isAssigned, isInConstructor, referencesLike } from './references.js';
 import type { Retry } from './retry.js';
 
@@ -35,6 +36,14 @@ const mayDrainIterator = (source: Source, node: TSESTree.Node): boolean =>
   (node.type === T.SpreadElement && node.parent.type !== T.ObjectExpression) ||
   (node.type === T.CallExpression && globalPathOf(source, node.callee) === 'Array.from');
 
+/** Whether a call makes an iterator, such as `map.values()`, that is not copied into an array at once. */
+function keepsIterator(context: FixContext, call: TSESTree.Node): boolean {
+  if (call.type !== T.CallExpression || mayDrainIterator(context.sourceCode, call.parent)) return false;
+  const callee = functionOf(context, { source: context.sourceCode, node: call.callee })?.node;
+  if (callee && isFunction(callee)) return callee.generator;
+  return call.arguments.length === 0 && ['values', 'entries'].includes(calledMethod(call)?.name ?? '');
+}
+
 export function sendsSameRecords(context: FixContext, retry: Retry): boolean {
   const { sourceCode } = context;
   const { send, resend, code } = retry;
@@ -44,8 +53,7 @@ export function sendsSameRecords(context: FixContext, retry: Retry): boolean {
     first.every(
       (input, index) => variableOf(sourceCode, input) === variableOf(sourceCode, second[index] ?? send),
     );
-  // A second argument that is a function is Java's callback, which would learn of an aborted record.
-  if (!isSame || send.arguments.some(isFunction)) return false;
+  if (!isSame) return false;
 
   // Each attempt evaluates the arguments again, with the constants of the loop and the helpers behind them.
   const evaluated = reachableFrom<TSESTree.Node>(send.arguments, (part) => [
@@ -66,12 +74,16 @@ export function sendsSameRecords(context: FixContext, retry: Retry): boolean {
   const parts = reachableFrom(inputs, (input) =>
     inputsIn(sourceCode, initialiserOf(sourceCode, input)).filter((part) => enclosingFunction(part)),
   );
+  const holdsIterator = [...parts]
+    .flatMap((part) => initialiserOf(sourceCode, part))
+    .some((init) => nodesIn(sourceCode, init).some((node) => keepsIterator(context, node)));
+  if (holdsIterator) return false;
   const isHelpersOwn = (node: TSESTree.Node): boolean =>
     [...evaluated].some(
       (part) => isFunction(part) && contains(part, variableOf(sourceCode, node)?.identifiers[0] ?? send),
     );
   const during = (references: readonly TSESTree.Node[]): TSESTree.Node[] =>
-    references.filter((node) => !isHelpersOwn(node) && mayRunDuring(retry, node));
+    references.filter((node) => !isHelpersOwn(node) && mayRunDuring(context, retry, node));
   return (
     !during(inputs.flatMap((input) => referencesLike(sourceCode, input))).some((node) =>
       isAssigned(sourceCode, node),
@@ -82,12 +94,16 @@ export function sendsSameRecords(context: FixContext, retry: Retry): boolean {
   );
 }
 
-/** Whether code is part of the retry, or of another function that can run while the retry waits. */
-function mayRunDuring({ send, code }: Retry, node: TSESTree.Node): boolean {
-  const fn = enclosingFunction(node);
-  return (
-    contains(code, node) || (fn !== undefined && fn !== enclosingFunction(send) && !isInConstructor(node))
-  );
+/** Whether a reference is part of the retry, or of code that can run while the retry waits. */
+function mayRunDuring(context: FixContext, { send, code }: Retry, reference: TSESTree.Node): boolean {
+  if (contains(code, reference)) return true;
+  const fn = enclosingFunction(reference);
+  if (!fn) return false;
+  if (fn !== enclosingFunction(send)) return !isInConstructor(reference);
+  // An overlapping call runs `this.current = record` before its begin is refused.
+  const declaration = variableOf(context.sourceCode, reference)?.identifiers[0];
+  const isShared = !declaration || !contains(fn, declaration);
+  return isShared && !followsBegin(context, reference);
 }
 
 /** `record.topic` and `${record.key}` give no access to the record. */
