@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { javaTransaction, mainRulesIn, SWALLOWED } from '../analysis/main-rules.js';
 import { TestProject } from '../analysis/project/project.js';
+import { KAFKAJS, transaction } from '../analysis/twins.js';
 import { checked } from '../cli/checked.js';
 import { project } from '../cli/project.js';
 import { messagesOf } from '../harness/lint.js';
@@ -91,6 +92,21 @@ it.each([
   });
 
   expect(project.lint('bus.js')).toEqual(rules);
+});
+
+it("does not count a route's own Response as a status", () => {
+  const project = new TestProject({
+    'route.js': `${KAFKAJS}
+      const producer = make();
+      export async function POST(request) {
+        const messages = await request.json();
+        try { await publish(messages); } catch (error) { console.error(error); return Response.json({}, { status: 503 }); }
+        return Response.json({});
+      }
+      async function publish(messages) { ${transaction()} }`,
+  });
+
+  expect(project.lint('route.js')).toContain(SWALLOWED);
 });
 
 describe('one status for all errors', () => {
