@@ -28,7 +28,7 @@ export const requireMatchingOffsets = createRule({
     missing: {
       problem:
         "The transaction begun {{at}} does not commit the consumer's offset, so a restart can send these records twice.",
-      help: 'Call {{methods}} before the commit.',
+      help: "Call {{methods}} before the commit, and commit after the handler's other work.",
     },
     unresolved: {
       problem:

@@ -81,7 +81,7 @@ const missing = (name: string, code: string, methods = '`sendOffsets()`', [begin
   errors: [
     {
       messageId: 'missing',
-      message: `The transaction begun on line ${begin} does not commit the consumer's offset, so a restart can send these records twice. Call ${methods} before the commit.`,
+      message: `The transaction begun on line ${begin} does not commit the consumer's offset, so a restart can send these records twice. Call ${methods} before the commit, and commit after the handler's other work.`,
       line,
     },
   ],
