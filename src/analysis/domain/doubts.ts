@@ -1,6 +1,16 @@
 /*
- * What the analysis could not decide on a path. A check stays silent on a path with a doubt, unless the code
- * is wrong however the doubt is resolved. The doubt of a branch is dropped where its two sides meet again.
+ * A doubt records that a path depends on something that the analysis could not decide. A check stays silent
+ * on a path with a doubt, unless the code is wrong however the doubt is resolved.
+ *
+ *   catch (error) {
+ *     if (isFatal(error)) {          // unknown code, so each side gets a doubt
+ *       if (isFenced(error)) a();    // a second doubt, nested in the first
+ *     }
+ *     b();                           // the sides have met again, so both doubts are dropped
+ *   }
+ *
+ * Those are branch doubts. A permanent doubt has no other side to meet, and is never dropped. An error gets
+ * one if it is raised in a callback of unknown code, which may or may not rethrow it.
  */
 import type { Site } from './sites.js';
 
@@ -26,15 +36,15 @@ export const Reason = {
 
 export type Reason = (typeof Reason)[keyof typeof Reason];
 
-/** Doubts are interned: equal doubts are the same object. */
+/** Equal doubts are the same object, so they can be compared with `===`. */
 export interface Doubt {
   readonly site: Site;
   readonly reason: Reason;
-  /** The side of the branch that the path took. Undefined for a doubt that is never dropped. */
+  /** The side of the branch that the path took. Undefined for a permanent doubt. */
   readonly side: boolean | undefined;
-  /** The undecided branch around this one. */
+  /** The undecided branch around this one. A permanent doubt has none. */
   readonly outer: Doubt | undefined;
-  /** The reasons of this doubt and of all that it stands for, as a bit set. */
+  /** A bit set of `reason`, the reasons of the outer doubts, and those of any that were merged into it. */
   readonly reasons: number;
 }
 
@@ -46,6 +56,7 @@ const MAX_NESTING = 3;
 
 const interned = new WeakMap<Site, Doubt[]>();
 
+/** The one object for all doubts that are equal to this one. */
 function intern(doubt: Doubt): Doubt {
   const known = interned.get(doubt.site) ?? [];
   const same = known.find(
@@ -60,26 +71,57 @@ function intern(doubt: Doubt): Doubt {
 export const nestingOf = (doubt: Doubt | undefined): Doubt[] =>
   doubt ? [...nestingOf(doubt.outer), doubt] : [];
 
-/** The doubt of a path that had `outer` and meets another. `side` is given for a branch. */
-export function withDoubt(outer: Doubt | undefined, site: Site, reason: Reason, side?: boolean): Doubt {
-  const nesting = nestingOf(outer);
-  const reasons = reason | (outer?.reasons ?? 0);
-  if (outer && nesting.some((one) => one.site === site && one.reason === reason)) return outer;
-  const doubt = { site, reason, side, outer, reasons };
-  const isPermanent = outer !== undefined && outer.side === undefined;
-  if (side !== undefined && !isPermanent && nesting.length < MAX_NESTING) return intern(doubt);
-  const cause = side === undefined && !isPermanent ? doubt : (nesting[0] ?? doubt);
-  return intern({ ...cause, side: undefined, outer: undefined, reasons });
+const isPermanent = ({ side }: Doubt): boolean => side === undefined;
+
+const permanentDoubt = (site: Site, reason: Reason, reasons: number): Doubt =>
+  intern({ site, reason, side: undefined, outer: undefined, reasons });
+
+/** Whether a path has met this doubt before, as it does in the second iteration of a loop. */
+const hasMet = (doubt: Doubt | undefined, site: Site, reason: Reason): boolean =>
+  doubt !== undefined &&
+  ((doubt.site === site && doubt.reason === reason) || hasMet(doubt.outer, site, reason));
+
+/**
+ * Adds a doubt at `site` to the `current` doubt of a path.
+ *
+ * @param side - The side of the branch that the path takes. Without it, the new doubt is permanent.
+ */
+export function withDoubt(current: Doubt | undefined, site: Site, reason: Reason, side?: boolean): Doubt {
+  if (current && hasMet(current, site, reason)) return current;
+  const reasons = reason | (current?.reasons ?? 0);
+
+  // A permanent doubt stays, and only collects the reasons of later ones.
+  if (current && isPermanent(current)) return permanentDoubt(current.site, current.reason, reasons);
+
+  // A new permanent doubt replaces the branches around it, since it outlasts them.
+  if (side === undefined) return permanentDoubt(site, reason, reasons);
+
+  // Branches that are nested too deeply are merged into a permanent doubt at the outermost one.
+  const branches = nestingOf(current);
+  const outermost = branches[0];
+  if (outermost && branches.length >= MAX_NESTING) {
+    return permanentDoubt(outermost.site, outermost.reason, reasons);
+  }
+
+  return intern({ site, reason, side, outer: current, reasons });
 }
 
 /** Whether two doubts are the two sides of one branch. */
 export const areOpposite = (a: Doubt | undefined, b: Doubt | undefined): boolean =>
   a?.side !== undefined && b?.side === !a.side && a.site === b.site && a.outer === b.outer;
 
-/** Whether a path with `doubt` says all that one with `other` does. */
+/**
+ * Whether `doubt` is absent, equal to `other`, or around it. A path with `doubt` is then at least as certain,
+ * and can stand for one with `other`.
+ */
 export const subsumes = (doubt: Doubt | undefined, other: Doubt | undefined): boolean =>
   doubt === undefined || doubt === other || (other?.outer !== undefined && subsumes(doubt, other.outer));
 
-/** The doubt of two paths that are joined into one. */
-export const joinDoubts = (a: Doubt | undefined, b: Doubt | undefined): Doubt | undefined =>
-  areOpposite(a, b) ? a?.outer : subsumes(b, a) ? b : a;
+/**
+ * The doubt of two paths that are joined into one. The two sides of a branch cancel each other. Otherwise the
+ * more certain path decides, or the first if neither subsumes the other.
+ */
+export function joinDoubts(a: Doubt | undefined, b: Doubt | undefined): Doubt | undefined {
+  if (areOpposite(a, b)) return a?.outer;
+  return subsumes(b, a) ? b : a;
+}
