@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { Reason, withDoubt } from '../../../src/analysis/domain/doubts.js';
 import { APPLICATION_ERROR } from '../../../src/analysis/domain/errors.js';
 import { heapObject } from '../../../src/analysis/domain/heap.js';
-import { StateSet } from '../../../src/analysis/domain/join.js';
+import { StateSet } from '../../../src/analysis/domain/state-set.js';
 import { newSession, type Session } from '../../../src/analysis/domain/sessions.js';
 import { State } from '../../../src/analysis/domain/state.js';
 import { Values, type Value } from '../../../src/analysis/domain/values.js';
