@@ -1,19 +1,24 @@
 /*
- * Compares what the paths from one failure do with its producer. One path that reuses the producer proves
- * nothing if it has passed a test of what the failure wrote, and the other side of that test recovers:
+ * Decides whether a program recovers from a failure before it uses the failed producer again. It compares the
+ * uses that producer-uses.ts has recorded on all paths from that failure, up to the next iteration or call.
  *
- *   if (built !== wanted) await renew();
- *   try { await transact(record); } catch { wanted++; }
+ *   async function publish(record) {
+ *     if (isBroken) await replaceProducer();
+ *     try { await transact(record); } catch { isBroken = true; }
+ *   }
  *
- * A recovery behind a limit, as in `if (failures >= 5)`, is no excuse, because the calls before that limit
- * get the broken producer.
+ * - As written, the next call always replaces the producer first. The answer is `yes`.
+ * - With `if (built !== wanted)` and `wanted++`, the test cannot be decided. One side reuses the producer and
+ *   the other replaces it, so the answer is `may`.
+ * - With `if (failures >= 5)` and `failures++`, the calls before that limit get the broken producer. The
+ *   answer is `no`, as it is without any test.
  */
 import type { ErrorRecord, ErrorOrigin } from '../../../domain/errors.js';
 import { includesBranch, type RecoveryBranch } from '../../../domain/recovery-branches.js';
 import { isSubset } from '../../../domain/variants.js';
 import type { Use } from './producer-uses.js';
 
-/** The variants of the uses that pass a test. */
+/** The error variants, as a bit set, of the uses that pass a test. */
 export const variantsWhere = (uses: readonly Use[], test: (use: Use) => boolean): bigint =>
   uses.reduce((mask, use) => (test(use) ? mask | use.origin.mask : mask), 0n);
 
@@ -25,34 +30,71 @@ const isRecovery = ({ kind }: Use): boolean => kind === 'closes' || kind === 're
 export const isRecoveryInTime = (use: Use): boolean =>
   isRecovery(use) && !use.branches.some((branch) => branch.kind === 'limit');
 
-/** The variants that are recovered from on the other paths through a branch. */
-function recoveredBeside(branch: RecoveryBranch, uses: readonly Use[]): bigint {
-  if (branch.kind === 'limit') {
-    return 0n;
-  }
-  const other = branch.kind === 'test' ? { ...branch, side: !branch.side } : branch;
-  const beside = uses.filter(({ branches }) => includesBranch(branches, other));
-  // A side that leaves the loop, as `if (failed.size > 0) break` does, needs no recovery.
+/** A path that leaves the loop, as `if (failed.size > 0) break` does, needs no recovery. */
+const leavesLoop = ({ kind, time }: Use): boolean => kind === 'ends' && time === 'next-iteration';
+
+/** Whether a use shows what the next transaction gets. A close in the handler does not show that yet. */
+const decidesNextTransaction = (use: Use): boolean =>
+  isReuse(use) || (use.time !== 'at-once' && (isRecovery(use) || use.kind === 'ends'));
+
+/**
+ * The uses to judge an error by. If the next call was run from this very error, only that call counts.
+ * Otherwise the paths of all errors of the operation do.
+ */
+function nextUsesOf(error: ErrorRecord, uses: readonly Use[]): readonly Use[] {
+  const deciding = uses.filter(decidesNextTransaction);
+  const inOwnNextCall = deciding.filter((use) => use.error === error && use.time === 'next-call');
+  return inOwnNextCall.length > 0 ? inOwnNextCall : deciding;
+}
+
+/** A reuse on the path of another error counts only if that path has no doubt. */
+const isCertainReuse = (use: Use, error: ErrorRecord): boolean =>
+  isReuse(use) && (use.error === error || !use.origin.doubt);
+
+/** The variants that are recovered from on the other side of a test, or on any path through a handler. */
+function variantsRecoveredBeside(branch: RecoveryBranch, uses: readonly Use[]): bigint {
+  if (branch.kind === 'limit') return 0n;
+  const alternative = branch.kind === 'test' ? { ...branch, side: !branch.side } : branch;
   return variantsWhere(
-    beside,
-    (use) => isRecoveryInTime(use) || (use.kind === 'ends' && use.time === 'next-iteration'),
+    uses,
+    (use) => includesBranch(use.branches, alternative) && (isRecoveryInTime(use) || leavesLoop(use)),
   );
 }
 
-/**
- * Whether each variant of an error origin that gets to a reuse could have taken a branch that recovers
- * instead.
- */
-function isSilenced(reuse: Use, origin: ErrorOrigin, uses: readonly Use[]): boolean {
+/** Whether each variant that gets to a reuse could have taken a branch that recovers instead. */
+function isAvoidable(reuse: Use, origin: ErrorOrigin, uses: readonly Use[]): boolean {
   const reused = reuse.origin.mask & origin.mask;
-  const recovered = reuse.branches.reduce((mask, branch) => mask | recoveredBeside(branch, uses), 0n);
+  const recovered = reuse.branches.reduce((mask, branch) => mask | variantsRecoveredBeside(branch, uses), 0n);
   return isSubset(reused, recovered);
+}
+
+/**
+ * The variants that cause a recovery. A call that creates its own producer anyway has not recovered: the
+ * failure must be the cause.
+ */
+function recoveredVariants(nextUses: readonly Use[], hasStored: boolean): bigint {
+  const isDueToFailure = ({ kind, time, readsFailureState, branches }: Use): boolean =>
+    readsFailureState || hasStored || branches.length > 0 || (kind === 'stops' && time === 'next-iteration');
+  return variantsWhere(nextUses, (use) => isRecovery(use) && isDueToFailure(use));
+}
+
+/**
+ * The variants after which the next call does nothing, as with `if (failures > 0) return`. If other paths of
+ * that call do use the producer, there are none: a path that ends without it just has nothing to send.
+ */
+function refusedVariants(nextUses: readonly Use[], allUses: readonly Use[]): bigint {
+  if (allUses.some((use) => isReuse(use) && use.time === 'next-call')) return 0n;
+  return variantsWhere(
+    nextUses,
+    (use) => use.kind === 'ends' && use.time === 'next-call' && use.readsFailureState,
+  );
 }
 
 /**
  * Whether the program stops or recovers before it uses the producer again, `may` do so depending on a test or
  * a handler, or does neither as far as it is known.
  *
+ * @param uses - The uses on all paths from the operation that has failed.
  * @param hasStored - The failure has written shared state, which the next call may have read.
  */
 export function recoversBeforeReuse(
@@ -61,24 +103,9 @@ export function recoversBeforeReuse(
   origin: ErrorOrigin,
   hasStored: boolean,
 ): 'yes' | 'may' | 'no' {
-  const afterHandler = uses.filter(
-    (use) => isReuse(use) || (use.time !== 'at-once' && (isRecovery(use) || use.kind === 'ends')),
-  );
-  const inOwnNextCall = afterHandler.filter((use) => use.error === error && use.time === 'next-call');
-  const next = inOwnNextCall.length > 0 ? inOwnNextCall : afterHandler;
-  const certainReuses = next.filter((use) => isReuse(use) && (use.error === error || !use.origin.doubt));
-  if (certainReuses.length > 0) {
-    return certainReuses.every((reuse) => isSilenced(reuse, origin, uses)) ? 'may' : 'no';
-  }
-  // A call that creates its own producer anyway has not recovered: the failure must be the cause.
-  const isDueToFailure = ({ kind, time, readsFailureState, branches }: Use): boolean =>
-    readsFailureState || hasStored || branches.length > 0 || (kind === 'stops' && time === 'next-iteration');
-  const recovered = variantsWhere(next, (use) => isRecovery(use) && isDueToFailure(use));
-  // `if (failures > 0) return` refuses the next call. But if other paths of that call do use the producer,
-  // one that ends without it just has nothing to send.
-  const isUsedInNextCall = afterHandler.some((use) => isReuse(use) && use.time === 'next-call');
-  const refused = isUsedInNextCall
-    ? 0n
-    : variantsWhere(next, (use) => use.kind === 'ends' && use.time === 'next-call' && use.readsFailureState);
-  return isSubset(origin.mask, recovered | refused) ? 'yes' : 'no';
+  const nextUses = nextUsesOf(error, uses);
+  const reuses = nextUses.filter((use) => isCertainReuse(use, error));
+  if (reuses.length > 0) return reuses.every((reuse) => isAvoidable(reuse, origin, uses)) ? 'may' : 'no';
+  const safeVariants = recoveredVariants(nextUses, hasStored) | refusedVariants(nextUses, uses);
+  return isSubset(origin.mask, safeVariants) ? 'yes' : 'no';
 }
