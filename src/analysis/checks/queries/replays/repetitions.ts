@@ -31,7 +31,7 @@ import { relationOf } from '../../../kafka/transitions.js';
 import { isModelCode } from '../../../project/project.js';
 import { silenceReasonAt, type SilenceReason } from '../../silence-reason.js';
 import { hasChanged, hasNewSharedValue, UnknownChanges, wholeObjectsIn } from './changed-objects.js';
-import { DuplicateTests } from './duplicate-tests.js';
+import { DuplicateGuards, repeatedSendOf } from './duplicate-guards.js';
 import { isElement, isFetchedAgain, isMadeFrom, sourcesOf, valuesReadSince } from './record-sources.js';
 import { unchangedInputsOf } from './same-inputs.js';
 
@@ -67,14 +67,14 @@ export class Repetitions {
   /** For each call, the elements of its `for await` loops. A second call gets other ones. */
   readonly #streamed = new Map<Site | undefined, Set<Value>>();
   readonly #changes: UnknownChanges;
-  readonly #tests: DuplicateTests;
+  readonly #guards: DuplicateGuards;
   readonly observer: Observer;
 
   constructor(interpreter: Interpreter) {
     this.#changes = new UnknownChanges(interpreter);
-    this.#tests = new DuplicateTests(interpreter);
+    this.#guards = new DuplicateGuards(interpreter, ({ at }) => this.#onSuccessPath.has(at));
     this.observer = {
-      tookSide: this.#tests.tookSide,
+      tookSide: this.#guards.tookSide,
       branched: ({ isOnSuccessPath }, test, _code, site) => {
         if (isOnSuccessPath && test.kind !== 'constant') this.#onSuccessPath.add(site.at);
       },
@@ -106,13 +106,14 @@ export class Repetitions {
       : origin.call && commit && this.#repeatedCall(event, error, origin, commit);
     if (!found || isFetchedAgain(event, error)) return undefined;
     if (commit && this.#wasMutatedSince(event, error, origin, commit)) return undefined;
-    const test = this.#tests.before(event, origin, hasSameRecords, ({ at }) => this.#onSuccessPath.has(at));
+    this.#guards.notePathTo(event);
+    const send = repeatedSendOf(event, origin, hasSameRecords);
     return {
       error: found.error,
       silenceReason: () =>
         found.silenceReason() ??
         silenceReasonAt(isPeriodicSend(error, event) && (error.loop ?? site), 'heartbeat') ??
-        silenceReasonAt(test(), 'duplicate-test'),
+        silenceReasonAt(this.#guards.guardOf(send), 'duplicate-test'),
     };
   }
 
