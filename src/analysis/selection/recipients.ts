@@ -1,159 +1,126 @@
 /*
- * Dependency injection, judged without executing anything: which transacting values a file may pass to the
- * modules that it imports (its recipients), and what those may do with them.
+ * Finds the recipients of a file: the files that it imports, and that would run a transaction if it passed
+ * them its publishers. A publisher is a function or method that runs a transaction. Nothing is executed, and
+ * publishers are matched by their names.
+ *
+ *   // main.js
+ *   import { bus } from './bus.js';             // bus.publishOrder() runs a transaction
+ *   import { placeOrder } from './orders.js';
+ *   await placeOrder(bus, order);
+ *
+ *   // orders.js, which imports nothing
+ *   export const placeOrder = (bus, order) => bus.publishOrder(order);
+ *
+ * orders.js is a recipient of main.js. So `placeOrder` counts as a publisher in main.js, although the imports
+ * of orders.js lead to no transaction.
  */
-import { onceByKey, oncePer } from '../../support/memoize.js';
+import { onceByKey } from '../../support/memoize.js';
 import type { IrModule } from '../ir/instructions.js';
-import { instructionsOf } from '../ir/uses.js';
 import { readSource } from '../project/file-system.js';
-import { importersOf } from '../project/package-index.js';
 import { loadModule } from '../project/parse.js';
 import { withoutCommentLines, mayCall } from '../project/scan.js';
 import { exportersOfImport } from '../project/source-files.js';
-import { exposesTransaction, sharesTransaction } from './exposure.js';
-import { CALLABLE, DIRECT, Access, accessIn, type ModuleAccess } from './access.js';
-import { isCommonName } from './common-names.js';
-import { accessOf, hasOffer, Offer, type Names } from './offered-names.js';
-import { reachOf, runsTransaction } from './reach.js';
-import { SEND_METHODS } from './relevance.js';
-import { dependenciesOf, isCandidate, reachesCandidate } from './candidates.js';
-import { perScope, type ProjectScope, type Subject } from './scope.js';
+import { DIRECT } from './access.js';
+import { dependenciesOf, reachesCandidate } from './candidates.js';
+import { accessIfInjected, publishersAmong, publishersOf } from './injected-access.js';
+import { reachOf } from './reach.js';
+import { perScope, type ProjectScope } from './scope.js';
 
-const accessIfInjected = (module: IrModule, names: Names, root: string): ModuleAccess =>
-  accessIn(module, {
-    ofName: (name) => accessOf(names, name),
-    ofMember: (name, owner) => (owner ? 0 : accessOf(names, name)),
-    isCommon: (name) => !hasOffer(names, name, Offer.Distinctive) && isCommonName(name, module.file, root),
-    ofImport: () => 0,
-    hasAccess: () => false,
-    dependsOnTransaction: () => false,
-  });
-
-const directNames = (names: Names): string[] =>
-  [...names].flatMap(([name, access]) => (access & CALLABLE ? name : []));
-
+/** A recipient, with those of its functions that become publishers by the injection. */
 interface Recipient {
   readonly file: string;
-  readonly methods: readonly string[];
+  /** Those that are variables of its top level, such as `placeOrder`. */
   readonly functions: readonly string[];
-  /** Whether its default export or `module.exports` is itself a function that would run a transaction. */
-  readonly isFunction: boolean;
+  /** The others, such as `place` in `class Orders { place() { … } }`. */
+  readonly methods: readonly string[];
+  /** Whether its default export or `module.exports` is itself such a function. */
+  readonly isDefaultPublisher: boolean;
 }
 
-/** The imported files that would run a transaction if this file passed them its transacting values. */
+const mayCallAny = (code: string, names: readonly string[]): boolean =>
+  names.some((name) => mayCall(code, name));
+
+/** A test of a file's text, which saves parsing most files. */
+function mayBeRecipient(file: string, publishers: readonly string[], root: string): boolean {
+  // A file whose own imports lead to a transaction is found through those imports instead.
+  if (publishers.length === 0 || reachesCandidate(file, root)) return false;
+  return mayCallAny(withoutCommentLines(readSource(file) ?? ''), publishers);
+}
+
+/** Undefined if the file does not parse, or would do nothing with the importer's publishers. */
+function asRecipient(file: string, importer: string, scope: ProjectScope): Recipient | undefined {
+  const module = loadModule(file, scope.parser);
+  if (!module) return undefined;
+  const { transacts, names, whole: defaultExport } = accessIfInjected(module, importer, scope);
+  if (!transacts) return undefined;
+  const publishers = publishersAmong(names);
+  return {
+    file,
+    functions: publishers.filter((name) => module.variables.has(name)),
+    methods: publishers.filter((name) => !module.variables.has(name)),
+    isDefaultPublisher: (defaultExport & DIRECT) !== 0,
+  };
+}
+
 const recipientsOf = perScope((scope) =>
-  onceByKey((file: string): readonly Recipient[] => {
-    const { names } = reachOf(file, scope);
-    const called = directNames(names);
-    return dependenciesOf(file, scope.root).flatMap((other) => {
-      const code =
-        called.length === 0 || reachesCandidate(other, scope.root)
-          ? ''
-          : withoutCommentLines(readSource(other) ?? '');
-      const module = called.some((name) => mayCall(code, name)) ? loadModule(other, scope.parser) : undefined;
-      const access = module && accessIfInjected(module, names, scope.root);
-      if (!module || !access?.transacts) return [];
-      const all = directNames(access.names);
-      const methods = all.filter((name) => !module.variables.has(name));
-      return {
-        file: other,
-        methods,
-        functions: all.filter((name) => !methods.includes(name)),
-        isFunction: (access.whole & DIRECT) !== 0,
-      };
-    });
+  onceByKey((importer: string): readonly Recipient[] => {
+    const publishers = publishersOf(importer, scope);
+    return dependenciesOf(importer, scope.root).flatMap((file) =>
+      mayBeRecipient(file, publishers, scope.root) ? (asRecipient(file, importer, scope) ?? []) : [],
+    );
   }),
 );
+
+export const hasRecipients = (importer: string, scope: ProjectScope): boolean =>
+  recipientsOf(scope)(importer).length > 0;
 
 export const isRecipient = (file: string, importer: string, scope: ProjectScope): boolean =>
   recipientsOf(scope)(importer).some((recipient) => recipient.file === file);
 
-/**
- * The names under which a module can call the transacting functions of its recipients, including local names
- * of imports.
- */
-export const recipientFunctionsIn = ({ file, imports }: IrModule, scope: ProjectScope): string[] =>
-  recipientsOf(scope)(file).flatMap(({ file: other, functions, isFunction }) => [
-    ...functions,
-    ...[...imports].flatMap(([local, imported]) => {
-      const { name = 'default' } = imported;
-      const isNamed = name === 'default' ? isFunction : functions.includes(name);
-      return isNamed && exportersOfImport(imported, file, scope.root).includes(other) ? local : [];
-    }),
+/** The local names of a recipient's publishers: `place` after `import { placeOrder as place }`. */
+function localNamesOf(recipient: Recipient, importer: IrModule, root: string): string[] {
+  return [...importer.imports].flatMap(([local, imported]) => {
+    const { name = 'default' } = imported;
+    const isPublisher =
+      name === 'default' ? recipient.isDefaultPublisher : recipient.functions.includes(name);
+    return isPublisher && exportersOfImport(imported, importer.file, root).includes(recipient.file)
+      ? local
+      : [];
+  });
+}
+
+/** The names by which a module can call the functions of its recipients that become publishers. */
+export const recipientFunctionsIn = (importer: IrModule, scope: ProjectScope): string[] =>
+  recipientsOf(scope)(importer.file).flatMap((recipient) => [
+    ...recipient.functions,
+    ...localNamesOf(recipient, importer, scope.root),
   ]);
 
 /**
- * The names of the transacting functions that a file could inject elsewhere: those that it imports, defines
- * or passes as arguments, and the methods of its recipients.
+ * The names of the publishers that a file could inject elsewhere: those that it imports, defines or passes as
+ * arguments, and the methods of its recipients.
  */
 export const injectableNames = perScope((scope) =>
-  onceByKey((file: string): readonly string[] => [
-    ...directNames(reachOf(file, scope).names),
-    ...[...reachOf(file, scope).passed].filter((one) => typeof one === 'string'),
-    ...recipientsOf(scope)(file).flatMap(({ methods }) => methods),
-  ]),
+  onceByKey((file: string): readonly string[] => {
+    const { passed } = reachOf(file, scope);
+    return [
+      ...publishersOf(file, scope),
+      ...[...passed].filter((nameOrImport) => typeof nameOrImport === 'string'),
+      ...recipientsOf(scope)(file).flatMap(({ methods }) => methods),
+    ];
+  }),
 );
 
 /**
- * Whether a file may call a function to which it passes a publisher, or catch the errors of a service that it
- * has given one.
+ * Whether a file's code may call a publisher of one of its recipients. A call of a method counts only if the
+ * file may also catch its errors.
  */
-export const mayUseRecipient = (file: string, code: string, scope: ProjectScope): boolean =>
-  recipientsOf(scope)(file).some(
-    ({ functions, isFunction }) => isFunction || functions.some((name) => mayCall(code, name)),
-  ) ||
-  (code.includes('catch') &&
-    recipientsOf(scope)(file).some(({ methods }) => methods.some((name) => mayCall(code, name))));
-
-/**
- * Whether the subject may get an object with a transacting member from `other`, and call that member or pass
- * the object on. Using only its other members does not count.
- */
-export function mayPassOn(other: string, { text, lower }: Subject, scope: ProjectScope): boolean {
-  const { names } = reachOf(other, scope);
-  const module = [...names].some(
-    ([name, access]) => (access & (DIRECT | Access.Member)) === Access.Member && mayCall(text, name),
-  )
-    ? lower()
-    : undefined;
-  return module !== undefined && accessIfInjected(module, names, scope.root).transacts;
-}
-
-/**
- * Whether one of a file's imports runs a transaction that is defined elsewhere, which that import either
- * imports itself or gets injected.
- */
-const hasTransactingImport = (file: string, scope: ProjectScope): boolean =>
-  recipientsOf(scope)(file).length > 0 ||
-  dependenciesOf(file, scope.root).some(
-    (one) => !isCandidate(one, scope.root) && runsTransaction(scope)(one),
-  );
-
-/** Tells `producer.send` from `res.send`: requires a topic, `.produce` or an awaited send. */
-const maySendRecords = oncePer(
-  ({ text, lower }: Subject): boolean =>
-    /\btopic|\.produce\b/i.test(text) ||
-    instructionsOf(lower()?.functions ?? [], 'call').some(
-      ({ path, isAwaited }) => isAwaited && path.some((name) => SEND_METHODS.includes(name)),
-    ),
-);
-
-/**
- * Whether `other` may pass an open transaction to the subject, a file that calls `send` or the like. It is
- * not enough that `other` imports a wrapper which could begin one.
- */
-export function mayPassTransaction(other: string, subject: Subject, scope: ProjectScope): boolean {
-  const { root } = scope;
-  if (!sharesTransaction(scope)(other)) return false;
-  const direct = importersOf(subject.file, root);
-  const transacts = runsTransaction(scope)(other);
-  const mayReceivePublisher = (one: string): boolean =>
-    !reachesCandidate(one, root) &&
-    injectableNames(scope)(other).some((name) => mayCall(withoutCommentLines(readSource(one) ?? ''), name));
+export function mayUseRecipient(file: string, code: string, scope: ProjectScope): boolean {
+  const recipients = recipientsOf(scope)(file);
   return (
-    (transacts && direct.includes(other)) ||
-    direct.some(mayReceivePublisher) ||
-    ((transacts || exposesTransaction(scope)(other) || hasTransactingImport(other, scope)) &&
-      maySendRecords(subject))
+    recipients.some(
+      ({ functions, isDefaultPublisher }) => isDefaultPublisher || mayCallAny(code, functions),
+    ) ||
+    (code.includes('catch') && recipients.some(({ methods }) => mayCallAny(code, methods)))
   );
 }

@@ -16,7 +16,8 @@ import { isInLargePackage } from './distance.js';
 import { injectedNamesIn } from './injected-names.js';
 import { accessOf, hasOffer, Offer } from './offered-names.js';
 import { mayUse, reachOf } from './reach.js';
-import { mayPassOn, mayPassTransaction, injectableNames } from './recipients.js';
+import { mayPassPublisherObject, mayPassTransaction } from './passed-objects.js';
+import { injectableNames } from './recipients.js';
 import { SEND_METHODS, TRANSACTION_METHODS } from './relevance.js';
 import { dependenciesOf, reachesCandidate } from './candidates.js';
 import type { ProjectScope, Subject } from './scope.js';
@@ -126,7 +127,7 @@ export const wiringCandidatesOf = oncePer((subject: Subject, scope: ProjectScope
         injectableNames(scope)(other).some((name) => mayGet(name, other) && !isData(name, other)) ||
         usesHelper() ||
         passesHelper(other) ||
-        mayPassOn(other, subject, scope) ||
+        mayPassPublisherObject(other, subject, scope) ||
         (operates && mayPassTransaction(other, subject, scope) && OPERATIONS.some(uses))));
   const callers = possibleCallersOf(subject, decorators, root);
   return importers.filter((other) => callers.has(other) && mayWire(other));
