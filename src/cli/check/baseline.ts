@@ -1,4 +1,15 @@
-/* Compares the errors of a run with the counts in the suppressions file, and updates those. */
+/*
+ * Compares the errors of a run with the counts in ESLint's suppressions file, and updates those counts.
+ *
+ *   { "src/orders.js": { "kafka-transactions/no-transactional-send-retry": { "count": 2 } } }
+ *
+ * - With two such errors in that file, both are hidden.
+ * - With three, all three are shown, as in ESLint. Recording the rule raises the count to 3.
+ * - With one, it is hidden, and a note says that the count is too high. Pruning lowers it to 1.
+ *
+ * The file may have been recorded with another preset, in which another rule reports the same mistake. Such
+ * an error is hidden too, and its entry is not pruned. recorded-errors.ts finds those errors.
+ */
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { counted } from '../terminal/counted.js';
@@ -6,7 +17,7 @@ import { isInside } from '../../analysis/project/file-system.js';
 import { quoted } from '../invocation.js';
 import { allowedIn, writeBaseline, type BaselineFile, type Entries } from './baseline-file.js';
 import type { CheckRun } from './check-files.js';
-import { errorsAsRecorded } from './recorded-errors.js';
+import { lintWithRecordedRules } from './recorded-errors.js';
 import type { CheckResult, Note, Report } from './result.js';
 import type { Severities } from './severities.js';
 import { DEFAULT_RULE_IDS, idOfRule } from '../rule-ids.js';
@@ -23,6 +34,7 @@ export interface CountChange {
 export interface BaselineOptions {
   /** The rules whose errors are to be recorded. */
   readonly recorded: readonly string[];
+  /** Whether to lower the counts that are too high. */
   readonly prunes: boolean;
   /** Whether the run has ESLint's own rules and settings. */
   readonly isESLint: boolean;
@@ -36,19 +48,20 @@ export interface BaselineOptions {
   readonly conflictOf: (changes: readonly CountChange[]) => string | undefined;
 }
 
-/** One rule in one file. */
+/** What a run has found for one rule in one file, which is one entry of the suppressions file. */
 interface Tally {
   readonly file: string;
   readonly rule: string;
-  readonly id: string;
+  /** The rule's name with the plugin's prefix, which is the key of the entry. */
+  readonly ruleId: string;
   readonly isDeleted: boolean;
   /** Whether the run sets the rule to `error`. If not, it can tell nothing of the entry. */
-  readonly isError: boolean;
+  readonly isErrorRule: boolean;
   readonly errors: readonly Report[];
-  /** The errors whose mistake is recorded under a rule that is off in this run. */
-  readonly covered: readonly Report[];
-  /** The count that the entry needs, in this run and under the preset that has recorded it. */
-  readonly needed: number;
+  /** Those of `errors` whose mistake is recorded under another rule, which is off in this run. */
+  readonly recordedElsewhere: readonly Report[];
+  /** The lowest count with which both this run and the preset that has recorded the entry would pass. */
+  readonly countInUse: number;
 }
 
 function talliesIn(file: string, run: CheckRun, baseline: BaselineFile, options: BaselineOptions): Tally[] {
@@ -61,18 +74,20 @@ function talliesIn(file: string, run: CheckRun, baseline: BaselineFile, options:
   } = checked ?? {};
   const allowed = allowedIn(baseline, file, ruleIds);
   const found = run.result.reports.filter((report) => report.file === file && report.severity === 'error');
-  const asRecorded = checked && !options.isESLint ? errorsAsRecorded(checked, found, allowed) : undefined;
-  return [...new Set([...allowed.keys(), ...found.map(({ rule }) => rule)])].map((rule) => {
+  const withRecordedRules =
+    checked && !options.isESLint ? lintWithRecordedRules(checked, found, allowed) : undefined;
+  const rules = new Set([...allowed.keys(), ...found.map(({ rule }) => rule)]);
+  return [...rules].map((rule) => {
     const errors = found.filter((report) => report.rule === rule);
     return {
       file,
       rule,
-      id: idOfRule(ruleIds, rule, (id) => baseline.entries.get(file)?.has(id) === true),
+      ruleId: idOfRule(ruleIds, rule, (id) => baseline.entries.get(file)?.has(id) === true),
       isDeleted: !checked,
-      isError: errors.length > 0 || severities[rule] === 'error',
+      isErrorRule: errors.length > 0 || severities[rule] === 'error',
       errors,
-      covered: errors.filter((report) => asRecorded?.covered.includes(report)),
-      needed: Math.max(errors.length, asRecorded?.counts.get(rule) ?? 0),
+      recordedElsewhere: errors.filter((report) => withRecordedRules?.superseded.includes(report)),
+      countInUse: Math.max(errors.length, withRecordedRules?.counts.get(rule) ?? 0),
     };
   });
 }
@@ -89,72 +104,94 @@ function talliesOf(run: CheckRun, baseline: BaselineFile, options: BaselineOptio
     .flatMap((file) => talliesIn(file, run, baseline, options));
 }
 
+/** Only recording raises a count. Both recording and pruning lower one that is too high. */
+function updatedCount({ errors, countInUse }: Tally, count: number, isRecorded: boolean): number {
+  if (isRecorded && errors.length > count) return errors.length;
+  return Math.min(count, countInUse);
+}
+
 /**
- * Records or prunes entries, if the options ask for it. Returns the entries that now apply, and the errors.
+ * Records or prunes entries, if the options ask for it. Returns the entries that now apply, and the reasons
+ * why the file could not be written.
  */
 function updateBaseline(
   tallies: readonly Tally[],
   baseline: BaselineFile,
   { recorded, prunes, conflictOf }: BaselineOptions,
-): { entries: Entries; errors: string[] } {
+): { entries: Entries; failures: string[] } {
   const entries = new Map(baseline.entries);
-  if (recorded.length === 0 && (!prunes || baseline.text === undefined)) return { entries, errors: [] };
+  if (recorded.length === 0 && (!prunes || baseline.text === undefined)) return { entries, failures: [] };
   const changes: CountChange[] = [];
-  for (const { file, rule, id, isDeleted, isError, errors, needed } of tallies) {
-    const own = new Map(entries.get(file));
-    const before = own.get(id)?.count ?? 0;
+  for (const tally of tallies) {
+    const { file, rule, ruleId, isDeleted, isErrorRule } = tally;
     const isRecorded = recorded.includes(rule);
-    if (!isError || !(isRecorded || prunes)) continue;
-    const after = Math.max(Math.min(before, needed), isRecorded ? errors.length : 0);
-    if (after > 0) own.set(id, { count: after });
-    else own.delete(id);
-    entries.set(file, own);
+    if (!isErrorRule || !(isRecorded || prunes)) continue;
+    const ofFile = new Map(entries.get(file));
+    const before = ofFile.get(ruleId)?.count ?? 0;
+    const after = updatedCount(tally, before, isRecorded);
+    if (after > 0) ofFile.set(ruleId, { count: after });
+    else ofFile.delete(ruleId);
+    entries.set(file, ofFile);
     if (after !== before) changes.push({ file, rule, before, after, isDeleted });
   }
   const conflict = conflictOf(changes);
   return conflict === undefined
-    ? { entries, errors: writeBaseline(baseline, entries) }
-    : { entries: baseline.entries, errors: [conflict] };
+    ? { entries, failures: writeBaseline(baseline, entries) }
+    : { entries: baseline.entries, failures: [conflict] };
 }
 
-/**
- * The result without the recorded errors. As in ESLint, a rule that exceeds its count in a file keeps all of
- * its errors there.
- */
+const isExceeded = ({ errors, recordedElsewhere }: Tally, allowed: number): boolean =>
+  errors.length - recordedElsewhere.length > allowed;
+
+/** As in ESLint, a rule that exceeds its count in a file shows all of its errors there. */
+const hiddenErrorsOf = (tally: Tally, allowed: number): readonly Report[] =>
+  isExceeded(tally, allowed) ? tally.recordedElsewhere : tally.errors;
+
+/** The command that prunes a count which is too high, if ESLint fails until that is done. */
+function requiredPruneCommand(
+  { isErrorRule, isDeleted }: Tally,
+  { fixed }: CheckResult,
+  { isESLint, commands }: BaselineOptions,
+): string | undefined {
+  if (!isESLint || isDeleted) return undefined;
+  if (!isErrorRule) return `${commands.eslint} --prune-suppressions`;
+  // A hook reverts the fixes of a run that fails, after which there is nothing to prune.
+  const fixes = fixed.length > 0 ? ['--dependents', '--fix', ...fixed.map(quoted)] : [];
+  return [commands.check, '--prune-suppressions', ...fixes].join(' ');
+}
+
+/** The result without the recorded errors, and with a note on each count that is too low or too high. */
 export function applyBaseline(run: CheckRun, baseline: BaselineFile, options: BaselineOptions): CheckResult {
   const { result } = run;
   const tallies = talliesOf(run, baseline, options);
-  const { entries, errors } = updateBaseline(tallies, baseline, options);
+  const { entries, failures } = updateBaseline(tallies, baseline, options);
+  const allowedFor = ({ file, ruleId }: Tally): number | undefined => entries.get(file)?.get(ruleId)?.count;
+  const hidden = new Set(tallies.flatMap((tally) => hiddenErrorsOf(tally, allowedFor(tally) ?? 0)));
+
   const notes: Note[] = [...result.notes];
-  const hidden = new Set<Report>();
   const pruneCommands = new Set<string>();
-  for (const { file, rule, id, isDeleted, isError, errors: found, covered, needed } of tallies) {
-    const allowed = entries.get(file)?.get(id)?.count;
-    const isExceeded = found.length - covered.length > (allowed ?? 0);
-    for (const report of isExceeded ? covered : found) hidden.add(report);
-    if (allowed === undefined || (!isError && !options.isESLint)) continue;
-    const counts = `${rule} has ${counted(found.length, 'error')}, and ${baseline.location} allows ${allowed}.`;
-    if (isExceeded) notes.push({ kind: 'exceeded-suppression', file, message: `${counts} All are shown.` });
-    if (needed >= allowed) continue;
-    const fails = options.isESLint && !isDeleted;
-    // A hook reverts the fixes of a run that fails, after which there is nothing to prune.
-    const fixes =
-      isError && result.fixed.length > 0 ? ['--dependents', '--fix', ...result.fixed.map(quoted)] : [];
-    const command = [options.commands[isError ? 'check' : 'eslint'], '--prune-suppressions', ...fixes].join(
-      ' ',
-    );
-    const advice = fails
-      ? `ESLint fails on that. Run \`${command}\`.`
-      : 'Run again with --prune-suppressions.';
-    notes.push({ kind: 'unused-suppression', file, message: `${counts} ${advice}` });
-    if (fails) pruneCommands.add(command);
+  for (const tally of tallies) {
+    const { file, rule, errors, isErrorRule, countInUse } = tally;
+    const allowed = allowedFor(tally);
+    if (allowed === undefined || (!isErrorRule && !options.isESLint)) continue;
+    const counts = `${rule} has ${counted(errors.length, 'error')}, and ${baseline.location} allows ${allowed}.`;
+    if (isExceeded(tally, allowed)) {
+      notes.push({ kind: 'exceeded-suppression', file, message: `${counts} All are shown.` });
+    } else if (countInUse < allowed) {
+      const command = requiredPruneCommand(tally, result, options);
+      const advice = command
+        ? `ESLint fails on that. Run \`${command}\`.`
+        : 'Run again with --prune-suppressions.';
+      notes.push({ kind: 'unused-suppression', file, message: `${counts} ${advice}` });
+      if (command) pruneCommands.add(command);
+    }
   }
-  const reports = result.reports.filter((report) => !hidden.has(report));
+
   return {
     ...result,
-    reports,
+    reports: result.reports.filter((report) => !hidden.has(report)),
     notes,
-    errors: [...result.errors, ...errors],
+    errors: [...result.errors, ...failures],
     baselined: hidden.size,
     ...(pruneCommands.size > 0 && { pruneCommands: [...pruneCommands] }),
   };

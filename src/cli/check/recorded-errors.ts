@@ -14,7 +14,7 @@ export interface RecordedErrors {
   /** The number of errors of each rule. */
   readonly counts: ReadonlyMap<string, number>;
   /** The errors of the run that a recorded error of another rule supersedes. */
-  readonly covered: readonly Report[];
+  readonly superseded: readonly Report[];
 }
 
 function countsOf(errors: readonly { readonly rule: string }[]): Map<string, number> {
@@ -28,7 +28,7 @@ function countsOf(errors: readonly { readonly rule: string }[]): Map<string, num
  *
  * @param allowed - The recorded count of each rule in the file.
  */
-export function errorsAsRecorded(
+export function lintWithRecordedRules(
   { source, severities }: CheckedFile,
   found: readonly Report[],
   allowed: ReadonlyMap<string, number>,
@@ -63,5 +63,5 @@ export function errorsAsRecorded(
   const isSuperseded = ({ rule, line, column }: Report): boolean =>
     rules.includes(rule) &&
     !errors.some((one) => one.rule === rule && one.line === line && one.column === column);
-  return { counts, covered: hasGrown ? [] : found.filter(isSuperseded) };
+  return { counts, superseded: hasGrown ? [] : found.filter(isSuperseded) };
 }
