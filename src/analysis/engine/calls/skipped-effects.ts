@@ -145,6 +145,59 @@ function fill(interpreter: Interpreter, state: State, address: Value, collection
   state.set(address, opened(collection));
 }
 
+/** Records that any field of an object may be overridden, as by `config[key] = value`. */
+function allowOverrides(interpreter: Interpreter, state: State, address: Value): void {
+  const object = state.heap.get(address);
+  if (!object) return;
+  const overrides = overridesBy(interpreter, state, object, { key: interpreter.values.term('unknown') });
+  state.set(address, withOverrides(object, overrides));
+}
+
+/**
+ * Forgets the captured variables that a function assigns. The objects in its other captured variables are
+ * added to `roots`, since it may change what they hold.
+ */
+function forgetCaptured(interpreter: Interpreter, state: State, closure: Closure, roots: Value[]): void {
+  const { variables, computedKeys } = writesIn(interpreter, closure);
+  for (const [index, address] of capturedCells(interpreter.values, closure).entries()) {
+    const cell = state.heap.get(address);
+    const value = cell?.items[0];
+    if (cell && variables[index] && isData(interpreter, state, value)) {
+      state.set(address, { ...cell, items: [forgotten(interpreter, value, address)] });
+    } else if (value?.kind === 'object') {
+      roots.push(value);
+      if (computedKeys[index] && state.errors.length === 0) allowOverrides(interpreter, state, value);
+      // A captured empty collection may be filled in ways that `writesOf` does not detect, so its contents
+      // become unknown.
+      const object = state.heap.get(value);
+      if (object && !object.isOpen && isEmptyCollection(object)) fill(interpreter, state, value, object);
+    }
+  }
+}
+
+/** Forgets these fields of all that `roots` lead to and, if `resizes` is set, the collections among it. */
+function forgetReachable(
+  interpreter: Interpreter,
+  state: State,
+  roots: readonly Value[],
+  fields: ReadonlySet<string>,
+  resizes: boolean,
+): void {
+  for (const root of roots) allowFields(interpreter, state, root, fields);
+  for (const address of reachable(interpreter.values, state, roots, 'local')) {
+    const object = state.heap.get(address);
+    if (object?.kind === 'record' || object?.kind === 'patch') {
+      forgetFields(interpreter, state, address, (name) => fields.has(name));
+    } else if (
+      resizes &&
+      (object?.kind === 'list' || object?.kind === 'map') &&
+      !object.items.some(isKeptInJoin)
+    ) {
+      fill(interpreter, state, address, object);
+    }
+  }
+}
+
 /**
  * Forgets what a function may change if it is called without being executed. `given` are its receiver and its
  * arguments, if they are known.
@@ -167,38 +220,7 @@ export function forgetWrites(
     const writes = writesIn(interpreter, closure);
     for (const name of writes.fields) fields.add(name);
     resizes ||= writes.resizes;
-    for (const [index, address] of capturedCells(interpreter.values, closure).entries()) {
-      const cell = state.heap.get(address);
-      const value = cell?.items[0];
-      if (cell && writes.variables[index] && isData(interpreter, state, value)) {
-        state.set(address, { ...cell, items: [forgotten(interpreter, value, address)] });
-      } else if (value?.kind === 'object') {
-        roots.push(value);
-        if (writes.computedKeys[index] && state.errors.length === 0) {
-          const owner = state.heap.get(value);
-          const overrides =
-            owner && overridesBy(interpreter, state, owner, { key: interpreter.values.term('unknown') });
-          if (owner) state.set(value, withOverrides(owner, overrides));
-        }
-        // A captured empty collection may be filled in ways that `writesOf` does not detect, so its contents
-        // become unknown.
-        const object = state.heap.get(value);
-        if (object && !object.isOpen && isEmptyCollection(object)) fill(interpreter, state, value, object);
-      }
-    }
+    forgetCaptured(interpreter, state, closure, roots);
   }
-  if (fields.size === 0 && !resizes) return;
-  for (const root of roots) allowFields(interpreter, state, root, fields);
-  for (const address of reachable(interpreter.values, state, roots, 'local')) {
-    const object = state.heap.get(address);
-    if (object?.kind === 'record' || object?.kind === 'patch') {
-      forgetFields(interpreter, state, address, (name) => fields.has(name));
-    } else if (
-      resizes &&
-      (object?.kind === 'list' || object?.kind === 'map') &&
-      !object.items.some(isKeptInJoin)
-    ) {
-      fill(interpreter, state, address, object);
-    }
-  }
+  if (fields.size > 0 || resizes) forgetReachable(interpreter, state, roots, fields, resizes);
 }
