@@ -2,7 +2,7 @@
  * Replaces the calls of the compilers' helpers for fields, spreads and imports with the syntax that they
  * stand for.
  */
-import { AST_NODE_TYPES as T } from '../../../../support/syntax/estree.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../../../support/syntax/estree.js';
 import { calledMethod, memberName } from '../../../../support/syntax/static-name.js';
 import { requiredSpecifier } from '../../../ir/calls.js';
 import { asAsyncFunction } from './async-functions.js';
@@ -65,6 +65,112 @@ function restOf(at: Node, object: Node): Node {
   return nodeAt(at, T.CallExpression, { callee, arguments: [object] });
 }
 
+type Call = TSESTree.CallExpression;
+
+/** `import('x')` in CommonJS is `Promise.resolve().then(() => require('x'))`. */
+function restoreDynamicImport(call: Call, callback: Node): Node | undefined {
+  const loaded = helperOf(calledMethod(call)?.receiver) === 'resolve' ? resultOf(callback) : undefined;
+  return loaded && requiredSpecifier(loaded) !== undefined ? loaded : undefined;
+}
+
+/** `Object.assign({}, a, b)` becomes `{ ...a, ...b }`. */
+function restoreObjectAssign(call: Call, target: Node): Node | undefined {
+  const isSpread =
+    nameOf(calledMethod(call)?.receiver) === 'Object' &&
+    target.type === T.ObjectExpression &&
+    call.arguments.every(({ type }) => type !== T.SpreadElement);
+  return isSpread ? spread(call, call.arguments) : undefined;
+}
+
+const publicField = (at: Node, object: Node, key: Node, value: Node | undefined): Node =>
+  value && !isVoid(value) ? assignment(at, member(at, object, key), value) : object;
+
+/** With `useDefineForClassFields`, tsc defines each field in the constructor. */
+function restoreDefinedField(
+  call: Call,
+  object: Node,
+  key: Node,
+  descriptor: Node | undefined,
+): Node | undefined {
+  const value = object.type === T.ThisExpression ? propertyOf(descriptor, 'value') : undefined;
+  return value && publicField(call, object, key, value);
+}
+
+/** tsc names the kind of a private member: "f" for a field, "m" for a method and "a" for an accessor. */
+function restoreTscPrivateRead(call: Call, object: Node, map: Node): Node {
+  const [, , kind, holder] = call.arguments;
+  if (!holder) return privateField(call, object, map);
+  if (stringOf(kind) === 'm') return holder;
+  return stringOf(kind) === 'a' ? accessorCall(call, holder, [object]) : staticField(call, holder);
+}
+
+function restoreTscPrivateWrite(call: Call, object: Node, map: Node): Node {
+  const [, , value, kind, holder] = call.arguments;
+  if (holder && stringOf(kind) === 'a') return accessorCall(call, holder, [object, value]);
+  return assignment(call, holder ? staticField(call, holder) : privateField(call, object, map), value);
+}
+
+/** tsc initialises `#count` of `Queue` with `_Queue_count.set(this, 0)`. */
+function restoreTscPrivateInitialisation(call: Call, object: Node): Node | undefined {
+  const map = calledMethod(call)?.receiver;
+  if (!map || object.type !== T.ThisExpression || !/^_[A-Z][\w$]*_[\w$]+$/.test(nameOf(map) ?? '')) {
+    return undefined;
+  }
+  return initialisation(call, object, map, call.arguments[1]);
+}
+
+function restoreCall(call: Call): Node | undefined {
+  if (!call.arguments[0]) return undefined;
+  const [first, second = first, third, fourth] = call.arguments;
+  switch (helperOf(call)) {
+    case '__name':
+    case '__importStar':
+    case '__importDefault':
+    case '__toESM':
+      return first;
+    case 'then':
+      return restoreDynamicImport(call, first);
+    case 'assign':
+      return restoreObjectAssign(call, first);
+    case '__asyncToGenerator':
+      return asAsyncFunction(first);
+    case '__spreadValues':
+    case '__spreadProps':
+      return spread(call, call.arguments);
+    case '__rest':
+    case '__objRest':
+      return restOf(call, first);
+    case '__superGet':
+      return third && member(call, nodeAt(call, T.Super, {}), third);
+    case '__publicField':
+      return publicField(call, first, second, third);
+    case 'defineProperty':
+      return restoreDefinedField(call, first, second, third);
+    case '__privateAdd':
+      return initialisation(call, first, second, third);
+    // SWC passes a descriptor.
+    case '__privateInit':
+      return propertyOf(third, 'value') && initialisation(call, first, second, propertyOf(third, 'value'));
+    case '__privateMethod':
+      return third;
+    case '__privateGet':
+      return third ? accessorCall(call, third, [first]) : privateField(call, first, second);
+    case '__privateSet':
+      return fourth
+        ? accessorCall(call, fourth, [first, third])
+        : assignment(call, privateField(call, first, second), third);
+    case '__classPrivateFieldGet':
+      return restoreTscPrivateRead(call, first, second);
+    case '__classPrivateFieldSet':
+      return restoreTscPrivateWrite(call, first, second);
+    case 'set':
+    case 'add':
+      return restoreTscPrivateInitialisation(call, first);
+    default:
+      return undefined;
+  }
+}
+
 export const restoreHelperCall: Rewrite = (node) => {
   // `(0, module_1.name)()` calls an import without a receiver.
   if (node.type === T.SequenceExpression) {
@@ -76,75 +182,5 @@ export const restoreHelperCall: Rewrite = (node) => {
     const [object, map] = argumentsOf(node.object, '__privateWrapper');
     return object && map && privateField(node, object, map);
   }
-  if (node.type !== T.CallExpression || !node.arguments[0]) return undefined;
-  const [first, second = first, third, fourth, fifth] = node.arguments;
-  switch (helperOf(node)) {
-    case '__name':
-    case '__importStar':
-    case '__importDefault':
-    case '__toESM':
-      return first;
-    case 'then': {
-      // `import('x')` in CommonJS is `Promise.resolve().then(() => require('x'))`.
-      const loaded = helperOf(calledMethod(node)?.receiver) === 'resolve' ? resultOf(first) : undefined;
-      return loaded && requiredSpecifier(loaded) !== undefined ? loaded : undefined;
-    }
-    case 'assign':
-      return nameOf(calledMethod(node)?.receiver) === 'Object' &&
-        first.type === T.ObjectExpression &&
-        node.arguments.every(({ type }) => type !== T.SpreadElement)
-        ? spread(node, node.arguments)
-        : undefined;
-    case '__asyncToGenerator':
-      return asAsyncFunction(first);
-    case '__spreadValues':
-    case '__spreadProps':
-      return spread(node, node.arguments);
-    case '__rest':
-    case '__objRest':
-      return restOf(node, first);
-    case '__superGet':
-      return third && member(node, nodeAt(node, T.Super, {}), third);
-    case '__publicField':
-      return third && !isVoid(third) ? assignment(node, member(node, first, second), third) : first;
-    case 'defineProperty': {
-      // With `useDefineForClassFields`, tsc defines each field in the constructor.
-      const value = first.type === T.ThisExpression ? propertyOf(third, 'value') : undefined;
-      return value && (isVoid(value) ? first : assignment(node, member(node, first, second), value));
-    }
-    case '__privateAdd':
-      return initialisation(node, first, second, third);
-    // SWC passes a descriptor.
-    case '__privateInit':
-      return propertyOf(third, 'value') && initialisation(node, first, second, propertyOf(third, 'value'));
-    case '__privateMethod':
-      return third;
-    case '__privateGet':
-      return third ? accessorCall(node, third, [first]) : privateField(node, first, second);
-    case '__privateSet':
-      return fourth
-        ? accessorCall(node, fourth, [first, third])
-        : assignment(node, privateField(node, first, second), third);
-    // tsc names the kind of the member: "f" for a field, "m" for a method and "a" for an accessor.
-    case '__classPrivateFieldGet':
-      if (!fourth) return privateField(node, first, second);
-      if (stringOf(third) === 'm') return fourth;
-      return stringOf(third) === 'a' ? accessorCall(node, fourth, [first]) : staticField(node, fourth);
-    case '__classPrivateFieldSet':
-      if (fifth && stringOf(fourth) === 'a') return accessorCall(node, fifth, [first, third]);
-      return assignment(node, fifth ? staticField(node, fifth) : privateField(node, first, second), third);
-    case 'set':
-    case 'add': {
-      // tsc initialises `#count` of `Queue` with `_Queue_count.set(this, 0)`.
-      const map = calledMethod(node)?.receiver;
-      if (!map || first.type !== T.ThisExpression || !/^_[A-Z][\w$]*_[\w$]+$/.test(nameOf(map) ?? '')) {
-        return undefined;
-      }
-      return second === first || isVoid(second)
-        ? first
-        : assignment(node, privateField(node, first, map), second);
-    }
-    default:
-      return undefined;
-  }
+  return node.type === T.CallExpression ? restoreCall(node) : undefined;
 };
