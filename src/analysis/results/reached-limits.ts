@@ -8,11 +8,10 @@ import {
 } from '../coverage-limits.js';
 import { userSite } from '../checks/queries/places.js';
 import { isOfTransaction } from '../domain/errors.js';
-import { contains, entrySiteOf } from '../domain/sites.js';
+import { contains, entrySiteOf, type Site } from '../domain/sites.js';
 import type { Gap } from '../engine/coverage.js';
 import { gapsAt } from '../engine/gaps.js';
 import type { Location } from '../ir/instructions.js';
-import type { FileLimit } from '../project/project.js';
 import { namesBegin } from '../selection/relevance.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
 import { nodeOf, remoteLocationOf, type Nodes } from './findings/findings.js';
@@ -51,54 +50,78 @@ export function gapsAtNode(run: Run, { range: [start, end] }: TSESTree.Node): Se
   return gaps;
 }
 
-export function limitsOf(run: Run, nodes: Nodes, ast: TSESTree.Program): ReachedLimit[] {
-  const { project } = run;
-  const { file: linted } = project.linted;
-  const transactional = [...run.operations.values()].filter(isOfTransaction);
-  const hasTransaction = transactional.length > 0 || namesBegin(project.linted.main);
+/** The sites of the operations that belong to a transaction. */
+const transactionSitesOf = ({ operations }: Run): Site[] =>
+  [...operations.values()].filter(isOfTransaction).map(({ site }) => site);
+
+const hasTransaction = (run: Run): boolean =>
+  transactionSitesOf(run).length > 0 || namesBegin(run.project.linted.main);
+
+/** Limits with the same key are reported once: some kinds per file, and the others per entry point. */
+function limitKeyOf({ kind, site }: Run['limits'][number]): string {
+  if (kind === 'rows' || kind === 'recursion') return `${userSite(site).at.file} ${kind}`;
+  const { at } = entrySiteOf(site);
+  return `${at.file} ${at.start}`;
+}
+
+/** The limits at which the execution of the file's own entry points was cut. */
+function executionLimitsOf(run: Run, nodes: Nodes, ast: TSESTree.Program): ReachedLimit[] {
+  const operations = transactionSitesOf(run);
   const found = new Map<string, ReachedLimit>();
-  for (const { kind, site, mayHideMistake, isInCaller } of run.limits) {
-    if (isInCaller) continue;
+  for (const limit of run.limits) {
+    const { kind, site, mayHideMistake, isInCaller } = limit;
+    if (isInCaller || found.has(limitKeyOf(limit))) continue;
     const entry = entrySiteOf(site);
-    const isOncePerFile = kind === 'rows' || kind === 'recursion';
-    const { at } = isOncePerFile ? userSite(site) : entry;
-    const key = `${at.file} ${isOncePerFile ? kind : at.start}`;
-    if (found.has(key)) continue;
-    // Where the work runs out depends on all the code before, so the entry point is reported, or else its
-    // first operation.
-    const first = transactional.find((call) => entrySiteOf(call.site) === entry)?.site;
-    if (!mayHideMistake && !(kind === 'steps' && first)) continue;
+    const firstOperation = operations.find((operation) => entrySiteOf(operation) === entry);
+    if (!mayHideMistake && !(kind === 'steps' && firstOperation)) continue;
+    // Where the steps or states run out depends on all the code before, so the entry point is reported, or
+    // else its first operation.
+    const isOfEntry = kind === 'states' || kind === 'steps';
     const isFunction = nodes.has(entry.at) && nodes.get(entry.at) !== ast;
-    const isAtSite = kind !== 'states' && kind !== 'steps';
-    const place = isAtSite ? site : isFunction ? entry : first;
-    const remote = isAtSite ? remoteLocationOf(linted, userSite(site).at) : undefined;
-    const node = nodeOf(nodes, place) ?? ast;
+    const startOfEntry = isFunction ? entry : firstOperation;
+    const node = nodeOf(nodes, isOfEntry ? startOfEntry : site) ?? ast;
     // What an import runs into at its top level is reported in the imported file.
-    if (hasTransaction || (node !== ast && node.type !== T.ImportDeclaration)) {
-      found.set(key, { kind, maximum: MAXIMA[kind], node, remote });
-    }
+    if ((node === ast || node.type === T.ImportDeclaration) && !hasTransaction(run)) continue;
+    const remote = isOfEntry ? undefined : remoteLocationOf(run.project.linted.file, userSite(site).at);
+    found.set(limitKeyOf(limit), { kind, maximum: MAXIMA[kind], node, remote });
   }
+  return [...found.values()];
+}
+
+/** The limits that have kept a caller's entry points from being searched for a transaction. */
+function callerLimitsOf(run: Run, nodes: Nodes, ast: TSESTree.Program): ReachedLimit[] {
+  const byStart = new Map<number, ReachedLimit>();
   for (const at of unsearchedEntries(run)) {
     const kind = run.limits.find(({ site }) => entrySiteOf(site).at === at)?.kind ?? 'steps';
-    const limit = { kind, maximum: MAXIMA[kind], node: nodes.get(at) ?? ast, remote: undefined };
-    found.set(`caller ${at.start}`, { ...limit, isInCaller: true });
+    const node = nodes.get(at) ?? ast;
+    byStart.set(at.start, { kind, maximum: MAXIMA[kind], node, remote: undefined, isInCaller: true });
   }
-  const importOf = ({ file }: FileLimit): TSESTree.Node | undefined =>
+  return [...byStart.values()];
+}
+
+/** `'./bus.js'` in `import bus from './bus.js'` and in `require('./bus.js')`. */
+function specifierOf(node: TSESTree.Node): string | undefined {
+  if (node.type === T.ImportDeclaration) return node.source.value;
+  const argument = node.type === T.CallExpression ? node.arguments[0] : undefined;
+  return argument?.type === T.Literal ? String(argument.value) : undefined;
+}
+
+/** The files that were not loaded. Each is reported at its import, or else at the first operation. */
+function fileLimitsOf(run: Run, nodes: Nodes, ast: TSESTree.Program): ReachedLimit[] {
+  const { project } = run;
+  const { file: linted } = project.linted;
+  if (project.limits.length === 0 || !hasTransaction(run)) return [];
+  const importOf = (file: string): TSESTree.Node | undefined =>
     [...ast.body, ...nodes.values()].find((node) => {
-      const source =
-        node.type === T.ImportDeclaration
-          ? node.source
-          : node.type === T.CallExpression
-            ? node.arguments[0]
-            : undefined;
-      const target = source?.type === T.Literal ? project.resolve(String(source.value), linted) : undefined;
+      const specifier = specifierOf(node);
+      const target = specifier === undefined ? undefined : project.resolve(specifier, linted);
       return target?.kind === 'file' && target.file === file;
     });
-  for (const limit of hasTransaction ? project.limits : []) {
-    const { kind, file } = limit;
+  const found = new Map<string, ReachedLimit>();
+  for (const { kind, file } of project.limits) {
     const key = kind === 'files' ? kind : file;
     if (found.has(key)) continue;
-    const node = importOf(limit) ?? nodeOf(nodes, transactional[0]?.site) ?? ast;
+    const node = importOf(file) ?? nodeOf(nodes, transactionSitesOf(run)[0]) ?? ast;
     found.set(key, {
       kind,
       maximum: MAXIMA[kind],
@@ -108,3 +131,9 @@ export function limitsOf(run: Run, nodes: Nodes, ast: TSESTree.Program): Reached
   }
   return [...found.values()];
 }
+
+export const limitsOf = (run: Run, nodes: Nodes, ast: TSESTree.Program): ReachedLimit[] => [
+  ...executionLimitsOf(run, nodes, ast),
+  ...callerLimitsOf(run, nodes, ast),
+  ...fileLimitsOf(run, nodes, ast),
+];
