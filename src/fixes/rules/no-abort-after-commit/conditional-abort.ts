@@ -75,43 +75,66 @@ const recordsMetric = (context: FixContext, code: TSESTree.Node): boolean =>
 export const onlyAbortsAndLogs = (context: FixContext, code: TSESTree.Node): boolean =>
   doesOnly(context, code, ...PASSIVE, 'abort') && !recordsMetric(context, code);
 
+/**
+ * In the unchanged code the abort fails after a commit, and its own handler runs. Skipping that handler is
+ * harmless only if it just logs.
+ */
+function canSkipHandler(context: FixContext, onFailure: TSESTree.Node): boolean {
+  if (!onlyAbortsAndLogs(context, onFailure)) return false;
+  // After `try { await tx.abort(); } catch { return; }`, a skipped abort would pass for a successful one.
+  return (
+    onFailure.type !== T.CatchClause ||
+    exitsOf([onFailure.body]).every(({ type }) => type === T.ThrowStatement)
+  );
+}
+
+/** Whether the other callbacks in an abort's chain just log. `tx.abort().finally(respond)` does more. */
+function canSkipChain(
+  context: FixContext,
+  abort: TSESTree.Node,
+  onFailure: TSESTree.Node | undefined,
+): boolean {
+  const isHarmless = (callback: TSESTree.Node): boolean =>
+    isFunction(callback) && onlyAbortsAndLogs(context, callback);
+  for (let next = nextInChain(abort); next; next = nextInChain(next)) {
+    if (next !== onFailure?.parent && !next.arguments.every(isHarmless)) return false;
+  }
+  return true;
+}
+
+/**
+ * The statement to make conditional. If the abort's own `try` goes on with a line such as `log('aborted')`,
+ * that whole `try` must be skipped; undefined if it cannot be.
+ */
+function statementToSkip(
+  abort: TSESTree.Statement,
+  guard: TSESTree.TryStatement | undefined,
+): TSESTree.Statement | undefined {
+  if (!guard?.handler || !statementsAfter(abort).some((next) => contains(guard.block, next))) return abort;
+  const isSkippable = guard.block.body[0] === abort && !guard.finalizer && exitsOf([guard]).length === 0;
+  return isSkippable ? guard : undefined;
+}
+
 export function lateAbortOf(context: FixContext): LateAbort | undefined {
   const { node, offender = node, call, related = call } = context.finding;
   // A helper that does more than abort must still be called.
   const abort = onlyAbortsAndLogs(context, node) ? node : offender;
-  const statement = awaitingStatement(chainEnd(abort)) ?? discardOf(chainEnd(abort));
-  if (statement?.type !== T.ExpressionStatement) return undefined;
-  const attempt = enclosingTry(statement);
+  const abortStatement = awaitingStatement(chainEnd(abort)) ?? discardOf(chainEnd(abort));
+  if (abortStatement?.type !== T.ExpressionStatement) return undefined;
+  const attempt = enclosingTry(abortStatement);
   const guard = attempt && !contains(attempt.block, related) ? attempt : undefined;
   const onFailure = guard?.handler ?? rejectionHandlerOf(chainEnd(abort));
-  // In the unchanged code the abort fails after a commit, and its own handler runs. Skipping that handler is
-  // harmless only if it just logs.
-  if (onFailure && !onlyAbortsAndLogs(context, onFailure)) return undefined;
-  // After `try { await tx.abort(); } catch { return; }`, a skipped abort would pass for a successful one.
-  if (guard?.handler && exitsOf([guard.handler.body]).some(({ type }) => type !== T.ThrowStatement)) {
-    return undefined;
-  }
-  // `tx.abort().finally(respond)` does more than abort.
-  for (let next = nextInChain(abort); next; next = nextInChain(next)) {
-    if (
-      next !== onFailure?.parent &&
-      !next.arguments.every((callback) => isFunction(callback) && onlyAbortsAndLogs(context, callback))
-    ) {
-      return undefined;
-    }
-  }
-  const throws = (code: TSESTree.Node): boolean =>
-    reaches(context, code, ({ type }) => type === T.ThrowStatement);
-  const mayThrow = onFailure ? throws(onFailure) : isUnguarded(offender) && isUnguarded(node);
-  const applicability = isHandler(onFailure) && recordsMetric(context, onFailure.body) ? SKIPS_ALERT : SAFE;
+  if (onFailure && !canSkipHandler(context, onFailure)) return undefined;
+  if (!canSkipChain(context, abort, onFailure)) return undefined;
+
+  const statement = statementToSkip(abortStatement, guard);
   const condition = abortConditionOf(context, abort);
-  if (!guard?.handler || !statementsAfter(statement).some((next) => contains(guard.block, next))) {
-    return condition && { statement, condition, mayThrow, applicability };
-  }
-  // A line such as `log('aborted')` is skipped with the abort.
-  const isGuardSkippable =
-    guard.block.body[0] === statement && !guard.finalizer && exitsOf([guard]).length === 0;
-  return condition && isGuardSkippable ? { statement: guard, condition, mayThrow, applicability } : undefined;
+  if (!statement || !condition) return undefined;
+  const mayThrow = onFailure
+    ? reaches(context, onFailure, ({ type }) => type === T.ThrowStatement)
+    : isUnguarded(offender) && isUnguarded(node);
+  const applicability = isHandler(onFailure) && recordsMetric(context, onFailure.body) ? SKIPS_ALERT : SAFE;
+  return { statement, condition, mayThrow, applicability };
 }
 
 /**
