@@ -1,0 +1,83 @@
+/*
+ * Decides whether the error on a path is surfaced, that is, more than only logged. Each of these handlers
+ * surfaces it:
+ *
+ *   catch (error) { throw error; }
+ *   catch (error) { next(error); }
+ *   catch { response.status(500).end(); }
+ *   catch { process.exitCode = 1; }       // at the top level of a script
+ *
+ * So does a handler that rewinds its consumer, or that sends the same records in the next transaction.
+ */
+import type { CheckContext } from '../../checks/check.js';
+import { surfacedAtExit } from '../../checks/queries/exits.js';
+import { REWOUND } from '../../checks/queries/rewinds.js';
+import { has, Status, STORED, type ErrorOrigin, type ErrorRecord } from '../../domain/errors.js';
+import type { Site } from '../../domain/sites.js';
+import { libraryNameOf, type Value } from '../../domain/values.js';
+import { isArgument } from '../../engine/entry-points/invoke.js';
+import type { Exit } from '../../engine/interpreter.js';
+import type { OperationEvent } from '../../kafka/events.js';
+import { relationOf } from '../../kafka/transitions.js';
+
+/** Whether a value that is stored in an object makes the process fail: `process.exitCode = 1`. */
+export const setsExitCode = (target: Value, value: Value): boolean =>
+  /^process:?$/.test(libraryNameOf(target) ?? '') && !(value.kind === 'constant' && !value.value);
+
+/** Whether an error has been surfaced by the time that its path begins another transaction. */
+export const isSurfacedAtBegin = (error: ErrorRecord): boolean =>
+  has(error, Status.Surfaced | STORED | REWOUND);
+
+export class SurfacedErrors {
+  /** The assignments of a failing exit code. */
+  readonly #exitCodes = new Set<Site>();
+  /** For each failed call, whether the next transaction always sends the same records. */
+  readonly #isAlwaysSentAgain = new Map<Site, boolean>();
+
+  constructor(private readonly context: CheckContext) {}
+
+  noteStore(target: Value, value: Value, site: Site): void {
+    if (setsExitCode(target, value)) this.#exitCodes.add(site);
+  }
+
+  noteSend(event: OperationEvent): void {
+    for (const error of event.state.errors) {
+      const relation = has(error, Status.Restarted) ? relationOf(error, event) : 'unrelated';
+      if (relation === 'unrelated') continue;
+      for (const { site } of error.origins) {
+        const wasAlways = this.#isAlwaysSentAgain.get(site) ?? true;
+        this.#isAlwaysSentAgain.set(site, wasAlways && relation === 'same-work');
+      }
+    }
+  }
+
+  /** Whether an error is surfaced when its path leaves the entry point. */
+  isSurfacedAtExit(exit: Exit, error: ErrorRecord): boolean {
+    const { origins } = error;
+    const failsScript =
+      exit.entry.kind === 'module' && origins.every((origin) => this.#leadsToExitCode(origin));
+    return (
+      exit.kind !== 'return' ||
+      failsScript ||
+      has(error, REWOUND) ||
+      origins.every((origin) => this.#leadsToAnswer(origin)) ||
+      (surfacedAtExit(this.context.interpreter, exit) & error.bit) !== 0
+    );
+  }
+
+  /** Whether the failed records are sent again. Ask this only after all paths have run. */
+  isSentAgain(origins: readonly ErrorOrigin[]): boolean {
+    return origins.every(({ site }) => this.#isAlwaysSentAgain.get(site));
+  }
+
+  #leadsToExitCode(origin: ErrorOrigin): boolean {
+    return this.context.fates.effectsOf(origin).some(({ site }) => this.#exitCodes.has(site));
+  }
+
+  /** The path returns a status, or calls something that its caller has passed, such as a response. */
+  #leadsToAnswer(origin: ErrorOrigin): boolean {
+    return this.context.fates
+      .effectsOf(origin)
+      .some(({ kind, callee }) => kind === 'result' || (kind === 'call' && isArgument(callee)));
+  }
+}
