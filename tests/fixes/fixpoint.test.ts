@@ -30,8 +30,12 @@ const examples: readonly Program[] = readdirSync(path.join(root, 'examples'), {
   .map((name) => path.join(root, 'examples', name))
   .map((file) => ({ file, text: readFileSync(file, 'utf8') }));
 
-const documented: readonly Program[] = readdirSync(path.join(root, 'docs/rules')).flatMap((name) => {
-  const page = path.join(root, 'docs/rules', name);
+const RULE_PAGES = [
+  ...readdirSync(path.join(root, 'docs/rules')).map((name) => path.join(root, 'docs/rules', name)),
+  path.join(root, 'docs/reference/main-rules.md'),
+];
+
+const documented: readonly Program[] = RULE_PAGES.flatMap((page) => {
   return [...readFileSync(page, 'utf8').matchAll(/^```([jt]s)\n([^]*?)^```/gm)].map(
     ([, language = '', text = ''], index) => ({ file: `${page}-${index + 1}.${language}`, text }),
   );

@@ -9,7 +9,7 @@ import { MAIN_RULES } from '../analysis/main-rules.js';
 import { checked } from '../cli/checked.js';
 import { project } from '../cli/project.js';
 import { changesIn } from './documented-changes.js';
-import { blocksUnder, documentOf, type Block } from './rule-documents.js';
+import { blocksUnder, documentOf, MAIN_RULES_REFERENCE, type Block } from './rule-documents.js';
 
 const FIXES_PAGE = readFileSync(path.join(import.meta.dirname, '../../docs/fixes.md'), 'utf8');
 
@@ -41,8 +41,16 @@ const examplesOn = (page: string): (Block & { textBelow: string })[] =>
     }),
   );
 
-describe.each(MAIN_RULES)('the page of %s', (rule) => {
-  const page = documentOf(rule);
+/** A rule's section of the reference. The added heading ends the text below its last example. */
+const referenceOn = (rule: string): string =>
+  `${MAIN_RULES_REFERENCE.split(/^## /m).find((section) => section.startsWith(rule))}#`;
+
+describe.each(
+  MAIN_RULES.flatMap((rule) => [
+    ['page', rule, documentOf(rule)] as const,
+    ['reference', rule, referenceOn(rule)] as const,
+  ]),
+)('the %s of %s', (_, rule, page) => {
   const examples = examplesOn(page);
 
   it('has no example that these tests overlook', () => {
@@ -55,6 +63,16 @@ describe.each(MAIN_RULES)('the page of %s', (rule) => {
 
     expect(await tiersOf(example, [rule])).toEqual(Array.from(statements, ([, tier, none]) => tier ?? none));
   });
+});
+
+it('is right that strict warns of a function that throws only when it has not recovered', async () => {
+  const [example] = blocksUnder(
+    MAIN_RULES_REFERENCE,
+    'A function that throws only when it has not recovered',
+  );
+  const { reports, notes } = await checked(project({ 'example.js': example?.code ?? '' }));
+
+  expect([reports, notes.map(({ kind }) => kind)]).toEqual([[], ['kept-producer']]);
 });
 
 const otherRules = Object.keys(rules).filter((rule) => !MAIN_RULES.includes(rule));

@@ -197,7 +197,9 @@ describe.each(documents)('%s', (file) => {
 });
 
 describe('the code outside the rule pages', () => {
-  const texts = documents.filter((file) => !/^docs\/(?:rules|configuration)|^README/.test(file));
+  const texts = documents.filter(
+    (file) => !/^docs\/(?:rules|configuration|reference\/main-rules)|^README/.test(file),
+  );
 
   it.each(texts)('%s gets exactly the announced reports', (file) => {
     const preset = /^docs\/(?:getting-started|recovery|runner|recipes)/.test(file)
@@ -245,17 +247,17 @@ const SEND = /(?:transaction|producer)\.(?:send|produce)\((?:[^()]|\(\w*\))*\)/;
 describe('README.md', () => {
   const { blocks } = read('README.md');
   const text = textOf('README.md');
-  const section = text.slice(text.indexOf('## Three mistakes'), text.indexOf('## What to do'));
+  const section = text.slice(text.indexOf('## Three mistakes'), text.indexOf('## Command line'));
   const rules = [...section.matchAll(/\]\(docs\/rules\/(.+?)\.md\)/g)].map(([, rule = '']) => rule);
-  const [resend = '', configuration, ...otherMistakes] = blocks
+  const [forJavaScript = '', forTypeScript = '', ...snippets] = blocks
     .filter(({ language }) => language === 'js')
     .map(({ code }) => code);
-  const snippets = [resend, ...otherMistakes];
+  const [resend = ''] = snippets;
 
-  /** An ESLint with the README's configuration, in a folder with nothing else but these files. */
-  function eslintWith(files: Readonly<Record<string, string>>): ESLint {
-    const body = configuration?.replaceAll(/^import .*/gm, '').replace('export default', '');
-    const overrideConfig = runInThisContext(`(kafkaTransactions, tseslint) => ${body?.trim()}`) as (
+  /** An ESLint with one of the README's configurations, in a folder with nothing else but these files. */
+  function eslintWith(configuration: string, files: Readonly<Record<string, string>>): ESLint {
+    const body = configuration.replaceAll(/^import .*/gm, '').replace('export default', '');
+    const overrideConfig = runInThisContext(`(kafkaTransactions, tseslint) => ${body.trim()}`) as (
       ...imports: unknown[]
     ) => Linter.Config[];
     return new ESLint({
@@ -274,22 +276,50 @@ describe('README.md', () => {
   ])('has a snippet for each main rule, which that rule reports in %s', async (_, files) => {
     const reported = [];
     for (const code of snippets) {
-      const [result] = await eslintWith({ ...files, 'a.js': code }).lintFiles('a.js');
+      const [result] = await eslintWith(forJavaScript, { ...files, 'a.js': code }).lintFiles('a.js');
       reported.push(result?.messages.map(({ ruleId }) => ruleId));
     }
 
     expect(rules).toHaveLength(3);
-    // The first mistake has two forms.
-    expect(reported).toEqual([rules[0], ...rules].map((rule) => [`kafka-transactions/${rule}`]));
+    expect(reported).toEqual(rules.map((rule) => [`kafka-transactions/${rule}`]));
   });
 
-  it('shows the report for its first example, with its numbered steps', async () => {
-    const { out } = await invoked(['check'], project({ 'orders.js': resend }));
-    const report = blocks.find(({ language }) => language === 'text')?.code;
+  it('has a configuration that lints TypeScript and JavaScript', async () => {
+    const files = { 'a.js': resend, 'b.ts': resend.replace('record)', 'record: unknown)') };
+    const results = await eslintWith(forTypeScript, files).lintFiles(Object.keys(files));
 
-    expect(report).toContain('no-transactional-send-retry');
-    expect(report).toContain(' 1. the send fails');
-    expect(out).toContain(report);
+    expect(results.map(({ messages }) => messages.map(({ ruleId }) => ruleId))).toEqual(
+      Array(2).fill(['kafka-transactions/no-transactional-send-retry']),
+    );
+  });
+
+  it('shows the output of check for its first example, up to the marked cut', async () => {
+    const { out } = await invoked(['check'], project({ 'orders.js': resend }));
+    const [shown = '', rest] = blocks.find(({ language }) => language === 'text')?.code.split('[…]') ?? [];
+
+    expect(shown).toContain(' 1. the send fails');
+    expect([out.slice(0, shown.length), rest]).toEqual([shown, '\n']);
+  });
+
+  it('shows the autofixes of the first two mistakes, and the suggestion for the third', async () => {
+    const changes = changesIn('README.md');
+    const offered = [];
+    for (const code of snippets) {
+      const [result] = await eslintWith(forJavaScript, { 'a.js': code }).lintFiles('a.js');
+      const [message] = result?.messages ?? [];
+      const { range = [0, 0], text: inserted = '' } = message?.fix ?? message?.suggestions?.[0]?.fix ?? {};
+      offered.push({
+        isAutofix: message?.fix !== undefined,
+        code: code.slice(0, range[0]) + inserted + code.slice(range[1]),
+      });
+    }
+
+    expect(offered).toEqual(
+      changes.map(({ before, after }, index) => ({
+        isAutofix: index < 2,
+        code: snippets[index]?.replace(before, after),
+      })),
+    );
   });
 
   async function expectFixed({ before, after }: { before: string; after: string }): Promise<void> {
@@ -299,29 +329,24 @@ describe('README.md', () => {
     expect(readFileSync(path.join(folder, 'a.js'), 'utf8')).toBe(after);
   }
 
-  it('shows what --unsafe-fixes does, after which there is no report', async () => {
-    const changes = changesIn('README.md');
-
-    expect(changes).toHaveLength(1);
-    for (const change of changes) await expectFixed(change);
-  });
-
   it('has two hooks and a CI step that fail on a mistake in TypeScript, even without its parser', async () => {
     const folder = project({
       'a.ts': resend,
-      'eslint.config.mjs':
-        configuration
-          ?.replaceAll(/.*tseslint.*/g, '')
-          .replace(manifest.name, pathToFileURL(path.join(root, 'dist/index.cjs')).href) ?? '',
+      'eslint.config.mjs': forJavaScript.replace(
+        manifest.name,
+        pathToFileURL(path.join(root, 'dist/index.cjs')).href,
+      ),
     });
     const commands = [...text.matchAll(/(?:entry|run): npx --no -- kafka-transactions (.*)/g)];
 
     expect(commands).toHaveLength(3);
     for (const [, command = ''] of commands) {
-      expect(await invoked([...command.split(' '), 'a.ts'], folder)).toMatchObject({
-        code: 1,
-        out: expect.stringContaining('no-transactional-send-retry') as string,
-      });
+      for (const option of [[], ['--preset', 'eslint']]) {
+        expect(await invoked([...command.split(' '), ...option, 'a.ts'], folder)).toMatchObject({
+          code: 1,
+          out: expect.stringContaining('no-transactional-send-retry') as string,
+        });
+      }
     }
   });
 

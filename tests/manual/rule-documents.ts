@@ -16,6 +16,9 @@ function pageIn(folder: string, rule: string): string {
 /** The text of a rule's page; empty if there is none. */
 export const documentOf = (rule: string): string => pageIn('../docs/rules', rule);
 
+/** The text of the reference on the main rules. */
+export const MAIN_RULES_REFERENCE = pageIn('../docs/reference', 'main-rules');
+
 /** The examples of a rule that the broker tests need and its page leaves out; empty if there are none. */
 export const brokerExamplesOf = (rule: string): string => pageIn('broker/rule-examples', rule);
 

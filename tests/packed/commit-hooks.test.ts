@@ -98,7 +98,9 @@ async function expectCommitAndPushChecks(folder: string, env?: Record<string, st
 }
 
 it('has the hooks of the manual in the example for husky', async () => {
-  const read = (file: string): Promise<string> => readFile(path.join(setups, 'husky', file), 'utf8');
+  // The example has ESLint, so it adds the option that the manual names below its snippets.
+  const read = async (file: string): Promise<string> =>
+    (await readFile(path.join(setups, 'husky', file), 'utf8')).replace(' --preset eslint', '');
   const documented = (language: string): Promise<string> =>
     snippet('docs/integrations.md', 'husky and lint-staged', language);
 

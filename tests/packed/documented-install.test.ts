@@ -11,6 +11,7 @@ import path from 'node:path';
 import semver from 'semver';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { IS_EXHAUSTIVE } from '../harness/thoroughness.js';
+import { blocksUnder } from '../manual/rule-documents.js';
 import { BIN, INSTALL, run, succeeds } from './fresh-project.js';
 import { committedRepository, IDENTITY } from './repository.js';
 
@@ -24,8 +25,15 @@ function commandsUnder(page: string, heading: string): string {
   return commands;
 }
 
-const README = commandsUnder('README.md', 'eslint-plugin-kafka-transactions');
-const CHECK = README.slice(README.lastIndexOf('\n') + 1);
+/** Saves the README's first ESLint configuration under a heading in a project. */
+async function useConfigurationUnder(heading: string, folder: string): Promise<void> {
+  const blocks = blocksUnder(readFileSync(path.join(root, 'README.md'), 'utf8'), heading);
+  const configuration = blocks.find(({ language }) => language === 'js');
+  await writeFile(path.join(folder, 'eslint.config.mjs'), configuration?.code ?? '');
+}
+
+const CHECK = commandsUnder('README.md', 'Command line, pre-commit and CI');
+const README = `${commandsUnder('README.md', 'Setup')}\n${CHECK}`;
 const REPORTED = { status: 1, stdout: expect.stringContaining('no-abort-after-commit') as string };
 
 const supportsNpm12 = semver.satisfies(process.version, '^22.22.2 || ^24.15.0 || >=26');
@@ -115,6 +123,16 @@ for (const major of IS_EXHAUSTIVE ? [10, 11, 12] : [12]) {
       const folder = await newProject();
 
       expect(await run(README, folder, env)).toMatchObject(REPORTED);
+      await useConfigurationUnder('Setup', folder);
+      expect(await run('npx eslint .', folder, env)).toMatchObject(REPORTED);
+
+      await succeeds(commandsUnder('README.md', 'TypeScript'), folder, env);
+      await useConfigurationUnder('TypeScript', folder);
+      await cp(path.join(root, 'examples/three-mistakes/src/orders.js'), path.join(folder, 'src/typed.ts'));
+      expect(await run('npx eslint .', folder, env)).toMatchObject({
+        status: 1,
+        stdout: expect.stringMatching(/typed\.ts\n.*no-transactional-send-retry/) as string,
+      });
       // A teammate's install builds the package again.
       if (IS_EXHAUSTIVE) {
         expect(await run(`npm ci --allow-git=root && ${CHECK}`, folder, env)).toMatchObject(REPORTED);

@@ -214,8 +214,8 @@ it('searches a table once for all paths that bring the same error', () => {
   expect((stepsWith(200) - stepsWith(150)) / 50).toBeLessThan(200);
 });
 
-it("reports the table on the rule's page, and accepts its correction", () => {
-  const page = readFileSync(new URL(`../../../../docs/rules/${RULE}.md`, import.meta.url), 'utf8');
+it('reports the table in the reference, and accepts its correction', () => {
+  const page = readFileSync(new URL('../../../../docs/reference/main-rules.md', import.meta.url), 'utf8');
   const [, code = '', before = '', after = ''] =
     /wrong default\n[^]*?```js\n([^]*?)```[^]*?```diff\n-(.*)\n\+(.*)/.exec(page) ?? [];
 
