@@ -11,7 +11,7 @@ export { mayUseRecipient } from './selection/recipients.js';
 export { checkedTypesOf } from './project/type-checker.js';
 export { analyseSource } from './analyse.js';
 export { hazardOfUntraced } from './results/callers/demand.js';
-export { wiringCandidatesOf } from './selection/wiring-candidates.js';
+export { wiringFilesOf } from './selection/wiring-candidates.js';
 export {
   injectorsOf,
   isHarmlessCaller,

@@ -69,7 +69,7 @@ export interface Position {
   readonly column: number;
 }
 
-export interface Step {
+export interface TimelineStep {
   readonly kind: StepKind;
   /** Set for an `unseen` step, unless the reason is unknown code. */
   readonly reason?: UnseenReason | undefined;
@@ -78,13 +78,13 @@ export interface Step {
 
 /** One path after an error. It has no steps if the analysis lost the path. */
 export interface Timeline {
-  readonly steps: readonly Step[];
+  readonly steps: readonly TimelineStep[];
   /** The variants of the error that take this path. */
   readonly mask: bigint;
   /** Those of them for which it depends on a condition that the analysis could not decide. */
   readonly uncertain: bigint;
   /** That condition, as an `unseen` step. */
-  readonly doubt: Step | undefined;
+  readonly doubt: TimelineStep | undefined;
 }
 
 /** A mistake, and the variants of an error that lead to it. */

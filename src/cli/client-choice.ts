@@ -54,10 +54,10 @@ export const clientsAt = (start: string): Client[] =>
     .find((clients) => clients.length > 0) ?? [];
 
 function clientOf(asked: string | undefined, packages: readonly string[]): Client {
-  const candidates = CLIENTS.filter((client) =>
+  const matching = CLIENTS.filter((client) =>
     asked === undefined ? PACKAGES[client].some((name) => packages.includes(name)) : client === asked,
   );
-  const [only, ...others] = candidates;
+  const [only, ...others] = matching;
   if (only !== undefined && others.length === 0) return only;
   const problem =
     asked !== undefined
@@ -65,7 +65,7 @@ function clientOf(asked: string | undefined, packages: readonly string[]): Clien
       : only === undefined
         ? 'Found no Kafka client in package.json.'
         : `package.json has several Kafka clients: ${packages.join(', ')}.`;
-  throw new UsageError(`${problem} Pass --client ${(only === undefined ? CLIENTS : candidates).join('|')}.`);
+  throw new UsageError(`${problem} Pass --client ${(only === undefined ? CLIENTS : matching).join('|')}.`);
 }
 
 export function chooseClient(asked: string | undefined, cwd: string): ClientChoice {

@@ -130,7 +130,7 @@ export function functionOf(context: FixContext, code: Code): Code | undefined {
 export function reaches(
   context: FixContext,
   code: TSESTree.Node,
-  test: (node: TSESTree.Node, root: TSESTree.Node) => boolean,
+  test: (node: TSESTree.Node, tree: TSESTree.Node) => boolean,
   visited = new Set<TSESTree.Node>(),
 ): boolean {
   if (visited.has(code)) return false;

@@ -19,7 +19,7 @@ import {
   TIMEOUT_FAILS,
   UNKNOWN_CALLERS,
   type Applicability,
-  type Reason,
+  type FixReason,
 } from './applicability.js';
 
 /** Each reason, with those that it includes or corrects. */
@@ -33,7 +33,7 @@ export const SUPERSEDED: ReadonlyMap<Applicability, readonly Applicability[]> = 
   [UNKNOWN_CALLERS, [OTHER_FILES_CALL]],
 ]);
 
-export function conditionsOf(applicability: Applicability): Reason[] {
+export function conditionsOf(applicability: Applicability): FixReason[] {
   const superseded = [...SUPERSEDED]
     .flatMap(([reason, others]) => (hasReason(applicability, reason) ? others : []))
     .flatMap(({ reasons }) => reasons);

@@ -1,7 +1,7 @@
 /* What the verification of a fix must know about each kind of finding. */
 import type { FindingKind } from '../analysis/checks/finding-kind.js';
 
-export type Trait =
+export type FixProperty =
   /** Its fix changes which errors leave a function. */
   | 'alters-errors'
   /** Its fix changes which errors leave a function only if it adds a `throw`. */
@@ -21,7 +21,7 @@ export type Trait =
   /** It is dropped if another entry point makes the test true, handles the error or ends the transaction. */
   | 'can-be-silenced';
 
-const TRAITS: Readonly<Record<FindingKind, readonly Trait[]>> = {
+const FIX_PROPERTIES: Readonly<Record<FindingKind, readonly FixProperty[]>> = {
   resend: ['alters-errors', 'removes-retry', 'corrupts-output', 'needs-recovery'],
   'abortable-test': ['may-raise', 'can-be-silenced'],
   'abort-loop': ['alters-errors', 'removes-retry', 'needs-recovery'],
@@ -50,4 +50,5 @@ const TRAITS: Readonly<Record<FindingKind, readonly Trait[]>> = {
   'auto-commit': ['whole-file'],
 };
 
-export const hasTrait = (kind: FindingKind, trait: Trait): boolean => TRAITS[kind].includes(trait);
+export const hasFixProperty = (kind: FindingKind, property: FixProperty): boolean =>
+  FIX_PROPERTIES[kind].includes(property);

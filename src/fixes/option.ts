@@ -23,7 +23,7 @@ import type { Change } from './editing/change.js';
 import { losesDirective } from './editing/directives.js';
 import { withCommentsApart } from './editing/trailing-comments.js';
 import { withoutUnused } from './editing/unused.js';
-import { hasTrait } from './kind-traits.js';
+import { hasFixProperty } from './kind-traits.js';
 import { outdatesComment } from './preconditions/comments.js';
 import { safetyOfDeadBranch } from './preconditions/dead-branches.js';
 import { mayNarrowType } from './preconditions/narrowing.js';
@@ -68,8 +68,8 @@ const safetyAsSuggestion = (of: FixContext, { raisesAt }: Candidate<string>): Ap
 
 /** Whether a candidate changes which errors leave its function. */
 const altersErrors = ({ finding: { kind } }: FixContext, { autofix, raisesAt }: Candidate<string>): boolean =>
-  (hasTrait(kind, 'alters-errors') && autofix?.is !== 'remove-branch') ||
-  (hasTrait(kind, 'may-raise') && raisesAt !== undefined);
+  (hasFixProperty(kind, 'alters-errors') && autofix?.is !== 'remove-branch') ||
+  (hasFixProperty(kind, 'may-raise') && raisesAt !== undefined);
 
 /** Lowers the tier for the callers in other files, or leaves them to verification. */
 function withCallers(
@@ -91,7 +91,7 @@ function withCallers(
     };
   }
   // Analysing the callers is costly, so it is not done for what is an editor fix anyway.
-  return hasTrait(of.finding.kind, 'removes-retry') && !raisesAt && applicability.tier !== 'editor'
+  return hasFixProperty(of.finding.kind, 'removes-retry') && !raisesAt && applicability.tier !== 'editor'
     ? { applicability, exposed: [of] }
     : { applicability: weakest(applicability, forCallers) };
 }

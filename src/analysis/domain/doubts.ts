@@ -14,7 +14,7 @@
  */
 import type { Site } from './sites.js';
 
-export const Reason = {
+export const DoubtReason = {
   /** A test of the error that cannot be evaluated, such as an unknown predicate. */
   ErrorTest: 1,
   /** A test of a flag, counter or collection that was written since the transaction began. */
@@ -34,12 +34,12 @@ export const Reason = {
   NeverTrue: 64,
 } as const;
 
-export type Reason = (typeof Reason)[keyof typeof Reason];
+export type DoubtReason = (typeof DoubtReason)[keyof typeof DoubtReason];
 
 /** Equal doubts are the same object, so they can be compared with `===`. */
 export interface Doubt {
   readonly site: Site;
-  readonly reason: Reason;
+  readonly reason: DoubtReason;
   /** The side of the branch that the path took. Undefined for a permanent doubt. */
   readonly side: boolean | undefined;
   /** The undecided branch around this one. A permanent doubt has none. */
@@ -73,11 +73,11 @@ export const nestingOf = (doubt: Doubt | undefined): Doubt[] =>
 
 const isPermanent = ({ side }: Doubt): boolean => side === undefined;
 
-const permanentDoubt = (site: Site, reason: Reason, reasons: number): Doubt =>
+const permanentDoubt = (site: Site, reason: DoubtReason, reasons: number): Doubt =>
   intern({ site, reason, side: undefined, outer: undefined, reasons });
 
 /** Whether a path has met this doubt before, as it does in the second iteration of a loop. */
-const hasMet = (doubt: Doubt | undefined, site: Site, reason: Reason): boolean =>
+const hasMet = (doubt: Doubt | undefined, site: Site, reason: DoubtReason): boolean =>
   doubt !== undefined &&
   ((doubt.site === site && doubt.reason === reason) || hasMet(doubt.outer, site, reason));
 
@@ -86,7 +86,12 @@ const hasMet = (doubt: Doubt | undefined, site: Site, reason: Reason): boolean =
  *
  * @param side - The side of the branch that the path takes. Without it, the new doubt is permanent.
  */
-export function withDoubt(current: Doubt | undefined, site: Site, reason: Reason, side?: boolean): Doubt {
+export function withDoubt(
+  current: Doubt | undefined,
+  site: Site,
+  reason: DoubtReason,
+  side?: boolean,
+): Doubt {
   if (current && hasMet(current, site, reason)) return current;
   const reasons = reason | (current?.reasons ?? 0);
 

@@ -2,12 +2,12 @@
  * Executes a branch, and records what it means for the errors being handled: it may limit a retry, or make a
  * finding uncertain (a doubt).
  */
-import { Reason, withDoubt } from '../domain/doubts.js';
+import { DoubtReason, withDoubt } from '../domain/doubts.js';
 import { has, wasInvalidated, Status, type ErrorRecord } from '../domain/errors.js';
 import { isJoined } from '../domain/join.js';
 import { isWithin, type Site } from '../domain/sites.js';
 import type { State } from '../domain/state.js';
-import { Flag, hasFlag, PROGRESS, rootsOf, type Term, type Value } from '../domain/values.js';
+import { Flag, hasFlag, PROGRESS, freshTermsOf, type Term, type Value } from '../domain/values.js';
 import type { Branch } from '../ir/instructions.js';
 import { onlyGuards } from '../ir/uses.js';
 import { isModelCode } from '../project/project.js';
@@ -57,10 +57,10 @@ function atLoopTest(code: Branch, test: Value, [yes, no]: readonly [State, State
   const staying = code.no === code.loopExit ? yes : code.yes === code.loopExit ? no : undefined;
   if (!staying) return [yes, no];
   if (hasJoinedBound(test)) {
-    doubt(staying, caughtErrors(staying), site, Reason.Progress);
+    doubt(staying, caughtErrors(staying), site, DoubtReason.Progress);
     for (const session of staying.sessions) {
       if (session.phase === 'committed') {
-        staying.putSession({ ...session, doubt: withDoubt(session.doubt, site, Reason.Progress) });
+        staying.putSession({ ...session, doubt: withDoubt(session.doubt, site, DoubtReason.Progress) });
       }
     }
   }
@@ -76,11 +76,11 @@ function atLoopTest(code: Branch, test: Value, [yes, no]: readonly [State, State
   return staying === yes ? [yes, undefined] : [undefined, no];
 }
 
-/** The roots of a test, with the counter that `this.retries++` has stored in place of its old value. */
-const steppedRootsOf = (interpreter: Interpreter, test: Value): readonly Term[] =>
+/** The fresh terms of a test, with the counter that `this.retries++` has stored in place of its old value. */
+const steppedFreshTermsOf = (interpreter: Interpreter, test: Value): readonly Term[] =>
   test.kind === 'term' && ['!', '<'].includes(test.op)
-    ? test.args.flatMap((operand) => steppedRootsOf(interpreter, operand))
-    : [...rootsOf(test), ...rootsOf(incrementedValuesOf(interpreter).get(test) ?? test)];
+    ? test.args.flatMap((operand) => steppedFreshTermsOf(interpreter, operand))
+    : [...freshTermsOf(test), ...freshTermsOf(incrementedValuesOf(interpreter).get(test) ?? test)];
 
 /** Whether a test reads a counter that has changed since the error: it counts attempts, not progress. */
 function countsAttempts(interpreter: Interpreter, error: ErrorRecord, test: Value, site: Site): boolean {
@@ -92,7 +92,9 @@ function countsAttempts(interpreter: Interpreter, error: ErrorRecord, test: Valu
     !error.origins.some(({ handler }) => handler && isWithin(site, handler));
   return (
     !mayDecideTheEnd &&
-    steppedRootsOf(interpreter, test).some((root) => root.op === 'counter' && wasInvalidated(error, root))
+    steppedFreshTermsOf(interpreter, test).some(
+      (freshTerm) => freshTerm.op === 'counter' && wasInvalidated(error, freshTerm),
+    )
   );
 }
 
@@ -109,13 +111,13 @@ function doubtErrors(
 ): void {
   // Whoever overrides the flag in `{ throwOnError: true, ...options }` has chosen to handle the failure.
   if (hasFlag(test, Flag.Countdown) || outcomeByDefault(test) === !side) {
-    doubt(state, caughtErrors(state), site, Reason.Progress, side);
+    doubt(state, caughtErrors(state), site, DoubtReason.Progress, side);
   }
   // A test inside a loop adds no doubt, because each side is assumed to be taken in some iteration.
   else if (!isInLoop && hasFlag(test, PROGRESS | Flag.Shared)) {
     const errors =
       caughtErrors(state) & ~errorsWhere(state, (error) => countsAttempts(interpreter, error, test, site));
-    doubt(state, errors, site, hasFlag(test, PROGRESS) ? Reason.Progress : Reason.SharedFlag, side);
+    doubt(state, errors, site, hasFlag(test, PROGRESS) ? DoubtReason.Progress : DoubtReason.SharedFlag, side);
   }
 }
 
@@ -128,7 +130,7 @@ function doubtTransactions(state: State, test: Value, side: boolean, site: Site)
   if (!countsWork && !hasFlag(test, Flag.Countdown)) return;
   for (const session of state.sessions) {
     if (session.phase === 'open') {
-      state.putSession({ ...session, doubt: withDoubt(session.doubt, site, Reason.Progress, side) });
+      state.putSession({ ...session, doubt: withDoubt(session.doubt, site, DoubtReason.Progress, side) });
     }
   }
 }

@@ -5,7 +5,16 @@ import { heapObject, type HeapObject } from '../domain/heap.js';
 import { structuralValueOf, isKeptInJoin } from '../domain/reachability.js';
 import type { Site } from '../domain/sites.js';
 import { MAX_FACTS, newMark, type State } from '../domain/state.js';
-import { Flag, hasFlag, rootsOf, shapeOf, union, type Ref, type Term, type Value } from '../domain/values.js';
+import {
+  Flag,
+  hasFlag,
+  freshTermsOf,
+  shapeOf,
+  union,
+  type Ref,
+  type Term,
+  type Value,
+} from '../domain/values.js';
 import type { Location } from '../ir/instructions.js';
 import { isModelCode } from '../project/project.js';
 import { invalidate, hasIsolatedFailure, markBounded, undoInvalidation } from './error-flow.js';
@@ -27,14 +36,17 @@ export const UNROLLING = newMark();
 
 /** Any element of an unknown collection. */
 export function elementOf(interpreter: Interpreter, source: Value, shape = shapeOf(source)): Term {
-  return interpreter.values.term('element', [source], { shape: itemShape(interpreter, shape), isRoot: true });
+  return interpreter.values.term('element', [source], {
+    shape: itemShape(interpreter, shape),
+    isFresh: true,
+  });
 }
 
 export interface Elements {
   readonly items: readonly Value[];
   readonly isExact: boolean;
   /** For a list that is not exact, the terms that take a new value in each iteration. */
-  readonly roots: readonly Term[];
+  readonly freshTerms: readonly Term[];
   readonly structuralValue: Value;
 }
 
@@ -49,7 +61,7 @@ export function entriesOf(
     const key =
       object.keys?.get(name) ??
       (name.startsWith('[')
-        ? interpreter.values.term('key', rootsOf(structuralValueOf(interpreter.values, state, value)))
+        ? interpreter.values.term('key', freshTermsOf(structuralValueOf(interpreter.values, state, value)))
         : interpreter.values.constant(name));
     return allocate(
       interpreter,
@@ -88,16 +100,16 @@ export function elementsOf(interpreter: Interpreter, state: State, source: Value
   const whole = structuralValueOf(interpreter.values, state, source);
   if (object?.kind !== 'list') {
     const element = elementOf(interpreter, whole, object?.shape ?? shapeOf(source));
-    return { items: [element], isExact: false, roots: [element], structuralValue: whole };
+    return { items: [element], isExact: false, freshTerms: [element], structuralValue: whole };
   }
   const items =
     object.isOpen && !object.items.some(isKeptInJoin)
       ? [...object.items, elementOf(interpreter, source, object.shape)]
       : object.items;
-  const roots = object.isExact
+  const freshTerms = object.isExact
     ? []
-    : items.map((item) => rootsOf(structuralValueOf(interpreter.values, state, item))).reduce(union, []);
-  return { items, isExact: object.isExact, roots, structuralValue: whole };
+    : items.map((item) => freshTermsOf(structuralValueOf(interpreter.values, state, item))).reduce(union, []);
+  return { items, isExact: object.isExact, freshTerms, structuralValue: whole };
 }
 
 export function append(list: HeapObject, value: Value): HeapObject {
@@ -186,7 +198,7 @@ export function sizeOf(interpreter: Interpreter, state: State, address: Value, l
   }
   const contents = structuralValueOf(interpreter.values, state, address);
   return isInput
-    ? interpreter.values.summary('size', rootsOf(contents), { site })
+    ? interpreter.values.summary('size', freshTermsOf(contents), { site })
     : interpreter.values.term('size', [contents]);
 }
 
@@ -204,7 +216,7 @@ const elementOfLong = (interpreter: Interpreter, state: State, list: Value): Ter
   );
 
 /** One step of an iteration: the element and the iterator after it, or the end. */
-export interface Step {
+export interface IterationStep {
   readonly state: State;
   readonly next?: { readonly item: Value; readonly iterator: Value };
 }
@@ -216,19 +228,21 @@ export function advance(
   iterator: Value,
   site: Site,
   isTable: boolean,
-): Step[] {
+): IterationStep[] {
   if (iterator.kind !== 'cursor') return [{ state }];
   const { index, source } = iterator;
   const list = state.get(source);
   const all =
     isTable && list?.isExact
-      ? { items: list.items, isExact: true, roots: [] }
+      ? { items: list.items, isExact: true, freshTerms: [] }
       : elementsOf(interpreter, state, source);
   // A long list of untracked data is not unrolled. One unknown element represents all of them.
   const isLong = !isTable && all.items.length > MAX_UNROLLED && !all.items.some((item) => isKeptInJoin(item));
   const element = isLong ? elementOfLong(interpreter, state, source) : undefined;
-  const { items, isExact, roots } = element ? { items: [element], isExact: false, roots: [element] } : all;
-  const at = (path: State, position: number): Step[] => {
+  const { items, isExact, freshTerms } = element
+    ? { items: [element], isExact: false, freshTerms: [element] }
+    : all;
+  const at = (path: State, position: number): IterationStep[] => {
     const item = items[position];
     return item
       ? [{ state: path, next: { item, iterator: interpreter.values.cursor(position + 1, source) } }]
@@ -248,8 +262,10 @@ export function advance(
     return [{ state }];
   }
   const again = state.fork();
-  const successors = roots.map((root) => interpreter.values.term('advanced', [root], { site }));
-  for (const [index, root] of roots.entries()) invalidate(again, root, successors[index]);
+  const successors = freshTerms.map((freshTerm) =>
+    interpreter.values.term('advanced', [freshTerm], { site }),
+  );
+  for (const [index, freshTerm] of freshTerms.entries()) invalidate(again, freshTerm, successors[index]);
   undoInvalidation(state, successors);
   return [{ state }, ...at(again, 0)];
 }

@@ -96,7 +96,7 @@ export function loadComputed(
       : choice,
   );
   if (key.flags & Flag.Counter) {
-    for (const element of elementsOf(interpreter, state, address).roots) invalidate(state, element);
+    for (const element of elementsOf(interpreter, state, address).freshTerms) invalidate(state, element);
   }
   return forkOver(state, indexed, () => undefined);
 }

@@ -22,7 +22,7 @@ import {
   libraryNameOf,
   nameIn,
   ownersOf,
-  rootsOf,
+  freshTermsOf,
   union,
   type Term,
   type Value,
@@ -145,8 +145,8 @@ export function overridesBy(
   return [...object.fields].flatMap(([name, value]): [string, Value][] => {
     if (isComputed(name) || !isPlainDefault(interpreter, state, object, name, value)) return [];
     if ('spread' in overwrite && !mayHaveField(interpreter, state, source, name)) return [];
-    const roots = rootsOf(structuralValueOf(interpreter.values, state, value));
-    return [[name, interpreter.values.term('default', [value, source, ...roots], { name })]];
+    const freshTerms = freshTermsOf(structuralValueOf(interpreter.values, state, value));
+    return [[name, interpreter.values.term('default', [value, source, ...freshTerms], { name })]];
   });
 }
 

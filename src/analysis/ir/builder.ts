@@ -19,8 +19,8 @@ import type { TypeExpression } from './type-expression.js';
 export const UNDEFINED: Operand = { constant: undefined };
 
 /** The names of a block or a function. */
-export interface Scope {
-  readonly parent: Scope | undefined;
+export interface LexicalScope {
+  readonly parent: LexicalScope | undefined;
   readonly variables: Map<string, Variable>;
 }
 
@@ -109,7 +109,7 @@ export class Builder {
   constructor(
     readonly module: ModuleContext,
     readonly fn: IrFunction,
-    public scope: Scope,
+    public scope: LexicalScope,
   ) {
     this.block = this.start(this.newBlock());
   }
@@ -269,7 +269,7 @@ export class Builder {
 
   /** The variable that a name refers to. One of an outer function becomes captured. */
   resolve(name: string): Variable | undefined {
-    for (let scope: Scope | undefined = this.scope; scope; scope = scope.parent) {
+    for (let scope: LexicalScope | undefined = this.scope; scope; scope = scope.parent) {
       const variable = scope.variables.get(name);
       if (!variable) continue;
       for (let fn: IrFunction | undefined = this.fn; fn && fn.depth > variable.depth; fn = fn.parent) {

@@ -161,10 +161,10 @@ export function lowerVariables(
 export function lowerImportAlias(b: Builder, node: TSESTree.TSImportEqualsDeclaration): void {
   if (node.moduleReference.type === T.TSExternalModuleReference) return;
   const path = pathOf(node.moduleReference);
-  const [root = '', ...members] = path;
+  const [firstName = '', ...members] = path;
   const value = members.reduce(
     (object, name) => b.value({ op: 'load', object, key: { constant: name }, at: b.at(node) }),
-    b.read(root, node),
+    b.read(firstName, node),
   );
   b.write(node.id.name, value, node);
   b.module.types.set(node.id.name, { is: 'name', path, args: [] });

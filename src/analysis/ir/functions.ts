@@ -3,7 +3,13 @@ import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.
 import type { FunctionNode } from '../../support/syntax/node-kinds.js';
 import { parametersOf } from '../../support/syntax/parameters.js';
 import { lowerBinding } from './assignments.js';
-import { Builder, UNDEFINED, type FunctionOptions, type ModuleContext, type Scope } from './builder.js';
+import {
+  Builder,
+  UNDEFINED,
+  type FunctionOptions,
+  type ModuleContext,
+  type LexicalScope,
+} from './builder.js';
 import { EXCEPTION, RECEIVER, REST, type IrFunction, type Operand } from './instructions.js';
 import type { TypeTag } from './jsdoc.js';
 import { boundNames, hoistedNames, initialisedNames } from './names.js';
@@ -33,7 +39,7 @@ export function beginFunction(module: ModuleContext, outer: Builder | undefined,
     names: new Set(),
   };
   module.functions.push(fn);
-  const scope: Scope = { parent: outer?.scope, variables: new Map() };
+  const scope: LexicalScope = { parent: outer?.scope, variables: new Map() };
   const b = new Builder(module, fn, scope);
   if (fn.kind !== 'arrow') b.emit({ op: 'write', variable: b.declare('this'), from: RECEIVER, at: fn.at });
   return b;

@@ -2,7 +2,7 @@
 import { typeOf } from '../../clients/index.js';
 import { reachable } from '../domain/reachability.js';
 import { fieldNameOf, shapeOf, untyped, type Value } from '../domain/values.js';
-import { traitsOf } from '../engine/entry-points/entry-kinds.js';
+import { behaviourOf } from '../engine/entry-points/entry-kinds.js';
 import type { Entry, Invocation, Interpreter } from '../engine/interpreter.js';
 import { reachableFrom } from '../../support/work-list.js';
 
@@ -59,5 +59,5 @@ export function isDelivered({ entry }: Interpreter, value: Value): boolean {
 export function isPayloadField(entry: Entry | undefined, value: Value, name: string): boolean {
   const owner = ownerOf(value, name);
   const payload = owner && untyped(owner);
-  return traitsOf(entry).consumes === true && payload?.kind === 'term' && payload.op === 'parameter';
+  return behaviourOf(entry).consumes === true && payload?.kind === 'term' && payload.op === 'parameter';
 }

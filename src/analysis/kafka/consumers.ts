@@ -2,7 +2,7 @@
 import type { ClientId } from '../../clients/index.js';
 import { returning, type Outcome, type State } from '../domain/state.js';
 import type { Value } from '../domain/values.js';
-import { traitsOf, type EntryKind } from '../engine/entry-points/entry-kinds.js';
+import { behaviourOf, type EntryKind } from '../engine/entry-points/entry-kinds.js';
 import { markStopped } from '../engine/entry-points/second-call.js';
 import type { Entry, Invocation, Interpreter } from '../engine/interpreter.js';
 import { derivesFrom, isBatchHandler, isDelivered, isPayloadField } from './batches.js';
@@ -31,7 +31,7 @@ export function consumerKind(
 
 /** Whether a consumer calls an entry point again with the same records if it throws. */
 export const isRedelivering = (entry: Entry | undefined): boolean =>
-  traitsOf(entry).consumes === true || isBatchHandler(entry);
+  behaviourOf(entry).consumes === true || isBatchHandler(entry);
 
 /** Whether an operation shows that its entry point processes the records of a consumer. */
 export function isConsuming({ interpreter, client, operation, invocation }: OperationEvent): boolean {
@@ -46,7 +46,7 @@ export function isConsuming({ interpreter, client, operation, invocation }: Oper
   // Offsets come from a consumer, unless they come with a request or are read from the broker.
   return (
     operation === 'sendOffsets' &&
-    traitsOf(interpreter.entry).overlap !== 'requests' &&
+    behaviourOf(interpreter.entry).overlap !== 'requests' &&
     !invocation.frame?.closure.fn.names.has('fetchOffsets')
   );
 }

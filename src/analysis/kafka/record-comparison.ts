@@ -2,7 +2,14 @@
 import { has, wasInvalidated, Status, type ErrorRecord, type ErrorOrigin } from '../domain/errors.js';
 import { isWithin } from '../domain/sites.js';
 import type { TermOperator } from '../domain/term-operators.js';
-import { libraryNameOf, ownersOf, rootsOf, type Term, type Value, type Values } from '../domain/values.js';
+import {
+  libraryNameOf,
+  ownersOf,
+  freshTermsOf,
+  type Term,
+  type Value,
+  type Values,
+} from '../domain/values.js';
 import { errorsIn } from '../engine/error-flow.js';
 import type { OperationEvent } from './events.js';
 import { hasAdvanced, inputsOf, isInvalidated, isOnlyTime } from './records.js';
@@ -55,7 +62,7 @@ function isRecomputed(
   return (
     inputs !== payload &&
     inputs === inputsOf(interpreter, failed) &&
-    !rootsOf(inputs).some((root) => wasInvalidated(error, root))
+    !freshTermsOf(inputs).some((freshTerm) => wasInvalidated(error, freshTerm))
   );
 }
 
@@ -82,7 +89,7 @@ function isElementResent(
   const [failed] = origin.payloads;
   if (!payload || !failed || isOnSuccessPath || !loop || isWithin(site, loop)) return false;
   return (
-    failed.roots.some(({ op }) => op === 'element') &&
+    failed.freshTerms.some(({ op }) => op === 'element') &&
     withoutPositions(interpreter.values, payload) === withoutPositions(interpreter.values, failed)
   );
 }
@@ -101,16 +108,16 @@ const hasMovedOn = (error: ErrorRecord): boolean =>
   hasAdvanced(error) || error.invalidated.some(({ op }) => op === 'removed' || op === 'taken');
 
 /** True for `DateTime.utc().toISO()`, but not for the method of an instance, which may be a queue. */
-const isLibraryResult = (root: Term): boolean =>
-  root.op === 'call' &&
-  ownersOf(root).every((owner) => owner.kind !== 'term' || owner.op !== 'new') &&
-  ownersOf(root).some((owner) => libraryNameOf(owner) !== undefined);
+const isLibraryResult = (freshTerm: Term): boolean =>
+  freshTerm.op === 'call' &&
+  ownersOf(freshTerm).every((owner) => owner.kind !== 'term' || owner.op !== 'new') &&
+  ownersOf(freshTerm).some((owner) => libraryNameOf(owner) !== undefined);
 
 /** Whether a send differs from an earlier one only in a package's result, such as a new timestamp. */
 const isRestamped = (payload: Term, error: ErrorRecord, { payloads }: ErrorOrigin): boolean =>
   payloads.includes(payload) &&
   !hasMovedOn(error) &&
-  payload.roots.every((root) => !wasInvalidated(error, root) || isLibraryResult(root));
+  payload.freshTerms.every((freshTerm) => !wasInvalidated(error, freshTerm) || isLibraryResult(freshTerm));
 
 /** False for another topic, the next element, and a record that is made from the error. */
 function mayBeRebuilt(send: OperationEvent, error: ErrorRecord, origin: ErrorOrigin): boolean {

@@ -52,7 +52,7 @@ export type Relation =
 
 export const isOnProducer = (error: ErrorRecord, producer: Value): boolean =>
   error.producer === producer &&
-  !(producer.kind === 'term' && producer.roots.some((root) => wasInvalidated(error, root)));
+  !(producer.kind === 'term' && producer.freshTerms.some((freshTerm) => wasInvalidated(error, freshTerm)));
 
 /**
  * Whether an operation initialises a closed producer again, with a client for which that makes it a new one.
@@ -82,7 +82,8 @@ const isBeginRepeated = (error: ErrorRecord, site: Site, sends: ReadonlySet<Site
     error.origins.some((origin) =>
       origin.site === site
         ? error.invalidated.length === 0
-        : isRecursion(origin.site, site) && error.invalidated.every((root) => isBackoff(root, origin)),
+        : isRecursion(origin.site, site) &&
+          error.invalidated.every((freshTerm) => isBackoff(freshTerm, origin)),
     ));
 
 /** Whether a loop or recursion has led from an error to a site. */

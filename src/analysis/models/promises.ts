@@ -1,5 +1,5 @@
 /* Promises. */
-import { Reason } from '../domain/doubts.js';
+import { DoubtReason } from '../domain/doubts.js';
 import { heapObject, withField } from '../domain/heap.js';
 import { contains, entrySiteOf } from '../domain/sites.js';
 import { returning, throwing } from '../domain/state.js';
@@ -11,7 +11,7 @@ import { innerCall, type Interpreter, type Native } from '../engine/interpreter.
 import { assumeExit } from '../engine/process-exit.js';
 import { awaitValue, observe, ONLY_REJECTS, settleChains, toPromise } from '../engine/promises.js';
 import { noteEffect } from '../engine/reactions.js';
-import { traitsOf } from '../engine/entry-points/entry-kinds.js';
+import { behaviourOf } from '../engine/entry-points/entry-kinds.js';
 import { escape } from '../engine/calls/unknown-calls.js';
 import { instructionsOf } from '../ir/uses.js';
 import { isModelCode } from '../project/project.js';
@@ -201,7 +201,7 @@ const settle =
     if (!object || state.shared.has(receiver)) {
       escape(interpreter, state, [value], site);
       const outlivesCalls = receiver.kind === 'object' && entrySiteOf(receiver.site) !== entrySiteOf(site);
-      if (outlivesCalls && traitsOf(interpreter.entry).repeats) {
+      if (outlivesCalls && behaviourOf(interpreter.entry).repeats) {
         noteEffect(
           interpreter,
           state,
@@ -228,7 +228,7 @@ const settle =
     }
     // Interleavings are not modelled, so the rejection may really have come first.
     else if (isRejected) {
-      doubt(state, errorsIn(interpreter, state, [value]), site, Reason.Progress);
+      doubt(state, errorsIn(interpreter, state, [value]), site, DoubtReason.Progress);
     }
     return [returning(state, interpreter.values.undefined)];
   };

@@ -19,7 +19,7 @@ export const dependenciesOf = perProject((file, root): readonly string[] => [
  * commit or an abort is not enough, because too many other APIs have them. The text must also show Kafka,
  * for example by naming one of its exceptions.
  */
-export function isCandidate(file: string, root: string): boolean {
+export function isTransactionFile(file: string, root: string): boolean {
   const { spelling } = scanFile(file);
   const { isKafkaLike, hasBoundary, begins, mentionsTransaction, isDatabaseLike } = spelling;
   // A consumer has a `commit` too.
@@ -43,7 +43,7 @@ export function mayExpose(file: string, root: string): boolean {
       (spelling.namesType && (names?.some((name) => name === 'Transaction' || name === 'KafkaJS') ?? true)),
   );
   return (
-    isCandidate(file, root) ||
+    isTransactionFile(file, root) ||
     (spelling.declaresTransaction && reachesClient(file, root)) ||
     namesClient(withType, file, root)
   );
@@ -62,8 +62,8 @@ function throughDependencies(test: FileTest): FileTest {
   return (file, root) => inProject('', root)(file);
 }
 
-export const reachesCandidate = throughDependencies(isCandidate);
+export const reachesTransactionFile = throughDependencies(isTransactionFile);
 export const reachesClient = throughDependencies(importsClient);
 export const reachesExposure = throughDependencies(mayExpose);
 export const reachesKafka: FileTest = (file, root) =>
-  reachesClient(file, root) || reachesCandidate(file, root);
+  reachesClient(file, root) || reachesTransactionFile(file, root);

@@ -20,7 +20,7 @@ import { Access } from './access.js';
 import { commonMethodsIn } from './offered-names.js';
 import { reachOf } from './reach.js';
 import { relatedFilesNear, wordsOf } from './related-code.js';
-import { dependenciesOf, isCandidate, reachesKafka } from './candidates.js';
+import { dependenciesOf, isTransactionFile, reachesKafka } from './candidates.js';
 import { perScope, type ProjectScope } from './scope.js';
 
 export const CREATES_CLIENT = /\.(?:producer|consumer)\(|\bnew [\w$.]*(?:Kafka|Producer|Consumer)\b/;
@@ -40,7 +40,7 @@ export const isInLargePackage = (file: string, root: string): boolean =>
 /** Whether a file is in a large package, and imports no file with a transaction directly. */
 export const isDistantCaller = (file: string, root: string): boolean =>
   isInLargePackage(file, root) &&
-  !dependenciesOf(file, root).some((dependency) => isCandidate(dependency, root));
+  !dependenciesOf(file, root).some((dependency) => isTransactionFile(dependency, root));
 
 /** Whether a file has a very long top level, and nothing to do with Kafka. */
 export const isBulkData = (file: string, { root, parser }: ProjectScope): boolean =>
@@ -71,7 +71,7 @@ export const mayExportClient = perScope((scope) => {
       hasExport ||
       (whole & ~Access.SetUp) !== 0 ||
       commonMethodsIn(names).size > 0 ||
-      isCandidate(file, root) ||
+      isTransactionFile(file, root) ||
       CREATES_CLIENT.test(readSource(file) ?? '')
     );
   });

@@ -13,7 +13,7 @@ import { DIRECT } from './access.js';
 import { functionNamesIn } from './member-owners.js';
 import { reachOf, runsTransaction } from './reach.js';
 import { BEGIN_METHODS, SEND_METHODS } from './relevance.js';
-import { dependenciesOf, isCandidate, mayExpose } from './candidates.js';
+import { dependenciesOf, isTransactionFile, mayExpose } from './candidates.js';
 import { perScope, type ProjectScope } from './scope.js';
 import { hasTransactionType, isFromClient } from './transaction-types.js';
 
@@ -158,7 +158,7 @@ export const sharesTransaction = perScope((scope) =>
   reachability(
     (file: string) => dependenciesOf(file, scope.root),
     (file) => {
-      if (!isCandidate(file, scope.root)) return false;
+      if (!isTransactionFile(file, scope.root)) return false;
       const module = loadModule(file, scope.parser);
       return !module || lacksHandles(scope)(file) || !exposureOf(module, scope).isPrivate;
     },
@@ -177,7 +177,7 @@ export const exposesTransaction = perScope((scope) => {
     // importer must also seem to use transactions.
     if (
       lacksHandles(scope)(file) &&
-      [file, ...importersOf(file, root)].some((one) => isCandidate(one, root))
+      [file, ...importersOf(file, root)].some((one) => isTransactionFile(one, root))
     ) {
       return true;
     }

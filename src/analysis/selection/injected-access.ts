@@ -10,7 +10,7 @@
 import type { IrModule } from '../ir/instructions.js';
 import { accessIn, CALLABLE, type ModuleAccess } from './access.js';
 import { isCommonName } from './common-names.js';
-import { accessOf, hasOffer, Offer, type Names } from './offered-names.js';
+import { accessOf, hasSpread, Spread, type Names } from './offered-names.js';
 import { reachOf } from './reach.js';
 import type { ProjectScope } from './scope.js';
 
@@ -29,7 +29,7 @@ export function accessIfInjected(module: IrModule, injector: string, scope: Proj
     ofName: (name) => accessOf(names, name),
     ofMember: (name, owner) => (owner ? 0 : accessOf(names, name)),
     isCommon: (name) =>
-      !hasOffer(names, name, Offer.Distinctive) && isCommonName(name, module.file, scope.root),
+      !hasSpread(names, name, Spread.Distinctive) && isCommonName(name, module.file, scope.root),
     ofImport: () => 0,
     hasAccess: () => false,
     dependsOnTransaction: () => false,

@@ -6,7 +6,7 @@ import { isQueuePackage } from '../project/job-queues.js';
 import { isEmitterPackage } from '../project/scan.js';
 import { barrelsBehind, importedFiles } from '../project/source-files.js';
 import { reachability, reachableFrom } from '../../support/work-list.js';
-import { dependenciesOf, reachesCandidate, reachesExposure, reachesKafka } from './candidates.js';
+import { dependenciesOf, reachesTransactionFile, reachesExposure, reachesKafka } from './candidates.js';
 import { surroundingsOf } from './surroundings.js';
 
 /**
@@ -36,7 +36,9 @@ function directInputsOf(file: string, root: string): string[] {
   const { importers } = surroundingsOf(file, readSource(file) ?? '', root);
   const { usesTransaction, operates } = scanFile(file).spelling;
   const mayTransact =
-    importers.length > 0 || usesTransaction || (operates ? reachesExposure : reachesCandidate)(file, root);
+    importers.length > 0 ||
+    usesTransaction ||
+    (operates ? reachesExposure : reachesTransactionFile)(file, root);
   return mayTransact
     ? [
         ...importers,

@@ -1,15 +1,15 @@
 /*
- * The names that a file offers to its importers, and how far each one spreads through the import graph.
+ * The names that a file exposes to its importers, and how far each one spreads through the import graph.
  * `publishInvoice` means the same everywhere. A service's `update` is recognised only near the files that
  * export that service, or every `update()` in the package would seem to run a transaction.
  */
 import { oncePer } from '../../support/memoize.js';
 import { Access } from './access.js';
 
-/** For each name, the bits of its `Access` and of its {@link Offer}. */
+/** For each name, the bits of its `Access` and of its {@link Spread}. */
 export type Names = ReadonlyMap<string, number>;
 
-export const Offer = {
+export const Spread = {
   /** It is a property. An export with a common name counts only as a member of its module. */
   Property: 32,
   /** The name alone identifies it. Such a property is passed on to all importers, at any distance. */
@@ -22,11 +22,12 @@ export const Offer = {
 
 export const NO_NAMES: Names = new Map();
 
-/** The access of a name, without the bits of its offer. */
-export const accessOf = (names: Names, name: string): number => (names.get(name) ?? 0) & (Offer.Property - 1);
+/** The access of a name, without the bits of its spread. */
+export const accessOf = (names: Names, name: string): number =>
+  (names.get(name) ?? 0) & (Spread.Property - 1);
 
-export const hasOffer = (names: Names, name: string, offer: number): boolean =>
-  ((names.get(name) ?? 0) & offer) !== 0;
+export const hasSpread = (names: Names, name: string, spread: number): boolean =>
+  ((names.get(name) ?? 0) & spread) !== 0;
 
 /**
  * Merges maps of names. If the largest already contains the others, it is returned itself, so that a chain of
@@ -44,21 +45,22 @@ export function unionOf(all: readonly Names[]): Names {
   return union ?? largest;
 }
 
-const spreads = (bits: number): boolean => (bits & Offer.Distinctive) !== 0 && (bits & Offer.Property) !== 0;
+const spreads = (bits: number): boolean =>
+  (bits & Spread.Distinctive) !== 0 && (bits & Spread.Property) !== 0;
 
-const NEAR_METHOD = Access.Call | Offer.Property | Offer.Near;
+const NEAR_METHOD = Access.Call | Spread.Property | Spread.Near;
 
 /** The methods with common names. They spread further only together with their object. */
 export const commonMethodsIn = oncePer(
   (names: Names): Names =>
-    new Map([...names].filter(([, bits]) => (bits & (NEAR_METHOD | Offer.Distinctive)) === NEAR_METHOD)),
+    new Map([...names].filter(([, bits]) => (bits & (NEAR_METHOD | Spread.Distinctive)) === NEAR_METHOD)),
 );
 
-/** Those of its dependencies' names that a file offers to its own importers. */
+/** Those of its dependencies' names that a file exposes to its own importers. */
 export const passedOn = oncePer((names: Names): Names => {
   if ([...names.values()].every(spreads)) return names;
-  const kept = [...names].filter(([, bits]) => spreads(bits) || bits & Offer.Near);
-  return new Map(kept.map(([name, bits]) => [name, spreads(bits) ? bits : bits & ~Offer.Near]));
+  const kept = [...names].filter(([, bits]) => spreads(bits) || bits & Spread.Near);
+  return new Map(kept.map(([name, bits]) => [name, spreads(bits) ? bits : bits & ~Spread.Near]));
 });
 
 /**
@@ -70,7 +72,7 @@ export const passedOnNearby = oncePer(
   (names: Names): Names =>
     new Map(
       [...passedOn(names)]
-        .filter(([, bits]) => bits & Offer.Hops)
-        .map(([name, bits]) => [name, (bits & ~Offer.Hops) | ((bits >> 1) & Offer.Hops)]),
+        .filter(([, bits]) => bits & Spread.Hops)
+        .map(([name, bits]) => [name, (bits & ~Spread.Hops) | ((bits >> 1) & Spread.Hops)]),
     ),
 );

@@ -14,7 +14,7 @@ import { readSource } from '../project/file-system.js';
 import { importersOf } from '../project/package-index.js';
 import { withoutCommentLines, mayCall } from '../project/scan.js';
 import { Access, DIRECT } from './access.js';
-import { dependenciesOf, isCandidate, reachesCandidate } from './candidates.js';
+import { dependenciesOf, isTransactionFile, reachesTransactionFile } from './candidates.js';
 import { exposesTransaction, sharesTransaction } from './exposure.js';
 import { accessIfInjected } from './injected-access.js';
 import { reachOf, runsTransaction } from './reach.js';
@@ -47,7 +47,7 @@ export function mayPassPublisherObject(
 const hasTransactingImport = (file: string, scope: ProjectScope): boolean =>
   hasRecipients(file, scope) ||
   dependenciesOf(file, scope.root).some(
-    (imported) => !isCandidate(imported, scope.root) && runsTransaction(scope)(imported),
+    (imported) => !isTransactionFile(imported, scope.root) && runsTransaction(scope)(imported),
   );
 
 /** Tells `producer.send` from `res.send`: requires a topic, `.produce` or an awaited send. */
@@ -72,7 +72,7 @@ export function mayPassTransaction(injector: string, subject: Subject, scope: Pr
 
   // An importer of the subject may get a publisher from the injector, and pass its transaction on.
   const mayReceivePublisher = (importer: string): boolean =>
-    !reachesCandidate(importer, root) &&
+    !reachesTransactionFile(importer, root) &&
     injectableNames(scope)(injector).some((name) =>
       mayCall(withoutCommentLines(readSource(importer) ?? ''), name),
     );

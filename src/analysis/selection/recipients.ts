@@ -21,7 +21,7 @@ import { loadModule } from '../project/parse.js';
 import { withoutCommentLines, mayCall } from '../project/scan.js';
 import { exportersOfImport } from '../project/source-files.js';
 import { DIRECT } from './access.js';
-import { dependenciesOf, reachesCandidate } from './candidates.js';
+import { dependenciesOf, reachesTransactionFile } from './candidates.js';
 import { accessIfInjected, publishersAmong, publishersOf } from './injected-access.js';
 import { reachOf } from './reach.js';
 import { perScope, type ProjectScope } from './scope.js';
@@ -43,7 +43,7 @@ const mayCallAny = (code: string, names: readonly string[]): boolean =>
 /** A test of a file's text, which saves parsing most files. */
 function mayBeRecipient(file: string, publishers: readonly string[], root: string): boolean {
   // A file whose own imports lead to a transaction is found through those imports instead.
-  if (publishers.length === 0 || reachesCandidate(file, root)) return false;
+  if (publishers.length === 0 || reachesTransactionFile(file, root)) return false;
   return mayCallAny(withoutCommentLines(readSource(file) ?? ''), publishers);
 }
 

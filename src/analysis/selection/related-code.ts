@@ -7,10 +7,10 @@ import { scanFile } from '../project/file-scan.js';
 import { readSource } from '../project/file-system.js';
 import { sourcesNear } from '../project/package-index.js';
 import { withoutAllComments } from '../project/scan.js';
-import { reachesCandidate } from './candidates.js';
+import { reachesTransactionFile } from './candidates.js';
 
 const relatedAmong = oncePer((sources: readonly string[], root: string): readonly string[] =>
-  sources.filter((source) => reachesCandidate(source, root)),
+  sources.filter((source) => reachesTransactionFile(source, root)),
 );
 
 /** Those files of a file's package. The same list is returned for the whole package. */

@@ -5,7 +5,7 @@ import type { Parser } from '../project/parse.js';
 import type { Settings } from '../../settings.js';
 
 /** Everything besides the files' contents that the results for a file depend on. */
-export interface Scope {
+export interface AnalysisScope {
   readonly settings: Settings;
   readonly cwd: string;
   /** The project's root; undefined if imports are not followed. */
@@ -13,9 +13,9 @@ export interface Scope {
   readonly parser: Parser | undefined;
 }
 
-export type ProjectScope = Scope & { readonly root: string };
+export type ProjectScope = AnalysisScope & { readonly root: string };
 
-export const isInProject = (scope: Scope): scope is ProjectScope => scope.root !== undefined;
+export const isInProject = (scope: AnalysisScope): scope is ProjectScope => scope.root !== undefined;
 
 const NO_PARSER = {};
 

@@ -8,7 +8,7 @@ import { MAX_SEARCHED_FILES } from '../coverage-limits.js';
 import { perProject } from '../project/epoch.js';
 import { sourcesNear } from '../project/package-index.js';
 import { importsClient } from '../project/source-files.js';
-import { dependenciesOf, isCandidate, reachesCandidate, reachesKafka } from './candidates.js';
+import { dependenciesOf, isTransactionFile, reachesTransactionFile, reachesKafka } from './candidates.js';
 import { reachableFrom } from '../../support/work-list.js';
 
 /** For each file, the length of its shortest chain of imports to a transaction or a client, plus one. */
@@ -16,7 +16,7 @@ function distancesOf(files: readonly string[], root: string): Map<string, number
   const importers = new Map<string, string[]>();
   const distances = new Map<string, number>();
   reachableFrom(files, (file) => {
-    if (isCandidate(file, root) || importsClient(file, root)) distances.set(file, 1);
+    if (isTransactionFile(file, root) || importsClient(file, root)) distances.set(file, 1);
     const dependencies = dependenciesOf(file, root).filter((next) => reachesKafka(next, root));
     for (const dependency of dependencies) appendTo(importers, dependency, file);
     return dependencies;
@@ -36,7 +36,7 @@ const excludedAmong = oncePer((sources: readonly string[], root: string): Readon
   const distances = distancesOf(files, root);
   const scoreOf = (file: string): number =>
     dependenciesOf(file, root).length / 2 ** (distances.get(file) ?? Infinity);
-  const groupOf = (file: string): number => (reachesCandidate(file, root) ? 0 : 1);
+  const groupOf = (file: string): number => (reachesTransactionFile(file, root) ? 0 : 1);
   files.sort((a, b) => groupOf(a) - groupOf(b) || scoreOf(b) - scoreOf(a));
   return new Set(files.slice(MAX_SEARCHED_FILES));
 });

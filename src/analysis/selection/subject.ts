@@ -2,7 +2,7 @@ import { lazy } from '../../support/memoize.js';
 import { lowerModule, type ModuleSource } from '../ir/lower.js';
 import { loadModule } from '../project/parse.js';
 import { withinStack } from '../../support/syntax/within-stack.js';
-import type { Scope, Subject } from './scope.js';
+import type { AnalysisScope, Subject } from './scope.js';
 
 /**
  * Creates a `Subject` that is lowered on first use. Without `ast`, the text must be the one on disk, and the
@@ -11,7 +11,7 @@ import type { Scope, Subject } from './scope.js';
 export const subjectOf = (
   { text, ast }: Pick<ModuleSource, 'text'> & Partial<Pick<ModuleSource, 'ast'>>,
   file: string,
-  { parser }: Scope,
+  { parser }: AnalysisScope,
   checkedTypeOf?: ModuleSource['checkedTypeOf'],
 ): Subject => ({
   file,

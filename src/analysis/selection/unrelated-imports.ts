@@ -9,7 +9,7 @@ import { exportersOfImport } from '../project/source-files.js';
 import type { CallRoles } from './access.js';
 import { Flow } from './flow.js';
 import { ownerOf } from './member-owners.js';
-import { reachesCandidate } from './candidates.js';
+import { reachesTransactionFile } from './candidates.js';
 
 /**
  * The specifiers of the imports with which a module does more than await their methods, as in
@@ -39,7 +39,7 @@ export function unrelatedCallTest(module: IrModule, roles: CallRoles, root: stri
   const specifierWithoutKafka = ({ path: [local = ''] }: Call): string | undefined => {
     const imported = module.imports.get(local);
     const files = imported ? exportersOfImport(imported, module.file, root) : [];
-    return files.length > 0 && !files.some((file) => reachesCandidate(file, root))
+    return files.length > 0 && !files.some((file) => reachesTransactionFile(file, root))
       ? imported?.specifier
       : undefined;
   };

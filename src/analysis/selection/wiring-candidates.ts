@@ -1,5 +1,5 @@
 /*
- * Finds the files that inject a producer or publisher into a file. Names select the candidates, and executing
+ * Finds the files that inject a producer or publisher into a file. Names select the files, and executing
  * them decides; see engine/entry-points/wiring.ts.
  */
 import { lazy, onceByKey, oncePer } from '../../support/memoize.js';
@@ -14,12 +14,12 @@ import { Access, DIRECT } from './access.js';
 import { isCommonName, isLogLevel } from './common-names.js';
 import { isInLargePackage } from './distance.js';
 import { injectedNamesIn } from './injected-names.js';
-import { accessOf, hasOffer, Offer } from './offered-names.js';
+import { accessOf, hasSpread, Spread } from './offered-names.js';
 import { mayUse, reachOf } from './reach.js';
 import { mayPassPublisherObject, mayPassTransaction } from './passed-objects.js';
 import { injectableNames } from './recipients.js';
 import { SEND_METHODS, TRANSACTION_METHODS } from './relevance.js';
-import { dependenciesOf, reachesCandidate } from './candidates.js';
+import { dependenciesOf, reachesTransactionFile } from './candidates.js';
 import type { ProjectScope, Subject } from './scope.js';
 import { isBeyondSearchLimit, unsearchedImportersOf } from './search-limit.js';
 import { surroundingsOf, withImporters } from './surroundings.js';
@@ -86,7 +86,7 @@ function possibleCallersOf(
 }
 
 /** The importers that may give a file a publisher, judging by names. */
-export const wiringCandidatesOf = oncePer((subject: Subject, scope: ProjectScope): string[] => {
+export const wiringFilesOf = oncePer((subject: Subject, scope: ProjectScope): string[] => {
   const { file, text, lower } = subject;
   const { root } = scope;
   const code = withoutCommentLines(text);
@@ -106,7 +106,7 @@ export const wiringCandidatesOf = oncePer((subject: Subject, scope: ProjectScope
   };
   // A common name such as `update` counts only where it is called, or comes from a direct importer.
   const mayGet = (name: string, other: string): boolean =>
-    hasOffer(reachOf(other, scope).names, name, Offer.Distinctive) || !isCommonName(name, file, root)
+    hasSpread(reachOf(other, scope).names, name, Spread.Distinctive) || !isCommonName(name, file, root)
       ? uses(name)
       : !isLogLevel(name) && (dependenciesOf(other, root).includes(file) ? uses : calls)(name);
   // The file may pass an injected producer on to an imported helper that runs the transaction.
@@ -122,7 +122,7 @@ export const wiringCandidatesOf = oncePer((subject: Subject, scope: ProjectScope
   const mayWire = (other: string): boolean =>
     (isKafkaLike && !isDatabaseLike) ||
     decorators.some((one) => one === other || dependenciesOf(other, root).includes(one)) ||
-    (reachesCandidate(other, root) &&
+    (reachesTransactionFile(other, root) &&
       ((hasBoundary && !isDatabaseLike) ||
         injectableNames(scope)(other).some((name) => mayGet(name, other) && !isData(name, other)) ||
         usesHelper() ||
@@ -144,7 +144,7 @@ export function selectWiring(
   const code = withoutCommentLines(text);
   const { decorators } = surroundingsOf(file, text, root);
   const seen = new Set<string>();
-  return wiringCandidatesOf(subject, scope).filter((other) => {
+  return wiringFilesOf(subject, scope).filter((other) => {
     if (isBeyondSearchLimit(other, root)) {
       unsearchedImportersOf(file, root).add(other);
       return false;

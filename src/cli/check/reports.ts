@@ -11,10 +11,10 @@ import { relativePath } from '../../support/relative-path.js';
 import type { LintedFile, SourceFile } from '../source-file.js';
 import { recipePointerFor } from './recipe-pointer.js';
 import { apiToRecreate } from './recreation.js';
-import type { Report, Step } from './result.js';
+import type { Report, ReportStep } from './result.js';
 import { nameInId } from '../rule-ids.js';
 
-function traceOf(rule: Rule, finding: Finding, file: SourceFile, { sourceCode }: LintedFile): Step[] {
+function traceOf(rule: Rule, finding: Finding, file: SourceFile, { sourceCode }: LintedFile): ReportStep[] {
   return finding.traceOf(rule.namedError?.(finding)).map(({ file: path, line, column, length, message }) => {
     const isOwn = path === realPathOf(file.path);
     const source =

@@ -9,7 +9,7 @@ export interface Edit {
 }
 
 /** A labelled part of a source line. */
-export interface Step extends Pick<Report, 'file' | 'line' | 'column' | 'endColumn' | 'source'> {
+export interface ReportStep extends Pick<Report, 'file' | 'line' | 'column' | 'endColumn' | 'source'> {
   readonly message: string;
 }
 
@@ -56,7 +56,7 @@ export interface Report extends Partial<RecipePointer> {
   /** The text of the first line. */
   readonly source: string;
   /** The path of the error, from the operation that fails to the wrong action. Empty for other reports. */
-  readonly trace: readonly Step[];
+  readonly trace: readonly ReportStep[];
   readonly fix?: Edit & { readonly description: string };
   /** `--unsafe-fixes` applies the first complete one. Only an editor offers a partial one. */
   readonly suggestions: readonly (Edit & {

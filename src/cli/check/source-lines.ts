@@ -3,13 +3,13 @@ import { appendTo } from '../../support/multimap.js';
 import { withVisibleControls } from '../terminal/control-characters.js';
 import type { Paint } from '../terminal/paint.js';
 import { wrapped } from '../terminal/wrap.js';
-import type { Report, Step } from './result.js';
+import type { Report, ReportStep } from './result.js';
 
 export const STYLES = { error: 'wrong', warning: 'open' } as const;
 
 const shown = (text: string): string => withVisibleControls(text.replaceAll('\t', '  '));
 
-export const placeOf = ({ file, line, column }: Step): string =>
+export const placeOf = ({ file, line, column }: ReportStep): string =>
   withVisibleControls(`${file}:${line}:${column}`);
 
 /** The offset of a column in its line, once that is shown without its indentation. */
@@ -32,11 +32,11 @@ function excerptOf(source: string, columns: readonly number[], width: number): E
   return { code: rest.length > width ? `${rest.slice(0, width - 1)}…` : rest, shift };
 }
 
-const indentationOf = ({ source }: Step): number => Math.max(0, shown(source).search(/\S/));
+const indentationOf = ({ source }: ReportStep): number => Math.max(0, shown(source).search(/\S/));
 
 /** One underline with the texts of its steps. If their code is cut off, the ellipsis is underlined. */
 function labelLines(
-  step: Step,
+  step: ReportStep,
   texts: readonly string[],
   { shift }: Excerpt,
   mark: string,
@@ -54,8 +54,11 @@ function labelLines(
 }
 
 /** The steps with equal keys, in the order of each key's first step. */
-function groupsOf(steps: readonly Step[], keyOf: (step: Step) => string): [Step, ...Step[]][] {
-  const groups = new Map<string, [Step, ...Step[]]>();
+function groupsOf(
+  steps: readonly ReportStep[],
+  keyOf: (step: ReportStep) => string,
+): [ReportStep, ...ReportStep[]][] {
+  const groups = new Map<string, [ReportStep, ...ReportStep[]]>();
   for (const step of steps) appendTo(groups, keyOf(step), step);
   return [...groups.values()];
 }

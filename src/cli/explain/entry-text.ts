@@ -1,5 +1,5 @@
 /* Says why a function is or is not taken to run again, and to overlap with itself. */
-import { traitsOf, type EntryKind } from '../../analysis/engine/entry-points/entry-kinds.js';
+import { behaviourOf, type EntryKind } from '../../analysis/engine/entry-points/entry-kinds.js';
 
 const KINDS: Readonly<Record<EntryKind, string>> = {
   module: 'the top level',
@@ -22,7 +22,7 @@ const KINDS: Readonly<Record<EntryKind, string>> = {
 const REPEATS = { always: 'runs again even after it throws', 'after-return': 'runs again unless it throws' };
 
 export function entryText(kind: EntryKind): string {
-  const { repeats, overlap } = traitsOf({ kind });
+  const { repeats, overlap } = behaviourOf({ kind });
   if (!repeats) return `${KINDS[kind]}, so it is not known to run again or to overlap`;
   return `${KINDS[kind]}, so it ${REPEATS[repeats]}, and ${overlap ? 'can' : 'is not known to'} overlap`;
 }

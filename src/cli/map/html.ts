@@ -68,7 +68,7 @@ const KEY_STEPS: ReadonlySet<MapStep['kind']> = new Set([
 ]);
 
 /** The file or table that is being written, and the prefix of its ids. */
-interface Scope extends PageOptions {
+interface Section extends PageOptions {
   readonly file: string;
   readonly anchor: string;
 }
@@ -136,7 +136,7 @@ function contents(maps: readonly HandlingMap[]): string {
 
 const isActive = (report: MapReport): boolean => report.suppressed !== true;
 
-function section(map: HandlingMap, scope: Scope): string {
+function section(map: HandlingMap, scope: Section): string {
   const isWrong = reportsOf(map).some(isActive);
   const others =
     map.others.length === 0
@@ -161,7 +161,7 @@ ${others}${note}
  * The roles are explicit because a narrow screen lays the table out as blocks, which removes the implicit
  * ones.
  */
-function article(table: TransactionTable, scope: Scope): string {
+function article(table: TransactionTable, scope: Section): string {
   const { file, anchor } = scope;
   const otherFiles = otherFilesText(table);
   const title = titleOf(table);
@@ -199,10 +199,10 @@ ${otherFiles === undefined ? '' : `<p class="note">${escaped(otherFiles)}</p>`}$
 
 const sentence = (text: string): string => `${text.slice(0, 1).toUpperCase()}${text.slice(1)}`;
 
-const placeHtml = (place: Place, { file }: Scope): string =>
+const placeHtml = (place: Place, { file }: Section): string =>
   `<span class="at" title="${escaped(fullPlace(file, place))}">${escaped(shortPlace(place))}</span>`;
 
-function cellHtml(cell: Cell, heading: string, scope: Scope, table: TransactionTable): string {
+function cellHtml(cell: Cell, heading: string, scope: Section, table: TransactionTable): string {
   const body =
     cell.verdict === 'impossible'
       ? `<span aria-hidden="true">${MARKS.impossible}</span>${hidden(SPOKEN.impossible)}`
@@ -221,7 +221,11 @@ function cellHtml(cell: Cell, heading: string, scope: Scope, table: TransactionT
   return `<td role="cell" class="${cell.verdict}" data-head="${escaped(heading)}">${body}${rows}</td>`;
 }
 
-function entryHtml({ verdict, ways, label, reports }: Entry, scope: Scope, table: TransactionTable): string {
+function entryHtml(
+  { verdict, ways, label, reports }: Entry,
+  scope: Section,
+  table: TransactionTable,
+): string {
   const names = reports.map((number) => {
     const report = table.reports.find((r) => r.number === number);
     return `<a class="rule" href="#${scope.anchor}r${number}">${number} <code>${report?.rule ?? ''}</code></a>`;
@@ -230,7 +234,7 @@ function entryHtml({ verdict, ways, label, reports }: Entry, scope: Scope, table
   return `<div class="group ${verdict}"><span class="mark" aria-hidden="true">${MARKS[verdict]}</span><div>${hidden(SPOKEN[verdict])}${of}${pathsHtml(ways, scope)}${names.join('')}</div></div>`;
 }
 
-function pathsHtml(paths: readonly Path[], scope: Scope): string {
+function pathsHtml(paths: readonly Path[], scope: Section): string {
   const stepHtml = ({ kind, words, place }: MapStep, index: number): string =>
     `${index > 0 ? hidden(', then ') : ''}<span class="step${KEY_STEPS.has(kind) ? ' key' : ''}">${index > 0 ? '<span class="arrow" aria-hidden="true">→</span>' : ''}${escaped(words)} ${placeHtml(place, scope)}</span>`;
   return paths
@@ -238,7 +242,7 @@ function pathsHtml(paths: readonly Path[], scope: Scope): string {
     .join(' ');
 }
 
-function ownHtml(line: OwnLine, columns: number, scope: Scope, table: TransactionTable): string {
+function ownHtml(line: OwnLine, columns: number, scope: Section, table: TransactionTable): string {
   const name = OWN_NAMES[line.of];
   return `<tr role="row" class="${line.verdict === 'wrong' ? 'has-wrong' : ''}"><th scope="row" role="rowheader"><b>${sentence(name)}</b></th><td role="cell" class="${line.verdict}" colspan="${columns}" data-head="${name}">${entryHtml(line, scope, table)}</td></tr>`;
 }

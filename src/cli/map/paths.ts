@@ -1,5 +1,5 @@
 /* Turns timelines into the paths that a cell shows. */
-import type { Position, Step, Timeline } from '../../analysis/timeline-result.js';
+import type { Position, TimelineStep, Timeline } from '../../analysis/timeline-result.js';
 import { isHandled, type Failure } from './handled.js';
 import type { MapStep, Path, Place } from './handling-map.js';
 import { placeKey } from './places.js';
@@ -13,7 +13,7 @@ export interface PathOptions {
 }
 
 /** The steps that bear on the verdict. */
-function relevantSteps(steps: readonly Step[], failure: Failure): readonly Step[] {
+function relevantSteps(steps: readonly TimelineStep[], failure: Failure): readonly TimelineStep[] {
   const isKnownHandled = isHandled(steps, failure);
   return steps.filter(({ kind }, index) => {
     // After an error that leaves the producer unusable there is nothing to abort.
@@ -28,7 +28,7 @@ function pathOf(timeline: Timeline, variants: bigint, { failure, isLeftOpen, pla
   const steps = relevantSteps(timeline.steps, failure);
   const { uncertain, doubt } = timeline;
   const isUncertain = (uncertain & variants) !== 0n && !steps.some(({ kind }) => kind === 'unseen');
-  const doubts: Step[] = doubt && isUncertain ? [doubt] : [];
+  const doubts: TimelineStep[] = doubt && isUncertain ? [doubt] : [];
   return [...doubts, ...steps].map((step): MapStep => {
     const { reason = 'unknown-code' } = step;
     if (step.kind === 'unseen') {

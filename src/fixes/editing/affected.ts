@@ -29,9 +29,9 @@ export function childrenTouchedBy(source: Source, change: Change, node: TSESTree
 export const nodesTouchedBy = (
   source: Source,
   change: Change,
-  root: TSESTree.Node = source.ast,
+  tree: TSESTree.Node = source.ast,
 ): TSESTree.Node[] =>
-  childrenTouchedBy(source, change, root).flatMap((node) => [node, ...nodesTouchedBy(source, change, node)]);
+  childrenTouchedBy(source, change, tree).flatMap((node) => [node, ...nodesTouchedBy(source, change, node)]);
 
 /** The simple statements that a change deletes. */
 export const statementsDeletedBy = (source: Source, change: Change): TSESTree.Node[] =>

@@ -54,17 +54,17 @@ function isPresent(context: FixContext, expression: TSESTree.Node): boolean {
       !mayDo(context, node, 'unknown')
     );
   }
-  let root: TSESTree.Node = node;
-  while (root.type === T.MemberExpression && !root.computed) root = unwrapped(root.object);
-  if (root.type === T.ThisExpression) return true;
-  if (root.type !== T.Identifier) return root === node && hasType(node, SELF_CONTAINED);
-  const variable = variableOf(sourceCode, root);
+  let base: TSESTree.Node = node;
+  while (base.type === T.MemberExpression && !base.computed) base = unwrapped(base.object);
+  if (base.type === T.ThisExpression) return true;
+  if (base.type !== T.Identifier) return base === node && hasType(node, SELF_CONTAINED);
+  const variable = variableOf(sourceCode, base);
   const [definition] = variable?.defs ?? [];
   if (!variable || !definition) return true;
   if (!enclosingFunction(definition.name) && !isReassigned(variable)) return true;
   const init = initialiserOf(variable);
   return (
-    root === node &&
+    base === node &&
     (init
       ? init.range[1] <= node.range[0] && isPresent(context, init)
       : definition.node.type === T.CatchClause || isConsumerCallback(sourceCode, definition.name.parent))
@@ -115,9 +115,9 @@ function requiredBy(context: FixContext, node: TSESTree.Node): readonly TSESTree
 /** Whether code throws, calls unknown code, or reads a value that may be missing. */
 export const hasOtherFailures = (context: FixContext, code: TSESTree.Node): boolean =>
   mayDo(context, code, 'unknown') ||
-  reaches(context, code, (node, root) =>
+  reaches(context, code, (node, tree) =>
     node.type === T.ThrowStatement
-      ? !contains(root, enclosingCatch(node) ?? context.sourceCode.ast)
+      ? !contains(tree, enclosingCatch(node) ?? context.sourceCode.ast)
       : !requiredBy(context, node).every((one) => isPresent(context, one)),
   );
 

@@ -18,7 +18,7 @@ import {
   isInConstructor,
   isSameReference,
   referencesLike,
-  rootOf,
+  baseOf,
 } from './references.js';
 import { receiverOf, type Retry } from './retry.js';
 import { mayWrapOtherClient } from './wrapped-clients.js';
@@ -102,7 +102,7 @@ const isGetter = (source: Source, field: TSESTree.MemberExpression): boolean =>
 
 /** A handler may shadow the producer's name, and a `function` callback has another `this`. */
 function isVisibleAtRestart(source: Source, { producer, handler, points }: Retry): boolean {
-  const root = rootOf(producer);
-  if (root.type !== T.Identifier) return !isFunction(handler) || handler.type === T.ArrowFunctionExpression;
-  return points.every((point) => variableNamed(source, root.name, point) === variableOf(source, root));
+  const base = baseOf(producer);
+  if (base.type !== T.Identifier) return !isFunction(handler) || handler.type === T.ArrowFunctionExpression;
+  return points.every((point) => variableNamed(source, base.name, point) === variableOf(source, base));
 }

@@ -14,7 +14,7 @@ import { enclosingStatement, siblingsAfter } from '../editing/statements.js';
 import { mayDo } from '../effects.js';
 import { followsBegin } from '../preconditions/own-transaction.js';
 import { outcomesIn } from '../verification/recovery.js';
-import { aliasesOf, allNodesOf, isSameReference, referencesLike, rootOf } from './references.js';
+import { aliasesOf, allNodesOf, isSameReference, referencesLike, baseOf } from './references.js';
 import { receiverOf, type Retry } from './retry.js';
 
 export function holdsOnlyThisSend(context: FixContext, retry: Retry): boolean {
@@ -104,10 +104,10 @@ const passesProducer = (context: FixContext, producer: TSESTree.Node, call: TSES
 function isCallback(context: FixContext, call: TSESTree.Node): boolean {
   const { sourceCode } = context;
   if (call.type !== T.CallExpression || !mayDo(context, call, 'unknown')) return false;
-  const root = rootOf(call.callee);
-  if (![root, rootOf(resolved(sourceCode, root))].some((name) => isParameter(sourceCode, name))) return false;
+  const base = baseOf(call.callee);
+  if (![base, baseOf(resolved(sourceCode, base))].some((name) => isParameter(sourceCode, name))) return false;
   // `order.toJSON()` only computes a value.
-  return root === unwrapped(call.callee) || isAwaited(call) || discardOf(wrapped(call)) !== undefined;
+  return base === unwrapped(call.callee) || isAwaited(call) || discardOf(wrapped(call)) !== undefined;
 }
 
 /** Whether other code in the file sends without a begin of its own, and so may join this transaction. */

@@ -12,9 +12,9 @@ import type { Source } from '../candidate.js';
 export const allNodesOf = oncePer((source: Source): readonly TSESTree.Node[] => nodesIn(source, source.ast));
 
 /** `a` in `a.b.c`. */
-export function rootOf(expression: TSESTree.Node): TSESTree.Node {
+export function baseOf(expression: TSESTree.Node): TSESTree.Node {
   const node = unwrapped(expression);
-  return node.type === T.MemberExpression ? rootOf(node.object) : node;
+  return node.type === T.MemberExpression ? baseOf(node.object) : node;
 }
 
 /** Whether two expressions are the same name, or the same path of fields such as `this.deps.producer`. */

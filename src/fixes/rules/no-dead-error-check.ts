@@ -25,7 +25,7 @@ import { losesComment } from '../editing/statements.js';
 import { doesOnly, PASSIVE } from '../effects.js';
 import { safetyOfReaching } from '../preconditions/handlers.js';
 import { withRealTable } from '../repairs/code-table.js';
-import { hasTrait } from '../kind-traits.js';
+import { hasFixProperty } from '../kind-traits.js';
 
 type MessageIds = 'spell' | 'askCause' | 'find' | 'table' | 'removeTest';
 
@@ -237,7 +237,7 @@ function realTable(context: FixContext): Candidate<MessageIds>[] {
   const hidden = context.analysis.allFindings.filter(
     (one) => handler && one.handler === handler && one.kind !== 'dead-test',
   );
-  const isHarmful = hidden.some(({ kind }) => hasTrait(kind, 'corrupts-output'));
+  const isHarmful = hidden.some(({ kind }) => hasFixProperty(kind, 'corrupts-output'));
   const uncovering = isHarmful ? UNRESOLVED : hidden.length > 0 ? UNCOVERS_MISTAKE : SAFE;
   return limited(
     named('table', withRealTable(context)),

@@ -10,12 +10,12 @@ import { lastNameOf } from '../../support/syntax/static-name.js';
 import { someNode } from '../../support/syntax/walk.js';
 import { KEPT_PRODUCER, RECOVERS_ELSEWHERE, SAFE, type Applicability } from '../applicability.js';
 import type { Source } from '../candidate.js';
-import { hasTrait, type Trait } from '../kind-traits.js';
+import { hasFixProperty, type FixProperty } from '../kind-traits.js';
 import { isConsumerCallback } from '../preconditions/consumers.js';
 import { breakagesOf, type Breakage } from './recovery.js';
 
-const someHas = (findings: readonly Finding[], trait: Trait): boolean =>
-  findings.some(({ kind }) => hasTrait(kind, trait));
+const someHas = (findings: readonly Finding[], property: FixProperty): boolean =>
+  findings.some(({ kind }) => hasFixProperty(kind, property));
 
 /** After any failed commit such a producer refuses every transaction. */
 const stuckCommitsOf = ({ outcomes }: EntryPoint): ErrorOutcome[] =>

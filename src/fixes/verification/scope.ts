@@ -9,21 +9,24 @@ import { oncePer } from '../../support/memoize.js';
 import type { FindingKind } from '../../analysis/checks/finding-kind.js';
 import { reachableFrom } from '../../support/work-list.js';
 import type { Proposal, Source } from '../candidate.js';
-import { hasTrait } from '../kind-traits.js';
+import { hasFixProperty } from '../kind-traits.js';
 import { appendTo } from '../../support/multimap.js';
 
 /** The part of a file that is analysed again. */
-export interface Scope {
+export interface VerificationScope {
   readonly entryPoints: readonly EntryPoint[];
   /** The offsets of the functions that are not run as entry points. */
   readonly skipped: ReadonlySet<number>;
 }
 
 /** Whether some findings may be new only because the entry point that silences them was skipped. */
-export const maySilence = ({ skipped }: Scope, newKinds: ReadonlySet<FindingKind>): boolean =>
-  skipped.size > 0 && [...newKinds].some((kind) => hasTrait(kind, 'can-be-silenced'));
+export const maySilence = ({ skipped }: VerificationScope, newKinds: ReadonlySet<FindingKind>): boolean =>
+  skipped.size > 0 && [...newKinds].some((kind) => hasFixProperty(kind, 'can-be-silenced'));
 
-export const wholeFile = ({ entryPoints }: Analysis): Scope => ({ entryPoints, skipped: new Set() });
+export const wholeFile = ({ entryPoints }: Analysis): VerificationScope => ({
+  entryPoints,
+  skipped: new Set(),
+});
 
 /** The entry points of an analysis, by the functions that they execute and register. */
 const indexOf = oncePer(({ entryPoints, errorTests }: Analysis) => {
@@ -51,7 +54,7 @@ export function concernedBy(
   analysis: Analysis,
   source: Source,
 ): ReadonlySet<EntryPoint> | undefined {
-  if (!analysis.complete || resolves.some(({ kind }) => hasTrait(kind, 'whole-file'))) return undefined;
+  if (!analysis.complete || resolves.some(({ kind }) => hasFixProperty(kind, 'whole-file'))) return undefined;
   const { running, registering, startingAt, innermost, testing } = indexOf(analysis);
   const changed = [...resolves.map(({ node }) => node), ...change].map(({ range: [start, end] }) => {
     let fn = innermost(source.getNodeByRangeIndex(start) ?? undefined);
@@ -72,7 +75,7 @@ export function concernedBy(
   ]);
 }
 
-export function scopeOf(proposal: Proposal, analysis: Analysis, source: Source): Scope {
+export function scopeOf(proposal: Proposal, analysis: Analysis, source: Source): VerificationScope {
   const selected = concernedBy(proposal, analysis, source);
   if (!selected) return wholeFile(analysis);
   const needed = new Set<TSESTree.Node | undefined>([...selected].flatMap(({ calls }) => [...calls]));

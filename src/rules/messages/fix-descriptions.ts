@@ -2,7 +2,7 @@
  * Words a fix in two lengths. `check` prints the whole description. ESLint gets a title, which an editor
  * shows as one line of a menu. The template of a fix ends with `{{remaining}}`, for the conditions.
  */
-import type { Reason } from '../../fixes/applicability.js';
+import type { FixReason } from '../../fixes/applicability.js';
 import type { Description } from '../../fixes/offers.js';
 import { filledIn } from './diagnostics.js';
 
@@ -32,7 +32,7 @@ function shortened(code: string): string {
  */
 export function titleData(template: string, { data = {}, conditions }: Description<string>): Data {
   const code = Object.fromEntries(Object.entries(data).map(([key, text]) => [key, shortened(text)]));
-  const about = (wanted: Reason['risk']): string[] =>
+  const about = (wanted: FixReason['risk']): string[] =>
     conditions.filter(({ risk }) => risk === wanted).map(({ text, brief = text }) => brief);
   const grave = [...about('records'), ...about('outage')];
   const all = grave.length > 0 ? grave : about('other');

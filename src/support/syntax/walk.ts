@@ -43,9 +43,9 @@ export function someNode(
 /** A node and everything below it, in the order of the text. */
 export function nodesIn(
   { visitorKeys }: { readonly visitorKeys: VisitorKeys },
-  root: TSESTree.Node,
+  tree: TSESTree.Node,
 ): TSESTree.Node[] {
   const nodes: TSESTree.Node[] = [];
-  walk(root, visitorKeys, (node) => nodes.push(node));
+  walk(tree, visitorKeys, (node) => nodes.push(node));
   return nodes;
 }

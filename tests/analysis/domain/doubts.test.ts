@@ -3,7 +3,7 @@ import {
   areOpposite,
   joinDoubts,
   nestingOf,
-  Reason,
+  DoubtReason,
   subsumes,
   withDoubt,
   type Doubt,
@@ -13,7 +13,7 @@ import { newSite } from './new-site.js';
 
 const [a, b] = [newSite(), newSite()];
 const branch = (site: Site, side: boolean, outer?: Doubt): Doubt =>
-  withDoubt(outer, site, Reason.ErrorTest, side);
+  withDoubt(outer, site, DoubtReason.ErrorTest, side);
 
 describe('withDoubt', () => {
   it('gives the same object for equal doubts', () => {
@@ -22,10 +22,10 @@ describe('withDoubt', () => {
   });
 
   it('nests a branch in the one around it, and has the reasons of both', () => {
-    const inner = withDoubt(branch(a, true), b, Reason.Progress, false);
+    const inner = withDoubt(branch(a, true), b, DoubtReason.Progress, false);
 
     expect(nestingOf(inner).map(({ site }) => site.id)).toEqual([a.id, b.id]);
-    expect(inner.reasons).toBe(Reason.ErrorTest | Reason.Progress);
+    expect(inner.reasons).toBe(DoubtReason.ErrorTest | DoubtReason.Progress);
   });
 
   it('does not grow when a loop passes a branch again', () => {
@@ -44,13 +44,13 @@ describe('withDoubt', () => {
   });
 
   it('keeps the first permanent cause, and adds later reasons to it', () => {
-    const doubt = branch(b, true, withDoubt(undefined, a, Reason.Escape));
+    const doubt = branch(b, true, withDoubt(undefined, a, DoubtReason.Escape));
 
     expect(doubt.site).toBe(a);
     expect(doubt).toMatchObject({
-      reason: Reason.Escape,
+      reason: DoubtReason.Escape,
       side: undefined,
-      reasons: Reason.Escape | Reason.ErrorTest,
+      reasons: DoubtReason.Escape | DoubtReason.ErrorTest,
     });
   });
 });
@@ -69,7 +69,7 @@ describe('joinDoubts', () => {
   });
 
   it('never drops a permanent doubt by joining it with itself', () => {
-    const escape = withDoubt(undefined, a, Reason.Escape);
+    const escape = withDoubt(undefined, a, DoubtReason.Escape);
 
     expect(joinDoubts(escape, escape)).toBe(escape);
   });

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { Reason, withDoubt } from '../../../src/analysis/domain/doubts.js';
+import { DoubtReason, withDoubt } from '../../../src/analysis/domain/doubts.js';
 import {
   joinErrors,
   newError,
@@ -13,8 +13,8 @@ import { Values } from '../../../src/analysis/domain/values.js';
 import { newSite } from './new-site.js';
 
 const [site, test] = [newSite(), newSite()];
-const yes = withDoubt(undefined, test, Reason.ErrorTest, true);
-const no = withDoubt(undefined, test, Reason.ErrorTest, false);
+const yes = withDoubt(undefined, test, DoubtReason.ErrorTest, true);
+const no = withDoubt(undefined, test, DoubtReason.ErrorTest, false);
 const RAISED = newError(APPLICATION_ERROR, new Values().term('global', [], { name: 'producer' }), {
   site,
   call: undefined,

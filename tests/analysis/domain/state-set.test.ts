@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { Reason, withDoubt } from '../../../src/analysis/domain/doubts.js';
+import { DoubtReason, withDoubt } from '../../../src/analysis/domain/doubts.js';
 import { APPLICATION_ERROR } from '../../../src/analysis/domain/errors.js';
 import { heapObject } from '../../../src/analysis/domain/heap.js';
 import { StateSet } from '../../../src/analysis/domain/state-set.js';
@@ -101,7 +101,7 @@ describe('StateSet', () => {
 
   it("drops a transaction's doubt where the sides of its branch meet", () => {
     const states = [true, false].map((side) =>
-      stateWith([], { phase: 'open', doubt: withDoubt(undefined, site, Reason.Progress, side) }),
+      stateWith([], { phase: 'open', doubt: withDoubt(undefined, site, DoubtReason.Progress, side) }),
     );
 
     expect(

@@ -14,7 +14,7 @@
  *   await tx.send(record).catch(() => process.exit(1));
  *   await tx.commit();
  */
-import { Reason } from '../../domain/doubts.js';
+import { DoubtReason } from '../../domain/doubts.js';
 import { has, Status, type ErrorOrigin } from '../../domain/errors.js';
 import type { Site } from '../../domain/sites.js';
 import { maskOf } from '../../domain/variants.js';
@@ -52,7 +52,7 @@ export const commitAfterFailedSend: Check = (context) => {
         }
         const sent = table.raised & ~table.beforeSend;
         if (!error.abort) {
-          for (const origin of certainOrigins(error, sent, Reason.ErrorTest)) {
+          for (const origin of certainOrigins(error, sent, DoubtReason.ErrorTest)) {
             suspects.push({ origin, commit: site });
           }
         }

@@ -18,7 +18,7 @@
 import { has, Status, type ErrorRecord, type ErrorOrigin } from '../../domain/errors.js';
 import type { Site } from '../../domain/sites.js';
 import type { Value } from '../../domain/values.js';
-import { traitsOf } from '../../engine/entry-points/entry-kinds.js';
+import { behaviourOf } from '../../engine/entry-points/entry-kinds.js';
 import { lastingVariants } from '../../kafka/effects.js';
 import type { OperationEvent } from '../../kafka/events.js';
 import { certainOrigins, reportError, type Check } from '../check.js';
@@ -55,7 +55,7 @@ export const halfRecovery: Check = (context) => {
       for (const error of event.state.errors) if (has(error, Status.Caught)) inspect(event, error);
     },
     nextCall(event, errors) {
-      if (!traitsOf(interpreter.entry).passesErrorsOn) for (const error of errors) inspect(event, error);
+      if (!behaviourOf(interpreter.entry).passesErrorsOn) for (const error of errors) inspect(event, error);
     },
     finish() {
       for (const { error, origin, begin, defect } of suspects) {

@@ -21,7 +21,7 @@ import { SKIPPED_RECOVERY } from '../../../taxonomy/index.js';
 import { has, Status, STORED, type ErrorRecord } from '../../domain/errors.js';
 import { entrySiteOf } from '../../domain/sites.js';
 import { overlap, without } from '../../domain/variants.js';
-import { traitsOf } from '../../engine/entry-points/entry-kinds.js';
+import { behaviourOf } from '../../engine/entry-points/entry-kinds.js';
 import { isArgument } from '../../engine/entry-points/invoke.js';
 import type { Exit, Interpreter } from '../../engine/interpreter.js';
 import { inDoubtVariants, variantsOfMistake } from '../../kafka/effects.js';
@@ -85,7 +85,7 @@ export const hiddenFailure: Check = (context) => {
     },
     exit(exit) {
       const { errors, sessions } = exit.state;
-      if (exit.kind !== 'return' || traitsOf(exit.entry).passesErrorsOn) {
+      if (exit.kind !== 'return' || behaviourOf(exit.entry).passesErrorsOn) {
         return;
       }
       if (errors.length === 0 && sessions.some(({ phase }) => phase === 'committed')) {

@@ -18,7 +18,7 @@ import type { Site } from '../../domain/sites.js';
 import type { State } from '../../domain/state.js';
 import type { Value } from '../../domain/values.js';
 import { maskOf } from '../../domain/variants.js';
-import { about, ALL_VARIANTS, certainOrigins, type Check, type Report } from '../check.js';
+import { about, ALL_VARIANTS, certainOrigins, type Check, type CheckReport } from '../check.js';
 import type { SilenceReason } from '../silence-reason.js';
 import { isExportedOrReturned, outliving } from '../queries/exits.js';
 import { Transactions } from '../queries/places.js';
@@ -42,14 +42,17 @@ function needsAbort(error: ErrorRecord): boolean {
 
 export const leftOpen: Check = ({ interpreter, report, fates }) => {
   const transactions = new Transactions();
-  const reports: Report[] = [];
+  const reports: CheckReport[] = [];
 
   /**
    * Reports for clients that have no transaction object. They are dropped if other code can reach the
    * producer and end the transaction.
    */
-  const onProducers: { readonly report: Report; readonly producer: Value; readonly hasFailed: boolean }[] =
-    [];
+  const onProducers: {
+    readonly report: CheckReport;
+    readonly producer: Value;
+    readonly hasFailed: boolean;
+  }[] = [];
   const endedElsewhere = new Map<Value, Set<string>>();
   /**
    * The begins whose result is used as a transaction object, as with kafkajs. A method that closes the
@@ -74,7 +77,7 @@ export const leftOpen: Check = ({ interpreter, report, fates }) => {
     detail: DetailOf<'left-open'>,
     related?: Site,
     error?: ErrorRecord,
-  ): Report[] =>
+  ): CheckReport[] =>
     site
       ? [
           {

@@ -29,7 +29,7 @@ import { breaksOnFailedEnd } from '../../../clients/possible-clients.js';
 import { isAccepted, type TransactionState } from '../../../taxonomy/index.js';
 import { has, Status, type ErrorRecord, type ErrorOrigin } from '../../domain/errors.js';
 import { maskOf, overlap, without, type VariantTable } from '../../domain/variants.js';
-import { traitsOf } from '../../engine/entry-points/entry-kinds.js';
+import { behaviourOf } from '../../engine/entry-points/entry-kinds.js';
 import { isArgument } from '../../engine/entry-points/invoke.js';
 import { retriableVariants, timeOuts, unknownVariants, variantsLeaving } from '../../kafka/effects.js';
 import type { OperationEvent } from '../../kafka/events.js';
@@ -185,7 +185,7 @@ export const refusedCall: Check = (context) => {
       }
     },
     exit({ state, entry, site }) {
-      for (const error of traitsOf(entry).passesErrorsOn ? [] : state.errors) {
+      for (const error of behaviourOf(entry).passesErrorsOn ? [] : state.errors) {
         if (unendedSession(state, error) && !isArgument(error.producer, site)) {
           unended.add(error);
         }

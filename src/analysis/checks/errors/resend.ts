@@ -11,7 +11,7 @@
  *   await tx.send(record).catch(() => process.exit(1));
  */
 import { RESEND } from '../../../taxonomy/index.js';
-import { Reason } from '../../domain/doubts.js';
+import { DoubtReason } from '../../domain/doubts.js';
 import {
   has,
   newStatus,
@@ -49,7 +49,8 @@ function resentOrigins(error: ErrorRecord, table: VariantTable): ErrorOrigin[] {
   // A resend is wrong whichever errors an undecided test lets through, unless one of them may be a full local
   // queue, where nothing was sent.
   const mayBeFullQueue = (variantsOf(error) & table.beforeSend) !== 0n;
-  const ignoredDoubts = Reason.SharedFlag | Reason.Progress | (mayBeFullQueue ? 0 : Reason.ErrorTest);
+  const ignoredDoubts =
+    DoubtReason.SharedFlag | DoubtReason.Progress | (mayBeFullQueue ? 0 : DoubtReason.ErrorTest);
   return certainOrAssumedOrigins(error, resentVariants(table), ignoredDoubts);
 }
 
@@ -88,7 +89,7 @@ function reportFurtherSend(
   if (!error.table || !isCovered || relationOf(error, event) !== 'continuation') return;
   // An undecided test may select only the application's own errors, after which the transaction can go on.
   const mayBeApplicationError = ({ doubt, handler }: ErrorOrigin): boolean =>
-    ((doubt?.reasons ?? 0) & Reason.ErrorTest) !== 0 &&
+    ((doubt?.reasons ?? 0) & DoubtReason.ErrorTest) !== 0 &&
     handler !== undefined &&
     interpreter.applicationErrorHandlers.has(handler);
   for (const origin of resentOrigins(error, error.table)) {
@@ -126,7 +127,7 @@ function continuesAfter(error: ErrorRecord, event: OperationEvent): boolean {
 const mayResume = ({ payload }: OperationEvent, error: ErrorRecord): boolean =>
   !payload ||
   hasFlag(payload, Flag.Counter) ||
-  (hasAdvanced(error) && payload.roots.length === 0) ||
+  (hasAdvanced(error) && payload.freshTerms.length === 0) ||
   has(error, MAY_RESUME);
 
 /**
@@ -135,7 +136,7 @@ const mayResume = ({ payload }: OperationEvent, error: ErrorRecord): boolean =>
  */
 function failedLaterCalls(event: OperationEvent, error: ErrorRecord, table: VariantTable): ErrorOrigin[] {
   if (!continuesAfter(error, event) || mayResume(event, error)) return [];
-  return certainOrAssumedOrigins(error, resentVariants(table), Reason.ErrorTest).filter(
+  return certainOrAssumedOrigins(error, resentVariants(table), DoubtReason.ErrorTest).filter(
     (origin) => compareInTransaction(event, error, origin) === 'same',
   );
 }
@@ -168,7 +169,7 @@ export const resend: Check = (context) => {
       if (operation !== 'send') return;
       sends.noteSend(event);
       const { raceLoser, payloads } = event.session;
-      const repeatsFixedRecord = payload?.roots.length === 0 && payloads.includes(payload);
+      const repeatsFixedRecord = payload?.freshTerms.length === 0 && payloads.includes(payload);
       if (state.isOnSuccessPath && repeatsFixedRecord) repeating.add(site);
       if (raceLoser && repeatsRaceLoser(event)) {
         context.report({

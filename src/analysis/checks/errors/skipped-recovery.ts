@@ -22,7 +22,7 @@
  */
 import { profileOf } from '../../../clients/index.js';
 import { SKIPPED_RECOVERY } from '../../../taxonomy/index.js';
-import { Reason } from '../../domain/doubts.js';
+import { DoubtReason } from '../../domain/doubts.js';
 import { has, Status, type Choice, type ErrorRecord, type ErrorOrigin } from '../../domain/errors.js';
 import { contains, isWithin, type Site } from '../../domain/sites.js';
 import type { State } from '../../domain/state.js';
@@ -50,7 +50,7 @@ import { BypassedHandlers, type Bypass } from '../queries/fates/bypassed-handler
 import { KeptErrors, type Kept } from '../queries/kept-errors.js';
 
 /** All undecided tests except those of the error itself. They do not change which errors take a path. */
-const TESTS_OF_STATE = ~Reason.ErrorTest;
+const TESTS_OF_STATE = ~DoubtReason.ErrorTest;
 
 /** The unknown errors of an operation on a path that keeps their producer. */
 interface Suspect extends Kept {
@@ -252,7 +252,7 @@ function suspectsAmong({ fates }: CheckContext, all: readonly Kept[], recoveries
     if (!table) {
       return [];
     }
-    return certainOrigins(error, unknownVariants(table), Reason.SharedFlag | Reason.Progress)
+    return certainOrigins(error, unknownVariants(table), DoubtReason.SharedFlag | DoubtReason.Progress)
       .map((origin) => ({
         ...path,
         origin,

@@ -19,7 +19,7 @@ import { has, Status, STORED, type ErrorRecord, type ErrorOrigin } from '../../d
 import type { Site } from '../../domain/sites.js';
 import type { State } from '../../domain/state.js';
 import { shapeOf } from '../../domain/values.js';
-import { traitsOf } from '../../engine/entry-points/entry-kinds.js';
+import { behaviourOf } from '../../engine/entry-points/entry-kinds.js';
 import { isBatchHandler } from '../../kafka/batches.js';
 import type { OperationEvent } from '../../kafka/events.js';
 import { hasAdvanced } from '../../kafka/records.js';
@@ -98,7 +98,7 @@ export const missingRewind: Check = ({ interpreter, report, fates }) => {
           if (!has(error, REWOUND)) afterResolve.push(...abortedOrigins(fates, state, error));
         }
       }
-      if (kind !== 'return' || !traitsOf(entry).consumes) return;
+      if (kind !== 'return' || !behaviourOf(entry).consumes) return;
       for (const error of state.errors) if (!error.loop) judge(state, error);
       const discarded = deadLetters.discardedOn(state);
       if (discarded && !fates.isStopping(state)) suspects.push(discarded);

@@ -48,7 +48,7 @@ class Consumed {
       return true;
     }
     return (
-      this.values !== undefined && this.#hasContent(this.values.term('element', [value], { isRoot: true }))
+      this.values !== undefined && this.#hasContent(this.values.term('element', [value], { isFresh: true }))
     );
   }
 

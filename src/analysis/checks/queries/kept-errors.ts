@@ -4,7 +4,7 @@
  */
 import { has, Status, type ErrorRecord } from '../../domain/errors.js';
 import type { Value } from '../../domain/values.js';
-import { traitsOf } from '../../engine/entry-points/entry-kinds.js';
+import { behaviourOf } from '../../engine/entry-points/entry-kinds.js';
 import type { Interpreter } from '../../engine/interpreter.js';
 import type { Observer } from '../../kafka/events.js';
 import { isOnProducer } from '../../kafka/transitions.js';
@@ -71,7 +71,7 @@ export class KeptErrors {
       }
     },
     nextCall: ({ operation, producer, runner }, errors) => {
-      if (operation !== 'begin' || runner || traitsOf(this.interpreter.entry).passesErrorsOn) {
+      if (operation !== 'begin' || runner || behaviourOf(this.interpreter.entry).passesErrorsOn) {
         return;
       }
       for (const error of errors) {

@@ -8,7 +8,7 @@
  * context is assumed to be meant for that context.
  */
 import { profileOf } from '../../../clients/index.js';
-import { Reason } from '../../domain/doubts.js';
+import { DoubtReason } from '../../domain/doubts.js';
 import { variantsOf, type ErrorOrigin } from '../../domain/errors.js';
 import { looksLikeKafkaErrorTest } from '../../domain/name-guesses.js';
 import { entrySiteOf, type Site } from '../../domain/sites.js';
@@ -158,7 +158,7 @@ function intendedVariants(condition: Term, table: VariantTable, mask: bigint): b
 
 /** The never-true branch that an error origin was let through in the second run, if any. */
 export const assumedBranchOf = ({ doubt }: ErrorOrigin): Site | undefined =>
-  doubt?.reason === Reason.NeverTrue ? doubt.site : undefined;
+  doubt?.reason === DoubtReason.NeverTrue ? doubt.site : undefined;
 
 /**
  * Lets errors pass the branches that the first run found to be never true. In

@@ -23,10 +23,10 @@ export class ResolvedOffsets {
   readonly #onlyBegins = new Map<Site, Site | undefined>();
 
   noteBegin({ session, state, site, invocation }: OperationEvent): void {
-    const root = entrySiteOf(site);
+    const entrySite = entrySiteOf(site);
     const isOnly =
-      !invocation.isInLoop && (!this.#onlyBegins.has(root) || this.#onlyBegins.get(root) === site);
-    this.#onlyBegins.set(root, isOnly ? site : undefined);
+      !invocation.isInLoop && (!this.#onlyBegins.has(entrySite) || this.#onlyBegins.get(entrySite) === site);
+    this.#onlyBegins.set(entrySite, isOnly ? site : undefined);
     if (session.phase === 'committed') {
       state.marks &= ~RESOLVED;
     }

@@ -15,32 +15,32 @@ import { contentsOf } from '../../domain/heap.js';
 import { reachable, sharedAddresses } from '../../domain/reachability.js';
 import { isWithin, entrySiteOf, type Site } from '../../domain/sites.js';
 import { newMark, type State } from '../../domain/state.js';
-import { rootsOf, constantTextOf, union, type Value } from '../../domain/values.js';
-import { traitsOf } from '../../engine/entry-points/entry-kinds.js';
+import { freshTermsOf, constantTextOf, union, type Value } from '../../domain/values.js';
+import { behaviourOf } from '../../engine/entry-points/entry-kinds.js';
 import { idsOf } from '../../kafka/creations.js';
 import type { ClientCall, OperationEvent } from '../../kafka/events.js';
-import type { Check, Report } from '../check.js';
+import type { Check, CheckReport } from '../check.js';
 import { silenceReasonAt, type SilenceReason } from '../silence-reason.js';
 import { Guards } from '../queries/guards.js';
 import type { DetailOf } from '../finding-kind.js';
 import type { Interpreter } from '../../engine/interpreter.js';
 import { isOneOfSeveral } from '../queries/keyed-producers.js';
 
-/** Whether a producer is made by, or chosen for, the invocation that starts at `root`. */
-function isPerInvocation(value: Value, root: Site): boolean {
-  if (value.kind !== 'term') return value.kind === 'object' && entrySiteOf(value.site) === root;
+/** Whether a producer is made by, or chosen for, the invocation that starts at `entrySite`. */
+function isPerInvocation(value: Value, entrySite: Site): boolean {
+  if (value.kind !== 'term') return value.kind === 'object' && entrySiteOf(value.site) === entrySite;
   return (
     value.op === 'entry' ||
     value.op === 'index' ||
-    (value.site !== undefined && entrySiteOf(value.site) === root) ||
-    value.args.some((arg) => isPerInvocation(arg, root))
+    (value.site !== undefined && entrySiteOf(value.site) === entrySite) ||
+    value.args.some((arg) => isPerInvocation(arg, entrySite))
   );
 }
 
 /** Whether the path has started another transaction on the producer, and has not awaited it. */
 function hasUnawaitedTransaction({ producer, state: { pending } }: OperationEvent): boolean {
   const made = producer.kind === 'term' ? producer.site : undefined;
-  if (rootsOf(producer).length > 0 || (made && pending.some(({ site }) => isWithin(made, site)))) {
+  if (freshTermsOf(producer).length > 0 || (made && pending.some(({ site }) => isWithin(made, site)))) {
     return false;
   }
   return pending.some(
@@ -102,7 +102,7 @@ class Consumers {
 }
 
 export const concurrent: Check = ({ interpreter, report, fates }) => {
-  const found = new Map<Site, Report>();
+  const found = new Map<Site, CheckReport>();
   const silenceReasons = new Map<Site, SilenceReason | undefined>();
   const producers = new Map<Site, Value>();
   /** The transactional id of each producer whose id is a constant. */
@@ -111,7 +111,7 @@ export const concurrent: Check = ({ interpreter, report, fates }) => {
   const consumers = new Consumers();
   const overlapOf = (event: OperationEvent): DetailOf<'concurrent'> | undefined => {
     const { producer, state, site, runner } = event;
-    const { overlap } = traitsOf(interpreter.entry);
+    const { overlap } = behaviourOf(interpreter.entry);
     if (!runner && hasUnawaitedTransaction(event)) return 'calls';
     if (!isPerInvocation(runner ?? producer, entrySiteOf(site))) {
       return runner

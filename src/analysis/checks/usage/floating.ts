@@ -15,7 +15,7 @@ import { has, Status } from '../../domain/errors.js';
 import { contains, isWithin, type Site } from '../../domain/sites.js';
 import type { Pending } from '../../domain/state.js';
 import { fieldNameOf, type Value } from '../../domain/values.js';
-import { traitsOf } from '../../engine/entry-points/entry-kinds.js';
+import { behaviourOf } from '../../engine/entry-points/entry-kinds.js';
 import { errorsIn } from '../../engine/error-flow.js';
 import type { Exit, Interpreter } from '../../engine/interpreter.js';
 import { allInstructionsOf, instructionsOf } from '../../ir/uses.js';
@@ -145,7 +145,7 @@ export const floating: Check = ({ interpreter, report }) => {
     exit(exit) {
       const { state, kind, entry, value } = exit;
       const leaving =
-        exit.isRejection && traitsOf(entry).isResultDiscarded ? errorsIn(interpreter, state, [value]) : 0;
+        exit.isRejection && behaviourOf(entry).isResultDiscarded ? errorsIn(interpreter, state, [value]) : 0;
       for (const error of state.errors) {
         if (leaving & error.bit && !has(error, Status.Surfaced | Status.ClosedOrReplaced)) {
           for (const { call } of certainOrigins(error)) {

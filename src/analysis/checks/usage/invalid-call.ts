@@ -26,7 +26,7 @@ import { callbackOf } from '../../kafka/client-calls.js';
 import type { ClientCall } from '../../kafka/events.js';
 import { isModelCode } from '../../project/project.js';
 import type { Operation } from '../../../taxonomy/index.js';
-import { about, type Check, type Report } from '../check.js';
+import { about, type Check, type CheckReport } from '../check.js';
 import type { DetailOf } from '../finding-kind.js';
 import { useOfClientMember } from '../queries/client-members.js';
 
@@ -90,7 +90,7 @@ const describe = (shape: ArgumentShape): string =>
 function wrongArgument({
   method: { takes = [], record },
   invocation: { state, args, rest, code, site },
-}: ClientCall): Pick<Report, 'site' | 'quoted'> | undefined {
+}: ClientCall): Pick<CheckReport, 'site' | 'quoted'> | undefined {
   const index = takes.findIndex((shape, position) => {
     const arg = args[position];
     return arg ? isMismatch(state, arg, shape) : args.length === 0 && shape.is !== 'options';

@@ -188,12 +188,12 @@ export const invalidProducer: Check = ({ interpreter, report }) => {
         const begin = begins.get(producer);
         // A producer that has a transactional id and is exported or returned is meant for transactions, even
         // if they begin in another file.
-        const isOffered =
+        const isProvided =
           site.at.file === interpreter.project.linted.file && isExportedOrReturned(interpreter, producer);
         const withId = verdicts.filter(({ hasId }) => hasId);
         const relevant =
           withId.length > 0 ? withId : begin && !isSharedBegin(producer, begin) ? verdicts : [];
-        for (const { detail, at, quoted = {} } of begin || isOffered ? (relevant[0]?.problems ?? []) : []) {
+        for (const { detail, at, quoted = {} } of begin || isProvided ? (relevant[0]?.problems ?? []) : []) {
           // In a test file, a new id for each run is intended.
           if (detail === 'random-id' && hasTestName(site.at.file)) continue;
           if (detail === 'fenced-on-restart' && initialisedWithOptions.has(producer)) continue;

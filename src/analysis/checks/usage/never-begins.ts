@@ -14,7 +14,7 @@
 import { profileOf } from '../../../clients/index.js';
 import type { Site } from '../../domain/sites.js';
 import type { Value } from '../../domain/values.js';
-import { traitsOf } from '../../engine/entry-points/entry-kinds.js';
+import { behaviourOf } from '../../engine/entry-points/entry-kinds.js';
 import type { Entry } from '../../engine/interpreter.js';
 import { idsOf } from '../../kafka/creations.js';
 import { about, type Check } from '../check.js';
@@ -37,7 +37,7 @@ export const neverBegins: Check = ({ interpreter, report }) => {
   const beginners = new Set<Entry | undefined>();
   const sendsInTransaction = new Set<Site>();
   const mayBeginElsewhere = (entry: Entry | undefined): boolean =>
-    traitsOf(entry).consumes && beginners.has(entry)
+    behaviourOf(entry).consumes && beginners.has(entry)
       ? beginners.size > 1
       : beginners.size > 0 || interpreter.project.mayTransact(linted.main);
   const isInPublicField = (producer: Value): boolean =>

@@ -16,7 +16,7 @@ import { profileOf } from '../../../clients/index.js';
 import type { Value } from '../../domain/values.js';
 import type { Interpreter } from '../../engine/interpreter.js';
 import { keyOf, nodesOf, type Node } from '../../project/references.js';
-import { about, type Check, type Report } from '../check.js';
+import { about, type Check, type CheckReport } from '../check.js';
 import { useOfClientMember } from '../queries/client-members.js';
 import { isExportedOrReturned } from '../queries/exits.js';
 
@@ -42,7 +42,7 @@ export const neverConnected: Check = ({ interpreter, report }) => {
    * The producers that this file makes and unknown code never gets, each with its first use that needs a
    * connection.
    */
-  const producers = new Map<Value, Report | undefined>();
+  const producers = new Map<Value, CheckReport | undefined>();
   const inRoutes = new Set<Value>();
   const atTopLevel = new Set<Value>();
   return {

@@ -12,12 +12,12 @@
  *   await tx.commit();
  */
 import type { Site } from '../../domain/sites.js';
-import { about, type Check, type Report } from '../check.js';
+import { about, type Check, type CheckReport } from '../check.js';
 import { Transactions } from '../queries/places.js';
 
 export const outside: Check = ({ report }) => {
   const transactions = new Transactions();
-  const found = new Map<Site, Report & { readonly related: Site }>();
+  const found = new Map<Site, CheckReport & { readonly related: Site }>();
   return {
     operation({ call }) {
       transactions.note(call);

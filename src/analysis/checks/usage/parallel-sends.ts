@@ -43,7 +43,7 @@ const isSendInSameTransaction = ({ promise, site, call }: Pending, event: Operat
 
 /** Whether a value is the same in each iteration, as the name of a lock is. */
 const isInvariant = (value: Value): boolean =>
-  value.kind === 'term' ? value.roots.length === 0 : value.kind !== 'object';
+  value.kind === 'term' ? value.freshTerms.length === 0 : value.kind !== 'object';
 
 /**
  * Whether an awaited value may be a queue, that is, a promise that settles when the sends of other calls are

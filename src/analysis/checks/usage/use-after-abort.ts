@@ -55,7 +55,7 @@ const waitsFor = (abort: Site, { state, site }: OperationEvent): boolean =>
 
 /** Whether a test reads state that the analysis does not know, as `this.isOpen` or `isOpen()` may. */
 const mayDetectAbort = (test: Term): boolean =>
-  hasFlag(test, Flag.Local | Flag.Shared) || test.roots.at(-1)?.op === 'call';
+  hasFlag(test, Flag.Local | Flag.Shared) || test.freshTerms.at(-1)?.op === 'call';
 
 /** A package's function may be imported under another name, as in `import { redirect as leave }`. */
 const mayLeave = (callee: Value, { code }: Invocation): boolean =>

@@ -35,11 +35,11 @@ const callsRetryLibrary = (interpreter: Interpreter, call: Call, { imports }: Ir
 function executesPolicy(interpreter: Interpreter, call: Call, module: IrModule, receiver: Value): boolean {
   if (calleeNameOf(call) !== 'execute') return false;
   if ([...module.imports.values()].some(({ specifier }) => specifier === 'cockatiel')) return true;
-  const [root, ...names] = call.path;
+  const [firstName, ...names] = call.path;
   const memberOf = (owner: Value | undefined, name: string): Value | undefined =>
     owner && fieldOf(interpreter, new State(interpreter.shared), sourceValueOf(interpreter, owner), name);
   const callee =
-    root === 'this' ? names.reduce(memberOf, receiver) : valueAtPath(interpreter, module, call.path);
+    firstName === 'this' ? names.reduce(memberOf, receiver) : valueAtPath(interpreter, module, call.path);
   return (
     callee !== undefined && functionsIn(sourceValueOf(interpreter, callee)).some(({ at }) => isModelCode(at))
   );

@@ -155,9 +155,9 @@ function allowOverrides(interpreter: Interpreter, state: State, address: Value):
 
 /**
  * Forgets the captured variables that a function assigns. The objects in its other captured variables are
- * added to `roots`, since it may change what they hold.
+ * added to `starts`, since it may change what they hold.
  */
-function forgetCaptured(interpreter: Interpreter, state: State, closure: Closure, roots: Value[]): void {
+function forgetCaptured(interpreter: Interpreter, state: State, closure: Closure, starts: Value[]): void {
   const { variables, computedKeys } = writesIn(interpreter, closure);
   for (const [index, address] of capturedCells(interpreter.values, closure).entries()) {
     const cell = state.heap.get(address);
@@ -165,7 +165,7 @@ function forgetCaptured(interpreter: Interpreter, state: State, closure: Closure
     if (cell && variables[index] && isData(interpreter, state, value)) {
       state.set(address, { ...cell, items: [forgotten(interpreter, value, address)] });
     } else if (value?.kind === 'object') {
-      roots.push(value);
+      starts.push(value);
       if (computedKeys[index] && state.errors.length === 0) allowOverrides(interpreter, state, value);
       // A captured empty collection may be filled in ways that `writesOf` does not detect, so its contents
       // become unknown.
@@ -175,16 +175,16 @@ function forgetCaptured(interpreter: Interpreter, state: State, closure: Closure
   }
 }
 
-/** Forgets these fields of all that `roots` lead to and, if `resizes` is set, the collections among it. */
+/** Forgets these fields of all that `starts` lead to and, if `resizes` is set, the collections among it. */
 function forgetReachable(
   interpreter: Interpreter,
   state: State,
-  roots: readonly Value[],
+  starts: readonly Value[],
   fields: ReadonlySet<string>,
   resizes: boolean,
 ): void {
-  for (const root of roots) allowFields(interpreter, state, root, fields);
-  for (const address of reachable(interpreter.values, state, roots, 'local')) {
+  for (const start of starts) allowFields(interpreter, state, start, fields);
+  for (const address of reachable(interpreter.values, state, starts, 'local')) {
     const object = state.heap.get(address);
     if (object?.kind === 'record' || object?.kind === 'patch') {
       forgetFields(interpreter, state, address, (name) => fields.has(name));
@@ -213,14 +213,14 @@ export function forgetWrites(
   }
   if (callee.kind !== 'closure') return;
   const closures = [...reachableFrom([callee], (one) => calleesOf(interpreter, state, one, given))];
-  const roots = [...given];
+  const starts = [...given];
   const fields = new Set<string>();
   let resizes = false;
   for (const closure of closures) {
     const writes = writesIn(interpreter, closure);
     for (const name of writes.fields) fields.add(name);
     resizes ||= writes.resizes;
-    forgetCaptured(interpreter, state, closure, roots);
+    forgetCaptured(interpreter, state, closure, starts);
   }
-  if (fields.size > 0 || resizes) forgetReachable(interpreter, state, roots, fields, resizes);
+  if (fields.size > 0 || resizes) forgetReachable(interpreter, state, starts, fields, resizes);
 }

@@ -62,15 +62,15 @@ function exportsOf(interpreter: Interpreter, value: Value): readonly string[] {
 export function transactingMembersOf(
   interpreter: Interpreter,
   state: State,
-  root: Value,
+  start: Value,
 ): string[] | undefined {
-  if (root.kind === 'constant') return undefined;
+  if (start.kind === 'constant') return undefined;
   // Most arguments are unknown data, which holds nothing.
-  if (root.kind === 'term' && root.op !== 'module' && !CLIENT_SHAPES.has(root.shape?.is)) return undefined;
+  if (start.kind === 'term' && start.op !== 'module' && !CLIENT_SHAPES.has(start.shape?.is)) return undefined;
   const holders = new Map<Value, { readonly name: string | undefined; readonly holder: Value }[]>();
   const found: Value[] = [];
   const names = new Set<string>();
-  reachableFrom<Value>([root], (value) => {
+  reachableFrom<Value>([start], (value) => {
     const exported = exportsOf(interpreter, value);
     for (const name of exported) names.add(name);
     const isTransacting =

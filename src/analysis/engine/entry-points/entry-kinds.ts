@@ -1,6 +1,6 @@
 /* How code outside of the analysis calls an entry point. */
 
-interface Traits {
+interface EntryBehaviour {
   /** Its caller discards the result. */
   readonly isResultDiscarded?: true;
   /**
@@ -40,9 +40,9 @@ const KINDS = {
   worker: { repeats: 'always', passesErrorsOn: true },
   consumer: { repeats: 'always', consumes: true },
   'parallel-consumer': { repeats: 'always', consumes: true, overlap: 'partitions' },
-} as const satisfies Record<string, Traits>;
+} as const satisfies Record<string, EntryBehaviour>;
 
 export type EntryKind = keyof typeof KINDS;
 
-export const traitsOf = (entry: { readonly kind: EntryKind } | undefined): Traits =>
+export const behaviourOf = (entry: { readonly kind: EntryKind } | undefined): EntryBehaviour =>
   entry ? KINDS[entry.kind] : {};

@@ -16,7 +16,7 @@ import { mayHandleErrorsOf } from '../../selection/relevance.js';
 import { costlyMainsOf } from '../calls/allowances.js';
 import type { Budget } from '../budget.js';
 import { withGlobalMiddleware } from '../servers/global-middleware.js';
-import { traitsOf, type EntryKind } from './entry-kinds.js';
+import { behaviourOf, type EntryKind } from './entry-kinds.js';
 import { exportedValue, runModule, scopeOf } from '../imports.js';
 import { invoke, type Result } from './invoke.js';
 import type { Entry, Interpreter, Registration } from '../interpreter.js';
@@ -240,7 +240,9 @@ export class EntryPoints {
       return;
     }
     const at =
-      site && traitsOf(registration).repeats ? this.#placeOfImportedHandler(state, value, site) : undefined;
+      site && behaviourOf(registration).repeats
+        ? this.#placeOfImportedHandler(state, value, site)
+        : undefined;
     if (at) {
       publish(interpreter, state, [value]);
       this.#add({ callee: value, receiver: undefined, at, ...registration });

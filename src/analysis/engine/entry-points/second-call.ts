@@ -14,7 +14,7 @@ import { sharedContents } from '../../domain/reachability.js';
 import type { Session } from '../../domain/sessions.js';
 import { Site } from '../../domain/sites.js';
 import { newMark, State, type Outcome } from '../../domain/state.js';
-import { traitsOf } from './entry-kinds.js';
+import { behaviourOf } from './entry-kinds.js';
 import { invoke } from './invoke.js';
 import type { Entry, Invocation, Interpreter } from '../interpreter.js';
 import { afterMiddleware } from '../servers/middleware.js';
@@ -85,7 +85,7 @@ function withinLimit(starts: readonly Start[]): Start[] {
 
 /** The different states from which the entry point runs again. */
 function startsAfter(interpreter: Interpreter, entry: Entry, outcomes: readonly Outcome[]): Start[] {
-  const { repeats, consumes } = traitsOf(entry);
+  const { repeats, consumes } = behaviourOf(entry);
   const mayReplace = outcomes.some(
     ({ state }) => state.marks & WROTE_FAILURE_STATE || state.errors.some(isReplaced),
   );

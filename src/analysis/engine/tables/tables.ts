@@ -4,7 +4,7 @@ import { contentsOf, type HeapObject } from '../../domain/heap.js';
 import { reachable } from '../../domain/reachability.js';
 import { isWithin } from '../../domain/sites.js';
 import type { State } from '../../domain/state.js';
-import { libraryNameOf, ownersOf, rootsOf, shapeOf, type Value } from '../../domain/values.js';
+import { libraryNameOf, ownersOf, freshTermsOf, shapeOf, type Value } from '../../domain/values.js';
 import type { IrFunction, Operand } from '../../ir/instructions.js';
 import { instructionsOf } from '../../ir/uses.js';
 import { errorsIn } from '../error-flow.js';
@@ -15,7 +15,7 @@ const isVarying = (value: Value): boolean =>
   value.kind === 'promise' ||
   value.taint !== 0 ||
   shapeOf(value)?.is === 'client' ||
-  rootsOf(value).length > 0 ||
+  freshTermsOf(value).length > 0 ||
   ownersOf(value).some((owner) => owner.kind === 'term' && owner.op === 'arguments');
 
 /** Whether a list is a constant table: all its rows are known, and neither they nor their fields vary. */

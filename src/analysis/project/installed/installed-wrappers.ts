@@ -51,7 +51,7 @@ const RETURNED_PRODUCER =
 const EXPORTED_PRODUCER = /\b(?:export (?:const|let|var) |exports\.)[\w$]*producer ?=/i;
 
 /** Whether a file has a Kafka transaction, or gives a producer or the client itself to its callers. */
-function offersKafka(file: string): boolean {
+function exposesKafka(file: string): boolean {
   const text = readSource(file, MAX_SCANNED_BYTES) ?? '';
   if (!mentionsProducer(text)) return false;
   const { spelling, stars, forwarded } = scanFile(file);
@@ -71,7 +71,7 @@ function offersKafka(file: string): boolean {
 export function isWrapper(folder: string, entry: string): boolean {
   if (requiresClient(folder)) return true;
   // Reading all scripts of a framework is much faster than scanning them for imports.
-  if (wrapsClient(folder)) return filesIn(folder).some(offersKafka) && filesBehind(entry).some(offersKafka);
+  if (wrapsClient(folder)) return filesIn(folder).some(exposesKafka) && filesBehind(entry).some(exposesKafka);
   return filesBehind(entry)
     .map(scanFile)
     .some(

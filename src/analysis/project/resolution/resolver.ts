@@ -46,7 +46,7 @@ export type Target =
   | { readonly kind: 'unresolved'; readonly reason: 'not-found' | 'outside-root' | 'asset' };
 
 /** What a bare specifier's meaning depends on. Many files share one. */
-interface Scope {
+interface ResolutionScope {
   readonly root: string;
   /** The folder of the importing package. */
   readonly folder: string;
@@ -114,7 +114,7 @@ function targetsOf(
   folder: string,
   field: 'exports' | 'imports',
   request: string,
-  { tsconfig, mode }: Scope,
+  { tsconfig, mode }: ResolutionScope,
 ): string[] {
   const used = [...new Set(conditionsIn(manifestIn(folder)?.[field]))].filter(
     (name) => !OTHER_PLATFORM.test(name),
@@ -129,7 +129,7 @@ function targetsOf(
   return [...new Set(choices.flatMap((conditions) => mappedTargets(folder, field, request, conditions)))];
 }
 
-function findExported(folder: string, subpath: string, scope: Scope): string | undefined {
+function findExported(folder: string, subpath: string, scope: ResolutionScope): string | undefined {
   const { root } = scope;
   const byConvention = (): string | undefined => findModule(join(folder, 'src', subpath), root);
   if (!manifestIn(folder)?.['exports']) {
@@ -148,7 +148,7 @@ function findExported(folder: string, subpath: string, scope: Scope): string | u
 }
 
 /** The paths that Node.js tries for a request to an installed package. */
-function builtPathsOf(folder: string, subpath: string, { mode }: Scope): string[] {
+function builtPathsOf(folder: string, subpath: string, { mode }: ResolutionScope): string[] {
   const { exports, main } = manifestIn(folder) ?? {};
   const paths = exports
     ? mappedTargets(folder, 'exports', subpath, ['node', mode])
@@ -160,7 +160,7 @@ function builtPathsOf(folder: string, subpath: string, { mode }: Scope): string[
  * The entry of an installed wrapper: its build, or else its sources if it ships them and only they can be
  * read.
  */
-function findWrapperEntry(folder: string, subpath: string, scope: Scope): string | undefined {
+function findWrapperEntry(folder: string, subpath: string, scope: ResolutionScope): string | undefined {
   const asEntry = (file: string | undefined): string | undefined =>
     file !== undefined &&
     isInside(folder, file) &&
@@ -179,7 +179,7 @@ function findWrapperEntry(folder: string, subpath: string, scope: Scope): string
  * The script that the manifest of a wrapper names for a request, if it does not exist. A package of types
  * names none.
  */
-function findMissingEntry(folder: string, subpath: string, scope: Scope): string | undefined {
+function findMissingEntry(folder: string, subpath: string, scope: ResolutionScope): string | undefined {
   const [path] = builtPathsOf(folder, subpath, scope);
   const isNamed = manifestIn(folder)?.['exports'] !== undefined || subpath === '';
   return isNamed && path !== undefined && /\.[cm]?js$/.test(path) && !isFile(path) ? path : undefined;
@@ -189,7 +189,11 @@ function findMissingEntry(folder: string, subpath: string, scope: Scope): string
  * Resolves a request to a package that is not the project's own. `name` is what the target is called if it is
  * not entered.
  */
-function resolveInstalled(request: { name: string; subpath: string }, name: string, scope: Scope): Target {
+function resolveInstalled(
+  request: { name: string; subpath: string },
+  name: string,
+  scope: ResolutionScope,
+): Target {
   const unreadable = (file: string, obstacle: Obstacle): Target => ({
     kind: 'package',
     name,
@@ -214,7 +218,7 @@ function resolveInstalled(request: { name: string; subpath: string }, name: stri
   return missing === undefined ? { kind: 'package', name } : unreadable(missing, 'missing');
 }
 
-function resolvePackage(specifier: string, scope: Scope): Target {
+function resolvePackage(specifier: string, scope: ResolutionScope): Target {
   const parts = splitSpecifier(specifier);
   if (!parts || isBuiltin(specifier) || isClientPackage(specifier)) return resolveByName(specifier);
   const found = findPackage(parts.name, scope.folder, scope.root);
@@ -227,7 +231,7 @@ function resolvePackage(specifier: string, scope: Scope): Target {
 }
 
 /** Resolves a `#name`, which stands for a file of the package or for another package. */
-function resolveImported(specifier: string, scope: Scope): Target {
+function resolveImported(specifier: string, scope: ResolutionScope): Target {
   const { folder, root } = scope;
   const targets = targetsOf(folder, 'imports', specifier, scope);
   const bare = targets.find((target) => !RELATIVE.test(target));
@@ -241,7 +245,7 @@ function resolveImported(specifier: string, scope: Scope): Target {
 /**
  * Whether a specifier that names no file is meant as an alias, though it has the form of a package's name.
  */
-function isBrokenAlias(specifier: string, { tsconfig, folder, root }: Scope): boolean {
+function isBrokenAlias(specifier: string, { tsconfig, folder, root }: ResolutionScope): boolean {
   const name = splitSpecifier(specifier)?.name ?? '';
   const isAlias = tsconfig?.aliases.some((pattern) =>
     pattern.includes('*')
@@ -252,7 +256,7 @@ function isBrokenAlias(specifier: string, { tsconfig, folder, root }: Scope): bo
   return isAlias === true && !isDeclared && installedFolderOf(name, folder, root) === undefined;
 }
 
-function resolveBare(specifier: string, scope: Scope): Target {
+function resolveBare(specifier: string, scope: ResolutionScope): Target {
   const { tsconfig, root } = scope;
   const aliased = tsconfig?.pathsOf(specifier) ?? [];
   const paths =
@@ -268,7 +272,7 @@ function resolveBare(specifier: string, scope: Scope): Target {
   return isBrokenAlias(specifier, scope) ? NOT_FOUND : target;
 }
 
-function scopeOf(from: string, root: string): Scope {
+function scopeOf(from: string, root: string): ResolutionScope {
   const folder = packageFolderOf(dirname(from), root);
   const tsconfig = tsconfigOf(from, root);
   const isCompiledToImport = /\.tsx?$/.test(from) && tsconfig?.emitsRequire !== true;
@@ -281,7 +285,7 @@ function scopeOf(from: string, root: string): Scope {
 const targetsInScope = perProject(() => new Map<string, Target>());
 
 const resolverOf = perProject((from, root): ((specifier: string) => Target) => {
-  let scope: Scope | undefined;
+  let scope: ResolutionScope | undefined;
   return onceByKey((specifier: string): Target => {
     if (RELATIVE.test(specifier)) return resolveRelative(specifier, from, root);
     if (isBuiltin(specifier) || isClientPackage(specifier)) return resolveByName(specifier);

@@ -24,13 +24,10 @@ const FORMAT_FOLDER = /^(?:esm?|cjs|commonjs|types|src)\//;
 
 export const isDeclaration = (file: string): boolean => /\.d\.[cm]?ts$/.test(file);
 
-/** The first value that a search finds among some candidates. */
-export function findFirst<T>(
-  candidates: Iterable<T>,
-  find: (candidate: T) => string | undefined,
-): string | undefined {
-  for (const candidate of candidates) {
-    const found = find(candidate);
+/** The first value that a search finds among some items. */
+export function findFirst<T>(items: Iterable<T>, find: (item: T) => string | undefined): string | undefined {
+  for (const item of items) {
+    const found = find(item);
     if (found !== undefined) return found;
   }
   return undefined;

@@ -23,7 +23,7 @@ export function callRolesIn(module: IrModule, importers: readonly string[], scop
     ),
   );
   const parameters = new Set(functions.flatMap(({ parameterNames }) => parameterNames));
-  const offered = importers.map(injectableBy(scope));
+  const injectable = importers.map(injectableBy(scope));
   // A function may be passed on without being called, as in `retry(publish)`. Any other value is data then.
   const isFunction = (name: string): boolean =>
     !isCommonName(name, file, scope.root) &&
@@ -32,10 +32,10 @@ export function callRolesIn(module: IrModule, importers: readonly string[], scop
         (reachOf(importer, scope).names.get(name) ?? 0) & Access.Call ||
         reachOf(importer, scope).passed.has(name),
     );
-  const isOffered = (name: string): boolean => offered.some((names) => names.has(name));
+  const isInjectable = (name: string): boolean => injectable.some((names) => names.has(name));
   const isInjected = (name: string): boolean =>
     (getsFunction && parameters.has(name)) ||
-    (isOffered(name) && (called.has(name) || (used.has(name) && isFunction(name))));
+    (isInjectable(name) && (called.has(name) || (used.has(name) && isFunction(name))));
   // The file may itself give a publisher to a service, and call that.
   const isOfRecipient = (name: string): boolean =>
     injectableBy(scope)(file).has(name) && !reachOf(file, scope).names.has(name);

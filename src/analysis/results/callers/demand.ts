@@ -13,7 +13,7 @@ import { namesClient } from '../../project/source-files.js';
 import { spellingOf } from '../../project/spelling.js';
 import { callRolesOfNames } from '../../selection/access.js';
 import { relevanceOf } from '../../selection/relevance.js';
-import { isCandidate, reachesCandidate } from '../../selection/candidates.js';
+import { isTransactionFile, reachesTransactionFile } from '../../selection/candidates.js';
 import type { Subject } from '../../selection/scope.js';
 import { surroundingsOf } from '../../selection/surroundings.js';
 import { callRolesIn } from './call-roles.js';
@@ -83,7 +83,7 @@ const demandsOf = oncePer((publishers: Publishers) =>
     const { scope } = publishers;
     const { imports, exporters, importers } = surroundingsOf(file, text, scope.root);
     const uses = usesAmong(functions, callRolesIn(module, importers, scope));
-    const sources = [...exporters, ...importers].filter((other) => reachesCandidate(other, scope.root));
+    const sources = [...exporters, ...importers].filter((other) => reachesTransactionFile(other, scope.root));
     const layer = new Layer(module, uses, sources, publishers);
     const hazards = hazardsOf(layer);
     if (
@@ -111,7 +111,7 @@ export function demandOf({ file, text, lower }: Subject, publishers: Publishers)
   const { settings, root } = publishers.scope;
   const isFiltered = CALLER_FILTER.isOn && !settings.types && settings.modules.length === 0;
   const isCaller =
-    isFiltered && !isCandidate(file, root) && !spellingOf(withoutCommentLines(text)).identifiesClient;
+    isFiltered && !isTransactionFile(file, root) && !spellingOf(withoutCommentLines(text)).identifiesClient;
   const module = isCaller ? lower() : undefined;
   return module && demandsOf(publishers)(module, text);
 }

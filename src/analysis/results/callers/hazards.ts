@@ -13,18 +13,18 @@ import { functionsTestingErrors } from './error-tests.js';
 import type { Layer } from './layers.js';
 import { Obligation, OPEN_ENDED } from './obligations.js';
 import { callsParameterOnce, mayBeRepeated, passesToUnknownCode } from './repeats.js';
-import { callsAfter, isLocalCall, isLogging, mayEndErrors, type Use } from './uses.js';
+import { callsAfter, isLocalCall, isLogging, mayEndErrors, type CallUse } from './uses.js';
 
 export interface Hazard {
   readonly kind: Concern;
-  readonly use: Use;
+  readonly use: CallUse;
   readonly obligations: number;
 }
 
 export const NAMES_KAFKA_ERROR = /KafkaJS|ERR__|fenc|retriable|abortable|isFatal|TIMED_OUT|_EPOCH/i;
 
 /** Whether a call is of a wrapper in the project that does not retry. */
-function isHarmlessWrapper({ call, name, runs }: Use, layer: Layer): boolean {
+function isHarmlessWrapper({ call, name, runs }: CallUse, layer: Layer): boolean {
   if (runs) return false;
   const imported = layer.exportersOf(call.path[0]).flatMap((file) => layer.publishers.moduleOf(file) ?? []);
   const verdicts = [...imported, ...(isLocalCall(call) ? [layer.module] : [])].flatMap((module) =>
@@ -49,7 +49,7 @@ export function hazardsOf(layer: Layer): Hazard[] {
   const hasRegisteredClass = module.functions.some(
     ({ kind, decorators }) => kind === 'constructor' && decorators.some(({ name }) => name !== 'Injectable'),
   );
-  function kindOf(use: Use, obligations: number): Concern | undefined {
+  function kindOf(use: CallUse, obligations: number): Concern | undefined {
     const { call, block, fn, passes, runs } = use;
     const seesErrors = (obligations & Obligation.HandleErrors) !== 0;
     // The file's own code may fail after the commit, and cause a retry too.

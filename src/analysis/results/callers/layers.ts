@@ -17,7 +17,7 @@ import { importedAccess } from '../../selection/reach.js';
 import { dependenciesOf } from '../../selection/candidates.js';
 import { ALL_OBLIGATIONS, combined, Obligation } from './obligations.js';
 import type { Callee, Publishers } from './publishers.js';
-import { hidesErrors, isLocalCall, readsResult, usesAmong, type Use } from './uses.js';
+import { hidesErrors, isLocalCall, readsResult, usesAmong, type CallUse } from './uses.js';
 
 const layersOf = oncePer((publishers: Publishers) =>
   oncePer((module: IrModule): Layer => {
@@ -37,7 +37,7 @@ export class Layer {
   /** @param sources - The files from which it may get a publisher. */
   constructor(
     readonly module: IrModule,
-    readonly uses: readonly Use[],
+    readonly uses: readonly CallUse[],
     private readonly sources: readonly string[],
     readonly publishers: Publishers,
   ) {
@@ -74,7 +74,7 @@ export class Layer {
   readonly #methodsNamed = onceByKey((name: string) => this.#nearestFunctions(name, this.sources));
 
   /** The functions that a call may run. */
-  readonly calleesOf = oncePer(({ call, name }: Use): Callee[] => {
+  readonly calleesOf = oncePer(({ call, name }: CallUse): Callee[] => {
     const { module } = this;
     const [first = '', member] = call.path;
     const imported = module.imports.get(first);
@@ -85,12 +85,12 @@ export class Layer {
     return own.length > 0 ? own.map((fn) => ({ module, fn })) : this.#methodsNamed(name);
   });
 
-  #usesIn({ at }: IrFunction): Use[] {
+  #usesIn({ at }: IrFunction): CallUse[] {
     return this.uses.filter(({ call }) => contains(at, call.at));
   }
 
   /** The uses in the functions that are written as arguments of a call. */
-  callbackUsesOf({ call, fn }: Use): Use[] {
+  callbackUsesOf({ call, fn }: CallUse): CallUse[] {
     return this.uses.filter((inner) => inner.fn.parent === fn && contains(call.at, inner.call.at));
   }
 
@@ -99,7 +99,7 @@ export class Layer {
   }
 
   /** @param caller - The module whose hazards are being computed. */
-  obligationsOf(use: Use, caller: Layer = this): number {
+  obligationsOf(use: CallUse, caller: Layer = this): number {
     const inner = use.runs ? [] : this.callbackUsesOf(use);
     if (inner.length > 0) return combined(inner.map((other) => this.obligationsOf(other, caller)));
     const callees = use.passes ? [] : this.calleesOf(use);
@@ -153,7 +153,7 @@ export class Layer {
    * The publisher's function to which a call is known to lead. Each call on the way must be of the only
    * function of its name in the caller's file or direct imports.
    */
-  publisherBehind(use: Use, visited = new Set<IrFunction>()): IrFunction | undefined {
+  publisherBehind(use: CallUse, visited = new Set<IrFunction>()): IrFunction | undefined {
     const { path } = use.call;
     const [callee, other] = path.length <= (path[0] === 'this' ? 3 : 2) ? this.calleesOf(use) : [];
     if (!callee || other || visited.has(callee.fn)) return undefined;

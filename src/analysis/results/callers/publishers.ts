@@ -7,7 +7,7 @@ import { loadModule } from '../../project/parse.js';
 import { isOwnPath } from '../../project/resolution/packages.js';
 import { importedAccess, reachOf } from '../../selection/reach.js';
 import { BEGIN_METHODS, relevanceOf } from '../../selection/relevance.js';
-import { dependenciesOf, reachesCandidate } from '../../selection/candidates.js';
+import { dependenciesOf, reachesTransactionFile } from '../../selection/candidates.js';
 import type { ProjectScope } from '../../selection/scope.js';
 import { ALL_OBLIGATIONS, combined, type Obligations } from './obligations.js';
 
@@ -38,7 +38,7 @@ export class Publishers {
 
   /** The imports of a file that may lead to a publisher. */
   readonly importsOf = onceByKey((file: string): string[] =>
-    dependenciesOf(file, this.scope.root).filter((other) => reachesCandidate(other, this.scope.root)),
+    dependenciesOf(file, this.scope.root).filter((other) => reachesTransactionFile(other, this.scope.root)),
   );
 
   readonly #allImportsOf = onceByKey((file: string) => reachableFrom([file], this.importsOf));

@@ -7,10 +7,10 @@ import type { Block, Call, IrFunction, IrModule } from '../../ir/instructions.js
 import { calleeNameOf, getsElement, instructionsOf, isInspected, isReturnedAtOnce } from '../../ir/uses.js';
 import { callRolesOfNames } from '../../selection/access.js';
 import { keyName } from '../../selection/flow.js';
-import { callsAfter, callsIn, successorsWithHandlerOf, usesAmong, type Use } from './uses.js';
+import { callsAfter, callsIn, successorsWithHandlerOf, usesAmong, type CallUse } from './uses.js';
 
 /** Whether a call gives a transacting function to code that may retry it, or run it for a consumer. */
-export function passesToUnknownCode({ call, fn, passes, runs, name }: Use): boolean {
+export function passesToUnknownCode({ call, fn, passes, runs, name }: CallUse): boolean {
   if (!passes || runs) return passes;
   // A consumer emits its records as 'data'.
   if (name === 'on' || name === 'once') {
@@ -26,7 +26,7 @@ export function passesToUnknownCode({ call, fn, passes, runs, name }: Use): bool
  * @param uses - All uses in the module.
  * @param mayRecord - The callee catches errors, and may record them where its caller looks.
  */
-export function mayBeRepeated(use: Use, uses: readonly Use[], mayRecord = true): boolean {
+export function mayBeRepeated(use: CallUse, uses: readonly CallUse[], mayRecord = true): boolean {
   const { call, block, fn, name } = use;
   const onSuccess = reachableFrom([block], (from) =>
     successorsWithHandlerOf(from).filter((next) => next !== from.handler),
@@ -41,7 +41,7 @@ export function mayBeRepeated(use: Use, uses: readonly Use[], mayRecord = true):
   // A later statement may fail too, after the commit has succeeded.
   const handlers = [...reachableFrom([block], withSameWork)].flatMap(({ handler }) => handler ?? []);
   const afterFailure = callsIn(reachableFrom(handlers, withSameWork));
-  const useOf = (other: Call): Use | undefined => uses.find((known) => known.call === other);
+  const useOf = (other: Call): CallUse | undefined => uses.find((known) => known.call === other);
   const requeues = (other: Call): boolean =>
     (block.isInLoop ? /^(?:emit|unshift|push|concat|splice)$/ : /^(?:emit|unshift)$/).test(
       calleeNameOf(other),

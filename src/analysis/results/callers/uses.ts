@@ -7,7 +7,7 @@ import { successorsOf } from '../../ir/liveness.js';
 import { allInstructionsOf, calleeNameOf, instructionsOf, isPassedOn, isUnused } from '../../ir/uses.js';
 import { CallRole, type CallRoles } from '../../selection/access.js';
 
-export interface Use {
+export interface CallUse {
   readonly call: Call;
   readonly block: Block;
   readonly fn: IrFunction;
@@ -25,7 +25,7 @@ export const isLocalCall = ({ path }: Call): boolean => path.length === (path[0]
 export const callsIn = (blocks: Iterable<Block>): Call[] =>
   [...blocks].flatMap(({ instructions }) => instructions.filter((code) => code.op === 'call'));
 
-export const usesAmong = (functions: readonly IrFunction[], roles: CallRoles): Use[] =>
+export const usesAmong = (functions: readonly IrFunction[], roles: CallRoles): CallUse[] =>
   functions.flatMap((fn) =>
     fn.blocks.flatMap((block) =>
       callsIn([block]).flatMap((call) => {
@@ -42,7 +42,7 @@ export const successorsWithHandlerOf = (block: Block): Block[] =>
   successorsOf(block).concat(block.handler ?? []);
 
 /** The calls that may follow a use in its function. */
-export const callsAfter = ({ call, block }: Use, next = successorsWithHandlerOf): Call[] => [
+export const callsAfter = ({ call, block }: CallUse, next = successorsWithHandlerOf): Call[] => [
   ...callsIn([block]).slice(callsIn([block]).indexOf(call) + 1),
   ...callsIn(reachableFrom(next(block), next)),
 ];
@@ -58,7 +58,7 @@ const onlyLogs = ({ instructions, terminator }: Block, fn: IrFunction): boolean 
   instructions.every((code) => (code.op === 'call' ? isLogging(code) : !isVisibleWrite(code, fn)));
 
 /** Whether a call's result is kept or tested. It may then tell of a failure that the callee has caught. */
-export const readsResult = ({ call, fn }: Use): boolean =>
+export const readsResult = ({ call, fn }: CallUse): boolean =>
   !call.isDiscarded &&
   !isUnused(call, fn) &&
   (!isPassedOn(call, fn) || chainedTo(call, fn)?.path.at(-1) === 'then');
@@ -70,7 +70,7 @@ const chainedTo = (call: Call, fn: IrFunction): Call | undefined =>
   );
 
 /** Whether a function only logs the errors of a call, so that nothing but its result can tell of them. */
-export function hidesErrors({ call, block, fn }: Use, { functions }: IrModule): boolean {
+export function hidesErrors({ call, block, fn }: CallUse, { functions }: IrModule): boolean {
   if (call.isAwaited) {
     const handling = [...reachableFrom(block.handler ? [block.handler] : [], successorsWithHandlerOf)];
     const recordsSuccess = allInstructionsOf(fn).some(

@@ -10,7 +10,7 @@
 import { withinStack } from '../../../support/syntax/within-stack.js';
 import { reachableFrom } from '../../../support/work-list.js';
 import { MAX_SETTINGS_IMPORTERS } from '../../coverage-limits.js';
-import type { Report } from '../../checks/check.js';
+import type { CheckReport } from '../../checks/check.js';
 import { importersOf } from '../../project/package-index.js';
 import { loadModule } from '../../project/parse.js';
 import type { Project } from '../../selection/project.js';
@@ -37,7 +37,7 @@ function mistakesSeenByImporters(file: string, scope: ProjectScope): SettingMist
 export function callerSettingReports(
   { unknownSettings, operations, project }: Run,
   environment: Environment,
-): Report[] {
+): CheckReport[] {
   if (unknownSettings.size === 0 || operations.size === 0 || !isInProject(environment)) return [];
   return mistakesSeenByImporters(project.linted.file, environment).flatMap(({ at, ...mistake }) => {
     // The importers have seen the saved file. An unsaved edit elsewhere moves the settings, but keeps their
@@ -53,7 +53,7 @@ export function callerSettingReports(
  * {@link callerSettingReports}.
  */
 export function isReportedAtCreation(
-  { kind, detail, site: { at } }: Report,
+  { kind, detail, site: { at } }: CheckReport,
   project: Project,
   environment: Environment,
 ): boolean {

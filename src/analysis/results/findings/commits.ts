@@ -1,5 +1,5 @@
 /* Finds the commits that a run has reached. */
-import type { Report } from '../../checks/check.js';
+import type { CheckReport } from '../../checks/check.js';
 import { userSite } from '../../checks/queries/places.js';
 import type { OperationCall } from '../../domain/errors.js';
 import { lineKeyOf } from '../line-key.js';
@@ -9,7 +9,7 @@ export const commitsIn = ({ operations }: Run): OperationCall[] =>
   [...operations.values()].filter(({ table }) => table.operation === 'commit');
 
 /** The commits of the transaction that a report is about, as keys from line-key.ts. */
-export function commitLinesOf({ call }: Pick<Report, 'call'>, run: Run): string[] {
+export function commitLinesOf({ call }: Pick<CheckReport, 'call'>, run: Run): string[] {
   const ownBegin = run.operations.get(call)?.begin ?? call;
   return commitsIn(run)
     .filter(({ site, begin }) => site === call || begin === ownBegin)

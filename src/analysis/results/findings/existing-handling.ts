@@ -1,7 +1,7 @@
 /* What a program already does, so that the advice of a finding does not ask for it. */
 import { breaksOnFailedSend } from '../../../clients/possible-clients.js';
 import type { Operation } from '../../../taxonomy/index.js';
-import type { Report } from '../../checks/check.js';
+import type { CheckReport } from '../../checks/check.js';
 import type { TestRecord } from '../../checks/errors/error-checks.js';
 import { entrySiteOf, type Site } from '../../domain/sites.js';
 import type { FateRecord } from '../runs/producer-fates.js';
@@ -11,7 +11,7 @@ import type { Run } from '../runs/run-checks.js';
  * Whether the entry point of a report replaces its producer after some error, if only behind a test that is
  * never true.
  */
-export function recreatesProducer({ fates, intended }: Run, { call }: Report): boolean {
+export function recreatesProducer({ fates, intended }: Run, { call }: CheckReport): boolean {
   const entry = entrySiteOf(call).at;
   return [...fates, ...(intended?.fates ?? [])].some(
     ({ fate, origins }) => fate === 'replaced' && origins.some(({ site }) => entrySiteOf(site).at === entry),
@@ -23,7 +23,7 @@ export function recreatesProducer({ fates, intended }: Run, { call }: Report): b
  * since its own error is often only logged. If no path gets past the abort, a failed commit shows
  * what the code around the transaction does.
  */
-function fatesAfter({ fates, operations }: Run, { call, operation, client }: Report): FateRecord[] {
+function fatesAfter({ fates, operations }: Run, { call, operation, client }: CheckReport): FateRecord[] {
   const own = fates.filter(({ origins }) => origins.some(({ site }) => site === call));
   // With most clients, it is right to keep the producer after a successful abort.
   if (operation !== 'abort' || (own.length > 0 && !breaksOnFailedSend(client))) return own;
@@ -45,20 +45,20 @@ const recovers = ({ contexts }: Run, { fate, origins, mayRecoverLater = false }:
   (fate === 'closed' && origins.every(({ site }) => contexts.get(site)?.connectsOwner));
 
 /** Whether every path on which the call of a report fails leads to a new producer or an exit. */
-export function isRecovered(run: Run, report: Report): boolean {
+export function isRecovered(run: Run, report: CheckReport): boolean {
   const own = fatesAfter(run, report);
   return own.length > 0 && own.every((record) => recovers(run, record));
 }
 
 /** The paths on which any operation fails in the entry point of a report. */
-const fatesInEntry = ({ fates }: Run, { call }: Report): FateRecord[] =>
+const fatesInEntry = ({ fates }: Run, { call }: CheckReport): FateRecord[] =>
   fates.filter(({ origins }) => origins.some(({ site }) => entrySiteOf(site).at === entrySiteOf(call).at));
 
 const isAfter = (operation: Operation, { origins }: FateRecord): boolean =>
   origins.some(({ call }) => call?.table.operation === operation);
 
 /** Whether a rethrown error of a send would meet the recovery that every failed commit gets. */
-export function recoversOnThrow(run: Run, report: Report): boolean {
+export function recoversOnThrow(run: Run, report: CheckReport): boolean {
   const fates = fatesInEntry(run, report);
   const afterCommit = fates.filter((record) => isAfter('commit', record));
   const afterSend = fates.filter((record) => isAfter('send', record) && record.isFailure);
@@ -66,7 +66,7 @@ export function recoversOnThrow(run: Run, report: Report): boolean {
 }
 
 /** Whether the entry point of a report creates its producer, and leaves it open after some error. */
-export function hasProducerPerCall(run: Run, report: Report): boolean {
+export function hasProducerPerCall(run: Run, report: CheckReport): boolean {
   // A shared producer may be stored only after its `connect()`, so a failure before the begin proves nothing.
   const fates = fatesInEntry(run, report)
     .filter((record) => isAfter('send', record) || isAfter('commit', record))
@@ -77,7 +77,7 @@ export function hasProducerPerCall(run: Run, report: Report): boolean {
 }
 
 /** Whether the paths that keep the producer pass their errors on, in a file that another one imports. */
-export function mayBeRecoveredByCaller(run: Run, report: Report): boolean {
+export function mayBeRecoveredByCaller(run: Run, report: CheckReport): boolean {
   return (
     report.operation === 'abort' &&
     fatesAfter(run, report).every((record) => record.isFailure || recovers(run, record)) &&

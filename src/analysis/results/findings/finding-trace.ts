@@ -2,7 +2,7 @@
  * The steps that lead to a finding, each at its real place. They come from the sites of the report, and need
  * no further run.
  */
-import type { Report } from '../../checks/check.js';
+import type { CheckReport } from '../../checks/check.js';
 import { valueFor } from '../../checks/finding-kind.js';
 import { assumedBranchOf } from '../../checks/queries/never-true.js';
 import { isBefore, userSite } from '../../checks/queries/places.js';
@@ -17,7 +17,7 @@ import { DESCRIPTORS } from './kind-descriptors.js';
 
 const CAUGHT = 'the error is caught here';
 
-type Step = readonly [site: Site | undefined, message: string, role?: 'catch'];
+type TracePoint = readonly [site: Site | undefined, message: string, role?: 'catch'];
 
 const SUBJECTS: Partial<Record<Operation, string>> = {
   init: 'the initialisation',
@@ -31,7 +31,7 @@ const subjectOf = ({ method, table: { operation } }: OperationCall): string =>
  * The calls that an error leaves on its way from a place to a handler. Of a long chain, the first and the
  * last.
  */
-function callsBetween(site: Site, handler: Site | undefined): Step[] {
+function callsBetween(site: Site, handler: Site | undefined): TracePoint[] {
   const calls = userSite(site)
     .chain.slice(0, -1)
     .filter(
@@ -72,7 +72,7 @@ function defaultOf({ choices, call, mask }: ErrorOrigin, error: NamedError | und
  * From the failure to the last handler, and to the test that has chosen the branch. That test may be in an
  * earlier handler.
  */
-function failureSteps(origin: ErrorOrigin, error: NamedError | undefined): Step[] {
+function failureSteps(origin: ErrorOrigin, error: NamedError | undefined): TracePoint[] {
   const { site, call, handler } = origin;
   const neverTrue = origin.choices.find(({ site: test }) => test === assumedBranchOf(origin));
   const choice = neverTrue ?? decidingChoice(origin, error);
@@ -83,7 +83,7 @@ function failureSteps(origin: ErrorOrigin, error: NamedError | undefined): Step[
   const choosing =
     choice?.side === undefined ? 'the error is classified here' : 'this test chooses the branch';
   const fallback = neverTrue ? undefined : defaultOf(origin, error);
-  const catching = (from: Site, to: Site | undefined): Step[] => [
+  const catching = (from: Site, to: Site | undefined): TracePoint[] => [
     ...callsBetween(from, to),
     [to, CAUGHT, 'catch'],
   ];
@@ -101,10 +101,14 @@ function failureSteps(origin: ErrorOrigin, error: NamedError | undefined): Step[
  * The steps up to the wrong action, where that is what a handler fails to do. The handler starts before its
  * tests and its abort.
  */
-function withOmission(steps: readonly Step[], { kind, site, offender }: Report, action: string): Step[] {
+function withOmission(
+  steps: readonly TracePoint[],
+  { kind, site, offender }: CheckReport,
+  action: string,
+): TracePoint[] {
   const index = steps.findLastIndex(([, , role]) => role === 'catch');
   const [before, inside] = index < 0 ? [steps, []] : [steps.slice(0, index), steps.slice(index + 1)];
-  const abort: Step[] =
+  const abort: TracePoint[] =
     kind === 'missing-rewind' && offender ? [[offender, 'the transaction is aborted']] : [];
   const isAbortFirst = offender !== undefined && isBefore(offender, site);
   const after = [...inside, ...(isAbortFirst ? [] : abort)].filter(([place]) => place);
@@ -122,7 +126,7 @@ function withOmission(steps: readonly Step[], { kind, site, offender }: Report, 
   ];
 }
 
-function stepsOf(report: Report, error: NamedError | undefined): Step[] {
+function stepsOf(report: CheckReport, error: NamedError | undefined): TracePoint[] {
   const { kind, detail, related, site, offender = site, earlier } = report;
   const action = valueFor(DESCRIPTORS[kind].lastStep, report);
   const origin = earlier ?? report.origin;
@@ -145,7 +149,7 @@ function stepsOf(report: Report, error: NamedError | undefined): Step[] {
     return withOmission(failure, report, action);
   }
   if (detail === 'after-abort') {
-    const abort: Step[] = related === origin?.site ? [] : [[related, 'the transaction is aborted']];
+    const abort: TracePoint[] = related === origin?.site ? [] : [[related, 'the transaction is aborted']];
     return [...failure, ...abort, [site, action]];
   }
   const isLoop = isWithin(offender, site) && !offender.chain.includes(site);
@@ -158,7 +162,7 @@ function stepsOf(report: Report, error: NamedError | undefined): Step[] {
   ];
 }
 
-export function traceOf(report: Report, error: NamedError | undefined): TraceStep[] {
+export function traceOf(report: CheckReport, error: NamedError | undefined): TraceStep[] {
   const steps = stepsOf(report, error);
   const placed = steps.flatMap(([site, message]) => (site ? { at: userSite(site).at, message } : []));
   const isShown = ({ at }: { readonly at: Location }, index: number): boolean =>

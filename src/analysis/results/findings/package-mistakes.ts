@@ -3,7 +3,7 @@
  * is analysed alone for this (see contracts.ts). For a package that would take long and, without its types,
  * miss mistakes, so the call chains decide.
  */
-import type { Report } from '../../checks/check.js';
+import type { CheckReport } from '../../checks/check.js';
 import { valueFor } from '../../checks/finding-kind.js';
 import { userSite } from '../../checks/queries/places.js';
 import type { Site } from '../../domain/sites.js';
@@ -14,7 +14,7 @@ import { DESCRIPTORS } from './kind-descriptors.js';
 import type { Run } from '../runs/run-checks.js';
 
 /** Whoever owns their kinds, the project has left out a step that only it can take. */
-const OMISSIONS: ReadonlySet<Report['detail']> = new Set([
+const OMISSIONS: ReadonlySet<CheckReport['detail']> = new Set([
   'next-call',
   'no-id',
   'not-connected',
@@ -22,14 +22,14 @@ const OMISSIONS: ReadonlySet<Report['detail']> = new Set([
   'not-begun',
 ]);
 
-const MISPLACED_CALLS: ReadonlySet<Report['kind']> = new Set([
+const MISPLACED_CALLS: ReadonlySet<CheckReport['kind']> = new Set([
   'abort-loop',
   'outside',
   'invalid-order',
   'parallel-sends',
 ]);
 
-const REPETITIONS: ReadonlySet<Report['kind']> = new Set([
+const REPETITIONS: ReadonlySet<CheckReport['kind']> = new Set([
   'resend',
   'abort-loop',
   'replay',
@@ -41,14 +41,14 @@ const REPETITIONS: ReadonlySet<Report['kind']> = new Set([
  * Moves the report of an error that a package swallows to the project's callback or override, if that gets
  * the error.
  */
-export function atErrorHook(interpreter: Interpreter, report: Report): Report {
+export function atErrorHook(interpreter: Interpreter, report: CheckReport): CheckReport {
   const { kind, site, origin } = report;
   const isInPackage = kind === 'swallowed' && interpreter.project.isInstalled(userSite(site).at.file);
   const hook = isInPackage && origin ? errorHookOf(interpreter, origin) : undefined;
   return hook ? { ...report, site: hook, isAtHook: true } : report;
 }
 
-export function isMistakeOfPackage(report: Report, { project, operations }: Run): boolean {
+export function isMistakeOfPackage(report: CheckReport, { project, operations }: Run): boolean {
   const { kind, detail, site, related, origin } = report;
   if (report.isAtHook) return false;
   const isInstalled = (one: Site | undefined): boolean =>

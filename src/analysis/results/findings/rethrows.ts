@@ -7,7 +7,7 @@ import {
   nextInChain,
   rejectionHandlerOf,
 } from '../../../support/syntax/promise-chain.js';
-import type { Report } from '../../checks/check.js';
+import type { CheckReport } from '../../checks/check.js';
 import { entrySiteOf, type Site } from '../../domain/sites.js';
 import type { Location } from '../../ir/instructions.js';
 import type { Run } from '../runs/run-checks.js';
@@ -48,7 +48,7 @@ export const isLastHandler = (handler: Site, nodes: Nodes, run: Run): boolean =>
  * Whether `no-unguarded-abort` would report the abort of a report next. That rule is also silent while the
  * handler swallows its error, but another report then asks for a rethrow.
  */
-export function isAbortUnguarded({ offender, origin }: Report, nodes: Nodes, { reports }: Run): boolean {
+export function isAbortUnguarded({ offender, origin }: CheckReport, nodes: Nodes, { reports }: Run): boolean {
   if (reports.some((other) => other.kind === 'unguarded-abort' && other.offender === offender)) return true;
   const [abort, handler] = [offender, origin?.handler].map((site) => site && nodes.get(site.at));
   if (abort?.parent?.type !== T.AwaitExpression || !handler || !contains(handler, abort)) return false;

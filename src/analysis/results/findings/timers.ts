@@ -1,5 +1,5 @@
 /* How timers and scheduled jobs reach a transaction. The answers change only the advice of a finding. */
-import type { Report } from '../../checks/check.js';
+import type { CheckReport } from '../../checks/check.js';
 import { userSite } from '../../checks/queries/places.js';
 import type { OperationCall } from '../../domain/errors.js';
 import { entrySiteOf } from '../../domain/sites.js';
@@ -15,7 +15,7 @@ import type { Run } from '../runs/run-checks.js';
  * - undefined: no timer runs it.
  */
 export function timerOverlapOf(
-  { call, detail }: Pick<Report, 'call'> & Partial<Report>,
+  { call, detail }: Pick<CheckReport, 'call'> & Partial<CheckReport>,
   run: Run,
 ): Finding['timerOverlap'] {
   const operation = run.operations.get(call);

@@ -1,6 +1,6 @@
 /* Tells a producer whose creation was seen from one that only has a client's type, and may be a wrapper. */
 import { oncePer } from '../../../support/memoize.js';
-import type { Report } from '../../checks/check.js';
+import type { CheckReport } from '../../checks/check.js';
 import { userSite } from '../../checks/queries/places.js';
 import { ownersOf, type Value } from '../../domain/values.js';
 import type { Location } from '../../ir/instructions.js';
@@ -23,5 +23,5 @@ const callsOnUnseenProducers = oncePer(
  * Whether a wrapper may change the errors of a report's call. The KIP-1050 API is assumed to have the Java
  * client's errors.
  */
-export const mayBeWrapped = (run: Run, { client, call }: Report): boolean =>
+export const mayBeWrapped = (run: Run, { client, call }: CheckReport): boolean =>
   client !== 'kip-1050' && callsOnUnseenProducers(run).has(userSite(call).at);

@@ -141,7 +141,7 @@ function transactionsOf(
         keyOf(call, origin?.begin) === key && !reports.some((report) => report.kind === kind),
     );
     const dropped = droppedAmong(silenced, calleeAt);
-    const roots = new Set(group.map(({ site }) => entrySiteOf(site)));
+    const entrySites = new Set(group.map(({ site }) => entrySiteOf(site)));
     return [
       {
         client: first.table.client,
@@ -154,8 +154,8 @@ function transactionsOf(
         stops: merged(stops, calleeAt, testAt)
           .filter((stop) => !dropped.some(({ at, reason }) => at === stop.at && reason === stop.reason))
           .map(withGuess),
-        entries: [...recording.entries].flatMap(([root, kind]) =>
-          roots.has(root) ? { at: root.at, kind } : [],
+        entries: [...recording.entries].flatMap(([entrySite, kind]) =>
+          entrySites.has(entrySite) ? { at: entrySite.at, kind } : [],
         ),
       },
     ];

@@ -8,7 +8,7 @@ import { certainOrigins, type CheckContext } from '../../checks/check.js';
 import type { SilenceReason } from '../../checks/silence-reason.js';
 import type { Ending } from '../../checks/queries/fates/fate.js';
 import { silenceReasonFor } from '../../checks/queries/fates/path-effects.js';
-import { nestingOf, Reason } from '../../domain/doubts.js';
+import { nestingOf, DoubtReason } from '../../domain/doubts.js';
 import { has, Status, type ErrorRecord, type ErrorOrigin, type OperationCall } from '../../domain/errors.js';
 import { isActive, type Session } from '../../domain/sessions.js';
 import { entrySiteOf, type Site } from '../../domain/sites.js';
@@ -86,7 +86,7 @@ export function recordStops(
   const noteDoubts = ({ origins }: ErrorRecord): void => {
     for (const origin of origins) {
       for (const { site, reason } of nestingOf(origin.doubt)) {
-        if (reason !== Reason.Escape) stopError(origin, site, DOUBT_REASONS[reason]);
+        if (reason !== DoubtReason.Escape) stopError(origin, site, DOUBT_REASONS[reason]);
       }
     }
   };

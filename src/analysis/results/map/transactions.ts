@@ -8,7 +8,7 @@
 import { appendTo } from '../../../support/multimap.js';
 import type { TSESLint } from '@typescript-eslint/utils';
 import { onceByKey } from '../../../support/memoize.js';
-import type { Report } from '../../checks/check.js';
+import type { CheckReport } from '../../checks/check.js';
 import { userSite } from '../../checks/queries/places.js';
 import type { OperationCall } from '../../domain/errors.js';
 import { entrySiteOf, type Site } from '../../domain/sites.js';
@@ -26,7 +26,7 @@ import type { Environment, Run } from '../runs/run-checks.js';
 import type {
   Coverage,
   Position,
-  Step,
+  TimelineStep,
   Timeline,
   RecordedTransaction,
   Timelines,
@@ -49,12 +49,12 @@ const siteKey = (site: Site): string => `${site.caller ? siteKey(site.caller) : 
 const nodesUnder = (node: TimelineNode): TimelineNode[] => [node, ...node.children.flatMap(nodesUnder)];
 
 /**
- * The timelines under the roots of one call, in all its calling contexts. The engine cuts a path that repeats
+ * The timelines in the trees of one call, in all its calling contexts. The engine cuts a path that repeats
  * another, such as the next level of a recursion, so a timeline without an end is kept only for the variants
  * that went no further in any context.
  */
-function timelinesUnder(roots: readonly TimelineNode[], positionOf: (site: Site) => Position): Timeline[] {
-  const nodes = roots.flatMap(nodesUnder);
+function timelinesUnder(trees: readonly TimelineNode[], positionOf: (site: Site) => Position): Timeline[] {
+  const nodes = trees.flatMap(nodesUnder);
   const keyOf = ({ steps }: TimelineNode): string =>
     steps.map(([kind, site]) => `${kind} ${locationKey(site.at)}`).join();
   const followed = new Map<string, bigint>();
@@ -69,7 +69,7 @@ function timelinesUnder(roots: readonly TimelineNode[], positionOf: (site: Site)
   return nodes.flatMap((node): Timeline[] => {
     const { certain, doubtful, reached, doubt } = node;
     const mask = certain | doubtful | (reached & ~(followed.get(keyOf(node)) ?? 0n));
-    const steps = node.steps.flatMap(([kind, site, reason]): Step[] =>
+    const steps = node.steps.flatMap(([kind, site, reason]): TimelineStep[] =>
       kind === 'throws' ? [] : [{ kind, reason, at: positionOf(site) }],
     );
     return mask === 0n
@@ -112,14 +112,14 @@ class Transactions {
       const key = siteKey(call.site);
       appendTo(this.#calls, key, call);
     }
-    const roots = new Map<Handling, TimelineNode[]>();
-    for (const { origin, client, root } of recorder.groups) {
+    const trees = new Map<Handling, TimelineNode[]>();
+    for (const { origin, client, tree } of recorder.groups) {
       const handling = origin.call
         ? this.#handlingOf(origin.call)
         : client && !origin.commit && this.#group('transaction', client, origin.begin, origin.site).own;
-      if (handling && !roots.get(handling)?.push(root)) roots.set(handling, [root]);
+      if (handling && !trees.get(handling)?.push(tree)) trees.set(handling, [tree]);
     }
-    for (const [{ timelines }, all] of roots) timelines.push(...timelinesUnder(all, this.#positionOf));
+    for (const [{ timelines }, all] of trees) timelines.push(...timelinesUnder(all, this.#positionOf));
   }
 
   readonly #positionOf = (site: Site): Position => {
@@ -183,7 +183,7 @@ class Transactions {
     if (needsNoError || !covered.includes(true)) withoutError.push({ finding, kind: 'left-open', mask: 0n });
   }
 
-  cover({ kind, origin, call: site, client }: Report, finding: Finding | undefined): void {
+  cover({ kind, origin, call: site, client }: CheckReport, finding: Finding | undefined): void {
     if (origin) {
       const { coverage } = origin.call
         ? this.#handlingOf(origin.call)
@@ -216,17 +216,17 @@ class Transactions {
 
 /** The finding that is reported for a check's report: its own, or one that supersedes it. */
 export function reportedFor(
-  { kind, site, origin }: Report,
+  { kind, site, origin }: CheckReport,
   nodes: Nodes,
   { findings, allFindings }: Pick<Analysis, 'findings' | 'allFindings'>,
 ): Finding | undefined {
   const node = nodeOf(nodes, site);
   const error = origin?.call && errorIdOf(nodes, origin.site, origin.call.table.operation);
-  const candidates = reachableFrom(
+  const related = reachableFrom(
     allFindings.filter((one) => one.kind === kind && one.node === node && one.error === error),
     (finding) => allFindings.filter((other) => isSameMistake(other, finding) || supersedes(other, finding)),
   );
-  return [...candidates].find((finding) => findings.includes(finding));
+  return [...related].find((finding) => findings.includes(finding));
 }
 
 /** Runs a module again with the timeline recorder. `run` is the run that has given the findings. */

@@ -6,7 +6,7 @@
  *
  * The importer's own run executes the same handler. If that run does not report it, the importer has acted.
  */
-import type { Report } from '../../checks/check.js';
+import type { CheckReport } from '../../checks/check.js';
 import { userSite } from '../../checks/queries/places.js';
 import type { Footprint } from '../../result.js';
 import { commitLinesOf } from '../findings/commits.js';
@@ -15,14 +15,14 @@ import type { Run } from '../runs/run-checks.js';
 import { importersOf, type ExaminedFile } from './importers.js';
 import { savedKeyOf } from './saved-lines.js';
 
-const isAboutStatus = ({ kind, detail }: Report): boolean => kind === 'swallowed' && detail === 'status';
+const isAboutStatus = ({ kind, detail }: CheckReport): boolean => kind === 'swallowed' && detail === 'status';
 
 export function withoutHeededStatuses(run: Run, linted: ExaminedFile): Run {
   if (!run.reports.some(isAboutStatus)) return run;
   const { footprints, exist, isComplete } = importersOf(linted, new Map());
   if (!exist) return run;
 
-  function mayBeHeeded(report: Report): boolean {
+  function mayBeHeeded(report: CheckReport): boolean {
     const handler = savedKeyOf(linted, lineKeyOf(userSite(report.site).at));
     if (!isComplete || handler === undefined) return true;
     const calls = [lineKeyOf(userSite(report.call).at), ...commitLinesOf(report, run)].map((call) =>

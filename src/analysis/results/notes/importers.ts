@@ -9,11 +9,11 @@ import { isOwnPath } from '../../project/resolution/packages.js';
 import { importedFiles, isBarrel } from '../../project/source-files.js';
 import type { Analysis, Footprint } from '../../result.js';
 import type { SkipReason } from '../../selection/plan.js';
-import { isInProject, type Scope } from '../../selection/scope.js';
+import { isInProject, type AnalysisScope } from '../../selection/scope.js';
 import { savedFootprintOf } from '../runs/contracts.js';
 
 /** A file of a lint, or of a run of `check`. */
-export interface ExaminedFile extends Scope {
+export interface ExaminedFile extends AnalysisScope {
   /** The real path. */
   readonly file: string;
   /** The path as messages show it. */

@@ -20,7 +20,7 @@ import { isOwnPath } from '../../project/resolution/packages.js';
 import { exportersOfImport, importedFiles } from '../../project/source-files.js';
 import { isTestFile } from '../../project/test-files.js';
 import type { Keeping } from '../../result.js';
-import type { Scope } from '../../selection/scope.js';
+import type { AnalysisScope } from '../../selection/scope.js';
 import type { ExaminedFile } from './importers.js';
 
 const isRecoveringName = (name: string): boolean =>
@@ -44,7 +44,7 @@ interface Code {
 }
 
 /** The functions that a module declares or imports under some names. */
-function functionsNamed(names: ReadonlySet<string>, module: IrModule, scope: Scope): Code[] {
+function functionsNamed(names: ReadonlySet<string>, module: IrModule, scope: AnalysisScope): Code[] {
   const declaredIn = (owner: IrModule | undefined, isWanted: (name: string) => boolean): Code[] =>
     owner?.functions.flatMap((fn) =>
       fn.name !== undefined && isWanted(fn.name) ? { module: owner, fn } : [],
@@ -61,7 +61,7 @@ function functionsNamed(names: ReadonlySet<string>, module: IrModule, scope: Sco
 }
 
 /** The instructions of some functions, and of all that they contain or mention. */
-function nodesReachedFrom(start: readonly Code[], scope: Scope): Node[] {
+function nodesReachedFrom(start: readonly Code[], scope: AnalysisScope): Node[] {
   const reached = new Map(start.map(({ fn, module }) => [fn, module]));
   for (const [fn, module] of reached) {
     for (const inner of module.functions) if (inner.parent === fn) reached.set(inner, module);
@@ -78,7 +78,7 @@ interface Listener {
   readonly emits: readonly string[];
 }
 
-function listenerOf(event: string | undefined, functions: readonly Code[], scope: Scope): Listener {
+function listenerOf(event: string | undefined, functions: readonly Code[], scope: AnalysisScope): Listener {
   const nodes = nodesReachedFrom(functions, scope);
   const emits = nodes.flatMap(({ code }) =>
     code.op === 'call' && calleeNameOf(code) === 'emit' ? (keyOf(code.args[0]?.value) ?? []) : [],
@@ -87,7 +87,7 @@ function listenerOf(event: string | undefined, functions: readonly Code[], scope
 }
 
 /** The listener that a call adds. It may be written as `() => …`, `restart` or `this.stop.bind(this)`. */
-function listenersAddedBy(call: Call, module: IrModule, scope: Scope): Listener[] {
+function listenersAddedBy(call: Call, module: IrModule, scope: AnalysisScope): Listener[] {
   const [first, second] = call.args;
   if (!first || !second || !LISTENING.test(calleeNameOf(call))) return [];
   // Any code can follow `await once(events, 'failed')`.
@@ -106,7 +106,7 @@ function listenersAddedBy(call: Call, module: IrModule, scope: Scope): Listener[
     : [{ event, recovers: [...names].some(isRecoveringName), emits: [] }];
 }
 
-function listenersIn(module: IrModule, scope: Scope): Listener[] {
+function listenersIn(module: IrModule, scope: AnalysisScope): Listener[] {
   const decorated = module.functions.filter(({ decorators }) =>
     decorators.some(({ name = '' }) => /^On\w*(?:Event|Failed)$/.test(name)),
   );

@@ -8,7 +8,7 @@
  * a test runs again, and lets the abort's errors pass. A guard such as `&& !hasAborted` is then evaluated
  * like any other code.
  */
-import type { Report } from '../../checks/check.js';
+import type { CheckReport } from '../../checks/check.js';
 import type { TestRecord } from '../../checks/errors/error-checks.js';
 import { assumedBranchOf, isSamePlace } from '../../checks/queries/never-true.js';
 import { alternativesOf, questionOf } from '../../checks/queries/questions.js';
@@ -47,7 +47,7 @@ export function withAbortableRun(real: Run, runAgain: (options: RunOptions) => R
       : 0n;
   const assumed = runAgain({ assumedPasses });
   real.budget.spent += assumed.budget.spent;
-  const repeats = assumed.reports.flatMap<Report>((report) => {
+  const repeats = assumed.reports.flatMap<CheckReport>((report) => {
     const { kind, origin, offender } = report;
     const test = origin && assumedBranchOf(origin);
     if (kind !== 'abort-loop' || !test || !offender || !isRepetition(origin, offender, shared)) return [];

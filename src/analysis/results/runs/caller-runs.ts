@@ -6,7 +6,7 @@ import { MAX_VERIFIED_IMPORTERS } from '../../coverage-limits.js';
 import type { IrModule } from '../../ir/instructions.js';
 import { importersOf } from '../../project/package-index.js';
 import { loadModule } from '../../project/parse.js';
-import type { Scope } from '../../selection/scope.js';
+import type { AnalysisScope } from '../../selection/scope.js';
 import { withinStack } from '../../../support/syntax/within-stack.js';
 import { entryPointsOf } from '../entry-points.js';
 import type { Nodes } from '../findings/findings.js';
@@ -14,7 +14,11 @@ import type { Caller } from '../../result.js';
 import { runChecks } from './run-checks.js';
 
 /** Analyses the importers of a module. Empty if there are too many, or if one cannot be analysed fully. */
-export function callersOf(changed: IrModule, nodes: Nodes, { settings, cwd, root, parser }: Scope): Caller[] {
+export function callersOf(
+  changed: IrModule,
+  nodes: Nodes,
+  { settings, cwd, root, parser }: AnalysisScope,
+): Caller[] {
   if (root === undefined) return [];
   const files = new Set(importersOf(changed.file, root));
   for (const file of files) for (const other of importersOf(file, root)) files.add(other);

@@ -4,7 +4,7 @@
  */
 import { onceByKey, oncePer } from '../../../support/memoize.js';
 import { MAX_STEPS_TO_REFINE } from '../../coverage-limits.js';
-import type { Check, Report } from '../../checks/check.js';
+import type { Check, CheckReport } from '../../checks/check.js';
 import type { FindingKind, KindAndDetail } from '../../checks/finding-kind.js';
 import { userSite } from '../../checks/queries/places.js';
 import { isOfTransaction } from '../../domain/errors.js';
@@ -17,8 +17,14 @@ import { isOwnPath } from '../../project/resolution/packages.js';
 import { loadModule } from '../../project/parse.js';
 import type { Project } from '../../selection/project.js';
 import { rollsBack } from '../../selection/relevance.js';
-import { dependenciesOf, isCandidate } from '../../selection/candidates.js';
-import { isInProject, perScope, type ProjectScope, type Scope, type Subject } from '../../selection/scope.js';
+import { dependenciesOf, isTransactionFile } from '../../selection/candidates.js';
+import {
+  isInProject,
+  perScope,
+  type ProjectScope,
+  type AnalysisScope,
+  type Subject,
+} from '../../selection/scope.js';
 import { withinStack } from '../../../support/syntax/within-stack.js';
 import { reachability } from '../../../support/work-list.js';
 import { demandOf } from '../callers/demand.js';
@@ -31,7 +37,7 @@ import { routerTestIn, wiringOf } from './wiring-runs.js';
 
 /** A mistake in the settings of a producer, without the sites of the run that has found it. */
 export type SettingMistake = KindAndDetail<'invalid-producer'> &
-  Pick<Report, 'client' | 'quoted'> & { readonly at: Pick<Location, 'file' | 'start' | 'end'> };
+  Pick<CheckReport, 'client' | 'quoted'> & { readonly at: Pick<Location, 'file' | 'start' | 'end'> };
 
 /** What a file has settled by itself, in terms that hold for every caller. */
 interface Contract {
@@ -74,7 +80,7 @@ const keyOf = (kind: FindingKind, site: Site): string =>
  * A mistake is known by the place of its report. A wrong abort is the same mistake through whichever handler
  * a path comes to it.
  */
-function keysOf({ kind, site, offender, related }: Report): string[] {
+function keysOf({ kind, site, offender, related }: CheckReport): string[] {
   const isAbort = kind === 'abort-after-commit' && offender && related;
   return [keyOf(kind, site), ...(isAbort ? [keyOf(kind, offender) + keyOf(kind, related)] : [])];
 }
@@ -102,7 +108,10 @@ function contractFrom(run: Run): Contract {
   };
 }
 
-export function contractOf(module: IrModule, { settings, cwd, root, parser }: Scope): Contract | undefined {
+export function contractOf(
+  module: IrModule,
+  { settings, cwd, root, parser }: AnalysisScope,
+): Contract | undefined {
   if (root === undefined) return undefined;
   const scope = { settings, cwd, root, parser };
   const known = resultsIn(scope)(module.file);
@@ -120,12 +129,12 @@ export function contractOf(module: IrModule, { settings, cwd, root, parser }: Sc
 }
 
 /**
- * A candidate is confirmed by its own analysis, and counts if it cannot be analysed. A helper may get its
+ * A transaction file is confirmed by its own analysis, and counts if it cannot be analysed. A helper may get its
  * producer from another package, which that analysis does not see, so one that reads like Kafka and not like
  * a database needs no confirmation.
  */
 function hasKafkaTransaction(file: string, scope: ProjectScope): boolean {
-  if (!isCandidate(file, scope.root)) return false;
+  if (!isTransactionFile(file, scope.root)) return false;
   if (!isOwnPath(file, scope.root)) return true;
   const module = loadModule(file, scope.parser);
   if (!module || (scanFile(file).spelling.isKafkaLike && !rollsBack(module))) return true;
@@ -170,7 +179,7 @@ export function isHarmlessCaller(subject: Subject, scope: ProjectScope): boolean
  * can. A publisher with its own producer needs no search, since importers can only pass it settings.
  */
 export function injectorsOf(subject: Subject, scope: ProjectScope): string[] | undefined {
-  const module = isCandidate(subject.file, scope.root) ? subject.lower() : undefined;
+  const module = isTransactionFile(subject.file, scope.root) ? subject.lower() : undefined;
   const contract = module && withinStack(() => contractOf(module, scope));
   if (!contract?.isSelfContained) return wiringOf(subject, scope);
   return contract.unknownSettings.size > 0 ? undefined : [];
@@ -188,7 +197,7 @@ export const reachesKafkaTransaction = perScope((scope) =>
  * Whether a report in another file is also made without the linted one: by its own file, or one through which
  * the calls lead there.
  */
-export function isInherited(report: Report, project: Project, environment: Environment): boolean {
+export function isInherited(report: CheckReport, project: Project, environment: Environment): boolean {
   const site = userSite(report.site);
   const files = site.chain.map(({ at }) => at.file);
   const after = files.slice(files.lastIndexOf(project.linted.file) + 1);

@@ -3,7 +3,7 @@
  * mistake that one path has shown still stands, but nothing follows from what was not seen, such as a
  * recovery or an `await`.
  */
-import type { Report } from '../../checks/check.js';
+import type { CheckReport } from '../../checks/check.js';
 import type { FindingKind } from '../../checks/finding-kind.js';
 import { entrySiteOf, type Site } from '../../domain/sites.js';
 import type { Limit } from '../../engine/interpreter.js';
@@ -25,6 +25,6 @@ export function cutTestOf(limits: readonly Limit[], cutOrigins: ReadonlySet<Site
 }
 
 export const mayBeDueToCut = (
-  { kind, site, call, origin }: Report,
+  { kind, site, call, origin }: CheckReport,
   isCut: (site: Site) => boolean,
 ): boolean => !SHOWN_BY_ONE_PATH.has(kind) && [site, origin?.site ?? call].some(isCut);

@@ -16,7 +16,7 @@ import type { Observer } from '../../kafka/events.js';
 import { isModelCode } from '../../project/project.js';
 import { lineKeyOf } from '../line-key.js';
 import type { Escape } from '../../result.js';
-import { traitsOf } from '../../engine/entry-points/entry-kinds.js';
+import { behaviourOf } from '../../engine/entry-points/entry-kinds.js';
 
 /**
  * Whether a call gets a transaction, or a function that uses it. A service that holds the producer does not
@@ -93,7 +93,7 @@ export const recordEscapes = ({ interpreter }: CheckContext, escapes: Map<Site, 
     },
     // A server calls its handler for each request, and not for the code that has registered it.
     exit({ entry }) {
-      if (traitsOf(entry).overlap !== 'requests') return;
+      if (behaviourOf(entry).overlap !== 'requests') return;
       for (const [site, { wrapped }] of escapes) {
         if (wrapped === interpreter.coverage.current.at) escapes.delete(site);
       }

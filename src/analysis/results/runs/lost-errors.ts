@@ -15,7 +15,7 @@ import { lineKeyOf } from '../line-key.js';
 
 export function recordLostErrors({ interpreter }: CheckContext, escapes: Map<Site, Escape>): Observer {
   /** These callbacks may still turn out to be loggers, or imports that can be resolved. */
-  const candidates = new Map<Site, { readonly callback: Value; readonly escape: Escape }>();
+  const possibleEscapes = new Map<Site, { readonly callback: Value; readonly escape: Escape }>();
   return {
     operation(event) {
       const { call, site, name, method, invocation } = event;
@@ -34,12 +34,12 @@ export function recordLostErrors({ interpreter }: CheckContext, escapes: Map<Sit
         losesError: true,
       };
       if (callback === invocation.rest) escapes.set(site, escape);
-      else candidates.set(site, { callback, escape });
+      else possibleEscapes.set(site, { callback, escape });
     },
     calledUnknown(callee, { state, site: { caller } }) {
-      const candidate = caller && candidates.get(caller);
-      if (caller && candidate?.callback === callee && state.errors.length > 0) {
-        escapes.set(caller, candidate.escape);
+      const possibleEscape = caller && possibleEscapes.get(caller);
+      if (caller && possibleEscape?.callback === callee && state.errors.length > 0) {
+        escapes.set(caller, possibleEscape.escape);
       }
     },
   };

@@ -3,7 +3,7 @@ import { addTo } from '../../../support/multimap.js';
 import type { Operation } from '../../../taxonomy/index.js';
 import type { OperationCall } from '../../domain/errors.js';
 import { entrySiteOf, type Site } from '../../domain/sites.js';
-import { traitsOf } from '../../engine/entry-points/entry-kinds.js';
+import { behaviourOf } from '../../engine/entry-points/entry-kinds.js';
 import { packageHolding } from '../../engine/packages/package-calls.js';
 import type { IrFunction } from '../../ir/instructions.js';
 import { isConsuming } from '../../kafka/consumers.js';
@@ -43,11 +43,11 @@ function noteEntryPoint(
   event: OperationEvent,
 ): void {
   const { entry, coverage } = event.interpreter;
-  const root = entrySiteOf(event.site);
-  if (traitsOf(entry).isResultDiscarded) fireAndForget.add(root);
-  if (coverage.scheduled.has(coverage.current)) timers.add(root);
-  if (timers.has(root) || traitsOf(entry).repeats) repeated.add(root);
-  if (isConsuming(event)) consumers.set(root, coverage.current);
+  const entrySite = entrySiteOf(event.site);
+  if (behaviourOf(entry).isResultDiscarded) fireAndForget.add(entrySite);
+  if (coverage.scheduled.has(coverage.current)) timers.add(entrySite);
+  if (timers.has(entrySite) || behaviourOf(entry).repeats) repeated.add(entrySite);
+  if (isConsuming(event)) consumers.set(entrySite, coverage.current);
 }
 
 export const recordOperations = (records: OperationRecords): Observer => ({

@@ -3,7 +3,7 @@ import manifest from '../../../../package.json' with { type: 'json' };
 import { NAMESPACE } from '../../../presets.js';
 import plugin from '../../../index.js';
 import { pageOf } from '../../rule-pages.js';
-import { noteText, withRecipe, type CheckResult, type Report, type Step } from '../result.js';
+import { noteText, withRecipe, type CheckResult, type Report, type ReportStep } from '../result.js';
 import { summaryOf } from './summary.js';
 
 /** In SARIF, square brackets make a link, and braces a placeholder. */
@@ -31,7 +31,7 @@ function descriptorOf(name: string, { description = name, url }: Rule.RuleMetaDa
  */
 export function sarifLog(result: CheckResult, pathOf: (file: string) => string): object {
   const rules = Object.entries(plugin.rules).map(([name, { meta }]) => descriptorOf(name, meta?.docs));
-  const locationOf = ({ file, line, column, endColumn }: Step, endLine = line): object => ({
+  const locationOf = ({ file, line, column, endColumn }: ReportStep, endLine = line): object => ({
     physicalLocation: {
       artifactLocation: {
         uri: pathOf(file).split('/').map(encodeURIComponent).join('/'),
@@ -40,7 +40,7 @@ export function sarifLog(result: CheckResult, pathOf: (file: string) => string):
       region: { startLine: line, startColumn: column, endLine, endColumn },
     },
   });
-  const stepOf = (step: Step): object => ({
+  const stepOf = (step: ReportStep): object => ({
     location: { ...locationOf(step), message: messageOf(step.message) },
   });
   const resultOf = (report: Report): object => ({

@@ -159,7 +159,7 @@ export function unfollowedCalls(
   const traced = new Set<string>();
   for (const [file, { source, linted, root }] of files) {
     const { text } = source;
-    const isCandidate =
+    const mayHaveCall =
       TRANSACTIONAL_SEND.test(text) ||
       [...text.matchAll(/(?<![\w$])[\w$]+(?=\s*[(<=:])/g)].some(({ 0: name, index }) => {
         if (!names.has(name)) return false;
@@ -168,7 +168,7 @@ export function unfollowedCalls(
           !ambiguous.has(name) || own.some((target) => target === file || mayPointTo(text, index, target))
         );
       });
-    const parsed = isCandidate ? (linted ?? parseSourceFile(source)) : undefined;
+    const parsed = mayHaveCall ? (linted ?? parseSourceFile(source)) : undefined;
     if (!parsed || 'failure' in parsed) continue;
     const { sourceCode } = parsed;
     walk(sourceCode.ast, sourceCode.visitorKeys, (node) => {

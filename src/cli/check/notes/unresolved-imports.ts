@@ -50,7 +50,7 @@ function publishersIn(begins: readonly Begin[], root: string): Publisher[] {
 }
 
 /** The publishers that an import could stand for. There are none for a relative path or a real package. */
-function candidatesFor(
+function possibleTargetsOf(
   specifier: string,
   target: Target,
   file: string,
@@ -105,7 +105,7 @@ export function unresolvedImportNotes(places: readonly RunFile[], begins: readon
     for (const imported of settings.crossFile ? scanFile(file).imports : []) {
       const { specifier } = imported;
       const target = resolveSpecifier(specifier, file, root);
-      const hidesCaller = candidatesFor(specifier, target, file, publishersOf(root)).some((publisher) =>
+      const hidesCaller = possibleTargetsOf(specifier, target, file, publishersOf(root)).some((publisher) =>
         seemsToName(imported, target, place, publisher),
       );
       if (hidesCaller && !findWrapper(settings, specifier, file, contextOf(source).cwd)) {

@@ -60,9 +60,9 @@ export interface LateAbort {
 
 /** Whether code records a metric or raises an alert, other than for the failure of one of its own calls. */
 const recordsMetric = (context: FixContext, code: TSESTree.Node): boolean =>
-  reaches(context, code, (node, root) => {
+  reaches(context, code, (node, tree) => {
     const handlesFailure = (outer: TSESTree.Node): boolean =>
-      contains(root, outer) &&
+      contains(tree, outer) &&
       (outer.type === T.CatchClause || rejectionHandlerOf(outer.parent ?? outer) === outer);
     return (
       node.type === T.CallExpression &&

@@ -5,7 +5,7 @@ import { contentsOf } from '../../../domain/heap.js';
 import { entrySiteOf } from '../../../domain/sites.js';
 import type { State } from '../../../domain/state.js';
 import type { Value } from '../../../domain/values.js';
-import { traitsOf } from '../../../engine/entry-points/entry-kinds.js';
+import { behaviourOf } from '../../../engine/entry-points/entry-kinds.js';
 import { isArgument } from '../../../engine/entry-points/invoke.js';
 import { STOPPED } from '../../../engine/entry-points/second-call.js';
 import type { Exit, Interpreter } from '../../../engine/interpreter.js';
@@ -39,7 +39,7 @@ export class Lifetimes implements Observer {
    * caller's responsibility, and does not count.
    */
   mayRunAgain({ kind, entry, state, site }: Exit, { producer }: ErrorRecord): boolean {
-    const { isResultDiscarded, repeats } = traitsOf(entry);
+    const { isResultDiscarded, repeats } = behaviourOf(entry);
     if (kind === 'exit' || kind === 'side' || entry.kind === 'module' || state.marks & STOPPED) return false;
     const isCrash = kind === 'throw' && (isResultDiscarded ?? repeats === 'after-return');
     return !isCrash && !isArgument(producer, site);
@@ -67,7 +67,7 @@ export class Lifetimes implements Observer {
     // A function that creates its producer creates another one on its next call, unless it looks in a cache
     // first.
     const mayLookItUp =
-      traitsOf(entry).repeats !== undefined || table?.operation === 'init' || isInMap(state, producer);
+      behaviourOf(entry).repeats !== undefined || table?.operation === 'init' || isInMap(state, producer);
     return mayLookItUp && outliving(this.interpreter, exit).has(producer);
   }
 }

@@ -16,43 +16,44 @@
 import type { ErrorRecord, ErrorOrigin } from '../../../domain/errors.js';
 import { includesBranch, type RecoveryBranch } from '../../../domain/recovery-branches.js';
 import { isSubset } from '../../../domain/variants.js';
-import type { Use } from './producer-uses.js';
+import type { ProducerUse } from './producer-uses.js';
 
 /** The error variants, as a bit set, of the uses that pass a test. */
-export const variantsWhere = (uses: readonly Use[], test: (use: Use) => boolean): bigint =>
+export const variantsWhere = (uses: readonly ProducerUse[], test: (use: ProducerUse) => boolean): bigint =>
   uses.reduce((mask, use) => (test(use) ? mask | use.origin.mask : mask), 0n);
 
-const isReuse = ({ kind }: Use): boolean => kind === 'reuses';
+const isReuse = ({ kind }: ProducerUse): boolean => kind === 'reuses';
 
-const isRecovery = ({ kind }: Use): boolean => kind === 'closes' || kind === 'replaces' || kind === 'stops';
+const isRecovery = ({ kind }: ProducerUse): boolean =>
+  kind === 'closes' || kind === 'replaces' || kind === 'stops';
 
 /** Whether a path recovers without waiting for a limit. */
-export const isRecoveryInTime = (use: Use): boolean =>
+export const isRecoveryInTime = (use: ProducerUse): boolean =>
   isRecovery(use) && !use.branches.some((branch) => branch.kind === 'limit');
 
 /** A path that leaves the loop, as `if (failed.size > 0) break` does, needs no recovery. */
-const leavesLoop = ({ kind, time }: Use): boolean => kind === 'ends' && time === 'next-iteration';
+const leavesLoop = ({ kind, time }: ProducerUse): boolean => kind === 'ends' && time === 'next-iteration';
 
 /** Whether a use shows what the next transaction gets. A close in the handler does not show that yet. */
-const decidesNextTransaction = (use: Use): boolean =>
+const decidesNextTransaction = (use: ProducerUse): boolean =>
   isReuse(use) || (use.time !== 'at-once' && (isRecovery(use) || use.kind === 'ends'));
 
 /**
  * The uses to judge an error by. If the next call was run from this very error, only that call counts.
  * Otherwise the paths of all errors of the operation do.
  */
-function nextUsesOf(error: ErrorRecord, uses: readonly Use[]): readonly Use[] {
+function nextUsesOf(error: ErrorRecord, uses: readonly ProducerUse[]): readonly ProducerUse[] {
   const deciding = uses.filter(decidesNextTransaction);
   const inOwnNextCall = deciding.filter((use) => use.error === error && use.time === 'next-call');
   return inOwnNextCall.length > 0 ? inOwnNextCall : deciding;
 }
 
 /** A reuse on the path of another error counts only if that path has no doubt. */
-const isCertainReuse = (use: Use, error: ErrorRecord): boolean =>
+const isCertainReuse = (use: ProducerUse, error: ErrorRecord): boolean =>
   isReuse(use) && (use.error === error || !use.origin.doubt);
 
 /** The variants that are recovered from on the other side of a test, or on any path through a handler. */
-function variantsRecoveredBeside(branch: RecoveryBranch, uses: readonly Use[]): bigint {
+function variantsRecoveredBeside(branch: RecoveryBranch, uses: readonly ProducerUse[]): bigint {
   if (branch.kind === 'limit') return 0n;
   const alternative = branch.kind === 'test' ? { ...branch, side: !branch.side } : branch;
   return variantsWhere(
@@ -62,7 +63,7 @@ function variantsRecoveredBeside(branch: RecoveryBranch, uses: readonly Use[]): 
 }
 
 /** Whether each variant that gets to a reuse could have taken a branch that recovers instead. */
-function isAvoidable(reuse: Use, origin: ErrorOrigin, uses: readonly Use[]): boolean {
+function isAvoidable(reuse: ProducerUse, origin: ErrorOrigin, uses: readonly ProducerUse[]): boolean {
   const reused = reuse.origin.mask & origin.mask;
   const recovered = reuse.branches.reduce((mask, branch) => mask | variantsRecoveredBeside(branch, uses), 0n);
   return isSubset(reused, recovered);
@@ -72,8 +73,8 @@ function isAvoidable(reuse: Use, origin: ErrorOrigin, uses: readonly Use[]): boo
  * The variants that cause a recovery. A call that creates its own producer anyway has not recovered: the
  * failure must be the cause.
  */
-function recoveredVariants(nextUses: readonly Use[], hasStored: boolean): bigint {
-  const isDueToFailure = ({ kind, time, readsFailureState, branches }: Use): boolean =>
+function recoveredVariants(nextUses: readonly ProducerUse[], hasStored: boolean): bigint {
+  const isDueToFailure = ({ kind, time, readsFailureState, branches }: ProducerUse): boolean =>
     readsFailureState || hasStored || branches.length > 0 || (kind === 'stops' && time === 'next-iteration');
   return variantsWhere(nextUses, (use) => isRecovery(use) && isDueToFailure(use));
 }
@@ -82,7 +83,7 @@ function recoveredVariants(nextUses: readonly Use[], hasStored: boolean): bigint
  * The variants after which the next call does nothing, as with `if (failures > 0) return`. If other paths of
  * that call do use the producer, there are none: a path that ends without it just has nothing to send.
  */
-function refusedVariants(nextUses: readonly Use[], allUses: readonly Use[]): bigint {
+function refusedVariants(nextUses: readonly ProducerUse[], allUses: readonly ProducerUse[]): bigint {
   if (allUses.some((use) => isReuse(use) && use.time === 'next-call')) return 0n;
   return variantsWhere(
     nextUses,
@@ -98,7 +99,7 @@ function refusedVariants(nextUses: readonly Use[], allUses: readonly Use[]): big
  * @param hasStored - The failure has written shared state, which the next call may have read.
  */
 export function recoversBeforeReuse(
-  uses: readonly Use[],
+  uses: readonly ProducerUse[],
   error: ErrorRecord,
   origin: ErrorOrigin,
   hasStored: boolean,

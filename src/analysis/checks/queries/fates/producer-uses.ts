@@ -34,7 +34,7 @@ const READS_FAILURE_STATE = newMark();
  */
 const IS_RENEWED = newMark();
 
-export interface Use {
+export interface ProducerUse {
   /**
    * - `reuses`, `reconnects`, `closes`, `replaces`: what the path does with the failed producer.
    * - `stops`: it exits, or stops the server, timer or consumer.
@@ -54,7 +54,7 @@ export interface Use {
 /** Its answers are final once all entry points have run. */
 export class ProducerUses {
   readonly #failureState: FailureState;
-  readonly #byOperation = new Map<Site, Use[]>();
+  readonly #byOperation = new Map<Site, ProducerUse[]>();
   readonly #hasStopped = new Map<ErrorRecord, boolean>();
   readonly #recoveredFromRefusal = new Set<string>();
   /** The errors that the running second call follows. */
@@ -71,7 +71,7 @@ export class ProducerUses {
       : errors.filter((error) => !has(error, Status.Restarted));
   }
 
-  #add(state: State, error: ErrorRecord, kind: Use['kind'], site: Site): void {
+  #add(state: State, error: ErrorRecord, kind: ProducerUse['kind'], site: Site): void {
     const time = this.interpreter.previous ? 'next-call' : error.loop ? 'next-iteration' : 'at-once';
     const readsFailureState = (state.marks & READS_FAILURE_STATE) !== 0;
     for (const origin of error.origins) {
@@ -102,7 +102,7 @@ export class ProducerUses {
     }
   }
 
-  #useBy(event: OperationEvent, error: ErrorRecord): Use['kind'] | undefined {
+  #useBy(event: OperationEvent, error: ErrorRecord): ProducerUse['kind'] | undefined {
     const { operation, producer, state } = event;
     if (producer !== error.producer) {
       return operation === 'begin' && this.interpreter.previous ? 'replaces' : undefined;
@@ -235,7 +235,7 @@ export class ProducerUses {
   } satisfies Observer;
 
   /** The uses on all paths from an error origin's operation that share a variant with it. */
-  after({ site, mask }: ErrorOrigin): Use[] {
+  after({ site, mask }: ErrorOrigin): ProducerUse[] {
     return (this.#byOperation.get(site) ?? []).filter((use) => overlap(use.origin.mask, mask));
   }
 

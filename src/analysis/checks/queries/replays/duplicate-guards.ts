@@ -12,7 +12,7 @@ import { wasInvalidated, type ErrorRecord, type ErrorOrigin } from '../../../dom
 import { looksLikeDeliveryTest } from '../../../domain/name-guesses.js';
 import type { Site } from '../../../domain/sites.js';
 import type { Fact } from '../../../domain/state.js';
-import { nameIn, partsOf, rootsOf, type Value } from '../../../domain/values.js';
+import { nameIn, partsOf, freshTermsOf, type Value } from '../../../domain/values.js';
 import type { Interpreter } from '../../../engine/interpreter.js';
 import type { Observer, OperationEvent } from '../../../kafka/events.js';
 import { sourcesOf } from './record-sources.js';
@@ -25,8 +25,11 @@ import { calleePathOf, isEncoded, operandsOf } from './unknown-results.js';
 function valuesAskedAbout(interpreter: Interpreter, test: Value, error: ErrorRecord): readonly Value[] {
   if (test.kind !== 'term') return [];
   if (['has', 'includes'].includes(nameIn(test, 'method') ?? '')) return test.args.slice(1);
-  return test.roots
-    .filter((root) => root.op === 'await' && wasInvalidated(error, root) && !isEncoded(interpreter, root))
+  return test.freshTerms
+    .filter(
+      (freshTerm) =>
+        freshTerm.op === 'await' && wasInvalidated(error, freshTerm) && !isEncoded(interpreter, freshTerm),
+    )
     .flatMap((answer) =>
       interpreter.awaited.get(answer)?.kind === 'object'
         ? error.origins.flatMap(({ payloads }) => payloads)
@@ -36,10 +39,10 @@ function valuesAskedAbout(interpreter: Interpreter, test: Value, error: ErrorRec
 
 /** Whether a condition calls something with a name like `wasPublished`, or awaits a `new Promise`. */
 const looksLikeDeliveryQuery = (interpreter: Interpreter, test: Value): boolean =>
-  rootsOf(test).some(
-    (root) =>
-      interpreter.awaited.get(root)?.kind === 'object' ||
-      looksLikeDeliveryTest(calleePathOf(interpreter, root)),
+  freshTermsOf(test).some(
+    (freshTerm) =>
+      interpreter.awaited.get(freshTerm)?.kind === 'object' ||
+      looksLikeDeliveryTest(calleePathOf(interpreter, freshTerm)),
   );
 
 /** A condition that follows a failed commit, and asks other code about some values. */

@@ -54,7 +54,7 @@ export const isElement = (value: Value): boolean =>
 /** Whether the path has obtained a value since the error, so that the first call may have had another. */
 function isReadAnew({ interpreter }: OperationEvent, error: ErrorRecord, source: Term): boolean {
   if (source.op === 'taken' || source.op === 'consumed') return wasInvalidated(error, source);
-  // The summary of a deep term keeps only the operator of a root.
+  // The summary of a deep term keeps only the operator of a fresh term.
   if (source.op === 'deep') return source.name !== 'element' && wasInvalidated(error, source);
   if (source.op !== 'await' && source.op !== 'call') return false;
   const name = calleePathOf(interpreter, source).at(-1) ?? '';
@@ -85,12 +85,13 @@ export function isMadeFrom(
     !isElement(list) &&
     ownersOf(list).some(outlivesCall);
   // `items[cursor.position++]`
-  const isKeptPosition = (root: Term): boolean =>
-    root.op === 'counter' && [...call.inherited.values()].some((object) => contentsOf(object).includes(root));
+  const isKeptPosition = (freshTerm: Term): boolean =>
+    freshTerm.op === 'counter' &&
+    [...call.inherited.values()].some((object) => contentsOf(object).includes(freshTerm));
   return (
     !computed.some((source) => isReadAnew(event, error, source)) &&
     !computed.some((source) => wasInvalidated(error, source) && isFetchedByEncoder(interpreter, source)) &&
-    !computed.some((source) => isElement(source) && source.roots.some(isKeptPosition)) &&
+    !computed.some((source) => isElement(source) && source.freshTerms.some(isKeptPosition)) &&
     !error.invalidated.some(isDrained) &&
     (sources.some((source) => data.has(source) && nameIn(source, 'library') === undefined) ||
       // A join keeps only those sources that can change. If it has none, the inputs are what remains.

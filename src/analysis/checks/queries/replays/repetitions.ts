@@ -8,7 +8,7 @@
  * not matter how the publisher encodes, groups, validates or locks.
  */
 import { addTo } from '../../../../support/multimap.js';
-import { nestingOf, Reason, type Doubt } from '../../../domain/doubts.js';
+import { nestingOf, DoubtReason, type Doubt } from '../../../domain/doubts.js';
 import {
   has,
   Status,
@@ -49,7 +49,7 @@ interface Commit {
 }
 
 /** The doubts that a publisher's connection flag and its lock cause in any call. */
-const PUBLISHER_DOUBTS = Reason.SharedFlag | Reason.Unsettled;
+const PUBLISHER_DOUBTS = DoubtReason.SharedFlag | DoubtReason.Unsettled;
 
 /** Whether two calls differ as `move(job, 'done')` and `move(job, 'failed')` do. Their callees may not. */
 const hasOtherLiteralArguments = (first: Frame, second: Frame): boolean =>
@@ -184,11 +184,11 @@ export class Repetitions {
    * repeated function does not if it is undecided without a failure too, as that of a batch's size is.
    */
   #mayDependOnFailure({ doubt, site }: ErrorOrigin, atCall: ErrorRecord, calls: readonly Site[]): boolean {
-    if ((doubt?.reasons ?? 0) & ~(PUBLISHER_DOUBTS | Reason.Progress | Reason.Escape)) return true;
+    if ((doubt?.reasons ?? 0) & ~(PUBLISHER_DOUBTS | DoubtReason.Progress | DoubtReason.Escape)) return true;
     const isHarmless = ({ reason, site: test }: Doubt): boolean =>
       (reason & PUBLISHER_DOUBTS) !== 0 ||
       (calls.some((call) => test.chain.includes(call)) &&
-        (reason === Reason.Escape || this.#onSuccessPath.has(test.at)));
+        (reason === DoubtReason.Escape || this.#onSuccessPath.has(test.at)));
     // A deeply nested doubt keeps its reasons, but not their places. Those before the call must be known.
     const hasAllPlaces = ({ doubt: earlier }: ErrorOrigin): boolean =>
       nestingOf(earlier).reduce(

@@ -43,8 +43,8 @@ const isCounter = (term: Term): boolean =>
 
 /** Whether a term is equal only to itself, because its operator and arguments do not determine it. */
 function isSymbol(term: Term): boolean {
-  const { op, args, roots } = term;
-  if (op !== 'element' && roots.includes(term)) return true;
+  const { op, args, freshTerms } = term;
+  if (op !== 'element' && freshTerms.includes(term)) return true;
   return args.length === 0 ? op !== 'volatile' && op !== 'function' : op === 'join' || op === 'deep';
 }
 
@@ -94,7 +94,7 @@ class Comparison implements Inputs {
     if (a.taint !== 0 || b.taint !== 0) return false;
     if ([a, b].some((value) => value.kind === 'term' && isClientOrFunction(value))) return true;
     if (b.kind !== 'term') return a === b;
-    const isTimestamp = hasFlag(b, Flag.Volatile) && b.roots.length === 0;
+    const isTimestamp = hasFlag(b, Flag.Volatile) && b.freshTerms.length === 0;
     if (a.kind === 'term' && this.#areComputedAlike(a, b) && (isTimestamp || !isInvalidated(b, this.error))) {
       if (!isTimestamp || b.args.length > 0) this.data.add(untyped(b));
       return true;
