@@ -11,7 +11,7 @@ export { mayUseRecipient } from './selection/recipients.js';
 export { checkedTypesOf } from './project/type-checker.js';
 export { analyseSource } from './analyse.js';
 export { hazardOfUntraced } from './results/callers/demand.js';
-export { wiringFilesOf } from './selection/wiring-candidates.js';
+export { wiringFilesOf } from './selection/wiring-files.js';
 export {
   injectorsOf,
   isHarmlessCaller,
@@ -19,7 +19,7 @@ export {
   reachesKafkaTransaction,
 } from './results/runs/contracts.js';
 export { stepsOfSearches, wiringOf } from './results/runs/wiring-runs.js';
-export { explainSource } from './results/map/explain.js';
+export { explainSource } from './results/explain/explain.js';
 export { looksLikeOtherProduct } from './domain/name-guesses.js';
 export { keptProducersIn } from './results/notes/kept-producers.js';
 export { isOfOwnTransaction } from './results/notes/unchecked-causes.js';

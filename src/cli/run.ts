@@ -3,7 +3,7 @@ import { asOneRun } from '../analysis/project/epoch.js';
 import { checkCommand } from './check/command.js';
 import { explainCommand } from './explain/explain-command.js';
 import { HELP } from './help.js';
-import { mapCommand } from './map-command.js';
+import { mapCommand } from './map/map-command.js';
 import { HelpRequest, parsed } from './options.js';
 import { writeMessages } from './output.js';
 import { recipeCommand } from './recipe-command.js';

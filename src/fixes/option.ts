@@ -23,7 +23,7 @@ import type { Change } from './editing/change.js';
 import { losesDirective } from './editing/directives.js';
 import { withCommentsApart } from './editing/trailing-comments.js';
 import { withoutUnused } from './editing/unused.js';
-import { hasFixProperty } from './kind-traits.js';
+import { hasFixProperty } from './fix-properties.js';
 import { outdatesComment } from './preconditions/comments.js';
 import { safetyOfDeadBranch } from './preconditions/dead-branches.js';
 import { mayNarrowType } from './preconditions/narrowing.js';

@@ -1,10 +1,12 @@
 /*
  * The checks behind this rule, in src/analysis:
  *
- * - project/runner-faults.ts
+ * - project/runner-comment.ts
+ *
+ * The faults of each version are in messages/runner-faults.ts.
  */
 import { documentationUrl } from '../documentation-url.js';
-import { runnerFaultIn } from '../analysis/project/runner-faults.js';
+import { runnerFaultIn } from './messages/runner-faults.js';
 import type { Rule } from './create-rule.js';
 import { joined, recordDiagnostic } from './messages/diagnostics.js';
 

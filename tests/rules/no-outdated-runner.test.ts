@@ -2,7 +2,7 @@ import { Linter } from 'eslint';
 import { describe, expect, it } from 'vitest';
 import manifest from '../../package.json' with { type: 'json' };
 import plugin from '../../src/index.js';
-import { RUNNER_FAULTS } from '../../src/analysis/project/runner-faults.js';
+import { RUNNER_FAULTS } from '../../src/rules/messages/runner-faults.js';
 import { documentOf } from '../manual/rule-documents.js';
 import { RUNNER_CLIENTS, runnerSource, type RunnerClient } from '../runner/runners.js';
 

@@ -17,10 +17,10 @@ import { isInOversizedPackage } from '../project/package-index.js';
 import { loadModule } from '../project/parse.js';
 import { importsClient, isBarrel } from '../project/source-files.js';
 import { Access } from './access.js';
-import { commonMethodsIn } from './offered-names.js';
+import { commonMethodsIn } from './spreading-names.js';
 import { reachOf } from './reach.js';
 import { relatedFilesNear, wordsOf } from './related-code.js';
-import { dependenciesOf, isTransactionFile, reachesKafka } from './candidates.js';
+import { dependenciesOf, isTransactionFile, reachesKafka } from './transaction-files.js';
 import { perScope, type ProjectScope } from './scope.js';
 
 export const CREATES_CLIENT = /\.(?:producer|consumer)\(|\bnew [\w$.]*(?:Kafka|Producer|Consumer)\b/;

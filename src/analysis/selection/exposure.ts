@@ -13,7 +13,7 @@ import { DIRECT } from './access.js';
 import { functionNamesIn } from './member-owners.js';
 import { reachOf, runsTransaction } from './reach.js';
 import { BEGIN_METHODS, SEND_METHODS } from './relevance.js';
-import { dependenciesOf, isTransactionFile, mayExpose } from './candidates.js';
+import { dependenciesOf, isTransactionFile, mayExpose } from './transaction-files.js';
 import { perScope, type ProjectScope } from './scope.js';
 import { hasTransactionType, isFromClient } from './transaction-types.js';
 

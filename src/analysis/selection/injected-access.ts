@@ -10,7 +10,7 @@
 import type { IrModule } from '../ir/instructions.js';
 import { accessIn, CALLABLE, type ModuleAccess } from './access.js';
 import { isCommonName } from './common-names.js';
-import { accessOf, hasSpread, Spread, type Names } from './offered-names.js';
+import { accessOf, hasSpread, Spread, type Names } from './spreading-names.js';
 import { reachOf } from './reach.js';
 import type { ProjectScope } from './scope.js';
 

@@ -6,7 +6,12 @@ import { isQueuePackage } from '../project/job-queues.js';
 import { isEmitterPackage } from '../project/scan.js';
 import { barrelsBehind, importedFiles } from '../project/source-files.js';
 import { reachability, reachableFrom } from '../../support/work-list.js';
-import { dependenciesOf, reachesTransactionFile, reachesExposure, reachesKafka } from './candidates.js';
+import {
+  dependenciesOf,
+  reachesTransactionFile,
+  reachesExposure,
+  reachesKafka,
+} from './transaction-files.js';
 import { surroundingsOf } from './surroundings.js';
 
 /**

@@ -14,7 +14,7 @@ import { readSource } from '../project/file-system.js';
 import { importersOf } from '../project/package-index.js';
 import { withoutCommentLines, mayCall } from '../project/scan.js';
 import { Access, DIRECT } from './access.js';
-import { dependenciesOf, isTransactionFile, reachesTransactionFile } from './candidates.js';
+import { dependenciesOf, isTransactionFile, reachesTransactionFile } from './transaction-files.js';
 import { exposesTransaction, sharesTransaction } from './exposure.js';
 import { accessIfInjected } from './injected-access.js';
 import { reachOf, runsTransaction } from './reach.js';

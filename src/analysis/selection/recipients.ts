@@ -21,7 +21,7 @@ import { loadModule } from '../project/parse.js';
 import { withoutCommentLines, mayCall } from '../project/scan.js';
 import { exportersOfImport } from '../project/source-files.js';
 import { DIRECT } from './access.js';
-import { dependenciesOf, reachesTransactionFile } from './candidates.js';
+import { dependenciesOf, reachesTransactionFile } from './transaction-files.js';
 import { accessIfInjected, publishersAmong, publishersOf } from './injected-access.js';
 import { reachOf } from './reach.js';
 import { perScope, type ProjectScope } from './scope.js';

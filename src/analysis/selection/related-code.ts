@@ -7,7 +7,7 @@ import { scanFile } from '../project/file-scan.js';
 import { readSource } from '../project/file-system.js';
 import { sourcesNear } from '../project/package-index.js';
 import { withoutAllComments } from '../project/scan.js';
-import { reachesTransactionFile } from './candidates.js';
+import { reachesTransactionFile } from './transaction-files.js';
 
 const relatedAmong = oncePer((sources: readonly string[], root: string): readonly string[] =>
   sources.filter((source) => reachesTransactionFile(source, root)),

@@ -10,7 +10,7 @@ import { readSource } from '../project/file-system.js';
 import { importersOf, sourcesNear } from '../project/package-index.js';
 import { hasComputedImport } from '../project/scan.js';
 import { CREATES_CLIENT, isIndex } from './distance.js';
-import { dependenciesOf } from './candidates.js';
+import { dependenciesOf } from './transaction-files.js';
 
 /** Whether a file has a router, but no application, error handler, producer or import of a computed path. */
 const hasOnlyRouter = perEpoch((file): boolean => {

@@ -8,7 +8,12 @@ import { MAX_SEARCHED_FILES } from '../coverage-limits.js';
 import { perProject } from '../project/epoch.js';
 import { sourcesNear } from '../project/package-index.js';
 import { importsClient } from '../project/source-files.js';
-import { dependenciesOf, isTransactionFile, reachesTransactionFile, reachesKafka } from './candidates.js';
+import {
+  dependenciesOf,
+  isTransactionFile,
+  reachesTransactionFile,
+  reachesKafka,
+} from './transaction-files.js';
 import { reachableFrom } from '../../support/work-list.js';
 
 /** For each file, the length of its shortest chain of imports to a transaction or a client, plus one. */

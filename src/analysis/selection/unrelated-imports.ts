@@ -9,7 +9,7 @@ import { exportersOfImport } from '../project/source-files.js';
 import type { CallRoles } from './access.js';
 import { Flow } from './flow.js';
 import { ownerOf } from './member-owners.js';
-import { reachesTransactionFile } from './candidates.js';
+import { reachesTransactionFile } from './transaction-files.js';
 
 /**
  * The specifiers of the imports with which a module does more than await their methods, as in

@@ -14,7 +14,7 @@ import { mentions, withoutCommentLines } from '../project/scan.js';
 import { importedFiles, exportersFor } from '../project/source-files.js';
 import { isDeclaration } from '../project/resolution/source-paths.js';
 import { transactingNamesIn } from '../project/installed/wrapper-outline.js';
-import { mayExpose } from './candidates.js';
+import { mayExpose } from './transaction-files.js';
 
 /** A wrapper's class may call the methods of a subclass inside a transaction. */
 const mayExtendWrapper = (file: string, root: string): boolean =>

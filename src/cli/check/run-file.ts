@@ -1,4 +1,5 @@
-import type { ParsedFile, SourceFile } from '../source-file.js';
+import type { SearchedFile } from '../../analysis/results/notes/unfollowed-calls.js';
+import { parseSourceFile, type ParsedFile, type SourceFile } from '../source-file.js';
 
 /** A file as the analysis sees it. */
 export interface RunFile {
@@ -9,6 +10,15 @@ export interface RunFile {
   /** The file as it was analysed, if it was. */
   readonly linted?: ParsedFile | undefined;
 }
+
+export const searchedFileOf = ({ source, linted, root }: RunFile): SearchedFile => ({
+  text: source.text,
+  root,
+  parse() {
+    const parsed = linted ?? parseSourceFile(source);
+    return 'failure' in parsed ? undefined : parsed.sourceCode;
+  },
+});
 
 export const lineOfImport = ({ source }: RunFile, specifier: string): number =>
   source.text.split('\n').findIndex((line) => line.split(/['"`]/).includes(specifier)) + 1;

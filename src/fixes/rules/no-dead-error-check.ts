@@ -25,7 +25,7 @@ import { losesComment } from '../editing/statements.js';
 import { doesOnly, PASSIVE } from '../effects.js';
 import { safetyOfReaching } from '../preconditions/handlers.js';
 import { withRealTable } from '../repairs/code-table.js';
-import { hasFixProperty } from '../kind-traits.js';
+import { hasFixProperty } from '../fix-properties.js';
 
 type MessageIds = 'spell' | 'askCause' | 'find' | 'table' | 'removeTest';
 

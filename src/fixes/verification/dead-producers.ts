@@ -10,7 +10,7 @@ import { lastNameOf } from '../../support/syntax/static-name.js';
 import { someNode } from '../../support/syntax/walk.js';
 import { KEPT_PRODUCER, RECOVERS_ELSEWHERE, SAFE, type Applicability } from '../applicability.js';
 import type { Source } from '../candidate.js';
-import { hasFixProperty, type FixProperty } from '../kind-traits.js';
+import { hasFixProperty, type FixProperty } from '../fix-properties.js';
 import { isConsumerCallback } from '../preconditions/consumers.js';
 import { breakagesOf, type Breakage } from './recovery.js';
 

@@ -9,7 +9,7 @@ import { oncePer } from '../../support/memoize.js';
 import type { FindingKind } from '../../analysis/checks/finding-kind.js';
 import { reachableFrom } from '../../support/work-list.js';
 import type { Proposal, Source } from '../candidate.js';
-import { hasFixProperty } from '../kind-traits.js';
+import { hasFixProperty } from '../fix-properties.js';
 import { appendTo } from '../../support/multimap.js';
 
 /** The part of a file that is analysed again. */

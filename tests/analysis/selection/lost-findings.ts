@@ -7,7 +7,7 @@ import { importersOf } from '../../../src/analysis/project/package-index.js';
 import type { Parser } from '../../../src/analysis/project/parse.js';
 import { projectRootOf } from '../../../src/analysis/project/resolution/project-root.js';
 import type { SkipReason } from '../../../src/analysis/selection/plan.js';
-import { reachesKafka } from '../../../src/analysis/selection/candidates.js';
+import { reachesKafka } from '../../../src/analysis/selection/transaction-files.js';
 import { NO_SETTINGS } from '../../../src/settings.js';
 import { reachableFrom } from '../../../src/support/work-list.js';
 import { sourceOf } from '../../harness/source-of.js';

@@ -9,7 +9,7 @@ import { isActive } from '../../domain/sessions.js';
 import type { State } from '../../domain/state.js';
 import type { Closure, Value } from '../../domain/values.js';
 import type { IrFunction, IrModule } from '../../ir/instructions.js';
-import type { Handovers } from '../../selection/wiring-candidates.js';
+import type { Handovers } from '../../selection/wiring-files.js';
 import { scopeOf } from '../imports.js';
 import type { Entry, Invocation, Interpreter } from '../interpreter.js';
 import { publish } from '../shared-state.js';

@@ -13,7 +13,7 @@ import { namesClient } from '../../project/source-files.js';
 import { spellingOf } from '../../project/spelling.js';
 import { callRolesOfNames } from '../../selection/access.js';
 import { relevanceOf } from '../../selection/relevance.js';
-import { isTransactionFile, reachesTransactionFile } from '../../selection/candidates.js';
+import { isTransactionFile, reachesTransactionFile } from '../../selection/transaction-files.js';
 import type { Subject } from '../../selection/scope.js';
 import { surroundingsOf } from '../../selection/surroundings.js';
 import { callRolesIn } from './call-roles.js';

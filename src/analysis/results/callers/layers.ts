@@ -14,7 +14,7 @@ import type { IrFunction, IrModule } from '../../ir/instructions.js';
 import { isModelCode } from '../../project/project.js';
 import { exportersOfImport } from '../../project/source-files.js';
 import { importedAccess } from '../../selection/reach.js';
-import { dependenciesOf } from '../../selection/candidates.js';
+import { dependenciesOf } from '../../selection/transaction-files.js';
 import { ALL_OBLIGATIONS, combined, Obligation } from './obligations.js';
 import type { Callee, Publishers } from './publishers.js';
 import { hidesErrors, isLocalCall, readsResult, usesAmong, type CallUse } from './uses.js';

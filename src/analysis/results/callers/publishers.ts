@@ -7,7 +7,7 @@ import { loadModule } from '../../project/parse.js';
 import { isOwnPath } from '../../project/resolution/packages.js';
 import { importedAccess, reachOf } from '../../selection/reach.js';
 import { BEGIN_METHODS, relevanceOf } from '../../selection/relevance.js';
-import { dependenciesOf, reachesTransactionFile } from '../../selection/candidates.js';
+import { dependenciesOf, reachesTransactionFile } from '../../selection/transaction-files.js';
 import type { ProjectScope } from '../../selection/scope.js';
 import { ALL_OBLIGATIONS, combined, type Obligations } from './obligations.js';
 

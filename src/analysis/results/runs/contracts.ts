@@ -17,7 +17,7 @@ import { isOwnPath } from '../../project/resolution/packages.js';
 import { loadModule } from '../../project/parse.js';
 import type { Project } from '../../selection/project.js';
 import { rollsBack } from '../../selection/relevance.js';
-import { dependenciesOf, isTransactionFile } from '../../selection/candidates.js';
+import { dependenciesOf, isTransactionFile } from '../../selection/transaction-files.js';
 import {
   isInProject,
   perScope,

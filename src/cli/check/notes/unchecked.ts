@@ -33,9 +33,9 @@ import {
 } from './unchecked-callers.js';
 import { decoratorNotes } from './unchecked-decorators.js';
 import { silentPackageNotes } from './unchecked-packages.js';
-import type { RunFile } from '../run-file.js';
+import { searchedFileOf, type RunFile } from '../run-file.js';
 import { notePlace, UNCHECKED, type Note } from '../result.js';
-import { unfollowedCalls } from './unfollowed-calls.js';
+import { unfollowedCalls } from '../../../analysis/results/notes/unfollowed-calls.js';
 import { unreadableWrapperNotes } from './unreadable-wrappers.js';
 import { unresolvedImportNotes } from './unresolved-imports.js';
 import { unsearchedImporterNotes } from './unsearched-importers.js';
@@ -103,7 +103,8 @@ export class UncheckedNotes {
     isUnnoted: (name: string) => boolean,
   ): Note[] {
     const sources = new Map(this.#importers.map((place) => [place.file, place]));
-    const all = unfollowedCalls(sources, begins, followed).filter(({ at }) =>
+    const searched = new Map(this.#importers.map((place) => [place.file, searchedFileOf(place)]));
+    const all = unfollowedCalls(searched, begins, followed).filter(({ at }) =>
       isUnnoted(sources.get(at.file)?.name ?? ''),
     );
     const harmful = all.flatMap(({ at, name, target }) => {

@@ -25,7 +25,7 @@ import { contextOf } from '../../source-file.js';
 import { lineOfImport, type RunFile } from '../run-file.js';
 import { UNCHECKED, type Note } from '../result.js';
 import { isMissing, unresolvedImport } from '../../../analysis/results/notes/unchecked-causes.js';
-import { areInRelatedPackages, modulePathOf } from './unfollowed-calls.js';
+import { areInRelatedPackages, modulePathOf } from '../../../analysis/results/notes/unfollowed-calls.js';
 
 /** A file of the project that runs a transaction. */
 interface Publisher {

@@ -22,7 +22,7 @@ import { isPeriodicSend } from '../../kafka/periodic-sends.js';
 import { relationOf } from '../../kafka/transitions.js';
 import { listenersOf } from '../../models/events.js';
 import { isModelCode } from '../../project/project.js';
-import { DOUBT_REASONS } from './doubt-reasons.js';
+import { DOUBT_REASONS } from '../map/doubt-reasons.js';
 import type { StopReason, StopSubject } from '../../explanation.js';
 
 export interface RecordedStop {

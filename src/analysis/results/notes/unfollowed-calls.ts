@@ -4,27 +4,28 @@
  * function's file, or the name must have no other meaning.
  */
 import { dirname, join, parse } from 'node:path';
-import {
-  dependenciesIn,
-  manifestIn,
-  packageFolderOf,
-} from '../../../analysis/project/resolution/manifest.js';
-import { mayBeImported } from '../../../analysis/project/package-index.js';
-import { resolveSpecifier } from '../../../analysis/project/resolution/resolver.js';
-import { dependenciesOf } from '../../../analysis/selection/candidates.js';
+import { dependenciesIn, manifestIn, packageFolderOf } from '../../project/resolution/manifest.js';
+import { mayBeImported } from '../../project/package-index.js';
+import { resolveSpecifier } from '../../project/resolution/resolver.js';
+import { dependenciesOf } from '../../selection/transaction-files.js';
 import { reachableFrom } from '../../../support/work-list.js';
-import { locationKey } from '../../../analysis/results/line-key.js';
-import { isCommonName, isLogLevel } from '../../../analysis/selection/common-names.js';
-import type { Begin } from '../../../analysis/result.js';
-import type { Location } from '../../../analysis/ir/instructions.js';
-import { spelledName, TRANSACTIONAL_SEND } from '../../../analysis/results/notes/kafka-lookalikes.js';
+import { locationKey } from '../line-key.js';
+import { isCommonName, isLogLevel } from '../../selection/common-names.js';
+import type { Begin } from '../../result.js';
+import type { Location } from '../../ir/instructions.js';
+import { spelledName, TRANSACTIONAL_SEND } from './kafka-lookalikes.js';
 import { AST_NODE_TYPES as T, type Source, type TSESTree } from '../../../support/syntax/estree.js';
 import { importedFrom } from '../../../support/syntax/imported-from.js';
 import { isFunction } from '../../../support/syntax/node-kinds.js';
 import { calledMethod, lastNameOf } from '../../../support/syntax/static-name.js';
 import { walk } from '../../../support/syntax/walk.js';
-import { parseSourceFile } from '../../source-file.js';
-import type { RunFile } from '../run-file.js';
+
+export interface SearchedFile {
+  readonly text: string;
+  readonly root: string;
+  /** Undefined if the file has a syntax error. */
+  readonly parse: () => Source | undefined;
+}
 
 export interface UnfollowedCall {
   readonly at: Pick<Location, 'file' | 'line'>;
@@ -124,16 +125,14 @@ function declaredName(node: TSESTree.Node): string | undefined {
 
 /** @param files - By their real paths. */
 export function unfollowedCalls(
-  files: ReadonlyMap<string, RunFile>,
+  files: ReadonlyMap<string, SearchedFile>,
   begins: readonly Begin[],
   followed: ReadonlySet<string>,
 ): UnfollowedCall[] {
   const targets = begins.flatMap(({ calls }) => calls.filter(({ at }) => files.has(at.file)));
   const byName = new Map(targets.map(({ caller, at }) => [caller, at]));
   // `{ announce: publish }` gives a function a second name.
-  for (const {
-    source: { text },
-  } of files.values()) {
+  for (const { text } of files.values()) {
     for (const [, caller, name = ''] of text.matchAll(/\b(\w+): *([a-z]\w*)\s*[,}]/g)) {
       const at = byName.get(name);
       if (at && !COMMON.test(name) && text.includes(`/${parse(at.file).name}`)) targets.push({ at, caller });
@@ -157,8 +156,8 @@ export function unfollowedCalls(
   const found: (UnfollowedCall & { readonly isCertain: boolean })[] = [];
   /** A file that is seen to call a function makes its other calls of it on paths that were not explored. */
   const traced = new Set<string>();
-  for (const [file, { source, linted, root }] of files) {
-    const { text } = source;
+  for (const [file, searched] of files) {
+    const { text, root } = searched;
     const mayHaveCall =
       TRANSACTIONAL_SEND.test(text) ||
       [...text.matchAll(/(?<![\w$])[\w$]+(?=\s*[(<=:])/g)].some(({ 0: name, index }) => {
@@ -168,9 +167,8 @@ export function unfollowedCalls(
           !ambiguous.has(name) || own.some((target) => target === file || mayPointTo(text, index, target))
         );
       });
-    const parsed = mayHaveCall ? (linted ?? parseSourceFile(source)) : undefined;
-    if (!parsed || 'failure' in parsed) continue;
-    const { sourceCode } = parsed;
+    const sourceCode = mayHaveCall ? searched.parse() : undefined;
+    if (!sourceCode) continue;
     walk(sourceCode.ast, sourceCode.visitorKeys, (node) => {
       const name = node.type === T.CallExpression ? spelledName(node) : (declaredName(node) ?? '');
       const own = names.has(name) ? targets.flatMap(({ at, caller }) => (caller === name ? at : [])) : [];

@@ -26,7 +26,7 @@ import type { Analysis } from '../../result.js';
 import { runWithContracts } from '../runs/contracts.js';
 import type { Environment, Run } from '../runs/run-checks.js';
 import { newRecording, recordStops, type RecordedStop } from './stops.js';
-import { reportedFor } from './transactions.js';
+import { reportedFor } from '../map/transactions.js';
 
 /** The source text of the callee or the test at a site. */
 type TextAt = (site: Site) => string | undefined;

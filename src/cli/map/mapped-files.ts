@@ -1,11 +1,11 @@
-import { skipReasonOf } from '../analysis/index.js';
-import type { HandlingMap } from './map/handling-map.js';
-import { handlingMapOf } from './map/handling-map-of.js';
-import { reportsOf } from './map/reports.js';
-import { withSuppressions } from './map/suppressions.js';
-import type { Configuration } from './configuration.js';
-import type { Progress } from './terminal/progress.js';
-import { selectedFiles } from './selected-files.js';
+import { skipReasonOf } from '../../analysis/index.js';
+import type { HandlingMap } from './handling-map.js';
+import { handlingMapOf } from './handling-map-of.js';
+import { reportsOf } from './reports.js';
+import { withSuppressions } from './suppressions.js';
+import type { Configuration } from '../configuration.js';
+import type { Progress } from '../terminal/progress.js';
+import { selectedFiles } from '../selected-files.js';
 import {
   crashOf,
   parseSourceFile,
@@ -13,8 +13,8 @@ import {
   type SkippedFile,
   type Failure,
   type SourceFile,
-} from './source-file.js';
-import { suppressedReports } from './suppressed-reports.js';
+} from '../source-file.js';
+import { suppressedReports } from '../suppressed-reports.js';
 
 export interface MappedFiles {
   readonly maps: readonly HandlingMap[];

@@ -1,18 +1,18 @@
-import manifest from '../../package.json' with { type: 'json' };
-import { htmlPage } from './map/html.js';
-import { jsonText } from './map/json.js';
-import { markdownText } from './map/markdown.js';
-import { totalsOf } from './map/totals.js';
-import { terminalText } from './map/terminal.js';
-import { CONFIGURATION_OPTIONS, loadConfiguration, sourcesText } from './configuration.js';
-import { MAP_HELP } from './help.js';
+import manifest from '../../../package.json' with { type: 'json' };
+import { htmlPage } from './html.js';
+import { jsonText } from './json.js';
+import { markdownText } from './markdown.js';
+import { totalsOf } from './totals.js';
+import { terminalText } from './terminal.js';
+import { CONFIGURATION_OPTIONS, loadConfiguration, sourcesText } from '../configuration.js';
+import { MAP_HELP } from '../help.js';
 import { mappedFiles } from './mapped-files.js';
-import { parsed } from './options.js';
-import { joinedLines, writeMessages, writeResult } from './output.js';
-import { progressOn } from './terminal/progress.js';
-import { wantsColor, widthOf, type Io } from './terminal/io.js';
-import { painter } from './terminal/paint.js';
-import { UsageError } from './usage-error.js';
+import { parsed } from '../options.js';
+import { joinedLines, writeMessages, writeResult } from '../output.js';
+import { progressOn } from '../terminal/progress.js';
+import { wantsColor, widthOf, type Io } from '../terminal/io.js';
+import { painter } from '../terminal/paint.js';
+import { UsageError } from '../usage-error.js';
 
 const OPTIONS = {
   rows: { type: 'boolean' },
