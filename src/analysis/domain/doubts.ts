@@ -9,8 +9,9 @@
  *     b();                           // the sides have met again, so both doubts are dropped
  *   }
  *
- * Those are branch doubts. A permanent doubt has no other side to meet, and is never dropped. An error gets
- * one if it is raised in a callback of unknown code, which may or may not rethrow it.
+ * Those are branch doubts. A permanent doubt has no other side to meet, so it stays unless its path joins one
+ * without any doubt. An error gets one if it is raised in a callback of unknown code, which may or may not
+ * rethrow it. Branch doubts that are nested too deeply become one too.
  */
 import type { Site } from './sites.js';
 
@@ -28,8 +29,8 @@ export const DoubtReason = {
   /** The path waits for a promise that the error may have left unsettled. */
   Unsettled: 32,
   /**
-   * The error is assumed to pass a test that is never true. Only a run that follows what the author meant has
-   * such paths.
+   * The error is assumed to pass a test that is never true. Only an extra run has such paths, to check what the
+   * handler would do if that test worked.
    */
   NeverTrue: 64,
 } as const;

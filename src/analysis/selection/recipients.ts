@@ -51,14 +51,14 @@ function mayBeRecipient(file: string, publishers: readonly string[], root: strin
 function asRecipient(file: string, importer: string, scope: ProjectScope): Recipient | undefined {
   const module = loadModule(file, scope.parser);
   if (!module) return undefined;
-  const { transacts, names, whole: defaultExport } = accessIfInjected(module, importer, scope);
+  const { transacts, names, whole: defaultAccess } = accessIfInjected(module, importer, scope);
   if (!transacts) return undefined;
   const publishers = publishersAmong(names);
   return {
     file,
     functions: publishers.filter((name) => module.variables.has(name)),
     methods: publishers.filter((name) => !module.variables.has(name)),
-    isDefaultPublisher: (defaultExport & DIRECT) !== 0,
+    isDefaultPublisher: (defaultAccess & DIRECT) !== 0,
   };
 }
 
@@ -112,8 +112,8 @@ export const injectableNames = perScope((scope) =>
 );
 
 /**
- * Whether a file's code may call a publisher of one of its recipients. A call of a method counts only if the
- * file may also catch its errors.
+ * Whether a file's code may call a publisher of one of its recipients. Methods are matched by name alone, which
+ * many files do by chance, so such a call counts only if the file's text also has a `catch`.
  */
 export function mayUseRecipient(file: string, code: string, scope: ProjectScope): boolean {
   const recipients = recipientsOf(scope)(file);

@@ -143,7 +143,10 @@ function updateBaseline(
 const isExceeded = ({ errors, recordedElsewhere }: Tally, allowed: number): boolean =>
   errors.length - recordedElsewhere.length > allowed;
 
-/** As in ESLint, a rule that exceeds its count in a file shows all of its errors there. */
+/**
+ * As in ESLint, a rule that exceeds its count in a file shows all of its errors there. Only those that are
+ * recorded under another rule stay hidden.
+ */
 const hiddenErrorsOf = (tally: Tally, allowed: number): readonly Report[] =>
   isExceeded(tally, allowed) ? tally.recordedElsewhere : tally.errors;
 

@@ -55,6 +55,7 @@ const isCertainReuse = (use: ProducerUse, error: ErrorRecord): boolean =>
 /** The variants that are recovered from on the other side of a test, or on any path through a handler. */
 function variantsRecoveredBeside(branch: RecoveryBranch, uses: readonly ProducerUse[]): bigint {
   if (branch.kind === 'limit') return 0n;
+  // A handler has no other side: its alternatives are the other paths through the same handler.
   const alternative = branch.kind === 'test' ? { ...branch, side: !branch.side } : branch;
   return variantsWhere(
     uses,
@@ -74,8 +75,11 @@ function isAvoidable(reuse: ProducerUse, origin: ErrorOrigin, uses: readonly Pro
  * failure must be the cause.
  */
 function recoveredVariants(nextUses: readonly ProducerUse[], hasStored: boolean): bigint {
-  const isDueToFailure = ({ kind, time, readsFailureState, branches }: ProducerUse): boolean =>
-    readsFailureState || hasStored || branches.length > 0 || (kind === 'stops' && time === 'next-iteration');
+  function isDueToFailure({ kind, time, readsFailureState, branches }: ProducerUse): boolean {
+    // A path has branches only behind a test of what the failure wrote, or inside an error handler.
+    const mayKnowOfFailure = readsFailureState || hasStored || branches.length > 0;
+    return mayKnowOfFailure || (kind === 'stops' && time === 'next-iteration');
+  }
   return variantsWhere(nextUses, (use) => isRecovery(use) && isDueToFailure(use));
 }
 
@@ -104,6 +108,7 @@ export function recoversBeforeReuse(
   origin: ErrorOrigin,
   hasStored: boolean,
 ): 'yes' | 'may' | 'no' {
+  // Only the uses that come next can be a reuse or a recovery. All paths are searched for alternatives.
   const nextUses = nextUsesOf(error, uses);
   const reuses = nextUses.filter((use) => isCertainReuse(use, error));
   if (reuses.length > 0) return reuses.every((reuse) => isAvoidable(reuse, origin, uses)) ? 'may' : 'no';

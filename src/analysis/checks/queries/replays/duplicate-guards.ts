@@ -12,11 +12,15 @@ import { wasInvalidated, type ErrorRecord, type ErrorOrigin } from '../../../dom
 import { looksLikeDeliveryTest } from '../../../domain/name-guesses.js';
 import type { Site } from '../../../domain/sites.js';
 import type { Fact } from '../../../domain/state.js';
-import { nameIn, partsOf, freshTermsOf, type Value } from '../../../domain/values.js';
+import { nameIn, partsOf, freshTermsOf, type Term, type Value } from '../../../domain/values.js';
 import type { Interpreter } from '../../../engine/interpreter.js';
 import type { Observer, OperationEvent } from '../../../kafka/events.js';
 import { sourcesOf } from './record-sources.js';
 import { calleePathOf, isEncoded, operandsOf } from './unknown-results.js';
+
+/** A `new Promise` is an object of the program. The promise of an unknown call is not. */
+const awaitsNewPromise = (interpreter: Interpreter, result: Term): boolean =>
+  interpreter.awaited.get(result)?.kind === 'object';
 
 /**
  * The values that a condition has asked about since an error: `id` in `await wasPublished(id)` and in
@@ -25,13 +29,13 @@ import { calleePathOf, isEncoded, operandsOf } from './unknown-results.js';
 function valuesAskedAbout(interpreter: Interpreter, test: Value, error: ErrorRecord): readonly Value[] {
   if (test.kind !== 'term') return [];
   if (['has', 'includes'].includes(nameIn(test, 'method') ?? '')) return test.args.slice(1);
+  // An answer is a result that was awaited after the error. An encoded record is not one.
+  const isAnswer = (term: Term): boolean =>
+    term.op === 'await' && wasInvalidated(error, term) && !isEncoded(interpreter, term);
   return test.freshTerms
-    .filter(
-      (freshTerm) =>
-        freshTerm.op === 'await' && wasInvalidated(error, freshTerm) && !isEncoded(interpreter, freshTerm),
-    )
+    .filter(isAnswer)
     .flatMap((answer) =>
-      interpreter.awaited.get(answer)?.kind === 'object'
+      awaitsNewPromise(interpreter, answer)
         ? error.origins.flatMap(({ payloads }) => payloads)
         : operandsOf(interpreter, answer),
     );
@@ -41,8 +45,7 @@ function valuesAskedAbout(interpreter: Interpreter, test: Value, error: ErrorRec
 const looksLikeDeliveryQuery = (interpreter: Interpreter, test: Value): boolean =>
   freshTermsOf(test).some(
     (freshTerm) =>
-      interpreter.awaited.get(freshTerm)?.kind === 'object' ||
-      looksLikeDeliveryTest(calleePathOf(interpreter, freshTerm)),
+      awaitsNewPromise(interpreter, freshTerm) || looksLikeDeliveryTest(calleePathOf(interpreter, freshTerm)),
   );
 
 /** A condition that follows a failed commit, and asks other code about some values. */
