@@ -266,6 +266,10 @@ describe('a consumer whose handler also catches bad records', () => {
     ['try { await tx.send(JSON.parse(message.value)); } catch {}', MOVE],
     ['try { await tx.send(checked(message.value)); } catch {}', MOVE],
     ['await forward().catch(() => {});', MOVE],
+    [
+      'try { try { await tx.send(JSON.parse(message.value)); } catch (error) { throw error; } } catch {}',
+      MOVE,
+    ],
     ['try { await tx.send(lenient(message.value)); } catch {}', EXIT],
     ['const record = JSON.parse(message.value); try { await tx.send(record); } catch {}', EXIT],
   ])('is told apart in `%s`', (code, advice) => {

@@ -306,7 +306,7 @@ export async function publish(messages) {
         {
           messageId: 'loop',
           message:
-            'This repeats `send()` (line 7) in the same transaction after a producer-retriable error such as ERR_REQUEST_TIMED_OUT, which can duplicate records. Abort and repeat the transaction, unless its commit failed. After any error of the transaction, exit, or replace the producer as the publisher recipe does.',
+            'This repeats `send()` (line 7) in the same transaction after a producer-retriable error such as ERR_REQUEST_TIMED_OUT, which can duplicate records. Abort and repeat the transaction, unless its commit failed. After any other error of the transaction, exit, or replace the producer as the publisher recipe does.',
           line: 5,
           column: 3,
           endLine: 5,
@@ -381,7 +381,7 @@ export async function publish(messages) {
         {
           messageId: 'loop',
           message:
-            'This repeats `produce()` (line 5) in the same transaction after a producer-retriable error such as ERR_REQUEST_TIMED_OUT, which can duplicate records. Abort and repeat the transaction, unless its commit failed. After any error of the transaction, exit, or replace the producer as the publisher recipe does.',
+            'This repeats `produce()` (line 5) in the same transaction after a producer-retriable error such as ERR_REQUEST_TIMED_OUT, which can duplicate records. Abort and repeat the transaction, unless its commit failed. After any other error of the transaction, exit, or replace the producer as the publisher recipe does.',
           line: 6,
           column: 75,
           endLine: 6,

@@ -61,7 +61,7 @@ describe('a rethrow', () => {
     const project = new TestProject({ 'bus.js': consumer }, { ...plugin.configs.strict, rules });
 
     expect(project.messages('bus.js').map(({ message }) => message)).toEqual([
-      'A failed commit can leave `producer` unusable, and no recovery was found. Exit with a failure after any error of the transaction, also a failed send or abort.',
+      'A failed commit can leave `producer` unusable, and no recovery was found. Exit with a failure after any error of the transaction, also a failed send or abort, but not after a bad record.',
     ]);
   });
 

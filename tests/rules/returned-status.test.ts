@@ -94,6 +94,39 @@ it.each([
   expect(project.lint('bus.js')).toEqual(rules);
 });
 
+it('is not excused by a script that exits, if a service ignores the status', () => {
+  const project = new TestProject({
+    'bus.js': javaTransaction(LISTING),
+    'seed.js': "import { publish } from './bus.js'; if ((await publish(record)) === false) process.exit(1);",
+    'orders.js':
+      "import { publish } from './bus.js'; export const add = async (order) => ({ sent: await publish(order) });",
+  });
+
+  expect(project.lint('bus.js')).toEqual([SWALLOWED]);
+});
+
+it('is excused by the outermost caller, if the layer between only returns the status', () => {
+  const project = new TestProject({
+    'bus.js': javaTransaction(LISTING),
+    'orders.js':
+      "import { publish } from './bus.js'; export async function add(order) { return await publish(order); }",
+    'main.js': "import { add } from './orders.js'; if ((await add(order)) === false) process.exit(1);",
+  });
+
+  expect(project.lint('bus.js')).toEqual([]);
+});
+
+it('is excused by an importer that throws on the status, and also re-exports the file', () => {
+  const project = new TestProject({
+    'bus.js': javaTransaction(LISTING),
+    'job.js': `import { publish } from './bus.js';
+      export * from './bus.js';
+      export async function run(record) { if ((await publish(record)) === false) throw new Error('Not sent'); }`,
+  });
+
+  expect(project.lint('bus.js')).toEqual([]);
+});
+
 it("does not count a route's own Response as a status", () => {
   const project = new TestProject({
     'route.js': `${KAFKAJS}

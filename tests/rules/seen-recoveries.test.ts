@@ -191,10 +191,9 @@ export class Sink extends ${base} {
 });
 
 it.each([
-  // Only the decorators of the class show that a container calls the constructor.
-  ['an unknown caller passes in', '', []],
-  ['a container injects', '@Injectable()', [RULE]],
-])('judges a producer that %s', (_name, decorator, rules) => {
+  ['an unknown caller passes to the constructor', ''],
+  ['a container injects', '@Injectable()'],
+])('warns of a producer that %s', (_name, decorator) => {
   const code = `import { Inject, Injectable } from '@nestjs/common';
 import type { Producer, ProducerRecord } from 'kafkajs';
 ${decorator}
@@ -212,5 +211,5 @@ export class Bus {
   }
 }`;
 
-  expect(new TestProject({ 'bus.ts': code }, plugin.configs.strict).lint('bus.ts')).toEqual(rules);
+  expect(new TestProject({ 'bus.ts': code }, plugin.configs.strict).lint('bus.ts')).toEqual([RULE]);
 });

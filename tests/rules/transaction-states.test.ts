@@ -28,7 +28,7 @@ const TIMEOUT = 'TimeoutException';
 const ABORT =
   'Abort, and rethrow the error. After any error of the transaction, exit, or replace the producer as the publisher recipe does.';
 const START_AGAIN =
-  'Abort and repeat the transaction, unless its commit failed. After any error of the transaction, exit, or replace the producer as the publisher recipe does.';
+  'Abort and repeat the transaction, unless its commit failed. After any other error of the transaction, exit, or replace the producer as the publisher recipe does.';
 
 describe('a transaction that must be aborted', () => {
   it.each([

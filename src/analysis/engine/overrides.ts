@@ -27,7 +27,6 @@ import {
   type Term,
   type Value,
 } from '../domain/values.js';
-import type { IrFunction } from '../ir/instructions.js';
 import { instructionsOf, isReturnedAt } from '../ir/uses.js';
 import { isComputed } from './keys.js';
 import type { Interpreter, Position } from './interpreter.js';
@@ -74,18 +73,9 @@ function mayHaveField(
   });
 }
 
-const returnsTrue = ({ blocks }: IrFunction): boolean =>
-  blocks.some(
-    ({ terminator: end }) =>
-      end.op === 'return' && typeof end.value === 'object' && end.value.constant === true,
-  );
-
-/**
- * Whether a value is an empty list, or a function such as `() => {}` that uses no name. `() => true` is no
- * placeholder: it turns something on, such as the retry of every error.
- */
+/** Whether a value is an empty list, or a function such as `() => {}` that uses no name. */
 function isPlaceholder(state: State, owner: HeapObject, value: Value): boolean {
-  if (value.kind === 'closure') return value.fn.names.size === 0 && !returnsTrue(value.fn);
+  if (value.kind === 'closure') return value.fn.names.size === 0;
   const object = value.kind === 'object' ? state.get(value) : undefined;
   // An instance's own lists are usually its buffers.
   return object?.kind === 'list' && object.items.length === 0 && !owner.prototype;

@@ -19,7 +19,10 @@ const SHARED = capitalised(SHARED_PRODUCER_REMEDY);
 
 export const KEPT_PRODUCER_MESSAGES = {
   kept: { problem: PROBLEM, help: advice`${SHARED}. If a consumer calls this, exit.` },
-  inConsumer: { problem: PROBLEM, help: advice`${capitalised(CONSUMER_REMEDY)}.` },
+  inConsumer: {
+    problem: PROBLEM,
+    help: advice`${capitalised(CONSUMER_REMEDY)}, but not after a bad record.`,
+  },
   inTimer: {
     problem: PROBLEM,
     help: { text: `${forTimer(adviceText(SHARED))}.`, remedies: remediesOf(SHARED) },

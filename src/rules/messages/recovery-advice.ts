@@ -24,6 +24,12 @@ export const servesConsumer = ({ isInConsumer, startsConsumer }: Finding): boole
 /** With the publisher's queue alone, each tick of a timer would queue the same unsent rows again. */
 export const forTimer = (text: string): string => text.replace('the publisher recipe', 'the outbox recipe');
 
+/** For the remedy that follows advice to retry some errors. */
+export const forOtherErrors = (part: Advice): Advice => ({
+  text: adviceText(part).replace(/(?<=[Aa]fter any )error/, 'other error'),
+  remedies: remediesOf(part),
+});
+
 /** The whole remedy for the situation of a finding, as a clause. */
 export function remedyFor(finding: Finding): Advice {
   const { producerOwner, hasProducerPerCall, timerOverlap } = finding;

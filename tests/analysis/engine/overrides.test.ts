@@ -260,4 +260,15 @@ describe('the default predicate of a retry helper in another file', () => {
 
     expect(new TestProject(files).lint('a.ts')).toEqual(rules);
   });
+
+  it('is given up if a caller in another file sets it', () => {
+    const project = new TestProject({
+      'retry.ts': helper('shouldRetry: () => true'),
+      'a.ts': publisher('options'),
+      'main.ts':
+        "import { publish } from './a'; await publish({}, { shouldRetry: (error) => error.isSafe });",
+    });
+
+    expect(project.lint('a.ts')).toEqual([]);
+  });
 });

@@ -22,9 +22,13 @@ function codeGuardedBy(handler: TSESTree.Node): TSESTree.Node | undefined {
   return call?.type === T.CallExpression ? calledMethod(call)?.receiver : undefined;
 }
 
-/** Whether a node belongs to a `try` statement inside `code` that has its own handler. */
+/** Whether a node belongs to a `try` statement inside `code` whose own handler does not end by throwing. */
 function isHandledWithin(code: TSESTree.Node, node: TSESTree.Node): boolean {
-  return [enclosingTry(node)?.handler, enclosingCatch(node)].some((inner) => inner && contains(code, inner));
+  const handler = enclosingTry(node)?.handler;
+  const rethrows = handler?.body.body.at(-1)?.type === T.ThrowStatement;
+  return [rethrows ? undefined : handler, enclosingCatch(node)].some(
+    (inner) => inner && contains(code, inner),
+  );
 }
 
 export function catchesBadRecords(

@@ -1,14 +1,15 @@
 /*
- * Withdraws the report on a handler that returns a status, if an importer recovers because of that status:
+ * Withdraws the report on a handler that returns a status, if the importers recover because of that status:
  *
  *   catch (error) { if (isFenced(error)) throw error; return false; } // publish.js
  *   if (!(await publish(record))) process.exit(1);                    // main.js
  *
  * The importer's own run executes the same handler. If that run does not report it, the importer has acted.
+ * All outermost callers must act: a script that exits does not excuse a service that ignores the status.
  */
 import type { CheckReport } from '../../checks/check.js';
 import { userSite } from '../../checks/queries/places.js';
-import type { Footprint } from '../../result.js';
+import type { FailureFate, Footprint } from '../../result.js';
 import { commitLinesOf } from '../findings/commits.js';
 import { lineKeyOf } from '../line-key.js';
 import type { Run } from '../runs/run-checks.js';
@@ -20,18 +21,25 @@ const isAboutStatus = ({ kind, detail }: CheckReport): boolean => kind === 'swal
 export function withoutHeededStatuses(run: Run, linted: ExaminedFile): Run {
   if (!run.reports.some(isAboutStatus)) return run;
   const { footprints, exist, isComplete } = importersOf(linted, new Map());
-  if (!exist) return run;
 
   function mayBeHeeded(report: CheckReport): boolean {
     const handler = savedKeyOf(linted, lineKeyOf(userSite(report.site).at));
-    if (!isComplete || handler === undefined) return true;
+    if (!isComplete || handler === undefined) return exist;
     const calls = [lineKeyOf(userSite(report.call).at), ...commitLinesOf(report, run)].map((call) =>
       savedKeyOf(linted, call),
     );
-    const heeds = ({ failures, recoveryFindings }: Footprint): boolean =>
-      failures.some(({ call }) => calls.includes(lineKeyOf(call))) &&
-      !recoveryFindings.some(({ at }) => at === handler);
-    return footprints.some(heeds);
+    const failuresIn = ({ failures }: Footprint): FailureFate[] =>
+      failures.filter(({ call }) => calls.includes(lineKeyOf(call)));
+    const callers = footprints.filter((footprint) => failuresIn(footprint).length > 0);
+    const isOutermost = (caller: Footprint): boolean => {
+      const executed = callers
+        .flatMap((other) => (other === caller ? [] : failuresIn(other)))
+        .flatMap((failure) => failure.executed);
+      return failuresIn(caller).some(({ entry }) => !executed.includes(lineKeyOf(entry)));
+    };
+    const ignoresStatus = ({ recoveryFindings }: Footprint): boolean =>
+      recoveryFindings.some(({ at }) => at === handler);
+    return callers.length > 0 && !callers.filter(isOutermost).some(ignoresStatus);
   }
 
   return { ...run, reports: run.reports.filter((report) => !isAboutStatus(report) || !mayBeHeeded(report)) };

@@ -13,9 +13,9 @@ import type { CheckContext } from '../../checks/check.js';
 import type { Fate } from '../../checks/queries/fates/fate.js';
 import { callFrom, userSite } from '../../checks/queries/places.js';
 import { has, Status, type ErrorOrigin, type ErrorRecord, type OperationCall } from '../../domain/errors.js';
-import { entrySiteOf, type Site } from '../../domain/sites.js';
+import { type Site } from '../../domain/sites.js';
 import type { State } from '../../domain/state.js';
-import { constantTextOf, ownersOf } from '../../domain/values.js';
+import { constantTextOf } from '../../domain/values.js';
 import { without } from '../../domain/variants.js';
 import { isArgument } from '../../engine/entry-points/invoke.js';
 import { failureListenersOf } from '../../engine/entry-points/workers.js';
@@ -83,18 +83,6 @@ function isLastCall({ fates }: CheckContext, exit: Exit, error: ErrorRecord): bo
 const isRecovered = ({ fates }: CheckContext, { error, origin, fate }: Path): boolean =>
   (fate() !== 'kept' && fate() !== 'returned') || fates.isRecoverySeen(error, origin);
 
-/**
- * Whether unknown code has passed the producer in: to the entry point, or to a constructor or a factory of
- * the same file. A container, which calls a decorated constructor, does not get the errors of its methods.
- */
-function belongsToCaller({ project }: Interpreter, { producer, site }: OperationCall): boolean {
-  if (isArgument(producer, site)) return true;
-  if (!isArgument(producer) || userSite(site).at.file !== project.linted.file) return false;
-  const passed = ownersOf(producer).find((owner) => owner.kind === 'term' && owner.op === 'arguments');
-  const receiver = passed?.kind === 'term' && passed.site ? entrySiteOf(passed.site).at : undefined;
-  return !project.linted.functions.some(({ at, decorators }) => at === receiver && decorators.length > 0);
-}
-
 /** The handler's own code that leads to an effect. For `.catch()`, that is the code in its callback. */
 function writtenIn(handler: Site | undefined, effect: Site): Site {
   const call = callFrom(handler, effect);
@@ -118,7 +106,7 @@ function keepingOf({ interpreter, fates }: CheckContext, path: Path): Keeping {
       ...(failureListenersOf(interpreter).has(entry) ? JOB_FAILURES : []),
     ],
     // A wrapper with the Java client's API may recover before it throws.
-    isLeftToCaller: tellsCaller && (belongsToCaller(interpreter, call) || call.table.client === 'kip-1050'),
+    isLeftToCaller: tellsCaller && (isArgument(call.producer, call.site) || call.table.client === 'kip-1050'),
   };
 }
 

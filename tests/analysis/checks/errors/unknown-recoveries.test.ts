@@ -26,6 +26,8 @@ describe('a later call', () => {
     ...[
       "redirect('/failed')",
       "assert.fail('not sent')",
+      "orders.raise('NOT_SENT')",
+      "orders.response.abort('not sent', 503)",
       "program.error('not sent')",
       'missing()',
       'orders.throwIfClosed()',
@@ -109,6 +111,18 @@ describe('a resend', () => {
       resending('TransactionAbortableException'),
       'link.markFailed(record)',
       'link.producer.resetTransaction()',
+    ),
+    twins(
+      'after a timeout and a reset of something else',
+      resending('TimeoutException'),
+      'link.producer.resetBackoff()',
+      'link.producer.reset()',
+    ),
+    twins(
+      'after an abortable error and a reload',
+      resending('TransactionAbortableException'),
+      'null',
+      'link.reload()',
     ),
     twins('after an abortable error', resending('TransactionAbortableException'), 'null', 'link.heal()'),
     twins(
