@@ -81,7 +81,7 @@ export async function place(record) {
   it('is traced through both files, with the default of its classifier', () => {
     expect(tracesIn(projectOf(CORRECT, RETRY), 'orders.js')).toEqual([
       [
-        'publish.js:4 the begin fails',
+        'publish.js:6 the commit fails',
         'orders.js:7 the error comes out of this call',
         'orders.js:8 the error is caught here',
         'orders.js:4 the error gets this default',
@@ -108,7 +108,7 @@ export async function place(record) {
         .messages('orders.js')
         .map(({ message }) => message),
     ).toEqual([
-      'This retry cannot succeed on the same producer after an application-recoverable error such as INVALID_PRODUCER_ID_MAPPING from `transaction()` (publish.js:4). After any error of the transaction, exit, or replace the producer as the publisher recipe does. Never resend after a failed commit.',
+      'This retry cannot succeed on the same producer after an application-recoverable error such as INVALID_PRODUCER_ID_MAPPING from `commit()` (publish.js:6). After any error of the transaction, exit, or replace the producer as the publisher recipe does. Never resend after a failed commit.',
     ]);
   });
 });
