@@ -46,6 +46,7 @@ describe('a later call', () => {
       'await orders.markFailed(record)',
       'orders.push(record)',
       'orders.fail(record)',
+      'await orders.pager.raiseAlert()',
       'notify(record)',
       'await notify(record)',
     ].map((call) =>
