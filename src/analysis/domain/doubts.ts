@@ -29,8 +29,8 @@ export const DoubtReason = {
   /** The path waits for a promise that the error may have left unsettled. */
   Unsettled: 32,
   /**
-   * The error is assumed to pass a test that is never true. Only an extra run has such paths, to check what the
-   * handler would do if that test worked.
+   * The error is assumed to pass a test that is never true. Only an extra run has such paths, to check what
+   * the handler would do if that test worked.
    */
   NeverTrue: 64,
 } as const;

@@ -118,8 +118,9 @@ function isBeginInHandler({ handler, site: failed }: ErrorOrigin, { site, sends 
 function isSecondAttempt(error: ErrorRecord, event: OperationEvent): boolean {
   const { operation, site, sends } = event;
   if (operation === 'begin') {
-    if (canRetryBegin(event.client) && error.origins.some((origin) => isBeginInHandler(origin, event)))
+    if (canRetryBegin(event.client) && error.origins.some((origin) => isBeginInHandler(origin, event))) {
       return true;
+    }
     return isBeginRepeated(error, site, sends) && !isNextTick(event.interpreter, error, site);
   }
   if (operation !== 'send' || has(error, Status.Restarted)) return operation === 'init';

@@ -112,8 +112,8 @@ export const injectableNames = perScope((scope) =>
 );
 
 /**
- * Whether a file's code may call a publisher of one of its recipients. Methods are matched by name alone, which
- * many files do by chance, so such a call counts only if the file's text also has a `catch`.
+ * Whether a file's code may call a publisher of one of its recipients. Methods are matched by name alone,
+ * which many files do by chance, so such a call counts only if the file's text also has a `catch`.
  */
 export function mayUseRecipient(file: string, code: string, scope: ProjectScope): boolean {
   const recipients = recipientsOf(scope)(file);

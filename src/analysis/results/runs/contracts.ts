@@ -129,9 +129,9 @@ export function contractOf(
 }
 
 /**
- * A transaction file is confirmed by its own analysis, and counts if it cannot be analysed. A helper may get its
- * producer from another package, which that analysis does not see, so one that reads like Kafka and not like
- * a database needs no confirmation.
+ * A transaction file is confirmed by its own analysis, and counts if it cannot be analysed. A helper may get
+ * its producer from another package, which that analysis does not see, so one that reads like Kafka and not
+ * like a database needs no confirmation.
  */
 function hasKafkaTransaction(file: string, scope: ProjectScope): boolean {
   if (!isTransactionFile(file, scope.root)) return false;

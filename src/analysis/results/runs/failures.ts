@@ -74,7 +74,7 @@ function isStreamMethod({ project, coverage }: Interpreter, { entry }: Exit): bo
   );
 }
 
-/** Whether no later call follows an exit, because the process or the script ends, or the calls are stopped. */
+/** Whether no later call follows an exit, because the process or the script ends, or the calls stop. */
 function isLastCall({ fates }: CheckContext, exit: Exit, error: ErrorRecord): boolean {
   return !fates.lifetimes.mayRunAgain(exit, error) && !isArgument(error.producer, exit.site);
 }

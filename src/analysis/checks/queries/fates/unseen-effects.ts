@@ -52,8 +52,9 @@ export class UnseenEffects {
     calledUnknown: (callee, call) => {
       if (call.state.errors.length === 0) return;
       const path = writtenPath(call) ?? pathOfTerm(callee);
-      if (recoveryNamedBy(path) === 'recovers' || this.interpreter.models.isSurfacing(path))
+      if (recoveryNamedBy(path) === 'recovers' || this.interpreter.models.isSurfacing(path)) {
         addTo(this.#calls, 'recovery', call.site);
+      }
       if (answersCaller(this.interpreter, callee) || looksLikeAnswer(path)) {
         addTo(this.#calls, 'answer', call.site);
       }
