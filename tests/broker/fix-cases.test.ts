@@ -31,7 +31,10 @@ describe('the cases', () => {
   it.each([...new Set(FIX_CASES.map(({ rule }) => rule))])('cover every suggestion of %s', (rule) => {
     const { messages } = rules[rule as keyof typeof rules].meta;
     // Only the description of a fix ends with its conditions.
-    const suggestions = Object.entries<string>(messages).filter(([, text]) => text.endsWith('{{remaining}}'));
+    // No Node.js client gets the restart, so tests/oracle/offers/restart.test.ts runs it with a fake one.
+    const suggestions = Object.entries<string>(messages).filter(
+      ([id, text]) => text.endsWith('{{remaining}}') && id !== 'restart',
+    );
     const kinds = OFFERS.filter((offer) => offer.rule === rule).map(({ kind }) => kind);
 
     expect(kinds).toEqual(expect.arrayContaining(suggestions.map(([id]) => id)));

@@ -79,7 +79,7 @@ it('leaves it to the user to replace a kept producer, also with --unsafe-fixes',
   expect(read(unsafe, 'a.js').match(/kafka\.producer\(/g)).toHaveLength(1);
 });
 
-it('notes an injected producer only if a caller is seen to keep it', async () => {
+it('notes an injected producer, whether or not a caller is seen to keep it', async () => {
   const orders = `export const createOrders = (/** @type {import('kafkajs').Producer} */ producer) => ({
   async publish() {
     const tx = await producer.transaction();
@@ -91,7 +91,9 @@ const orders = createOrders(kafka.producer(CREATE));
 export const handle = () => orders.publish();`;
   const manifest = { 'package.json': '{ "dependencies": { "kafkajs": "2" } }' };
 
-  expect((await checked(project({ ...manifest, 'orders.js': orders }))).notes).toEqual([]);
+  expect((await checked(project({ ...manifest, 'orders.js': orders }))).notes).toMatchObject([
+    { kind: 'kept-producer' },
+  ]);
   expect((await checked(project({ ...manifest, 'orders.js': orders, 'main.js': main }))).notes).toMatchObject(
     [{ kind: 'kept-producer' }],
   );

@@ -15,7 +15,23 @@ const YARN_4 = 'npx --yes --prefer-offline --package @yarnpkg/cli-dist@4 yarn';
 /** Yarn 1 refuses the newest ESLint on Node.js 20, because of the `engines` of its dependencies. */
 const ESLINT = 'eslint@9';
 
-const recipeCommandIn = (output: string): string => /^ +(.* recipe .*)$/m.exec(output)?.[1] ?? 'false';
+/** Only a producer that calls share is pointed to a recipe. */
+const SHARED_PRODUCER = `import { Kafka } from 'kafkajs';
+const kafka = new Kafka({ brokers: ['kafka:9092'] });
+const producer = kafka.producer({ transactionalId: 'orders', idempotent: true, maxInFlightRequests: 1 });
+export async function publish() {
+  const transaction = await producer.transaction();
+  await transaction.commit().catch(console.error);
+}`;
+
+/** The command for a recipe, as `check` prints it in a project. */
+async function recipeCommandOf(check: string, folder: string): Promise<string> {
+  const file = path.join(folder, 'shared.js');
+  await writeFile(file, SHARED_PRODUCER);
+  const { stdout } = await run(`${check} shared.js`, folder);
+  await rm(file);
+  return /^ +(.* recipe .*--client .*)$/m.exec(stdout)?.[1] ?? 'false';
+}
 
 let scratch: string;
 let repository: Awaited<ReturnType<typeof committedRepository>>;
@@ -65,7 +81,7 @@ async function expectWorkingInstall(
   const checked = await run(`${exec}kafka-transactions check packages`, folder);
   expect(checked).toMatchObject(reporting('Checked 2 transactions in 2 of 2 source files'));
   // Yarn is not on the PATH here.
-  const command = recipeCommandIn(checked.stdout).replace(/^yarn /, exec);
+  const command = (await recipeCommandOf(`${exec}kafka-transactions check`, folder)).replace(/^yarn /, exec);
   expect(await succeeds(command, folder)).toContain("from 'kafkajs'");
   for (const file of ['publish.js', 'publish.ts']) {
     await plantSecondAbort(path.join(folder, 'packages/orders/src', file));
@@ -91,7 +107,7 @@ describe.runIf(IS_EXHAUSTIVE)('from a git URL', () => {
     expect(status).toBe(1);
     expect(stdout).toContain('publish.ts:12:11 error kafka-transactions/no-abort-after-commit');
     expect(stdout).toContain('Checked 2 transactions in 2 of 3 source files, with kafkajs.');
-    expect(await succeeds(recipeCommandIn(stdout), folder)).toContain("from 'kafkajs'");
+    expect(await succeeds(await recipeCommandOf(`${npx} check`, folder), folder)).toContain("from 'kafkajs'");
     expect(await readdir(folder, { recursive: true })).toEqual(before);
   });
 

@@ -1,4 +1,4 @@
-import { readFile, writeFile } from 'node:fs/promises';
+import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { IS_EXHAUSTIVE } from '../harness/thoroughness.js';
@@ -83,12 +83,15 @@ describe('the types', () => {
     'come with rules that fix the examples as their README says',
     async () => {
       const changes = changesIn('examples/three-mistakes/README.md');
-      const files = changes.map((_, index) => path.join(project.folder, `example-${index}.js`));
+      // The examples get a repository of their own, because a project with kafkajs gets no restart.
+      const folder = path.join(project.folder, 'examples');
+      await mkdir(path.join(folder, '.git'), { recursive: true });
+      const files = changes.map((_, index) => path.join(folder, `example-${index}.js`));
       const configuration =
         "import plugin from 'eslint-plugin-kafka-transactions';\nexport default [plugin.configs.recommended];";
       await writeFile(path.join(project.folder, 'readme.config.mjs'), configuration);
       await Promise.all(files.map((file, index) => writeFile(file, changes[index]?.before ?? '')));
-      const names = files.map((file) => path.basename(file)).join(' ');
+      const names = files.map((file) => path.relative(project.folder, file)).join(' ');
       const texts = (): Promise<string[]> => Promise.all(files.map((file) => readFile(file, 'utf8')));
 
       await run(`${BIN}eslint --config readme.config.mjs --fix ${names}`, project.folder);
