@@ -76,7 +76,7 @@ describe('a caller is reported if it', () => {
       'makes a runner for each request',
       `express().post('/', async (record) => { const runner = create(); await ${RUN}; });`,
       'sameId',
-      'Overlapping calls each create a producer or runner with the same transactional id, so they fence each other. Share one between the calls, and queue their transactions.',
+      'Overlapping calls each create a producer or runner with the same transactional id, so they fence each other. Share one, with one queue for all of its callers.',
     ],
   ])('%s', async (_, body, id, message) => {
     expect(await messagesOn(body)).toEqual([[id, message]]);
