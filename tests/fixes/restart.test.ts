@@ -4,6 +4,7 @@
  */
 import path from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { checked } from '../cli/checked.js';
 import { project } from '../cli/project.js';
 import { offersOf } from './offered.js';
 
@@ -24,6 +25,22 @@ function expectExcluded(_name: string, code: string, cause: string | RegExp, rep
   expect(autofixed(code)).toBeUndefined();
   expect(autofixed(code.replace(cause, replacement))).toMatch(RESTART);
 }
+
+it('is described in the output of check', async () => {
+  const code = `export async function publish(producer, record) {
+    await producer.beginTransaction();
+    try { await producer.send(record); } catch (error) {
+      if (error.name !== 'TimeoutException') throw error;
+      await producer.send(record);
+    }
+    await producer.commitTransaction();
+  }`;
+  const { reports } = await checked(project({ 'package.json': '{ "private": true }', 'publish.js': code }));
+
+  expect(reports.map(({ fix }) => fix?.description)).toEqual([
+    'Abort the transaction and begin a new one before sending again.',
+  ]);
+});
 
 describe('the API is that of the Java client', () => {
   it.each([
