@@ -872,12 +872,13 @@ describe('the retry ends in a send or a throw', () => {
   ])('not if %s', expectExcluded);
 });
 
+// If another call begins between the added abort and begin, that handler would abort its transaction.
 describe('an outer handler aborts after every error', () => {
   it.each([
     ['without a guard', 'await producer.abortTransaction();'],
     ['with a callback as its guard', 'await producer.abortTransaction().catch(() => producer.close());'],
     ['in a try of its own', 'try { await producer.abortTransaction(); } catch { await producer.close(); }'],
-  ])('restarts if it does so %s', (_name, abort) => {
+  ])('does not restart if it does so %s', (_name, abort) => {
     const code = `export async function publish(producer, record) {
       await producer.beginTransaction();
       try {
@@ -892,7 +893,8 @@ describe('an outer handler aborts after every error', () => {
       }
     }`;
 
-    expect(autofixed(code)).toMatch(RESTART);
+    expect(autofixed(code)).toBeUndefined();
+    expect(autofixed(code.replace(abort, 'await producer.close();'))).toMatch(RESTART);
   });
 });
 

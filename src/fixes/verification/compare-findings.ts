@@ -23,7 +23,6 @@ export function compareFindings(
   before: Analysis,
   after: Analysis,
   changed: ChangedText,
-  isRestart: boolean,
 ): Comparison {
   const toOld: ToOld = (offset) => changed.oldPosition(offset);
   const old = originalFindings(before);
@@ -41,12 +40,6 @@ export function compareFindings(
   // mistake, not a new one.
   for (const { kind, call, node, offender } of resolved) {
     if (kind === 'abort-loop' && node === offender) now.delete(`unguarded-abort ${call.range[0]}`);
-  }
-  // An outer handler that aborts after every error also does so after the abort of a restart has failed. The
-  // call rejects either way, so that counts only if it gets a report of its own.
-  const reported = new Set(after.findings.map((finding) => keyOf(finding, toOld)));
-  for (const [key, { kind }] of now) {
-    if (isRestart && kind === 'abort-loop' && !reported.has(key)) now.delete(key);
   }
   const isNew = (key: string): boolean => (old.get(key)?.nodes.size ?? 0) < (now.get(key)?.nodes.size ?? 0);
   const targets = resolved.map((finding) => keyOf(finding, (offset) => offset));
