@@ -480,8 +480,8 @@ describe('the transaction holds only this send', () => {
           throw error;
         }
       }`,
-      'try { await producer.beginTransaction();',
-      'await producer.beginTransaction(); try {',
+      'await producer.abortTransaction().catch(() => producer.close());',
+      'await producer.close();',
     ],
     [
       'a timer sends without a begin of its own',
