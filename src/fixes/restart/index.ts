@@ -9,7 +9,7 @@
  *     }
  *
  * The abort discards everything in the transaction, so the conditions ensure that the resend replaces all
- * of it. They do not look at callers, because a call that succeeded still succeeds.
+ * of it. They do not ask how callers handle a rejection, because a call that succeeded still succeeds.
  */
 import { categoryOf, RETRIABLE_CATEGORIES, type Category } from '../../taxonomy/index.js';
 import type { FixContext, Unnamed } from '../candidate.js';
@@ -17,6 +17,7 @@ import { restartEdits } from './edits.js';
 import { hasJavaApi } from './java-api.js';
 import { lastFailureRejects } from './last-failure.js';
 import { holdsOnlyThisSend } from './only-send.js';
+import { isSafeFromOtherFiles } from './other-files.js';
 import { retryOf } from './retry.js';
 import { sendsSameRecords } from './same-records.js';
 
@@ -37,6 +38,7 @@ const CONDITIONS = [
   sendsSameRecords,
   lastFailureRejects,
   hasJavaApi,
+  isSafeFromOtherFiles,
 ];
 
 /** The restart for a resend, if it meets every condition. It is never offered as a suggestion. */

@@ -130,8 +130,13 @@ function hasStraySend(context: FixContext, { send, resend, producer }: Retry): b
  * An overlapping call whose begin is refused would abort this transaction, and a third could begin its own.
  * The restart would then abort that one.
  */
-const abortsAfterFailedBegin = ({ analysis }: FixContext, { begin }: Retry): boolean =>
-  outcomesIn(analysis, begin).some(({ isAborted }) => isAborted);
+const abortsAfterFailedBegin = ({ analysis, sourceCode }: FixContext, { producer }: Retry): boolean =>
+  allNodesOf(sourceCode).some(
+    (call) =>
+      calledMethod(call)?.name === 'beginTransaction' &&
+      isSameReference(sourceCode, receiverOf(call), producer) &&
+      outcomesIn(analysis, call).some(({ isAborted }) => isAborted),
+  );
 
 /**
  * Whether unknown code gets the producer and may still use it during the retry, as in

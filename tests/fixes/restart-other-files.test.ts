@@ -1,0 +1,111 @@
+// "Restart the transaction" is left out if other code may act on the transaction. Each case is a second file,
+// and the small edit of that file after which the autofix applies.
+
+import path from 'node:path';
+import { expect, it } from 'vitest';
+import { project } from '../cli/project.js';
+import { offersOf } from './offered.js';
+
+const PUBLISH = `import { producer } from './kafka.js';
+export async function publish(record) {
+  await producer.beginTransaction();
+  try { await producer.send(record); } catch (error) {
+    if (error.name !== 'TimeoutException') throw error;
+    await producer.send(record);
+  }
+  await producer.commitTransaction();
+}`;
+
+const KAFKA = `import { createProducer } from '@acme/kafka';
+export const producer = createProducer();
+await producer.initTransactions();`;
+
+const ABORTS_AFTER_FAILED_BEGIN = `export async function refund(record) {
+  try {
+    await producer.beginTransaction();
+    await producer.send(record);
+    await producer.commitTransaction();
+  } catch (error) {
+    await producer.abortTransaction();
+    throw error;
+  }
+}`;
+const BEGIN_IN_TRY = /(try \{)\s+(await producer.beginTransaction\(\);)/;
+
+function hasAutofix(other: string, code = PUBLISH): boolean {
+  const files = { 'publish.js': code, 'kafka.js': KAFKA, 'other.js': other };
+  const cwd = project({ 'package.json': '{ "private": true }', ...files });
+  const [offer] = offersOf(code, path.join(cwd, 'publish.js'), /send-retry/, cwd);
+  if (!offer) throw new Error('The resend is not reported');
+  return offer.summary === 'autofix';
+}
+
+it.each<[string, string, string | RegExp, string]>([
+  [
+    'a listener sends with the producer',
+    `import { producer } from './kafka.js';
+    process.on('warning', (warning) => producer.send({ topic: 'audit', value: warning.message }));`,
+    'producer.send',
+    'process.send',
+  ],
+  [
+    'a file sends with the producer under another name',
+    `import { producer as auditProducer } from './kafka.js';
+    export const audit = (record) => auditProducer.send(record);`,
+    './kafka.js',
+    '@acme/audit',
+  ],
+  [
+    'a caller aborts',
+    `import { producer } from './kafka.js';
+    import { publish } from './publish.js';
+    export const tryPublish = (record) => publish(record).catch(() => producer.abortTransaction());`,
+    'abortTransaction',
+    'close',
+  ],
+  [
+    'another transaction is aborted after a failed begin',
+    `import { producer } from './kafka.js';\n${ABORTS_AFTER_FAILED_BEGIN}`,
+    BEGIN_IN_TRY,
+    '$2 $1',
+  ],
+  [
+    'a wrapper has no abortTransaction()',
+    `import './publish.js';
+    export class Bus {
+      beginTransaction() { return this.client.begin(); }
+      send(record) { return this.client.produce(record); }
+      commitTransaction() { return this.client.commit(); }
+      rollback() { return this.client.abort(); }
+    }`,
+    'rollback',
+    'abortTransaction',
+  ],
+  [
+    'a wrapper aborts under another name',
+    `import './publish.js';
+    export class Bus {
+      send(record) { return this.producer.send(record); }
+      cancel() { return this.producer.abortTransaction(); }
+    }`,
+    'cancel',
+    'abortTransaction',
+  ],
+  [
+    'a file with a transaction cannot be parsed',
+    `import { producer } from './kafka.js';
+    await producer.beginTransaction(;`,
+    '(;',
+    '();',
+  ],
+])('does not restart if %s', (_name, other, cause, replacement) => {
+  expect(hasAutofix(other)).toBe(false);
+  expect(hasAutofix(other.replace(cause, replacement))).toBe(true);
+});
+
+it('does not restart if another function of the file aborts after a failed begin', () => {
+  expect(hasAutofix('', `${PUBLISH}\n${ABORTS_AFTER_FAILED_BEGIN}`)).toBe(false);
+  expect(hasAutofix('', `${PUBLISH}\n${ABORTS_AFTER_FAILED_BEGIN.replace(BEGIN_IN_TRY, '$2 $1')}`)).toBe(
+    true,
+  );
+});
