@@ -82,6 +82,24 @@ it.each<[string, string, string | RegExp, string]>([
     'abortTransaction',
   ],
   [
+    'a module is a wrapper without abortTransaction()',
+    `import { client } from './kafka.js';
+    export const beginTransaction = () => client.begin();
+    export const send = (record) => client.produce(record);
+    export const rollback = () => client.abort();`,
+    'rollback',
+    'abortTransaction',
+  ],
+  [
+    'a CommonJS module is a wrapper without abortTransaction()',
+    `const { client } = require('./kafka.js');
+    exports.beginTransaction = () => client.begin();
+    exports.send = (record) => client.produce(record);
+    exports.rollback = () => client.abort();`,
+    'rollback',
+    'abortTransaction',
+  ],
+  [
     'a wrapper aborts under another name',
     `import './publish.js';
     export class Bus {
@@ -108,4 +126,13 @@ it('does not restart if another function of the file aborts after a failed begin
   expect(hasAutofix('', `${PUBLISH}\n${ABORTS_AFTER_FAILED_BEGIN.replace(BEGIN_IN_TRY, '$2 $1')}`)).toBe(
     true,
   );
+});
+
+it('does not restart if an importer can abort through a helper of the file', () => {
+  const code = `${PUBLISH}\nexport const rollBack = () => producer.abortTransaction();`;
+  const caller = `import { publish, rollBack } from './publish.js';
+  export const tryPublish = (record) => publish(record).catch(rollBack);`;
+
+  expect(hasAutofix(caller, code)).toBe(false);
+  expect(hasAutofix('', code)).toBe(true);
 });

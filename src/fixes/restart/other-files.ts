@@ -11,6 +11,7 @@ import { importedFiles } from '../../analysis/project/source-files.js';
 import { contains, enclosingFunction } from '../../support/syntax/enclosing.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
 import { calledMethod, lastNameOf, staticName } from '../../support/syntax/static-name.js';
+import { isWritten } from '../../support/syntax/usage.js';
 import { reachableFrom } from '../../support/work-list.js';
 import { parsedFiles } from '../calls.js';
 import type { FixContext, Source } from '../candidate.js';
@@ -19,29 +20,29 @@ import { receiverOf, type Retry } from './retry.js';
 
 const SENDS = ['send', 'sendOffsetsToTransaction'];
 
+/** A file, and the project's files that a chain of imports connects with it, in either direction. */
 const connectedFiles = perProject((file, root): readonly string[] => {
   const neighboursOf = (one: string): string[] => [
     ...importedFiles(one, root).filter((imported) => isOwnPath(imported, root)),
     ...workspaceImportersOf(one, root),
   ];
-  return [...reachableFrom([file], neighboursOf)].filter((other) => other !== file);
+  return [...reachableFrom([file], neighboursOf)];
 });
 
-export function isSafeFromOtherFiles(
-  { analysis, parse, location }: FixContext,
-  { producer }: Retry,
-): boolean {
-  const { file, root } = location;
+export function isSafeFromOtherFiles(context: FixContext, { producer }: Retry): boolean {
+  const { analysis, parse, sourceCode } = context;
+  const { file, root } = context.location;
   const isProducer = (name: string): boolean => name === lastNameOf(producer) || /producer/i.test(name);
+  const hasStrayCall = (source: Source): boolean =>
+    allNodesOf(source).some((node) => isStrayCall(source, node, isProducer));
   const mayInterfere = (other: string): boolean => {
+    // An importer can call this file's own helper, such as an exported `rollBack()`.
+    if (other === file) return workspaceImportersOf(file, root).length > 0 && hasStrayCall(sourceCode);
     const text = readSource(other) ?? '';
     const receivers = [...text.matchAll(/(?<![\w$])([\w$]+)!?\s*\??\.\s*send/g)].map(([, name = '']) => name);
     if (!receivers.some(isProducer) && !/(?:begin|abort)Transaction/.test(text)) return false;
     const source = parsedFiles(analysis, parse)(other);
-    return (
-      !source ||
-      allNodesOf(source).some((node) => isStrayCall(source, node, isProducer) || isWrapperWithoutAbort(node))
-    );
+    return !source || hasStrayCall(source) || definesWrapperWithoutAbort(source);
   };
   return isIndexed(file, root) && !connectedFiles(file, root).some(mayInterfere);
 }
@@ -71,10 +72,17 @@ const followsSuccess = (source: Source, call: TSESTree.Node, begin: TSESTree.Nod
       (node) => node.type !== T.TryStatement || contains(node.block, call) || !contains(node.block, begin),
     );
 
-/** In JavaScript, nothing else shows that a wrapper which is passed in calls its abort `rollback()`. */
-function isWrapperWithoutAbort(node: TSESTree.Node): boolean {
-  const members: readonly TSESTree.Node[] =
-    node.type === T.ClassBody ? node.body : node.type === T.ObjectExpression ? node.properties : [];
-  const names = members.map(keyOf);
-  return names.includes('beginTransaction') && names.includes('send') && !names.includes('abortTransaction');
+/**
+ * In JavaScript, nothing else shows that a wrapper calls its abort `rollback()`. The wrapper may be a class,
+ * an object or a module, so any use of a name counts as its definition, except for reading a property.
+ */
+function definesWrapperWithoutAbort(source: Source): boolean {
+  const defines = (name: string): boolean =>
+    allNodesOf(source).some(
+      (node) =>
+        node.type === T.Identifier &&
+        node.name === name &&
+        (node.parent.type !== T.MemberExpression || isWritten(node.parent)),
+    );
+  return defines('beginTransaction') && defines('send') && !defines('abortTransaction');
 }
