@@ -136,3 +136,26 @@ it('does not restart if an importer can abort through a helper of the file', () 
   expect(hasAutofix(caller, code)).toBe(false);
   expect(hasAutofix('', code)).toBe(true);
 });
+
+it('restarts if only the transaction can call the helper that aborts', () => {
+  const code = `import { producer } from './kafka.js';
+  async function tryAbort() {
+    await producer.abortTransaction().catch(() => producer.close());
+  }
+  export async function publish(record) {
+    await producer.beginTransaction();
+    try { await producer.send(record); } catch (error) {
+      if (error.name !== 'TimeoutException') throw error;
+      await producer.send(record);
+    }
+    try { await producer.commitTransaction(); } catch (error) {
+      if (error.name === 'TransactionAbortableException') await tryAbort();
+      throw error;
+    }
+  }`;
+  const caller = "export * from './publish.js';";
+
+  expect(hasAutofix(caller, code)).toBe(true);
+  expect(hasAutofix(caller, `${code}\nexport { tryAbort };`)).toBe(false);
+  expect(hasAutofix(caller, `${code}\nexport const rollBack = () => tryAbort();`)).toBe(false);
+});

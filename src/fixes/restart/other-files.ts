@@ -11,7 +11,7 @@ import { importedFiles } from '../../analysis/project/source-files.js';
 import { contains, enclosingFunction } from '../../support/syntax/enclosing.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
 import { calledMethod, lastNameOf, staticName } from '../../support/syntax/static-name.js';
-import { isWritten } from '../../support/syntax/usage.js';
+import { isCalled, isWritten } from '../../support/syntax/usage.js';
 import { reachableFrom } from '../../support/work-list.js';
 import { parsedFiles } from '../calls.js';
 import type { FixContext, Source } from '../candidate.js';
@@ -33,16 +33,19 @@ export function isSafeFromOtherFiles(context: FixContext, { producer }: Retry): 
   const { analysis, parse, sourceCode } = context;
   const { file, root } = context.location;
   const isProducer = (name: string): boolean => name === lastNameOf(producer) || /producer/i.test(name);
-  const hasStrayCall = (source: Source): boolean =>
-    allNodesOf(source).some((node) => isStrayCall(source, node, isProducer));
+  const strayCallsIn = (source: Source): TSESTree.Node[] =>
+    allNodesOf(source).filter((node) => isStrayCall(source, node, isProducer));
   const mayInterfere = (other: string): boolean => {
     // An importer can call this file's own helper, such as an exported `rollBack()`.
-    if (other === file) return workspaceImportersOf(file, root).length > 0 && hasStrayCall(sourceCode);
+    if (other === file) {
+      const isImported = workspaceImportersOf(file, root).length > 0;
+      return isImported && !strayCallsIn(sourceCode).every((call) => isInPrivateHelper(sourceCode, call));
+    }
     const text = readSource(other) ?? '';
     const receivers = [...text.matchAll(/(?<![\w$])([\w$]+)!?\s*\??\.\s*send/g)].map(([, name = '']) => name);
     if (!receivers.some(isProducer) && !/(?:begin|abort)Transaction/.test(text)) return false;
     const source = parsedFiles(analysis, parse)(other);
-    return !source || hasStrayCall(source) || definesWrapperWithoutAbort(source);
+    return !source || strayCallsIn(source).length > 0 || definesWrapperWithoutAbort(source);
   };
   return isIndexed(file, root) && !connectedFiles(file, root).some(mayInterfere);
 }
@@ -57,15 +60,33 @@ function isStrayCall(source: Source, call: TSESTree.Node, isProducer: (name: str
   if (!isSend && name !== 'abortTransaction') return false;
   // A wrapper's method passes on the call of the same name.
   if (keyOf(enclosingFunction(call)?.parent) === name) return false;
-  return !allNodesOf(source).some(
-    (begin) => calledMethod(begin)?.name === 'beginTransaction' && followsSuccess(source, call, begin),
+  return beginsBefore(source, call).every((begin) => !needsSuccess(source, call, begin));
+}
+
+/** The begins that come before a node in one of the functions around it. */
+const beginsBefore = (source: Source, node: TSESTree.Node): TSESTree.Node[] =>
+  allNodesOf(source).filter(
+    (begin) =>
+      calledMethod(begin)?.name === 'beginTransaction' &&
+      begin.range[1] <= node.range[0] &&
+      contains(enclosingFunction(begin) ?? source.ast, node),
+  );
+
+/**
+ * Whether a call is in a top-level function, such as `tryAbort()`, that is not exported and is called only
+ * after a begin. The analysis has then seen each of its calls.
+ */
+function isInPrivateHelper(source: Source, call: TSESTree.Node): boolean {
+  const fn = enclosingFunction(call);
+  if (fn?.type !== T.FunctionDeclaration || fn.parent.type !== T.Program) return false;
+  const [variable] = source.getDeclaredVariables(fn);
+  return (variable?.references ?? []).every(
+    ({ identifier }) => isCalled(identifier) && beginsBefore(source, identifier).length > 0,
   );
 }
 
-/** Whether a call comes after a begin in its function, and not in code that also runs if the begin fails. */
-const followsSuccess = (source: Source, call: TSESTree.Node, begin: TSESTree.Node): boolean =>
-  begin.range[1] <= call.range[0] &&
-  contains(enclosingFunction(begin) ?? source.ast, call) &&
+/** False for a call in code that also runs if the begin fails, such as the `catch` of its `try`. */
+const needsSuccess = (source: Source, call: TSESTree.Node, begin: TSESTree.Node): boolean =>
   source
     .getAncestors(begin)
     .every(
