@@ -159,3 +159,10 @@ it('restarts if only the transaction can call the helper that aborts', () => {
   expect(hasAutofix(caller, `${code}\nexport { tryAbort };`)).toBe(false);
   expect(hasAutofix(caller, `${code}\nexport const rollBack = () => tryAbort();`)).toBe(false);
 });
+
+it('does not restart if a function that is given a producer aborts after a failed begin', () => {
+  const refund = ABORTS_AFTER_FAILED_BEGIN.replace('refund(record)', 'refund(producer, record)');
+
+  expect(hasAutofix('', `${PUBLISH}\n${refund}`)).toBe(false);
+  expect(hasAutofix('', `${PUBLISH}\n${refund.replace(BEGIN_IN_TRY, '$2 $1')}`)).toBe(true);
+});

@@ -28,7 +28,7 @@ export function holdsOnlyThisSend(context: FixContext, retry: Retry): boolean {
   return (
     !between.some((node) => isOtherOperation(context, retry, node) || mayUseProducer(context, retry, node)) &&
     !hasStraySend(context, retry) &&
-    !abortsAfterFailedBegin(context, retry) &&
+    !abortsAfterFailedBegin(context) &&
     !isLentOut(context, retry)
   );
 }
@@ -128,13 +128,13 @@ function hasStraySend(context: FixContext, { send, resend, producer }: Retry): b
 
 /**
  * An overlapping call whose begin is refused would abort this transaction, and a third could begin its own.
- * The restart would then abort that one.
+ * The restart would then abort that one. Every begin in the file counts, since a parameter may hold this
+ * producer.
  */
-const abortsAfterFailedBegin = ({ analysis, sourceCode }: FixContext, { producer }: Retry): boolean =>
+const abortsAfterFailedBegin = ({ analysis, sourceCode }: FixContext): boolean =>
   allNodesOf(sourceCode).some(
     (call) =>
       calledMethod(call)?.name === 'beginTransaction' &&
-      isSameReference(sourceCode, receiverOf(call), producer) &&
       outcomesIn(analysis, call).some(({ isAborted }) => isAborted),
   );
 
