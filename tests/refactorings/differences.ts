@@ -14,6 +14,10 @@ export const DIFFERENCES: Readonly<Record<string, Difference>> = {
     changes: { 'log-and-rethrow': '+left-open' },
     cause: 'Inside of a `try` block, a call that is not awaited is taken to throw.',
   },
+  'correct/loops/begin-again-in-the-handler.js': {
+    changes: { 'name-callback': '+swallowed' },
+    cause: 'False report: a handler that begins again is not accepted if it is held in a local variable.',
+  },
   'correct/promises/util-callbackify-promise-with-resolvers-abortsig.ts': {
     changes: { 'log-and-rethrow': '+left-open' },
     cause: 'Inside of a `try` block, a call that is not awaited is taken to throw.',
@@ -141,6 +145,21 @@ export const DIFFERENCES: Readonly<Record<string, Difference>> = {
       'move-variables': '+commit-after-failed-send',
     },
     cause: 'The report is right. Once two files mention the option, its empty default is unknown.',
+  },
+  'known-misses/dead-letter-without-offset.js': {
+    changes: { 'move-helpers': '+left-open' },
+    cause:
+      'The function that fails is exported from the new file, and is judged there without the exit of its caller.',
+  },
+  'known-misses/offsets-on-one-branch-only.js': {
+    changes: { 'move-helpers': '+left-open' },
+    cause:
+      'The function that fails is exported from the new file, and is judged there without the exit of its caller.',
+  },
+  'known-misses/send-requeued-in-list.js': {
+    changes: { 'for-of-to-index': '-commit-after-failed-send' },
+    cause:
+      'A loop with an index over a list that the handler extends is not seen to commit after the failure.',
   },
   'lookalikes/rxjs-command-bus.ts': {
     changes: { 'move-classes': '+floating +swallowed', 'move-helpers': '+floating +swallowed' },
