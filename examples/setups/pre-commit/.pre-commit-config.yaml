@@ -1,6 +1,6 @@
 repos:
   - repo: REPOSITORY_URL
-    rev: f60d0bdf1b3c37fab09c33505568e8364da43555
+    rev: 946572c4cf8d70cc30218557d8d99e09e5f93395
     hooks:
       - id: kafka-transactions
         args: [--fix]
