@@ -125,6 +125,28 @@ it.each<[string, string, string | RegExp, string]>([
     'process.send',
   ],
   [
+    'a class sends with a client that it is given',
+    `import { producer } from './kafka.js';
+    class Audit { constructor(client) { this.client = client; } log(entry) { return this.client.send(entry); } }
+    export const audit = new Audit(producer);`,
+    'client.send',
+    'client.write',
+  ],
+  [
+    'a function sends with an argument, unless that is a response',
+    `import './kafka.js';
+    export const audit = (sink, res) => sink.send('audit');`,
+    'sink.send',
+    'res.status(202).send',
+  ],
+  [
+    'a file binds send()',
+    `import { producer } from './kafka.js';
+    export const audit = producer.send.bind(producer);`,
+    'send',
+    'flush',
+  ],
+  [
     'a caller rolls back',
     `import { producer } from './kafka.js';
     export const cancel = () => producer.rollbackTransaction();`,
@@ -242,6 +264,12 @@ it.each([
     '/** @typedef {object} Link\n * @property {(why: string) => Promise<void>} abortTransaction */',
     'why: string',
     '',
+  ],
+  [
+    'another function rolls its own transaction back',
+    'export async function reset(producer) { await producer.beginTransaction(); await producer.rollbackTransaction(); }',
+    'rollback',
+    'abort',
   ],
   ['a JSDoc type cannot be read', "/** @param {import('./link.js').Link} producer */", /\{.*\}/, '{any}'],
 ])('offers no restart if %s', (_name, declaration, cause, replacement) => {

@@ -8,16 +8,10 @@ import { readSource } from '../../analysis/project/file-system.js';
 import { isIndexed, workspaceImportersOf } from '../../analysis/project/package-index.js';
 import { isOwnPath } from '../../analysis/project/resolution/packages.js';
 import { importedFiles } from '../../analysis/project/source-files.js';
-import {
-  isAbortName,
-  isRenamedAbort,
-  isSendName,
-  JAVA_ABORT,
-  JAVA_BEGIN,
-} from '../../clients/java-methods.js';
+import { isRenamedAbort, isSendName, JAVA_ABORT, JAVA_BEGIN } from '../../clients/java-methods.js';
 import { contains, enclosingFunction } from '../../support/syntax/enclosing.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
-import { calledMethod, lastNameOf } from '../../support/syntax/static-name.js';
+import { calledMethod, lastNameOf, memberName } from '../../support/syntax/static-name.js';
 import { isCalled, isWritten } from '../../support/syntax/usage.js';
 import { childrenOf } from '../../support/syntax/walk.js';
 import { reachableFrom } from '../../support/work-list.js';
@@ -37,48 +31,55 @@ const connectedFiles = perProject((file, root): readonly string[] => {
   return [...reachableFrom([file], neighboursOf)];
 });
 
+const MAY_USE_PRODUCER = /(?:begin|abort)Transaction|\.\s*(?:abort|rollback|cancel|send)/;
+
 /** The tier of a restart, as far as the project's other code decides it. */
 export function safetyForOtherCode(context: FixContext, { producer }: Retry): Applicability {
   const { analysis, parse, sourceCode } = context;
   const { file, root } = context.location;
-  const name = lastNameOf(producer) ?? '';
-  const mayUseProducer = (text = ''): boolean =>
-    /(?:begin|abort)Transaction|\.\s*(?:abort|rollback|cancel)/.test(text) ||
-    ((text.includes(name) || /producer/i.test(text)) && /\.\s*send/.test(text));
   const others = (isIndexed(file, root) ? connectedFiles(file, root) : [])
-    .filter((other) => other !== file && mayUseProducer(readSource(other)))
+    .filter((other) => other !== file && MAY_USE_PRODUCER.test(readSource(other) ?? ''))
     .map(parsedFiles(analysis, parse));
-  if ([sourceCode, ...others].some((source) => source && definesWrapperWithoutAbort(source))) {
-    return OTHER_SHAPE;
-  }
+  const lacksAbort = (source: Source): boolean =>
+    definesWrapperWithoutAbort(source) || callsRenamedAbort(source, lastNameOf(producer) ?? '');
+  if ([sourceCode, ...others].some((source) => source && lacksAbort(source))) return OTHER_SHAPE;
   // An importer can call this file's own helper, such as an exported `rollBack()`.
   const exportsStrayCall =
     workspaceImportersOf(file, root).length > 0 &&
-    !strayCallsIn(sourceCode, name).every((call) => isInPrivateHelper(sourceCode, call));
-  const isAlone = others.every((source) => source && strayCallsIn(source, name).length === 0);
+    !strayCallsIn(sourceCode).every((call) => isInPrivateHelper(sourceCode, call));
+  const isAlone = others.every((source) => source && strayCallsIn(source).length === 0);
   return isIndexed(file, root) && isAlone && !exportsStrayCall ? SAFE : SHARES_TRANSACTION;
 }
 
 /** The nodes that give a value another name: `import { a as b }`, `const b = a`, `this.b = a`, `{ b: a }`. */
 const RENAMING = /^(?:ImportSpecifier|VariableDeclarator|Assignment|Property)/;
 
-/** The sends and aborts that can run although their function has not begun a transaction. */
-function strayCallsIn(source: Source, producer: string): TSESTree.Node[] {
-  const nodes = allNodesOf(source);
-  const aliases = nodes
-    .flatMap((node) =>
-      RENAMING.test(node.type) ? [childrenOf(node, source.visitorKeys).map(lastNameOf)] : [],
-    )
+function callsRenamedAbort(source: Source, producer: string): boolean {
+  const aliases = allNodesOf(source)
+    .filter((node) => RENAMING.test(node.type))
+    .map((node) => childrenOf(node, source.visitorKeys).map(lastNameOf))
     .flatMap((names) => (names.includes(producer) ? names : []));
   const isProducer = (name = ''): boolean => [producer, ...aliases].includes(name) || /producer/i.test(name);
+  return allNodesOf(source).some(
+    (call) => isRenamedAbort(calledMethod(call)?.name ?? '') && isProducer(lastNameOf(receiverOf(call))),
+  );
+}
+
+/** The producer can reach a file under any name, so every other receiver of `send` may be it. */
+const NO_PRODUCER = /^(?:res|response|reply|process)$/;
+
+/** The sends and aborts that can run although their function has not begun a transaction. */
+function strayCallsIn(source: Source): TSESTree.Node[] {
+  const nodes = allNodesOf(source);
   const passed = nodes.flatMap((node) => ('arguments' in node ? node.arguments.map(lastNameOf) : []));
-  return nodes.filter((call) => {
-    const name = calledMethod(call)?.name;
+  return nodes.filter((method) => {
+    if (method.type !== T.MemberExpression || isWritten(method)) return false;
+    const name = memberName(method) ?? '';
     // After `publish(client)`, a call of `client.rollback()` suggests that it lacks Java's abort.
-    if (name && isRenamedAbort(name) && passed.includes(lastNameOf(receiverOf(call)) ?? '')) return true;
-    const isOperation = (isSendName(name) || isAbortName(name)) && isProducer(lastNameOf(receiverOf(call)));
-    if (!isOperation && name !== JAVA_ABORT) return false;
-    return !beginsBefore(source, call).some((begin) => alwaysPrecedes(begin, call));
+    if (isRenamedAbort(name)) return passed.includes(lastNameOf(method.object) ?? '');
+    const isSend = isSendName(name) && !NO_PRODUCER.test(source.getFirstToken(method)?.value ?? '');
+    if (!isSend && name !== JAVA_ABORT) return false;
+    return !beginsBefore(source, method).some((begin) => alwaysPrecedes(begin, method.parent));
   });
 }
 
