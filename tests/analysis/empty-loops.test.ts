@@ -53,6 +53,8 @@ itTellsApart('require-transaction-end', [
 
 it.each([
   ['has returned before the begin', relay(COUNTING, RETURN_IF_NONE, 'if (records.length === 0) return;')],
+  ['has asked a library', relay(COUNTING, RETURN_IF_NONE, 'if (isEmpty(records)) return;')],
+  ['has tested the size of a set', relay(COUNTING, RETURN_IF_NONE, 'if (records.size === 0) return;')],
   ['has a list that is never empty', relay(COUNTING, RETURN_IF_NONE, 'records = [header(), ...records];')],
   ['only logs the count', relay(COUNTING, "if (count === 0) console.log('empty'); await tx.commit();")],
   ['tests the count after the commit', relay(COUNTING, 'await tx.commit(); if (count === 0) return;')],

@@ -151,6 +151,20 @@ describe('a shutdown library', () => {
     expect(rulesIn(publisher(imports, shutdown))).toEqual([]);
     expect(rulesIn(publisher(imports, other))).toEqual([SWALLOWED]);
   });
+
+  it.each([
+    [GRACE, 'closer.close();'],
+    [SHIP, 'ship.shutdown();'],
+    ["import { gracefulExit } from 'exit-hook';", 'gracefulExit(1);'],
+  ])('returns to the code that follows, after `%s`', (imports, shutdown) => {
+    const code = `${imports} ${SHARED} export async function publish(record) {
+      const tx = await producer.transaction();
+      try { await tx.send(record); } catch { ${shutdown} }
+      await tx.commit();
+    }`;
+
+    expect(rulesIn(code)).toContain('no-commit-after-failed-send');
+  });
 });
 
 it.each([
@@ -215,8 +229,19 @@ describe('a transaction that an error of `produce()` leaves open', () => {
     "await publish(first); subscribe('orders', publish);",
     'await publish(first); export const save = (value) => publish(value);',
     'setInterval(() => publish(next()).catch(console.error), 1000);',
+    "process.on('unhandledRejection', console.error); setInterval(() => { void publish(next()); }, 1000);",
     'setInterval(() => publish(next()).catch((error) => { if (!error.isTxnRequiresAbort && error.code !== -184) process.exit(1); }), 1000);',
   ])('stays open with `%s`', (caller) => {
     expect(rulesIn(withCaller(caller))).toContain(OPEN);
+  });
+
+  it('stays open if a service passes the error on, and only one of its users exits', () => {
+    const files = {
+      ...withCaller('export async function save(value) { await publish(value); }'),
+      'cli.js': "import { save } from './main.js'; save(value).catch(() => process.exit(1));",
+      'server.js': "import { save } from './main.js'; subscribe('orders', save);",
+    };
+
+    expect(rulesIn(files)).toContain(OPEN);
   });
 });

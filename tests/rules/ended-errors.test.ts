@@ -60,11 +60,21 @@ describe('a route that answers 500', () => {
   it.each([
     ['let state = true;', 'state = false;'],
     ['let state;', "state = 'kafka';"],
+    ['let state;', 'state = error;'],
+    ['let state = 1;', 'state = 0;'],
   ])('keeps the warning if it also sets a flag: `%s %s`', (declaration, write) => {
     const probe = `${declaration} app.get('/live', (req, res) => res.sendStatus(state ? 200 : 503));`;
 
     expect(reportsIn(SERVER + probe + route(`${write} res.sendStatus(500);`), 'recommended')).toEqual([
       `6 ${REUSE}`,
+    ]);
+  });
+
+  it('knownFalse: is reported if the probe reads a counter, which is taken for a metric', () => {
+    const probe = "let failures = 0; app.get('/live', (req, res) => res.sendStatus(failures ? 503 : 200));";
+
+    expect(reportsIn(SERVER + probe + route('failures++; res.sendStatus(500);'), 'recommended')).toEqual([
+      `9 ${SWALLOWED}`,
     ]);
   });
 

@@ -19,6 +19,8 @@ const isTallyTested = oncePer((done: Block, { blocks }: IrFunction): boolean => 
   const [before, after] = [blocks.slice(0, blocks.indexOf(done)), blocks.slice(blocks.indexOf(done))];
   const backEdge = before.findLast(({ terminator }) => terminator.op === 'repeat')?.terminator;
   const loop = backEdge?.op === 'repeat' ? before.slice(before.indexOf(backEdge.target)) : [];
+  // An earlier test, such as `isEmpty(rows)`, may have ruled the empty case out.
+  if (before.some((block) => block.terminator.op === 'branch' && !loop.includes(block))) return false;
   const tallies = loop.flatMap(({ instructions }) => instructions.map(tallyOf));
   const tests = after.flatMap((block) => (block.terminator.op === 'branch' ? block.instructions : []));
   return tests.some((code) => code.op === 'read' && tallies.includes(code.variable.name));

@@ -55,6 +55,7 @@ it.each([
   [undefined, '({ attemptNumber }) => attemptNumber < 3', [RESEND]],
   [undefined, '(error) => error instanceof RangeError', []],
   [undefined, '(context) => (({ error }) => error instanceof RangeError)(context)', []],
+  [undefined, '(errorContext) => errorContext.error instanceof RangeError', []],
   ['^7.0.0', "(error) => error.name === 'KafkaJSNumberOfRetriesExceeded'", []],
 ])('with p-retry %s, judges `shouldRetry: %s`', (version, hook, rules) => {
   const project = new TestProject({

@@ -51,5 +51,5 @@ export function onlyRecords(
 }
 
 /** Whether a call such as `restartApplication()` may recover, even if it comes from a package. */
-export const mayRecover = ({ state }: Invocation, path: readonly string[]): boolean =>
-  state.errors.length > 0 && recoveryNamedBy(path) !== undefined;
+export const mayRecover = ({ state }: Invocation, path: readonly string[], library?: string): boolean =>
+  state.errors.length > 0 && recoveryNamedBy(path, library) !== undefined;

@@ -11,7 +11,6 @@ import { isInPublishedPackage, workspaceImportersOf } from '../../project/packag
 import type { FailureFate } from '../../result.js';
 import { commitLinesOf } from '../findings/commits.js';
 import { footprintOf } from '../footprint.js';
-import { lineKeyOf } from '../line-key.js';
 import type { Run } from '../runs/run-checks.js';
 import { importersOf, type ExaminedFile } from './importers.js';
 import { savedKeyOf } from './saved-lines.js';
@@ -39,11 +38,10 @@ export function withoutTransactionsEndedByCallers(run: Run, linted: ExaminedFile
     const own = footprintOf(run).failures.filter((one) => one.commits.some((key) => commits.includes(key)));
     const callers = imported.filter((one) => one.commits.some((key) => saved.includes(key)));
     const nameOf = ({ entry }: FailureFate): string => functions.find(({ at }) => at === entry)?.name ?? '';
-    const executed = callers.flatMap((caller) => caller.executed);
     return (
       callers.length > 0 &&
       own.every((one) => one.isEnded || (one.hasUnknownCallers && isOnlyCalled(nameOf(one), linted))) &&
-      callers.every((one) => one.isEnded || executed.includes(lineKeyOf(one.entry)))
+      callers.every((one) => one.isEnded)
     );
   }
 
