@@ -70,6 +70,17 @@ describe('a route that answers 500', () => {
     ]);
   });
 
+  it.each(['process.send', 'logger.error', 'failProbe'])(
+    'keeps the warning if it calls `%s()`, and the setting `surface` lists that',
+    (name) => {
+      const program = SERVER + route(`res.sendStatus(500); ${name}('failed');`);
+      const settings = { 'kafka-transactions': { surface: [name] } };
+
+      expect(reportsIn(program, 'recommended')).toEqual([`9 ${SWALLOWED}`]);
+      expect(reportsIn(program, { ...plugin.configs.recommended, settings })).toEqual([`6 ${REUSE}`]);
+    },
+  );
+
   it('knownFalse: is reported if the probe reads a counter, which is taken for a metric', () => {
     const probe = "let failures = 0; app.get('/live', (req, res) => res.sendStatus(failures ? 503 : 200));";
 
