@@ -140,6 +140,13 @@ it.each<[string, string, string | RegExp, string]>([
     'res.status(202).send',
   ],
   [
+    'a route sends with a producer that its response holds',
+    `import './kafka.js';
+    export const audit = (req, res) => res.locals.producer.send('audit');`,
+    '.locals.producer',
+    '',
+  ],
+  [
     'a file binds send()',
     `import { producer } from './kafka.js';
     export const audit = producer.send.bind(producer);`,

@@ -165,6 +165,16 @@ describe('a shutdown library', () => {
 
     expect(rulesIn(code)).toContain('no-commit-after-failed-send');
   });
+
+  it('gives no error in `recommended` if its hook stops a loop', () => {
+    const code = `import exitHook, { gracefulExit } from 'exit-hook'; ${SHARED}
+      let isRunning = true; exitHook(() => { isRunning = false; });
+      while (isRunning) { try { ${transaction()} } catch { gracefulExit(1); } }`;
+
+    expect(new TestProject({ 'main.js': code }, plugin.configs.recommended).lint('main.js')).not.toContain(
+      SWALLOWED,
+    );
+  });
 });
 
 it.each([

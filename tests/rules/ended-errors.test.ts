@@ -62,6 +62,8 @@ describe('a route that answers 500', () => {
     ['let state;', "state = 'kafka';"],
     ['let state;', 'state = error;'],
     ['let state = 1;', 'state = 0;'],
+    ['let state;', "state = 'down'; res.statusCode = 500;"],
+    ['let state;', 'state = error; res.statusCode = 500;'],
   ])('keeps the warning if it also sets a flag: `%s %s`', (declaration, write) => {
     const probe = `${declaration} app.get('/live', (req, res) => res.sendStatus(state ? 200 : 503));`;
 
@@ -70,10 +72,10 @@ describe('a route that answers 500', () => {
     ]);
   });
 
-  it.each(['process.send', 'logger.error', 'failProbe'])(
+  it.each(['process.send', 'rmSync'])(
     'keeps the warning if it calls `%s()`, and the setting `surface` lists that',
     (name) => {
-      const program = SERVER + route(`res.sendStatus(500); ${name}('failed');`);
+      const program = `import { rmSync } from 'node:fs'; ${SERVER}${route(`res.sendStatus(500); ${name}('a');`)}`;
       const settings = { 'kafka-transactions': { surface: [name] } };
 
       expect(reportsIn(program, 'recommended')).toEqual([`9 ${SWALLOWED}`]);

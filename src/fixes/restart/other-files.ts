@@ -66,7 +66,7 @@ function callsRenamedAbort(source: Source, producer: string): boolean {
 }
 
 /** The producer can reach a file under any name, so every other receiver of `send` may be it. */
-const NO_PRODUCER = /^(?:res|response|reply|process)$/;
+const NO_PRODUCER = /^(?:res|response|reply|process)(?:\.(?:status|code)\(\w+\))?$/;
 
 /** The sends and aborts that can run although their function has not begun a transaction. */
 function strayCallsIn(source: Source): TSESTree.Node[] {
@@ -77,7 +77,7 @@ function strayCallsIn(source: Source): TSESTree.Node[] {
     const name = memberName(method) ?? '';
     // After `publish(client)`, a call of `client.rollback()` suggests that it lacks Java's abort.
     if (isRenamedAbort(name)) return passed.includes(lastNameOf(method.object) ?? '');
-    const isSend = isSendName(name) && !NO_PRODUCER.test(source.getFirstToken(method)?.value ?? '');
+    const isSend = isSendName(name) && !NO_PRODUCER.test(source.getText(method.object));
     if (!isSend && name !== JAVA_ABORT) return false;
     return !beginsBefore(source, method).some((begin) => alwaysPrecedes(begin, method.parent));
   });

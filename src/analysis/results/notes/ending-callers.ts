@@ -38,11 +38,8 @@ export function withoutTransactionsEndedByCallers(run: Run, linted: ExaminedFile
     const own = footprintOf(run).failures.filter((one) => one.commits.some((key) => commits.includes(key)));
     const callers = imported.filter((one) => one.commits.some((key) => saved.includes(key)));
     const nameOf = ({ entry }: FailureFate): string => functions.find(({ at }) => at === entry)?.name ?? '';
-    return (
-      callers.length > 0 &&
-      own.every((one) => one.isEnded || (one.hasUnknownCallers && isOnlyCalled(nameOf(one), linted))) &&
-      callers.every((one) => one.isEnded)
-    );
+    if (callers.length === 0 || !callers.every((one) => one.isEnded)) return false;
+    return own.every((one) => one.isEnded || (one.hasUnknownCallers && isOnlyCalled(nameOf(one), linted)));
   }
 
   return { ...run, reports: run.reports.filter((one) => !(isComplete && isLeftOpen(one) && isEnded(one))) };
