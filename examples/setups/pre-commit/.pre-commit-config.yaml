@@ -1,6 +1,6 @@
 repos:
   - repo: REPOSITORY_URL
-    rev: 946572c4cf8d70cc30218557d8d99e09e5f93395
+    rev: 3087e03012c3a6a92783c46ff5ff5f9cbde5810e
     hooks:
       - id: kafka-transactions
         args: [--fix]
