@@ -61,6 +61,16 @@ describe('the warning about a producer that is kept', () => {
     ]);
   });
 
+  it("seeks no importers of a library's model", () => {
+    const observable = `${publisher.replace('export ', '')}
+import { defer, catchError, of } from 'rxjs';
+export const run = (messages) => defer(() => publish(messages)).pipe(catchError(() => of(false)));`;
+
+    expect(warningsWith({ 'publisher.js': observable, 'tsconfig.json': '{}' })).toEqual([
+      expect.stringContaining('no recovery was found'),
+    ]);
+  });
+
   it.each([
     ['there is no caller', {}],
     [
