@@ -15,8 +15,6 @@ export const LINK_DIFFERENCES: readonly LinkDifference[] = [
       'incorrect/no-abort-after-commit/typed-collections.ts': '-abort-after-commit',
       'incorrect/no-abortable-handling-around-abort/abort-error-looked-up-in-map.ts': '-abortable-test',
       'incorrect/no-abortable-handling-around-abort/claim-scoring-abort-handling.ts': '-abortable-test',
-      'incorrect/no-abortable-handling-around-abort/grid-switching.ts': '-abortable-test',
-      'incorrect/no-abortable-handling-around-abort/noise-complaints.mjs': '-abortable-test',
       'incorrect/no-abortable-handling-around-abort/raced-abort-twice.js': '-abort-loop',
       'incorrect/no-concurrent-transactions/loyalty-config.mjs': '-invalid-producer',
       'incorrect/no-concurrent-transactions/orders-router.js': '-concurrent -defunct-reuse',
