@@ -1,6 +1,6 @@
 repos:
   - repo: REPOSITORY_URL
-    rev: 3087e03012c3a6a92783c46ff5ff5f9cbde5810e
+    rev: d850e3b41401d2452e29b61321b4072d9b9d0f59
     hooks:
       - id: kafka-transactions
         args: [--fix]
