@@ -25,6 +25,18 @@ export const presets = {
   'recommended-type-checked': severitiesOf(inRecommended),
 } as const;
 
+/** The options of some rules, by their names without a namespace. */
+export type RuleOptions = Readonly<Record<string, readonly unknown[]>>;
+
+/** `strict` makes errors of these two rules, so their reports may take the place of other errors. */
+export const optionsOfPreset = (preset: PresetName): RuleOptions =>
+  preset === 'strict'
+    ? {
+        'no-defunct-producer-reuse': [{ takePrecedence: true }],
+        'no-replay-after-commit': [{ takePrecedence: true }],
+      }
+    : {};
+
 /** The presets that ask the type checker, and so need type information. */
 export const typeCheckedPresets: ReadonlySet<PresetName> = new Set(['recommended-type-checked']);
 

@@ -3,7 +3,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import type { ESLint, Linter } from 'eslint';
 import manifest from '../../package.json' with { type: 'json' };
-import { NAMESPACE } from '../presets.js';
+import { NAMESPACE, type RuleOptions } from '../presets.js';
 import { installedESLint, linterClasses } from '../analysis/project/linter.js';
 import { typescriptParser } from '../analysis/project/typescript-parser.js';
 import { SETTINGS_KEY, settingsOf } from '../settings.js';
@@ -51,6 +51,7 @@ export interface FileConfig {
   readonly ruleIds: RuleIds;
   /** The plugin's rules that the ESLint configuration turns on, by name. */
   readonly severities: Readonly<Record<string, 'warn' | 'error'>>;
+  readonly options?: RuleOptions;
   /** The plugin's rules that it names, and sets to `off`. */
   readonly turnedOff?: readonly string[];
   /** `--preset eslint`: the file is TypeScript, and ESLint itself has no parser for it. */
@@ -178,7 +179,9 @@ function fileConfigOf(
   const prefixes = registered.length > 0 ? registered : [NAMESPACE, ...aliases];
   // In a calculated configuration, each entry is an array that starts with a number. If a rule is on under
   // two prefixes, an error wins.
-  const named = Object.entries(rules as Record<string, [number]>).filter(([id]) => isOwnId({ prefixes }, id));
+  const named = Object.entries(rules as Record<string, [number, ...unknown[]]>).filter(([id]) =>
+    isOwnId({ prefixes }, id),
+  );
   const enabled = named.filter(([, [level]]) => level > 0).sort(([, [a]], [, [b]]) => a - b);
   const severities = enabled.map(([id, [level]]) => [nameInId(id), level === 1 ? 'warn' : 'error'] as const);
   const ids = new Map(enabled.map(([id]) => [nameInId(id), id]));
@@ -192,6 +195,9 @@ function fileConfigOf(
     noInlineConfig: linterOptions?.noInlineConfig ?? false,
     ruleIds: { prefixes, enabled: [...ids.values()] },
     severities: Object.fromEntries(severities),
+    options: Object.fromEntries(
+      [...named, ...enabled].map(([id, [, ...options]]) => [nameInId(id), options]),
+    ),
     turnedOff: named.flatMap(([id, [level]]) => (level === 0 ? nameInId(id) : [])),
   };
 }

@@ -14,6 +14,7 @@ import { skipReasonOf, usesTypes, type FileContext } from '../analysis/index.js'
 import { ConfigurationError } from '../configuration-error.js';
 import { isInside } from '../analysis/project/file-system.js';
 import { typescriptParser } from '../analysis/project/typescript-parser.js';
+import type { RuleOptions } from '../presets.js';
 import { relativePath } from '../support/relative-path.js';
 import { withoutTypes, type Configuration, type FileConfig } from './configuration.js';
 import { reasonOf, UsageError } from './usage-error.js';
@@ -58,6 +59,7 @@ export interface RuleSet {
   readonly rules: Readonly<Record<string, Rule.RuleModule>>;
   /** By the name of a rule, without a namespace. */
   readonly severities: Readonly<Record<string, Linter.RuleSeverity>>;
+  readonly options?: RuleOptions | undefined;
   /** Whether to apply the autofixes of a rule. */
   readonly fixes?: (rule: string) => boolean;
 }
@@ -133,7 +135,7 @@ export function reasonNotToParse(file: SourceFile): SkipReason | undefined {
 function lintWith(
   languageOptions: Linter.LanguageOptions,
   file: SourceFile,
-  { rules, severities, fixes }: RuleSet,
+  { rules, severities, options, fixes }: RuleSet,
 ): LintedFile | Failure {
   const { ruleIds, settings, noInlineConfig } = file.config;
   const idOf = (name: string): string => idOfRule(ruleIds, name, (id) => file.text.includes(id));
@@ -155,7 +157,9 @@ function lintWith(
       [CAPTURE]: { rules: { [CAPTURE]: capture } },
     },
     rules: {
-      ...Object.fromEntries(Object.entries(severities).map(([name, one]) => [idOf(name), one])),
+      ...Object.fromEntries(
+        Object.entries(severities).map(([name, one]) => [idOf(name), [one, ...(options?.[name] ?? [])]]),
+      ),
       [`${CAPTURE}/${CAPTURE}`]: 'error',
     },
   };

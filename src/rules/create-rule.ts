@@ -1,7 +1,7 @@
 import type { TSESLint, TSESTree } from '@typescript-eslint/utils';
 import { analysisOf, isFileSkipped, reportedFindings, switchOn } from '../analysis/index.js';
 import type { Finding, NamedError } from '../analysis/result.js';
-import type { FindingKind, KindIn } from '../analysis/checks/finding-kind.js';
+import type { FindingKind } from '../analysis/checks/finding-kind.js';
 import { documentationUrl } from '../documentation-url.js';
 import type { Candidate, FixContext } from '../fixes/candidate.js';
 import { offersFor, type Description, type Offer } from '../fixes/offers.js';
@@ -30,6 +30,25 @@ export interface RuleDocs {
   readonly warnsInStrict?: true;
 }
 
+type Options = readonly [{ readonly takePrecedence?: boolean }?];
+
+/** The part of `meta` that gives a rule the option `takePrecedence`. The `strict` preset sets it. */
+export const PRECEDENCE_OPTION: Pick<Rule['meta'], 'schema' | 'defaultOptions'> = {
+  schema: [
+    {
+      type: 'object',
+      properties: {
+        takePrecedence: {
+          type: 'boolean',
+          description: "Whether a report takes the place of another rule's report on the same mistake.",
+        },
+      },
+      additionalProperties: false,
+    },
+  ],
+  defaultOptions: [{ takePrecedence: false }],
+};
+
 /** The message of a finding whose cause is in another file. */
 const REMOTE = '{{message}} (cause: {{file}}:{{line}})';
 
@@ -52,13 +71,12 @@ interface FullMessage extends Wording {
 /** A rule's own part: which findings it takes, and what it says of each. */
 export interface RuleParts<
   MessageIds extends string,
-  Preset extends RuleDocs['preset'],
-  Kind extends KindIn<Preset>,
+  Kind extends FindingKind,
   FixIds extends string = never,
 > {
   readonly name: string;
-  readonly meta: Pick<TSESLint.RuleMetaData<MessageIds>, 'fixable'> & {
-    readonly docs: RuleDocs & { readonly preset: Preset };
+  readonly meta: Partial<Pick<Rule['meta'], 'fixable' | 'schema' | 'defaultOptions'>> & {
+    readonly docs: RuleDocs;
   };
   readonly messages: Readonly<Record<MessageIds, Wording>>;
   /** The descriptions of the rule's fixes. */
@@ -70,7 +88,7 @@ export interface RuleParts<
 }
 
 /** A rule of this plugin, with what it takes of the analysis and what it says of it. */
-export type Rule = TSESLint.RuleModule<string, readonly [], RuleDocs> & {
+export type Rule = TSESLint.RuleModule<string, Options, RuleDocs> & {
   readonly name: string;
   readonly kinds: readonly FindingKind[];
   /** The message of a finding of these kinds, with its words filled in. */
@@ -91,18 +109,9 @@ export type Rule = TSESLint.RuleModule<string, readonly [], RuleDocs> & {
  */
 export function createRule<
   MessageIds extends string,
-  Preset extends RuleDocs['preset'],
-  Kind extends KindIn<Preset>,
+  Kind extends FindingKind,
   FixIds extends string = never,
->({
-  name,
-  meta,
-  messages,
-  fixes,
-  kinds,
-  message,
-  candidates,
-}: RuleParts<MessageIds, Preset, Kind, FixIds>): Rule {
+>({ name, meta, messages, fixes, kinds, message, candidates }: RuleParts<MessageIds, Kind, FixIds>): Rule {
   const templates: Record<string, string> = { ...templatesOf(messages), ...fixes, remote: REMOTE };
   const ownMessageOf = (finding: Finding): Message<MessageIds> => message(finding as Finding<Kind>);
   const messageOf = (finding: Finding): FullMessage => {
@@ -115,20 +124,20 @@ export function createRule<
     return { ...wording, message: filledIn(REMOTE, remote), messageId: 'remote', data: remote };
   };
   const made = new WeakMap<Finding, Offer<FixIds>>();
-  // Not by ESLintUtils.RuleCreator, which clones a rule's options for every file: there are none.
+  // Not by ESLintUtils.RuleCreator, which clones a rule's options for every file.
   return {
     name,
     meta: {
       type: 'problem',
+      schema: [],
       ...meta,
       ...(candidates && { hasSuggestions: true }),
-      schema: [],
       messages: templates,
       docs: { ...meta.docs, url: documentationUrl(name) },
     },
     create(context) {
       if (isFileSkipped(context.sourceCode, context)) return {};
-      switchOn(kinds, context.sourceCode, context);
+      switchOn(kinds, context.sourceCode, context, context.options[0]?.takePrecedence);
       return {
         'Program:exit'() {
           const { sourceCode } = context;

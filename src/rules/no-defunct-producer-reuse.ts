@@ -7,7 +7,7 @@
  * - checks/errors/refused-call.ts
  */
 import type { Finding } from '../analysis/result.js';
-import { createRule } from './create-rule.js';
+import { createRule, PRECEDENCE_OPTION } from './create-rule.js';
 import { wordsOf } from './messages/wording.js';
 import { advice, askingFor, NEW_PRODUCER } from './messages/remedies.js';
 
@@ -45,6 +45,7 @@ export const noDefunctProducerReuse = createRule({
       preset: 'recommended',
       warnsInRecommended: true,
     },
+    ...PRECEDENCE_OPTION,
   },
   messages: {
     reused: {

@@ -4,7 +4,7 @@
  * - checks/errors/redelivery.ts
  * - checks/errors/replay.ts
  */
-import { createRule } from './create-rule.js';
+import { createRule, PRECEDENCE_OPTION } from './create-rule.js';
 import { recoveryAdvice } from './messages/recovery-advice.js';
 import { rethrowOrGiveUp } from './messages/wording.js';
 import { advice, askingFor, capitalised, EXIT } from './messages/remedies.js';
@@ -25,6 +25,7 @@ export const noReplayAfterCommit = createRule({
       preset: 'recommended',
       warnsInRecommended: true,
     },
+    ...PRECEDENCE_OPTION,
   },
   messages: {
     inDoubt: {

@@ -8,6 +8,7 @@ import type { CheckOptions, CheckRun } from './check-files.js';
 import { replaceFile } from './replace-file.js';
 import { reportOf } from './reports.js';
 import { unsafeFixOf, type Note, type Report } from './result.js';
+import { optionsIn } from './severities.js';
 
 export interface FileChange {
   readonly file: SourceFile;
@@ -28,16 +29,21 @@ const MAX_ROUNDS = 5;
  */
 function changeOf(
   file: SourceFile,
-  { severitiesIn, unsafeFixes, invocation }: CheckOptions,
+  { preset, severitiesIn, unsafeFixes, invocation }: CheckOptions,
   isDryRun: boolean,
   fixes: (rule: string) => boolean,
 ): FileChange | string {
   if (!file.isUtf8) return `${file.name}: The file is not fixed, because it is not in UTF-8.`;
   const notes: Note[] = [];
-  const severities = severitiesIn(file);
+  const ruleSet = {
+    rules: plugin.rules,
+    severities: severitiesIn(file),
+    options: optionsIn(file, preset),
+    fixes,
+  };
   const mark = file.text.startsWith('\uFEFF') ? 1 : 0;
   for (let { text } = file; ;) {
-    const linted = lintSourceFile({ ...file, text }, { rules: plugin.rules, severities, fixes });
+    const linted = lintSourceFile({ ...file, text }, ruleSet);
     if ('failure' in linted) return `${linted.message} (after a fix, which is not written)`;
     text = linted.output ?? text;
     const takesSuggestion = (unsafeFixes || file.config.unsafeFixes) && notes.length < MAX_SUGGESTIONS;

@@ -4,6 +4,7 @@
  * lints a file again with the rules that were recorded.
  */
 import plugin from '../../index.js';
+import { optionsOfPreset } from '../../presets.js';
 import { lintSourceFile } from '../source-file.js';
 import type { CheckedFile } from './check-files.js';
 import type { Report } from './result.js';
@@ -39,14 +40,16 @@ export function lintWithRecordedRules(
   );
   if (!source || allowed.size === 0 || isAsRecorded) return undefined;
   const recommended = severitiesOfPreset('recommended');
-  // A replay supersedes other reports only if all rules are on.
-  const needsAll = allowed.has('no-replay-after-commit');
   const rules = Object.keys(plugin.rules).filter(
-    (rule) => needsAll || allowed.has(rule) || (isOn(recommended, rule) && isOn(severities, rule)),
+    (rule) => allowed.has(rule) || (isOn(recommended, rule) && isOn(severities, rule)),
   );
   const linted = lintSourceFile(source, {
     rules: plugin.rules,
     severities: Object.fromEntries(rules.map((rule) => [rule, 'error'])),
+    // An entry for a rule that only warns in `recommended` was recorded with the options of `strict`.
+    options: Object.fromEntries(
+      Object.entries(optionsOfPreset('strict')).filter(([rule]) => allowed.has(rule)),
+    ),
   });
   if ('failure' in linted) return undefined;
   const errors = linted.messages.map(({ ruleId, line, column }) => ({
@@ -55,11 +58,10 @@ export function lintWithRecordedRules(
     column,
   }));
   const counts = countsOf(errors);
-  // The errors of these rules are not in the run, so nothing else compares them with their entries.
-  const unchecked = rules.filter((rule) =>
-    allowed.has(rule) ? severities[rule] !== 'error' : !isOn(severities, rule),
-  );
-  const hasGrown = unchecked.some((rule) => (counts.get(rule) ?? 0) > (allowed.get(rule) ?? 0));
+  // Nothing else compares an error with its entry if only this second lint has it.
+  const hasGrown = rules
+    .filter((rule) => allowed.has(rule) || severities[rule] !== 'warn')
+    .some((rule) => (counts.get(rule) ?? 0) > Math.max(allowed.get(rule) ?? 0, own.get(rule) ?? 0));
   const isSuperseded = ({ rule, line, column }: Report): boolean =>
     rules.includes(rule) &&
     !errors.some((one) => one.rule === rule && one.line === line && one.column === column);

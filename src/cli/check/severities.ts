@@ -1,5 +1,5 @@
 /* Which rules a run of `check` turns on in each file. */
-import { presets } from '../../presets.js';
+import { optionsOfPreset, presets } from '../../presets.js';
 import { choice } from '../options.js';
 import { ruleNamed } from '../rule-pages.js';
 import type { RuleSet, SourceFile } from '../source-file.js';
@@ -8,6 +8,7 @@ import { ADVISORY_RULES } from './result.js';
 
 /** `eslint` stands for the rules of the project's ESLint configuration. */
 export const PRESETS = ['strict', 'recommended', 'eslint'] as const;
+export type Preset = (typeof PRESETS)[number];
 const LEVELS = ['off', 'warn', 'error'] as const;
 
 export type Severities = RuleSet['severities'];
@@ -19,6 +20,10 @@ export const severitiesOfPreset = (preset: 'strict' | 'recommended'): Severities
 
 export const isOn = (severities: Severities, rule: string): boolean => (severities[rule] ?? 'off') !== 'off';
 
+/** As in ESLint, a rule keeps its options when `--rule` changes its severity. */
+export const optionsIn = ({ config }: SourceFile, preset: Preset): RuleSet['options'] =>
+  preset === 'eslint' ? config.options : optionsOfPreset(preset);
+
 const turnedOffIn = ({ config }: SourceFile): Severities =>
   Object.fromEntries(
     ADVISORY_RULES.filter((rule) => config.turnedOff?.includes(rule)).map((rule) => [rule, 'off']),
@@ -28,7 +33,7 @@ const turnedOffIn = ({ config }: SourceFile): Severities =>
  * The severities of `--preset` and `--rule`. Without a file, they are those for one that has been deleted.
  */
 export function severitiesOf(
-  preset: (typeof PRESETS)[number],
+  preset: Preset,
   rules: readonly string[] = [],
 ): (file?: SourceFile) => Severities {
   const own = rules.map((rule) => {
