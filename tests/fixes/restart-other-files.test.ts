@@ -72,32 +72,23 @@ it.each<[string, string, string | RegExp, string]>([
     '$2 $1',
   ],
   [
-    'a wrapper has no abortTransaction()',
+    'a listener sends a batch with the producer',
+    `import { producer } from './kafka.js';
+    process.on('warning', ({ message }) => producer.sendBatch([{ topic: 'audit', value: message }]));`,
+    'sendBatch',
+    'partitionsFor',
+  ],
+  [
+    'a file produces with the producer',
+    `import { producer } from './kafka.js';
+    export const audit = (value) => producer.produce('audit', value);`,
+    '.produce',
+    '.partitionsFor',
+  ],
+  [
+    'a file rolls back after a begin of its own',
     `import './publish.js';
-    export class Bus {
-      beginTransaction() { return this.client.begin(); }
-      send(record) { return this.client.produce(record); }
-      commitTransaction() { return this.client.commit(); }
-      rollback() { return this.client.abort(); }
-    }`,
-    'rollback',
-    'abortTransaction',
-  ],
-  [
-    'a module is a wrapper without abortTransaction()',
-    `import { client } from './kafka.js';
-    export const beginTransaction = () => client.begin();
-    export const send = (record) => client.produce(record);
-    export const rollback = () => client.abort();`,
-    'rollback',
-    'abortTransaction',
-  ],
-  [
-    'a CommonJS module is a wrapper without abortTransaction()',
-    `const { client } = require('./kafka.js');
-    exports.beginTransaction = () => client.begin();
-    exports.send = (record) => client.produce(record);
-    exports.rollback = () => client.abort();`,
+    export async function probe(link) { await link.beginTransaction(); await link.rollback(); }`,
     'rollback',
     'abortTransaction',
   ],
@@ -245,21 +236,31 @@ it('suggests the restart if another file may send into the transaction', () => {
   );
 });
 
+const OWN_PRODUCER =
+  "editor: Abort the transaction and begin a new one before sending again. Check that the project's own producer has an `abortTransaction()` without arguments and can begin again after it, and that no other code sends into this transaction.";
+
+it.each([
+  ['a class without an abort', 'export class Bus { beginTransaction() {} send() {} rollback() {} }'],
+  ['a class with an abort', 'export class Bus { beginTransaction() {} send() {} abortTransaction() {} }'],
+  [
+    'a class, and another has the abort',
+    'export class Link { beginTransaction() {} } export class Job { abortTransaction() {} }',
+  ],
+  ['an object', 'export const bus = { beginTransaction: () => client.begin() };'],
+  ['a module', 'export const beginTransaction = () => client.begin();'],
+  ['a CommonJS module', 'exports.beginTransaction = () => client.begin();'],
+  [
+    'a list of names',
+    "for (const name of ['beginTransaction', 'revert']) bus[name] = promisify(client[name]);",
+  ],
+])('suggests the restart if the project implements the producer as %s', (_name, wrapper) => {
+  expect(summaryOf(`import './publish.js'; ${wrapper}`)).toBe(OWN_PRODUCER);
+  expect(summaryOf('', `${PUBLISH}\n${wrapper}`)).toBe(OWN_PRODUCER);
+});
+
 const GIVEN = PUBLISH.replace(/^import.*/, '').replace('publish(record)', 'publish(producer, record)');
 
 it.each([
-  [
-    'the file itself has a wrapper without abortTransaction()',
-    'export class Link { beginTransaction() {} send() {} revert() {} }',
-    'revert',
-    'abortTransaction',
-  ],
-  [
-    'only another class of the file has abortTransaction()',
-    'export class Link { beginTransaction() {} send() {} revert() {} }\nexport class Job { abortTransaction() {} }',
-    'revert',
-    'abortTransaction',
-  ],
   [
     'a JSDoc type lacks abortTransaction()',
     '/** @param {{ beginTransaction(): Promise<void>, revert(): Promise<void> }} producer */',
@@ -268,7 +269,7 @@ it.each([
   ],
   [
     'abortTransaction() has a parameter in a JSDoc type',
-    '/** @typedef {object} Link\n * @property {(why: string) => Promise<void>} abortTransaction */',
+    '/** @typedef {object} Link\n * @property {(why: string) => Promise<void>} abortTransaction */\n/** @param {Link} producer */',
     'why: string',
     '',
   ],

@@ -42,21 +42,79 @@ it('is described in the output of check', async () => {
   ]);
 });
 
-describe('the API is that of the Java client', () => {
+it('awaits a begin that was not awaited', () => {
+  const code = `export async function publish(producer, record) {
+    producer.beginTransaction();
+    try { await producer.send(record); } catch (error) {
+      if (error.name !== 'TimeoutException') throw error;
+      await producer.send(record);
+    }
+    await producer.commitTransaction();
+  }`;
+
+  expect(autofixed(code)).toBe(`export async function publish(producer, record) {
+    await producer.beginTransaction();
+    try { await producer.send(record); } catch (error) {
+      if (error.name !== 'TimeoutException') throw error;
+      await producer.abortTransaction();
+      await producer.beginTransaction();
+      await producer.send(record);
+    }
+    await producer.commitTransaction();
+  }`);
+});
+
+describe('a JSDoc type', () => {
+  const RETRY = `await this.producer.beginTransaction();
+    try { await this.producer.send(record); } catch (error) {
+      if (error.name !== 'TimeoutException') throw error;
+      await this.producer.send(record);
+    }
+    await this.producer.commitTransaction();`;
+  const publisher = (members: string, before = ''): string =>
+    `${before}\nexport class Publisher { ${members}\n/** @param {Order} record */\nasync publish(record) { ${RETRY} } }`;
+
   it.each([
     [
-      'the begin is not awaited',
-      `export async function publish(producer, record) {
-        producer.beginTransaction();
-        try { await producer.send(record); } catch (error) {
-          if (error.name !== 'TimeoutException') throw error;
-          await producer.send(record);
-        }
-        await producer.commitTransaction();
-      }`,
-      'producer.begin',
-      'await producer.begin',
+      'another function',
+      'constructor(link) { this.producer = link; }',
+      '/** @returns {Date} */ export const now = () => new Date();',
     ],
+    [
+      'another parameter',
+      '/** @param {Clock} clock */ constructor(link, clock) { this.producer = link; }',
+      '',
+    ],
+    [
+      'the settings',
+      '/** @param {Settings} settings */ constructor(settings) { this.producer = create(settings); }',
+      '',
+    ],
+  ])('of %s does not prevent the restart', (_name, members, before) => {
+    expect(autofixed(publisher(members, before))).toMatch(RESTART);
+  });
+
+  it.each([
+    ['field', '/** @type {Link} */ producer;', ''],
+    ['parameter', '/** @param {Link} link */ constructor(link) { this.producer = link; }', ''],
+    [
+      'destructured parameter',
+      '/** @param {Link} options */ constructor({ link }) { this.producer = link; }',
+      '',
+    ],
+    ['assignment', 'constructor(link) { /** @type {Link} */ this.producer = link; }', ''],
+    ['cast', 'producer = /** @type {Link} */ (create());', ''],
+    ['factory', 'producer = open();', '/** @returns {Link} */ function open() { return create(); }'],
+  ])("of the producer's %s must show the abort", (_name, members, before) => {
+    const typedef = '/** @typedef {{ abortTransaction(): Promise<void> }} Link */\nconst TOPIC = "orders";\n';
+
+    expect(autofixed(publisher(members, before))).toBeUndefined();
+    expect(autofixed(publisher(members, typedef + before))).toMatch(RESTART);
+  });
+});
+
+describe('the API is that of the Java client', () => {
+  it.each([
     [
       'the begin returns a value',
       `export async function publish(producer, record) {
@@ -127,8 +185,8 @@ describe('the API is that of the Java client', () => {
         }
         await producer.commitTransaction();
       }`,
-      'rollBack',
-      'abortTransaction',
+      /const client[^]*?\};/,
+      'const producer = createProducer();',
     ],
     [
       'the variable is reassigned',

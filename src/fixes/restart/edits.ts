@@ -11,7 +11,7 @@ import { appended, innerIndent, prepended, statementListOf } from '../editing/st
 import type { Retry } from './retry.js';
 
 /** Undefined if the restart cannot stand directly before the resend, or if a comment would be lost. */
-export function restartEdits(source: Source, { resend, handler, points }: Retry): Change | undefined {
+export function restartEdits(source: Source, { begin, resend, handler, points }: Retry): Change | undefined {
   const callee = resend.callee;
   const dot = source.getLastToken(callee, { skip: 1 });
   const end = dot?.value === '.' ? source.getTokenBefore(dot)?.range[1] : undefined;
@@ -19,6 +19,8 @@ export function restartEdits(source: Source, { resend, handler, points }: Retry)
   const producer = source.text.slice(callee.range[0], end);
   const calls = [JAVA_ABORT, JAVA_BEGIN].map((method) => `await ${producer}.${method}()`);
   const changes = [
+    // If the client's begin is asynchronous, the abort must not overtake it.
+    begin.parent.type === T.AwaitExpression ? [] : [inserted(begin.range[0], 'await ')],
     isFunction(handler) ? madeAsync(handler) : [],
     ...points.map((point) => {
       if (point.type === T.BlockStatement) return atEnd(source, point, calls);

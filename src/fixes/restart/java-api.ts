@@ -12,6 +12,7 @@ import { isReassigned, variableNamed, variableOf } from '../../support/syntax/va
 import { definitionOf } from '../calls.js';
 import type { FixContext, Source } from '../candidate.js';
 import { typeAllowsAbort } from './declared-type.js';
+import { jsDocAllowsAbort } from './jsdoc-type.js';
 import {
   allNodesOf,
   isAssigned,
@@ -49,45 +50,11 @@ export function hasJavaApi(context: FixContext, retry: Retry): boolean {
   return (
     fitsApi &&
     [begin, resend].every((call) => calls.some(({ node }) => node === call)) &&
-    !isLiteralWithoutAbort(context, producer) &&
     !suppressesTypeError(sourceCode, begin) &&
     isStable(context, producer) &&
     isVisibleAtRestart(sourceCode, retry) &&
     (callsAbort || allowsAbort(context, calledMethod(resend)?.receiver ?? producer)) &&
     !mayWrapOtherClient(context)
-  );
-}
-
-/** A JSDoc tag with a type that a producer can have. */
-const JSDOC_TYPE =
-  /@(?:arg|argument|extends|param|prop|property|returns?|this|type|typedef)\s*\{(?!\s*(?:(?:Promise<)?(?:string|number|boolean|void|unknown|any|Error)(?:\[\])?>?|\*)\s*\})/;
-/** `abortTransaction(): …`, `abortTransaction: () => …` or `@property {() => …} abortTransaction`. */
-const showsAbort = (comment: string): boolean =>
-  new RegExp(`${JAVA_ABORT}(?:: *)?\\(\\)|\\{\\(\\) *=>.*\\} +${JAVA_ABORT}\\b`).test(comment);
-
-/**
- * JSDoc types are not resolved, so any of them may be the producer's. If this file or the one that defines
- * the producer has one, each comment that describes a producer must show the abort, and there must be one.
- */
-function jsDocAllowsAbort(context: FixContext, producer: TSESTree.Node): boolean {
-  const { sourceCode } = context;
-  const { source } = definitionOf(context, { source: sourceCode, node: baseOf(producer) });
-  const types = [sourceCode, source].flatMap((file) =>
-    file.getAllComments().flatMap(({ value }) => (JSDOC_TYPE.test(value) ? value : [])),
-  );
-  const ofProducers = types.filter((text) => BOUNDARIES.some((name) => text.includes(name)));
-  return types.length === 0 || (ofProducers.length > 0 && ofProducers.every(showsAbort));
-}
-
-/** `const bus = { beginTransaction, send, commitTransaction }` passes on only some methods. */
-function isLiteralWithoutAbort(context: FixContext, producer: TSESTree.Node): boolean {
-  const { node } = definitionOf(context, { source: context.sourceCode, node: producer });
-  return (
-    node.type === T.ObjectExpression &&
-    !node.properties.some(
-      (property) =>
-        property.type === T.Property && staticName(property.key, property.computed) === JAVA_ABORT,
-    )
   );
 }
 

@@ -3,19 +3,20 @@
  * with which they could, in every file that imports connect with the linted one. Any of those may share the
  * producer.
  */
+import { looksLikeSend } from '../../analysis/domain/name-guesses.js';
 import { perProject } from '../../analysis/project/snapshot.js';
 import { readSource } from '../../analysis/project/file-system.js';
 import { isIndexed, workspaceImportersOf } from '../../analysis/project/package-index.js';
 import { isOwnPath } from '../../analysis/project/resolution/packages.js';
 import { importedFiles } from '../../analysis/project/source-files.js';
-import { isRenamedAbort, isSendName, JAVA_ABORT, JAVA_BEGIN } from '../../clients/java-methods.js';
+import { isRenamedAbort, JAVA_ABORT, JAVA_BEGIN } from '../../clients/java-methods.js';
 import { contains, enclosingFunction } from '../../support/syntax/enclosing.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
-import { calledMethod, lastNameOf, memberName } from '../../support/syntax/static-name.js';
+import { calledMethod, lastNameOf, memberName, staticName } from '../../support/syntax/static-name.js';
 import { isCalled, isWritten } from '../../support/syntax/usage.js';
 import { childrenOf } from '../../support/syntax/walk.js';
 import { reachableFrom } from '../../support/work-list.js';
-import { OTHER_SHAPE, SAFE, SHARES_TRANSACTION, type Applicability } from '../applicability.js';
+import { OTHER_SHAPE, OWN_PRODUCER, SAFE, SHARES_TRANSACTION, type Applicability } from '../applicability.js';
 import { parsedFiles } from '../calls.js';
 import type { FixContext, Source } from '../candidate.js';
 import { statementListOf } from '../editing/statements.js';
@@ -31,7 +32,7 @@ const connectedFiles = perProject((file, root): readonly string[] => {
   return [...reachableFrom([file], neighboursOf)];
 });
 
-const MAY_USE_PRODUCER = /(?:begin|abort)Transaction|\.\s*(?:abort|rollback|cancel|send)/;
+const MAY_USE_PRODUCER = /(?:begin|abort)Transaction|\.\s*(?:abort|rollback|cancel|send|produce(?!r))/;
 
 /** The tier of a restart, as far as the project's other code decides it. */
 export function safetyForOtherCode(context: FixContext, { producer }: Retry): Applicability {
@@ -40,9 +41,9 @@ export function safetyForOtherCode(context: FixContext, { producer }: Retry): Ap
   const others = (isIndexed(file, root) ? connectedFiles(file, root) : [])
     .filter((other) => other !== file && MAY_USE_PRODUCER.test(readSource(other) ?? ''))
     .map(parsedFiles(analysis, parse));
-  const lacksAbort = (source: Source): boolean =>
-    definesWrapperWithoutAbort(source) || callsRenamedAbort(source, lastNameOf(producer) ?? '');
-  if ([sourceCode, ...others].some((source) => source && lacksAbort(source))) return OTHER_SHAPE;
+  const sources = [sourceCode, ...others].filter((source) => source !== undefined);
+  if (sources.some((source) => callsRenamedAbort(source, lastNameOf(producer) ?? ''))) return OTHER_SHAPE;
+  if (sources.some(implementsBegin)) return OWN_PRODUCER;
   // An importer can call this file's own helper, such as an exported `rollBack()`.
   const exportsStrayCall =
     workspaceImportersOf(file, root).length > 0 &&
@@ -65,9 +66,6 @@ function callsRenamedAbort(source: Source, producer: string): boolean {
   );
 }
 
-/** The producer can reach a file under any name, so every other receiver of `send` may be it. */
-const NO_PRODUCER = /^(?:res|response|reply|process)(?:\.(?:status|code)\(\w+\))?$/;
-
 /** The sends and aborts that can run although their function has not begun a transaction. */
 function strayCallsIn(source: Source): TSESTree.Node[] {
   const nodes = allNodesOf(source);
@@ -75,9 +73,11 @@ function strayCallsIn(source: Source): TSESTree.Node[] {
   return nodes.filter((method) => {
     if (method.type !== T.MemberExpression || isWritten(method)) return false;
     const name = memberName(method) ?? '';
-    // After `publish(client)`, a call of `client.rollback()` suggests that it lacks Java's abort.
-    if (isRenamedAbort(name)) return passed.includes(lastNameOf(method.object) ?? '');
-    const isSend = isSendName(name) && !NO_PRODUCER.test(source.getText(method.object));
+    // After `publish(client)` or a begin, `client.rollback()` suggests that the client lacks Java's abort.
+    if (isRenamedAbort(name)) {
+      return passed.includes(lastNameOf(method.object) ?? '') || beginsBefore(source, method).length > 0;
+    }
+    const isSend = looksLikeSend(source.getText(method.object), name);
     if (!isSend && name !== JAVA_ABORT) return false;
     return !beginsBefore(source, method).some((begin) => alwaysPrecedes(begin, method.parent));
   });
@@ -114,19 +114,17 @@ function isInPrivateHelper(source: Source, call: TSESTree.Node): boolean {
 }
 
 /**
- * In JavaScript, nothing else shows that a wrapper calls its abort `rollback()`. The wrapper may be a class,
- * an object or a module, so any use of a name counts as its definition, except for reading a property.
+ * Whether a file defines `beginTransaction`, or has that name as a string, as in a list of methods to wrap.
+ * Such a wrapper has the Java client's names, but its abort may be missing, take an argument or disconnect.
  */
-function definesWrapperWithoutAbort(source: Source): boolean {
-  // A method belongs to its class, object or interface, and any other definition to the module.
-  const ownersOf = (name: string): TSESTree.Node[] =>
-    allNodesOf(source).flatMap((node) => {
-      if (node.type !== T.Identifier || node.name !== name) return [];
-      const { parent } = node;
-      if (parent.type === T.MemberExpression && !isWritten(parent)) return [];
-      return 'key' in parent && parent.parent.type !== T.ObjectPattern ? parent.parent : source.ast;
-    });
-  return ownersOf(JAVA_BEGIN).some(
-    (owner) => ownersOf('send').includes(owner) && !ownersOf(JAVA_ABORT).includes(owner),
-  );
-}
+const implementsBegin = (source: Source): boolean =>
+  allNodesOf(source).some((node) => {
+    const { parent } = node;
+    if (!parent || staticName(node, false) !== JAVA_BEGIN) return false;
+    if (parent.type === T.MemberExpression) return isWritten(parent);
+    // The members of a type or of a `declare class` only describe a producer.
+    const isDeclared = source
+      .getAncestors(node)
+      .some((ancestor) => 'declare' in ancestor && ancestor.declare);
+    return !isDeclared && !parent.type.startsWith('TS') && parent.parent?.type !== T.ObjectPattern;
+  });

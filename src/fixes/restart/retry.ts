@@ -51,7 +51,7 @@ export function retryOf(context: FixContext): Retry | undefined {
 const hasLoopAround = ({ sourceCode }: FixContext, node: TSESTree.Node, other: TSESTree.Node): boolean =>
   sourceCode.getAncestors(node).some((ancestor) => isLoop(ancestor) && !contains(ancestor, other));
 
-/** The last begin before a send, if it is `await producer.beginTransaction();` and always runs. */
+/** The last begin before a send, if it is a statement of its own, awaited or not, and always runs. */
 function beginOf(context: FixContext, send: TSESTree.Node): TSESTree.CallExpression | undefined {
   const fn = enclosingFunction(send);
   const begin = statementsBefore(send, fn?.range[0] ?? 0)
@@ -59,8 +59,7 @@ function beginOf(context: FixContext, send: TSESTree.Node): TSESTree.CallExpress
     .findLast((node) => directOperationsAt(context, node).has('begin'));
   const isOwnStatement =
     begin?.type === T.CallExpression &&
-    begin.parent.type === T.AwaitExpression &&
-    begin.parent.parent.type === T.ExpressionStatement &&
+    (begin.parent.type === T.AwaitExpression ? begin.parent : begin).parent.type === T.ExpressionStatement &&
     enclosingFunction(begin) === fn;
   return isOwnStatement && isAlwaysInOwnTransaction(context, send) ? begin : undefined;
 }

@@ -1,0 +1,94 @@
+/*
+ * Reads the JSDoc type of a producer, to tell whether it has an `abortTransaction()`. The type is not
+ * resolved: its text must show the abort, as in `@param {{ abortTransaction(): Promise<void> }} producer`.
+ */
+import { BOUNDARIES, JAVA_ABORT } from '../../clients/java-methods.js';
+import { enclosingClass } from '../../support/syntax/enclosing.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
+import { isClass, isFunction } from '../../support/syntax/node-kinds.js';
+import { variableOf } from '../../support/syntax/variables.js';
+import { childrenOf } from '../../support/syntax/walk.js';
+import { reachableFrom } from '../../support/work-list.js';
+import { definitionOf, type Code } from '../calls.js';
+import type { FixContext, Source } from '../candidate.js';
+import { fieldOf } from '../editing/fields.js';
+import { referencesLike } from './references.js';
+
+/** A JSDoc tag with a type that a producer can have. */
+const JSDOC_TYPE =
+  /@(?:arg|argument|extends|param|prop|property|returns?|this|type|typedef)\s*\{(?!\s*(?:(?:Promise<)?(?:string|number|boolean|void|unknown|any|Error)(?:\[\])?>?|\*)\s*\})/;
+const TYPEDEF_NAME = /@typedef\s*(?:\{[^@]*\})?\s*([\w$]+)/g;
+
+/** `abortTransaction(): …`, `abortTransaction: () => …` or `@property {() => …} abortTransaction`. */
+const showsAbort = (comment: string): boolean =>
+  new RegExp(`${JAVA_ABORT}(?:: *)?\\(\\)|\\{\\(\\) *=>.*\\} +${JAVA_ABORT}\\b`).test(comment);
+
+/** The nodes that may give a value its type: its declaration, the value that it is given, and a factory. */
+function originsOf({ source, node: start }: Code): Code[] {
+  const next = (node: TSESTree.Node): (TSESTree.Node | undefined)[] => {
+    if ('callee' in node) return [node.callee];
+    if (node.type === T.ThisExpression) return [enclosingClass(node)];
+    if (node.type === T.MemberExpression) {
+      const uses = referencesLike(source, node).map(({ parent }) => parent);
+      return [node.object, fieldOf(node), ...uses.filter((use) => use?.type === T.AssignmentExpression)];
+    }
+    const definitions = variableOf(source, node)?.defs ?? [];
+    const parts = isFunction(node) || isClass(node) ? [] : childrenOf(node, source.visitorKeys);
+    return [
+      ...parts,
+      ...definitions.map((one) => (one.node.type === T.VariableDeclarator ? one.node : one.name)),
+    ];
+  };
+  return Array.from(
+    reachableFrom([start], (node) => next(node).flatMap((one) => one ?? [])),
+    (node) => ({ source, node }),
+  );
+}
+
+/** The comments before a node, up to those of its statement or class member. */
+function commentsOf(source: Source, node: TSESTree.Node | undefined): string[] {
+  if (!node || [T.Program, T.BlockStatement, T.ClassBody].includes(node.type)) return [];
+  // The comment of a cast stands before its parenthesis.
+  const start = source.getTokenBefore(node);
+  const comments = [node, ...(start?.value === '(' ? [start] : [])].flatMap((at) =>
+    source.getCommentsBefore(at),
+  );
+  return [...comments.map(({ value }) => value), ...commentsOf(source, node.parent)];
+}
+
+/** For a parameter, this leaves out what the comment says of the other parameters and of the result. */
+function ownCommentsOf({ source, node }: Code): string[] {
+  const isParameter =
+    node.type === T.Identifier && isFunction(node.parent) && node.parent.params.includes(node);
+  const isOwn = (tag: string): boolean =>
+    !isParameter || tag.includes(node.name) || !/^@(?:arg|param|return)/.test(tag);
+  return commentsOf(source, node).map((comment) =>
+    comment
+      .split(/(?=@\w+\s)/)
+      .filter(isOwn)
+      .join(''),
+  );
+}
+
+/** If the producer has a type, each comment that describes a producer must show the abort, and one must. */
+export function jsDocAllowsAbort(context: FixContext, producer: TSESTree.Node): boolean {
+  const local = originsOf({ source: context.sourceCode, node: producer });
+  const imported = local
+    .map((code) => definitionOf(context, code))
+    .filter(({ source }) => source !== context.sourceCode);
+  const origins = [...local, ...imported.flatMap(originsOf)];
+  const comments = [...new Set(origins.map(({ source }) => source))].flatMap((source) =>
+    source.getAllComments().map(({ value }) => value),
+  );
+  const typedefsNamedIn = (text: string): string[] =>
+    comments.filter((comment) =>
+      [...comment.matchAll(TYPEDEF_NAME)].some(([, name = '']) => text.includes(name)),
+    );
+  const own = origins
+    .flatMap(ownCommentsOf)
+    .filter((text) => JSDOC_TYPE.test(text.replace(/@typedef[^@]*(?:@prop[^@]*)*/g, '')));
+  const ofProducers = [...reachableFrom(own, typedefsNamedIn)].filter((text) =>
+    BOUNDARIES.some((name) => text.includes(name)),
+  );
+  return own.length === 0 || (ofProducers.length > 0 && ofProducers.every(showsAbort));
+}
