@@ -1,7 +1,11 @@
+import { writeFileSync } from 'node:fs';
+import path from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { checked, CORRECT } from './checked.js';
 import { invoked } from './invoked.js';
 import { project } from './project.js';
+
+const PLUGIN = path.join(import.meta.dirname, '../../dist/index.cjs');
 
 const REPLAYING = `import { KafkaJS } from '@confluentinc/kafka-javascript';
 const producer = new KafkaJS.Kafka({}).producer({ kafkaJS: { transactionalId: 'orders-0' } });
@@ -32,6 +36,28 @@ describe('a replay that is also a futile retry', () => {
     expect(reports).not.toContain('error no-futile-retry');
   });
 
+  it('is one report under strict, also with another severity and without an unrelated rule', async () => {
+    const args = ['--rule', 'no-replay-after-commit:warn', '--rule', 'no-consumer-auto-commit:off'];
+    const reports = await reportsOf(project({ 'a.js': REPLAYING }), ...args);
+
+    expect(reports).toContain('warning no-replay-after-commit');
+    expect(reports).not.toContain('error no-futile-retry');
+  });
+
+  it.each([true, false])(
+    'follows the ESLint configuration that sets `takePrecedence` to %s',
+    async (takePrecedence) => {
+      const folder = project({
+        'a.js': REPLAYING,
+        'eslint.config.cjs': `module.exports = [require(${JSON.stringify(PLUGIN)}).configs.recommended,
+        { rules: { 'kafka-transactions/no-replay-after-commit': ['error', { takePrecedence: ${takePrecedence} }] } }];`,
+      });
+      const reports = await reportsOf(folder, '--preset', 'eslint');
+
+      expect(reports.includes('error no-futile-retry')).toBe(!takePrecedence);
+    },
+  );
+
   it.each([[[]], [['--rule', 'no-unguarded-abort:error']]])(
     'adds a warning under recommended, and hides no error, with %j',
     async (args) => {
@@ -56,6 +82,37 @@ describe('a replay that is also a futile retry', () => {
     await checked(folder, '--suppress-all');
 
     expect(await reportsOf(folder, ...RECOMMENDED)).toEqual(['warning no-replay-after-commit']);
+  });
+});
+
+describe('a route that only answers 500', () => {
+  const HEAD = `import express from 'express';
+import { Kafka } from 'kafkajs';
+const settings = { idempotent: true, maxInFlightRequests: 1 };`;
+  const route = (name: string): string => `
+const ${name} = new Kafka({}).producer({ ...settings, transactionalId: '${name}' });
+await ${name}.connect();
+express().post('/${name}', async (req, res) => {
+  try {
+    const transaction = await ${name}.transaction();
+    try { await transaction.send(req.body); } catch (error) { await transaction.abort().catch(console.error); throw error; }
+    await transaction.commit();
+  } catch { res.sendStatus(500); }
+});`;
+  const errorsOf = async (folder: string, preset: string): Promise<string[]> =>
+    (await reportsOf(folder, '--preset', preset)).filter((report) => /^error (?!no-concurrent)/.test(report));
+
+  it.each([
+    ['strict', 'recommended'],
+    ['recommended', 'strict'],
+    ['strict', 'strict'],
+  ])('recorded by %s passes under %s, until a second one is added', async (recording, preset) => {
+    const folder = project({ 'a.js': HEAD + route('orders') });
+    await checked(folder, '--preset', recording, '--suppress-all');
+
+    expect(await errorsOf(folder, preset)).toEqual([]);
+    writeFileSync(path.join(folder, 'a.js'), HEAD + route('orders') + route('refunds'));
+    expect(await errorsOf(folder, preset)).toHaveLength(2);
   });
 });
 

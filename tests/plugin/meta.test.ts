@@ -38,7 +38,9 @@ describe.each(all)('the rule %s', (name, rule) => {
       [id],
       ['no-outdated-runner', 'no-unchecked-transaction', 'no-unrecovered-producer'].includes(name)
         ? 'warn'
-        : 'error',
+        : ['no-defunct-producer-reuse', 'no-replay-after-commit'].includes(name)
+          ? ['error', { takePrecedence: true }]
+          : 'error',
     );
     if (rule.meta.docs?.preset === 'recommended') {
       const severity = [
