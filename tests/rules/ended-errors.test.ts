@@ -1,4 +1,4 @@
-/* A handler that ends an unknown error before the next transaction is an error in every preset. */
+/* A handler that ends an unknown error before the next transaction is an error if all it does is understood. */
 import type { Linter } from 'eslint';
 import { describe, expect, it } from 'vitest';
 import plugin from '../../src/index.js';
@@ -50,11 +50,18 @@ describe('a route that answers 500', () => {
     expect(reportsIn(code, 'all')).toEqual([`6 ${REUSE}`]);
   });
 
-  it('keeps that report if `strict` lacks an unrelated rule', () => {
-    const { strict } = plugin.configs;
-    const rules = { ...strict.rules, 'kafka-transactions/no-unguarded-abort': 'off' as const };
+  it.each([
+    [true, [`6 ${REUSE}`]],
+    [false, [`9 ${SWALLOWED}`]],
+  ])('is reported by one rule in either preset if `takePrecedence` is %s', (takePrecedence, reports) => {
+    for (const preset of [plugin.configs.recommended, plugin.configs.strict]) {
+      const rules: Linter.RulesRecord = {
+        ...preset.rules,
+        [`kafka-transactions/${REUSE}`]: ['error', { takePrecedence }],
+      };
 
-    expect(reportsIn(code, { ...strict, rules })).toEqual([`6 ${REUSE}`]);
+      expect(reportsIn(code, { ...preset, rules })).toEqual(reports);
+    }
   });
 
   it.each([
@@ -64,6 +71,9 @@ describe('a route that answers 500', () => {
     ['let state = 1;', 'state = 0;'],
     ['let state;', "state = 'down'; res.statusCode = 500;"],
     ['let state;', 'state = error; res.statusCode = 500;'],
+    ['let state = 200;', 'state = 503;'],
+    ['let state;', 'state = Date.now();'],
+    ['let state = 0;', 'state++;'],
   ])('keeps the warning if it also sets a flag: `%s %s`', (declaration, write) => {
     const probe = `${declaration} app.get('/live', (req, res) => res.sendStatus(state ? 200 : 503));`;
 
@@ -72,23 +82,55 @@ describe('a route that answers 500', () => {
     ]);
   });
 
-  it.each(['process.send', 'rmSync'])(
-    'keeps the warning if it calls `%s()`, and the setting `surface` lists that',
-    (name) => {
-      const program = `import { rmSync } from 'node:fs'; ${SERVER}${route(`res.sendStatus(500); ${name}('a');`)}`;
-      const settings = { 'kafka-transactions': { surface: [name] } };
+  const IMPORTS =
+    `import { rmSync } from 'node:fs'; import { rm } from 'node:fs/promises'; import { inspect } from 'node:util';
+    import { health } from '@acme/kit'; import { failures } from '@acme/metrics';`.replace('\n', '');
 
-      expect(reportsIn(program, 'recommended')).toEqual([`9 ${SWALLOWED}`]);
-      expect(reportsIn(program, { ...plugin.configs.recommended, settings })).toEqual([`6 ${REUSE}`]);
-    },
-  );
+  it.each([
+    "process.send('restart');",
+    "process.send?.('restart');",
+    "rmSync('/tmp/healthy');",
+    "await rm('/tmp/healthy');",
+    "rm('/tmp/healthy').catch(console.warn);",
+    "void rm('/tmp/healthy');",
+    "health.markUnhealthy('kafka', error);",
+    'return health.markUnhealthy();',
+    'health && health.markUnhealthy();',
+    'setImmediate(health.markUnhealthy);',
+    "if (process.env.NODE_ENV === 'production') process.exit(1);",
+  ])('keeps the warning if it also runs `%s`', (statement) => {
+    const program = IMPORTS + SERVER + route(`res.sendStatus(500); ${statement}`);
 
-  it('knownFalse: is reported if the probe reads a counter, which is taken for a metric', () => {
-    const probe = "let failures = 0; app.get('/live', (req, res) => res.sendStatus(failures ? 503 : 200));";
+    expect([reportsIn(program, 'recommended'), reportsIn(program, MAIN)]).toEqual([[`6 ${REUSE}`], []]);
+  });
 
-    expect(reportsIn(SERVER + probe + route('failures++; res.sendStatus(500);'), 'recommended')).toEqual([
-      `9 ${SWALLOWED}`,
-    ]);
+  it.each([
+    'failures.inc(); res.sendStatus(500);',
+    'console.error(inspect(error)); return res.status(500).json({ reason: inspect(error) });',
+    "res.statusCode = 500; res.end('failed');",
+  ])('is an error if it only runs `%s`', (handler) => {
+    expect(reportsIn(IMPORTS + SERVER + route(handler), 'recommended')).toEqual([`9 ${SWALLOWED}`]);
+  });
+
+  it('keeps the warning if the setting `surface` lists its logger', () => {
+    const settings = { 'kafka-transactions': { surface: ['console.error'] } };
+
+    expect(reportsIn(code, { ...plugin.configs.recommended, settings })).not.toContain(`9 ${SWALLOWED}`);
+  });
+
+  it('knownFalse: is reported if a probe reads its metric', () => {
+    const probe = "app.get('/live', async (req, res) => res.sendStatus((await failures.get()) ? 503 : 200));";
+
+    expect(
+      reportsIn(IMPORTS + SERVER + probe + route('failures.inc(); res.sendStatus(500);'), 'recommended'),
+    ).toEqual([`9 ${SWALLOWED}`]);
+  });
+
+  it('is reported in a handler of `node:http`', () => {
+    const server = `import http from 'node:http'; ${KAFKAJS} const producer = make(); await producer.connect();
+      http.createServer(async (req, res) => { try { ${transaction()} } catch { res.statusCode = 500; } res.end(); });`;
+
+    expect(reportsIn(server, MAIN)).toEqual([`6 ${SWALLOWED}`]);
   });
 
   it('is reported in Koa, which stores its answer', () => {

@@ -292,8 +292,8 @@ export interface EngineEvents {
   escaped(state: State, values: ReadonlySet<Value>, site: Site): void;
   /** A location that other entry points assign is read. */
   readShared(value: Value): void;
-  /** A location that other entry points read is assigned. */
-  storedShared(state: State, value: Value, site: Site): void;
+  /** A location that other entry points read is assigned. `owner` is the object, if it is a field. */
+  storedShared(state: State, value: Value, site: Site, owner?: Value): void;
   /** A value was added to a collection or assigned to a field. */
   retained(state: State, value: Value, target: Value, site: Site): void;
   ended(state: State, site: Site, reason: PathEnd): void;

@@ -103,7 +103,7 @@ export const keptProducer: Check = (context) => {
           site: begin,
           // If the abort has failed too, its error may have left the handler instead.
           endedBy: thrown.has(error) ? undefined : endingHandlerOf(error, origin),
-          isPassedOn: context.fates.isPassedOn(origin, true),
+          isOnlyReported: context.fates.isOnlyReported(origin),
           producer: producerKeyOf(error.producer),
           unless: () => context.fates.silenceReasonOf(error, origin),
         });
