@@ -62,21 +62,24 @@ function noteTypeScript({ form }: ModuleChoice, io: Io): void {
   }
 }
 
-/**
- * The oldest release of @platformatic/kafka whose consumer is known to skip the records of aborted
- * transactions.
- */
-const SAFE_PLATFORMATIC = '2.15.0';
+/** The oldest release of a client that suits the printed modules, and what goes wrong before it. */
+const OLDEST_RELEASES: Partial<Record<ModuleChoice['client'], { release: string; risk: string }>> = {
+  kafkajs: {
+    release: '2.1.0',
+    risk: 'an empty transaction fails, such as the one with which a consumer starts. Upgrade it first.',
+  },
+  platformatic: {
+    release: '2.15.0',
+    risk: 'its consumer may deliver the records of aborted transactions. Upgrade it before you consume a topic that is written in transactions.',
+  },
+};
 
 function warnOfOldClient({ client, original }: ModuleChoice, io: Io): void {
-  if (client !== 'platformatic') return;
-  if (mayHaveRelease(path.resolve(io.cwd, 'package.json'), original, `>=${SAFE_PLATFORMATIC}`)) return;
-  writeMessages(
-    [
-      `warning: This project's ${original} is older than ${SAFE_PLATFORMATIC}, so its consumer may deliver the records of aborted transactions. Upgrade it before you consume a topic that is written in transactions.`,
-    ],
-    io,
-  );
+  const oldest = OLDEST_RELEASES[client];
+  if (!oldest) return;
+  const { release, risk } = oldest;
+  if (mayHaveRelease(path.resolve(io.cwd, 'package.json'), original, `>=${release}`)) return;
+  writeMessages([`warning: This project's ${original} is older than ${release}, so ${risk}`], io);
 }
 
 /** Says on standard error where the printed module does not suit the project. */

@@ -194,6 +194,18 @@ describe.each([[['recipe', 'consumer']], [['runner']]])('%j in a project with Pl
   });
 });
 
+describe.each([[['recipe', 'consumer']], [['runner']]])('%j in a project with kafkajs', (command) => {
+  it.each([
+    ['2.0.2', expect.stringContaining('kafkajs is older than 2.1.0, so an empty transaction fails')],
+    ['2.1.0', ''],
+    ['^2.0.0', ''],
+  ])('warns only of a release that cannot end an empty transaction: %s', async (range, err: unknown) => {
+    const folder = project({ 'package.json': JSON.stringify({ dependencies: { kafkajs: range } }) });
+
+    expect(await invoked([...command, '--js'], folder)).toMatchObject({ code: 0, err });
+  });
+});
+
 const ROUTE = `
 import express from 'express';
 express().post('/refunds', async (request, response) => {

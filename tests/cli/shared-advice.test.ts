@@ -191,7 +191,7 @@ it('does not say that listen() runs a transaction', async () => {
 describe('a consumer that is told to exit', () => {
   it('is told once what its restart needs', async () => {
     expect((await printed(consumer(TRANSACTION))).match(/^ {2}- .*/gm)).toEqual([
-      "  - At start-up, end the previous run's transaction before the consumer reads its offsets: with kafkajs, begin a transaction and abort it.",
+      "  - At start-up, end the previous run's transaction before the consumer reads its offsets: with kafkajs, begin a transaction and abort it, which needs version 2.1.0 or later.",
       '  - Check the size of each output, and set an oversized one aside. It would fail again after every restart.',
     ]);
   });

@@ -5,7 +5,8 @@ export const HOW_TO_RESTART = 'A consumer that exits after an error needs two mo
 
 /** What ends the transaction that the previous process has left open. */
 const FIRST_STEPS: Readonly<Record<ClientId, string>> = {
-  kafkajs: 'with kafkajs, begin a transaction and abort it',
+  // Before 2.1.0, kafkajs sends EndTxn for an empty transaction, and the broker answers INVALID_TXN_STATE.
+  kafkajs: 'with kafkajs, begin a transaction and abort it, which needs version 2.1.0 or later',
   'kafkajs-like': 'begin a transaction and abort it',
   confluent: "with Confluent's client, connect the producer first",
   rdkafka: 'wait for `initTransactions()`',
