@@ -342,11 +342,18 @@ export class EntryPoints {
     }
   }
 
+  /** A function that a library has made stands at the user's call, as in `retryDecorator(publish)`. */
+  #placeOfModelFunction({ callee }: Entry): Location {
+    const calls = closureOf(callee)?.scopes.at(-1)?.chain ?? [];
+    return (calls.findLast(({ at }) => !isModelCode(at)) ?? this.module.main).at;
+  }
+
   #enter(entry: Entry): void {
     const { interpreter } = this;
     const fn = this.#functionOf(entry);
     if (!fn) return;
-    const site = entry.at ? new Site(entry.at).child(fn, fn.at) : new Site(fn.at);
+    const at = entry.at ?? (isModelCode(fn.at) ? this.#placeOfModelFunction(entry) : undefined);
+    const site = at ? new Site(at).child(fn, fn.at) : new Site(fn.at);
     const isNew = fn.kind === 'constructor' || this.#isClass(new State(interpreter.shared), entry.callee);
     // A constructor, and a function that receives a dependency, set up the other entry points.
     const isSetUp = isNew || entry.args !== undefined;
