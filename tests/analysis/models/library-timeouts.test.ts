@@ -56,6 +56,15 @@ it.each([
   [undefined, '(error) => error instanceof RangeError', []],
   [undefined, '(context) => (({ error }) => error instanceof RangeError)(context)', []],
   [undefined, '(errorContext) => errorContext.error instanceof RangeError', []],
+  [undefined, '(err) => err.error instanceof RangeError', []],
+  [undefined, '(err) => err.error instanceof RangeError || !err.error', []],
+  [undefined, '(err) => (({ error }) => error instanceof RangeError)(err)', []],
+  [undefined, "(err) => err.error.name === 'KafkaJSNumberOfRetriesExceeded'", [RESEND]],
+  [
+    undefined,
+    "function (e) { const { error } = e; return error.name === 'KafkaJSNumberOfRetriesExceeded'; }",
+    [RESEND],
+  ],
   ['^7.0.0', "(error) => error.name === 'KafkaJSNumberOfRetriesExceeded'", []],
 ])('with p-retry %s, judges `shouldRetry: %s`', (version, hook, rules) => {
   const project = new TestProject({
@@ -67,4 +76,16 @@ it.each([
   });
 
   expect(project.lint('bus.js')).toEqual(rules);
+});
+
+it.each([
+  ['(err) => { if (!(err.error instanceof RangeError)) throw err.error; }', []],
+  ['(err) => { if (err.error instanceof RangeError) throw err.error; }', [RESEND]],
+])('with an unknown p-retry, judges `onFailedAttempt: %s`', (hook, rules) => {
+  const code = publish(
+    "import pRetry from 'p-retry';",
+    `await pRetry(() => tx.send(record), { onFailedAttempt: ${hook} });`,
+  );
+
+  expect(new TestProject({ 'bus.js': code }).lint('bus.js')).toEqual(rules);
 });

@@ -2,7 +2,8 @@ import type { Library } from './library.js';
 
 /**
  * Since version 7 the hooks receive a context instead of the error.
- * If the version is unknown, a hook gets the error if its parameter is named like one.
+ * If the version is unknown, a parameter that is named like an error serves as both: `err` and `err.error`
+ * are the error.
  */
 export const P_RETRY: Library = {
   source: `
@@ -16,7 +17,11 @@ class AbortError extends Error {
   }
 }
 function argumentFor(hook, context) {
-  return (isOlderThan('p-retry', 7) ?? takesError(hook)) ? context.error : context;
+  const isOld = isOlderThan('p-retry', 7);
+  if (!(isOld ?? takesError(hook))) return context;
+  const { error } = context;
+  if (!isOld) error.error = error;
+  return error;
 }
 async function pRetry(input, options = {}) {
   const { retries = 10 } = options;
