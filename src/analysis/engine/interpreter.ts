@@ -389,6 +389,8 @@ export interface Models {
   isNonBlockingMiddleware(name: string): boolean;
   /** Whether a location is in the model of a package, which may run functions one at a time. */
   isLibraryModel(at: Location): boolean;
+  /** Whether a value is a library's promise that never settles, because the library exits first. */
+  exitsBeforeSettling(value: Value, file: string): boolean;
   /** The one instance that a container makes of a class, if it does. */
   singletonOf(interpreter: Interpreter, constructor: Closure): Value | undefined;
   /**

@@ -28,6 +28,7 @@ import {
   routeKindOf,
 } from './frameworks.js';
 import { INTRINSICS } from './intrinsics.js';
+import { exitsBeforeSettling } from './libraries/close-with-grace.js';
 import { TS_PATTERN } from './libraries/ts-pattern.js';
 import { isLogger } from './loggers.js';
 import { LIBRARIES } from './libraries/index.js';
@@ -104,6 +105,7 @@ export const modelsFor = (settings: Settings): Models => ({
   isControllerPackage,
   isNonBlockingMiddleware,
   isLibraryModel,
+  exitsBeforeSettling,
   isLogger: (path, library) => isLogger(path, library, settings),
   isDeclaredLogger: (path) => isNamed(path, settings.log),
   isSurfacing: (path) => isNamed(path, settings.surface),

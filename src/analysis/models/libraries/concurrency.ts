@@ -68,17 +68,25 @@ function lacks(queue, name) {
   return !isUnknown(option) && option === null;
 }
 function optionFor(queue, options, name) {
-  return !isUnknown(options) && isGiven(options?.[name]) ? options[name] : optionOf(queue, name);
+  // It is unknown whether { ...rest } has the option.
+  const isWritten = !isUnknown(options) && isGiven(options) && name in options;
+  if (!isUnknown(isWritten) && isWritten) return options[name];
+  return isGiven(assignedTo(queue, name)) ? assignedTo(queue, name) : optionOf(queue, name);
 }
-// Before version 9, a task that times out is rejected only with throwOnTimeout.
-function mayTimeOut(queue, options) {
-  if (!isGiven(optionFor(queue, options, 'timeout'))) return false;
-  return !isOlderThan('p-queue', 9) || optionFor(queue, options, 'throwOnTimeout') === true;
+// Before version 9, a task that times out is fulfilled, unless throwOnTimeout is set.
+function timeoutOptions(queue, options) {
+  const throws = optionFor(queue, options, 'throwOnTimeout');
+  const isQuiet = isOlderThan('p-queue', 9) && !isUnknown(throws) && (throws === null || throws === false);
+  return isQuiet ? { message: false } : {};
 }
 async function enqueue(task, options) {
   const isUnlimited = lacks(this, 'concurrency') && lacks(this, 'intervalCap');
-  const result = isUnlimited || isAboveOne(optionOf(this, 'concurrency')) ? task({}) : callInTurn(task, {});
-  return await (mayTimeOut(this, options) ? pTimeout(result, {}) : result);
+  const mayTimeOut = isGiven(optionFor(this, options, 'timeout'));
+  // A task that times out frees its slot. If it is part of a transaction, the overlap is harmless, because
+  // that transaction must be aborted anyway.
+  const overlaps = isUnlimited || isAboveOne(optionOf(this, 'concurrency')) || (mayTimeOut && !isInTransaction());
+  const result = overlaps ? task({}) : callInTurn(task, {});
+  return await (mayTimeOut ? pTimeout(result, timeoutOptions(this, options)) : result);
 }
 function enqueueAll(tasks, options) {
   return Promise.all(tasks.map((task) => enqueue.call(this, task, options)));

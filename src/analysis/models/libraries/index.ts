@@ -1,6 +1,7 @@
 import { ASYNC, ASYNC_EACH } from './async.js';
 import { AWAIT_TO_JS } from './await-to-js.js';
 import { BLUEBIRD } from './bluebird.js';
+import { CLOSE_WITH_GRACE } from './close-with-grace.js';
 import { COCKATIEL } from './cockatiel.js';
 import { CONCURRENCY, PARALLEL_TASKS } from './concurrency.js';
 import { DISPOSABLE_STACK } from './disposable-stack.js';
@@ -24,6 +25,7 @@ export const LIBRARIES: readonly Library[] = [
   ASYNC_EACH,
   AWAIT_TO_JS,
   BLUEBIRD,
+  CLOSE_WITH_GRACE,
   COCKATIEL,
   CONCURRENCY,
   DISPOSABLE_STACK,

@@ -9,13 +9,26 @@ class TimeoutError extends Error {
     this.name = 'TimeoutError';
   }
 }
-async function pTimeout(promise, options) {
+// Before version 6, the call is pTimeout(promise, milliseconds, fallbackOrMessage).
+function optionsOf(second, third) {
+  if (!isUnknown(second) && typeof second === 'object') return second;
+  const isFallback = !isUnknown(third) && typeof third === 'function';
+  return isFallback ? { milliseconds: second, fallback: third } : { milliseconds: second, message: third };
+}
+async function pTimeout(promise, second, third) {
   const value = await promise;
-  if (!choose()) return value;
+  waitedFor(promise);
+  const { milliseconds, fallback, message } = optionsOf(second, third);
+  const isEndless = milliseconds === Infinity;
+  if ((!isUnknown(isEndless) && isEndless) || !choose()) return value;
   giveUp(promise);
-  const { fallback, message } = typeof options === 'number' ? {} : options;
-  if (fallback) return await fallback();
-  if (message === false) return undefined;
+  if (fallback) {
+    const result = await fallback();
+    // Unknown code may always throw, so its return does not show that the operation was left pending.
+    if (isUnknown(result)) waitedFor(promise);
+    return result;
+  }
+  if (!isUnknown(message) && message === false) return undefined;
   throw message instanceof Error ? message : new TimeoutError();
 }
 `,
