@@ -70,14 +70,12 @@ function lacks(queue, name) {
 function optionFor(queue, options, name) {
   // It is unknown whether { ...rest } has the option.
   const isWritten = !isUnknown(options) && isGiven(options) && name in options;
-  if (!isUnknown(isWritten) && isWritten) return options[name];
-  return isGiven(assignedTo(queue, name)) ? assignedTo(queue, name) : optionOf(queue, name);
+  return !isUnknown(isWritten) && isWritten ? options[name] : optionOf(queue, name);
 }
 // Before version 9, a task that times out is fulfilled, unless throwOnTimeout is set.
-function timeoutOptions(queue, options) {
+function isQuiet(queue, options) {
   const throws = optionFor(queue, options, 'throwOnTimeout');
-  const isQuiet = isOlderThan('p-queue', 9) && !isUnknown(throws) && (throws === null || throws === false);
-  return isQuiet ? { message: false } : {};
+  return isOlderThan('p-queue', 9) && !isUnknown(throws) && (throws === null || throws === false);
 }
 async function enqueue(task, options) {
   const isUnlimited = lacks(this, 'concurrency') && lacks(this, 'intervalCap');
@@ -86,7 +84,7 @@ async function enqueue(task, options) {
   // that transaction must be aborted anyway.
   const overlaps = isUnlimited || isAboveOne(optionOf(this, 'concurrency')) || (mayTimeOut && !isInTransaction());
   const result = overlaps ? task({}) : callInTurn(task, {});
-  return await (mayTimeOut ? pTimeout(result, timeoutOptions(this, options)) : result);
+  return await (mayTimeOut ? pTimeout(result, isQuiet(this, options) ? { message: false } : {}) : result);
 }
 function enqueueAll(tasks, options) {
   return Promise.all(tasks.map((task) => enqueue.call(this, task, options)));

@@ -19,9 +19,8 @@ class AbortError extends Error {
 function argumentFor(hook, context) {
   const isOld = isOlderThan('p-retry', 7);
   if (!(isOld ?? takesError(hook))) return context;
-  const { error } = context;
-  if (!isOld) error.error = error;
-  return error;
+  if (!isOld) context.error.error = context.error;
+  return context.error;
 }
 async function pRetry(input, options = {}) {
   const { retries = 10 } = options;
