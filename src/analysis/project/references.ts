@@ -60,7 +60,7 @@ const indexOf = oncePer((module: IrModule): Map<Subject | undefined, Node[]> => 
 });
 
 /** The instructions of one kind that mention a variable, a function or the name of a property. */
-const find = (module: IrModule, op: Node['code']['op'], subject: Subject | undefined): Node[] =>
+export const find = (module: IrModule, op: Node['code']['op'], subject: Subject | undefined): Node[] =>
   (indexOf(module).get(subject) ?? []).filter(({ code }) => code.op === op);
 
 /** The object literal, or the prototype of the class, that has a function as a method or constructor. */

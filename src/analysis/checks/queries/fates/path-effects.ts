@@ -4,8 +4,9 @@ import { contentsOf } from '../../../domain/heap.js';
 import { sharedAddresses } from '../../../domain/reachability.js';
 import type { Site } from '../../../domain/sites.js';
 import type { State } from '../../../domain/state.js';
-import { isNullish, ownersOf, untyped, fieldNameOf } from '../../../domain/values.js';
+import { constantTextOf, isNullish, ownersOf, untyped, fieldNameOf } from '../../../domain/values.js';
 import { observersOf } from '../../../engine/calls/observers.js';
+import { actingListenersOf } from '../../../engine/calls/recovering-listeners.js';
 import { isOnRequest } from '../../../engine/entry-points/invoke.js';
 import type { Interpreter } from '../../../engine/interpreter.js';
 import { reactionsTo } from '../../../engine/reactions.js';
@@ -46,9 +47,10 @@ export function holderCallsAfter(
  */
 export const eventsAfter = (interpreter: Interpreter, origin: ErrorOrigin): Reaction[] =>
   reactionsTo(interpreter, origin).filter(
-    ({ callee }) =>
+    ({ callee, value }) =>
       callee === waitersOf(interpreter) ||
-      (callee === listenersOf(interpreter) && interpreter.project.mayHaveListeners()),
+      (callee === listenersOf(interpreter) &&
+        (interpreter.project.mayHaveListeners() || actingListenersOf(interpreter)(constantTextOf(value))[0])),
   );
 
 /**

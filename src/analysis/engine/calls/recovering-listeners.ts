@@ -3,25 +3,30 @@
  * reads their code, and that of the functions which they mention:
  *
  *   events.on('broken', () => { producer = create(); }); // recovers
- *   events.on('broken', (error) => alerts.post(error));  // does not
+ *   events.on('broken', (error) => alerts.post(error));  // may, but is not seen to
+ *
+ * An RxJS subject counts as an event that is named after its variable or field.
  */
+import { onceByKey, oncePer } from '../../../support/memoize.js';
+import { reachableFrom } from '../../../support/work-list.js';
 import { looksLikeProducer, looksLikeRecovery } from '../../domain/name-guesses.js';
 import { contains } from '../../domain/sites.js';
 import { STOPPING_METHODS } from '../../domain/stopping-methods.js';
-import { LISTENING } from '../../engine/calls/observers.js';
-import { isExit } from '../../engine/calls/reached-code.js';
-import type { Call, IrFunction, IrModule } from '../../ir/instructions.js';
+import type { Call, IrFunction, IrModule, Item } from '../../ir/instructions.js';
 import { calleeNameOf, instructionsOf, isUnused } from '../../ir/uses.js';
 import { readSource } from '../../project/file-system.js';
 import { errorHandlerFilesNear, filesMentioningNear, importersOf } from '../../project/package-index.js';
 import { loadModule } from '../../project/parse.js';
-import { keyOf, nodesOf, type Node } from '../../project/references.js';
+import { find, keyOf, nodesOf, type Node } from '../../project/references.js';
 import { isOwnPath } from '../../project/resolution/packages.js';
 import { exportersOfImport, importedFiles } from '../../project/source-files.js';
 import { isTestFile } from '../../project/test-files.js';
-import type { Keeping } from '../../result.js';
 import type { AnalysisScope } from '../../selection/scope.js';
-import type { ExaminedFile } from './importers.js';
+import type { Interpreter } from '../interpreter.js';
+import { LISTENING, Observers } from './observers.js';
+import { isExit } from './reached-code.js';
+
+type LintedFile = AnalysisScope & { readonly file: string };
 
 const isRecoveringName = (name: string): boolean =>
   looksLikeRecovery(name) ||
@@ -73,16 +78,9 @@ function nodesReachedFrom(start: readonly Code[], scope: AnalysisScope): Node[] 
 interface Listener {
   /** Undefined if the name is not a literal. */
   readonly event: string | undefined;
-  readonly recovers: boolean;
-  /** The events that it emits in turn. */
-  readonly emits: readonly string[];
-}
-
-function listenerOf(event: string | undefined, nodes: readonly Node[]): Listener {
-  const emits = nodes.flatMap(({ code }) =>
-    code.op === 'call' && calleeNameOf(code) === 'emit' ? (keyOf(code.args[0]?.value) ?? []) : [],
-  );
-  return { event, recovers: nodes.some(recovers), emits };
+  readonly functions: readonly Code[];
+  /** It is taken to recover, whatever its functions do. */
+  readonly isTrusted?: boolean;
 }
 
 /** Whether some code may wait for the function of that name, and then act. */
@@ -103,63 +101,99 @@ function waiterOf(event: string, call: Call, module: IrModule, scope: AnalysisSc
   const nodes = nodesReachedFrom(functions, scope);
   const isWaitedFor = fn.depth > 0 ? !fn.name || hasWaitingCaller(fn.name, module, scope) : chain.isAwaited;
   const mayRecover = isWaitedFor || nodes.length === 0 || nodes.some(({ code }) => code.op === 'throw');
-  return mayRecover ? { event, recovers: true, emits: [] } : listenerOf(event, nodes);
+  return { event, functions, isTrusted: mayRecover };
 }
 
-/** The listener that a call adds. It may be written as `() => …`, `restart` or `this.stop.bind(this)`. */
+/** The listener in an argument. It may be written as `() => …`, `restart` or `this.stop.bind(this)`. */
+function listenerIn({ at }: Item, module: IrModule, scope: AnalysisScope): Omit<Listener, 'event'> {
+  const inline = module.functions.flatMap((fn) => (contains(at, fn.at) ? { module, fn } : []));
+  if (inline.length > 0) return { functions: inline };
+  const text = readSource(module.file)?.slice(at.start, at.end);
+  const names = new Set(text?.match(/[\w$#]+/g));
+  const functions = functionsNamed(names, module, scope);
+  return { functions, isTrusted: functions.length === 0 && [...names].some(isRecoveringName) };
+}
+
 function listenersAddedBy(call: Call, module: IrModule, scope: AnalysisScope): Listener[] {
   const [first, second] = call.args;
+  if (first && calleeNameOf(call) === 'subscribe') {
+    return call.path.map((event) => ({ event, ...listenerIn(first, module, scope) }));
+  }
   if (!first || !second || !LISTENING.test(calleeNameOf(call))) return [];
   const awaited = keyOf(second.value);
   if (awaited !== undefined) return [waiterOf(awaited, call, module, scope)];
   const event = keyOf(first.value);
   // As in `for (const signal of SIGNALS) process.on(signal, shutdown)`.
   if (event === undefined && call.path[0] === 'process') return [];
-  const inline = module.functions.flatMap((fn) => (contains(second.at, fn.at) ? { module, fn } : []));
-  if (inline.length > 0) return [listenerOf(event, nodesReachedFrom(inline, scope))];
-  const text = readSource(module.file)?.slice(second.at.start, second.at.end);
-  const names = new Set(text?.match(/[\w$#]+/g));
-  const named = functionsNamed(names, module, scope);
-  return named.length > 0
-    ? [listenerOf(event, nodesReachedFrom(named, scope))]
-    : [{ event, recovers: [...names].some(isRecoveringName), emits: [] }];
+  return [{ event, ...listenerIn(second, module, scope) }];
 }
 
-function listenersIn(module: IrModule, scope: AnalysisScope): Listener[] {
-  const decorated = module.functions.filter(({ decorators }) =>
-    decorators.some(({ name = '' }) => /^On\w*(?:Event|Failed)$/.test(name)),
+function listenersIn(module: IrModule, scope: LintedFile): Listener[] {
+  const decorated = module.functions.flatMap((fn) =>
+    fn.decorators.flatMap(({ name = '', text, argumentPaths }) => {
+      // `@OnEvent(Events.Failed)` listens to the linted file only if that has the same constant.
+      const constant = name === 'OnEvent' && argumentPaths[0]?.at(-1);
+      if (constant && !readSource(scope.file)?.includes(constant)) return [];
+      const event = name === 'OnEvent' && !text?.includes('*') ? text : undefined;
+      return /^On\w*(?:Event|Failed)$/.test(name) ? { event, functions: [{ module, fn }] } : [];
+    }),
   );
-  return [
-    ...instructionsOf(module.functions, 'call').flatMap((call) => listenersAddedBy(call, module, scope)),
-    ...decorated.map((fn) => listenerOf(undefined, nodesReachedFrom([{ module, fn }], scope))),
-  ];
+  const calls = instructionsOf(module.functions, 'call');
+  return [...calls.flatMap((call) => listenersAddedBy(call, module, scope)), ...decorated];
 }
 
 /** The files that may listen to an event of the linted file. */
-function filesListeningTo(event: string | undefined, { file, root, cwd }: ExaminedFile): string[] {
+function filesListeningTo(event: string | undefined, { file, root, cwd }: LintedFile): string[] {
   if (root === undefined) return [file];
   const others = [
     ...importersOf(file, root),
     ...importedFiles(file, root).filter((other) => isOwnPath(other, root)),
     ...errorHandlerFilesNear(file, root),
-    ...(event === undefined ? [] : filesMentioningNear(file, root, event)),
+    ...[event ?? '', '@OnEvent'].flatMap((name) => filesMentioningNear(file, root, name)),
   ];
   return [...new Set([file, ...others])].filter((other) => {
     const text = readSource(other) ?? '';
-    return /\b(?:on|once|\w+Listener)\(|@On/.test(text) && (other === file || !isTestFile(other, text, cwd));
+    const listens = /\b(?:on|once|subscribe|asObservable|\w+Listener)\(|@On/.test(text);
+    return listens && (other === file || !isTestFile(other, text, cwd));
   });
 }
 
-/** Whether a listener of one of the events recovers. Listeners are matched by the event's name alone. */
-export function hasRecoveringListener(events: Keeping['events'], linted: ExaminedFile): boolean {
-  const pending = new Set(events);
-  for (const event of pending) {
-    const listeners = filesListeningTo(event, linted)
-      .flatMap((file) => loadModule(file, linted.parser) ?? [])
+/** The listeners of some events, and of those that they emit. They are matched by the event's name alone. */
+function listenersTo(events: readonly (string | undefined)[], linted: LintedFile): Listener[] {
+  const found: Listener[] = [];
+  reachableFrom(events, (event) => {
+    const modules = filesListeningTo(event, linted).flatMap((file) => loadModule(file, linted.parser) ?? []);
+    const listeners = modules
       .flatMap((module) => listenersIn(module, linted))
       .filter((listener) => event === undefined || (listener.event ?? event) === event);
-    if (listeners.some((listener) => listener.recovers)) return true;
-    for (const emitted of listeners.flatMap(({ emits }) => emits)) pending.add(emitted);
-  }
-  return false;
+    found.push(...listeners);
+    const emitted = listeners
+      .flatMap(({ functions }) => nodesReachedFrom(functions, linted))
+      .flatMap(({ code }) =>
+        code.op === 'call' && calleeNameOf(code) === 'emit' ? (keyOf(code.args[0]?.value) ?? []) : [],
+      );
+    // As in `failures$ = this.subject.asObservable()`.
+    const views = modules.flatMap(({ aliases }) =>
+      [...(aliases.get('asObservable') ?? [])].filter((name) => aliases.get(event ?? '')?.has(name)),
+    );
+    return [...emitted, ...views];
+  });
+  return found;
 }
+
+export const hasRecoveringListener = (events: readonly (string | undefined)[], linted: LintedFile): boolean =>
+  listenersTo(events, linted).some(
+    ({ isTrusted = false, functions }) => isTrusted || nodesReachedFrom(functions, linted).some(recovers),
+  );
+
+/** The listeners of an event that do more than log or count. */
+export const actingListenersOf = oncePer((interpreter: Interpreter) =>
+  onceByKey((event: string | undefined): Listener[] => {
+    const { options, linted } = interpreter.project;
+    const mayAct = ({ fn, module }: Code): boolean =>
+      new Observers(interpreter, true).mayAct(find(module, 'closure', fn)[0]);
+    return listenersTo([event], { ...options, file: linted.file }).filter(
+      ({ isTrusted = false, functions }) => isTrusted || functions.some(mayAct),
+    );
+  }),
+);
