@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
 import { lint } from '../harness/lint.js';
+import { TestProject } from './project/project.js';
 import { ABORT, HERE, itTellsApart, KAFKAJS, type Twins } from './twins.js';
 
 const relay = (loop: string, end: string, before = '', mark = ''): string => `${KAFKAJS}
@@ -66,4 +67,27 @@ it.each(['records.messages', 'chunk(records)'])('does not take `%s` to be empty'
   expect(lint(relay(COUNTING.replace('of records', `of ${source}`), RETURN_IF_NONE), 'program.ts')).toEqual(
     [],
   );
+});
+
+const rulesWithImporter = (body: string): string[] =>
+  new TestProject({
+    'relay.js': relay(COUNTING, RETURN_IF_NONE),
+    'main.js': `import { relay } from './relay.js';\nexport async function tick(rows) { ${body} }`,
+  }).lint('relay.js');
+
+it.each([
+  'if (rows.length === 0) return; await relay(rows);',
+  'if (!isEmpty(rows)) await relay(rows);',
+  'for (const part of chunk(rows, 100)) await relay(part);',
+  'await relay([rows[0]]);',
+])('accepts an empty batch that the importer rules out with `%s`', (body) => {
+  expect(rulesWithImporter(body)).toEqual([]);
+});
+
+it.each([
+  'await relay(rows);',
+  'if (isStopping) return; await relay(rows); console.log(rows.length);',
+  'await relay(rows); if (late.length > 0) await relay(late);',
+])('reports an empty batch that the importer passes with `%s`', (body) => {
+  expect(rulesWithImporter(body)).toEqual(['require-transaction-end']);
 });

@@ -185,6 +185,7 @@ export function branch(
     }
     doubtTransactions(path, test, path === yes, position.site);
   }
-  if (code.loopExit && testsSize(test) && mayBeEmpty(yes, position, code.loopExit)) return [yes, no];
-  return code.loopExit ? atLoopTest(code, test, [yes, no], position.site) : [yes, no];
+  const { loopExit } = code;
+  if (!loopExit || (testsSize(test) && mayBeEmpty(interpreter, yes, position, loopExit))) return [yes, no];
+  return atLoopTest(code, test, [yes, no], position.site);
 }

@@ -3,7 +3,8 @@ import { oncePer } from '../../support/memoize.js';
 import type { Site } from '../domain/sites.js';
 import type { State } from '../domain/state.js';
 import { untyped, type Value } from '../domain/values.js';
-import type { Block, Instruction, IrFunction } from '../ir/instructions.js';
+import type { Block, Instruction, IrFunction, Terminator } from '../ir/instructions.js';
+import { accessedName, allInstructionsOf, calleeNameOf } from '../ir/uses.js';
 import { sizeOf } from './collections.js';
 import { assume } from './conditions.js';
 import type { Interpreter, Position } from './interpreter.js';
@@ -26,18 +27,36 @@ const isTallyTested = oncePer((done: Block, { blocks }: IrFunction): boolean => 
   return tests.some((code) => code.op === 'read' && tallies.includes(code.variable.name));
 });
 
+const readsSize = (code: Instruction | Terminator): boolean =>
+  /^(?:length|size|isEmpty|chunk)$/.test(
+    code.op === 'call' ? calleeNameOf(code) : String(accessedName(code)),
+  );
+
+/** Whether each caller may rule out the empty case, as `if (rows.length) save(rows)` and `save([row])` do. */
+function isGuardedByCallers({ name = '', at }: IrFunction, { project }: Interpreter): boolean {
+  const guards = project.functionsNear(at.file, name).flatMap((caller) => {
+    const all = allInstructionsOf(caller);
+    const index = all.findIndex((code) => code.op === 'call' && calleeNameOf(code) === name);
+    const before = all.slice(0, index);
+    const isTested = before.some(readsSize) && before.some(({ op }) => op === 'branch' || op === 'next');
+    return index < 0 ? [] : isTested || before.at(-1)?.op === 'list';
+  });
+  return guards.length > 0 && guards.every(Boolean);
+}
+
 /**
  * Whether a transaction enters a loop that its function expects to be empty at times, as in
  * `for (const record of records) { await tx.send(record); sent++; } if (sent === 0) return;`.
  *
  * @param done - The block that follows the loop.
  */
-export const mayBeEmpty = (state: State, { frame }: Position, done: Block): boolean =>
+export const mayBeEmpty = (interpreter: Interpreter, state: State, { frame }: Position, done: Block) =>
   state.isEnteringLoop &&
   state.isOnSuccessPath &&
   state.isBusy &&
   !!frame &&
-  isTallyTested(done, frame.closure.fn);
+  isTallyTested(done, frame.closure.fn) &&
+  !isGuardedByCallers(frame.closure.fn, interpreter);
 
 /** The path on which an iterator has no element, unless its collection is known to have one. */
 export function assumeEmpty(
