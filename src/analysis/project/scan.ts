@@ -20,8 +20,9 @@ const TEMPLATE_SIGN = /\\`|\$\{|`(?<opens>[\w$@#{'"`])?/;
 const EXPORT =
   /\bexport\s*(?:(?:type|const|let|var)\s*)?\{[^{}]*\}(?!\s*from\b)|\bexport\s(?!\s*(?:type\s*)?[{*])[^\n(;'"]{1,200}|\bexport\s*(?:type\s*)?\*\s*as\s+[\w$]+/g;
 const COMPILED_EXPORT = /\bexports(?:\.|, ["'])[\w$]+|^__export\([^}]*/gm;
+/** A class counts as abstract if its first method only throws, as a placeholder does. */
 const TYPE_DECLARATION =
-  /\b(?:interface|type|abstract class) ([\w$]+)(?=\s*(?:[<={]|extends\b|implements\b))/g;
+  /\b(?:interface|type|abstract class|class(?= [\w$]+ \{[\w\s]+\([^{}]*\{\s*throw new )) ([\w$]+)(?=\s*(?:[<={]|extends\b|implements\b))/g;
 const DECORATION = /\.decorate(?:Request)?(?:<[^(]*>)?\(\s*['"`]([\w$]+)|\bapp\.locals\.([\w$]+) = /g;
 
 /** A substring would keep the whole text in memory. */
