@@ -11,9 +11,11 @@
  */
 import { profileOf, profiles } from '../../../clients/index.js';
 import type { Site } from '../../domain/sites.js';
+import type { State } from '../../domain/state.js';
 import type { Value } from '../../domain/values.js';
 import type { Interpreter } from '../../engine/interpreter.js';
 import { differsPerProcess } from '../../engine/calls/skipped-results.js';
+import { isArgument } from '../../engine/entry-points/invoke.js';
 import type { Location } from '../../ir/instructions.js';
 import type { Creation } from '../../kafka/events.js';
 import { firstSetting, settingIn, type Setting } from '../../kafka/settings-reader.js';
@@ -138,16 +140,28 @@ export function hasUnknownSettings(
 
 export const invalidProducer: Check = ({ interpreter, report }) => {
   /** The verdict of each path on which a producer is made. */
-  const made = new Map<Value, { readonly creation: Creation; readonly verdicts: SettingsReview[] }>();
+  const made = new Map<Value, { creation: Creation; facts: State['facts']; verdicts: SettingsReview[] }>();
   const begins = new Map<Value, Site>();
+  const stored = new Set<Value>();
   /**
    * The producers whose init or begin call may be given the options for reusing an id, so that their settings
    * need not have them.
    */
   const initialisedWithOptions = new Set<Value>();
+  /** Whether a test chooses between a producer and one with an id, and a path may have only the latter. */
+  const isOfOtherMode = (producer: Value, { facts }: State, site: Site): boolean => {
+    const { facts: own = [], verdicts = [] } = made.get(producer) ?? {};
+    const others = [...made.values()].flatMap((other) => (other.verdicts[0]?.hasId ? other.facts : []));
+    const mode = own.find(({ term, holds }) =>
+      others.some((one) => one.term === term && one.holds !== holds),
+    );
+    const tests = facts.filter(({ term }) => !isArgument(term, site));
+    const isOwnMode = tests.some(({ term, holds }) => term === mode?.term && holds === mode.holds);
+    return mode !== undefined && !verdicts[0]?.hasId && tests.length > 0 && !isOwnMode;
+  };
   return {
     created(creation) {
-      const entry = made.get(creation.created) ?? { creation, verdicts: [] };
+      const entry = made.get(creation.created) ?? { creation, facts: creation.state.facts, verdicts: [] };
       entry.verdicts.push(verdictOf(interpreter, creation));
       made.set(creation.created, entry);
     },
@@ -166,7 +180,11 @@ export const invalidProducer: Check = ({ interpreter, report }) => {
       const isStart =
         method.operation === 'begin' ||
         (method.operation === 'init' && profileOf(client).behaviour.initialisedBy === 'init');
-      if (isStart && !begins.has(producer)) begins.set(producer, site);
+      if (!isStart || begins.has(producer)) return;
+      if (!isOfOtherMode(producer, state, site)) begins.set(producer, site);
+    },
+    retained(state, value) {
+      for (const part of [value, ...(state.get(value)?.fields.values() ?? [])]) stored.add(part);
     },
     finish() {
       // One class may wrap a transactional producer in one instance and a non-transactional one in another,
@@ -178,6 +196,8 @@ export const invalidProducer: Check = ({ interpreter, report }) => {
             site.at === at &&
             site.chain.length === 1,
         );
+      // `producers.get(partition).transaction()` may get any producer that another function has stored.
+      const isLookedUp = [...begins.keys()].some((producer) => !made.has(producer));
       for (const [
         producer,
         {
@@ -189,7 +209,8 @@ export const invalidProducer: Check = ({ interpreter, report }) => {
         // A producer that has a transactional id and is exported or returned is meant for transactions, even
         // if they begin in another file.
         const isProvided =
-          site.at.file === interpreter.project.linted.file && isExportedOrReturned(interpreter, producer);
+          site.at.file === interpreter.project.linted.file &&
+          ((isLookedUp && stored.has(producer)) || isExportedOrReturned(interpreter, producer));
         const withId = verdicts.filter(({ hasId }) => hasId);
         const relevant =
           withId.length > 0 ? withId : begin && !isSharedBegin(producer, begin) ? verdicts : [];
