@@ -1,8 +1,9 @@
 /*
  * Rule: valid-operation-order
  *
- * A transactional librdkafka producer sends, although no transaction can be open: no code begins one, or only
- * another branch of the same consumer callback does. Silent unless the producer is private to its file.
+ * A transactional librdkafka producer sends records or offsets, although no transaction can be open: no code
+ * begins one, or only another branch of the same consumer callback does. Silent unless the producer is
+ * private to its file.
  *
  * Reported, with Confluent's client:
  *   await producer.send(record);
@@ -17,6 +18,7 @@ import type { Value } from '../../domain/values.js';
 import { behaviourOf } from '../../engine/entry-points/entry-kinds.js';
 import type { Entry } from '../../engine/interpreter.js';
 import { idsOf } from '../../kafka/creations.js';
+import { namesBegin } from '../../selection/relevance.js';
 import { about, type Check } from '../check.js';
 import { isExportedOrReturned } from '../queries/exits.js';
 
@@ -35,16 +37,19 @@ export const neverBegins: Check = ({ interpreter, report }) => {
    */
   const idle = new Set<Value>();
   const beginners = new Set<Entry | undefined>();
+  /** The entry points that send without a transaction. Their offsets are part of the same mistake. */
+  const senders = new Set<Entry | undefined>();
   const sendsInTransaction = new Set<Site>();
   const mayBeginElsewhere = (entry: Entry | undefined): boolean =>
     behaviourOf(entry).consumes && beginners.has(entry)
       ? beginners.size > 1
-      : beginners.size > 0 || interpreter.project.mayTransact(linted.main);
-  const isInPublicField = (producer: Value): boolean =>
-    [...interpreter.shared.values()].some(
-      ({ fields, prototype }) =>
-        prototype &&
-        [...fields].some(([name, value]) => value === producer && !linted.privateFields.has(name)),
+      : beginners.size > 0 || namesBegin(linted.main);
+  /** Whether a public field, or a variable of another file, holds a producer. */
+  const isHeldForOthers = (producer: Value): boolean =>
+    [...interpreter.shared].some(([address, { fields, items, prototype }]) =>
+      prototype
+        ? [...fields].some(([name, value]) => value === producer && !linted.privateFields.has(name))
+        : items.includes(producer) && 'site' in address && address.site?.at.file !== linted.file,
     );
   return {
     created(creation) {
@@ -67,8 +72,10 @@ export const neverBegins: Check = ({ interpreter, report }) => {
         sendsInTransaction.has(site) ||
         mayBeginElsewhere(entry) ||
         isExportedOrReturned(interpreter, producer) ||
-        isInPublicField(producer);
-      if (operation === 'send' && idle.has(producer)) {
+        isHeldForOthers(producer);
+      if (operation === 'send') senders.add(entry);
+      const isRefused = operation === 'send' || (operation === 'sendOffsets' && !senders.has(entry));
+      if (isRefused && idle.has(producer)) {
         report({ ...about(event), kind: 'invalid-order', detail: 'no-transaction', unless });
       }
     },
@@ -81,7 +88,7 @@ export const neverBegins: Check = ({ interpreter, report }) => {
       for (const producer of idle) if (values.has(producer)) idle.delete(producer);
     },
     retained(_state, value, target) {
-      if (target.kind === 'term') idle.delete(value);
+      if (target.kind !== 'object' || target.site.at.file !== linted.file) idle.delete(value);
     },
   };
 };
