@@ -75,3 +75,15 @@ export class Events { raise(error) { faults.next(error); } }`,
 
   expect(project.lint('orders.ts')).toEqual(['require-transaction-end']);
 });
+
+it("does not count a subject's value that a success gives too", () => {
+  const project = new TestProject({
+    'orders.ts': service('console.error(error); } finally { this.broken.next(pending());'),
+    'watcher.ts': subscribed('broken')('consumer.resume();'),
+  });
+
+  expect(project.lint('orders.ts')).toEqual([
+    'require-transaction-end',
+    'require-application-recoverable-path',
+  ]);
+});
