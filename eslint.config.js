@@ -1,3 +1,4 @@
+import { readFileSync } from 'node:fs';
 import eslintPlugin from 'eslint-plugin-eslint-plugin';
 import { createNodeResolver, importX } from 'eslint-plugin-import-x';
 import { defineConfig, globalIgnores } from 'eslint/config';
@@ -47,6 +48,11 @@ zones.push({
   from: inSrc(['analysis/domain/name-guesses.ts', 'clients/looks-like-kafka.ts']),
   message: 'A guess from a name must not raise the tier of a fix.',
 });
+
+/** A selector for the members of the types `ClientId` and `InferredClientId`. */
+const CLIENT_ID = `Literal[value=/^(${readFileSync(new URL('src/clients/profile.ts', import.meta.url), 'utf8')
+  .match(/(?<=ClientId =[^;]*')[\w-]+(?=')/g)
+  .join('|')})$/]`;
 
 export default defineConfig(
   globalIgnores(['dist', 'esm', 'coverage', '.cache', 'examples', 'tests/programs', 'tests/fixtures']),
@@ -112,6 +118,24 @@ export default defineConfig(
         },
       ],
       'no-restricted-properties': ['error', { property: 'reactions', message: 'Ask `context.fates`.' }],
+    },
+  },
+  {
+    // A table with an entry for each client is allowed, because the compiler asks for a new client's entry.
+    files: ['src/**/*.ts'],
+    ignores: ['src/clients/**'],
+    rules: {
+      'no-restricted-syntax': [
+        'error',
+        ...[
+          `:matches(BinaryExpression, SwitchCase) > ${CLIENT_ID}`,
+          `MemberExpression[property.name=/^(includes|some|find)$/] > .object ${CLIENT_ID}`,
+          `CallExpression[callee.property.name=/^(includes|has)$/] > ${CLIENT_ID}`,
+        ].map((selector) => ({
+          selector,
+          message: "Ask the client's profile for the fact that matters here.",
+        })),
+      ],
     },
   },
   { files: ['src/rules/**/*.ts'], extends: [eslintPlugin.configs.recommended] },

@@ -3,6 +3,7 @@
  * project's package.json.
  */
 import path from 'node:path';
+import { profileOf } from '../clients/index.js';
 import { forksOf } from '../clients/forks.js';
 import { foldersUpTo, isFile } from '../analysis/project/file-system.js';
 import { dependenciesIn, manifestIn, manifestProblemIn } from '../analysis/project/resolution/manifest.js';
@@ -11,7 +12,7 @@ import { UsageError } from './usage-error.js';
 
 const withForks = (name: string): readonly [string, ...string[]] => [name, ...forksOf(name)];
 
-/** The packages of each client. The printed modules import the first. */
+/** The packages of each client that has a runner and recipes. The printed modules import the first. */
 const PACKAGES = {
   kafkajs: withForks('kafkajs'),
   confluent: withForks('@confluentinc/kafka-javascript'),
@@ -21,7 +22,7 @@ const PACKAGES = {
 
 export type Client = keyof typeof PACKAGES;
 
-const CLIENTS = Object.keys(PACKAGES) as Client[];
+export const CLIENTS = Object.keys(PACKAGES) as Client[];
 
 export interface ClientChoice {
   readonly client: Client;
@@ -72,8 +73,8 @@ export function chooseClient(asked: string | undefined, cwd: string): ClientChoi
   const packages = clientPackagesAt(path.resolve(cwd));
   const client = clientOf(asked, packages);
   const [original] = PACKAGES[client];
-  // Confluent's package has both APIs.
-  const usable = [...PACKAGES[client], ...(client === 'rdkafka' ? PACKAGES.confluent : [])];
+  const { alsoExportedBy } = profileOf(client);
+  const usable = [...PACKAGES[client], ...(alsoExportedBy ? withForks(profileOf(alsoExportedBy).label) : [])];
   return { client, original, installed: usable.find((name) => packages.includes(name)) ?? original };
 }
 

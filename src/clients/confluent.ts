@@ -327,6 +327,7 @@ export const confluent: ClientProfile = {
     needsConnect: 'begin',
     // lib/kafkajs/_producer.js: a second connect() throws.
     renewedByReconnect: false,
+    canReconnect: false,
     // lib/kafkajs/_producer.js of 1.11.1, send: awaits the serializers before it produces.
     delaysSends: ['js.key.serializer.builder', 'js.value.serializer.builder'],
     // types/kafkajs.d.ts, MessageSetEntry
@@ -350,6 +351,8 @@ export const confluent: ClientProfile = {
     // lib/kafkajs/_kafka.js, #mergeConfiguration
     inheritsFromKafka: true,
   },
+  // lib/kafkajs/_consumer.js, #kafkaJSToConsumerConfig: a native key overrides the other.
+  consumer: { autoCommit: { optionKeys: [], keys: [['enable.auto.commit'], ['kafkaJS', 'autoCommit']] } },
   variantsOf: (operation) => variantsOfOperation(operation),
   releases: { package: '@confluentinc/kafka-javascript', ranges: [BEFORE_1_11, SINCE_1_11] },
 };

@@ -58,6 +58,7 @@ const kip1050: ClientProfile = {
   ...UNPACKAGED,
   id: 'kip-1050',
   isJavaPort: true,
+  hasAssumedErrors: true,
   label: 'the producer',
   types: {
     producer: {
@@ -73,6 +74,7 @@ const kip1050: ClientProfile = {
     offsets: 'number',
     alwaysFalse: [],
     secondAbortCuresRefusedAbort: false,
+    hasAbortableAbort: false,
     refusesAbortWhenFatal: false,
   },
   variantsOf: javaVariantsOf,
@@ -82,6 +84,7 @@ const kip1050: ClientProfile = {
 const kafkajsLike: ClientProfile = {
   ...UNPACKAGED,
   id: 'kafkajs-like',
+  standsFor: ['kafkajs', 'confluent'],
   label: 'the client',
   types: {
     producer: {
@@ -101,7 +104,13 @@ const kafkajsLike: ClientProfile = {
     },
   },
   errorClasses: kafkajs.errorClasses,
-  behaviour: { ...confluent.behaviour, operationsOn: 'handle', initialisedBy: 'begin' },
+  behaviour: {
+    ...confluent.behaviour,
+    operationsOn: 'handle',
+    initialisedBy: 'begin',
+    canReconnect: true,
+    hasAbortableAbort: false,
+  },
   variantsOf: (operation, style) =>
     [kafkajs, confluent].flatMap((profile) => profile.variantsOf(operation, style)),
 };

@@ -439,6 +439,7 @@ export const kafkajs: ClientProfile = {
     needsConnect: 'send',
     // src/producer/index.js: disconnect() keeps the transaction manager and its state.
     renewedByReconnect: false,
+    canReconnect: true,
     // src/producer/eosManager/index.js, commit(): waits for no send.
     commitFlushes: false,
     // src/producer/sendMessages.js: a failed request gives back its sequence numbers, and the next send takes
@@ -456,9 +457,13 @@ export const kafkajs: ClientProfile = {
       { path: ['idempotent'], value: true, whenAbsent: 'fault' },
       { path: ['maxInFlightRequests'], value: 1, whenAbsent: 'fault' },
     ],
+    // src/producer/index.js: an idempotent producer with `retries: 0` throws.
+    idempotenceNeedsRetries: true,
     randomByDefault: false,
     inheritsFromKafka: false,
   },
+  // src/consumer/index.js, run; tests/broker/crash-listener.broker.ts
+  consumer: { autoCommit: { method: 'run', optionKeys: [['autoCommit']], keys: [] }, emitsCrashLate: true },
   variantsOf: (operation) => variantsOfOperation(operation),
   // Answers to Heartbeat and OffsetCommit: src/consumer/runner.js.
   consumerVariants: (['UnknownMemberIdException', 'IllegalGenerationException'] as const).flatMap((id) =>

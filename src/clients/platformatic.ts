@@ -413,6 +413,7 @@ export const platformatic: ClientProfile = {
     needsConnect: undefined,
     // dist/clients/base/base.js: a closed client stays closed.
     renewedByReconnect: false,
+    canReconnect: false,
     // dist/clients/producer/transaction.js, commit(): waits for no send.
     commitFlushes: false,
     // dist/clients/producer/producer.js, #performSend(): older releases advance the sequence number only on a
@@ -433,5 +434,12 @@ export const platformatic: ClientProfile = {
     randomByDefault: true,
     inheritsFromKafka: false,
   },
+  consumer: {
+    // dist/clients/consumer/consumer.js, consume
+    autoCommit: { method: 'consume', optionKeys: [['autocommit']], keys: [['autocommit']] },
+    streamMethod: 'consume',
+  },
+  // dist/errors.js, ProtocolError
+  brokerFields: ['apiId', 'apiCode', 'errorCode', 'message'],
   variantsOf: (operation) => variantsOfOperation(operation),
 };

@@ -5,7 +5,7 @@
  */
 import type { Finding } from '../analysis/result.js';
 import { profileOf } from '../clients/index.js';
-import { breaksOnFailedEnd } from '../clients/possible-clients.js';
+import { breaksOnFailedEnd } from '../clients/derived-facts.js';
 import { withoutLateAbort } from '../fixes/rules/no-abort-after-commit/index.js';
 import { createRule } from './create-rule.js';
 import { WHOLE_HANDLER_MESSAGES } from './messages/whole-handler-messages.js';

@@ -7,7 +7,7 @@
  */
 import type { Finding } from '../analysis/result.js';
 import { profileOf } from '../clients/index.js';
-import { breaksOnFailedEnd } from '../clients/possible-clients.js';
+import { breaksOnFailedEnd } from '../clients/derived-facts.js';
 import { abortHandling } from '../fixes/rules/no-abortable-handling-around-abort.js';
 import { leavesProducerUsable, REPEATED_ABORT } from '../taxonomy/index.js';
 import { createRule } from './create-rule.js';

@@ -3,8 +3,9 @@
  *
  * - checks/errors/commit-after-failed-send.ts
  */
+import { profileOf } from '../clients/index.js';
 import type { Finding } from '../analysis/result.js';
-import { breaksOnFailedSend } from '../clients/possible-clients.js';
+import { breaksOnFailedSend } from '../clients/derived-facts.js';
 import { surfacedSend } from '../fixes/rules/no-commit-after-failed-send.js';
 import { createRule } from './create-rule.js';
 import { recoveryAdvice, withRecovery } from './messages/recovery-advice.js';
@@ -15,7 +16,7 @@ const MESSAGE_IDS = { send: 'records', 'maybe-resent': 'lostOrDuplicated', offse
 
 function adviceFor(finding: Finding): Advice {
   // Only `produce()` takes one record. A `send()` may have queued some of its messages before it failed.
-  if (finding.detail === 'full' && finding.client === 'rdkafka') {
+  if (finding.detail === 'full' && profileOf(finding.client).recordArguments) {
     return 'Call `poll()`, wait, and produce the same record again until it is accepted. If you give up, abort instead of committing.';
   }
   if (finding.hasRunner) return 'Rethrow the error, so that the runner aborts the transaction.';

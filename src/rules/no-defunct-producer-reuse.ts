@@ -6,6 +6,7 @@
  * - checks/errors/kept-producer.ts
  * - checks/errors/refused-call.ts
  */
+import { profileOf } from '../clients/index.js';
 import type { Finding } from '../analysis/result.js';
 import { createRule, PRECEDENCE_OPTION } from './create-rule.js';
 import { wordsOf } from './messages/wording.js';
@@ -27,7 +28,7 @@ const MESSAGE_IDS = {
 
 /** An exit in a CRASH listener can lose a record, as tests/broker/crash-listener.broker.ts shows. */
 const whereToExit = ({ client, isInConsumer, catchesBadRecords }: Finding): string =>
-  client === 'kafkajs' && isInConsumer && !catchesBadRecords
+  profileOf(client).consumer?.emitsCrashLate && isInConsumer && !catchesBadRecords
     ? ' Exit in the handler: a CRASH listener runs too late.'
     : '';
 

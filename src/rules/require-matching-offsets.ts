@@ -5,6 +5,7 @@
  * - checks/offsets/stale-offsets.ts
  * - checks/offsets/unfinished-batch.ts
  */
+import { commitsWithCallback } from '../clients/derived-facts.js';
 import { methodsOf } from '../clients/index.js';
 import { createRule } from './create-rule.js';
 
@@ -55,7 +56,7 @@ export const requireMatchingOffsets = createRule({
   message: ({ detail, client, hasRunner }) => {
     // The runner promisifies librdkafka's method under another name.
     const names =
-      hasRunner && client === 'rdkafka'
+      hasRunner && commitsWithCallback(client)
         ? ['sendOffsets']
         : methodsOf(client, 'sendOffsets').map(({ name }) => name);
     const methods = [...new Set(names)].map((name) => `\`${name}()\``).join(' and ');

@@ -8,7 +8,7 @@
  * - checks/usage/use-after-abort.ts
  */
 import type { Finding } from '../analysis/result.js';
-import { breaksOnFailedEnd, breaksOnFailedSend } from '../clients/possible-clients.js';
+import { breaksOnFailedEnd, breaksOnFailedSend } from '../clients/derived-facts.js';
 import { isRefusal } from '../clients/refusal.js';
 import { createRule } from './create-rule.js';
 import { recoveryAdvice, withRecovery } from './messages/recovery-advice.js';

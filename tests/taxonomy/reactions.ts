@@ -4,7 +4,7 @@
  */
 import { profileOf, variantsInAnyStyle, type ClientId, type ErrorVariant } from '../../src/clients/index.js';
 import { categoryOfError } from '../../src/clients/overrides.js';
-import { breaksOnFailedEnd, breaksOnFailedSend } from '../../src/clients/possible-clients.js';
+import { breaksOnFailedEnd, breaksOnFailedSend } from '../../src/clients/derived-facts.js';
 import {
   CATEGORIES,
   isAccepted,

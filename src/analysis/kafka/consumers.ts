@@ -1,5 +1,5 @@
 /* What the settings of a consumer say about how it calls its handlers and commits its offsets. */
-import type { ClientId } from '../../clients/index.js';
+import { profileOf, type AutoCommit } from '../../clients/index.js';
 import { returning, type Outcome, type State } from '../domain/state.js';
 import type { Value } from '../domain/values.js';
 import { behaviourOf, type EntryKind } from '../engine/entry-points/entry-kinds.js';
@@ -36,10 +36,10 @@ export const isRedelivering = (entry: Entry | undefined): boolean =>
 /** Whether an operation shows that its entry point processes the records of a consumer. */
 export function isConsuming({ interpreter, client, operation, invocation }: OperationEvent): boolean {
   if (isRedelivering(interpreter.entry)) return true;
-  // Platformatic's consumer has no handler: the program reads its stream.
+  // A consumer with a stream has no handler: the program reads the records itself.
   if (operation === 'send') {
     return (
-      client === 'platformatic' &&
+      profileOf(client).consumer?.streamMethod !== undefined &&
       derivesFrom(interpreter, invocation, (source) => isDelivered(interpreter, source))
     );
   }
@@ -73,32 +73,6 @@ export function callPayloadPause(
   markPaused(interpreter, call);
   return [returning(call.state, interpreter.values.library('resumeConsumer'))];
 }
-
-interface AutoCommit {
-  /** The method whose options count first; only they count if `keys` is empty. */
-  readonly method?: string;
-  readonly optionKeys: readonly (readonly string[])[];
-  /** The keys in the consumer's own settings. The first that is given counts. */
-  readonly keys: readonly (readonly string[])[];
-  /** A setting that leaves nothing to commit when it is false, unless the program calls the method. */
-  readonly store?: { readonly key: string; readonly method: string };
-}
-
-/** Where each client reads whether to commit offsets by itself. All of them do by default. */
-export const AUTO_COMMIT: Partial<Record<ClientId, AutoCommit>> = {
-  // src/consumer/index.js, run
-  kafkajs: { method: 'run', optionKeys: [['autoCommit']], keys: [] },
-  // lib/kafkajs/_consumer.js, #kafkaJSToConsumerConfig: a native key overrides the other.
-  confluent: { optionKeys: [], keys: [['enable.auto.commit'], ['kafkaJS', 'autoCommit']] },
-  // librdkafka/CONFIGURATION.md
-  rdkafka: {
-    optionKeys: [],
-    keys: [['enable.auto.commit']],
-    store: { key: 'enable.auto.offset.store', method: 'offsetsStore' },
-  },
-  // dist/clients/consumer/consumer.js, consume
-  platformatic: { method: 'consume', optionKeys: [['autocommit']], keys: [['autocommit']] },
-};
 
 /** What some settings say of auto-commit; `absent` if none of the keys is given. */
 export function autoCommitIn(

@@ -1,5 +1,5 @@
 /* The functions that a client calls back: the handlers of a consumer, and the listeners of its events. */
-import { typeOf } from '../../clients/index.js';
+import { profileOf, typeOf } from '../../clients/index.js';
 import { newError, Status } from '../domain/errors.js';
 import { heapObject, withField } from '../domain/heap.js';
 import { newSession } from '../domain/sessions.js';
@@ -24,7 +24,7 @@ const isListening = ({ name }: ClientCall): boolean =>
 /** The listener that a call registers for an event of a librdkafka producer. */
 export function listenerOf(event: ClientCall, name: string): Value | undefined {
   const [first, listener] = event.invocation.args;
-  const isProducer = event.client === 'rdkafka' && kindOf(event.receiver) === 'producer';
+  const isProducer = profileOf(event.client).hasProducerEvents && kindOf(event.receiver) === 'producer';
   return isProducer && isListening(event) && constantTextOf(first) === name && isFunction(listener)
     ? listener
     : undefined;

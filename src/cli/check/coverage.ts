@@ -1,3 +1,4 @@
+import { isUnidentified } from '../../clients/derived-facts.js';
 import { clientNameIn } from '../../analysis/results/findings/client-name.js';
 import { locationKey } from '../../analysis/results/line-key.js';
 import type { Analysis, ErrorSource } from '../../analysis/result.js';
@@ -10,7 +11,7 @@ export const UNKNOWN_CLIENT = 'unknown';
 const INSIDE_TRANSACTION: readonly Operation[] = ['send', 'sendOffsets', 'commit', 'abort'];
 
 const nameOf = (client: ClientId, path: string): string =>
-  client === 'kip-1050' || client === 'kafkajs-like' ? UNKNOWN_CLIENT : clientNameIn(path, client);
+  isUnidentified(client) ? UNKNOWN_CLIENT : clientNameIn(path, client);
 
 export interface AnalysedFile extends Pick<Analysis, 'sources' | 'footprint'> {
   readonly name: string;

@@ -3,10 +3,11 @@
  * `check` adds it.
  */
 import { dirname } from 'node:path';
+import { possibleClients } from '../../clients/derived-facts.js';
 import { valueFor } from '../../analysis/checks/finding-kind.js';
 import type { Finding, Footprint } from '../../analysis/result.js';
 import type { ClientId } from '../../clients/index.js';
-import { clientsAt, type Client } from '../client-choice.js';
+import { CLIENTS, clientsAt, type Client } from '../client-choice.js';
 import type { RecipeName } from '../recipes.js';
 import type { SourceFile } from '../source-file.js';
 import { DESCRIPTORS } from '../kind-descriptors.js';
@@ -53,9 +54,9 @@ function recipeFor(finding: Finding, remedies: readonly Remedy[]): RecipeName | 
  * A producer that is known only by its methods may belong to kafkajs or to Confluent's client. The file's
  * package.json can tell.
  */
-function clientOf(id: Exclude<ClientId, 'kip-1050'>, { path }: SourceFile): Client | undefined {
-  if (id !== 'kafkajs-like') return id;
-  const clients = clientsAt(dirname(path)).filter((one) => one === 'kafkajs' || one === 'confluent');
+function clientAmong(possible: readonly Client[], { path }: SourceFile): Client | undefined {
+  const clients =
+    possible.length > 1 ? clientsAt(dirname(path)).filter((one) => possible.includes(one)) : possible;
   return clients.length === 1 ? clients[0] : undefined;
 }
 
@@ -78,8 +79,9 @@ export function recipePointer(
   invocation: string,
   isAlternative = false,
 ): RecipePointer | undefined {
-  if (id === 'kip-1050') return undefined;
-  const client = clientOf(id, file);
+  const possible = CLIENTS.filter((one) => possibleClients(id).includes(one));
+  if (possible.length === 0) return undefined;
+  const client = clientAmong(possible, file);
   const args = client ? [name, '--client', client, ...languageFlagOf(file)] : ['--help'];
   const recipeCommand = [invocation, 'recipe', ...args].join(' ');
   const action = client ? 'run' : 'choose your client from';

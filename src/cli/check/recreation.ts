@@ -18,8 +18,16 @@ export const RECREATION_RULES: readonly string[] = [
 export const EXIT_IN_CONSUMER =
   'If a consumer that is told to exit uses the same producer, exit instead of replacing it.';
 
-export const producerApiOf = (client: ClientId): ProducerApi =>
-  client === 'confluent' || client === 'kafkajs-like' ? 'kafkajs' : client;
+const PRODUCER_APIS: Readonly<Record<ClientId, ProducerApi>> = {
+  kafkajs: 'kafkajs',
+  'kafkajs-like': 'kafkajs',
+  confluent: 'kafkajs',
+  rdkafka: 'rdkafka',
+  platformatic: 'platformatic',
+  'kip-1050': 'kip-1050',
+};
+
+export const producerApiOf = (client: ClientId): ProducerApi => PRODUCER_APIS[client];
 
 /**
  * The API of the producer that the help of a finding asks a publisher to recreate. The rules above are not

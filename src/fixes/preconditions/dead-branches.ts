@@ -1,4 +1,5 @@
 /* When a branch that the analysis takes for dead can run after all. */
+import { profileOf } from '../../clients/index.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
 import { calledMethod } from '../../support/syntax/static-name.js';
 import { isParameter } from '../../support/syntax/variables.js';
@@ -11,18 +12,11 @@ import { isHandler } from '../../support/syntax/node-kinds.js';
 import { awaitsUnknownCode } from './failures.js';
 import { attemptOf } from './handlers.js';
 
-/** The fields of a Platformatic error that depend on the code which the broker has sent. */
-const BROKER_FIELDS: ReadonlySet<string> = new Set(['apiId', 'apiCode', 'errorCode', 'message']);
-
-/**
- * Whether a handler tests for a code that the broker should not send there, but that Platformatic would pass
- * on.
- */
+/** Whether a handler tests for a code that the broker should not send, but that the client would pass on. */
 const testsUnexpectedCode = ({ analysis, finding }: FixContext): boolean =>
-  finding.client === 'platformatic' &&
   [...analysis.errorTests].some(
     ([test, { canBeTrue, property, sources }]) =>
-      BROKER_FIELDS.has(property) &&
+      profileOf(finding.client).brokerFields?.includes(property) &&
       (test === finding.node || (!canBeTrue && sources.some(({ id }) => id === finding.error))),
   );
 
@@ -31,7 +25,7 @@ const testsUnexpectedCode = ({ analysis, finding }: FixContext): boolean =>
  * `this.producer = given ?? create()`.
  */
 function acceptsOtherProducer({ analysis, finding, sourceCode }: FixContext): boolean {
-  if (finding.client === 'kip-1050') return false;
+  if (profileOf(finding.client).isJavaPort) return false;
   const receivers = analysis.sources.flatMap(({ node }) => calledMethod(node)?.receiver ?? []).map(unwrapped);
   const isGiven = (value: TSESTree.Node): boolean => {
     const node = unwrapped(value);

@@ -5,6 +5,7 @@
  *   if (error instanceof TransactionAbortableException) await producer.abortTransaction();
  *   else console.error(error);
  */
+import { profileOf } from '../../clients/index.js';
 import { oncePer } from '../../support/memoize.js';
 import { contains, enclosingCatch, enclosingFunction } from '../../support/syntax/enclosing.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
@@ -178,7 +179,7 @@ function promisesToContinue(
 export const safeDefaultOf = oncePer((context: FixContext): SafeDefault | undefined => {
   const { sourceCode, finding } = context;
   const { node: handler } = finding;
-  if (finding.client !== 'kip-1050' || handler.type !== T.CatchClause) return undefined;
+  if (!profileOf(finding.client).isJavaPort || handler.type !== T.CatchClause) return undefined;
   const last = lastBranchOf(context, handler.body);
   if (!last || handler.param?.type !== T.Identifier) return undefined;
   const errorName = handler.param.name;

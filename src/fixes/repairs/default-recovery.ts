@@ -1,5 +1,5 @@
 /* Sends unknown errors to the recovery that a handler has for other errors. */
-import { breaksOnFailedEnd } from '../../clients/possible-clients.js';
+import { breaksOnFailedEnd } from '../../clients/derived-facts.js';
 import { contains, enclosingFunction, enclosingTry } from '../../support/syntax/enclosing.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
 import { alwaysLeaves, exitsOf, isJump } from '../../support/syntax/exits.js';

@@ -6,7 +6,7 @@
  * Without its resend it would swallow the timeout, and the transaction would be committed without the record.
  * So the same fix lets every error propagate.
  */
-import { breaksOnFailedSend } from '../../clients/possible-clients.js';
+import { breaksOnFailedSend } from '../../clients/derived-facts.js';
 import { contains } from '../../support/syntax/enclosing.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
 import { exitsOf } from '../../support/syntax/exits.js';

@@ -1,4 +1,5 @@
 /* Finds the parts of a retry that a restart can repair: the begin, the send, its handler and the resend. */
+import { profileOf } from '../../clients/index.js';
 import { contains, enclosingFunction, enclosingTry } from '../../support/syntax/enclosing.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
 import { isFunction, isLoop, type Handler } from '../../support/syntax/node-kinds.js';
@@ -37,7 +38,7 @@ export function retryOf(context: FixContext): Retry | undefined {
     node !== undefined &&
     calledMethod(node)?.name === 'send' &&
     directOperationsAt(context, node).has('send');
-  if (client !== 'kip-1050' || (detail !== 'handler' && detail !== 'loop')) return undefined;
+  if (!profileOf(client).isJavaPort || (detail !== 'handler' && detail !== 'loop')) return undefined;
   if (!isSend(send) || !isSend(resend)) return undefined;
   const begin = beginOf(context, send);
   const shape = send === resend ? inLoop(context, send) : inHandler(context, send, resend);

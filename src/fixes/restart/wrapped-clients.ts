@@ -3,6 +3,8 @@
  * around them, even if it has the Java client's methods.
  */
 import { dirname, join } from 'node:path';
+import { profiles } from '../../clients/index.js';
+import { breaksOnFailedSend } from '../../clients/derived-facts.js';
 import { MAX_SCANNED_BYTES } from '../../analysis/coverage-limits.js';
 import { perProject } from '../../analysis/project/snapshot.js';
 import { foldersUpTo, isFile, readSource } from '../../analysis/project/file-system.js';
@@ -12,7 +14,9 @@ import { forksOf } from '../../clients/forks.js';
 import { AST_TOKEN_TYPES } from '../../support/syntax/estree.js';
 import type { FixContext } from '../candidate.js';
 
-const PACKAGES = ['kafkajs', '@platformatic/kafka'].flatMap((name) => [name, ...forksOf(name)]);
+const PACKAGES = profiles.flatMap(({ id, label }) =>
+  breaksOnFailedSend(id) ? [label, ...forksOf(label)] : [],
+);
 /** Matches `node_modules/kafkajs` and `npm:kafkajs@2`, but not `instrumentation-kafkajs`. */
 const PACKAGE_NAME = new RegExp(`(?<![\\w.-])(?:${PACKAGES.join('|')})(?![\\w.-])`);
 const LOCK_FILES = [

@@ -1,6 +1,6 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
 import type { Finding } from '../../analysis/result.js';
-import type { ClientId } from '../../clients/index.js';
+import { profileOf } from '../../clients/index.js';
 import { isDeclaredAsExport, resolved, variableOf } from '../../support/syntax/variables.js';
 import { NEEDS_ALL_OFFSETS } from '../applicability.js';
 import type { Candidate, FixContext } from '../candidate.js';
@@ -8,33 +8,32 @@ import { replaced } from '../editing/change.js';
 import { appendedProperty, propertyNamed } from '../editing/properties.js';
 
 const NATIVE_KEY = 'enable.auto.commit';
-const KEYS: Readonly<Partial<Record<ClientId, string>>> = {
-  kafkajs: 'autoCommit',
-  confluent: 'autoCommit',
-  platformatic: 'autocommit',
-};
 
-const keyOf = ({ client, detail }: Finding): string =>
-  (detail === 'native' ? undefined : KEYS[client]) ?? NATIVE_KEY;
+/** The setting to write: `['autoCommit']`, or `['autoCommit', 'kafkaJS']` if it belongs in a block. */
+function settingOf({ client, detail }: Finding): readonly [key: string, block?: string | undefined] {
+  const { optionKeys = [], keys = [] } = profileOf(client).consumer?.autoCommit ?? {};
+  const [key = NATIVE_KEY, block] = [...optionKeys, ...keys].at(-1)?.toReversed() ?? [];
+  return detail === 'native' ? [NATIVE_KEY] : [key, block];
+}
 
 const switchedOff = (key: string): string => `${key === NATIVE_KEY ? `'${key}'` : key}: false`;
 
-function placeOf({ client, detail }: Finding): string {
-  if (detail === 'options') return `the options of \`${client === 'kafkajs' ? 'run' : 'consume'}()\``;
-  return client === 'confluent' && detail !== 'native'
-    ? "the consumer's `kafkaJS` options"
-    : "the consumer's options";
+function placeOf(finding: Finding): string {
+  const { method = '' } = profileOf(finding.client).consumer?.autoCommit ?? {};
+  if (finding.detail === 'options') return `the options of \`${method}()\``;
+  const [, block] = settingOf(finding);
+  return block ? `the consumer's \`${block}\` options` : "the consumer's options";
 }
 
 /** How the client switches auto-commit off, and where. */
 export const autoCommitSettingOf = (finding: Finding): { setting: string; place: string } => ({
-  setting: switchedOff(keyOf(finding)),
+  setting: switchedOff(settingOf(finding)[0]),
   place: placeOf(finding),
 });
 
 /** Switches auto-commit off in the options of the reported call. */
 export function autoCommitOff({ finding, sourceCode }: FixContext): Candidate<'switchOff'>[] {
-  const { node, client } = finding;
+  const { node } = finding;
   const literalOf = (value: TSESTree.Node | undefined): TSESTree.ObjectExpression | undefined => {
     const object = value && resolved(sourceCode, value);
     const variable = value && variableOf(sourceCode, value);
@@ -56,9 +55,9 @@ export function autoCommitOff({ finding, sourceCode }: FixContext): Candidate<'s
   };
   const options = literalOf('arguments' in node ? node.arguments[0] : node);
   if (!options) return [];
-  const key = keyOf(finding);
-  if (client !== 'confluent' || key === NATIVE_KEY) return setIn(options, key);
+  const [key, blockName] = settingOf(finding);
+  if (!blockName) return setIn(options, key);
   // The native key overrides a `kafkaJS` block that cannot be edited.
-  const block = literalOf(propertyNamed(options, 'kafkaJS')?.value);
+  const block = literalOf(propertyNamed(options, blockName)?.value);
   return block ? setIn(block, key) : setIn(options, NATIVE_KEY);
 }

@@ -1,3 +1,4 @@
+import { profileOf } from '../../clients/index.js';
 import { constantOf } from '../../support/syntax/constants.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
 import { isAbsentValue } from '../../support/syntax/node-kinds.js';
@@ -76,7 +77,8 @@ export function requiredSetting({ finding, sourceCode, target }: FixContext): Ca
   const setting = quoted?.['setting'];
   const value = quoted?.['value'];
   if (detail !== 'setting' || setting === undefined || value === undefined) return [];
-  const needsRetries = finding.client === 'kafkajs' && setting.includes('idempotent');
+  const needsRetries =
+    profileOf(finding.client).transactional.idempotenceNeedsRetries && setting.includes('idempotent');
   const applicability = needsRetries && !allowsRetries(sourceCode, finding.call) ? NEEDS_RETRIES : SAFE;
   const candidate = (change: Candidate<MessageIds>['change']): Candidate<MessageIds>[] => [
     { change, messageId: 'setRequired', data: { setting, value }, applicability },

@@ -3,7 +3,7 @@
  * that says so.
  */
 import type { Analysis, EntryPoint, ErrorOutcome, Finding } from '../../analysis/result.js';
-import { breaksOnFailedEnd } from '../../clients/possible-clients.js';
+import { breaksOnFailedEnd } from '../../clients/derived-facts.js';
 import { contains, enclosingClass } from '../../support/syntax/enclosing.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
 import { lastNameOf } from '../../support/syntax/static-name.js';

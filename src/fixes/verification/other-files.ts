@@ -1,6 +1,6 @@
 /* Judges a repair in a function that other files call, by what those callers can see of it. */
 import type { Analysis, ErrorOutcome } from '../../analysis/result.js';
-import { breaksOnFailedEnd } from '../../clients/possible-clients.js';
+import { breaksOnFailedEnd } from '../../clients/derived-facts.js';
 import { contains } from '../../support/syntax/enclosing.js';
 import { NEEDS_REVIEW, OTHER_FILES_CALL, SAFE, type Applicability } from '../applicability.js';
 import type { FixContext } from '../candidate.js';

@@ -3,7 +3,7 @@
  * delivers the record again, even if the transaction has committed its offset.
  */
 import type { EntryPoint, Finding } from '../../analysis/result.js';
-import { breaksOnFailedSend } from '../../clients/possible-clients.js';
+import { breaksOnFailedSend } from '../../clients/derived-facts.js';
 import { enclosingTry } from '../../support/syntax/enclosing.js';
 import { AST_NODE_TYPES as T } from '../../support/syntax/estree.js';
 import { DOUBLES_RECORD, safeIf, type Applicability } from '../applicability.js';

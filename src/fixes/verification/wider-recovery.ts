@@ -1,6 +1,6 @@
 /* Judges a fix that runs the user's recovery for more errors. */
 import type { Analysis, ErrorOutcome } from '../../analysis/result.js';
-import { breaksOnFailedSend } from '../../clients/possible-clients.js';
+import { breaksOnFailedSend } from '../../clients/derived-facts.js';
 import { REPLAYS_COMMIT, SAFE, UNRESOLVED, type Applicability } from '../applicability.js';
 import type { Proposal } from '../candidate.js';
 import type { ToOld } from '../editing/change.js';

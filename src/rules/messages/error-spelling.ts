@@ -31,7 +31,11 @@ const LOCAL_CODES: Readonly<Partial<Record<RowId, string>>> = {
 };
 
 /** The object that has a client's codes, from the package's exports. */
-const CODE_TABLES: Readonly<Partial<Record<ClientId, string>>> = {
+const CODE_TABLES: Readonly<Record<ClientId, string | undefined>> = {
+  kafkajs: undefined,
+  platformatic: undefined,
+  'kafkajs-like': undefined,
+  'kip-1050': undefined,
   confluent: 'KafkaJS.ErrorCodes',
   rdkafka: 'CODES.ERRORS',
 };
@@ -48,7 +52,9 @@ export const constantAccess = (client: ClientId, name: string): string =>
  * allowed. The flags of Confluent's KafkaJS API are always false, and Platformatic nests its errors and gives
  * timeouts the code of network errors.
  */
-export const RESUMABLE_TESTS: Readonly<Partial<Record<ClientId, string>>> = {
+export const RESUMABLE_TESTS: Readonly<Record<ClientId, string | undefined>> = {
+  kafkajs: undefined,
+  'kafkajs-like': undefined,
   confluent: `error.code === ${constantAccess('confluent', 'ERR__TIMED_OUT')}`,
   rdkafka: 'error.isRetriable',
   platformatic: "error.findBy?.('code', 'PLT_KFK_NETWORK')",

@@ -1,8 +1,8 @@
 /* The phrases that fill the placeholders of the rules' messages. */
 import type { Finding, NamedError, RemoteLocation } from '../../analysis/result.js';
-import { methodsOf, type ErrorVariant } from '../../clients/index.js';
+import { methodsOf, profileOf, type ErrorVariant } from '../../clients/index.js';
 import { categoryOfError } from '../../clients/overrides.js';
-import { breaksOnFailedSend } from '../../clients/possible-clients.js';
+import { breaksOnFailedSend, commitsWithCallback } from '../../clients/derived-facts.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
 import { isFunction } from '../../support/syntax/node-kinds.js';
 import { lastNameOf } from '../../support/syntax/static-name.js';
@@ -52,7 +52,9 @@ export function exampleOf(
     const alike = [...variants].filter((one) => one.row === row && categoryIn(one) === categoryIn(variant));
     // An unidentified client may not have Java's names.
     const own =
-      isGuessed && client === 'kip-1050' ? undefined : errorNameAmong(alike, row, client, operation);
+      isGuessed && profileOf(client).hasAssumedErrors
+        ? undefined
+        : errorNameAmong(alike, row, client, operation);
     const name = own ?? (row === 'TimeoutException' ? 'a timeout' : undefined);
     return name === undefined ? undefined : { row, name };
   };
@@ -100,7 +102,7 @@ export const rethrowOrGiveUp = ({ isLastHandler }: Finding, rethrow = 'rethrow t
 export const passErrorOn = (finding: Finding, rethrow?: string): string =>
   rethrowOrGiveUp(
     finding,
-    finding.client === 'rdkafka' && isFunction(finding.handler ?? finding.node)
+    commitsWithCallback(finding.client) && isFunction(finding.handler ?? finding.node)
       ? 'pass the error to your caller'
       : rethrow,
   );

@@ -113,6 +113,8 @@ const NOT_FAKED = [
   'secondAbortCuresRefusedAbort',
   'refusesAbortWhenFatal',
   'renewedByReconnect',
+  'canReconnect',
+  'hasAbortableAbort',
   // The generated programs always connect first.
   'needsConnect',
   // They have no serializers.

@@ -25,7 +25,7 @@
  *   );
  */
 import { profileOf } from '../../../clients/index.js';
-import { breaksOnFailedEnd } from '../../../clients/possible-clients.js';
+import { breaksOnFailedEnd } from '../../../clients/derived-facts.js';
 import { isAccepted, type TransactionState } from '../../../taxonomy/index.js';
 import { has, Status, type ErrorRecord, type ErrorOrigin } from '../../domain/errors.js';
 import { maskOf, overlap, without, type VariantTable } from '../../domain/variants.js';

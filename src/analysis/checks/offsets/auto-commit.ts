@@ -9,11 +9,11 @@
  * Accepted:
  *   await consumer.run({ eachMessage: transactWithOffsets, autoCommit: false });
  */
-import type { ClientId } from '../../../clients/index.js';
+import { profileOf, type ClientId } from '../../../clients/index.js';
 import { reachable } from '../../domain/reachability.js';
 import type { Site } from '../../domain/sites.js';
 import type { Value } from '../../domain/values.js';
-import { AUTO_COMMIT, autoCommitIn } from '../../kafka/consumers.js';
+import { autoCommitIn } from '../../kafka/consumers.js';
 import { firstSetting, settingIn } from '../../kafka/settings-reader.js';
 import type { Check } from '../check.js';
 import { useOfClientMember } from '../queries/client-members.js';
@@ -49,7 +49,7 @@ export const autoCommit: Check = ({ interpreter, report }) => {
   const consumersByHandler = new Map<Value | undefined, Value>();
   return {
     createdConsumer({ client, state, site, created, settings, at }) {
-      const { method, keys = [], store } = AUTO_COMMIT[client] ?? {};
+      const { method, keys = [], store } = profileOf(client).consumer?.autoCommit ?? {};
       // The first entry is the consumer's own settings. The rest are shared by all clients of a `Kafka`
       // object, and are ignored if unknown.
       const known = settings.filter((part, index) => index === 0 || part.kind !== 'term');
@@ -76,7 +76,7 @@ export const autoCommit: Check = ({ interpreter, report }) => {
       if (method === undefined) applySetting(consumer, setting, place);
     },
     called({ client, name, method, receiver, invocation: { state, site, args } }) {
-      const where = AUTO_COMMIT[client];
+      const where = profileOf(client).consumer?.autoCommit;
       // kafkajs reads `autoCommit` only in `run()`, so it does not matter how the consumer was created.
       if (!consumers.has(receiver) && where?.method === name && where.keys.length === 0 && args[0]) {
         consumers.set(receiver, { client, setting: 'absent', isNative: false, group: undefined });

@@ -12,6 +12,7 @@
  *   const stream = await consumer.consume({ topics, autocommit: false, mode: 'committed' });
  *   for await (const message of stream) await transact(message).catch(() => process.exit(1));
  */
+import { profileOf } from '../../../clients/index.js';
 import type { Site } from '../../domain/sites.js';
 import { fieldNameOf, constantTextOf, type Value } from '../../domain/values.js';
 import type { OperationEvent } from '../../kafka/events.js';
@@ -44,7 +45,7 @@ export const startPosition: Check = ({ interpreter, report }) => {
   const stopping = new Set<Site | undefined>();
   return {
     called({ client, name, receiver, invocation: { state, site, args } }) {
-      if (client !== 'platformatic' || name !== 'consume' || !args[0]) return;
+      if (name !== profileOf(client).consumer?.streamMethod || !args[0]) return;
       const mode = wrongModeOf(settingIn(interpreter, state, args[0], ['mode']));
       if (!streams.has(receiver) || !mode) streams.set(receiver, mode && { site, mode });
     },

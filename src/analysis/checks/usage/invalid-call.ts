@@ -157,8 +157,9 @@ export const undefinedGroup: Check = ({ report }) => {
   const withGroup = new Set<Location>();
   return {
     operation(event) {
-      const { operation, client, state, site, invocation } = event;
-      const [options] = operation === 'sendOffsets' && client === 'kafkajs' ? invocation.args : [];
+      const { method, state, site, invocation } = event;
+      const [shape] = method.takes ?? [];
+      const [options] = shape?.is === 'object' && 'consumerGroupId' in shape.fields ? invocation.args : [];
       const offsets = options && state.heap.get(options);
       if (!offsets) return;
       const group = offsets.fields.get('consumerGroupId');

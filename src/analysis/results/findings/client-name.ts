@@ -8,9 +8,9 @@ import { dependenciesIn } from '../../project/resolution/manifest.js';
  * nearest package.json with either of them decides.
  */
 export function clientNameIn(file: string, client: ClientId): string {
-  const { label } = profileOf(client);
-  if (client !== 'rdkafka') return label;
-  const packages = [label, profileOf('confluent').label];
+  const { label, alsoExportedBy } = profileOf(client);
+  if (!alsoExportedBy) return label;
+  const packages = [label, profileOf(alsoExportedBy).label];
   const declared = [...foldersUpTo(dirname(file))].flatMap((folder) =>
     packages.filter((name) => dependenciesIn(folder).has(name)),
   );

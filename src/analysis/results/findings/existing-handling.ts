@@ -1,5 +1,5 @@
 /* What a program already does, so that the advice of a finding does not ask for it. */
-import { breaksOnFailedSend } from '../../../clients/possible-clients.js';
+import { breaksOnFailedSend } from '../../../clients/derived-facts.js';
 import type { Operation } from '../../../taxonomy/index.js';
 import type { CheckReport } from '../../checks/check.js';
 import type { TestRecord } from '../../checks/errors/error-checks.js';

@@ -1,4 +1,5 @@
 /* Tells a producer whose creation was seen from one that only has a client's type, and may be a wrapper. */
+import { profileOf } from '../../../clients/index.js';
 import { oncePer } from '../../../support/memoize.js';
 import type { CheckReport } from '../../checks/check.js';
 import { userSite } from '../../checks/queries/places.js';
@@ -24,4 +25,4 @@ const callsOnUnseenProducers = oncePer(
  * client's errors.
  */
 export const mayBeWrapped = (run: Run, { client, call }: CheckReport): boolean =>
-  client !== 'kip-1050' && callsOnUnseenProducers(run).has(userSite(call).at);
+  !profileOf(client).isJavaPort && callsOnUnseenProducers(run).has(userSite(call).at);

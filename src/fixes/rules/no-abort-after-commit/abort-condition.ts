@@ -32,7 +32,12 @@ interface CommitErrorTests {
   readonly needsAbort: string;
 }
 
-const COMMIT_ERROR_TESTS: Readonly<Partial<Record<ClientId, CommitErrorTests>>> = {
+/** Undefined where no fix repeats a commit. */
+const COMMIT_ERROR_TESTS: Readonly<Record<ClientId, CommitErrorTests | undefined>> = {
+  kafkajs: undefined,
+  platformatic: undefined,
+  'kafkajs-like': undefined,
+  'kip-1050': undefined,
   // Confluent's errors do not say whether they are abortable, so abort after anything but a timeout.
   confluent: { type: 'Error', timedOut: "commitError.name === 'KafkaJSTimeout'", needsAbort: 'true' },
   rdkafka: {

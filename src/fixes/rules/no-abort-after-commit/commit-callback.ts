@@ -4,6 +4,7 @@
  *     if (!error.isTxnRequiresAbort) return done(error); // added
  *     producer.abortTransaction(() => done(error));
  */
+import { hasAbortFlag } from '../../../clients/derived-facts.js';
 import { enclosingFunction } from '../../../support/syntax/enclosing.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../../support/syntax/estree.js';
 import { isFunction, type FunctionNode } from '../../../support/syntax/node-kinds.js';
@@ -29,7 +30,7 @@ export function abortIfRequired(context: FixContext, commit: TSESTree.Node): Can
   const { node: abort, client } = finding;
   const fn = enclosingFunction(abort);
   const [error] = fn?.parent === commit ? fn.params : [];
-  if (client !== 'rdkafka' || error?.type !== T.Identifier || abort.type !== T.CallExpression) return [];
+  if (!hasAbortFlag(client) || error?.type !== T.Identifier || abort.type !== T.CallExpression) return [];
   // After a successful commit there is no error to test.
   const followsSuccess = analysis.allFindings.some(
     (one) => one.kind === finding.kind && one.node === abort && one.error === undefined,

@@ -1,0 +1,35 @@
+/* Facts about a client that follow from the fields of its profile. */
+import { membersOf, profileOf, variantsInAnyStyle, type ClientId, type MethodMember } from './index.js';
+
+/** Whether a producer is known only by its methods, so that its package and its settings are unknown. */
+export const isUnidentified = (client: ClientId): boolean => profileOf(client).versions.length === 0;
+
+/** The clients that advice and fixes must allow for. */
+export const possibleClients = (client: ClientId): readonly ClientId[] =>
+  profileOf(client).standsFor ?? [client];
+
+/** Whether the producer can lose its next record, or refuse it, after a failed send and an abort. */
+export const breaksOnFailedSend = (client: ClientId): boolean =>
+  possibleClients(client).some((id) => profileOf(id).behaviour.reusableAfterFailedSend !== 'always');
+
+/** Whether the producer is unusable after any failed commit or abort. */
+export const breaksOnFailedEnd = (client: ClientId): boolean =>
+  possibleClients(client).some((id) => profileOf(id).behaviour.stuckAfterFailedEnd);
+
+const hasMethod = (client: ClientId, test: (method: MethodMember) => boolean): boolean =>
+  membersOf(client).some(({ member }) => member.is === 'method' && test(member));
+
+/** Whether a commit gives its error only to a callback. */
+export const commitsWithCallback = (client: ClientId): boolean =>
+  hasMethod(client, ({ operation, style }) => operation === 'commit' && style === 'callback');
+
+/** Whether a transaction can be given up without telling the broker. */
+export const canCancel = (client: ClientId): boolean => hasMethod(client, ({ role }) => role === 'local-end');
+
+/** Whether a send can be refused because a local queue is full. */
+export const hasSendQueue = (client: ClientId): boolean =>
+  variantsInAnyStyle(client, 'send').some(({ beforeSend }) => beforeSend);
+
+/** Whether the error of a commit has the flag `isTxnRequiresAbort`. */
+export const hasAbortFlag = (client: ClientId): boolean =>
+  variantsInAnyStyle(client, 'commit').some(({ layers }) => layers[0].fields['isTxnRequiresAbort'] === true);
