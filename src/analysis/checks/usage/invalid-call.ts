@@ -22,7 +22,7 @@ import type { State } from '../../domain/state.js';
 import { fieldNameOf, isFunction, isNullish, constantTextOf, type Value } from '../../domain/values.js';
 import type { Location } from '../../ir/instructions.js';
 import { kindOf } from '../../kafka/api.js';
-import { callbackOf } from '../../kafka/client-calls.js';
+import { callbackOf } from '../../kafka/completion.js';
 import type { ClientCall } from '../../kafka/events.js';
 import { isModelCode } from '../../project/project.js';
 import type { Operation } from '../../../taxonomy/index.js';

@@ -8,7 +8,7 @@ import { isOfTransaction } from '../../domain/errors.js';
 import type { Site } from '../../domain/sites.js';
 import type { Value } from '../../domain/values.js';
 import { isArgument } from '../../engine/entry-points/invoke.js';
-import { callbackOf } from '../../kafka/client-calls.js';
+import { callbackOf } from '../../kafka/completion.js';
 import type { Observer } from '../../kafka/events.js';
 import type { Escape } from '../../result.js';
 import { lineKeyOf } from '../line-key.js';

@@ -1,0 +1,112 @@
+/* How a call of a client's method completes: by returning, with a promise or through a callback. */
+import { profileOf, typeOf, type CallStyle } from '../../clients/index.js';
+import { DoubtReason } from '../domain/doubts.js';
+import { has, Status } from '../domain/errors.js';
+import type { Outcome } from '../domain/state.js';
+import { isFunction, type Value } from '../domain/values.js';
+import { doubt, errorsWhere, onCatch } from '../engine/error-flow.js';
+import type { Interpreter } from '../engine/interpreter.js';
+import { pathOfTerm } from '../engine/calls/calls.js';
+import { activationOf } from '../models/events.js';
+import { clientShape, kindOf, partOf, RECORD, RECORDS } from './api.js';
+import type { ClientCall } from './events.js';
+import { callBack } from './listeners.js';
+
+/** The function to which a call reports its result, if it has one. */
+export function callbackOf({ client, method, invocation: { args } }: ClientCall): Value | undefined {
+  const last = args.at(-1);
+  // A port of the Java API may take callbacks, as in `producer.commitTransaction(done);`.
+  if (profileOf(client).isJavaPort && method.operation !== 'send') {
+    return isFunction(last) || /^(?:callback|cb|done|next)$/.test(pathOfTerm(last).join()) ? last : undefined;
+  }
+  if (method.style === 'sync' || method.style === 'promise' || !last) return undefined;
+  if (isFunction(last)) return last;
+  if (args.length <= (method.callbackIndex ?? 0)) return undefined;
+  const isData =
+    method.style === 'either' &&
+    args.length === 1 &&
+    method.operation !== 'commit' &&
+    method.operation !== 'abort' &&
+    method.operation !== 'close';
+  return last.kind === 'term' &&
+    !last.shape?.is.match(/client|record/) &&
+    !isData &&
+    method.operation !== undefined
+    ? last
+    : undefined;
+}
+
+/** How a call completes. */
+export function styleOf(event: ClientCall): CallStyle {
+  const {
+    client,
+    method,
+    invocation: { code },
+  } = event;
+  if (profileOf(client).isJavaPort && callbackOf(event)) return 'callback';
+  if (profileOf(client).isJavaPort && code?.isDiscarded && !code.isAwaited) return 'sync';
+  if (method.style !== 'either') return method.style;
+  return callbackOf(event) ? 'callback' : 'promise';
+}
+
+/**
+ * Whether a call passes a callback where the client takes none. That is reported as such; what follows from
+ * it is not.
+ */
+export const isMisunderstood = ({ client, method, invocation: { args } }: ClientCall): boolean =>
+  (method.style === 'promise' && args.some(isFunction) && !profileOf(client).isJavaPort) ||
+  (method.takes?.[0]?.is === 'options' && isFunction(args[0]));
+
+/** What a call that succeeds gives. */
+export function resultOf(
+  { values }: Interpreter,
+  { client, method, receiver, producer, invocation: { site } }: ClientCall,
+): Value {
+  if (method.returns === 'this') return receiver;
+  if (method.role === 'pause') return values.library('resumeConsumer');
+  if (method.record === 'given' || method.record === 'counted') {
+    return values.term('consumed', [], {
+      site,
+      shape: method.record === 'given' ? RECORD : RECORDS,
+      isFresh: true,
+    });
+  }
+  const shape = clientShape(client, method.returns ?? 'other');
+  if (method.operation === 'begin' && shape.is === 'client') {
+    return values.term('resource', [producer], { site, shape });
+  }
+  if (kindOf(receiver) === 'context') return partOf(values, receiver, shape);
+  if (method.operation !== undefined && method.operation !== 'send' && shape.is !== 'client') {
+    return values.undefined;
+  }
+  // The result of a method such as `isConnected()` depends on the producer.
+  if (shape.is !== 'client' && !method.operation && receiver === producer) {
+    return values.term('result', [producer], { site, shape });
+  }
+  return values.term(shape.is === 'client' || method.operation ? 'resource' : 'result', [], {
+    site,
+    shape,
+    isFresh: shape.is === 'client' && typeOf(shape.client, shape.type).items !== undefined,
+  });
+}
+
+/** Calls an error-first callback at once with each result. */
+export function completeByCallback(
+  interpreter: Interpreter,
+  callback: Value,
+  outcomes: readonly Outcome[],
+  { invocation, method, receiver }: ClientCall,
+): Outcome[] {
+  const result = method.returns === 'this' ? receiver : interpreter.values.undefined;
+  return outcomes.flatMap(({ state, value, isThrow }) => {
+    if (isThrow) onCatch(interpreter, state, value, activationOf(callback, invocation.site));
+    const args = isThrow ? [value] : [interpreter.values.constant(null), value];
+    const after = callBack(interpreter, callback, { ...invocation, state }, args, result);
+    // An unknown last argument of `produce()` may be its headers, and no callback that gets the error.
+    for (const { state: path } of isThrow && callback.kind === 'term' && method.callbackIndex ? after : []) {
+      const surfaced = errorsWhere(path, (error) => has(error, Status.Surfaced));
+      doubt(path, surfaced & value.taint, invocation.site, DoubtReason.UnknownHandler);
+    }
+    return after;
+  });
+}

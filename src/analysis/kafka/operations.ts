@@ -1,0 +1,221 @@
+/* Runs an operation, such as a send or a commit: tells the checks, and forks the path on which it fails. */
+import { onceByKey } from '../../support/memoize.js';
+import { profileOf, typeOf, type CallStyle, type ClientId } from '../../clients/index.js';
+import { newError, type OperationCall } from '../domain/errors.js';
+import { isActive, newSession, type Session } from '../domain/sessions.js';
+import type { Site } from '../domain/sites.js';
+import { returning, type Outcome, type State } from '../domain/state.js';
+import { shapeOf, type Value } from '../domain/values.js';
+import { variantTable, type VariantTable } from '../domain/variants.js';
+import { errorsWhere, markReplaced } from '../engine/error-flow.js';
+import { followsFailure, isKnownContinuation, joinContinuation } from '../engine/later-failures.js';
+import type { Invocation, Interpreter } from '../engine/interpreter.js';
+import { clearSettledPromises } from '../engine/self-clearing-promises.js';
+import { mayHaveRelease } from '../project/installed/releases.js';
+import type { Operation } from '../../taxonomy/index.js';
+import { kindOf } from './api.js';
+import type { Creations } from './creations.js';
+import type { ClientCall, Observer, OperationEvent } from './events.js';
+import { isOutsideSend } from './outside-sends.js';
+import { payloadOf } from './records.js';
+import { destinationOf } from './topics.js';
+import { advanceErrors, isRenewal, transition } from './transitions.js';
+import { resultOf } from './completion.js';
+
+export const errorsOf = (state: State, producer: Value): number =>
+  errorsWhere(state, (error) => error.producer === producer);
+
+export class Operations {
+  readonly #bits = new Map<VariantTable, number>();
+  readonly #sends = new Set<Site>();
+  /** The operations that paths without a failure have reached, each with a producer that it had there. */
+  readonly #onSuccessPath = new Map<Site, Value>();
+  /**
+   * The table of the last operation; it stands for the client when an error of the application's own is
+   * tested.
+   */
+  lastTable: VariantTable | undefined;
+
+  constructor(
+    private readonly interpreter: Interpreter,
+    private readonly observer: Required<Observer>,
+    private readonly creations: Creations,
+  ) {}
+
+  /** The ranges of a client's releases that the linted file cannot have. */
+  readonly #excludedReleases = onceByKey((client: ClientId): readonly string[] => {
+    const { releases } = profileOf(client);
+    const { file } = this.interpreter.project.linted;
+    return releases?.ranges.filter((range) => !mayHaveRelease(file, releases.package, range)) ?? [];
+  });
+
+  /**
+   * The taint bit of the errors that an operation raises. Each table of variants gets the next one. The
+   * lowest bit is that of the application's errors, and a 32-bit mask leaves 30 others, so a 31st table
+   * shares a bit.
+   */
+  bitOf(table: VariantTable): number {
+    let bit = this.#bits.get(table);
+    if (bit === undefined) this.#bits.set(table, (bit = 2 << (this.#bits.size % 30)));
+    return bit;
+  }
+
+  #sessionOf({ client, producer, receiver, method, invocation: { state } }: ClientCall): Session {
+    const known = state.sessionOf(producer);
+    const isOtherHandle =
+      known &&
+      kindOf(receiver) === 'transaction' &&
+      known.handle !== receiver &&
+      receiver.op === 'resource' &&
+      method.operation !== 'close';
+    if (known && !isOtherHandle) return known;
+    const isOpen =
+      receiver.shape?.is === 'client' &&
+      (receiver.shape.isInTransaction === true || kindOf(receiver) === 'transaction');
+    return { ...newSession(client, producer, receiver), phase: isOpen ? 'open' : 'unknown' };
+  }
+
+  /**
+   * Whether the analysis of an imported transaction's own file covers the failure of an operation. It does
+   * for a call that nothing awaits, and for an abort that only cleans up after another error.
+   */
+  #isFailureCheckedElsewhere({
+    client,
+    state,
+    operation,
+    invocation: { frame },
+    call: { begin },
+  }: OperationEvent): boolean {
+    // With librdkafka an abort does more than clean up: its failure tells that the producer no longer works.
+    const isCleanUp =
+      operation === 'abort' && state.errors.length > 0 && !profileOf(client).behaviour.refusesAbortWhenFatal;
+    const cannotReachCaller =
+      frame?.codeKind === 'unawaited' ||
+      (frame?.codeKind === 'imported' && isCleanUp && !this.interpreter.isMapping);
+    return cannotReachCaller && begin !== undefined && this.interpreter.hasContract(begin);
+  }
+
+  /**
+   * Whether a handler has replaced the producer, and the same call now runs on the new one. That fails in the
+   * same ways as the first did.
+   */
+  #isOnReplacement({ site, producer, state }: OperationEvent): boolean {
+    const first = this.#onSuccessPath.get(site) ?? producer;
+    return (
+      first !== producer && state.hasCaught && !state.errors.some((error) => error.producer === producer)
+    );
+  }
+
+  /** Whether a path on which an operation fails can show anything that no other path does. */
+  #isFailureNew(event: OperationEvent): boolean {
+    // A runner handles the failure of its own abort.
+    if (event.runner && event.operation === 'abort') return false;
+    return !this.#isFailureCheckedElsewhere(event) && !this.#isOnReplacement(event);
+  }
+
+  run(
+    event: ClientCall,
+    operation: Operation,
+    style: CallStyle,
+  ): { call: OperationCall; outcomes: Outcome[] } {
+    const { interpreter } = this;
+    const { client, producer, invocation } = event;
+    const { state, site } = invocation;
+    const session = this.#sessionOf(event);
+    const table = (this.lastTable = variantTable(client, operation, style, this.#excludedReleases(client)));
+    const payload = operation === 'send' ? payloadOf(interpreter.values, event) : undefined;
+    const call: OperationCall = {
+      site,
+      table,
+      method: event.runner ? 'run' : event.name,
+      producer,
+      begin: operation === 'begin' ? site : session.begin,
+      isOutside: isOutsideSend(event.method),
+      payload,
+      destination: payload && destinationOf(interpreter, invocation),
+    };
+    if (payload) this.#sends.add(site);
+    const full: OperationEvent = {
+      interpreter,
+      operation,
+      state,
+      site,
+      call,
+      session,
+      payload,
+      sends: this.#sends,
+      isOnSuccessPath: this.#onSuccessPath.has(site),
+      // Last, because V8 is slow to add properties to a copy.
+      ...event,
+    };
+    // Nothing fails in a second call, which ends at its first begin, or in code that is run only for the
+    // values that it leaves.
+    if (interpreter.previous || interpreter.isValuesOnly) {
+      if (interpreter.previous) this.observer.nextCall(full, interpreter.previous);
+      const isLast = interpreter.previous !== undefined && operation === 'begin';
+      return {
+        call,
+        outcomes: isLast ? [] : transition(interpreter.values, full, resultOf(interpreter, event), undefined),
+      };
+    }
+    if (operation === 'begin' || isActive(full.session)) interpreter.grantSteps(call);
+    if (operation === 'begin') clearSettledPromises(interpreter, state);
+    this.observer.operation(full);
+    if (state.isOnSuccessPath) this.#onSuccessPath.set(site, producer);
+    if (isRenewal(full)) markReplaced(interpreter, state, errorsOf(state, producer), site);
+    const { errors } = state;
+    const abandoned = advanceErrors(full);
+    for (const error of abandoned) this.observer.abandoned(state, error, errors);
+    if (errors.length > 0 && isKnownContinuation(interpreter, state, site)) return { call, outcomes: [] };
+    joinContinuation(interpreter, state, site, abandoned);
+    if (operation !== 'close' && style !== 'sync') state.last = call;
+    const outcomes = transition(
+      interpreter.values,
+      full,
+      resultOf(interpreter, event),
+      this.#isFailureNew(full) && followsFailure(interpreter, state, site, table)
+        ? this.bitOf(table)
+        : undefined,
+    );
+    // The session of a closed producer without transactions would only keep paths from being joined.
+    const isPlain = session.phase === 'unknown' && this.creations.hasId(producer) === false;
+    if (operation === 'close' && isPlain && errorsOf(state, producer) === 0) {
+      state.sessions = state.sessions.filter((other) => other.producer !== producer);
+    }
+    for (const { state: after, isThrow } of outcomes) {
+      const error = isThrow ? after.errors.at(-1) : undefined;
+      if (error) this.observer.raised(after, error);
+    }
+    return { call, outcomes };
+  }
+
+  /**
+   * Unknown code that gets an open transaction may send with it. That it does is not known, so the checks see
+   * only the failure.
+   */
+  failInSend({ state, site, args, code, frame }: Invocation): Outcome[] {
+    const { interpreter } = this;
+    const session = state.sessions.find(({ phase, handle }) => phase === 'open' && args.includes(handle));
+    const shape = shapeOf(session?.handle);
+    const isObserved = code && (code.isAwaited || !code.isDiscarded);
+    if (!session || shape?.is !== 'client' || !isObserved || state.errors.length > 0) return [];
+    if (interpreter.previous || interpreter.isValuesOnly || frame?.codeKind === 'unawaited') return [];
+    const send = Object.values(typeOf(shape.client, shape.type).members).find(
+      (member) => member.is === 'method' && member.operation === 'send',
+    );
+    if (send?.is !== 'method') return [];
+    const { producer, begin } = session;
+    const table = variantTable(shape.client, 'send', send.style === 'either' ? 'promise' : send.style);
+    const call = { site, table, producer, begin };
+    const bit = this.bitOf(table);
+    const failed = state.fork();
+    failed.putError(newError(bit, producer, { site, call, begin, mask: table.all, payloads: [] }));
+    failed.putSession({ ...session, isEscaped: true });
+    return [
+      returning(
+        failed,
+        interpreter.values.settled(site, true, interpreter.values.term('error', [], { taint: bit })),
+      ),
+    ];
+  }
+}

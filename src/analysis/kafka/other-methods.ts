@@ -1,0 +1,138 @@
+/* Runs the methods of a client that are no operations, such as `connect()`, `isActive()` and `pause()`. */
+import { profileOf } from '../../clients/index.js';
+import { breaksOnFailedEnd } from '../../clients/derived-facts.js';
+import { has, Status } from '../domain/errors.js';
+import { isActive, type Session } from '../domain/sessions.js';
+import { returning, type Outcome } from '../domain/state.js';
+import type { Shape, Value } from '../domain/values.js';
+import { invalidate, caughtErrors, mark } from '../engine/error-flow.js';
+import type { Interpreter } from '../engine/interpreter.js';
+import { isMadeByHandler } from '../engine/calls/observers.js';
+import { markStopped, STOPPED } from '../engine/entry-points/second-call.js';
+import { kindOf } from './api.js';
+import type { Creations } from './creations.js';
+import { markPaused } from './consumers.js';
+import type { ClientCall } from './events.js';
+import { failedFlush } from './flush.js';
+import { awaitReady, emitReady, listenerOf, registerHandlers, reportFailedDelivery } from './listeners.js';
+import { completeByCallback, resultOf } from './completion.js';
+import type { Operations } from './operations.js';
+
+/** The methods with which a consumer is told to deliver no more records. */
+const STOPPING: ReadonlySet<string> = new Set(['disconnect', 'close', 'stop', 'pause', 'unsubscribe']);
+
+export class OtherMethods {
+  constructor(
+    private readonly interpreter: Interpreter,
+    private readonly creations: Creations,
+    private readonly operations: Operations,
+  ) {}
+
+  #isActive({ client, producer, invocation: { state, site } }: ClientCall): Value {
+    const session = state.sessionOf(producer);
+    if (!session || session.phase === 'unknown' || session.isEscaped) {
+      return this.interpreter.values.term('result', [], { site });
+    }
+    const isFailedEnd = session.phase === 'committing' || session.phase === 'aborting';
+    return this.interpreter.values.constant(
+      session.phase === 'open' || (isFailedEnd && !breaksOnFailedEnd(client)),
+    );
+  }
+
+  /** Whether a producer is connected, if its session shows that. No error disconnects it. */
+  #isConnected({ producer, invocation: { state } }: ClientCall): boolean | undefined {
+    const session = state.sessionOf(producer);
+    const errors = (this.interpreter.previous ?? state.errors).filter((error) => error.producer === producer);
+    if (session?.isClosed) {
+      return errors.length > 0 && !errors.some((error) => has(error, Status.Reconnected)) ? false : undefined;
+    }
+    if (session?.setup === 'new') {
+      return session.isEscaped ? undefined : false;
+    }
+    return errors.length > 0 || (session && isActive(session)) ? true : undefined;
+  }
+
+  /** Connects a producer. With kafkajs, that does not make a closed one new. */
+  connect(event: ClientCall, session: Session, callback: Value | undefined): Outcome[] {
+    const { client, producer, invocation } = event;
+    const { state } = invocation;
+    const { initialisedBy, operationsOn } = profileOf(client).behaviour;
+    if (session.isClosed && operationsOn === 'handle') {
+      state.putSession({ ...session, isClosed: false });
+      state.updateErrors((error) =>
+        error.producer === producer
+          ? { ...error, status: error.status & ~(Status.ClosedOrReplaced | Status.Replaced) }
+          : error,
+      );
+    }
+    if (session.setup !== 'new') return this.call(event, callback);
+    state.putSession({ ...session, setup: initialisedBy === 'init' ? 'connected' : undefined });
+    const outcomes = emitReady(this.interpreter, event).flatMap((ready) =>
+      this.call({ ...event, invocation: { ...invocation, state: ready.state } }, callback),
+    );
+    for (const outcome of outcomes) outcome.state.unfinished = { producer, step: 'connect' };
+    return outcomes;
+  }
+
+  /** What a method that is no operation does to the transaction, to the consumer or to failed deliveries. */
+  #applyEffects(event: ClientCall): void {
+    const { interpreter } = this;
+    const {
+      method,
+      producer,
+      receiver,
+      name,
+      invocation: { state },
+    } = event;
+    if (method.role === 'local-end') {
+      const session = state.sessionOf(producer);
+      mark(state, caughtErrors(state), Status.Cancelled);
+      if (session) state.putSession({ ...session, phase: 'aborted' });
+    }
+    const isConsumer = kindOf(receiver) === 'consumer' || method.role === 'pause';
+    if (isConsumer && STOPPING.has(name) && !isMadeByHandler(state, receiver.site)) {
+      if (name === 'pause') markPaused(interpreter, event.invocation);
+      else markStopped(interpreter, event.invocation, state.errors.length > 0);
+    }
+    if (isConsumer && name === 'resume') state.marks &= ~STOPPED;
+    const onDelivery = state.errors.length === 0 ? listenerOf(event, 'delivery-report') : undefined;
+    if (
+      onDelivery &&
+      (this.creations.hasId(producer) ?? interpreter.project.mayTransact(interpreter.project.linted.main))
+    ) {
+      reportFailedDelivery(interpreter, event, onDelivery, (table) => this.operations.bitOf(table));
+    }
+  }
+
+  call(event: ClientCall, callback: Value | undefined): Outcome[] {
+    const { interpreter } = this;
+    const { method, invocation } = event;
+    const { state, site, args } = invocation;
+    if (method.role === 'is-active') return [returning(state, this.#isActive(event))];
+    const isConnected = method.role === 'is-connected' ? this.#isConnected(event) : undefined;
+    if (isConnected !== undefined) return [returning(state, interpreter.values.constant(isConnected))];
+    const result = resultOf(interpreter, event);
+    this.creations.noteResult(event, result);
+    this.#applyEffects(event);
+    const waiting = awaitReady(interpreter, event);
+    if (waiting) return waiting;
+    registerHandlers(interpreter, event);
+    const isFlowing = method.record === 'counted' && args.length === 1;
+    if (result.kind === 'term' && result.freshTerms.includes(result)) invalidate(state, result);
+    if (callback && !isFlowing) {
+      const failures = failedFlush(interpreter, event, (table) => this.operations.bitOf(table));
+      return completeByCallback(interpreter, callback, [returning(state, result), ...failures], event);
+    }
+    if (method.style === 'sync' || method.style === 'callback') return [returning(state, result)];
+    // It can fail like any other call of a library.
+    const shape: Shape = { is: 'promise', item: () => (result.kind === 'term' ? result.shape : undefined) };
+    return [
+      returning(
+        state,
+        method.returns === undefined
+          ? interpreter.values.term('call', [], { site, shape })
+          : interpreter.values.settled(site, false, result),
+      ),
+    ];
+  }
+}
