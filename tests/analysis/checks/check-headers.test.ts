@@ -5,6 +5,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { runnerSource } from '../../../scripts/build/runner-source.js';
+import plugin from '../../../src/index.js';
 import { TestProject } from '../project/project.js';
 
 const CHECKS = new URL('../../../src/analysis/checks/', import.meta.url);
@@ -38,6 +39,8 @@ const CONTEXTS: Readonly<Record<string, (code: string) => string>> = {
   '': (code) => `${CONNECTED}\nexport async function run(record, records, deadLetter) { ${begun(code)} }`,
   'as a module': (code) => `${KAFKA}\n${code}`,
   'in a route': (code) => `${CONNECTED}\napp.post('/', async ({ body: record }) => { ${code} });`,
+  'in a route of `recommended`': (code) =>
+    `${CONNECTED}\napp.post('/', async ({ body: record }, res) => { ${code} });`,
   'in eachMessage': (code) => `${CONNECTED}
 await consumer.run({ async eachMessage({ message }) { const nextOffsets = ${NEXT_OFFSETS}; ${begun(code)} } });`,
   'in eachBatch': (code) => `${CONNECTED}
@@ -73,10 +76,13 @@ it.each(checks)('$name shows what its rule reports and accepts', ({ text }) => {
     HEADER.exec(text.replaceAll(/^ \*(?: |$)/gm, '')) ?? [];
   const rules = names.split(' and ');
   const rulesIn = (example: string): string[] => {
-    const found = new TestProject({
-      'app.js': CONTEXTS[context]?.(example) ?? '',
-      ...(context === 'with the runner' && { 'runner.ts': runnerSource('kafkajs') }),
-    }).lint('app.js');
+    const found = new TestProject(
+      {
+        'app.js': CONTEXTS[context]?.(example) ?? '',
+        ...(context === 'with the runner' && { 'runner.ts': runnerSource('kafkajs') }),
+      },
+      context.includes('recommended') ? plugin.configs.recommended : undefined,
+    ).lint('app.js');
     expect(found.join()).not.toContain('Parsing error');
     return rules.filter((rule) => found.includes(rule));
   };

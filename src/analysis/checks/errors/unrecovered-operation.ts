@@ -1,0 +1,73 @@
+/*
+ * Rule: require-application-recoverable-path
+ *
+ * Reports a function that replaces its producer after one operation has failed, and keeps it after an unknown
+ * error of another. The handler that replaces it is called the owner.
+ *
+ * Reported:
+ *   try { await tx.send(record); }
+ *   catch (error) { producer = await connectProducer(); throw error; }
+ *   await tx.commit();
+ * Accepted:
+ *   try { await tx.send(record); await tx.commit(); }
+ *   catch (error) { producer = await connectProducer(); throw error; }
+ */
+import { profileOf } from '../../../clients/index.js';
+import { reportError, type Check, type CheckContext } from '../check.js';
+import { callFrom, divergence } from '../queries/places.js';
+import { isInTransaction, type Owner } from '../queries/fates/recoveries.js';
+import { isClosed, recoveriesOf, suspectsOf, type Suspect } from '../queries/recovery-suspects.js';
+import { skipsOf } from './skipped-recovery.js';
+
+/** Whether the owner's recovery shows that the suspect needs one too. */
+function isReplacedOnlyAfterOthers(suspect: Suspect, owner: Owner): boolean {
+  const { error, origin, table, isThrown } = suspect;
+  // With librdkafka, an abort is the documented answer to a failed send.
+  if (error.abort && profileOf(table.client).behaviour.refusesAbortWhenFatal) return false;
+  // An unknown caller may exit after a throw, unless the recovering path shows that it does not.
+  const mayEndInCaller = isThrown && !owner.throws;
+  const isCertain = origin.doubt === undefined && recoveriesOf(suspect).length === 0;
+  return isInTransaction(error) && owner.origin.site !== origin.site && isCertain && !mayEndInCaller;
+}
+
+/** @param isInOwner - The suspect gets to the owner's handler too, and takes another branch there. */
+function reportOtherOperation(
+  context: CheckContext,
+  suspect: Suspect,
+  owner: Owner,
+  isInOwner: boolean,
+): void {
+  const { error, origin, table, isReused } = suspect;
+  // If no handler deals with the error, the reuse that follows says more.
+  if (isReused && !isInOwner && !error.abort) {
+    return;
+  }
+  const ownHandler = origin.handler?.caller === owner.handler.caller ? origin.handler : undefined;
+  reportError(context, origin, {
+    kind: 'swallowed',
+    detail: 'other-operation',
+    site: isInOwner ? owner.handler : (ownHandler ?? divergence(owner.handler, origin.site)),
+    offender: callFrom(owner.handler, owner.site),
+    related: owner.origin.site,
+    quoted: { recovered: owner.origin.call?.table.operation ?? '', kept: table.operation },
+  });
+}
+
+export const unrecoveredOperation: Check = (context) => ({
+  finish() {
+    const suspects = suspectsOf(context);
+    const { recoveries, bypasses } = suspects;
+    // A handler that recovers only from listed errors is no model for other operations, and is reported itself.
+    const listing = new Set(skipsOf(context).map(({ recovery }) => recovery.handler));
+    for (const suspect of suspects.all.filter((kept) => !isClosed(kept))) {
+      // A missing `await` is the cause, and has a report of its own.
+      if (bypasses.byOperation.has(suspect.origin.site) && suspects.confirm(suspect, suspect.recovered))
+        continue;
+      const owner = recoveries.owners.get(suspect.origin.begin);
+      if (!owner || listing.has(owner.handler) || !isReplacedOnlyAfterOthers(suspect, owner)) continue;
+      if (suspects.confirm(suspect, recoveries.byOperation.get(owner.origin.site))) {
+        reportOtherOperation(context, suspect, owner, suspects.branchesIn(owner.handler, suspect));
+      }
+    }
+  },
+});
