@@ -89,7 +89,7 @@ export function sendsSameRecords(context: FixContext, retry: Retry): boolean {
       isAssigned(sourceCode, node),
     ) &&
     !during([...parts].flatMap((part) => aliasesOf(sourceCode, part))).some(
-      (node) => isMutated(node) || isPassedOn(context, retry, node),
+      (node) => isMutated(node) || mayBeChangedByCallee(context, retry, node),
     )
   );
 }
@@ -115,7 +115,11 @@ function isScalarRead(value: TSESTree.Node): boolean {
 }
 
 /** Whether the retry gives a value to code that may change it, as in `dropAcknowledged(messages)`. */
-function isPassedOn(context: FixContext, { send, resend, code }: Retry, value: TSESTree.Node): boolean {
+function mayBeChangedByCallee(
+  context: FixContext,
+  { send, resend, code }: Retry,
+  value: TSESTree.Node,
+): boolean {
   const { sourceCode } = context;
   if (!contains(code, value) || contains(send, value) || contains(resend, value)) return false;
   if (isScalarRead(value)) return false;

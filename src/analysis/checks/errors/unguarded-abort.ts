@@ -71,9 +71,9 @@ export const unguardedAbort: Check = ({ interpreter, report }) => {
         // An error from before the transaction has not led to its abort.
         if (!abort || !original || error === failure || has(error, Status.Restarted)) continue;
         const own = recipientOf(error);
-        const isPassedOn = kind !== 'return' || own === 'caller' || has(error, Status.Surfaced);
+        const reachesCaller = kind !== 'return' || own === 'caller' || has(error, Status.Surfaced);
         const passedOn = error.thrownAs && error.table ? substitutes : destinations;
-        if (!failure && own) addTo(isPassedOn ? passedOn : dropping, abort, own);
+        if (!failure && own) addTo(reachesCaller ? passedOn : dropping, abort, own);
         const recipient = failure && recipientOf(failure);
         if (!recipient || recipient === own || (own && has(error, Status.Surfaced))) continue;
         for (const origin of certainOrigins(failure)) {

@@ -69,13 +69,13 @@ export class CleanUpAborts {
         (exit.kind === 'exit' && !isReplacedByAbortError(exit, error)) || (isSurfaced && needsAbort(error));
       // Once the producer is closed or replaced, it is enough that the error has reached a handler or unknown
       // code, even if it goes no further.
-      const isPassedOn = isSurfaced || error.recipient !== undefined;
+      const reachesOtherCode = isSurfaced || error.recipient !== undefined;
       const isHandled =
         needsNoRecovery ||
-        (has(error, Status.ClosedOrReplaced) && (isPassedOn || reportsStatus(fates, exit, error)));
+        (has(error, Status.ClosedOrReplaced) && (reachesOtherCode || reportsStatus(fates, exit, error)));
       // The flag that starts a later recovery is no status for the caller.
       const isHandledLater = (): boolean =>
-        isPassedOn && error.origins.every((origin) => fates.isReplacedLater(error, origin));
+        reachesOtherCode && error.origins.every((origin) => fates.isReplacedLater(error, origin));
       appendTo(this.#verdicts, error.abort, () => isHandled || isHandledLater());
     }
   }

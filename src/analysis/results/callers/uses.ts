@@ -4,7 +4,13 @@ import { looksLikeLogging } from '../../domain/name-guesses.js';
 import { contains } from '../../domain/sites.js';
 import type { Block, Call, Instruction, IrFunction, IrModule, Terminator } from '../../ir/instructions.js';
 import { successorsOf } from '../../ir/liveness.js';
-import { allInstructionsOf, calleeNameOf, instructionsOf, isPassedOn, isUnused } from '../../ir/uses.js';
+import {
+  allInstructionsOf,
+  calleeNameOf,
+  instructionsOf,
+  isCallersOutcome,
+  isUnused,
+} from '../../ir/uses.js';
 import { CallRole, type CallRoles } from '../../selection/access.js';
 
 export interface CallUse {
@@ -61,7 +67,7 @@ const onlyLogs = ({ instructions, terminator }: Block, fn: IrFunction): boolean 
 export const readsResult = ({ call, fn }: CallUse): boolean =>
   !call.isDiscarded &&
   !isUnused(call, fn) &&
-  (!isPassedOn(call, fn) || chainedTo(call, fn)?.path.at(-1) === 'then');
+  (!isCallersOutcome(call, fn) || chainedTo(call, fn)?.path.at(-1) === 'then');
 
 /** The call of `then` or `catch` on a call's result. */
 const chainedTo = (call: Call, fn: IrFunction): Call | undefined =>

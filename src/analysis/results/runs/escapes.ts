@@ -11,7 +11,7 @@ import type { Invocation, Interpreter } from '../../engine/interpreter.js';
 import { isCallResult } from '../../engine/promises.js';
 import { isRelevant } from '../../engine/calls/unknown-calls.js';
 import type { IrFunction } from '../../ir/instructions.js';
-import { isPassedOn } from '../../ir/uses.js';
+import { isCallersOutcome } from '../../ir/uses.js';
 import type { Observer } from '../../kafka/events.js';
 import { isModelCode } from '../../project/project.js';
 import { lineKeyOf } from '../line-key.js';
@@ -70,7 +70,7 @@ function wrappedBy(
   const { fn } = frame.closure;
   return wrapped &&
     (code.isAwaited ||
-      (!code.isDiscarded && (fn.names.has('catch') || isFunction(args[0]) || isPassedOn(code, fn))))
+      (!code.isDiscarded && (fn.names.has('catch') || isFunction(args[0]) || isCallersOutcome(code, fn))))
     ? wrapped
     : undefined;
 }
