@@ -1,16 +1,24 @@
 /*
- * The names that a file exposes to its importers, and how far each one spreads through the import graph.
- * `publishInvoice` means the same everywhere. A service's `update` is recognised only near the files that
- * export that service, or every `update()` in the package would seem to run a transaction.
+ * Decides how far through the import graph a name counts as leading to a transaction. Suppose that both
+ * methods of this service run one:
+ *
+ *   // invoices.js
+ *   export class Invoices { publishInvoice() { … } update() { … } }
+ *   // services.js
+ *   export const services = { invoices: new Invoices() };
+ *
+ * `publishInvoice` is distinctive, so a call of it counts in every direct or indirect importer of
+ * invoices.js. `update` is common, and counts only in services.js and in the files that import that one.
+ * Otherwise every `update()` in the package would be analysed. reach.ts computes these names for each file.
  */
 import { oncePer } from '../../support/memoize.js';
 import { Access } from './access.js';
 
-/** For each name, the bits of its `Access` and of its {@link Spread}. */
+/** For each name, one number: the low bits are its `Access`, and the high bits its {@link Spread}. */
 export type Names = ReadonlyMap<string, number>;
 
 export const Spread = {
-  /** It is a property. An export with a common name counts only as a member of its module. */
+  /** It is a property, as in `invoices.update()`, and not an export that is called by itself. */
   Property: 32,
   /** The name alone identifies it. Such a property is passed on to all importers, at any distance. */
   Distinctive: 64,
@@ -45,7 +53,7 @@ export function unionOf(all: readonly Names[]): Names {
   return union ?? largest;
 }
 
-const spreads = (bits: number): boolean =>
+const spreadsEverywhere = (bits: number): boolean =>
   (bits & Spread.Distinctive) !== 0 && (bits & Spread.Property) !== 0;
 
 const NEAR_METHOD = Access.Call | Spread.Property | Spread.Near;
@@ -56,11 +64,11 @@ export const commonMethodsIn = oncePer(
     new Map([...names].filter(([, bits]) => (bits & (NEAR_METHOD | Spread.Distinctive)) === NEAR_METHOD)),
 );
 
-/** Those of its dependencies' names that a file exposes to its own importers. */
+/** Those of its dependencies' names that a file exposes to its own importers. `Near` is used up by that. */
 export const passedOn = oncePer((names: Names): Names => {
-  if ([...names.values()].every(spreads)) return names;
-  const kept = [...names].filter(([, bits]) => spreads(bits) || bits & Spread.Near);
-  return new Map(kept.map(([name, bits]) => [name, spreads(bits) ? bits : bits & ~Spread.Near]));
+  if ([...names.values()].every(spreadsEverywhere)) return names;
+  const kept = [...names].filter(([, bits]) => spreadsEverywhere(bits) || bits & Spread.Near);
+  return new Map(kept.map(([name, bits]) => [name, spreadsEverywhere(bits) ? bits : bits & ~Spread.Near]));
 });
 
 /**

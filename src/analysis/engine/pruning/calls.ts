@@ -1,6 +1,17 @@
 /*
- * Prunes the calls of a costly run. Each state that reaches a call executes it again, so nested calls
- * multiply their costs, however few states each function keeps.
+ * Limits how often a function is executed once the analysis of an entry point has become expensive:
+ *
+ *   try { await publish(order); } catch (error) { await saveFailure(order, error); }
+ *   await renderInvoice(order);
+ *
+ * Each state that reaches a call executes it again. With ten kinds of failure, `renderInvoice` and all that
+ * it calls run eleven times. So `prunedCall`, at the end of this file, chooses one of three things:
+ *
+ * - Execute the call, as usual.
+ * - Skip it, which treats it as an unknown call. That suits `renderInvoice`, since it cannot recover.
+ * - Drop the path, if a path with the same traits (traits.ts) has already made this call.
+ *
+ * A state is busy if it has a transaction or an error, and idle otherwise.
  */
 import { oncePer } from '../../../support/memoize.js';
 import { COSTLY_STEPS } from '../../coverage-limits.js';
@@ -30,7 +41,8 @@ const CHEAP_CALL = 60;
  */
 const MAX_CALLS = { settled: 4, afterCommit: 32, unrecovered: 32 };
 
-const isSpent = ({ steps, calls }: CallStatistics): boolean =>
+/** Whether the executions of one call have together used up its steps, and are not cheap on average. */
+const isOverBudget = ({ steps, calls }: CallStatistics): boolean =>
   steps > COSTLY_STEPS.call && steps > CHEAP_CALL * calls;
 
 /** A path on which the producer may still be broken is the likeliest to show a mistake. */
@@ -65,12 +77,12 @@ function canSkipWhileBusy(
   interpreter: Interpreter,
   fn: IrFunction,
   call: Invocation,
-  place: CallStatistics,
+  statistics: CallStatistics,
 ): boolean {
   const { state } = call;
   const isUnrelated =
-    isSpent(place) &&
-    place.isOnSuccessPath &&
+    isOverBudget(statistics) &&
+    statistics.isOnSuccessPath &&
     !interpreter.project.isRelevant(fn) &&
     !escalatesIn(interpreter)(fn);
   const isSettled =
@@ -80,17 +92,17 @@ function canSkipWhileBusy(
   );
 }
 
-/** Without a transaction or an error, a call is skipped if it has spent its steps or adds nothing. */
+/** Without a transaction or an error, a call is skipped if it has used up its steps or adds nothing. */
 function canSkipWhileIdle(
   interpreter: Interpreter,
   fn: IrFunction,
   call: Invocation,
-  place: CallStatistics,
+  statistics: CallStatistics,
 ): boolean {
   const { project } = interpreter;
   // A loop around a transaction of this file is pruned between its iterations instead.
   const isLoopBody = call.isInLoop && fn.at.file === project.linted.file && project.mayTransact(fn);
-  if (isSpent(place)) return !isLoopBody || place.calls > MAX_CALLS.unrecovered;
+  if (isOverBudget(statistics)) return !isLoopBody || statistics.calls > MAX_CALLS.unrecovered;
   if (interpreter.wiring?.has(fn) || fn.instructionCount <= CHEAP_CALL / 2) return false;
   // Such a run looks for values, and not for transactions.
   const isUseless = project.isRelevant(fn)
@@ -104,26 +116,27 @@ function canSkip(
   interpreter: Interpreter,
   { fn }: Closure,
   call: Invocation,
-  place: CallStatistics,
+  statistics: CallStatistics,
 ): boolean {
   const { isBusy } = call.state;
-  const isAffordable = place.calls > 0 && place.steps < COSTLY_STEPS.entryPoint;
-  const isNeeded = place.isNeeded || (isAffordable && mayBuildRecords(interpreter, fn, call));
-  if (isNeeded || isProtected(call.state, place)) return false;
+  const isAffordable = statistics.calls > 0 && statistics.steps < COSTLY_STEPS.entryPoint;
+  const isNeeded = statistics.isNeeded || (isAffordable && mayBuildRecords(interpreter, fn, call));
+  if (isNeeded || isProtected(call.state, statistics)) return false;
   if (!isBusy && interpreter.pruning.costlyPlaces.has(fn.at) && !interpreter.project.isRelevant(fn)) {
     return getsOnlyData(interpreter, call);
   }
   const canSkipHere = isBusy || interpreter.previous ? canSkipWhileBusy : canSkipWhileIdle;
-  return interpreter.pruning.hasReached(Stage.Costly) && canSkipHere(interpreter, fn, call, place);
+  return interpreter.pruning.hasReached(Stage.Costly) && canSkipHere(interpreter, fn, call, statistics);
 }
 
 /** Whether a path with an error ends at a costly call, because others like it have made that call. */
-function canDrop(interpreter: Interpreter, { state, args }: Invocation, place: CallStatistics): boolean {
+function canDrop(interpreter: Interpreter, { state, args }: Invocation, statistics: CallStatistics): boolean {
   const { pruning } = interpreter;
-  if (state.errors.length === 0 || !isSpent(place) || !pruning.hasReached(Stage.Costly)) return false;
-  if (isProtected(state, place)) return false;
+  if (state.errors.length === 0 || !isOverBudget(statistics) || !pruning.hasReached(Stage.Costly))
+    return false;
+  if (isProtected(state, statistics)) return false;
   if (
-    !(place.seen ??= new SeenTraits()).add(
+    !(statistics.seen ??= new SeenTraits()).add(
       state,
       needsNoRecovery(state) ? [] : outlinesOf(interpreter, state, args),
     )
@@ -133,7 +146,7 @@ function canDrop(interpreter: Interpreter, { state, args }: Invocation, place: C
   const isSettled =
     pruning.hasReached(Stage.Exhausted) &&
     needsNoRecovery(state) &&
-    place.calls > MAX_CALLS[hasFailedCommit(state) ? 'afterCommit' : 'settled'];
+    statistics.calls > MAX_CALLS[hasFailedCommit(state) ? 'afterCommit' : 'settled'];
   if (isSettled) pruning.noteGap('lost-errors');
   return isSettled;
 }
@@ -168,23 +181,23 @@ export function prunedCall(
   if (!frame || rowIteration || closure.fn.kind === 'constructor' || frame.closure.fn.kind === 'module') {
     return execute();
   }
-  const place = pruning.placeOf(site, closure.fn);
-  place.isOnSuccessPath ||= state.isOnSuccessPath && !interpreter.previous;
+  const statistics = pruning.placeOf(site, closure.fn);
+  statistics.isOnSuccessPath ||= state.isOnSuccessPath && !interpreter.previous;
   if (pruning.hasGivenUp(closure.fn) && !interpreter.previous && (state.errors.length > 0 || !state.isBusy)) {
     return giveUp(interpreter, closure, call);
   }
-  const isSkipped = canSkip(interpreter, closure, call, place);
-  if (isSkipped || canDrop(interpreter, call, place)) {
+  const isSkipped = canSkip(interpreter, closure, call, statistics);
+  if (isSkipped || canDrop(interpreter, call, statistics)) {
     pruning.noteDropped(site);
     return isSkipped ? skip(interpreter, closure, call) : [];
   }
   const { steps } = pruning;
   const { isBusy } = state;
   const outcomes = execute();
-  place.calls++;
-  place.steps += pruning.steps - steps;
-  place.isNeeded ||=
-    isSpent(place) &&
+  statistics.calls++;
+  statistics.steps += pruning.steps - steps;
+  statistics.isNeeded ||=
+    isOverBudget(statistics) &&
     outcomes.some(
       (outcome) =>
         outcome.state.errors.length === 0 &&
@@ -193,6 +206,6 @@ export function prunedCall(
   const isCostly =
     pruning.hasReached(Stage.Costly) &&
     pruning.steps - steps > Math.max(COSTLY_STEPS.minorEntryPoint, CHEAP_CALL);
-  if (isCostly && !isBusy && !place.isNeeded) pruning.costlyPlaces.add(closure.fn.at);
+  if (isCostly && !isBusy && !statistics.isNeeded) pruning.costlyPlaces.add(closure.fn.at);
   return outcomes;
 }

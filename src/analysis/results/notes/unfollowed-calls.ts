@@ -1,7 +1,15 @@
 /*
- * Finds the calls that no run has followed, but that are spelled like a send in a transaction, or like a
- * function that runs one. A name alone is often a coincidence, so the receiver must be named after that
- * function's file, or the name must have no other meaning.
+ * Finds calls that may run a transaction although the analysis has not followed them, for a note of `check`:
+ *
+ *   // order-service.js
+ *   export class OrderService { async create(order) { await producer.transaction(); … } }
+ *   // routes.js
+ *   await container.get('orderService').create(order);
+ *
+ * The container's result is unknown, so only the names connect the two files. A name such as `create` is
+ * ambiguous, and counts only if the receiver is named after the file, as here. A name that has no other
+ * meaning in the project, such as `publishOrder`, counts on any receiver. So does a `send` on a receiver that
+ * is named like a transaction.
  */
 import { dirname, join, parse } from 'node:path';
 import { dependenciesIn, manifestIn, packageFolderOf } from '../../project/resolution/manifest.js';
@@ -41,7 +49,7 @@ const COMMON =
 export const modulePathOf = (path: string): string =>
   path.replaceAll('\\', '/').replace(/(?:\/index)?(?:\.[cm]?[jt]sx?)?$/, '');
 
-const letters = (text: string): string => text.toLowerCase().replace(/[^a-z]/g, '');
+const lettersOf = (text: string): string => text.toLowerCase().replace(/[^a-z]/g, '');
 
 /**
  * Whether a receiver such as `orders`, `get(OrderService)` or `resolve('orderService')` is named after a
@@ -52,9 +60,10 @@ function isNamedAfter(source: Source, receiver: TSESTree.Node, file: string): bo
   return spellsFile(token ? (lastNameOf(token) ?? source.getText(token)) : spelledName(receiver), file);
 }
 
+/** `orders` spells `orders.js` and `orders.service.ts`. */
 function spellsFile(word: string, file: string): boolean {
-  const name = letters(word);
-  const base = letters(parse(file).name);
+  const name = lettersOf(word);
+  const base = lettersOf(parse(file).name);
   return (
     name.length > 2 &&
     !/^(?:producer|consumer|client|transaction|console|logger|service|manager|handler|controller|repository|helper|utils?)$/.test(
@@ -123,12 +132,11 @@ function declaredName(node: TSESTree.Node): string | undefined {
   return id && lastNameOf(id);
 }
 
-/** @param files - By their real paths. */
-export function unfollowedCalls(
-  files: ReadonlyMap<string, SearchedFile>,
-  begins: readonly Begin[],
-  followed: ReadonlySet<string>,
-): UnfollowedCall[] {
+type Files = ReadonlyMap<string, SearchedFile>;
+/** A call on the way to a begin, and the name of the function that makes it. */
+type Target = Begin['calls'][number];
+
+function targetsOf(files: Files, begins: readonly Begin[]): Target[] {
   const targets = begins.flatMap(({ calls }) => calls.filter(({ at }) => files.has(at.file)));
   const byName = new Map(targets.map(({ caller, at }) => [caller, at]));
   // `{ announce: publish }` gives a function a second name.
@@ -138,7 +146,11 @@ export function unfollowedCalls(
       if (at && !COMMON.test(name) && text.includes(`/${parse(at.file).name}`)) targets.push({ at, caller });
     }
   }
-  const names = new Set(targets.flatMap(({ caller }) => caller ?? []));
+  return targets;
+}
+
+/** The names that may also mean another function: a library's, or a single word that is used elsewhere. */
+function ambiguousNamesOf(files: Files, begins: readonly Begin[], targets: readonly Target[]): string[] {
   const called = new Set(
     begins.flatMap(({ calls }) => calls.flatMap(({ caller }) => (caller === calls[0]?.caller ? [] : caller))),
   );
@@ -146,18 +158,34 @@ export function unfollowedCalls(
     targets.some(
       ({ at, caller }) => caller === name && isCommonName(name, at.file, files.get(at.file)?.root ?? ''),
     );
-  const ambiguous = new Set(
-    [...names].filter(
+  return targets
+    .flatMap(({ caller }) => caller ?? [])
+    .filter(
       (name) =>
         COMMON.test(name) ||
         (!/[A-Z]/.test(name) && (called.has(name) || isLogLevel(name) || isCommon(name))),
-    ),
-  );
+    );
+}
+
+/**
+ * @param files - By their real paths.
+ * @param followed - The locations of the calls that the analysis has followed.
+ */
+export function unfollowedCalls(
+  files: Files,
+  begins: readonly Begin[],
+  followed: ReadonlySet<string>,
+): UnfollowedCall[] {
+  const targets = targetsOf(files, begins);
+  const names = new Set(targets.flatMap(({ caller }) => caller ?? []));
+  // The search below adds each name that another file declares too.
+  const ambiguous = new Set(ambiguousNamesOf(files, begins, targets));
   const found: (UnfollowedCall & { readonly isCertain: boolean })[] = [];
   /** A file that is seen to call a function makes its other calls of it on paths that were not explored. */
   const traced = new Set<string>();
   for (const [file, searched] of files) {
     const { text, root } = searched;
+    // Parsing is slow, so the text is searched first.
     const mayHaveCall =
       TRANSACTIONAL_SEND.test(text) ||
       [...text.matchAll(/(?<![\w$])[\w$]+(?=\s*[(<=:])/g)].some(({ 0: name, index }) => {
