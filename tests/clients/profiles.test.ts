@@ -20,7 +20,9 @@ const STYLES: readonly CallStyle[] = ['promise', 'callback', 'either', 'sync'];
 function typeNamesOf(member: Member): string[] {
   switch (member.is) {
     case 'method':
-      return member.returns === undefined || member.returns === 'this' ? [] : [member.returns];
+      return [member.returns, member.passes].flatMap((name) =>
+        name === undefined || name === 'this' ? [] : name,
+      );
     case 'value':
       return [member.type];
     case 'class':
@@ -73,7 +75,10 @@ describe.each(profiles.map((profile) => [profile.id, profile] as const))(
       const operations = new Set(
         membersOf(profile).flatMap(({ member }) => ('operation' in member ? [member.operation] : [])),
       );
-      const needed: Operation[] = ['create', 'begin', 'send', 'sendOffsets', 'commit', 'abort', 'close'];
+      // A client that passes a transaction to a callback begins and ends it by itself.
+      const isManaged = membersOf(profile).some(({ member }) => 'passes' in member);
+      const boundaries: Operation[] = isManaged ? [] : ['begin', 'commit', 'abort'];
+      const needed: Operation[] = ['create', 'send', 'sendOffsets', 'close', ...boundaries];
       expect(needed.filter((operation) => !operations.has(operation))).toEqual([]);
     });
 

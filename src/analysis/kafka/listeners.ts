@@ -154,6 +154,12 @@ export function registerHandlers(interpreter: Interpreter, event: ClientCall): v
         shapes: payload === undefined ? [] : [clientShape(client, payload)],
       });
     }
+  } else if (method.passes && isFunction(first)) {
+    interpreter.expose(state, first, {
+      kind: 'callback',
+      site,
+      shapes: [clientShape(client, method.passes)],
+    });
   } else if (first?.kind === 'constant' && second && first.value === typeOf(client, type).recordEvent) {
     interpreter.expose(state, second, { kind: 'listener', site, shapes: [RECORD] });
   } else if (method.record === 'counted' && args.length === 1 && isFunction(first)) {
