@@ -11,6 +11,7 @@ const LAYERS = [
   ['taxonomy'],
   ['clients'],
   ['settings.ts', 'analysis/coverage-limits.ts'],
+  ['analysis/name-guesses'],
   ['analysis/ir'],
   ['analysis/project'],
   ['analysis/selection'],
@@ -45,7 +46,8 @@ zones.push({
 
 zones.push({
   target: 'src/fixes',
-  from: inSrc(['analysis/domain/name-guesses.ts', 'clients/looks-like-kafka.ts']),
+  from: 'src/analysis/name-guesses',
+  except: ['senders.ts'],
   message: 'A guess from a name must not raise the tier of a fix.',
 });
 

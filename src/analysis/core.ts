@@ -20,7 +20,7 @@ export {
 } from './results/runs/contracts.js';
 export { stepsOfSearches, wiringOf } from './results/runs/wiring-runs.js';
 export { explainSource } from './results/explain/explain.js';
-export { looksLikeOtherProduct } from './domain/name-guesses.js';
+export { looksLikeOtherProduct } from './name-guesses/clients.js';
 export { keptProducersIn } from './results/notes/kept-producers.js';
 export { isOfOwnTransaction } from './results/notes/unchecked-causes.js';
 export { uncheckedTransactionsIn, untracedIn } from './results/notes/unchecked-transactions.js';

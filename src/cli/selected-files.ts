@@ -1,7 +1,7 @@
 /* Reads all the files that the arguments of a command name. */
 import { MAX_SCANNED_BYTES } from '../analysis/coverage-limits.js';
 import { readSource } from '../analysis/project/file-system.js';
-import { mentionsKafkaApi } from '../clients/looks-like-kafka.js';
+import { mentionsKafkaApi } from '../analysis/name-guesses/kafka.js';
 import type { Configuration } from './configuration.js';
 import { findFiles } from './find-files.js';
 import type { Progress } from './terminal/progress.js';

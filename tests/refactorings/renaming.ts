@@ -110,7 +110,7 @@ export const renameHelpersTo = (words: readonly string[]): Refactoring =>
     (name, source) => words.filter((word) => !source.text.includes(word))[helpersIn(source).indexOf(name)],
   );
 
-/** Names from which src/analysis/domain/name-guesses.ts draws conclusions about unknown code. */
+/** Names from which src/analysis/name-guesses draws conclusions about unknown code. */
 export const LOGGER_WORDS = [
   'reportError',
   'logError',

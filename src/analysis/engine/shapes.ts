@@ -3,7 +3,7 @@
  * matter to the analysis.
  */
 import { oncePer } from '../../support/memoize.js';
-import { looksLikeLoggerType } from '../domain/name-guesses.js';
+import { looksLikeLoggerType } from '../name-guesses/logging.js';
 import { State } from '../domain/state.js';
 import type { LazyShape, Shape } from '../domain/values.js';
 import type { Import, IrModule } from '../ir/instructions.js';

@@ -1,4 +1,5 @@
 /* How a call of a client's method completes: by returning, with a promise or through a callback. */
+import { looksLikeCallback } from '../name-guesses/clients.js';
 import { profileOf, typeOf, type CallStyle } from '../../clients/index.js';
 import { DoubtReason } from '../domain/doubts.js';
 import { has, Status } from '../domain/errors.js';
@@ -17,7 +18,7 @@ export function callbackOf({ client, method, invocation: { args } }: ClientCall)
   const last = args.at(-1);
   // A port of the Java API may take callbacks, as in `producer.commitTransaction(done);`.
   if (profileOf(client).isJavaPort && method.operation !== 'send') {
-    return isFunction(last) || /^(?:callback|cb|done|next)$/.test(pathOfTerm(last).join()) ? last : undefined;
+    return isFunction(last) || looksLikeCallback(pathOfTerm(last).join()) ? last : undefined;
   }
   if (method.style === 'sync' || method.style === 'promise' || !last) return undefined;
   if (isFunction(last)) return last;

@@ -5,8 +5,13 @@
  *   client.abortTransaction(5000, (error) => …);
  *   try { await txProducer.send(record); } catch (error) { if (error instanceof TimeoutException) … }
  */
-import { mentionsKafka } from '../../clients/looks-like-kafka.js';
-import { looksLikeOtherSystem, looksLikeProducer, looksLikeTransactional } from '../domain/name-guesses.js';
+import { mentionsKafka } from '../name-guesses/kafka.js';
+import {
+  looksLikeOtherSystem,
+  looksLikeProducer,
+  looksLikeTimeout,
+  looksLikeTransactional,
+} from '../name-guesses/clients.js';
 import { isFunction, libraryNameOf, type Term } from '../domain/values.js';
 import { pathOfTerm } from '../engine/calls/calls.js';
 import type { Invocation, Interpreter } from '../engine/interpreter.js';
@@ -56,7 +61,7 @@ const importsLibrdkafka = ({ imports }: IrModule): boolean =>
 /** Whether the first argument is a number, or is called a timeout. */
 function startsWithTimeout({ args: [first] }: Invocation): boolean {
   if (first?.kind === 'constant') return typeof first.value === 'number';
-  return /timeout/i.test(pathOfTerm(first).at(-1) ?? '');
+  return looksLikeTimeout(pathOfTerm(first).at(-1) ?? '');
 }
 
 /** Whether the arguments can be a timeout and a callback. */

@@ -1,6 +1,7 @@
 /* Reads the methods of a class or object of the project, to tell a stub from a proxy and from a wrapper. */
 import { reachableFrom } from '../../support/work-list.js';
-import { looksLikeLogging, looksLikeRecovery } from '../domain/name-guesses.js';
+import { looksLikeLogging } from '../name-guesses/logging.js';
+import { looksLikeRecovery } from '../name-guesses/recovery.js';
 import { contains } from '../domain/sites.js';
 import type { State } from '../domain/state.js';
 import type { Value } from '../domain/values.js';

@@ -1,5 +1,5 @@
 /* The callback of `send(record, callback)` in the Java client's API. */
-import { looksLikeErrorFirst } from '../domain/name-guesses.js';
+import { looksLikeErrorFirst } from '../name-guesses/clients.js';
 import type { Outcome } from '../domain/state.js';
 import type { Closure } from '../domain/values.js';
 import { onCatch } from '../engine/error-flow.js';

@@ -5,7 +5,7 @@
  */
 import { oncePer } from '../../support/memoize.js';
 import { Status } from '../domain/errors.js';
-import { looksLikeContainer } from '../domain/name-guesses.js';
+import { looksLikeContainer } from '../name-guesses/control-flow.js';
 import { returning } from '../domain/state.js';
 import { libraryNameOf, constantTextOf, type Value } from '../domain/values.js';
 import { caughtErrors, mark } from '../engine/error-flow.js';

@@ -1,5 +1,5 @@
 import { dirname } from 'node:path';
-import { mentionsKafka } from '../../clients/looks-like-kafka.js';
+import { mentionsKafka } from '../name-guesses/kafka.js';
 import { CLIENT_PACKAGES } from '../../clients/packages.js';
 import { foldersUpTo } from './file-system.js';
 import { dependenciesIn, hasRunTimeDependencies } from './resolution/manifest.js';

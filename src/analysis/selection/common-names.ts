@@ -16,9 +16,6 @@ const fileCountsIn = oncePer((files: readonly string[]): ReadonlyMap<string, num
   return counts;
 });
 
-/** A call with such a name, on an unknown receiver, is a logger's. */
-export const isLogLevel = (name: string): boolean => /^(?:log|trace|debug|info|warn|error|fatal)$/.test(name);
-
 /** Whether a name is common in the package of a file. */
 export const isCommonName = (name: string, file: string, root: string): boolean =>
   (fileCountsIn(relatedFilesNear(file, root)).get(name) ?? 0) > MAX_FILES_WITH_NAME;

@@ -3,7 +3,7 @@
  * name of another such function. This only decides what is worth executing; the engine decides what each name
  * really refers to.
  */
-import { mentionsProducer } from '../../clients/looks-like-kafka.js';
+import { mentionsProducer } from '../name-guesses/kafka.js';
 import { oncePer } from '../../support/memoize.js';
 import { ALL_MEMBERS } from '../../clients/index.js';
 import type { IrFunction, IrModule } from '../ir/instructions.js';

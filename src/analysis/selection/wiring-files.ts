@@ -2,6 +2,7 @@
  * Finds the files that inject a producer or publisher into a file. Names select the files, and executing
  * them decides; see engine/entry-points/wiring.ts.
  */
+import { looksLikeLogLevel } from '../name-guesses/logging.js';
 import { lazy, onceByKey, oncePer } from '../../support/memoize.js';
 import type { IrModule } from '../ir/instructions.js';
 import { readSource } from '../project/file-system.js';
@@ -11,7 +12,7 @@ import { withoutCommentLines, mayCall, mentions } from '../project/scan.js';
 import { exportersOfImport } from '../project/source-files.js';
 import { spellingOf } from '../project/spelling.js';
 import { Access, DIRECT } from './access.js';
-import { isCommonName, isLogLevel } from './common-names.js';
+import { isCommonName } from './common-names.js';
 import { isInLargePackage } from './distance.js';
 import { injectedNamesIn } from './injected-names.js';
 import { accessOf, hasSpread, Spread } from './spreading-names.js';
@@ -108,7 +109,7 @@ export const wiringFilesOf = oncePer((subject: Subject, scope: ProjectScope): st
   const mayGet = (name: string, other: string): boolean =>
     hasSpread(reachOf(other, scope).names, name, Spread.Distinctive) || !isCommonName(name, file, root)
       ? uses(name)
-      : !isLogLevel(name) && (dependenciesOf(other, root).includes(file) ? uses : calls)(name);
+      : !looksLikeLogLevel(name) && (dependenciesOf(other, root).includes(file) ? uses : calls)(name);
   // The file may pass an injected producer on to an imported helper that runs the transaction.
   const usesHelper = lazy(
     () =>

@@ -3,7 +3,7 @@
  * with which they could, in every file that imports connect with the linted one. Any of those may share the
  * producer.
  */
-import { looksLikeSend } from '../../analysis/domain/name-guesses.js';
+import { looksLikeSend } from '../../analysis/name-guesses/senders.js';
 import { perProject } from '../../analysis/project/snapshot.js';
 import { readSource } from '../../analysis/project/file-system.js';
 import { isIndexed, workspaceImportersOf } from '../../analysis/project/package-index.js';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { looksLikeProducerRecovery } from '../../../src/analysis/domain/name-guesses.js';
+import { looksLikeProducerRecovery } from '../../../src/analysis/name-guesses/recovery.js';
 
 describe('an unknown method of the producer or of its holder', () => {
   it.each([

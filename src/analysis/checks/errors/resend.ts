@@ -20,7 +20,7 @@ import {
   type ErrorRecord,
   type ErrorOrigin,
 } from '../../domain/errors.js';
-import { looksLikeRestart } from '../../domain/name-guesses.js';
+import { looksLikeRestart } from '../../name-guesses/recovery.js';
 import type { Site } from '../../domain/sites.js';
 import { Flag, hasFlag, PROGRESS } from '../../domain/values.js';
 import { overlap, type VariantTable } from '../../domain/variants.js';

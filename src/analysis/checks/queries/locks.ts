@@ -15,7 +15,7 @@ import {
   looksLikeReadOrInsert,
   looksLikeSerialDatabase,
   looksLikeWriting,
-} from '../../domain/name-guesses.js';
+} from '../../name-guesses/locks.js';
 import { isWithin, entrySiteOf, type Site } from '../../domain/sites.js';
 import { newMark, type State } from '../../domain/state.js';
 import type { TermOperator } from '../../domain/term-operators.js';

@@ -10,7 +10,7 @@
 import { profileOf } from '../../../clients/index.js';
 import { DoubtReason } from '../../domain/doubts.js';
 import { variantsOf, type ErrorOrigin } from '../../domain/errors.js';
-import { looksLikeKafkaErrorTest } from '../../domain/name-guesses.js';
+import { looksLikeKafkaErrorTest } from '../../name-guesses/errors.js';
 import { entrySiteOf, type Site } from '../../domain/sites.js';
 import { fieldNameOf, type Term, type Value } from '../../domain/values.js';
 import { maskOf, type VariantTable } from '../../domain/variants.js';

@@ -12,6 +12,7 @@
  *   await producer.connect();
  *   app.post('/orders', (request) => transact(request.body));
  */
+import { looksLikeOtherClient } from '../../name-guesses/clients.js';
 import { profileOf } from '../../../clients/index.js';
 import { contains, entrySiteOf } from '../../domain/sites.js';
 import type { Value } from '../../domain/values.js';
@@ -107,7 +108,7 @@ export const neverConnected: Check = ({ interpreter, report }) => {
         const isOther = ({ code }: Node): boolean => {
           const field = code.op === 'load' ? keyOf(code.key) : undefined;
           if (field !== undefined && fields.length > 0) return !fields.includes(field);
-          return /(?:admin|consumer)$/i.test(field ?? (code.op === 'read' ? code.variable.name : ''));
+          return looksLikeOtherClient(field ?? (code.op === 'read' ? code.variable.name : ''));
         };
         if (isOwn && !useOfClientMember(interpreter, ['connect'], undefined, isOther)) report(found);
       }

@@ -20,7 +20,7 @@
  */
 import { isAccepted } from '../../../taxonomy/index.js';
 import { has, Status } from '../../domain/errors.js';
-import { looksLikeThrowing } from '../../domain/name-guesses.js';
+import { looksLikeThrowing } from '../../name-guesses/control-flow.js';
 import type { Session } from '../../domain/sessions.js';
 import type { Site } from '../../domain/sites.js';
 import { newMark } from '../../domain/state.js';

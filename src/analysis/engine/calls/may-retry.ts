@@ -2,7 +2,7 @@
  * Tells a method that may retry its callback from a queue or a circuit breaker. Those stay unknown code,
  * because the options of their instance, such as a `fallback`, may be unknown.
  */
-import { looksLikeRetrying } from '../../domain/name-guesses.js';
+import { looksLikeRetrying } from '../../name-guesses/control-flow.js';
 import { contains } from '../../domain/sites.js';
 import { State } from '../../domain/state.js';
 import { isFunction, type Value } from '../../domain/values.js';

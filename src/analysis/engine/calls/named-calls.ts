@@ -1,11 +1,8 @@
 /* Unknown calls in an error handler that are judged by their names: they test, record or recover. */
 import { wordOf } from '../../domain/named-tests.js';
-import {
-  errorAskedFor,
-  loggingNamedBy,
-  looksLikeClassifier,
-  recoveryNamedBy,
-} from '../../domain/name-guesses.js';
+import { errorAskedFor, looksLikeClassifier } from '../../name-guesses/errors.js';
+import { loggingNamedBy } from '../../name-guesses/logging.js';
+import { recoveryNamedBy } from '../../name-guesses/recovery.js';
 import { isErrorPath, isFunction, constantTextOf, type Term, type Value } from '../../domain/values.js';
 import { isOnRequest } from '../entry-points/invoke.js';
 import type { Invocation, Interpreter } from '../interpreter.js';

@@ -9,7 +9,8 @@
  */
 import { onceByKey, oncePer } from '../../../support/memoize.js';
 import { reachableFrom } from '../../../support/work-list.js';
-import { looksLikeProducer, looksLikeRecovery } from '../../domain/name-guesses.js';
+import { looksLikeProducer } from '../../name-guesses/clients.js';
+import { looksLikeRecovery, looksLikeRenewal } from '../../name-guesses/recovery.js';
 import { contains } from '../../domain/sites.js';
 import { STOPPING_METHODS } from '../../domain/stopping-methods.js';
 import type { Call, IrFunction, IrModule, Item } from '../../ir/instructions.js';
@@ -29,9 +30,7 @@ import { isExit } from './reached-code.js';
 type LintedFile = AnalysisScope & { readonly file: string };
 
 const isRecoveringName = (name: string): boolean =>
-  looksLikeRecovery(name) ||
-  STOPPING_METHODS.includes(name) ||
-  /^(?:(?:dis|re)connect|reset|clearInterval)$|producer$/i.test(name);
+  looksLikeRecovery(name) || STOPPING_METHODS.includes(name) || looksLikeRenewal(name);
 
 /** Whether an instruction exits, stops something, or closes, creates or assigns a producer. */
 function recovers(node: Node): boolean {

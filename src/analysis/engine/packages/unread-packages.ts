@@ -5,7 +5,7 @@
  *
  * For example, an import must have a value, and `__decorate(…, Bus.prototype, 'send')` must replace `send`.
  */
-import { mentionsProducer } from '../../../clients/looks-like-kafka.js';
+import { mentionsProducer } from '../../name-guesses/kafka.js';
 import { oncePer } from '../../../support/memoize.js';
 import { contentsOf } from '../../domain/heap.js';
 import { reachable } from '../../domain/reachability.js';

@@ -4,7 +4,7 @@
  */
 import { onceByKey, oncePer } from '../../../support/memoize.js';
 import { cell } from '../../domain/heap.js';
-import { looksLikeLockHandover } from '../../domain/name-guesses.js';
+import { looksLikeLockHandover } from '../../name-guesses/locks.js';
 import { Site } from '../../domain/sites.js';
 import { State } from '../../domain/state.js';
 import { isFunction, libraryNameOf, isNullish, type Value } from '../../domain/values.js';

@@ -1,6 +1,6 @@
 /* Decides which installed packages are read like the project's own code, and why one of them cannot be. */
 import { join, resolve } from 'node:path';
-import { mentionsProducer } from '../../../clients/looks-like-kafka.js';
+import { mentionsProducer } from '../../name-guesses/kafka.js';
 import { CLIENT_PACKAGES, isClientPackage } from '../../../clients/packages.js';
 import { reachableFrom } from '../../../support/work-list.js';
 import { MAX_FILE_BYTES, MAX_INSTALLED_FILES, MAX_SCANNED_BYTES } from '../../coverage-limits.js';

@@ -1,9 +1,10 @@
 /* The calls of a module that may run a transaction, through an import or through an injected publisher. */
+import { looksLikeLogLevel } from '../../name-guesses/logging.js';
 import { onceByKey } from '../../../support/memoize.js';
 import type { IrModule } from '../../ir/instructions.js';
 import { exportersOfImport } from '../../project/source-files.js';
 import { Access, callRolesOfNames, type CallRoles } from '../../selection/access.js';
-import { isCommonName, isLogLevel } from '../../selection/common-names.js';
+import { isCommonName } from '../../selection/common-names.js';
 import { injectedNamesIn } from '../../selection/injected-names.js';
 import { importedAccess, reachOf } from '../../selection/reach.js';
 import { injectableNames, recipientFunctionsIn } from '../../selection/recipients.js';
@@ -40,7 +41,7 @@ export function callRolesIn(module: IrModule, importers: readonly string[], scop
   const isOfRecipient = (name: string): boolean =>
     injectableBy(scope)(file).has(name) && !reachOf(file, scope).names.has(name);
   const names = [...main.names].filter(
-    (name) => !isLogLevel(name) && name !== 'resolve' && name !== 'reject',
+    (name) => !looksLikeLogLevel(name) && name !== 'resolve' && name !== 'reject',
   );
   const injected = callRolesOfNames(module, names.filter(isInjected));
   const ofRecipients = callRolesOfNames(

@@ -2,8 +2,9 @@
  * Decides which functions of a caller are executed: those with a hazard, their callers and their callbacks.
  * The others are assumed to add no finding.
  */
+import { NAMES_KAFKA_ERROR } from '../../name-guesses/errors.js';
 import { oncePer } from '../../../support/memoize.js';
-import { LIFECYCLE_METHODS, looksLikeClientCode } from '../../domain/name-guesses.js';
+import { LIFECYCLE_METHODS, looksLikeClientCode } from '../../name-guesses/clients.js';
 import { contains } from '../../domain/sites.js';
 import type { IrFunction, IrModule } from '../../ir/instructions.js';
 import { instructionsOf } from '../../ir/uses.js';
@@ -17,7 +18,7 @@ import { isTransactionFile, reachesTransactionFile } from '../../selection/trans
 import type { Subject } from '../../selection/scope.js';
 import { surroundingsOf } from '../../selection/surroundings.js';
 import { callRolesIn } from './call-roles.js';
-import { hazardsOf, isWorthNoting, NAMES_KAFKA_ERROR, type Hazard } from './hazards.js';
+import { hazardsOf, isWorthNoting, type Hazard } from './hazards.js';
 import { Layer } from './layers.js';
 import { Obligation, OPEN_ENDED } from './obligations.js';
 import type { Publishers } from './publishers.js';

@@ -2,6 +2,7 @@
  * Finds, without executing a caller, the calls with which it can break an obligation. A wrong answer would
  * hide a mistake, so any doubt counts as a hazard.
  */
+import { NAMES_KAFKA_ERROR } from '../../name-guesses/errors.js';
 import { lazy } from '../../../support/memoize.js';
 import type { Decorator } from '../../ir/instructions.js';
 import { isReturnedAtOnce } from '../../ir/uses.js';
@@ -20,8 +21,6 @@ export interface Hazard {
   readonly use: CallUse;
   readonly obligations: number;
 }
-
-export const NAMES_KAFKA_ERROR = /KafkaJS|ERR__|fenc|retriable|abortable|isFatal|TIMED_OUT|_EPOCH/i;
 
 /** Whether a call is of a wrapper in the project that does not retry. */
 function isHarmlessWrapper({ call, name, runs }: CallUse, layer: Layer): boolean {

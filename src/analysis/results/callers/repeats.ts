@@ -1,7 +1,8 @@
 /* Decides from the control flow alone whether a call may be made again after a failure. */
 import { oncePer } from '../../../support/memoize.js';
 import { reachableFrom } from '../../../support/work-list.js';
-import { looksLikeCallingOnce, looksLikeLogging } from '../../domain/name-guesses.js';
+import { looksLikeCallingOnce } from '../../name-guesses/control-flow.js';
+import { looksLikeLogging } from '../../name-guesses/logging.js';
 import { contains } from '../../domain/sites.js';
 import type { Block, Call, IrFunction, IrModule } from '../../ir/instructions.js';
 import { calleeNameOf, getsElement, instructionsOf, isInspected, isReturnedAtOnce } from '../../ir/uses.js';

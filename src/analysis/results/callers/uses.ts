@@ -1,6 +1,6 @@
 /* The calls of a module that may run a transaction, with their places in its control flow. */
 import { reachableFrom } from '../../../support/work-list.js';
-import { looksLikeLogging } from '../../domain/name-guesses.js';
+import { looksLikeLogging } from '../../name-guesses/logging.js';
 import { contains } from '../../domain/sites.js';
 import type { Block, Call, Instruction, IrFunction, IrModule, Terminator } from '../../ir/instructions.js';
 import { successorsOf } from '../../ir/liveness.js';

@@ -11,7 +11,7 @@
 import { contains, enclosingCatch, enclosingTry } from '../../../support/syntax/enclosing.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../../support/syntax/estree.js';
 import { calledMethod, lastNameOf } from '../../../support/syntax/static-name.js';
-import { looksLikeParsing } from '../../domain/name-guesses.js';
+import { looksLikeParsing } from '../../name-guesses/records.js';
 import type { Location } from '../../ir/instructions.js';
 import type { Run } from '../runs/run-checks.js';
 

@@ -2,8 +2,8 @@
  * Judges by spelling alone whether a call belongs to a Kafka transaction. Databases spell theirs alike, so
  * some sign of Kafka is required.
  */
-import { looksLikeProducer } from '../../domain/name-guesses.js';
-import { DATABASE_METHODS, mentionsKafka } from '../../../clients/looks-like-kafka.js';
+import { looksLikeProducer } from '../../name-guesses/clients.js';
+import { DATABASE_METHODS, mentionsKafka } from '../../name-guesses/kafka.js';
 import { enclosingFunction } from '../../../support/syntax/enclosing.js';
 import { AST_NODE_TYPES as T, type Source, type TSESTree } from '../../../support/syntax/estree.js';
 import { importedFrom } from '../../../support/syntax/imported-from.js';
@@ -69,7 +69,3 @@ export function mayBeBegin(source: Source, member: TSESTree.MemberExpression): b
   if (name === 'transaction' && parent.arguments.length > 0) return false;
   return !methodsAround(source, parent, member.object).some((method) => DATABASE_METHODS.includes(method));
 }
-
-/** Finds, in a text, a send on something that is named like a transaction. */
-export const TRANSACTIONAL_SEND =
-  /(?:\bt|T)(?:r?xn?|ransaction)(?:\(\))?[!?]?\s*\.(?:send(?:Batch|Offsets)?|produce)\(/;

@@ -12,16 +12,19 @@
  * is named like a transaction.
  */
 import { dirname, join, parse } from 'node:path';
+import { looksLikeLogLevel } from '../../name-guesses/logging.js';
+import { GENERAL_NOUNS, LIBRARY_METHODS, looksLikeCommandBus } from '../../name-guesses/control-flow.js';
+import { looksLikeOtherClient, TRANSACTIONAL_SEND } from '../../name-guesses/clients.js';
 import { dependenciesIn, manifestIn, packageFolderOf } from '../../project/resolution/manifest.js';
 import { mayBeImported } from '../../project/package-index.js';
 import { resolveSpecifier } from '../../project/resolution/resolver.js';
 import { dependenciesOf } from '../../selection/transaction-files.js';
 import { reachableFrom } from '../../../support/work-list.js';
 import { locationKey } from '../line-key.js';
-import { isCommonName, isLogLevel } from '../../selection/common-names.js';
+import { isCommonName } from '../../selection/common-names.js';
 import type { Begin } from '../../result.js';
 import type { Location } from '../../ir/instructions.js';
-import { spelledName, TRANSACTIONAL_SEND } from './kafka-lookalikes.js';
+import { spelledName } from './kafka-lookalikes.js';
 import { AST_NODE_TYPES as T, type Source, type TSESTree } from '../../../support/syntax/estree.js';
 import { importedFrom } from '../../../support/syntax/imported-from.js';
 import { isFunction } from '../../../support/syntax/node-kinds.js';
@@ -42,10 +45,6 @@ export interface UnfollowedCall {
   readonly target: Location | undefined;
 }
 
-/** Methods that libraries have too. */
-const COMMON =
-  /^(?:(?:begin|start|with)?[Tt]ransaction|send(?:Batch|Message)?|produce|consume|connect|commit|run|start|stop|close|emit|write|add|push|get|post|put|patch|use|set|create|save|update|delete|execute|next)$/;
-
 export const modulePathOf = (path: string): string =>
   path.replaceAll('\\', '/').replace(/(?:\/index)?(?:\.[cm]?[jt]sx?)?$/, '');
 
@@ -64,13 +63,7 @@ function isNamedAfter(source: Source, receiver: TSESTree.Node, file: string): bo
 function spellsFile(word: string, file: string): boolean {
   const name = lettersOf(word);
   const base = lettersOf(parse(file).name);
-  return (
-    name.length > 2 &&
-    !/^(?:producer|consumer|client|transaction|console|logger|service|manager|handler|controller|repository|helper|utils?)$/.test(
-      name,
-    ) &&
-    (base.endsWith(name) || base === `${name}service`)
-  );
+  return name.length > 2 && !GENERAL_NOUNS.test(name) && (base.endsWith(name) || base === `${name}service`);
 }
 
 /**
@@ -87,7 +80,7 @@ function pointsTo(source: Source, call: TSESTree.CallExpression, file: string, t
   }
   return (
     isNamedAfter(source, receiver, target) ||
-    (name === 'execute' && /^(?:commandB|b)us$/.test(spelledName(receiver)))
+    (name === 'execute' && looksLikeCommandBus(spelledName(receiver)))
   );
 }
 
@@ -143,7 +136,8 @@ function targetsOf(files: Files, begins: readonly Begin[]): Target[] {
   for (const { text } of files.values()) {
     for (const [, caller, name = ''] of text.matchAll(/\b(\w+): *([a-z]\w*)\s*[,}]/g)) {
       const at = byName.get(name);
-      if (at && !COMMON.test(name) && text.includes(`/${parse(at.file).name}`)) targets.push({ at, caller });
+      if (at && !LIBRARY_METHODS.test(name) && text.includes(`/${parse(at.file).name}`))
+        targets.push({ at, caller });
     }
   }
   return targets;
@@ -162,8 +156,8 @@ function ambiguousNamesOf(files: Files, begins: readonly Begin[], targets: reado
     .flatMap(({ caller }) => caller ?? [])
     .filter(
       (name) =>
-        COMMON.test(name) ||
-        (!/[A-Z]/.test(name) && (called.has(name) || isLogLevel(name) || isCommon(name))),
+        LIBRARY_METHODS.test(name) ||
+        (!/[A-Z]/.test(name) && (called.has(name) || looksLikeLogLevel(name) || isCommon(name))),
     );
 }
 
@@ -215,7 +209,7 @@ export function unfollowedCalls(
       );
       // `queue.poll()` is not the `poll()` of a file that nothing imports, and a consumer's is the client's.
       const isCoincidence = (target: Location): boolean =>
-        (receiver !== undefined && /(?:consumer|admin)$/i.test(spelledName(receiver))) ||
+        (receiver !== undefined && looksLikeOtherClient(spelledName(receiver))) ||
         (!/[A-Z]/.test(name) && !mayBeImported(target.file, root));
       const others = related.filter((target) => target.file !== file && !isCoincidence(target));
       const named = related.find((target) => pointsTo(sourceCode, node, file, target.file));

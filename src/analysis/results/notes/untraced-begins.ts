@@ -7,7 +7,7 @@ import { AST_NODE_TYPES as T, type Source, type TSESTree } from '../../../suppor
 import { importedFrom } from '../../../support/syntax/imported-from.js';
 import { calledMethod } from '../../../support/syntax/static-name.js';
 import { walk } from '../../../support/syntax/walk.js';
-import { mayHaveUntracedBegin } from '../../../clients/looks-like-kafka.js';
+import { mayHaveUntracedBegin } from '../../name-guesses/kafka.js';
 import { looksLikeBegin } from './kafka-lookalikes.js';
 
 export interface UntracedBegin {

@@ -21,7 +21,7 @@ import { importersOf } from '../../../analysis/project/package-index.js';
 import { hasClientDependency } from '../../../analysis/project/resolution/packages.js';
 import { projectRootOf } from '../../../analysis/project/resolution/project-root.js';
 import { exportersOf } from '../../../analysis/project/source-files.js';
-import { mayHaveUntracedBegin } from '../../../clients/looks-like-kafka.js';
+import { mayHaveUntracedBegin } from '../../../analysis/name-guesses/kafka.js';
 import { SETTINGS_KEY, settingsOf } from '../../../settings.js';
 import { isComponent } from '../../component-file.js';
 import { contextOf, parseSourceFile, type ParsedFile, type SourceFile } from '../../source-file.js';

@@ -4,6 +4,7 @@
  *
  *   catch (error) { await producer.disconnect(); isHealthy = false; }
  */
+import { looksLikeConnectionEvent } from '../../../name-guesses/clients.js';
 import { lazy } from '../../../../support/memoize.js';
 import type { ErrorOrigin } from '../../../domain/errors.js';
 import type { Site } from '../../../domain/sites.js';
@@ -25,7 +26,7 @@ import { overlap } from '../../../domain/variants.js';
 const STATUS_MEMBERS: readonly string[] = ['isConnected', 'closed', 'DISCONNECT'];
 
 const isConnectionEvent = (event: Value): boolean =>
-  /connect|close|ready/i.test(constantTextOf(event) ?? fieldNameOf(event) ?? '');
+  looksLikeConnectionEvent(constantTextOf(event) ?? fieldNameOf(event) ?? '');
 
 /** Whether a listener is known not to use a client, write shared state or end the process. */
 const isPassive = (interpreter: Interpreter, listener: Value): boolean =>

@@ -11,7 +11,7 @@ import { hasWrites } from '../../../engine/calls/skipped-effects.js';
 import type { Location } from '../../../ir/instructions.js';
 import type { Observer } from '../../../kafka/events.js';
 import { contentsOf, type HeapObject } from '../../../domain/heap.js';
-import { looksLikeFixedField } from '../../../domain/name-guesses.js';
+import { looksLikeFixedField } from '../../../name-guesses/records.js';
 import { structuralValueOf, isClientOrFunction } from '../../../domain/reachability.js';
 import type { Heap, State } from '../../../domain/state.js';
 import { Flag, hasFlag, isNullish, nameIn, ownersOf, untyped, type Value } from '../../../domain/values.js';

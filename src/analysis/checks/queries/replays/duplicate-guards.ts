@@ -9,7 +9,7 @@
  * not be one. The conditions and the sends are recorded while the paths run, and matched afterwards.
  */
 import { wasInvalidated, type ErrorRecord, type ErrorOrigin } from '../../../domain/errors.js';
-import { looksLikeDeliveryTest } from '../../../domain/name-guesses.js';
+import { looksLikeDeliveryTest } from '../../../name-guesses/records.js';
 import type { Site } from '../../../domain/sites.js';
 import type { Fact } from '../../../domain/state.js';
 import { nameIn, partsOf, freshTermsOf, type Term, type Value } from '../../../domain/values.js';

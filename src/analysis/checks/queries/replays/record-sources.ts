@@ -9,7 +9,7 @@
 import { reachableFrom } from '../../../../support/work-list.js';
 import { wasInvalidated, type ErrorRecord } from '../../../domain/errors.js';
 import { contentsOf } from '../../../domain/heap.js';
-import { looksLikeStamp } from '../../../domain/name-guesses.js';
+import { looksLikeStamp } from '../../../name-guesses/records.js';
 import type { Heap } from '../../../domain/state.js';
 import { Flag, hasFlag, nameIn, ownersOf, partsOf, type Term, type Value } from '../../../domain/values.js';
 import { recomputationsOf } from '../../../engine/calls/repeated-computations.js';

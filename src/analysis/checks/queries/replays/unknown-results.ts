@@ -1,6 +1,6 @@
 /* What is known of the unknown call that has given a value, such as `await registry.encode(id, order)`. */
 import { COMPUTING_BUILT_INS } from '../../../../support/built-ins.js';
-import { looksLikeEncoding, looksLikeFetching, looksLikeStamp } from '../../../domain/name-guesses.js';
+import { looksLikeEncoding, looksLikeFetching, looksLikeStamp } from '../../../name-guesses/records.js';
 import { ownersOf, untyped, type Value } from '../../../domain/values.js';
 import {
   functionsIn,

@@ -1,0 +1,66 @@
+/* Guesses whether a call throws, and whether and how often it calls other functions. */
+import { recoveryNamedBy } from './recovery.js';
+import { looksLikeAnswer } from './responses.js';
+import { wordsIn } from './words.js';
+
+/** A class that calls `pRetry()` or `this.policy.execute()` is worth reading. This can add a report. */
+export const looksLikeRetrying = (name: string): boolean => /retr[iy]|backoff|attempt|policy/i.test(name);
+
+/**
+ * In a project that uses awilix, `request.scope` is its container. This can add reports, because the
+ * services that it resolves are followed.
+ */
+export const looksLikeContainer = (name: string): boolean => /(?:scope|container)$/i.test(name);
+
+const THROWING_WORDS = /^(?:throw|rethrow|assert|invariant|unreachable|bail|fatal|redirect)$/;
+/** As methods, these usually return: `job.fail()`, `controller.abort()`, `response.notFound()`. */
+const THROWING_FUNCTIONS =
+  /^(?:(?:fail|abort|halt|ensure|expect|check|require|must)(?:[A-Z_]|$)|(?:notFound|forbidden|unauthorized|badRequest)$)/;
+
+const NOTIFYING_WORDS = /^(?:alert|alerting|alarm|incident|ticket|notifier|notification|pager|event)s?$/;
+
+/**
+ * Whether a name says that a call may throw or exit, as `redirect()`, `assert.fail()` and `ctx.throw()` do.
+ * Any other unknown call that does not get the error is assumed to return. This can remove a report of a
+ * commit after an abort.
+ *
+ * `raise` and `error` can also mean telling someone. They do in `raiseAlert()` and `notifier.error()`, and
+ * in an awaited method, since a function that only throws has nothing to wait for.
+ */
+export function looksLikeThrowing(path: readonly string[], isAwaited = false): boolean {
+  const [name = '', owner = 'this'] = path.slice(-2).reverse();
+  // AdonisJS's `response.abort()` throws.
+  if (owner === 'response' && name === 'abort') return true;
+  if (looksLikeAnswer(path)) return false;
+  const words = [...wordsIn(name), owner];
+  const notifies =
+    [...words, ...wordsIn(owner)].some((word) => NOTIFYING_WORDS.test(word)) ||
+    (isAwaited && owner !== 'this' && !/raise(?:Error|Exception)/.test(name));
+  return (
+    words.some((word) => THROWING_WORDS.test(word)) ||
+    (!notifies && (words.includes('raise') || name === 'error')) ||
+    (owner === 'this' && THROWING_FUNCTIONS.test(name)) ||
+    name.endsWith('OrFail') ||
+    recoveryNamedBy(path) !== undefined
+  );
+}
+
+/**
+ * Built-ins, routers, schedulers and tracers, such as `router.post(path, handler)`, do not call a function
+ * again because it has failed. This can remove a report in a caller.
+ */
+export const looksLikeCallingOnce = (name: string): boolean =>
+  /^(?:Promise|then|finally|all|allSettled|map|flatMap|forEach|bind|stringify|nextTick|get|post|put|patch|delete|use|route|register|scheduleJob|Worker|startActiveSpan)$/.test(
+    name,
+  );
+
+/** `commandBus.execute(command)` may call any handler. This can add a note. */
+export const looksLikeCommandBus = (name: string): boolean => /^(?:commandB|b)us$/.test(name);
+
+/** Libraries have these methods too, so such a name does not identify a function of the project. */
+export const LIBRARY_METHODS =
+  /^(?:(?:begin|start|with)?[Tt]ransaction|send(?:Batch|Message)?|produce|consume|connect|commit|run|start|stop|close|emit|write|add|push|get|post|put|patch|use|set|create|save|update|delete|execute|next)$/;
+
+/** A receiver with such a name is not named after a particular file. */
+export const GENERAL_NOUNS =
+  /^(?:producer|consumer|client|transaction|console|logger|service|manager|handler|controller|repository|helper|utils?)$/;

@@ -1,0 +1,82 @@
+/* Guesses which error a test asks for, from the name of a function, a field, a class or a code. */
+import { exceptionNamedBy, type Category } from '../../taxonomy/index.js';
+
+/**
+ * A test that is never true, such as `error.isFenced()`, was meant for a Kafka error. This can add a report
+ * of a mistake in the branch behind it.
+ *
+ * @param seesOtherErrors - The errors of a database or an HTTP client may reach the test too.
+ */
+export const looksLikeKafkaErrorTest = (words: string, seesOtherErrors: boolean): boolean =>
+  /fenc|abortable|requires?_?abort|epoch/i.test(words) ||
+  (!seesOtherErrors && /timed?.?out|retr[iy]able|fatal/i.test(words));
+
+/** A package's `isString(error)` only tests the error, and does not handle it. This can add a report. */
+export const looksLikeTypeTest = (libraryName: string): boolean =>
+  /:is(?:Error|String|Number|Nil|Object)$/.test(libraryName);
+
+/** So do `isAbortable(error)` and `classify(error)`, wherever they come from. This can add a report. */
+export const looksLikeClassifier = (name: string): boolean =>
+  /^is[A-Z]/.test(name)
+    ? exceptionNamedBy(name) !== undefined
+    : /^(?:classify|categori[sz]e|(?:get)?(?:error)?category(?:of)?)(?:kafka)?(?:error|exception)?$/i.test(
+        name,
+      );
+
+/** The error that `errorIs(error, Abortable)` or `hasCode(error, 'PRODUCER_FENCED')` tests for. */
+export const errorAskedFor = (path: readonly string[], argument = ''): string | undefined =>
+  /^(?:errorIs|is|has)(?:Error)?(?:Code|Type)?$/.test(path.at(-1) ?? '')
+    ? exceptionNamedBy(argument)
+    : undefined;
+
+/** The Java classes that may pass: `any` for `KafkaProtocolError`, and undefined for `ValidationError`. */
+export type Exceptions = readonly string[] | 'any' | undefined;
+
+export const ABORTABLE = /abortable|(?:requires?|must|needs?).?abort|abort.?required/i;
+/** The first pattern that matches decides. */
+const WORDS: readonly (readonly [RegExp, Exceptions])[] = [
+  [/(?:no[nt].?|un)(?:abortable|retr[iy]able|recoverable)/i, 'any'],
+  [ABORTABLE, ['TransactionAbortableException']],
+  [/time[d_ -]*out|deadline/i, ['TimeoutException']],
+  [/connect|network|socket|transport|^ECONN|^EPIPE$/i, ['TimeoutException', 'NetworkException']],
+  [/retr[iy]able|transient|temporar|unavailable|throttl/i, ['RetriableException']],
+  [/fenc/i, ['ProducerFencedException', 'InvalidProducerEpochException']],
+];
+
+/** Words in the name of a class, or of its package, that suggest a client and not the application. */
+const OF_CLIENT =
+  /kafka|broker|produce|protocol|leader|coordinator|replica|deliver|send|publish|transaction|txn|fatal/i;
+const OF_MESSAGING = /event|stream|messag|bus\b/i;
+/** Words that suggest another system, as in `DatabaseTimeoutError`. */
+const OF_OTHERS = /database|db(?![a-z])|sql|query|mongo|redis|http|fetch|(?<![a-z])lock/i;
+
+/** @param origin - The package and the name of an imported class, as in `got:TimeoutError`. */
+export function exceptionsSaidBy(spelling: string, origin = ''): Exceptions {
+  // A record that never left the client, as with a full queue, may be sent again.
+  if (/(?:queue|buffer).?full|seriali[sz]|encod/i.test(spelling)) return undefined;
+  const isOfClient = OF_CLIENT.test(`${origin} ${spelling}`);
+  // `AuthorizationError` and `InvalidRequestError` are as likely to be the application's own.
+  const named = isOfClient || /^[A-Z]+_[A-Z_]+$/.test(spelling) ? exceptionNamedBy(spelling) : undefined;
+  if (named) return [named];
+  const isOfOthers = OF_OTHERS.test(spelling) || (origin.includes(':') && !OF_MESSAGING.test(origin));
+  if (isOfOthers && !isOfClient) return undefined;
+  return WORDS.find(([pattern]) => pattern.test(spelling))?.[1] ?? (isOfClient ? 'any' : undefined);
+}
+
+/** A search may have other words too, as in `/abortable|concurrent/` and `includes('abortable state')`. */
+export const ABORTABLE_TEXT = /(?<!no[nt].{0,4}|un)abortable/i;
+
+export const CATEGORY_WORDS: readonly (readonly [RegExp, Category | 'before-send'])[] = [
+  [/queue.?full/i, 'before-send'],
+  [/abort/i, 'producer-abortable'],
+  [/fenc|fatal/i, 'application-recoverable'],
+  [/timed?.?out|(?<!non.?)retr[iy]/i, 'producer-retriable'],
+];
+
+/** How programs spell the flags of Kafka's errors, rightly or not. */
+export const FLAG_LIKE = /^(?:is)?(?:retr[iy]able|fatal|abortable|fenced|txnrequiresabort)$/i;
+export const NAME_LIKE = /^(?:KafkaJS|LibrdKafka|PLT_KFK_|ERR__)/;
+export const TYPE_LIKE = /KAFKA|BROKER|PRODUCER|TRANSACTION|TXN|FENC|EPOCH|COORDINATOR|LEADER|GROUP_/;
+
+/** A caller whose text has such a word may test a Kafka error, and is never skipped. */
+export const NAMES_KAFKA_ERROR = /KafkaJS|ERR__|fenc|retriable|abortable|isFatal|TIMED_OUT|_EPOCH/i;
