@@ -263,7 +263,7 @@ it.each([
   [`import knex from 'knex'; await knex.transaction();`, 0],
   [OUTDATED_RUNNER + around('await producer.transaction();'), 1],
 ])('listens only where a file has a sign of a client: %#', (code, listeners) => {
-  const context = { sourceCode: sourceOf(code), settings: {}, filename: 'program.ts', cwd: '.' };
+  const context = { sourceCode: sourceOf(code), options: [], settings: {}, filename: 'program.ts', cwd: '.' };
 
   for (const rule of Object.values(rules)) {
     // That rule leaves a printed runner alone.
