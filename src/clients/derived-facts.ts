@@ -4,7 +4,7 @@ import { membersOf, profileOf, variantsInAnyStyle, type ClientId, type MethodMem
 /** Whether a producer is known only by its methods, so that its package and its settings are unknown. */
 export const isUnidentified = (client: ClientId): boolean => profileOf(client).versions.length === 0;
 
-/** The clients that advice and fixes must allow for. */
+/** The clients that a producer may belong to. Advice and fixes must allow for the worst of them. */
 export const possibleClients = (client: ClientId): readonly ClientId[] =>
   profileOf(client).standsFor ?? [client];
 

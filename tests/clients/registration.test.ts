@@ -48,7 +48,7 @@ it('has a profile in `profiles` for each ClientId (steps 2 to 4)', () => {
   expect(profiles.map(({ id }) => id).sort()).toEqual([...IDS].sort());
 });
 
-describe.each(profiles)('the client $id', ({ id, label }) => {
+describe.each(profiles)('the client $id', ({ id, label, versions }) => {
   it('is in tests/package.json (step 1)', () => {
     expect(textOf('tests/package.json')).toContain(`"${label}"`);
   });
@@ -66,8 +66,11 @@ describe.each(profiles)('the client $id', ({ id, label }) => {
     expect(rulesIn(RESENDS[id] ?? '')).toContain('no-transactional-send-retry');
   });
 
-  it('is named in the reference (step 7)', () => {
-    expect(textOf('docs/reference/clients.md')).toContain(label);
+  it.each([
+    ['docs/reference/clients.md', [label, ...versions]],
+    ['docs/configuration.md', [label]],
+  ])('is named in %s (step 7)', (file, words) => {
+    expect(words.filter((word) => !textOf(file).includes(word))).toEqual([]);
   });
 });
 

@@ -67,9 +67,7 @@ export async function record(value: string) {
 `;
 
 describe('wrong settings', () => {
-  const CLIENTS =
-    'one of kafkajs, @nestjs/microservices, @confluentinc/kafka-javascript, ' +
-    '@confluentinc/kafka-javascript/lib/kafkajs, node-rdkafka, @platformatic/rdkafka, @platformatic/kafka';
+  const CLIENTS = `one of ${CLIENT_MODULES.join(', ')}`;
   const CATEGORIES =
     'one of producer-retriable, producer-refresh-retriable, producer-abortable, application-recoverable, ' +
     'invalid-configuration';

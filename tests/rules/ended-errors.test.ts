@@ -1,4 +1,4 @@
-/* A handler that ends an unknown error before the next transaction is an error if all it does is understood. */
+/* A handler that ends an unknown error before the next transaction is an error if it does no more. */
 import type { Linter } from 'eslint';
 import { describe, expect, it } from 'vitest';
 import plugin from '../../src/index.js';

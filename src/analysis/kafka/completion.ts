@@ -54,7 +54,7 @@ export function styleOf(event: ClientCall): CallStyle {
  * Whether a call passes a callback where the client takes none. That is reported as such; what follows from
  * it is not.
  */
-export const isMisunderstood = ({ client, method, invocation: { args } }: ClientCall): boolean =>
+export const hasIgnoredCallback = ({ client, method, invocation: { args } }: ClientCall): boolean =>
   (method.style === 'promise' && args.some(isFunction) && !profileOf(client).isJavaPort) ||
   (method.takes?.[0]?.is === 'options' && isFunction(args[0]));
 

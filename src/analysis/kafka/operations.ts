@@ -148,8 +148,8 @@ export class Operations {
       // Last, because V8 is slow to add properties to a copy.
       ...event,
     };
-    // Nothing fails in a second call, which ends at its first begin, or in code that is run only for the
-    // values that it leaves.
+    // Nothing fails in a second call (`previous` is then set), which ends at its first begin, or in code that
+    // is run only for the values that it leaves.
     if (interpreter.previous || interpreter.isValuesOnly) {
       if (interpreter.previous) this.observer.nextCall(full, interpreter.previous);
       const isLast = interpreter.previous !== undefined && operation === 'begin';

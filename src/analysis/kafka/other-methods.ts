@@ -117,9 +117,9 @@ export class OtherMethods {
     const waiting = awaitReady(interpreter, event);
     if (waiting) return waiting;
     registerHandlers(interpreter, event);
-    const isFlowing = method.record === 'counted' && args.length === 1;
+    const isRecordListener = method.record === 'counted' && args.length === 1;
     if (result.kind === 'term' && result.freshTerms.includes(result)) invalidate(state, result);
-    if (callback && !isFlowing) {
+    if (callback && !isRecordListener) {
       const failures = failedFlush(interpreter, event, (table) => this.operations.bitOf(table));
       return completeByCallback(interpreter, callback, [returning(state, result), ...failures], event);
     }

@@ -43,7 +43,7 @@ export const looksLikeClientCode = (code: string): boolean =>
   /\b[eE]ach(?:Message|Batch)|\.(?:consumer?|producer)\(|@(?:Event|Message)Pattern/.test(code) ||
   /transactional[._]?[iI]d/.test(code);
 
-/** Nor is one that makes its publisher call one of these. */
+/** A caller that makes its publisher call one of these is never skipped. */
 export const LIFECYCLE_METHODS = ['producer', 'connect', 'initTransactions', 'disconnect', 'close'];
 
 /** `producer.commitTransaction(done)` passes a callback. This can change which rule reports. */

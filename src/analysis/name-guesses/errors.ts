@@ -15,7 +15,7 @@ export const looksLikeKafkaErrorTest = (words: string, seesOtherErrors: boolean)
 export const looksLikeTypeTest = (libraryName: string): boolean =>
   /:is(?:Error|String|Number|Nil|Object)$/.test(libraryName);
 
-/** So do `isAbortable(error)` and `classify(error)`, wherever they come from. This can add a report. */
+/** `isAbortable(error)` and `classify(error)` only test the error too. This can add a report. */
 export const looksLikeClassifier = (name: string): boolean =>
   /^is[A-Z]/.test(name)
     ? exceptionNamedBy(name) !== undefined

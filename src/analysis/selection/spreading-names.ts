@@ -14,7 +14,7 @@
 import { oncePer } from '../../support/memoize.js';
 import { Access } from './access.js';
 
-/** For each name, one number: the low bits are its `Access`, and the high bits its {@link Spread}. */
+/** For each name, one number: the low bits say how it is used (`Access`), the others its {@link Spread}. */
 export type Names = ReadonlyMap<string, number>;
 
 export const Spread = {
@@ -24,7 +24,7 @@ export const Spread = {
   Distinctive: 64,
   /** An importer passes it on once more, as a file that creates the services does. */
   Near: 128,
-  /** One bit for each further file that may pass it on, where that is limited. See {@link passedOnNearby}. */
+  /** A counter with one bit for each further file that may pass it on. See {@link passedOnNearby}. */
   Hops: 256 | 512 | 1024,
 } as const;
 

@@ -39,7 +39,7 @@ const CONTEXTS: Readonly<Record<string, (code: string) => string>> = {
   '': (code) => `${CONNECTED}\nexport async function run(record, records, deadLetter) { ${begun(code)} }`,
   'as a module': (code) => `${KAFKA}\n${code}`,
   'in a route': (code) => `${CONNECTED}\napp.post('/', async ({ body: record }) => { ${code} });`,
-  'in a route of `recommended`': (code) =>
+  'in a route, with `recommended`': (code) =>
     `${CONNECTED}\napp.post('/', async ({ body: record }, res) => { ${code} });`,
   'in eachMessage': (code) => `${CONNECTED}
 await consumer.run({ async eachMessage({ message }) { const nextOffsets = ${NEXT_OFFSETS}; ${begun(code)} } });`,

@@ -57,7 +57,7 @@ export const defunctReuse: Check = (context) => {
         // A handler that reuses the producer itself has the report, and may still rethrow.
         endedBy:
           origin.handler && isWithin(site, origin.handler) ? undefined : endingHandlerOf(error, origin),
-        isOnlyReported: context.fates.isOnlyReported(origin),
+        onlyLogsAndResponds: context.fates.onlyLogsAndResponds(origin),
         related: origin.site,
         unless: () =>
           (pool !== undefined && !pools.has(pool)) ||

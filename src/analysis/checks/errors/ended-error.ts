@@ -1,11 +1,13 @@
 /*
  * Rule: require-application-recoverable-path
  *
- * Reports a handler that ends an unknown error although the next transaction gets the same producer, if it
- * does nothing but log, record a metric, respond and abort. defunct-reuse.ts and kept-producer.ts find that
- * next transaction, and this check derives its report from theirs. precedence.ts chooses one of the two.
+ * Reports a handler that catches an unknown error, and does nothing but log, record a metric, respond and
+ * abort. The next transaction then gets the broken producer.
  *
- * Reported, in a route of `recommended`:
+ * This check observes no events. defunct-reuse.ts and kept-producer.ts find that next transaction, and
+ * findings.ts calls this function with each of their reports. `strict` shows theirs, and `recommended` this.
+ *
+ * Reported, in a route, with `recommended`:
  *   try { await transact(record); } catch { res.sendStatus(500); }
  * Accepted:
  *   try { await transact(record); } catch { res.sendStatus(500); process.send('restart'); }
@@ -15,8 +17,8 @@ import type { CheckReport } from '../check.js';
 
 /** A reuse of a producer, as a report about the handler that has ended an unknown error. */
 export function handlerReportOf(report: CheckReport): CheckReport | undefined {
-  const { detail, endedBy, isOnlyReported, client, operation, call, origin, producer } = report;
-  if (detail === 'failed-abort' || !endedBy || !isOnlyReported || !origin?.call) return undefined;
+  const { detail, endedBy, onlyLogsAndResponds, client, operation, call, origin, producer } = report;
+  if (detail === 'failed-abort' || !endedBy || !onlyLogsAndResponds || !origin?.call) return undefined;
   const error = { client, operation, call, origin, ...(producer && { producer }) };
   const isUnknown = (origin.mask & unknownVariants(origin.call.table)) !== 0n;
   return isUnknown ? { ...error, kind: 'swallowed', detail: 'kept', site: endedBy } : undefined;

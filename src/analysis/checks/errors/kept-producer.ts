@@ -103,7 +103,7 @@ export const keptProducer: Check = (context) => {
           site: begin,
           // If the abort has failed too, its error may have left the handler instead.
           endedBy: thrown.has(error) ? undefined : endingHandlerOf(error, origin),
-          isOnlyReported: context.fates.isOnlyReported(origin),
+          onlyLogsAndResponds: context.fates.onlyLogsAndResponds(origin),
           producer: producerKeyOf(error.producer),
           unless: () => context.fates.silenceReasonOf(error, origin),
         });

@@ -44,11 +44,11 @@ interface Skip extends Suspect {
  */
 function skippedBy(suspect: Suspect): Recovery[] {
   const { error, origin, table, recovered, keptVariants } = suspect;
-  const own = recoveriesOf(suspect);
-  const isConditional = own.some(
+  const reachedBySuspect = recoveriesOf(suspect);
+  const maySuspectRecover = reachedBySuspect.some(
     ({ site, handler }) => origin.doubt !== undefined || isWithin(site, handler),
   );
-  if (!recovered || (isConditional && !has(error, Status.Counted))) {
+  if (!recovered || (maySuspectRecover && !has(error, Status.Counted))) {
     return [];
   }
   // Only errors that need a new producer, or get one, count as listed. Exiting on a configuration error is
@@ -58,9 +58,9 @@ function skippedBy(suspect: Suspect): Recovery[] {
   const listed = otherErrors & needingRecovery;
   const alwaysRecovered = without(listed, keptVariants);
   return [...recovered.bySite.values()].filter((recovery) =>
-    own.includes(recovery)
+    reachedBySuspect.includes(recovery)
       ? recovery.handler === origin.handler && overlap(recovery.mask, alwaysRecovered)
-      : overlap(recovery.mask, isConditional ? alwaysRecovered : listed),
+      : overlap(recovery.mask, maySuspectRecover ? alwaysRecovered : listed),
   );
 }
 

@@ -22,7 +22,7 @@ import { skipsOf } from './skipped-recovery.js';
 /** Whether the owner's recovery shows that the suspect needs one too. */
 function isReplacedOnlyAfterOthers(suspect: Suspect, owner: Owner): boolean {
   const { error, origin, table, isThrown } = suspect;
-  // With librdkafka, an abort is the documented answer to a failed send.
+  // With librdkafka, an abort that succeeds shows that the producer still works.
   if (error.abort && profileOf(table.client).behaviour.refusesAbortWhenFatal) return false;
   // An unknown caller may exit after a throw, unless the recovering path shows that it does not.
   const mayEndInCaller = isThrown && !owner.throws;
@@ -38,7 +38,7 @@ function reportOtherOperation(
   isInOwner: boolean,
 ): void {
   const { error, origin, table, isReused } = suspect;
-  // If no handler deals with the error, the reuse that follows says more.
+  // If no handler deals with the error, no-defunct-producer-reuse has the better report.
   if (isReused && !isInOwner && !error.abort) {
     return;
   }
@@ -57,14 +57,16 @@ export const unrecoveredOperation: Check = (context) => ({
   finish() {
     const suspects = suspectsOf(context);
     const { recoveries, bypasses } = suspects;
-    // A handler that recovers only from listed errors is no model for other operations, and is reported itself.
-    const listing = new Set(skipsOf(context).map(({ recovery }) => recovery.handler));
+    // A handler that recovers only from listed errors is reported itself, and is no owner.
+    const selectiveHandlers = new Set(skipsOf(context).map(({ recovery }) => recovery.handler));
     for (const suspect of suspects.all.filter((kept) => !isClosed(kept))) {
+      const { origin, recovered } = suspect;
       // A missing `await` is the cause, and has a report of its own.
-      if (bypasses.byOperation.has(suspect.origin.site) && suspects.confirm(suspect, suspect.recovered))
+      if (bypasses.byOperation.has(origin.site) && suspects.confirm(suspect, recovered)) continue;
+      const owner = recoveries.owners.get(origin.begin);
+      if (!owner || selectiveHandlers.has(owner.handler) || !isReplacedOnlyAfterOthers(suspect, owner)) {
         continue;
-      const owner = recoveries.owners.get(suspect.origin.begin);
-      if (!owner || listing.has(owner.handler) || !isReplacedOnlyAfterOthers(suspect, owner)) continue;
+      }
       if (suspects.confirm(suspect, recoveries.byOperation.get(owner.origin.site))) {
         reportOtherOperation(context, suspect, owner, suspects.branchesIn(owner.handler, suspect));
       }

@@ -1,7 +1,7 @@
 /*
  * Finds the paths on which an unknown error leaves its producer in use. Each is a suspect: it is a mistake
  * only if another path of the same function recovers, which shows that the recovery is this function's job.
- * Three checks compare the suspects with those other paths.
+ * skipped-recovery.ts, bypassed-recovery.ts and unrecovered-operation.ts each make one such comparison.
  */
 import { SKIPPED_RECOVERY } from '../../../taxonomy/index.js';
 import { DoubtReason } from '../../domain/doubts.js';
@@ -39,8 +39,8 @@ export interface Suspect extends Kept {
 export const isClosed = ({ error }: Suspect): boolean => has(error, Status.ClosedOrReplaced);
 
 /**
- * Whether the producer is kept after some error that can be recognised as the client's. It is not here, where
- * only a plain `Error` skips the recovery, and that is probably the application's own:
+ * Whether the producer is kept after some error that can be recognised as the client's. In this example, only
+ * a plain `Error` skips the recovery, and that is probably the application's own:
  *
  *   catch (error) { if (error instanceof KafkaJSError) await renew(); throw error; }
  */
@@ -188,8 +188,9 @@ class Suspects {
     const { context, recoveries } = this;
     const { origin } = suspect;
     const reason = silenceReasonOf(context.fates, recoveries, suspect, recovering);
-    if (!reason)
+    if (!reason) {
       return !isClosed(suspect) || isUsedAfterClose(context.fates, recoveries, suspect, recovering);
+    }
     reportError(context, origin, {
       kind: 'swallowed',
       detail: 'skipped',

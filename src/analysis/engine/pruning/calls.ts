@@ -11,6 +11,7 @@
  * - Skip it, which treats it as an unknown call. That suits `renderInvoice`, since it cannot recover.
  * - Drop the path, if a path with the same traits (traits.ts) has already made this call.
  *
+ * A function that has used up its whole budget is given up: every further call is skipped or dropped.
  * A state is busy if it has a transaction or an error, and idle otherwise.
  */
 import { oncePer } from '../../../support/memoize.js';
@@ -132,8 +133,9 @@ function canSkip(
 /** Whether a path with an error ends at a costly call, because others like it have made that call. */
 function canDrop(interpreter: Interpreter, { state, args }: Invocation, statistics: CallStatistics): boolean {
   const { pruning } = interpreter;
-  if (state.errors.length === 0 || !isOverBudget(statistics) || !pruning.hasReached(Stage.Costly))
+  if (state.errors.length === 0 || !isOverBudget(statistics) || !pruning.hasReached(Stage.Costly)) {
     return false;
+  }
   if (isProtected(state, statistics)) return false;
   if (
     !(statistics.seen ??= new SeenTraits()).add(

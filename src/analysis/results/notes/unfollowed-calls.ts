@@ -136,8 +136,9 @@ function targetsOf(files: Files, begins: readonly Begin[]): Target[] {
   for (const { text } of files.values()) {
     for (const [, caller, name = ''] of text.matchAll(/\b(\w+): *([a-z]\w*)\s*[,}]/g)) {
       const at = byName.get(name);
-      if (at && !LIBRARY_METHODS.test(name) && text.includes(`/${parse(at.file).name}`))
+      if (at && !LIBRARY_METHODS.test(name) && text.includes(`/${parse(at.file).name}`)) {
         targets.push({ at, caller });
+      }
     }
   }
   return targets;
@@ -193,16 +194,18 @@ export function unfollowedCalls(
     if (!sourceCode) continue;
     walk(sourceCode.ast, sourceCode.visitorKeys, (node) => {
       const name = node.type === T.CallExpression ? spelledName(node) : (declaredName(node) ?? '');
-      const own = names.has(name) ? targets.flatMap(({ at, caller }) => (caller === name ? at : [])) : [];
-      if (isFunction(node) && !own.some((at) => at.file === file)) ambiguous.add(name);
+      const namesakes = names.has(name)
+        ? targets.flatMap(({ at, caller }) => (caller === name ? at : []))
+        : [];
+      if (isFunction(node) && !namesakes.some((at) => at.file === file)) ambiguous.add(name);
       if (node.type !== T.CallExpression) return;
       if (followed.has(locationKey({ file, start: node.range[0], end: node.range[1] }))) {
-        if (own.length > 0) traced.add(`${file} ${name}`);
+        if (namesakes.length > 0) traced.add(`${file} ${name}`);
         return;
       }
       const at = { file, line: node.loc.start.line };
       const { receiver } = calledMethod(node) ?? {};
-      const related = own.filter(
+      const related = namesakes.filter(
         (target) =>
           mayUsePackageOf(file, target.file) &&
           mayProvide(importedFrom(sourceCode, node), file, target.file, root),
@@ -213,9 +216,11 @@ export function unfollowedCalls(
         (!/[A-Z]/.test(name) && !mayBeImported(target.file, root));
       const others = related.filter((target) => target.file !== file && !isCoincidence(target));
       const named = related.find((target) => pointsTo(sourceCode, node, file, target.file));
+      // An imported function is known to be another one.
+      const isUnresolved = receiver !== undefined || importedFrom(sourceCode, node) === undefined;
       if (receiver && TRANSACTIONAL_SEND.test(`${spelledName(receiver)}.${name}(`)) {
         found.push({ at, name, target: undefined, isCertain: true });
-      } else if (named ?? (others[0] && (receiver ?? importedFrom(sourceCode, node) === undefined))) {
+      } else if (named ?? (isUnresolved && others[0])) {
         found.push({ at, name, target: named ?? others[0], isCertain: named !== undefined });
       }
     });
