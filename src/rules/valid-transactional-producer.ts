@@ -29,7 +29,7 @@ export const validTransactionalProducer = createRule({
   messages: {
     noId: {
       problem: 'This producer begins transactions but has no transactional id, so they cannot start.',
-      help: GIVE_ID,
+      help: `${GIVE_ID} Use another producer for sends outside a transaction.`,
     },
     randomId: {
       problem:

@@ -136,7 +136,7 @@ export const begin = () => own.transaction();
         {
           messageId: 'noId',
           message:
-            'This producer begins transactions but has no transactional id, so they cannot start. Give each instance its own id, which stays the same across restarts.',
+            'This producer begins transactions but has no transactional id, so they cannot start. Give each instance its own id, which stays the same across restarts. Use another producer for sends outside a transaction.',
           line: 2,
           column: 36,
           endLine: 2,
@@ -154,7 +154,7 @@ export const start = (done) => own.initTransactions(done);
         {
           messageId: 'noId',
           message:
-            'This producer begins transactions but has no transactional id, so they cannot start. Give each instance its own id, which stays the same across restarts.',
+            'This producer begins transactions but has no transactional id, so they cannot start. Give each instance its own id, which stays the same across restarts. Use another producer for sends outside a transaction.',
           line: 2,
           column: 32,
           endLine: 2,
@@ -305,7 +305,7 @@ export async function begin() {
         {
           messageId: 'noId',
           message:
-            'This producer begins transactions but has no transactional id, so they cannot start. Give each instance its own id, which stays the same across restarts.',
+            'This producer begins transactions but has no transactional id, so they cannot start. Give each instance its own id, which stays the same across restarts. Use another producer for sends outside a transaction.',
           line: 3,
           column: 32,
           endLine: 3,
@@ -345,7 +345,7 @@ export function busOf() {
         {
           messageId: 'noId' as const,
           message:
-            'This producer begins transactions but has no transactional id, so they cannot start. Give each instance its own id, which stays the same across restarts, and set `idempotent: true, maxInFlightRequests: 1`.',
+            'This producer begins transactions but has no transactional id, so they cannot start. Give each instance its own id, which stays the same across restarts, and set `idempotent: true, maxInFlightRequests: 1`. Use another producer for sends outside a transaction.',
           line: 7,
           column: 15,
           endLine: 7,

@@ -24,7 +24,7 @@ export async function announce(record) {
   }
 }`),
     ).toEqual([
-      'This producer begins transactions but has no transactional id, so they cannot start. Give each instance its own id, which stays the same across restarts, and set `idempotent: true, maxInFlightRequests: 1`.',
+      'This producer begins transactions but has no transactional id, so they cannot start. Give each instance its own id, which stays the same across restarts, and set `idempotent: true, maxInFlightRequests: 1`. Use another producer for sends outside a transaction.',
       "kafkajs cannot abort after the commit on line 9 fails, even with a producer-retriable error such as REQUEST_TIMED_OUT. Abort only before the commit, and catch the abort's error. After any error of the transaction, exit, or replace the producer as the publisher recipe does.",
     ]);
   });
@@ -70,7 +70,7 @@ export const begin = () => producer.transaction();`,
 const producer = new Kafka({}).producer({ idempotent: true, maxInFlightRequests: 1 });
 export const begin = () => producer.transaction();`,
     message:
-      'This producer begins transactions but has no transactional id, so they cannot start. Give each instance its own id, which stays the same across restarts.',
+      'This producer begins transactions but has no transactional id, so they cannot start. Give each instance its own id, which stays the same across restarts. Use another producer for sends outside a transaction.',
   },
   {
     name: 'a random id lists what Platformatic needs to reuse an id',
