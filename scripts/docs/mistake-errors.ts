@@ -37,7 +37,7 @@ function errorsOf({ operations }: Mistake, category: Category): string {
 
 const tableOf = (mistake: Mistake): string =>
   [
-    `The rule checks what your code does when ${anyOf(mistake.operations)} fails with an error whose [category](../reference/taxonomy.md) is in this table. The table names only the errors that KIP-1050 lists. The rule treats [other errors](../reference/taxonomy.md#other-errors) of the same category in the same way.`,
+    `The rule checks these errors of ${anyOf(mistake.operations)}, and the [other errors](../reference/taxonomy.md#other-errors) of their categories.`,
     '',
     '| Category | Errors in KIP-1050 |',
     '| - | - |',

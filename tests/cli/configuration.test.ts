@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { CORRECT, FLOATING } from './checked.js';
+import { CORRECT, FLOATING, RULE } from './checked.js';
 import { invoked } from './invoked.js';
 import { project } from './project.js';
 
@@ -61,4 +61,38 @@ it('maps the ignored files of a folder only if it has no others, and never with 
   expect(err).toContain('The defaults apply to the files that the ESLint configuration ignores.');
   expect((await invoked(['map', '.'], folder)).out).not.toContain('generated/b.js');
   expect((await invoked(['map', '--config', 'eslint.config.mjs', 'generated'], folder)).code).toBe(2);
+});
+
+describe('what a command takes from the ESLint configuration', () => {
+  const PLUGIN = JSON.stringify(path.join(import.meta.dirname, '../../dist/index.cjs'));
+  const SWALLOWED = 'require-application-recoverable-path';
+  const SURFACE = "{ 'kafka-transactions': { surface: ['console.error'] } }";
+  const FILES = {
+    'eslint.config.cjs': `module.exports = [
+      require(${PLUGIN}).configs.strict,
+      { rules: { 'kafka-transactions/${RULE}': 'off' }, settings: ${SURFACE} },
+    ];`,
+    'floating.js': FLOATING,
+    'logged.js': CORRECT.replace('process.exit(1)', 'console.error(error)'),
+  };
+
+  it.each([
+    { command: 'check', rules: false, settings: false },
+    { command: 'check --preset eslint', rules: true, settings: true },
+    { command: 'check --config eslint.config.cjs', rules: false, settings: true },
+    { command: 'check --preset eslint --settings {}', rules: true, settings: false },
+    { command: 'map', rules: false, settings: true },
+    { command: 'explain', rules: false, settings: true },
+  ])('$command: rules $rules, settings $settings', async ({ command, ...expected }) => {
+    const folder = project(FILES);
+    const isReported = async (file: string, rule: string): Promise<boolean> => {
+      const { code, out } = await invoked([...command.split(' '), file], folder);
+      return code === 1 && out.includes(rule);
+    };
+
+    expect({
+      rules: !(await isReported('floating.js', RULE)),
+      settings: !(await isReported('logged.js', SWALLOWED)),
+    }).toEqual(expected);
+  });
 });

@@ -1,4 +1,5 @@
-import { writeFileSync } from 'node:fs';
+import { spawnSync } from 'node:child_process';
+import { realpathSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { checked, CORRECT } from './checked.js';
@@ -6,6 +7,7 @@ import { invoked } from './invoked.js';
 import { project } from './project.js';
 
 const PLUGIN = path.join(import.meta.dirname, '../../dist/index.cjs');
+const ESLINT = path.join(import.meta.dirname, '../../node_modules/eslint/bin/eslint.js');
 
 const REPLAYING = `import { KafkaJS } from '@confluentinc/kafka-javascript';
 const producer = new KafkaJS.Kafka({}).producer({ kafkaJS: { transactionalId: 'orders-0' } });
@@ -113,6 +115,27 @@ express().post('/${name}', async (req, res) => {
     expect(await errorsOf(folder, preset)).toEqual([]);
     writeFileSync(path.join(folder, 'a.js'), HEAD + route('orders') + route('refunds'));
     expect(await errorsOf(folder, preset)).toHaveLength(2);
+  });
+
+  it('recorded by strict fails in ESLint with recommended, until the baseline is refreshed', async () => {
+    const folder = realpathSync(project({ 'a.js': HEAD + route('orders') }));
+    await checked(folder, '--suppress-all');
+    writeFileSync(
+      path.join(folder, 'eslint.config.cjs'),
+      `module.exports = [require(${JSON.stringify(PLUGIN)}).configs.recommended];`,
+    );
+    const eslint = (...args: string[]) =>
+      spawnSync(process.execPath, [ESLINT, ...args], { cwd: folder, encoding: 'utf8' });
+    const { status, stdout, stderr } = eslint();
+
+    expect(status).toBe(2);
+    expect(stdout).toMatch(/error .*require-application-recoverable-path/);
+    expect(stderr).toContain('--prune-suppressions');
+    expect((await checked(folder, '--preset', 'eslint')).code).toBe(1);
+
+    eslint('--prune-suppressions');
+    await checked(folder, '--preset', 'eslint', '--suppress-all');
+    expect(eslint().status).toBe(0);
   });
 });
 

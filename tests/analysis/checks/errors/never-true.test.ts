@@ -1,7 +1,7 @@
 /* A test of an error that is never true does not hide a main mistake. */
 import { describe, expect, it } from 'vitest';
 import { lint, rulesIn, messagesOf } from '../../../harness/lint.js';
-import { blocksUnder, documentOf } from '../../../manual/rule-documents.js';
+import { blocksUnder, documentOf, MAIN_RULES_REFERENCE } from '../../../manual/rule-documents.js';
 
 const RESEND = 'no-transactional-send-retry';
 const ABORT = 'no-abortable-handling-around-abort';
@@ -184,8 +184,12 @@ describe('a recovery behind a test that is never true', () => {
   });
 });
 
-it.each([RESEND, ABORT, RECOVER])('the page of %s has an example that the rule reports', (rule) => {
-  const examples = blocksUnder(documentOf(rule), 'A check that is never true');
+it.each([
+  [RESEND, 'A resend behind a check that is never true', MAIN_RULES_REFERENCE],
+  [ABORT, 'A check that is never true', documentOf(ABORT)],
+  [RECOVER, 'A recovery behind a check that is never true', MAIN_RULES_REFERENCE],
+])('%s reports the example under "%s"', (rule, heading, page) => {
+  const examples = blocksUnder(page, heading);
   expect(examples.map(({ code }) => reported(code))).toEqual([rule === RECOVER ? [rule, DEAD] : [rule]]);
 });
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { lint } from '../../../harness/lint.js';
 import { TestProject } from '../../project/project.js';
-import { blocksUnder, documentOf } from '../../../manual/rule-documents.js';
+import { blocksUnder, MAIN_RULES_REFERENCE } from '../../../manual/rule-documents.js';
 import { HERE, itTellsApart, KAFKAJS, transaction, twins } from '../../twins.js';
 
 const RULE = 'require-application-recoverable-path';
@@ -258,8 +258,8 @@ describe('an unknown error that skips the recovery', () => {
     ['no-dead-error-check'],
   );
 
-  it("reports the example on the rule's page", () => {
-    const examples = blocksUnder(documentOf(RULE), 'A recovery that unknown errors skip');
+  it('reports the example in the reference', () => {
+    const examples = blocksUnder(MAIN_RULES_REFERENCE, 'A recovery that unknown errors skip');
 
     expect(examples.flatMap(({ code }) => lint(code, 'program.ts').map(({ rule }) => rule))).toEqual([RULE]);
   });
