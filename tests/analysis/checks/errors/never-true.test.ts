@@ -1,7 +1,6 @@
 /* A test of an error that is never true does not hide a main mistake. */
 import { describe, expect, it } from 'vitest';
 import { lint, rulesIn, messagesOf } from '../../../harness/lint.js';
-import { blocksUnder, documentOf, MAIN_RULES_REFERENCE } from '../../../manual/rule-documents.js';
 
 const RESEND = 'no-transactional-send-retry';
 const ABORT = 'no-abortable-handling-around-abort';
@@ -185,12 +184,52 @@ describe('a recovery behind a test that is never true', () => {
 });
 
 it.each([
-  [RESEND, 'A resend behind a check that is never true', MAIN_RULES_REFERENCE],
-  [ABORT, 'A check that is never true', documentOf(ABORT)],
-  [RECOVER, 'A recovery behind a check that is never true', MAIN_RULES_REFERENCE],
-])('%s reports the example under "%s"', (rule, heading, page) => {
-  const examples = blocksUnder(page, heading);
-  expect(examples.map(({ code }) => reported(code))).toEqual([rule === RECOVER ? [rule, DEAD] : [rule]]);
+  [
+    RESEND,
+    `/** @param {import('kafkajs').Transaction} transaction */
+    export async function add(transaction, record) {
+      try {
+        await transaction.send(record);
+      } catch (error) {
+        if (error.type === 'REQUEST_TIMED_OUT') return transaction.send(record);
+        throw error;
+      }
+    }`,
+  ],
+  [
+    ABORT,
+    `/** @param {import('kafkajs').Transaction} transaction */
+    export async function rollBack(transaction) {
+      try {
+        await transaction.abort();
+      } catch (error) {
+        if (error.isAbortable) return transaction.abort();
+        throw error;
+      }
+    }`,
+  ],
+  [
+    RECOVER,
+    `import { Kafka } from 'kafkajs';
+
+    const create = () => new Kafka({ brokers: ['kafka:9092'] }).producer({ transactionalId: 'orders-0' });
+    let producer = create();
+
+    export async function commit() {
+      try {
+        const transaction = await producer.transaction();
+        await transaction.commit();
+      } catch (error) {
+        if (error.type === 'PRODUCER_FENCED') producer = create();
+        throw error;
+      }
+    }`,
+  ],
+])('%s reports a kafkajs handler whose test is never true, and suggests a fix', (rule, code) => {
+  const message = messagesOf(code, 'ledger.js').find(({ ruleId }) => ruleId?.endsWith(rule));
+
+  expect(reported(code)).toEqual(rule === RECOVER ? [rule, DEAD] : [rule]);
+  expect([message?.fix, message?.suggestions?.length]).toEqual([undefined, 1]);
 });
 
 describe('the removal of a retry that cannot run', () => {
