@@ -19,9 +19,6 @@ export const [JAVA_ABORT] = JAVA_METHODS.abort;
 /** The methods that begin or end a transaction, by their Java names. */
 export const BOUNDARIES: readonly string[] = [JAVA_BEGIN, ...JAVA_METHODS.commit, JAVA_ABORT];
 
-export const isSendName = (name = ''): boolean =>
-  [...JAVA_METHODS.send, ...JAVA_METHODS.sendOffsets].some((send) => send === name);
-
 export const isAbortName = (name = ''): boolean => JAVA_METHODS.abort.some((abort) => abort === name);
 
 /** Whether a name such as `rollbackTransaction` stands for the abort. Such a client may lack Java's name. */

@@ -185,6 +185,14 @@ it('does not restart if another function of the file aborts after a failed begin
   );
 });
 
+it("does not restart if a listener in the file sends a batch on its function's producer", () => {
+  const code = (method: string): string => `${GIVEN}
+  export function wire(producer, bus) { bus.on('audit', (records) => producer.${method}(records)); }`;
+
+  expect(hasAutofix('', code('sendBatch'))).toBe(false);
+  expect(hasAutofix('', code('partitionsFor'))).toBe(true);
+});
+
 it('does not restart if an importer can abort through a helper of the file', () => {
   const code = `${PUBLISH}\nexport const rollBack = () => producer.abortTransaction();`;
   const caller = `import { publish, rollBack } from './publish.js';

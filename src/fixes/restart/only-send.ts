@@ -1,5 +1,6 @@
 /* The abort of a restart must discard nothing but the failed send, because only that send is repeated. */
-import { isSendName, JAVA_BEGIN } from '../../clients/java-methods.js';
+import { looksLikeSend } from '../../analysis/name-guesses/senders.js';
+import { JAVA_BEGIN } from '../../clients/java-methods.js';
 import { contains, enclosingFunction } from '../../support/syntax/enclosing.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
 import { alwaysLeaves, exitsOf, isJump } from '../../support/syntax/exits.js';
@@ -118,7 +119,7 @@ function hasStraySend(context: FixContext, { send, resend, producer }: Retry): b
     if (call.type !== T.CallExpression || call === send || call === resend) return false;
     const receiver = resolved(sourceCode, receiverOf(call));
     const isOnProducer =
-      isSendName(calledMethod(call)?.name) &&
+      looksLikeSend(sourceCode.getText(receiver), calledMethod(call)?.name ?? '') &&
       [receiver, receiverOf(call)].some((node) => lastNameOf(node) === lastNameOf(producer));
     const operations = analysis.operationsAt(call);
     const sends = operations.has('send') || operations.has('sendOffsets');
