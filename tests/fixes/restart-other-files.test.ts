@@ -2,7 +2,7 @@
 // and the small edit of that file after which the autofix applies.
 
 import path from 'node:path';
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { project } from '../cli/project.js';
 import { offersOf } from './offered.js';
 
@@ -264,6 +264,40 @@ it.each([
 ])('suggests the restart if the project implements the producer as %s', (_name, wrapper) => {
   expect(summaryOf(`import './publish.js'; ${wrapper}`)).toBe(OWN_PRODUCER);
   expect(summaryOf('', `${PUBLISH}\n${wrapper}`)).toBe(OWN_PRODUCER);
+});
+
+it('suggests the restart for an object that has only some methods of a client', () => {
+  const code = PUBLISH.replace(
+    /^import.*/,
+    'const { abortTransaction, ...rest } = connect(); const producer = { ...rest };',
+  );
+
+  expect(summaryOf('', code)).toBe(OWN_PRODUCER);
+});
+
+describe('a begin without `await`', () => {
+  const code = PUBLISH.replace('await producer.begin', 'producer.begin');
+  const caller = (body: string): string => `import { publish } from './publish.js';
+    export async function flush(buffer) { ${body} }`;
+  const SUGGESTION =
+    'editor: Abort the transaction and begin a new one before sending again. Check that no other code can change the records or begin a transaction during the added `await`.';
+
+  it('gets a suggestion if a caller goes on before the send', () => {
+    expect(summaryOf(caller('const done = publish(buffer); buffer.length = 0; return done;'), code)).toBe(
+      SUGGESTION,
+    );
+    expect(summaryOf(caller('await publish(buffer).catch(console.error); buffer.length = 0;'), code)).toBe(
+      'autofix',
+    );
+  });
+
+  it('gets a suggestion if a flag is set after it', () => {
+    const withStatement = (statement: string): string =>
+      `export let isBusy;\n${code.replace('try {', `${statement} try {`)}`;
+
+    expect(summaryOf('', withStatement('isBusy = true;'))).toBe(SUGGESTION);
+    expect(summaryOf('', withStatement("console.log('begun');"))).toBe('autofix');
+  });
 });
 
 const GIVEN = PUBLISH.replace(/^import.*/, '').replace('publish(record)', 'publish(producer, record)');

@@ -94,6 +94,20 @@ describe('a JSDoc type', () => {
     expect(autofixed(publisher(members, before))).toMatch(RESTART);
   });
 
+  it('of anything prevents the restart if the producer is inherited', () => {
+    expect(
+      autofixed(publisher('').replace('class Publisher', 'class Publisher extends Service')),
+    ).toBeUndefined();
+  });
+
+  it("of a callback's signature must show the abort", () => {
+    const code = `/** @param {(link: Link) => Promise<void>} work */
+    const withLink = async (work) => work(await acquire());
+    export const publish = (record) => withLink(async (producer) => { ${RETRY.replaceAll('this.', '')} });`;
+
+    expect(autofixed(code)).toBeUndefined();
+  });
+
   it.each([
     ['field', '/** @type {Link} */ producer;', ''],
     ['parameter', '/** @param {Link} link */ constructor(link) { this.producer = link; }', ''],

@@ -70,6 +70,12 @@ function ownCommentsOf({ source, node }: Code): string[] {
   );
 }
 
+/** An inherited field gets its type from the base class, and a callback's parameter from the callee. */
+const isTypedElsewhere = ({ node }: Code): boolean =>
+  isClass(node)
+    ? node.superClass !== null
+    : !!node.parent && isFunction(node.parent) && 'callee' in node.parent.parent;
+
 /** If the producer has a type, each comment that describes a producer must show the abort, and one must. */
 export function jsDocAllowsAbort(context: FixContext, producer: TSESTree.Node): boolean {
   const local = originsOf({ source: context.sourceCode, node: producer });
@@ -84,9 +90,9 @@ export function jsDocAllowsAbort(context: FixContext, producer: TSESTree.Node): 
     comments.filter((comment) =>
       [...comment.matchAll(TYPEDEF_NAME)].some(([, name = '']) => text.includes(name)),
     );
-  const own = origins
-    .flatMap(ownCommentsOf)
-    .filter((text) => JSDOC_TYPE.test(text.replace(/@typedef[^@]*(?:@prop[^@]*)*/g, '')));
+  const own = (origins.some(isTypedElsewhere) ? comments : origins.flatMap(ownCommentsOf)).filter((text) =>
+    JSDOC_TYPE.test(text.replace(/@typedef[^@]*(?:@prop[^@]*)*/g, '')),
+  );
   const ofProducers = [...reachableFrom(own, typedefsNamedIn)].filter((text) =>
     BOUNDARIES.some((name) => text.includes(name)),
   );

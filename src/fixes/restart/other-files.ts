@@ -3,6 +3,7 @@
  * with which they could, in every file that imports connect with the linted one. Any of those may share the
  * producer.
  */
+import { delaysOtherCode } from './added-await.js';
 import { looksLikeSend } from '../../analysis/name-guesses/senders.js';
 import { perProject } from '../../analysis/project/snapshot.js';
 import { readSource } from '../../analysis/project/file-system.js';
@@ -16,8 +17,15 @@ import { calledMethod, lastNameOf, memberName, staticName } from '../../support/
 import { isCalled, isWritten } from '../../support/syntax/usage.js';
 import { childrenOf } from '../../support/syntax/walk.js';
 import { reachableFrom } from '../../support/work-list.js';
-import { OTHER_SHAPE, OWN_PRODUCER, SAFE, SHARES_TRANSACTION, type Applicability } from '../applicability.js';
-import { parsedFiles } from '../calls.js';
+import {
+  DELAYS_SEND,
+  OTHER_SHAPE,
+  OWN_PRODUCER,
+  SAFE,
+  SHARES_TRANSACTION,
+  type Applicability,
+} from '../applicability.js';
+import { definitionOf, parsedFiles } from '../calls.js';
 import type { FixContext, Source } from '../candidate.js';
 import { statementListOf } from '../editing/statements.js';
 import { allNodesOf } from './references.js';
@@ -35,21 +43,28 @@ const connectedFiles = perProject((file, root): readonly string[] => {
 const MAY_USE_PRODUCER = /(?:begin|abort)Transaction|\.\s*(?:abort|rollback|cancel|send|produce(?!r))/;
 
 /** The tier of a restart, as far as the project's other code decides it. */
-export function safetyForOtherCode(context: FixContext, { producer }: Retry): Applicability {
+export function safetyForOtherCode(context: FixContext, retry: Retry): Applicability {
   const { analysis, parse, sourceCode } = context;
   const { file, root } = context.location;
-  const others = (isIndexed(file, root) ? connectedFiles(file, root) : [])
-    .filter((other) => other !== file && MAY_USE_PRODUCER.test(readSource(other) ?? ''))
-    .map(parsedFiles(analysis, parse));
+  const { producer } = retry;
+  const filesWhere = (test: (text: string) => boolean): (Source | undefined)[] =>
+    (isIndexed(file, root) ? connectedFiles(file, root) : [])
+      .filter((other) => other !== file && test(readSource(other) ?? ''))
+      .map(parsedFiles(analysis, parse));
+  const others = filesWhere((text) => MAY_USE_PRODUCER.test(text));
   const sources = [sourceCode, ...others].filter((source) => source !== undefined);
   if (sources.some((source) => callsRenamedAbort(source, lastNameOf(producer) ?? ''))) return OTHER_SHAPE;
-  if (sources.some(implementsBegin)) return OWN_PRODUCER;
+  const isLiteral =
+    definitionOf(context, { source: sourceCode, node: producer }).node.type === T.ObjectExpression;
+  if (isLiteral || sources.some(implementsBegin)) return OWN_PRODUCER;
   // An importer can call this file's own helper, such as an exported `rollBack()`.
   const exportsStrayCall =
     workspaceImportersOf(file, root).length > 0 &&
     !strayCallsIn(sourceCode).every((call) => isInPrivateHelper(sourceCode, call));
   const isAlone = others.every((source) => source && strayCallsIn(source).length === 0);
-  return isIndexed(file, root) && isAlone && !exportsStrayCall ? SAFE : SHARES_TRANSACTION;
+  if (!isIndexed(file, root) || !isAlone || exportsStrayCall) return SHARES_TRANSACTION;
+  const filesWith = (word: string): (Source | undefined)[] => filesWhere((text) => text.includes(word));
+  return delaysOtherCode(context, retry, filesWith) ? DELAYS_SEND : SAFE;
 }
 
 /** The nodes that give a value another name: `import { a as b }`, `const b = a`, `this.b = a`, `{ b: a }`. */
