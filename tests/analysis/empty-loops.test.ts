@@ -87,7 +87,14 @@ it.each([
 it.each([
   'await relay(rows);',
   'if (isStopping) return; await relay(rows); console.log(rows.length);',
+  'if (isVerbose) console.log(rows.length); await relay(rows);',
+  'if (rows.length === 0) return; await relay(rows.filter(isValid));',
+  'await relay([...rows]);',
   'await relay(rows); if (late.length > 0) await relay(late);',
 ])('reports an empty batch that the importer passes with `%s`', (body) => {
   expect(rulesWithImporter(body)).toEqual(['require-transaction-end']);
+});
+
+it('knownMiss: any test of a size is taken to rule out an empty batch', () => {
+  expect(rulesWithImporter('if (rows.length > 1000) throw new Error(); await relay(rows);')).toEqual([]);
 });

@@ -140,6 +140,16 @@ describe('a route that answers 500', () => {
     expect(reportsIn(koa, MAIN)).toEqual([`6 ${SWALLOWED}`]);
   });
 
+  it.each(['true', "'true'"])(
+    'keeps the warning in Koa if it sets a flag to %s for a middleware',
+    (value) => {
+      const koa = `import Koa from 'koa'; ${KAFKAJS} const producer = make(); await producer.connect();
+      new Koa().use(async (ctx) => { try { ${transaction()} } catch { ctx.status = 500; ctx.state.isBroken = ${value}; } });`;
+
+      expect(reportsIn(koa, MAIN)).toEqual([]);
+    },
+  );
+
   it('gets the report of the reuse if the other rule is off', () => {
     const { recommended } = plugin.configs;
     const rules = { ...recommended.rules, [`kafka-transactions/${SWALLOWED}`]: 'off' as const };

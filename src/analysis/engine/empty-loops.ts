@@ -38,8 +38,13 @@ function isGuardedByCallers({ name = '', at }: IrFunction, { project }: Interpre
     const all = allInstructionsOf(caller);
     const index = all.findIndex((code) => code.op === 'call' && calleeNameOf(code) === name);
     const before = all.slice(0, index);
-    const isTested = before.some(readsSize) && before.some(({ op }) => op === 'branch' || op === 'next');
-    return index < 0 ? [] : isTested || before.at(-1)?.op === 'list';
+    // A branch must follow the size, and `rows.filter(…)` may be empty although `rows` is not.
+    const since = before.some(readsSize) ? before.slice(before.findIndex(readsSize)) : [];
+    const isTested = since.some(({ op }) => op === 'branch' || op === 'next');
+    const isFiltered = since.some((code) => code.op === 'call' && calleeNameOf(code) === 'filter');
+    const last = before.at(-1);
+    const isLiteral = last?.op === 'list' && last.items.some(({ isSpread }) => !isSpread);
+    return index < 0 ? [] : isLiteral || (isTested && !isFiltered);
   });
   return guards.length > 0 && guards.every(Boolean);
 }

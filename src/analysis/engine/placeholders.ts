@@ -1,5 +1,6 @@
 /* Recognises a method that stands for an abstract one, as `read() { throw new Error('Override'); }` does. */
-import { contains } from '../domain/sites.js';
+import { contains, isWithin, type Site } from '../domain/sites.js';
+import type { State } from '../domain/state.js';
 import type { IrFunction } from '../ir/instructions.js';
 import { instructionsOf } from '../ir/uses.js';
 import type { Project } from '../selection/project.js';
@@ -18,3 +19,7 @@ export function isPlaceholder(fn: IrFunction, project: Project): boolean {
     ({ prototype, at }) => prototype !== undefined && overrides.some((other) => contains(at, other.at)),
   );
 }
+
+/** In a handler, an override may exit or throw, so a placeholder is not assumed to return there. */
+export const isInHandler = ({ errors }: State, site: Site): boolean =>
+  errors.some(({ origins }) => origins.some(({ handler }) => handler && isWithin(site, handler)));

@@ -61,3 +61,23 @@ export async function run(sink: Sink) {
 
   expect(project.lint('job.ts')).toEqual(SWALLOWED);
 });
+
+it('does not assume that a placeholder returns in a handler, where its override may exit', () => {
+  const project = new TestProject({
+    'job.js': `${KAFKAJS}
+const producer = make();
+await producer.connect();
+export class Job {
+  handleError() { throw new Error('Override me'); }
+  async run(record) {
+    const tx = await producer.transaction();
+    try { await tx.send(record); await tx.commit(); } catch (error) { this.handleError(error); }
+  }
+}`,
+    'orders.js': `import { Job } from './job.js';
+class Orders extends Job { handleError() { process.exit(1); } }
+await new Orders().run({});`,
+  });
+
+  expect(project.lint('job.js')).toEqual([]);
+});

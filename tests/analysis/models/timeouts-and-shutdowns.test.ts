@@ -202,6 +202,14 @@ describe('p-queue', () => {
     expect(lint(server, { 'p-queue': '^9' })).toEqual(overlaps ? ['no-concurrent-transactions'] : []);
   });
 
+  it('knownFalse: a timeout frees the slot although a listener has exited by then', () => {
+    const setUp = `const queue = new PQueue({ concurrency: 1, timeout: 50 }); queue.on('error', () => process.exit(1));`;
+    const server = `${publisher(`${IMPORT} import express from 'express'; ${setUp}`, 'await tx.send(record);').replace('export ', '')}
+      express().post('/', async (request, response) => { await queue.add(() => publish(request.body)); response.end(); });`;
+
+    expect(lint(server, { 'p-queue': '^9' })).toEqual(['no-concurrent-transactions']);
+  });
+
   it('accepts sends in turn whose timeout ends the transaction', () => {
     const setUp = `${IMPORT} const queue = new PQueue({ concurrency: 1, timeout: 50 });`;
     const work = 'await Promise.all(record.parts.map((part) => queue.add(() => tx.send(part))));';

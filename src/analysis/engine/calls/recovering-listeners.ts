@@ -180,19 +180,21 @@ function listenersTo(events: readonly (string | undefined)[], linted: LintedFile
   return found;
 }
 
-export const hasRecoveringListener = (events: readonly (string | undefined)[], linted: LintedFile): boolean =>
-  listenersTo(events, linted).some(
-    ({ isTrusted = false, functions }) => isTrusted || nodesReachedFrom(functions, linted).some(recovers),
-  );
+const isRecovering = ({ isTrusted = false, functions }: Listener, linted: LintedFile): boolean =>
+  isTrusted || nodesReachedFrom(functions, linted).some(recovers);
 
-/** The listeners of an event that do more than log or count. */
+export const hasRecoveringListener = (events: readonly (string | undefined)[], linted: LintedFile): boolean =>
+  listenersTo(events, linted).some((listener) => isRecovering(listener, linted));
+
+/** The listeners of an event that do more than log or count. One that may be another event's must recover. */
 export const actingListenersOf = oncePer((interpreter: Interpreter) =>
   onceByKey((event: string | undefined): Listener[] => {
     const { options, linted } = interpreter.project;
     const mayAct = ({ fn, module }: Code): boolean =>
       new Observers(interpreter, true).mayAct(find(module, 'closure', fn)[0]);
-    return listenersTo([event], { ...options, file: linted.file }).filter(
-      ({ isTrusted = false, functions }) => isTrusted || functions.some(mayAct),
+    const scope = { ...options, file: linted.file };
+    return listenersTo([event], scope).filter(
+      (one) => isRecovering(one, scope) || (one.event !== undefined && one.functions.some(mayAct)),
     );
   }),
 );

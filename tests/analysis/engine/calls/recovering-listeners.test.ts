@@ -50,13 +50,17 @@ describe.each([
   ['an enum', 'this.events.emit(Events.Failed, error);', decorated('Events.Failed', 'Events.Signal')],
   ['a subject', 'this.broken.next(error);', subscribed('broken')],
   ["a subject's observable", 'this.broken.next(error);', subscribed('failures.pipe(first())')],
-])('a transaction that is left open to the listener of %s', (_, reaction, watcher) => {
+])('a transaction that is left open to the listener of %s', (name, reaction, watcher) => {
   it('is accepted if the listener exits', () => {
     expect(rulesWith(reaction, watcher('process.exit(1);'))).toEqual([]);
   });
 
-  it('is accepted if the listener calls unknown code', () => {
-    expect(rulesWith(reaction, watcher('supervisor.handle(error);'))).toEqual([]);
+  it('is accepted if the listener calls unknown code, unless it may be the listener of other events', () => {
+    const isCertain = name !== 'a wildcard' && name !== 'an enum';
+
+    expect(rulesWith(reaction, watcher('supervisor.handle(error);'))).toEqual(
+      isCertain ? [] : ['require-transaction-end'],
+    );
   });
 
   it('is reported if the listener only logs', () => {
