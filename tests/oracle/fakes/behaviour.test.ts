@@ -226,7 +226,7 @@ describe.each(CLIENTS_IN_USE)('the fake of $client ($module)', (use) => {
 
   it('has all flags', () => {
     expect([...FLAGS, ...NOT_FAKED].toSorted()).toEqual(
-      Object.keys({ delaysSends: [], ...behaviour }).toSorted(),
+      Object.keys({ delaysSends: [], hasAbortableAbort: false, ...behaviour }).toSorted(),
     );
   });
 
