@@ -90,6 +90,8 @@ export const LINK_DIFFERENCES: readonly LinkDifference[] = [
     ],
     cause: "A caller's exit ends an open transaction only if each importer calls the function by its name.",
     programs: {
+      'known-misses/cache-filled-after-an-await.js': '+left-open',
+      'known-misses/offset-resolved-before-a-pause.js': '+left-open',
       'known-misses/dead-letter-without-offset.js': '+left-open',
       'known-misses/offsets-on-one-branch-only.js': '+left-open',
     },
