@@ -282,22 +282,23 @@ describe('a begin without `await`', () => {
   const SUGGESTION =
     'editor: Abort the transaction and begin a new one before sending again. Check that no other code can change the records or begin a transaction during the added `await`.';
 
-  it('gets a suggestion if a caller goes on before the send', () => {
-    expect(summaryOf(caller('const done = publish(buffer); buffer.length = 0; return done;'), code)).toBe(
-      SUGGESTION,
-    );
-    expect(summaryOf(caller('await publish(buffer).catch(console.error); buffer.length = 0;'), code)).toBe(
-      'autofix',
-    );
+  it.each([
+    'const done = publish(buffer); buffer.length = 0; return done;',
+    'try { return publish(buffer); } finally { buffer.length = 0; }',
+    'const send = publish; const done = send(buffer); buffer.length = 0; return done;',
+  ])('gets only a suggestion, because a caller may run `%s`', (body) => {
+    expect(summaryOf(caller(body), code)).toBe(SUGGESTION);
+    expect(summaryOf(caller(body))).toBe('autofix');
   });
 
-  it('gets a suggestion if a flag is set after it', () => {
-    const withStatement = (statement: string): string =>
-      `export let isBusy;\n${code.replace('try {', `${statement} try {`)}`;
-
-    expect(summaryOf('', withStatement('isBusy = true;'))).toBe(SUGGESTION);
-    expect(summaryOf('', withStatement("console.log('begun');"))).toBe('autofix');
-  });
+  it.each(['isBusy = true;', 'const release = lock.take();'])(
+    'gets no autofix if `%s` follows it',
+    (statement) => {
+      expect(hasAutofix('', `export let isBusy;\n${code.replace('try {', `${statement} try {`)}`)).toBe(
+        false,
+      );
+    },
+  );
 });
 
 const GIVEN = PUBLISH.replace(/^import.*/, '').replace('publish(record)', 'publish(producer, record)');

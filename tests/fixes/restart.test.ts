@@ -42,7 +42,7 @@ it('is described in the output of check', async () => {
   ]);
 });
 
-it('awaits a begin that was not awaited', () => {
+it('only suggests the restart after a begin that is not awaited, and awaits that begin', () => {
   const code = `export async function publish(producer, record) {
     producer.beginTransaction();
     try { await producer.send(record); } catch (error) {
@@ -52,7 +52,12 @@ it('awaits a begin that was not awaited', () => {
     await producer.commitTransaction();
   }`;
 
-  expect(autofixed(code)).toBe(`export async function publish(producer, record) {
+  const caller = "import { publish } from './publish.js'; export const save = (link) => publish(link, {});";
+  const cwd = project({ 'package.json': '{ "private": true }', 'publish.js': code, 'save.js': caller });
+  const [offer] = offersOf(code, path.join(cwd, 'publish.js'), /send-retry/, cwd);
+
+  expect(offer?.summary).toMatch(/^editor: Abort the transaction/);
+  expect(offer?.output).toBe(`export async function publish(producer, record) {
     await producer.beginTransaction();
     try { await producer.send(record); } catch (error) {
       if (error.name !== 'TimeoutException') throw error;

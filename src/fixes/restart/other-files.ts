@@ -3,7 +3,6 @@
  * with which they could, in every file that imports connect with the linted one. Any of those may share the
  * producer.
  */
-import { delaysOtherCode } from './added-await.js';
 import { looksLikeSend } from '../../analysis/name-guesses/senders.js';
 import { perProject } from '../../analysis/project/snapshot.js';
 import { readSource } from '../../analysis/project/file-system.js';
@@ -14,7 +13,7 @@ import { isRenamedAbort, JAVA_ABORT, JAVA_BEGIN } from '../../clients/java-metho
 import { contains, enclosingFunction } from '../../support/syntax/enclosing.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
 import { calledMethod, lastNameOf, memberName, staticName } from '../../support/syntax/static-name.js';
-import { isCalled, isWritten } from '../../support/syntax/usage.js';
+import { isAwaited, isCalled, isWritten } from '../../support/syntax/usage.js';
 import { childrenOf } from '../../support/syntax/walk.js';
 import { reachableFrom } from '../../support/work-list.js';
 import {
@@ -43,15 +42,12 @@ const connectedFiles = perProject((file, root): readonly string[] => {
 const MAY_USE_PRODUCER = /(?:begin|abort)Transaction|\.\s*(?:abort|rollback|cancel|send|produce(?!r))/;
 
 /** The tier of a restart, as far as the project's other code decides it. */
-export function safetyForOtherCode(context: FixContext, retry: Retry): Applicability {
+export function safetyForOtherCode(context: FixContext, { producer, begin }: Retry): Applicability {
   const { analysis, parse, sourceCode } = context;
   const { file, root } = context.location;
-  const { producer } = retry;
-  const filesWhere = (test: (text: string) => boolean): (Source | undefined)[] =>
-    (isIndexed(file, root) ? connectedFiles(file, root) : [])
-      .filter((other) => other !== file && test(readSource(other) ?? ''))
-      .map(parsedFiles(analysis, parse));
-  const others = filesWhere((text) => MAY_USE_PRODUCER.test(text));
+  const others = (isIndexed(file, root) ? connectedFiles(file, root) : [])
+    .filter((other) => other !== file && MAY_USE_PRODUCER.test(readSource(other) ?? ''))
+    .map(parsedFiles(analysis, parse));
   const sources = [sourceCode, ...others].filter((source) => source !== undefined);
   if (sources.some((source) => callsRenamedAbort(source, lastNameOf(producer) ?? ''))) return OTHER_SHAPE;
   const isLiteral =
@@ -63,8 +59,8 @@ export function safetyForOtherCode(context: FixContext, retry: Retry): Applicabi
     !strayCallsIn(sourceCode).every((call) => isInPrivateHelper(sourceCode, call));
   const isAlone = others.every((source) => source && strayCallsIn(source).length === 0);
   if (!isIndexed(file, root) || !isAlone || exportsStrayCall) return SHARES_TRANSACTION;
-  const filesWith = (word: string): (Source | undefined)[] => filesWhere((text) => text.includes(word));
-  return delaysOtherCode(context, retry, filesWith) ? DELAYS_SEND : SAFE;
+  // An added `await` delays the send past a caller's next step, as in `publish(buffer); buffer.length = 0`.
+  return isAwaited(begin) ? SAFE : DELAYS_SEND;
 }
 
 /** The nodes that give a value another name: `import { a as b }`, `const b = a`, `this.b = a`, `{ b: a }`. */

@@ -1,4 +1,3 @@
-import { isFunction } from './node-kinds.js';
 import { AST_NODE_TYPES as T, type TSESTree } from './estree.js';
 import { unwrapped } from './unwrapped.js';
 
@@ -28,13 +27,4 @@ export function calledMethod(
   if (callee?.type !== T.MemberExpression) return undefined;
   const name = memberName(callee);
   return name === undefined ? undefined : { receiver: callee.object, name };
-}
-
-/** The name of a function: its own, or that of its variable, property or method. */
-export function declaredName(node: TSESTree.Node): string | undefined {
-  if (!isFunction(node)) return undefined;
-  const { parent } = node;
-  const id =
-    node.id ?? ('key' in parent ? parent.key : parent.type === T.VariableDeclarator ? parent.id : undefined);
-  return id && lastNameOf(id);
 }

@@ -28,7 +28,7 @@ import { spelledName } from './kafka-lookalikes.js';
 import { AST_NODE_TYPES as T, type Source, type TSESTree } from '../../../support/syntax/estree.js';
 import { importedFrom } from '../../../support/syntax/imported-from.js';
 import { isFunction } from '../../../support/syntax/node-kinds.js';
-import { calledMethod, declaredName, lastNameOf } from '../../../support/syntax/static-name.js';
+import { calledMethod, lastNameOf } from '../../../support/syntax/static-name.js';
 import { walk } from '../../../support/syntax/walk.js';
 
 export interface SearchedFile {
@@ -115,6 +115,14 @@ function mayProvide(specifier: string | undefined, file: string, target: string,
     dependenciesOf(target, root).includes(origin.file) ||
     reachableFrom([origin.file], (at) => dependenciesOf(at, root)).has(target)
   );
+}
+
+function declaredName(node: TSESTree.Node): string | undefined {
+  if (!isFunction(node)) return undefined;
+  const { parent } = node;
+  const id =
+    node.id ?? ('key' in parent ? parent.key : parent.type === T.VariableDeclarator ? parent.id : undefined);
+  return id && lastNameOf(id);
 }
 
 type Files = ReadonlyMap<string, SearchedFile>;
