@@ -1,6 +1,6 @@
 repos:
   - repo: REPOSITORY_URL
-    rev: d850e3b41401d2452e29b61321b4072d9b9d0f59
+    rev: d3aff5b9a8577b3a77ae151623f2874eeb365775
     hooks:
       - id: kafka-transactions
         args: [--fix]
