@@ -98,3 +98,14 @@ it.each([
 it('knownMiss: any test of a size is taken to rule out an empty batch', () => {
   expect(rulesWithImporter('if (rows.length > 1000) throw new Error(); await relay(rows);')).toEqual([]);
 });
+
+it('knownFalse: only a direct caller can rule out an empty batch', () => {
+  const project = new TestProject({
+    'relay.js': relay(COUNTING, RETURN_IF_NONE),
+    'save.js': "import { relay } from './relay.js';\nexport async function save(rows) { await relay(rows); }",
+    'main.js': `import { save } from './save.js';
+      export async function tick(rows) { if (rows.length > 0) await save(rows); }`,
+  });
+
+  expect(project.lint('relay.js')).toEqual(['require-transaction-end']);
+});
