@@ -2,9 +2,8 @@
 
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
-import { RECIPE_HEADINGS, RECIPE_PAGES, type RecipeName } from '../../src/cli/recipes.js';
+import { RECIPE_HEADINGS, RECIPE_PAGES, type RecipeClient, type RecipeName } from '../../src/cli/recipes.js';
 import { root } from '../root.js';
-import type { RunnerClient } from './runner-source.js';
 
 /** The TypeScript block under a heading of a page in docs/recipes. */
 function blockUnder(page: string, heading: string): string {
@@ -23,12 +22,46 @@ function blockUnder(page: string, heading: string): string {
 const RELAY_ID_COMMENT = `// All instances of the relay share this id, and no other producer may use it. Only one may run at a time:
 // docs/recipes/outbox.md in eslint-plugin-kafka-transactions has a lock and the queries for PostgreSQL.`;
 
-/** A recipe as one module. In the outbox relay, the client's publisher takes the place of its import. */
-export function recipeSource(client: RunnerClient, name: RecipeName): string {
-  if (name !== 'outbox') return blockUnder(RECIPE_PAGES[client], RECIPE_HEADINGS[name]);
-  return blockUnder('outbox.md', 'The relay').replace(/^import .* from '\.\/publisher\.js';\n/m, () =>
-    recipeSource(client, 'publisher')
-      .replaceAll(/^export /gm, '')
-      .replace(/^\/\/ Each instance .*/m, RELAY_ID_COMMENT),
+/** Replaces a part of a recipe, and fails if an edit of the page has removed that part. */
+function replaced(code: string, part: RegExp, replacement: string): string {
+  if (!part.test(code)) throw new Error(`A recipe in docs/recipes has no match for ${String(part)}.`);
+  return code.replace(part, () => replacement);
+}
+
+/** The outbox relay, in which the client's publisher takes the place of its import. */
+function relayWith(publisher: string): string {
+  const inlined = replaced(
+    publisher.replaceAll(/^export /gm, ''),
+    /^\/\/ Each instance .*/m,
+    RELAY_ID_COMMENT,
   );
+  return replaced(blockUnder('outbox.md', 'The relay'), /^import .* from '\.\/publisher\.js';\n/m, inlined);
+}
+
+/** A client with a package has each of its recipes in full on its page. */
+function packageRecipe(page: string, name: RecipeName): string {
+  if (name === 'outbox') return relayWith(blockUnder(page, RECIPE_HEADINGS.publisher));
+  return blockUnder(page, RECIPE_HEADINGS[name]);
+}
+
+const JAVA_RELAY_START = `export async function relay(outbox: Outbox, createProducer: CreateProducer<ReturnType<typeof toMessage>>) {
+  const { publish, close } = createPublisher(createProducer);`;
+
+/** The recipes for the Java client's API are variants of its publisher, which takes `createProducer`. */
+function javaRecipe(page: string, name: RecipeName): string {
+  const publisher = blockUnder(page, RECIPE_HEADINGS.publisher);
+  if (name === 'outbox') {
+    return replaced(relayWith(`\n${publisher}`), /^export async function relay\(.*/m, JAVA_RELAY_START);
+  }
+  if (name === 'retry') {
+    const deliver = blockUnder(page, RECIPE_HEADINGS.retry).replaceAll(/^(?=.)/gm, '  ');
+    return replaced(publisher, /^ {2}async function deliver\([^]*?^ {2}\}\n/m, deliver);
+  }
+  return blockUnder(page, RECIPE_HEADINGS[name]);
+}
+
+/** A recipe as one module. */
+export function recipeSource(client: RecipeClient, name: RecipeName): string {
+  const page = RECIPE_PAGES[client];
+  return page === RECIPE_PAGES['kip-1050'] ? javaRecipe(page, name) : packageRecipe(page, name);
 }

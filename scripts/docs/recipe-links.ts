@@ -8,6 +8,7 @@ const LABELS = {
   confluent: 'Confluent',
   rdkafka: 'node-rdkafka',
   platformatic: 'Platformatic',
+  'kip-1050': 'Java API',
 } as const;
 
 const links = Object.entries(LABELS).map(

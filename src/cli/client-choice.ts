@@ -8,28 +8,32 @@ import { forksOf } from '../clients/forks.js';
 import { foldersUpTo, isFile } from '../analysis/project/file-system.js';
 import { dependenciesIn, manifestIn, manifestProblemIn } from '../analysis/project/resolution/manifest.js';
 import { repositoryOf } from './paths.js';
+import { RECIPE_CLIENTS, type RecipeClient } from './recipes.js';
 import { UsageError } from './usage-error.js';
 
-const withForks = (name: string): readonly [string, ...string[]] => [name, ...forksOf(name)];
+const withForks = (name: string): readonly string[] => [name, ...forksOf(name)];
 
-/** The packages of each client that has a runner and recipes. The printed modules import the first. */
-const PACKAGES = {
+/** The packages of each client. The printed modules import the first. */
+const PACKAGES: Readonly<Record<RecipeClient, readonly string[]>> = {
   kafkajs: withForks('kafkajs'),
   confluent: withForks('@confluentinc/kafka-javascript'),
   rdkafka: [...withForks('node-rdkafka'), '@platformatic/rdkafka'],
   platformatic: withForks('@platformatic/kafka'),
-} as const;
+  // Any wrapper can have the Java client's API, so only `--client` selects it.
+  'kip-1050': [],
+};
 
-export type Client = keyof typeof PACKAGES;
-
-export const CLIENTS = Object.keys(PACKAGES) as Client[];
+export const PACKAGED_CLIENTS = RECIPE_CLIENTS.filter((client) => PACKAGES[client].length > 0);
 
 export interface ClientChoice {
-  readonly client: Client;
-  /** The package that the printed module imports. */
-  readonly original: string;
-  /** The package that the project has in its place. */
-  readonly installed: string;
+  readonly client: RecipeClient;
+  /** Undefined if the printed module imports no client. */
+  readonly imported?: {
+    /** The package that the module imports as it was built. */
+    readonly original: string;
+    /** The package that the project has in its place. */
+    readonly installed: string;
+  };
 }
 
 function clientPackagesIn(folder: string): readonly string[] {
@@ -37,7 +41,9 @@ function clientPackagesIn(folder: string): readonly string[] {
   if (problem !== undefined) {
     throw new UsageError(`Cannot read ${path.join(folder, 'package.json')}: ${problem}`);
   }
-  return CLIENTS.flatMap((client) => PACKAGES[client]).filter((name) => dependenciesIn(folder).has(name));
+  return PACKAGED_CLIENTS.flatMap((client) => PACKAGES[client]).filter((name) =>
+    dependenciesIn(folder).has(name),
+  );
 }
 
 /** The clients' packages in the nearest package.json that has any. */
@@ -47,15 +53,19 @@ function clientPackagesAt(start: string): readonly string[] {
 }
 
 /** The clients in the nearest package.json that has any. One that cannot be read has none. */
-export const clientsAt = (start: string): Client[] =>
+export const clientsAt = (start: string): RecipeClient[] =>
   [...foldersUpTo(start, repositoryOf(start))]
     .map((folder) =>
-      CLIENTS.filter((client) => PACKAGES[client].some((name) => dependenciesIn(folder).has(name))),
+      PACKAGED_CLIENTS.filter((client) => PACKAGES[client].some((name) => dependenciesIn(folder).has(name))),
     )
     .find((clients) => clients.length > 0) ?? [];
 
-function clientOf(asked: string | undefined, packages: readonly string[]): Client {
-  const matching = CLIENTS.filter((client) =>
+function clientOf(
+  asked: string | undefined,
+  offered: readonly RecipeClient[],
+  packages: readonly string[],
+): RecipeClient {
+  const matching = offered.filter((client) =>
     asked === undefined ? PACKAGES[client].some((name) => packages.includes(name)) : client === asked,
   );
   const [only, ...others] = matching;
@@ -66,16 +76,24 @@ function clientOf(asked: string | undefined, packages: readonly string[]): Clien
       : only === undefined
         ? 'Found no Kafka client in package.json.'
         : `package.json has several Kafka clients: ${packages.join(', ')}.`;
-  throw new UsageError(`${problem} Pass --client ${(only === undefined ? CLIENTS : matching).join('|')}.`);
+  throw new UsageError(`${problem} Pass --client ${(only === undefined ? offered : matching).join('|')}.`);
 }
 
-export function chooseClient(asked: string | undefined, cwd: string): ClientChoice {
+/** @param offered - The clients for which the command has a module. */
+export function chooseClient(
+  asked: string | undefined,
+  offered: readonly RecipeClient[],
+  cwd: string,
+): ClientChoice {
   const packages = clientPackagesAt(path.resolve(cwd));
-  const client = clientOf(asked, packages);
+  const client = clientOf(asked, offered, packages);
   const [original] = PACKAGES[client];
+  if (original === undefined) return { client };
+
   const { alsoExportedBy } = profileOf(client);
   const usable = [...PACKAGES[client], ...(alsoExportedBy ? withForks(profileOf(alsoExportedBy).label) : [])];
-  return { client, original, installed: usable.find((name) => packages.includes(name)) ?? original };
+  const installed = usable.find((name) => packages.includes(name)) ?? original;
+  return { client, imported: { original, installed } };
 }
 
 /**

@@ -8,6 +8,7 @@ import { mayHaveRelease } from '../analysis/project/installed/releases.js';
 import { chooseClient, javaScriptFlagAt, type ClientChoice } from './client-choice.js';
 import { packageFolder } from './invocation.js';
 import { writeMessages } from './output.js';
+import type { RecipeClient } from './recipes.js';
 import type { Io } from './terminal/io.js';
 import { UsageError } from './usage-error.js';
 
@@ -17,10 +18,10 @@ export const MODULE_OPTIONS = {
   cjs: { type: 'boolean' },
 } as const;
 
-export const MODULE_OPTIONS_HELP = `Options:
-      --client NAME   kafkajs, confluent, rdkafka or platformatic; by default the one in
-                      package.json. confluent is the KafkaJS API of Confluent's client, and
-                      rdkafka also serves its RdKafka API
+export const moduleOptionsHelp = (offered: readonly RecipeClient[]): string => `Options:
+      --client NAME   ${offered.join('|')}
+                      By default the one in package.json. confluent is the KafkaJS API of
+                      Confluent's client, and rdkafka also serves its RdKafka API
       --js            print an ES module instead of TypeScript
       --cjs           print a CommonJS module instead of TypeScript
   -h, --help          show this help
@@ -36,10 +37,11 @@ export interface ModuleChoice extends ClientChoice {
 
 export function chooseModule(
   { client, js, cjs }: { readonly client?: string; readonly js?: boolean; readonly cjs?: boolean },
+  offered: readonly RecipeClient[],
   cwd: string,
 ): ModuleChoice {
   if (js && cjs) throw new UsageError('Choose one of --js and --cjs.');
-  return { ...chooseClient(client, cwd), form: js ? 'js' : cjs ? 'cjs' : 'ts' };
+  return { ...chooseClient(client, offered, cwd), form: js ? 'js' : cjs ? 'cjs' : 'ts' };
 }
 
 /**
@@ -47,10 +49,15 @@ export function chooseModule(
  *
  * @param name - The module's path in dist, without its form.
  */
-export const moduleText = (name: string, { form, original, installed }: ModuleChoice): string =>
-  readFileSync(path.join(packageFolder(), 'dist', `${name}.${form}.txt`), 'utf8')
+export function moduleText(name: string, { form, imported }: ModuleChoice): string {
+  const text = readFileSync(path.join(packageFolder(), 'dist', `${name}.${form}.txt`), 'utf8');
+  if (!imported) return text;
+
+  const { original, installed } = imported;
+  return text
     .replace(`from '${original}'`, `from '${installed}'`)
     .replace(`require('${original}')`, `require('${installed}')`);
+}
 
 function noteTypeScript({ form }: ModuleChoice, io: Io): void {
   const flag = form === 'ts' && javaScriptFlagAt(io.cwd);
@@ -74,9 +81,10 @@ const OLDEST_RELEASES: Partial<Record<ModuleChoice['client'], { release: string;
   },
 };
 
-function warnOfOldClient({ client, original }: ModuleChoice, io: Io): void {
+function warnOfOldClient({ client, imported }: ModuleChoice, io: Io): void {
   const oldest = OLDEST_RELEASES[client];
-  if (!oldest) return;
+  if (!oldest || !imported) return;
+  const { original } = imported;
   const { release, risk } = oldest;
   if (mayHaveRelease(path.resolve(io.cwd, 'package.json'), original, `>=${release}`)) return;
   writeMessages([`warning: This project's ${original} is older than ${release}, so ${risk}`], io);

@@ -6,13 +6,15 @@ import { parsed } from './options.js';
 import {
   chooseModule,
   MODULE_OPTIONS,
-  MODULE_OPTIONS_HELP,
+  moduleOptionsHelp,
   moduleText,
   writeCaveats,
   type ModuleChoice,
 } from './printed-module.js';
 import {
+  adviceInPlaceOf,
   CLIENT_RECIPE_NAMES,
+  RECIPE_CLIENTS,
   RECIPE_HEADINGS,
   RECIPE_NAMES,
   RECIPE_PAGES,
@@ -31,9 +33,12 @@ Prints a short program that handles every error of a transaction, to copy into y
   consumer    consumes, transforms and produces, and exits after an error
   outbox      relays the rows of a database table at least once, one batch at a time
 
-Without a name, prints the client's page in Markdown: its pitfalls and the first three recipes.
+Without a name, prints the client's page in Markdown, with its pitfalls and recipes.
 
-${MODULE_OPTIONS_HELP}`;
+For a wrapper with the Java client's API, pass --client kip-1050. Its recipes keep the producer
+after an abortable error, as KIP-1050 allows. It has no consumer recipe.
+
+${moduleOptionsHelp(RECIPE_CLIENTS)}`;
 
 const recipeText = (name: RecipeName, choice: ModuleChoice): string =>
   moduleText(`recipes/${choice.client}.${name}`, choice);
@@ -42,11 +47,13 @@ const recipeText = (name: RecipeName, choice: ModuleChoice): string =>
 const sectionsOf = (page: string): string[] =>
   withoutLocalLinks(readFileSync(path.join(packageFolder(), 'docs', page), 'utf8')).split(/^(?=## )/m);
 
-/** A client's page, with its recipes in the chosen form, and the instructions that all clients share. */
+/** A client's page, with its recipes in the chosen form, and the instructions that the packages share. */
 function pageText(choice: ModuleChoice): string {
   const language = choice.form === 'ts' ? 'ts' : 'js';
   const usage = sectionsOf('getting-started.md').filter((section) => section.startsWith('## Using a recipe'));
-  return [...sectionsOf(`recipes/${RECIPE_PAGES[choice.client]}`), '\n', ...usage]
+  // The page for the Java client's API has instructions of its own.
+  const shared = choice.imported ? ['\n', ...usage] : [];
+  return [...sectionsOf(`recipes/${RECIPE_PAGES[choice.client]}`), ...shared]
     .map((section) => {
       const name = CLIENT_RECIPE_NAMES.find((one) => section.startsWith(`## ${RECIPE_HEADINGS[one]}\n`));
       return name
@@ -68,7 +75,10 @@ export function recipeCommand(args: readonly string[], io: Io): number {
       `There is no recipe '${given}'. The recipes are ${RECIPE_NAMES.join(', ')}. Name the client with --client.`,
     );
   }
-  const choice = chooseModule(values, io.cwd);
+  const choice = chooseModule(values, RECIPE_CLIENTS, io.cwd);
+  const advice = name && adviceInPlaceOf(choice.client, name);
+  if (advice) throw new UsageError(advice);
+
   io.stdout.write(name ? recipeText(name, choice) : pageText(choice));
   writeCaveats(choice, io);
   return 0;

@@ -3,11 +3,12 @@
  * dist/runners.
  */
 import manifest from '../../package.json' with { type: 'json' };
+import { PACKAGED_CLIENTS } from './client-choice.js';
 import { parsed } from './options.js';
 import {
   chooseModule,
   MODULE_OPTIONS,
-  MODULE_OPTIONS_HELP,
+  moduleOptionsHelp,
   moduleText,
   writeCaveats,
 } from './printed-module.js';
@@ -20,7 +21,7 @@ Prints a module to keep in your own source. It depends only on your Kafka client
 createTransactionRunner(createProducer) returns { run(work), close() }. run queues overlapping
 calls, commits or aborts, and replaces the producer after a failure.
 
-${MODULE_OPTIONS_HELP}`;
+${moduleOptionsHelp(PACKAGED_CLIENTS)}`;
 
 export function runnerCommand(args: readonly string[], io: Io): number {
   const { values, positionals } = parsed(args, MODULE_OPTIONS, RUNNER_HELP);
@@ -29,7 +30,7 @@ export function runnerCommand(args: readonly string[], io: Io): number {
       `Unexpected argument '${positionals[0]}'. Name the client with --client, and redirect the output to a file.`,
     );
   }
-  const choice = chooseModule(values, io.cwd);
+  const choice = chooseModule(values, PACKAGED_CLIENTS, io.cwd);
   io.stdout.write(moduleText(`runners/${choice.client}`, choice).replace('0.0.0-source', manifest.version));
   writeCaveats(choice, io);
   return 0;

@@ -3,7 +3,9 @@ import path from 'node:path';
 import ts from 'typescript';
 import { describe, expect, it } from 'vitest';
 import { recipeSource } from '../../scripts/build/recipe-source.js';
-import { CLIENT_RECIPE_NAMES, RECIPE_NAMES } from '../../src/cli/recipes.js';
+import { recipePointer } from '../../src/cli/check/recipe-pointer.js';
+import type { SourceFile } from '../../src/cli/source-file.js';
+import { CLIENT_RECIPE_NAMES, RECIPE_NAMES, recipesOf } from '../../src/cli/recipes.js';
 import { CLIENT_TYPES } from '../harness/client-types.js';
 import { lint } from '../harness/lint.js';
 import { POSTGRES_START_UP } from '../harness/outbox-page.js';
@@ -16,6 +18,7 @@ import { project } from './project.js';
 
 const root = path.join(import.meta.dirname, '../..');
 const RECIPES = RUNNER_CLIENTS.flatMap((client) => RECIPE_NAMES.map((name) => [client, name] as const));
+const JAVA_RECIPES = recipesOf('kip-1050').map((name) => ['kip-1050', name] as const);
 const EXPORTS = { publisher: 'publish, close', retry: 'publish, close', consumer: 'run', outbox: 'relay' };
 
 const printed = async (...args: string[]): Promise<string> => (await invoked(['recipe', ...args], root)).out;
@@ -88,7 +91,7 @@ it(
   { timeout: 120_000 },
   () => {
     const sources = new Map(
-      RECIPES.map(([client, name]) => [
+      [...RECIPES, ...JAVA_RECIPES].map(([client, name]) => [
         path.join(root, `tests/${client}.${name}.ts`),
         recipeSource(client, name),
       ]),
@@ -162,8 +165,15 @@ describe('recipe', () => {
       "There is no recipe 'kafkajs'. The recipes are publisher, retry, consumer, outbox. Name the client with --client.",
     ],
     [['retry', 'kafkajs'], "Unexpected argument 'kafkajs'. Name one recipe, and the client with --client."],
+    [
+      ['consumer', '--client', 'kip-1050'],
+      "There is no consumer recipe for the Java client's API, because wrappers differ in how they consume. Turn off auto-commit, and await `initTransactions()` before you read. Add the input's next offset to each transaction with `sendOffsetsToTransaction()`. After any error, call `process.exit(1)`, and have a supervisor restart the process.",
+    ],
     [['--js', '--cjs'], 'Choose one of --js and --cjs.'],
-    [[], 'Found no Kafka client in package.json. Pass --client kafkajs|confluent|rdkafka|platformatic.'],
+    [
+      [],
+      'Found no Kafka client in package.json. Pass --client kafkajs|confluent|rdkafka|platformatic|kip-1050.',
+    ],
   ])('refuses %j', async (args, message) => {
     expect(await invoked(['recipe', ...args], project({}))).toEqual({
       code: 2,
@@ -228,6 +238,81 @@ async function pointersIn(files: Record<string, string>): Promise<(string | unde
     recipeCommand?.replace('kafka-transactions recipe ', ''),
   ]);
 }
+
+describe.each(JAVA_RECIPES)('the recipe for %s, %s', (client, name) => {
+  it('has no report and no note under strict, in any form', async () => {
+    const files = {
+      'a.ts': await printed(name, '--client', client),
+      'b.mjs': await printed(name, '--client', client, '--js'),
+      'c.cjs': await printed(name, '--client', client, '--cjs'),
+    };
+
+    expect(await checked(project(files))).toMatchObject({
+      reports: [],
+      notes: [],
+      errors: [],
+      coverage: Object.keys(files).map((file) => ({ file, transactions: 1 })),
+    });
+  });
+
+  // A program must not be clean merely because the analysis fails to follow it.
+  it('is reported once it goes on after a failed commit', () => {
+    const code = recipeSource(client, name).replace(
+      'await producer.commitTransaction();',
+      'try { $& } catch {}',
+    );
+
+    expect(lint(code, 'example.ts').map(({ rule }) => rule)).toContain(
+      'require-application-recoverable-path',
+    );
+  });
+});
+
+describe("a project with the Java client's API, and no Kafka dependency", () => {
+  const RESEND = `export async function publish(producer, record) {
+    await producer.beginTransaction();
+    try {
+      await producer.send(record);
+    } catch (error) {
+      if (error.name !== 'TimeoutException') throw error;
+      await producer.send(record);
+    }
+    await producer.commitTransaction();
+  }`;
+
+  it('gets a command from check that works as it is printed', async () => {
+    const folder = project({ 'package.json': dependingOn('express'), 'a.js': RESEND });
+    const { out } = await invoked(['check'], folder);
+    const command = /^ {2}kafka-transactions (recipe .*)/m.exec(out)?.[1] ?? '';
+
+    expect(command).toBe('recipe retry --client kip-1050 --js');
+    expect(await invoked(command.split(' '), folder)).toEqual({
+      code: 0,
+      out: expect.stringContaining('export function createPublisher(createProducer) {') as string,
+      err: '',
+    });
+  });
+
+  it('is not pointed to the consumer recipe, which it lacks', () => {
+    const file = { path: 'a.js', text: RESEND } as SourceFile;
+
+    expect(recipePointer('consumer', 'kip-1050', file, 'kafka-transactions')).toBeUndefined();
+  });
+
+  it('gets its page without the instructions for the packages', async () => {
+    const page = await printed('--client', 'kip-1050', '--js');
+
+    expect(page).toContain(await printed('retry', '--client', 'kip-1050', '--js'));
+    expect(page).not.toContain('## Using a recipe');
+  });
+
+  it('gets no runner', async () => {
+    expect(await invoked(['runner', '--client', 'kip-1050'], project({}))).toMatchObject({
+      code: 2,
+      err: expect.stringContaining('Pass --client kafkajs|confluent|rdkafka|platformatic.') as string,
+    });
+  });
+});
 
 describe('the help of check', () => {
   it.each(RECIPES.filter(([, name]) => name === 'publisher' || name === 'retry'))(

@@ -7,8 +7,8 @@ import { possibleClients } from '../../clients/derived-facts.js';
 import { valueFor } from '../../analysis/checks/finding-kind.js';
 import type { Finding, Footprint } from '../../analysis/result.js';
 import type { ClientId } from '../../clients/index.js';
-import { CLIENTS, clientsAt, type Client } from '../client-choice.js';
-import type { RecipeName } from '../recipes.js';
+import { clientsAt } from '../client-choice.js';
+import { RECIPE_CLIENTS, recipesOf, type RecipeClient, type RecipeName } from '../recipes.js';
 import type { SourceFile } from '../source-file.js';
 import { DESCRIPTORS } from '../kind-descriptors.js';
 import { forTimer } from '../../rules/messages/recovery-advice.js';
@@ -54,7 +54,7 @@ function recipeFor(finding: Finding, remedies: readonly Remedy[]): RecipeName | 
  * A producer that is known only by its methods may belong to kafkajs or to Confluent's client. The file's
  * package.json can tell.
  */
-function clientAmong(possible: readonly Client[], { path }: SourceFile): Client | undefined {
+function clientAmong(possible: readonly RecipeClient[], { path }: SourceFile): RecipeClient | undefined {
   const clients =
     possible.length > 1 ? clientsAt(dirname(path)).filter((one) => possible.includes(one)) : possible;
   return clients.length === 1 ? clients[0] : undefined;
@@ -67,8 +67,8 @@ function languageFlagOf({ path, text }: SourceFile): string[] {
 }
 
 /**
- * The command that prints a recipe for a client, in the language of a file. Undefined for an API that has no
- * recipes.
+ * The command that prints a recipe for a client, in the language of a file. Undefined if the client lacks
+ * that recipe.
  *
  * @param invocation - The start of the command line.
  */
@@ -79,7 +79,9 @@ export function recipePointer(
   invocation: string,
   isAlternative = false,
 ): RecipePointer | undefined {
-  const possible = CLIENTS.filter((one) => possibleClients(id).includes(one));
+  const possible = RECIPE_CLIENTS.filter(
+    (client) => possibleClients(id).includes(client) && recipesOf(client).includes(name),
+  );
   if (possible.length === 0) return undefined;
   const client = clientAmong(possible, file);
   const args = client ? [name, '--client', client, ...languageFlagOf(file)] : ['--help'];

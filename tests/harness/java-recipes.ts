@@ -1,0 +1,28 @@
+/* Loads the recipes for the Java client's API, as the `recipe` command prints them with `--cjs`. */
+import { compileFunction } from 'node:vm';
+import { moduleFormsOf } from '../../scripts/build/module-forms.js';
+import { recipeSource } from '../../scripts/build/recipe-source.js';
+import type { RecipeName } from '../../src/cli/recipes.js';
+import type { OutboxTable } from './outbox-table.js';
+
+export interface Publisher {
+  publish(messages: unknown): Promise<void>;
+  close(): Promise<void>;
+}
+
+/** What the recipes export. Each has only one of these. */
+export interface JavaRecipe {
+  createPublisher(createProducer: () => unknown): Publisher;
+  relay(outbox: OutboxTable, createProducer: () => unknown): Promise<void>;
+}
+
+export const javaRecipeCode = async (name: RecipeName): Promise<string> =>
+  (await moduleFormsOf(recipeSource('kip-1050', name))).cjs;
+
+/** @param globals - Values that take the place of Node's globals, such as `console`. */
+export function loadJavaRecipe(code: string, globals: Readonly<Record<string, unknown>> = {}): JavaRecipe {
+  const module = { exports: {} as JavaRecipe };
+  const scope = { module, ...globals };
+  Reflect.apply(compileFunction(code, Object.keys(scope)), undefined, Object.values(scope));
+  return module.exports;
+}
