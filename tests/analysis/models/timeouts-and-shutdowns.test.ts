@@ -2,6 +2,7 @@
  * p-timeout, p-queue and close-with-grace. Each case runs the real package, and lints a program that uses it
  * in the same way. The rules must report exactly if the package does the harm.
  */
+import assert from 'node:assert';
 import { spawnSync } from 'node:child_process';
 import { setImmediate } from 'node:timers/promises';
 import { compileFunction } from 'node:vm';
@@ -74,6 +75,9 @@ describe('p-timeout', () => {
     [4, 'await pTimeout(tx.send(record), 50, () => tx.send(record));', [RESEND]],
     [4, 'await pTimeout(tx.send(record), 50, function () { return null; });', [FLOATING]],
     [4, "await pTimeout(tx.send(record), 50, () => { throw new Error('Too slow'); });", []],
+    [4, "await pTimeout(tx.send(record), 50, () => { assert.fail('Too slow'); });", []],
+    [4, "await pTimeout(tx.send(record), 50, () => { assert.strict.fail('Too slow'); });", []],
+    [4, 'await pTimeout(tx.send(record), 50, () => { assert.ok(record); });', [FLOATING]],
     ...(['RangeError', 'TypeError'] as const).map((type) => [
       4,
       `await pTimeout(tx.send(record), 50, new ${type}()).catch((error) => { if (error instanceof RangeError) return tx.send(record); throw error; });`,
@@ -83,6 +87,7 @@ describe('p-timeout', () => {
     [7, 'await pTimeout(tx.send(record), { milliseconds: 50, message: `Too slow: ${record.topic}` });', []],
     [7, 'await pTimeout(tx.send(record), { milliseconds: 50, message: false });', [FLOATING]],
     [7, 'await pTimeout(tx.send(record), { milliseconds: Infinity, message: false });', []],
+    [7, 'await pTimeout(tx.send(record), { milliseconds: Number.POSITIVE_INFINITY, message: false });', []],
     [7, 'await pTimeout(tx.send(record), { milliseconds: 50, fallback: () => [] });', [FLOATING]],
     [
       7,
@@ -105,10 +110,25 @@ describe('p-timeout', () => {
       [],
     ],
   ] as [4 | 7, string, string[]][])('%i: %s', async (release, work, rules) => {
-    expect(await harmOf(work, { pTimeout: RELEASES[release] })).toEqual(rules);
-    expect(
-      lint(publisher("import pTimeout from 'p-timeout';", work), { 'p-timeout': `^${release}` }),
-    ).toEqual(rules);
+    const imports = "import assert from 'node:assert'; import pTimeout from 'p-timeout';";
+
+    expect(await harmOf(work, { assert, pTimeout: RELEASES[release] })).toEqual(rules);
+    expect(lint(publisher(imports, work), { 'p-timeout': `^${release}` })).toEqual(rules);
+  });
+
+  it.each([
+    ["throw new Error('Too slow');", []],
+    ["console.warn('Too slow');", [FLOATING]],
+  ])('reads an imported function that the fallback calls: %s', (body, rules) => {
+    const project = new TestProject({
+      'deadline.js': `export function expire() { ${body} }`,
+      'main.js': publisher(
+        "import pTimeout from 'p-timeout'; import { expire } from './deadline.js';",
+        'await pTimeout(tx.send(record), { milliseconds: 50, fallback() { expire(); } });',
+      ),
+    });
+
+    expect(project.lint('main.js')).toEqual(rules);
   });
 
   it.each([
@@ -136,6 +156,8 @@ describe('p-queue', () => {
   const RELEASES = { 8: PQueue8, 9: PQueue9 };
   const IMPORT = "import PQueue, { TimeoutError } from 'p-queue';";
   const SEND = 'await queue.add(() => tx.send(record));';
+  const TIMED_QUEUE = 'new PQueue({ concurrency: 1, timeout: 50 })';
+  const sendWith = (options: string): string => `await queue.add(() => tx.send(record), ${options});`;
   const RETRY = `try { ${SEND} } catch (error) { if (!(error instanceof TimeoutError)) throw error; await tx.send(record); }`;
 
   it.each([
@@ -170,11 +192,29 @@ describe('p-queue', () => {
     ],
     [8, 'new PQueue({ concurrency: 1, timeout: 50, throwOnTimeout: true })', SEND, []],
     [8, 'new PQueue({ concurrency: 1 }); queue.timeout = 50', SEND, [FLOATING]],
+    ...['0', 'undefined', 'Infinity', 'Number.POSITIVE_INFINITY'].flatMap((none) => [
+      [8, `new PQueue({ concurrency: 1, timeout: ${none} })`, SEND, []],
+      [8, TIMED_QUEUE, sendWith(`{ timeout: ${none} }`), []],
+    ]),
+    [8, TIMED_QUEUE, sendWith('{ priority: 1 }'), [FLOATING]],
+    [8, TIMED_QUEUE, sendWith('{ ...record.options }'), [FLOATING]],
+    [8, 'new PQueue({ concurrency: 1, timeout: 0 })', sendWith('{ timeout: 50 }'), [FLOATING]],
+    [9, TIMED_QUEUE, RETRY.replace(SEND, sendWith('{ timeout: undefined }')), []],
   ] as [8 | 9, string, string, string[]][])('%i: %s, then %s', async (release, queue, work, rules) => {
     const setUp = `const queue = ${queue};`;
 
     expect(await harmOf(`${setUp} ${work}`, { PQueue: RELEASES[release], TimeoutError })).toEqual(rules);
     expect(lint(publisher(`${IMPORT} ${setUp}`, work), { 'p-queue': `^${release}` })).toEqual(rules);
+  });
+
+  // Version 6 is not installed. Its `add()` compares both timeouts only with undefined.
+  it.each([
+    ['new PQueue({ concurrency: 1, timeout: 0 })', SEND],
+    [TIMED_QUEUE, sendWith('{ timeout: undefined }')],
+  ])('6: keeps a deadline with %s, then %s', (queue, work) => {
+    const code = publisher(`${IMPORT} const queue = ${queue};`, work);
+
+    expect(lint(code, { 'p-queue': '^6' })).toEqual([FLOATING]);
   });
 
   it.each([
@@ -206,6 +246,16 @@ describe('p-queue', () => {
     const setUp = `const queue = new PQueue({ concurrency: 1, timeout: 50 }); queue.on('error', () => process.exit(1));`;
     const server = `${publisher(`${IMPORT} import express from 'express'; ${setUp}`, 'await tx.send(record);').replace('export ', '')}
       express().post('/', async (request, response) => { await queue.add(() => publish(request.body)); response.end(); });`;
+
+    expect(lint(server, { 'p-queue': '^9' })).toEqual(['no-concurrent-transactions']);
+  });
+
+  it('knownFalse: a timeout frees the slot although its handler exits', () => {
+    const setUp = `${IMPORT} import express from 'express'; const queue = ${TIMED_QUEUE};`;
+    const server = `${publisher(setUp, 'await tx.send(record);').replace('export ', '')}
+      express().post('/', async (request) => {
+        try { await queue.add(() => publish(request.body)); } catch { process.exit(1); }
+      });`;
 
     expect(lint(server, { 'p-queue': '^9' })).toEqual(['no-concurrent-transactions']);
   });

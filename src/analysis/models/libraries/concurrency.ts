@@ -72,6 +72,20 @@ function optionFor(queue, options, name) {
   const isWritten = !isUnknown(options) && isGiven(options) && name in options;
   return !isUnknown(isWritten) && isWritten ? options[name] : optionOf(queue, name);
 }
+function timeoutOf(queue, options) {
+  const timeout = optionFor(queue, options, 'timeout');
+  if (isUnknown(options) || !isGiven(options) || isOlderThan('p-queue', 7)) return timeout;
+  // Since version 7, a task's options are spread over the queue's, so { timeout: undefined } lifts the timeout.
+  return asWritten({ timeout, ...options }.timeout);
+}
+function hasDeadline(queue, options) {
+  const timeout = timeoutOf(queue, options);
+  const isEndless = timeout === Infinity;
+  if (!isGiven(timeout) || (!isUnknown(isEndless) && isEndless)) return false;
+  // A timeout of 0 ends at once before version 7. Versions 7 and 8 ignore it, and later ones refuse it.
+  const isZero = timeout === 0;
+  return isUnknown(isZero) || !isZero || isOlderThan('p-queue', 7) === true;
+}
 // Before version 9, a task that times out is fulfilled, unless throwOnTimeout is set.
 function isQuiet(queue, options) {
   const throws = optionFor(queue, options, 'throwOnTimeout');
@@ -79,7 +93,7 @@ function isQuiet(queue, options) {
 }
 async function enqueue(task, options) {
   const isUnlimited = lacks(this, 'concurrency') && lacks(this, 'intervalCap');
-  const mayTimeOut = isGiven(optionFor(this, options, 'timeout'));
+  const mayTimeOut = hasDeadline(this, options);
   // A task that times out frees its slot. If it is part of a transaction, the overlap is harmless, because
   // that transaction must be aborted anyway.
   const overlaps = isUnlimited || isAboveOne(optionOf(this, 'concurrency')) || (mayTimeOut && !isInTransaction());

@@ -12,13 +12,18 @@ async function once() {
 function ok(value, message) {
   if (!value) throw new Error(message);
 }
+function fail(message) {
+  throw message instanceof Error ? message : new Error(message);
+}
 `,
   exports: {
     'events:once': 'once',
+    'assert:strict.fail': 'fail',
     ...Object.fromEntries(
       ASSERT.flatMap((module) => [
         [module, 'ok'],
         [`${module}ok`, 'ok'],
+        [`${module}fail`, 'fail'],
       ]),
     ),
   },
