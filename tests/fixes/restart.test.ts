@@ -130,6 +130,35 @@ describe('a JSDoc type', () => {
     expect(autofixed(publisher(members, before))).toBeUndefined();
     expect(autofixed(publisher(members, typedef + before))).toMatch(RESTART);
   });
+
+  describe('behind a function without `@returns`', () => {
+    const shared = (abort: string): string => `import { create } from '@acme/kafka';
+      /** @typedef {{ beginTransaction(): Promise<void>, ${abort}(): Promise<void> }} Link */
+      /** @type {Link} */ const shared = create();`;
+
+    it.each([
+      ['{ get }', 'get()', 'export function get() { return shared; }'],
+      ['{ get as open }', 'await open()', 'export const get = async () => shared;'],
+      ['get', 'get()', 'export default () => shared;'],
+      ['* as kafka', 'kafka.get()', 'export const get = () => shared;'],
+      ['{ pool }', 'pool.get()', 'export const pool = { get: () => shared };'],
+    ])('must show the abort: import %s, and %s', (names, call, getter) => {
+      const code = `import ${names} from './kafka.js';
+        export async function publish(record) { const producer = ${call}; ${RETRY.replaceAll('this.', '')} }`;
+      const fixedWith = (abort: string): string | undefined =>
+        autofixed(code, 'publish.js', { 'kafka.js': `${shared(abort)}\n${getter}` });
+
+      expect(fixedWith('close')).toBeUndefined();
+      expect(fixedWith('abortTransaction')).toMatch(/await producer.abortTransaction\(\)/);
+    });
+
+    it('must show the abort in the same file', () => {
+      const members = 'producer = this.open(); open() { return shared; }';
+
+      expect(autofixed(publisher(members, shared('close')))).toBeUndefined();
+      expect(autofixed(publisher(members, shared('abortTransaction')))).toMatch(RESTART);
+    });
+  });
 });
 
 describe('the API is that of the Java client', () => {

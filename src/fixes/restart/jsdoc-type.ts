@@ -5,11 +5,12 @@
 import { BOUNDARIES, JAVA_ABORT } from '../../clients/java-methods.js';
 import { enclosingClass } from '../../support/syntax/enclosing.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
+import { importedFrom } from '../../support/syntax/imported-from.js';
 import { isClass, isFunction } from '../../support/syntax/node-kinds.js';
 import { variableOf } from '../../support/syntax/variables.js';
 import { childrenOf } from '../../support/syntax/walk.js';
 import { reachableFrom } from '../../support/work-list.js';
-import { definitionOf, type Code } from '../calls.js';
+import { definitionOf, functionOf, parsedFiles, type Code } from '../calls.js';
 import type { FixContext, Source } from '../candidate.js';
 import { fieldOf } from '../editing/fields.js';
 import { referencesLike } from './references.js';
@@ -17,6 +18,8 @@ import { referencesLike } from './references.js';
 /** A JSDoc tag with a type that a producer can have. */
 const JSDOC_TYPE =
   /@(?:arg|argument|extends|param|prop|property|returns?|this|type|typedef)\s*\{(?!\s*(?:(?:Promise<)?(?:string|number|boolean|void|unknown|any|Error)(?:\[\])?>?|\*)\s*\})/;
+const RETURN_TYPE = /@returns?\s*\{/;
+const TYPEDEF = /@typedef[^@]*(?:@prop[^@]*)*/g;
 const TYPEDEF_NAME = /@typedef\s*(?:\{[^@]*\})?\s*([\w$]+)/g;
 
 /** `abortTransaction(): …`, `abortTransaction: () => …` or `@property {() => …} abortTransaction`. */
@@ -76,25 +79,48 @@ const isTypedElsewhere = ({ node }: Code): boolean =>
     ? node.superClass !== null
     : !!node.parent && isFunction(node.parent) && 'callee' in node.parent.parent;
 
-/** If the producer has a type, each comment that describes a producer must show the abort, and one must. */
+/**
+ * The file that may give a call's result its type. A function without `@returns`, such as `getProducer()`,
+ * has the type of whatever it returns.
+ */
+function fileBehindCall(context: FixContext, { source, node }: Code): Source | undefined {
+  if (node.type !== T.CallExpression) return undefined;
+  const callee = functionOf(context, { source, node: node.callee });
+  if (callee) {
+    const declaresResult = commentsOf(callee.source, callee.node).some((text) => RETURN_TYPE.test(text));
+    return declaresResult ? undefined : callee.source;
+  }
+
+  // Of `kafka.getProducer()`, only the file is known. The analysis resolves only the linted file's imports.
+  const specifier = source === context.sourceCode ? importedFrom(source, node.callee) : undefined;
+  const file = specifier && context.analysis.fileOf(specifier);
+  return file ? parsedFiles(context.analysis, context.parse)(file) : undefined;
+}
+
+/** If `possible` has a type, each comment that describes a producer must show the abort, and one must. */
+function allowAbort(possible: readonly string[], all: readonly string[]): boolean {
+  const typedefsNamedIn = (text: string): string[] =>
+    all.filter((comment) => [...comment.matchAll(TYPEDEF_NAME)].some(([, name = '']) => text.includes(name)));
+  const types = possible.filter((text) => JSDOC_TYPE.test(text.replace(TYPEDEF, '')));
+  const ofProducers = [...reachableFrom(types, typedefsNamedIn)].filter((text) =>
+    BOUNDARIES.some((name) => text.includes(name)),
+  );
+  return types.length === 0 || (ofProducers.length > 0 && ofProducers.every(showsAbort));
+}
+
 export function jsDocAllowsAbort(context: FixContext, producer: TSESTree.Node): boolean {
   const local = originsOf({ source: context.sourceCode, node: producer });
   const imported = local
     .map((code) => definitionOf(context, code))
     .filter(({ source }) => source !== context.sourceCode);
   const origins = [...local, ...imported.flatMap(originsOf)];
-  const comments = [...new Set(origins.map(({ source }) => source))].flatMap((source) =>
-    source.getAllComments().map(({ value }) => value),
-  );
-  const typedefsNamedIn = (text: string): string[] =>
-    comments.filter((comment) =>
-      [...comment.matchAll(TYPEDEF_NAME)].some(([, name = '']) => text.includes(name)),
-    );
-  const own = (origins.some(isTypedElsewhere) ? comments : origins.flatMap(ownCommentsOf)).filter((text) =>
-    JSDOC_TYPE.test(text.replace(/@typedef[^@]*(?:@prop[^@]*)*/g, '')),
-  );
-  const ofProducers = [...reachableFrom(own, typedefsNamedIn)].filter((text) =>
-    BOUNDARIES.some((name) => text.includes(name)),
-  );
-  return own.length === 0 || (ofProducers.length > 0 && ofProducers.every(showsAbort));
+
+  const behindCalls = origins.flatMap((code) => fileBehindCall(context, code) ?? []);
+  const files = new Set([...origins.map(({ source }) => source), ...behindCalls]);
+  const comments = [...files].flatMap((source) => source.getAllComments().map(({ value }) => value));
+  if (!allowAbort(origins.flatMap(ownCommentsOf), comments)) return false;
+
+  // If the producer's own comments need not have its type, any comment in these files may.
+  const mayHaveOtherType = behindCalls.length > 0 || origins.some(isTypedElsewhere);
+  return !mayHaveOtherType || allowAbort(comments, comments);
 }
