@@ -339,3 +339,11 @@ it.each(['rollbackTransaction', 'rollback'])(
     expect(hasAutofix(caller('client.close()'), code)).toBe(true);
   },
 );
+
+it('knownMiss: restarts although another file gives the producer to a package', () => {
+  const lender = `import { createLogger } from '@acme/kafka-logger';
+    import { producer } from './kafka.js';
+    export const logger = createLogger({ producer, topic: 'audit' });`;
+
+  expect(hasAutofix(lender)).toBe(true);
+});
