@@ -4,14 +4,15 @@ import { RESEND } from '../analysis/main-rules.js';
 import { TestProject } from '../analysis/project/project.js';
 
 const TYPE = "import type { Transaction } from 'kafkajs';";
-const HELPERS = `export const send = (target, record) => target.send(record);
-export const abort = (target) => target.abort();`;
+/** Their names are no client's methods, which would select the caller by themselves. */
+const HELPERS = `export const put = (target, record) => target.send(record);
+export const undo = (target) => target.abort();`;
 
-/** Turns `tx.send(record)` into `send(tx, record)`, on the same line. */
+/** Turns `tx.send(record)` into `put(tx, record)`, on the same line. */
 const withImportedHelpers = (code: string): string =>
-  `import { send, abort } from './helpers.js'; ${code}`
-    .replaceAll(/([\w.#]+)\.send\(/g, 'send($1, ')
-    .replaceAll(/([\w.#]+)\.abort\(/g, 'abort($1');
+  `import { put, undo } from './helpers.js'; ${code}`
+    .replaceAll(/([\w.#]+)\.send\(/g, 'put($1, ')
+    .replaceAll(/([\w.#]+)\.abort\(/g, 'undo($1');
 
 /** The rule and line of each report, and its number of suggestions. */
 function reportsOn(code: string, file = 'main.ts'): string[] {
