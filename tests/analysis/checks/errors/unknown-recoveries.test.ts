@@ -1,5 +1,6 @@
 /* Unknown code that may throw, restart the transaction or close the producer before a later call. */
-import { describe } from 'vitest';
+import { describe, expect, it } from 'vitest';
+import { lint } from '../../../harness/lint.js';
 import { rdkafka } from '../../../rules/clients.js';
 import { HERE, itTellsApart, KAFKAJS, transaction, twins } from '../../twins.js';
 
@@ -22,10 +23,18 @@ export async function add(producer, record, res, orders) {
 }`;
 
 describe('a later call', () => {
+  it.each(["throw new Error('not sent')", "assert.fail('not sent')"])(
+    'is not reached after `%s`, whose error a failed abort would hide',
+    (statement) => {
+      const reports = lint(commitAfterAbort(statement), 'program.ts');
+
+      expect(reports.map(({ line, rule }) => `${line} ${rule}`)).toEqual(['11 no-unguarded-abort']);
+    },
+  );
+
   itTellsApart('valid-operation-order', [
     ...[
       "redirect('/failed')",
-      "assert.fail('not sent')",
       "orders.raise('NOT_SENT')",
       "orders.errors.raiseError('not sent')",
       "orders.logAndRaise('not sent')",
