@@ -80,6 +80,25 @@ it.each([
   'if (!isEmpty(rows)) await relay(rows);',
   'for (const part of chunk(rows, 100)) await relay(part);',
   'await relay([rows[0]]);',
+  'if (!rows?.length) return; await relay(rows);',
+  'if (rows && rows.length < 1) throw new Error(); await relay(rows);',
+  'if (isStopping || 0 === rows.length) return; await relay([...rows]);',
+  'if (!rows.length) process.exit(0); await relay(rows);',
+  'const count = rows?.length ?? 0; if (count > 0) await relay(rows);',
+  'const hasRows = rows.length !== 0; if (hasRows && isOn) await relay(rows);',
+  'if (rows.length >= limit) await relay(rows.splice(0));',
+  'if (rows.size) await relay(Array.from(rows.values()));',
+  'rows.length && (await relay(rows));',
+  'switch (rows.length) { case 0: return; default: await relay(rows); }',
+  'if (!rows.length) return; const records = rows.map(toRecord); await relay(records);',
+  'if (!rows.length) return; rows = rows.map(toRecord); await relay(rows);',
+  'const valid = rows.filter(isValid); if (valid.length) await relay(valid);',
+  'const list = (await poll()) ?? []; if (list.length) await relay(list);',
+  'if (this.buffer.length === 0) return; const all = this.buffer; this.buffer = []; await relay(all);',
+  'for (let i = 0; i < rows.length; i += 100) await relay(rows.slice(i, i + 100));',
+  'for (;;) { const page = await poll(); if (!page.rows.length) continue; await relay(page.rows); }',
+  'while (rows.length > 0) { await relay(rows); rows = await poll(); }',
+  'while ((rows = await poll()).length) await relay(rows);',
 ])('accepts an empty batch that the importer rules out with `%s`', (body) => {
   expect(rulesWithImporter(body)).toEqual([]);
 });
@@ -91,12 +110,40 @@ it.each([
   'if (rows.length === 0) return; await relay(rows.filter(isValid));',
   'await relay([...rows]);',
   'await relay(rows); if (late.length > 0) await relay(late);',
+  'if (rows.length > 0) await relay(rows); await relay(late);',
+  'if (tenants.length === 0) return; await relay(rows);',
+  'for (let i = 0; i < rows.length; i++) await relay(await pending(rows[i]));',
+  'if (rows.sent.length > 0) await relay(rows.failed);',
+  'console.log(rows.length); if (isDryRun) return; await relay(rows);',
+  "if (rows.length === 0) console.log('empty'); await relay(rows);",
+  'if (rows.length > 1000) throw new Error(); await relay(rows);',
+  'if (rows.length > 0 || isForced) await relay(rows);',
+  'if (!rows.length) return; rows = rows.filter(isValid); await relay(rows);',
+  'if (!rows.length) return; rows = await refresh(); if (isOn) await relay(rows);',
+  'await relay(isOn ? rows : [heartbeat()]);',
+  'do { rows = await poll(); await relay(rows); } while (rows.length > 0);',
+  'for (const part of chunk(rows, 100)) await relay(await load(part));',
 ])('reports an empty batch that the importer passes with `%s`', (body) => {
   expect(rulesWithImporter(body)).toEqual(['require-transaction-end']);
 });
 
-it('knownMiss: any test of a size is taken to rule out an empty batch', () => {
-  expect(rulesWithImporter('if (rows.length > 1000) throw new Error(); await relay(rows);')).toEqual([]);
+const INDEXED = 'for (let i = 0; i < records.length; i++) { await tx.send(records[i]); count++; }';
+
+it.each([
+  ['topics, records', 'topics, rows', COUNTING],
+  ['topics, records: Row[]', 'topics, rows', COUNTING],
+  ['topics, records', 'topics, rows', INDEXED],
+  ['{ topics, records }: Job', '{ topics, records: rows }', INDEXED],
+])('asks for a test of the argument that the loop of `relay(%s)` takes', (parameters, args, loop) => {
+  const rulesAfterTestOf = (list: string): string[] =>
+    new TestProject({
+      'relay.ts': relay(loop, RETURN_IF_NONE).replace('relay(records)', `relay(${parameters})`),
+      'main.ts': `import { relay } from './relay';
+        export async function tick(topics, rows) { if (${list}.length > 0) await relay(${args}); }`,
+    }).lint('relay.ts');
+
+  expect(rulesAfterTestOf('rows')).toEqual([]);
+  expect(rulesAfterTestOf('topics')).toEqual(['require-transaction-end']);
 });
 
 it('knownFalse: only a direct caller can rule out an empty batch', () => {

@@ -224,8 +224,8 @@ export interface Import {
 export interface Decorator extends Import {
   /** The names that spell each argument: `@Catch(db.Failure)` has `[['db', 'Failure']]`. */
   readonly argumentPaths: readonly (readonly string[])[];
-  /** Its first argument, if that is a string. */
-  readonly text?: string | undefined;
+  /** Its first argument, if that is a string or a list of strings. */
+  readonly texts: readonly string[];
 }
 
 export interface IrModule {

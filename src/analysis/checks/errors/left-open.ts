@@ -128,10 +128,11 @@ export const leftOpen: Check = ({ interpreter, report, fates }) => {
           kind === 'return' ? state.lastReturn : undefined,
           state.errors[0],
         )) {
+          const described = { ...found, endsScript: exit.entry.kind === 'module' };
           if (handle === producer) {
-            onProducers.push({ report: found, producer, hasFailed: state.errors.length > 0 });
+            onProducers.push({ report: described, producer, hasFailed: state.errors.length > 0 });
           } else {
-            reports.push(found);
+            reports.push(described);
           }
         }
       }

@@ -7,24 +7,26 @@
  *
  * An RxJS subject counts as an event that is named after its variable or field.
  */
-import { onceByKey, oncePer } from '../../../support/memoize.js';
-import { reachableFrom } from '../../../support/work-list.js';
+import { cachedIn, oncePer } from '../../../support/memoize.js';
 import { looksLikeProducer } from '../../name-guesses/clients.js';
 import { looksLikeRecovery, looksLikeRenewal } from '../../name-guesses/recovery.js';
-import { contains } from '../../domain/sites.js';
+import { contains, type Site } from '../../domain/sites.js';
 import { STOPPING_METHODS } from '../../domain/stopping-methods.js';
-import type { Call, IrFunction, IrModule, Item } from '../../ir/instructions.js';
+import type { Call, Decorator, IrModule, Item, Location } from '../../ir/instructions.js';
 import { calleeNameOf, instructionsOf, isUnused } from '../../ir/uses.js';
 import { readSource } from '../../project/file-system.js';
 import { errorHandlerFilesNear, filesMentioningNear, importersOf } from '../../project/package-index.js';
 import { loadModule } from '../../project/parse.js';
-import { find, keyOf, nodesOf, type Node } from '../../project/references.js';
+import { keyOf, type Node } from '../../project/references.js';
 import { isOwnPath } from '../../project/resolution/packages.js';
-import { exportersOfImport, importedFiles } from '../../project/source-files.js';
+import { mentions } from '../../project/scan.js';
+import { importedFiles } from '../../project/source-files.js';
 import { isTestFile } from '../../project/test-files.js';
 import type { AnalysisScope } from '../../selection/scope.js';
 import type { Interpreter } from '../interpreter.js';
-import { LISTENING, Observers } from './observers.js';
+import { eventAtPath, eventInArgument, matchesPattern, type EventName } from './event-names.js';
+import { functionsNamed, isEndOfStream, nodesReachedFrom, type Code } from './mentioned-code.js';
+import { LISTENING } from './observers.js';
 import { isExit } from './reached-code.js';
 
 type LintedFile = AnalysisScope & { readonly file: string };
@@ -41,46 +43,26 @@ function recovers(node: Node): boolean {
   return code.op === 'store' && looksLikeProducer(keyOf(code.key) ?? '');
 }
 
-/** A function of the project. */
-interface Code {
-  readonly module: IrModule;
-  readonly fn: IrFunction;
-}
-
-/** The functions that a module declares or imports under some names. */
-function functionsNamed(names: ReadonlySet<string>, module: IrModule, scope: AnalysisScope): Code[] {
-  const declaredIn = (owner: IrModule | undefined, isWanted: (name: string) => boolean): Code[] =>
-    owner?.functions.flatMap((fn) =>
-      fn.name !== undefined && isWanted(fn.name) ? { module: owner, fn } : [],
-    ) ?? [];
-  const { root, parser } = scope;
-  const imported = [...module.imports]
-    .filter(([local]) => names.has(local))
-    .flatMap(([local, binding]) =>
-      (root === undefined ? [] : exportersOfImport(binding, module.file, root))
-        .filter((file) => root !== undefined && isOwnPath(file, root))
-        .flatMap((file) => declaredIn(loadModule(file, parser), (name) => name === (binding.name ?? local))),
-    );
-  return [...declaredIn(module, (name) => names.has(name)), ...imported];
-}
-
-/** The instructions of some functions, and of all that they contain or mention. */
-function nodesReachedFrom(start: readonly Code[], scope: AnalysisScope): Node[] {
-  const reached = new Map(start.map(({ fn, module }) => [fn, module]));
-  for (const [fn, module] of reached) {
-    for (const inner of module.functions) if (inner.parent === fn) reached.set(inner, module);
-    for (const named of functionsNamed(fn.names, module, scope)) reached.set(named.fn, named.module);
-  }
-  return [...reached].flatMap(([fn, module]) => nodesOf(fn, module));
+/** An event that a failure leads to. */
+export interface Emission extends EventName {
+  /** An `emit()`, a subject's `next()`, or a job queue that reports a failed job. */
+  readonly by: 'emit' | 'next' | 'queue';
+  /** The call that emits it. A queue has none. */
+  readonly at?: Location | undefined;
+  /** The files of that call and of those that lead to it. */
+  readonly files?: readonly string[];
 }
 
 interface Listener {
-  /** Undefined if the name is not a literal. */
-  readonly event: string | undefined;
+  /** What adds it: a call such as `on()`, `subscribe()`, `@OnEvent()` or `@OnQueueFailed()`. */
+  readonly kind: 'call' | 'subscriber' | 'decorator' | 'queue-decorator';
+  readonly event: EventName;
   readonly functions: readonly Code[];
   /** It is taken to recover, whatever its functions do. */
   readonly isTrusted?: boolean;
 }
+
+type ListenerCode = Pick<Listener, 'functions' | 'isTrusted'>;
 
 /** Whether some code may wait for the function of that name, and then act. */
 const hasWaitingCaller = (name: string, { file }: IrModule, { root, parser }: AnalysisScope): boolean =>
@@ -92,7 +74,7 @@ const hasWaitingCaller = (name: string, { file }: IrModule, { root, parser }: An
  * The function that has `once(events, 'failed')` is a listener. At the top level, the callback of its
  * `then()` is. Any other code that follows may recover, and so may a `throw`.
  */
-function waiterOf(event: string, call: Call, module: IrModule, scope: AnalysisScope): Listener {
+function waiterOf(call: Call, module: IrModule, scope: AnalysisScope): ListenerCode {
   const fn = module.functions.findLast(({ at }) => contains(at, call.at)) ?? module.main;
   const chain = instructionsOf([fn], 'call').findLast(({ at }) => contains(at, call.at)) ?? call;
   const waiters = fn.depth > 0 ? [fn] : module.functions.filter(({ at }) => contains(chain.at, at));
@@ -100,11 +82,11 @@ function waiterOf(event: string, call: Call, module: IrModule, scope: AnalysisSc
   const nodes = nodesReachedFrom(functions, scope);
   const isWaitedFor = fn.depth > 0 ? !fn.name || hasWaitingCaller(fn.name, module, scope) : chain.isAwaited;
   const mayRecover = isWaitedFor || nodes.length === 0 || nodes.some(({ code }) => code.op === 'throw');
-  return { event, functions, isTrusted: mayRecover };
+  return { functions, isTrusted: mayRecover };
 }
 
 /** The listener in an argument. It may be written as `() => …`, `restart` or `this.stop.bind(this)`. */
-function listenerIn({ at }: Item, module: IrModule, scope: AnalysisScope): Omit<Listener, 'event'> {
+function listenerIn({ at }: Item, module: IrModule, scope: AnalysisScope): ListenerCode {
   const inline = module.functions.flatMap((fn) => (contains(at, fn.at) ? { module, fn } : []));
   if (inline.length > 0) return { functions: inline };
   const text = readSource(module.file)?.slice(at.start, at.end);
@@ -113,88 +95,158 @@ function listenerIn({ at }: Item, module: IrModule, scope: AnalysisScope): Omit<
   return { functions, isTrusted: functions.length === 0 && [...names].some(isRecoveringName) };
 }
 
-function listenersAddedBy(call: Call, module: IrModule, scope: AnalysisScope): Listener[] {
-  const [first, second] = call.args;
-  if (first && calleeNameOf(call) === 'subscribe') {
-    return call.path.map((event) => ({ event, ...listenerIn(first, module, scope) }));
-  }
-  if (!first || !second || !LISTENING.test(calleeNameOf(call))) return [];
-  const awaited = keyOf(second.value);
-  if (awaited !== undefined) return [waiterOf(awaited, call, module, scope)];
-  const event = keyOf(first.value);
-  // As in `for (const signal of SIGNALS) process.on(signal, shutdown)`.
-  if (event === undefined && call.path[0] === 'process') return [];
-  return [{ event, ...listenerIn(second, module, scope) }];
+/** The code that a subject's `next()` runs: the operators in `pipe()`, and the subscriber. */
+function subscriberOf(call: Call, module: IrModule, scope: AnalysisScope): ListenerCode {
+  const [observer] = call.args;
+  const given = observer ? listenerIn(observer, module, scope) : { functions: [] };
+  const operators = instructionsOf(module.functions, 'call')
+    .filter((other) => calleeNameOf(other) === 'pipe' && other.at.start === call.at.start)
+    .flatMap(({ args }) => args)
+    .flatMap(({ at }) => module.functions.filter((fn) => contains(at, fn.at)))
+    .map((fn) => ({ module, fn }));
+  const others = given.functions.filter(isEndOfStream);
+  const functions = given.functions.filter(({ fn }) => !others.some((one) => contains(one.fn.at, fn.at)));
+  return { ...given, functions: [...operators, ...functions] };
 }
 
-function listenersIn(module: IrModule, scope: LintedFile): Listener[] {
+function listenersAddedBy(call: Call, module: IrModule, scope: AnalysisScope): Listener[] {
+  if (calleeNameOf(call) === 'subscribe') {
+    const code = subscriberOf(call, module, scope);
+    return call.path.map((text) => ({ kind: 'subscriber', event: { text }, ...code }));
+  }
+  const [first, second] = call.args;
+  if (!first || !second || !LISTENING.test(calleeNameOf(call))) return [];
+  const awaited = keyOf(second.value);
+  if (awaited !== undefined) {
+    return [{ kind: 'call', event: { text: awaited }, ...waiterOf(call, module, scope) }];
+  }
+  const event = eventInArgument(first, module, scope);
+  // As in `for (const signal of SIGNALS) process.on(signal, shutdown)`.
+  if (event.text === undefined && call.path[0] === 'process') return [];
+  return [{ kind: 'call', event, ...listenerIn(second, module, scope) }];
+}
+
+function listenersDeclaredBy(decorator: Decorator, method: Code, scope: AnalysisScope): Listener[] {
+  const { name = '', texts, argumentPaths } = decorator;
+  if (!/^On\w*(?:Event|Failed)$/.test(name)) return [];
+  const functions = [method];
+  if (/Queue|Worker/.test(name)) return [{ kind: 'queue-decorator', event: {}, functions }];
+  if (texts.length === 0) {
+    const event = eventAtPath(argumentPaths[0] ?? [], method.module, scope);
+    return [{ kind: 'decorator', event, functions }];
+  }
+  // A list may have the parts of one name, as in `@OnEvent(['order', 'failed'])`, or several names.
+  const names = new Set([texts.join('.'), ...texts]);
+  return [...names].map((text) => ({ kind: 'decorator', event: { text }, functions }));
+}
+
+function listenersIn(module: IrModule, scope: AnalysisScope): Listener[] {
   const decorated = module.functions.flatMap((fn) =>
-    fn.decorators.flatMap(({ name = '', text, argumentPaths }) => {
-      // `@OnEvent(Events.Failed)` listens to the linted file only if that has the same constant.
-      const constant = name === 'OnEvent' && argumentPaths[0]?.at(-1);
-      if (constant && !readSource(scope.file)?.includes(constant)) return [];
-      const event = name === 'OnEvent' && !text?.includes('*') ? text : undefined;
-      return /^On\w*(?:Event|Failed)$/.test(name) ? { event, functions: [{ module, fn }] } : [];
-    }),
+    fn.decorators.flatMap((decorator) => listenersDeclaredBy(decorator, { module, fn }, scope)),
   );
   const calls = instructionsOf(module.functions, 'call');
   return [...calls.flatMap((call) => listenersAddedBy(call, module, scope)), ...decorated];
 }
 
+/** Whether a listener may get an event. They are matched by name, whatever their emitters are. */
+function hears({ kind, event }: Listener, emission: Emission): boolean {
+  if (kind === 'queue-decorator') return emission.by === 'queue';
+  if (emission.by === 'next' && kind !== 'subscriber') return false;
+  const { text, constant } = event;
+  if (text !== undefined && emission.text !== undefined) {
+    return kind === 'decorator' ? matchesPattern(text, emission.text) : text === emission.text;
+  }
+  // A name is unknown, so only a constant can tell the events apart.
+  if (constant === undefined) return true;
+  if (emission.constant !== undefined) return constant === emission.constant;
+  const { files = [] } = emission;
+  return kind !== 'decorator' || files.some((file) => mentions(readSource(file) ?? '', constant));
+}
+
 /** The files that may listen to an event of the linted file. */
-function filesListeningTo(event: string | undefined, { file, root, cwd }: LintedFile): string[] {
+function filesListeningTo({ text, constant }: EventName, { file, root, cwd }: LintedFile): string[] {
   if (root === undefined) return [file];
+  const spellings = [text ?? '', ...(constant === undefined ? [] : [constant]), '@OnEvent'];
   const others = [
     ...importersOf(file, root),
     ...importedFiles(file, root).filter((other) => isOwnPath(other, root)),
     ...errorHandlerFilesNear(file, root),
-    ...[event ?? '', '@OnEvent'].flatMap((name) => filesMentioningNear(file, root, name)),
+    ...spellings.flatMap((name) => filesMentioningNear(file, root, name)),
   ];
   return [...new Set([file, ...others])].filter((other) => {
-    const text = readSource(other) ?? '';
-    const listens = /\b(?:on|once|subscribe|asObservable|\w+Listener)\(|@On/.test(text);
-    return listens && (other === file || !isTestFile(other, text, cwd));
+    const source = readSource(other) ?? '';
+    const listens = /\b(?:on|once|subscribe|asObservable|\w+Listener)\(|@On/.test(source);
+    return listens && (other === file || !isTestFile(other, source, cwd));
   });
 }
 
-/** The listeners of some events, and of those that they emit. They are matched by the event's name alone. */
-function listenersTo(events: readonly (string | undefined)[], linted: LintedFile): Listener[] {
-  const found: Listener[] = [];
-  reachableFrom(events, (event) => {
-    const modules = filesListeningTo(event, linted).flatMap((file) => loadModule(file, linted.parser) ?? []);
+/** The event that an instruction of a listener emits in turn. */
+function emissionsBy({ code, module }: Node, scope: AnalysisScope): Emission[] {
+  if (code.op !== 'call') return [];
+  const files = [module.file];
+  const subject = calleeNameOf(code) === 'next' ? code.path.at(-2) : undefined;
+  if (subject !== undefined) return [{ by: 'next', text: subject }];
+  const [first] = code.args;
+  if (!first || !/^emit(?:Async)?$/.test(calleeNameOf(code))) return [];
+  const event = eventInArgument(first, module, scope);
+  // An unknown name would match every listener.
+  return event.text === undefined ? [] : [{ by: 'emit', ...event, files }];
+}
+
+/** The observables that pass on a subject's values, as in `failures$ = this.subject.asObservable()`. */
+function viewsOf({ text = '' }: Emission, { aliases }: IrModule): Emission[] {
+  return [...(aliases.get('asObservable') ?? [])]
+    .filter((name) => aliases.get(text)?.has(name))
+    .map((name) => ({ by: 'next', text: name }));
+}
+
+/** Adds the constant that an `emit()` is given. The engine has no text for one that is imported. */
+function withConstant(emission: Emission, scope: AnalysisScope): Emission {
+  const { at } = emission;
+  const module = at && emission.by === 'emit' && loadModule(at.file, scope.parser);
+  if (!module) return emission;
+  const call = instructionsOf(module.functions, 'call').find(
+    (one) => one.at.start === at.start && one.at.end === at.end,
+  );
+  const [first] = call?.args ?? [];
+  const written = first && eventInArgument(first, module, scope);
+  return { ...emission, text: emission.text ?? written?.text, constant: written?.constant };
+}
+
+/** Whether a listener of some events, or of those that their listeners emit, is seen to recover. */
+export function hasRecoveringListener(emissions: readonly Emission[], linted: LintedFile): boolean {
+  const queue = emissions.map((emission) => withConstant(emission, linted));
+  for (const emission of queue) {
+    const files = filesListeningTo(emission, linted);
+    const modules = files.flatMap((file) => loadModule(file, linted.parser) ?? []);
     const listeners = modules
       .flatMap((module) => listenersIn(module, linted))
-      .filter((listener) => event === undefined || (listener.event ?? event) === event);
-    found.push(...listeners);
-    const emitted = listeners
-      .flatMap(({ functions }) => nodesReachedFrom(functions, linted))
-      .flatMap(({ code }) =>
-        code.op === 'call' && calleeNameOf(code) === 'emit' ? (keyOf(code.args[0]?.value) ?? []) : [],
-      );
-    // As in `failures$ = this.subject.asObservable()`.
-    const views = modules.flatMap(({ aliases }) =>
-      [...(aliases.get('asObservable') ?? [])].filter((name) => aliases.get(event ?? '')?.has(name)),
-    );
-    return [...emitted, ...views];
-  });
-  return found;
+      .filter((listener) => hears(listener, emission));
+    const nodes = listeners.flatMap(({ functions }) => nodesReachedFrom(functions, linted));
+    if (listeners.some(({ isTrusted }) => isTrusted) || nodes.some(recovers)) return true;
+    const following = [
+      ...nodes.flatMap((node) => emissionsBy(node, linted)),
+      ...modules.flatMap((module) => viewsOf(emission, module)),
+    ];
+    for (const next of following) {
+      if (!queue.some(({ by, text }) => by === next.by && text === next.text)) queue.push(next);
+    }
+  }
+  return false;
 }
 
-const isRecovering = ({ isTrusted = false, functions }: Listener, linted: LintedFile): boolean =>
-  isTrusted || nodesReachedFrom(functions, linted).some(recovers);
+/** The event that the call at a site emits. */
+export function emissionAt(site: Site, by: Emission['by'], text: string | undefined): Emission {
+  const files = new Set(site.chain.map(({ at }) => at.file));
+  return { by, text, at: site.at, files: [...files] };
+}
 
-export const hasRecoveringListener = (events: readonly (string | undefined)[], linted: LintedFile): boolean =>
-  listenersTo(events, linted).some((listener) => isRecovering(listener, linted));
+const searchOf = oncePer(({ project }: Interpreter) => {
+  const linted = { ...project.options, file: project.linted.file };
+  const search = (_key: string, emission: Emission): boolean => hasRecoveringListener([emission], linted);
+  return cachedIn(new Map<string, boolean>(), search);
+});
 
-/** The listeners of an event that do more than log or count. One that may be another event's must recover. */
-export const actingListenersOf = oncePer((interpreter: Interpreter) =>
-  onceByKey((event: string | undefined): Listener[] => {
-    const { options, linted } = interpreter.project;
-    const mayAct = ({ fn, module }: Code): boolean =>
-      new Observers(interpreter, true).mayAct(find(module, 'closure', fn)[0]);
-    const scope = { ...options, file: linted.file };
-    return listenersTo([event], scope).filter(
-      (one) => isRecovering(one, scope) || (one.event !== undefined && one.functions.some(mayAct)),
-    );
-  }),
-);
+/** Like {@link hasRecoveringListener}, for the engine and the checks, which ask once for each path. */
+export const isRecoveredByListener = (interpreter: Interpreter, emission: Emission): boolean =>
+  searchOf(interpreter)(JSON.stringify(emission), emission);

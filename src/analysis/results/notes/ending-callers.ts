@@ -11,6 +11,7 @@ import { isInPublishedPackage, workspaceImportersOf } from '../../project/packag
 import type { FailureFate } from '../../result.js';
 import { commitLinesOf } from '../findings/commits.js';
 import { footprintOf } from '../footprint.js';
+import { lineKeyOf } from '../line-key.js';
 import type { Run } from '../runs/run-checks.js';
 import { importersOf, type ExaminedFile } from './importers.js';
 import { savedKeyOf } from './saved-lines.js';
@@ -39,6 +40,10 @@ export function withoutTransactionsEndedByCallers(run: Run, linted: ExaminedFile
     const callers = imported.filter((one) => one.commits.some((key) => saved.includes(key)));
     const nameOf = ({ entry }: FailureFate): string => functions.find(({ at }) => at === entry)?.name ?? '';
     if (callers.length === 0 || !callers.every((one) => one.isEnded)) return false;
+    // A function that exits after a failed send shows nothing about what its callers do after other errors.
+    const isOutermost = ({ entry }: FailureFate): boolean =>
+      !callers.some(({ executed }) => executed.includes(lineKeyOf(entry)));
+    if (callers.some((one) => one.isLeftOpen && isOutermost(one))) return false;
     return own.every((one) => one.isEnded || (one.hasUnknownCallers && isOnlyCalled(nameOf(one), linted)));
   }
 

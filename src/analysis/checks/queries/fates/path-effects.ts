@@ -6,7 +6,7 @@ import type { Site } from '../../../domain/sites.js';
 import type { State } from '../../../domain/state.js';
 import { constantTextOf, isNullish, ownersOf, untyped, fieldNameOf } from '../../../domain/values.js';
 import { observersOf } from '../../../engine/calls/observers.js';
-import { actingListenersOf } from '../../../engine/calls/recovering-listeners.js';
+import { emissionAt, isRecoveredByListener } from '../../../engine/calls/recovering-listeners.js';
 import { isOnRequest } from '../../../engine/entry-points/invoke.js';
 import type { Interpreter } from '../../../engine/interpreter.js';
 import { reactionsTo } from '../../../engine/reactions.js';
@@ -45,13 +45,16 @@ export function holderCallsAfter(
  * The events that are emitted in reaction to an error, if the program has listeners. One of those may replace
  * the producer or end the process. Settling a promise that other code awaits is such an event too.
  */
-export const eventsAfter = (interpreter: Interpreter, origin: ErrorOrigin): Reaction[] =>
-  reactionsTo(interpreter, origin).filter(
-    ({ callee, value }) =>
-      callee === waitersOf(interpreter) ||
-      (callee === listenersOf(interpreter) &&
-        (interpreter.project.mayHaveListeners() || actingListenersOf(interpreter)(constantTextOf(value))[0])),
+export function eventsAfter(interpreter: Interpreter, origin: ErrorOrigin): Reaction[] {
+  const isHeard = ({ site, value }: Reaction): boolean =>
+    interpreter.project.mayHaveListeners() ||
+    isRecoveredByListener(interpreter, emissionAt(site, 'emit', constantTextOf(value)));
+  return reactionsTo(interpreter, origin).filter(
+    (reaction) =>
+      reaction.callee === waitersOf(interpreter) ||
+      (reaction.callee === listenersOf(interpreter) && isHeard(reaction)),
   );
+}
 
 /**
  * Whether a shared variable or field that the path has written is null or undefined, as after
