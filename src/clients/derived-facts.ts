@@ -1,5 +1,12 @@
 /* Facts about a client that follow from the fields of its profile. */
-import { membersOf, profileOf, variantsInAnyStyle, type ClientId, type MethodMember } from './index.js';
+import {
+  membersOf,
+  methodsOf,
+  profileOf,
+  variantsInAnyStyle,
+  type ClientId,
+  type MethodMember,
+} from './index.js';
 
 /** Whether a producer is known only by its methods, so that its package and its settings are unknown. */
 export const isUnidentified = (client: ClientId): boolean => profileOf(client).versions.length === 0;
@@ -15,6 +22,9 @@ export const breaksOnFailedSend = (client: ClientId): boolean =>
 /** Whether the producer is unusable after any failed commit or abort. */
 export const breaksOnFailedEnd = (client: ClientId): boolean =>
   possibleClients(client).some((id) => profileOf(id).behaviour.stuckAfterFailedEnd);
+
+/** The name of the method that closes a producer: `close` or `disconnect`. */
+export const closeMethodOf = (client: ClientId): string => methodsOf(client, 'close')[0]?.name ?? 'close';
 
 const hasMethod = (client: ClientId, test: (method: MethodMember) => boolean): boolean =>
   membersOf(client).some(({ member }) => member.is === 'method' && test(member));

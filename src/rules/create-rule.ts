@@ -12,13 +12,14 @@ import {
   placeholdersIn,
   recordDiagnostic,
   templatesOf,
+  textsOf,
   wordingWith,
   type Wording,
 } from './messages/diagnostics.js';
 import { descriptionText, titleData } from './messages/fix-descriptions.js';
-import { findingRelativeTo } from './messages/relative-places.js';
+import { findingRelativeTo, withFileNamesOnly } from './messages/relative-places.js';
 import { exampleOf, wordsOf } from './messages/wording.js';
-import { adviceText, remediesOf, type Advice, type Remedy } from './messages/remedies.js';
+import { remediesOf, type Advice, type Remedy } from './messages/remedies.js';
 
 /** What a rule says of itself in its documentation. */
 export interface RuleDocs {
@@ -51,6 +52,9 @@ export const PRECEDENCE_OPTION: Pick<Rule['meta'], 'schema' | 'defaultOptions'> 
 
 /** The message of a finding whose cause is in another file. */
 const REMOTE = '{{message}} (cause: {{file}}:{{line}})';
+
+/** An editor or a CI log shows a message as one line. */
+export const MAX_MESSAGE_LENGTH = 400;
 
 /** A finding in a rule's words. */
 export interface Message<MessageIds extends string> {
@@ -114,14 +118,18 @@ export function createRule<
 >({ name, meta, messages, fixes, kinds, message, candidates }: RuleParts<MessageIds, Kind, FixIds>): Rule {
   const templates: Record<string, string> = { ...templatesOf(messages), ...fixes, remote: REMOTE };
   const ownMessageOf = (finding: Finding): Message<MessageIds> => message(finding as Finding<Kind>);
-  const messageOf = (finding: Finding): FullMessage => {
+  const wordedMessageOf = (finding: Finding): FullMessage => {
     const { messageId, about, data: own } = ownMessageOf(finding);
     const words = { ...wordsOf(finding, about), ...own };
     const wording = wordingWith(messages[messageId], words);
-    const data = Object.fromEntries(Object.entries(words).map(([key, word]) => [key, adviceText(word)]));
+    const data = textsOf(words);
     if (!finding.remote) return { ...wording, message: joined(wording), messageId, data };
     const remote = { message: joined(wording), file: finding.remote.file, line: String(finding.remote.line) };
     return { ...wording, message: filledIn(REMOTE, remote), messageId: 'remote', data: remote };
+  };
+  const messageOf = (finding: Finding): FullMessage => {
+    const worded = wordedMessageOf(finding);
+    return worded.message.length <= MAX_MESSAGE_LENGTH ? worded : wordedMessageOf(withFileNamesOnly(finding));
   };
   const made = new WeakMap<Finding, Offer<FixIds>>();
   // Not by ESLintUtils.RuleCreator, which clones a rule's options for every file.
@@ -149,16 +157,17 @@ export function createRule<
           const offers = candidates && offersFor(findings, candidates, file, context);
           for (const finding of findings) {
             const offer = offers?.get(finding);
-            if (offer) made.set(finding, offer);
+            const described = finding.describedAs ?? finding;
+            if (offer) made.set(finding, offer).set(described, offer);
             const { fix = null, suggest = [] } = offer ?? {};
             const loc = headOf(finding.node, sourceCode);
-            const { messageId, data, ...texts } = messageOf(finding);
+            const { messageId, data, ...texts } = messageOf(described);
             recordDiagnostic(sourceCode, {
               rule: name,
               start: loc.start,
-              finding,
+              finding: described,
               ...texts,
-              relativeTo: (folder) => messageOf(findingRelativeTo(folder, finding)),
+              relativeTo: (folder) => messageOf(findingRelativeTo(folder, described)),
             });
             context.report({
               loc,
@@ -184,7 +193,7 @@ export function createRule<
     },
     offerFor: (finding) => made.get(finding),
     fixText: (description) => descriptionText(templates[description.messageId] ?? '', description),
-    text: (finding) => messageOf(finding).message,
+    text: (finding) => messageOf(finding.describedAs ?? finding).message,
     remedies: (finding) => remediesOf(messageOf(finding).help),
   };
 }

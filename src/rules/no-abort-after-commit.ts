@@ -9,8 +9,8 @@ import { breaksOnFailedEnd } from '../clients/derived-facts.js';
 import { withoutLateAbort } from '../fixes/rules/no-abort-after-commit/index.js';
 import { createRule } from './create-rule.js';
 import { WHOLE_HANDLER_MESSAGES } from './messages/whole-handler-messages.js';
-import { remedyFor } from './messages/recovery-advice.js';
-import { wordsOf } from './messages/wording.js';
+import { keepsProducerAfterAbort, recoveryAdvice, servesConsumer } from './messages/recovery-advice.js';
+import { isInErrorCallback, passFailureOn, wordsOf } from './messages/wording.js';
 import { advice, capitalised, type Advice } from './messages/remedies.js';
 
 function messageIdOf({
@@ -29,17 +29,33 @@ function messageIdOf({
 
 /** Anticipates `no-unguarded-abort`, which is silent about an abort while this rule reports it. */
 const andGuard = ({ isAbortUnguarded }: Finding): string =>
-  isAbortUnguarded ? ", and catch the abort's error" : '';
+  isAbortUnguarded ? ", and catch the abort's own error" : '';
 
 const guardSentence = ({ isAbortUnguarded }: Finding): string =>
   isAbortUnguarded ? " Catch and log the abort's own error." : '';
 
+/** When to abort, and what to do with the errors of the abort and of the transaction. */
+function abortBeforeCommit(finding: Finding): string {
+  const abort = 'Abort only if the commit has not been called';
+  if (!finding.isAbortUnguarded) return `${abort}.`;
+
+  const isRethrowRight = !servesConsumer(finding) && !finding.isLastHandler && !finding.isInRoute;
+  return isRethrowRight && !isInErrorCallback(finding)
+    ? `${abort}, catch the abort's own error, and rethrow the first.`
+    : `${abort}, and catch the abort's own error.`;
+}
+
 /** What to do about a commit that is in doubt. */
 function adviceFor(finding: Finding): Advice {
-  const abortEarlier = `Abort only before the commit${andGuard(finding)}.`;
-  return finding.isRecovered
-    ? `${abortEarlier} Keep the recovery or exit for a failed commit, and ${wordsOf(finding).leaveRecords}.`
-    : advice`${abortEarlier} ${capitalised(remedyFor(finding))}.`;
+  if (finding.isRecovered) {
+    return `${abortBeforeCommit(finding)} After a failed commit, ${wordsOf(finding).leaveRecords}, and still replace the producer or exit.`;
+  }
+  // KIP-1050 asks for an abort after a commit that fails with an abortable error, and its remedy says so.
+  if (keepsProducerAfterAbort(finding)) {
+    if (finding.isInRoute) return recoveryAdvice(finding);
+    return advice`${capitalised(passFailureOn(finding, 'rethrow every error'))}. ${recoveryAdvice(finding)}`;
+  }
+  return advice`${abortBeforeCommit(finding)} ${recoveryAdvice(finding)}`;
 }
 
 export const noAbortAfterCommit = createRule({
@@ -66,7 +82,7 @@ export const noAbortAfterCommit = createRule({
     },
     done: {
       problem: 'This abort can run after the commit {{at}} has succeeded, when there is nothing to abort.',
-      help: 'Abort only before the commit{{andGuard}}.',
+      help: 'Abort only if the commit has not been called{{andGuard}}.',
     },
     doneInConsumer: {
       problem: 'This abort can run after the commit {{at}} has succeeded.',

@@ -11,9 +11,9 @@ import { breaksOnFailedEnd } from '../clients/derived-facts.js';
 import { abortHandling } from '../fixes/rules/no-abortable-handling-around-abort.js';
 import { leavesProducerUsable, REPEATED_ABORT } from '../taxonomy/index.js';
 import { createRule } from './create-rule.js';
-import { remedyFor, servesConsumer } from './messages/recovery-advice.js';
+import { recoveryAfterAbort } from './messages/recovery-advice.js';
 import { ifResumable } from './messages/wording.js';
-import { advice, askingFor, capitalised, EXIT, type Advice } from './messages/remedies.js';
+import { advice, type Advice } from './messages/remedies.js';
 
 type MessageId =
   | 'abortableTest'
@@ -47,8 +47,8 @@ function messageIdOf({ client, detail, mayBeWrapped }: Finding<'abortable-test' 
 /** The sentence that follows the first step, unless the code recovers already. */
 function thenRecover(finding: Finding): Advice {
   if (finding.isRecovered) return '';
-  const unless = finding.mayBeRecoveredByCaller ? ', unless a caller does' : '';
-  return advice` ${capitalised(remedyFor(finding))}${unless}.`;
+  const orByCaller = finding.mayBeRecoveredByCaller ? ' A caller may do that instead.' : '';
+  return advice` ${recoveryAfterAbort(finding)}${orByCaller}`;
 }
 
 export const noAbortableHandlingAroundAbort = createRule({
@@ -69,17 +69,17 @@ export const noAbortableHandlingAroundAbort = createRule({
     sharedTest: {
       problem:
         'This passes the error from {{call}} to a check for `{{spelling}}`, but a failed abort must not be treated as abortable (KIP-1050).',
-      help: 'Keep this error out of that check.{{thenRecover}}',
+      help: "Catch the abort's error separately.{{thenRecover}}",
     },
     sharedLoop: {
       problem:
-        'This repeats {{call}} if its error passes the check for abortable errors {{at}}, but aborting again cannot repair a failed abort (KIP-1050).',
-      help: "Keep the abort's error out of that check.{{thenRecover}}",
+        'This repeats {{call}} if the check {{at}} finds its error abortable, but a second abort cannot repair a failed one (KIP-1050).',
+      help: "Catch the abort's error separately.{{thenRecover}}",
     },
     sharedTry: {
       problem:
-        'This aborts again if the error from {{call}} passes the check for abortable errors, but aborting again cannot repair a failed abort (KIP-1050).',
-      help: 'Move the first abort out of this `try`. If it fails, {{giveUp}}.',
+        'This aborts again if {{call}} fails with an abortable error, but a second abort cannot repair a failed one (KIP-1050).',
+      help: 'Move the first abort out of this `try`. {{recovery}}',
     },
     again: {
       problem: 'This repeats {{call}} even after {{error}}.',
@@ -115,9 +115,7 @@ export const noAbortableHandlingAroundAbort = createRule({
     const about = REPEATED_ABORT.categories.filter((category) => !leavesProducerUsable(category));
     const data = {
       thenRecover: thenRecover(finding),
-      giveUp: servesConsumer(finding)
-        ? EXIT
-        : advice`${EXIT}, or close the producer and continue with ${askingFor('recreate', 'a new one')}`,
+      recovery: recoveryAfterAbort(finding),
       ifResumable: ifResumable(finding),
     };
     return messageId === 'again' || messageId === 'anyClient'

@@ -8,8 +8,8 @@ import type { Finding } from '../analysis/result.js';
 import { breaksOnFailedSend } from '../clients/derived-facts.js';
 import { surfacedSend } from '../fixes/rules/no-commit-after-failed-send.js';
 import { createRule } from './create-rule.js';
-import { recoveryAdvice, withRecovery } from './messages/recovery-advice.js';
-import { rethrowOrGiveUp } from './messages/wording.js';
+import { withRecovery } from './messages/recovery-advice.js';
+import { passErrorOn } from './messages/wording.js';
 import type { Advice } from './messages/remedies.js';
 
 const MESSAGE_IDS = { send: 'records', 'maybe-resent': 'lostOrDuplicated', offsets: 'offsets' } as const;
@@ -20,11 +20,10 @@ function adviceFor(finding: Finding): Advice {
     return 'Call `poll()`, wait, and produce the same record again until it is accepted. If you give up, abort instead of committing.';
   }
   if (finding.hasRunner) return 'Rethrow the error, so that the runner aborts the transaction.';
-  if (finding.isInConsumer) return recoveryAdvice(finding);
+  if (finding.isInConsumer) return withRecovery(finding, 'Do not commit');
   if (finding.producerOwner !== undefined) return 'Rethrow the error, so that the transaction is aborted.';
-  return breaksOnFailedSend(finding.client)
-    ? withRecovery(finding, `Abort, and ${rethrowOrGiveUp(finding, 'rethrow')}`)
-    : `Abort instead of committing, and ${rethrowOrGiveUp(finding)}.`;
+  const abort = `Abort instead of committing, and ${passErrorOn(finding)}`;
+  return breaksOnFailedSend(finding.client) ? withRecovery(finding, abort) : `${abort}.`;
 }
 
 export const noCommitAfterFailedSend = createRule({
@@ -42,7 +41,7 @@ export const noCommitAfterFailedSend = createRule({
     },
     lostOrDuplicated: {
       problem:
-        'The commit {{at}} runs even if {{call}} fails with {{error}}, so records can be lost, or duplicated if resent.',
+        'The commit {{at}} runs even if {{call}} fails with {{error}}, so records can be lost or duplicated.',
       help: '{{advice}}',
     },
     fullQueue: {

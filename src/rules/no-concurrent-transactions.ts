@@ -22,16 +22,22 @@ const MESSAGE_IDS = {
 const TIMER_ADVICE = {
   ticks: askingFor(
     'one-run-at-a-time',
-    'Let the whole run, including its read of what to send, end before the next begins: skip a tick while a run is in progress.',
+    'Skip a tick while the previous run is in progress: set a flag before the run reads what to send, and clear it in a `finally` when the run has ended.',
   ),
   'within-run':
     'Within a run, await each transaction before you begin the next, and skip a tick while a run is in progress.',
   'other-callers':
-    "Make all calls take turns, each including its read of what to send, and skip a tick until that timer's last run has ended.",
+    "Run all calls one at a time through one queue, including the code that reads what to send. A failed call must not stop the queue. Skip a tick until the timer's previous run has ended.",
 };
 
-const QUEUE = askingFor('queue', 'Give it one queue for all of its callers, as the publisher recipe does.');
-const SHARE_AND_QUEUE = askingFor('queue', 'Share one, with one queue for all of its callers.');
+const QUEUE = askingFor(
+  'queue',
+  'Run the transactions one at a time, through one queue that all callers of this producer share. A failed call must not stop the queue.',
+);
+const SHARE_AND_QUEUE = askingFor(
+  'queue',
+  'Create only one, and run its transactions one at a time, through one queue that all callers share. A failed call must not stop the queue.',
+);
 
 export const noConcurrentTransactions = createRule({
   name: 'no-concurrent-transactions',
@@ -58,7 +64,10 @@ export const noConcurrentTransactions = createRule({
     },
     jobs: {
       problem: 'Concurrent jobs share this producer, which allows one open transaction at a time.',
-      help: askingFor('queue', "Set the worker's concurrency to 1, or give the producer one queue."),
+      help: askingFor(
+        'queue',
+        "Set the worker's concurrency to 1, or run the producer's transactions one at a time through one queue.",
+      ),
     },
     calls: {
       problem: 'Concurrent calls share this producer, which allows one open transaction at a time.',
@@ -68,7 +77,7 @@ export const noConcurrentTransactions = createRule({
       problem: 'Two consumers share this producer, which allows one open transaction at a time.',
       help: askingFor(
         'queue',
-        'Give each a producer with its own transactional id, or let both use one queue.',
+        'Give each consumer a producer with its own transactional id, or run their transactions one at a time through one queue.',
       ),
     },
     sameId: {

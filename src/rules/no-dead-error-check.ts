@@ -5,6 +5,7 @@
  */
 import type { Finding } from '../analysis/result.js';
 import { liveTest, type Advised } from '../fixes/rules/no-dead-error-check.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../support/syntax/estree.js';
 import { createRule, type Message } from './create-rule.js';
 import { branchAdvice, flagAdvice, tableAdvice, valueAdvice } from './messages/dead-check-advice.js';
 import { adviceText } from './messages/remedies.js';
@@ -42,7 +43,19 @@ function messageOf(
   };
 }
 
+/** Whether a test is the whole condition of an `if`, and is false, unlike `error.type !== 'PRODUCER_FENCED'`. */
+function blocksBranch(test: TSESTree.Node): boolean {
+  const isNegated = test.type === T.BinaryExpression && test.operator.startsWith('!');
+  return test.parent?.type === T.IfStatement && !isNegated;
+}
+
+/** The end of the problem's sentence, if the dead check keeps a recovery from running. */
+const consequenceOf = ({ detail, node }: Finding): string =>
+  detail === 'recovers' && blocksBranch(node) ? ', so this branch never runs' : '';
+
 function advisedFor(finding: Finding): Advised {
+  // The help asks to remove the check, but to keep the recovery that it guards.
+  if (finding.detail === 'recovers') return 'correction';
   const help = adviceText(messageOf(finding).data?.['advice'] ?? '');
   if (help.startsWith('Remove')) return 'removal';
   return help.includes('or remove') ? 'either' : 'correction';
@@ -66,15 +79,15 @@ export const noDeadErrorCheck = createRule({
       help: '{{advice}}',
     },
     deadClass: {
-      problem: '{{client}} never throws `{{spelling}}` here.',
+      problem: '{{client}} never throws `{{spelling}}` here{{consequence}}.',
       help: '{{advice}}',
     },
     deadFlag: {
-      problem: '{{client}} does not set `{{field}}` here.',
+      problem: '{{client}} does not set `{{field}}` here{{consequence}}.',
       help: '{{advice}}',
     },
     deadValue: {
-      problem: '{{client}} never sets `{{field}}` to {{literal}} here.',
+      problem: '{{client}} never sets `{{field}}` to {{literal}} here{{consequence}}.',
       help: '{{advice}}',
     },
     shadowed: {
@@ -95,7 +108,10 @@ export const noDeadErrorCheck = createRule({
     removeTest: 'Remove the check and the code that only it guards.{{remaining}}',
   },
   kinds: ['dead-test'],
-  message: messageOf,
+  message(finding) {
+    const { messageId, data } = messageOf(finding);
+    return { messageId, data: { ...data, consequence: consequenceOf(finding) } };
+  },
   candidates: (context) =>
     context.finding.detail === 'runner' ? [] : liveTest(context, advisedFor(context.finding)),
 });

@@ -6,6 +6,7 @@
  * - checks/errors/kept-producer.ts
  * - checks/errors/refused-call.ts
  */
+import { closeMethodOf } from '../clients/derived-facts.js';
 import { profileOf } from '../clients/index.js';
 import type { Finding } from '../analysis/result.js';
 import { createRule, PRECEDENCE_OPTION } from './create-rule.js';
@@ -62,13 +63,11 @@ export const noDefunctProducerReuse = createRule({
       help: 'Catch the error of the abort, so that the recovery after it runs.',
     },
     pendingCommit: {
-      problem:
-        'If {{call}} times out, that commit stays pending, and the producer refuses the transaction of every later call.',
-      help: '{{recovery}} After a failed commit, {{leaveRecords}}.',
+      problem: 'If {{call}} times out, that commit stays pending, and no later transaction can begin.',
+      help: 'After a failed commit, {{leaveRecords}}. {{recovery}}',
     },
     pendingAbort: {
-      problem:
-        'If {{call}} times out, that abort stays pending, and the producer refuses the transaction of every later call.',
+      problem: 'If {{call}} times out, that abort stays pending, and no later transaction can begin.',
       help: '{{recovery}}',
     },
     closed: {
@@ -83,18 +82,18 @@ export const noDefunctProducerReuse = createRule({
     stale: {
       problem:
         'After {{call}} fails, this transaction still gets the old producer, because the recovery replaces it only in another variable.',
-      help: advice`Clear the variable, field or cached promise from which this call gets it, and let the next transaction create ${NEW_PRODUCER}.`,
+      help: advice`Clear the variable, field or cached promise from which this call gets the producer, and let the next transaction create ${askingFor('recreate', 'a new one')}.`,
     },
     unconnected: {
       problem: 'After {{call}} fails, this transaction gets a new producer that was never connected.',
       help: askingFor(
         'recreate',
-        'Create and connect it inside the `try` of the next transaction, as the publisher recipe does. A `connect()` in the handler fails during an outage.',
+        'In the error handler, only {{close}} the old producer and clear its variable, because a `connect()` there fails during an outage. Create and connect the new one when the next transaction starts, inside its `try`.',
       ),
     },
     pooled: {
       problem: 'This keeps a producer for reuse after {{error}} from {{call}} has made it unusable.',
-      help: advice`After any error of the transaction, close it, and let the next one create ${NEW_PRODUCER}.`,
+      help: advice`After any error, even from the begin or the abort, do not keep the producer: {{close}} it, ignoring errors, and let the next transaction create ${NEW_PRODUCER}.`,
     },
     factory: {
       problem:
@@ -107,6 +106,7 @@ export const noDefunctProducerReuse = createRule({
     messageId: MESSAGE_IDS[finding.detail],
     about: ['application-recoverable'],
     data: {
+      close: closeMethodOf(finding.client),
       ending: endingOf(finding),
       whereToExit: whereToExit(finding),
       // The message of a remote finding already ends with a place in that file.

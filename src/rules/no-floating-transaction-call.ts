@@ -84,8 +84,8 @@ export const noFloatingTransactionCall = createRule({
     // The runner waits for the calls of its work before it commits.
     const id = hasRunner && detail === 'before-end' ? 'dropped' : MESSAGE_IDS[detail];
     const next = hasRunner
-      ? 'Catch it in the callback, and act on its `outcome`.'
-      : withRecovery(finding, 'Catch it in the callback');
+      ? 'Catch that error in the callback, and act on its `outcome`.'
+      : withRecovery(finding, 'Catch that error in the callback');
     const givesHandle = operation === 'begin' && profileOf(client).behaviour.operationsOn === 'handle';
     return {
       messageId: id === 'neverAwaited' && givesHandle ? 'notYetBegun' : id,

@@ -6,8 +6,8 @@
  */
 import { createRule, PRECEDENCE_OPTION } from './create-rule.js';
 import { recoveryAdvice } from './messages/recovery-advice.js';
-import { rethrowOrGiveUp } from './messages/wording.js';
-import { advice, askingFor, capitalised, EXIT } from './messages/remedies.js';
+import { passErrorOn } from './messages/wording.js';
+import { advice, askingFor, EXIT } from './messages/remedies.js';
 
 const MESSAGE_IDS = { doubt: 'inDoubt', done: 'done', race: 'race', redelivered: 'redelivered' } as const;
 const RUNNER_MESSAGE_IDS = {
@@ -58,11 +58,11 @@ export const noReplayAfterCommit = createRule({
     runRedelivered: {
       problem:
         'This can duplicate records: {{call}} may have committed despite {{error}}, and the consumer delivers the input again if this throws.',
-      help: advice`${capitalised(EXIT)} if the error's \`outcome\` is 'in-doubt'.`,
+      help: advice`If the error's \`outcome\` is 'in-doubt', ${EXIT}.`,
     },
     runDone: {
       problem: 'This can duplicate records: it resends them after the run {{at}} has committed.',
-      help: 'Move the code that follows the run out of the retry.',
+      help: 'Move the code that follows `run()` out of the retry.',
     },
   },
   kinds: ['replay'],
@@ -70,7 +70,7 @@ export const noReplayAfterCommit = createRule({
     // A consumer would deliver the input again after a rethrow.
     const inDoubt = finding.isInConsumer
       ? recoveryAdvice(finding)
-      : `Repeat the transaction only if it failed before the commit. If the commit fails, ${rethrowOrGiveUp(finding, 'rethrow its error')}.`;
+      : `Repeat the transaction only if it failed before the commit. If the commit fails, ${passErrorOn(finding, 'rethrow its error')}.`;
     const ids = finding.hasRunner ? RUNNER_MESSAGE_IDS : MESSAGE_IDS;
     return {
       messageId: finding.detail === 'refused' ? 'refused' : ids[finding.detail],

@@ -8,7 +8,14 @@ import { isFileSkipped, keptProducersOf, switchOn } from '../analysis/index.js';
 import type { Finding } from '../analysis/result.js';
 import { documentationUrl } from '../documentation-url.js';
 import { headOf, type Rule } from './create-rule.js';
-import { joined, recordDiagnostic, templatesOf, wordingWith, type Wording } from './messages/diagnostics.js';
+import {
+  joined,
+  recordDiagnostic,
+  templatesOf,
+  textsOf,
+  wordingWith,
+  type Wording,
+} from './messages/diagnostics.js';
 import { KEPT_PRODUCER_MESSAGES, messageIdOf, placeholdersOf } from './messages/kept-producers.js';
 
 const name = 'no-unrecovered-producer';
@@ -45,11 +52,8 @@ export const noUnrecoveredProducer = (allRules: () => readonly Rule[]): Rule => 
       'Program:exit'() {
         for (const kept of keptProducersOf(sourceCode, context, asksForRecovery(allRules()))) {
           if (kept.isSearchCut) continue;
-          const [loc, messageId, data] = [
-            headOf(kept.node, sourceCode),
-            messageIdOf(kept),
-            placeholdersOf(kept),
-          ];
+          const loc = headOf(kept.node, sourceCode);
+          const messageId = messageIdOf(kept);
           const textsFrom = (folder?: string): Wording & { readonly message: string } => {
             const wording = wordingWith(KEPT_PRODUCER_MESSAGES[messageId], placeholdersOf(kept, folder));
             return { ...wording, message: joined(wording) };
@@ -60,7 +64,7 @@ export const noUnrecoveredProducer = (allRules: () => readonly Rule[]): Rule => 
             ...textsFrom(),
             relativeTo: textsFrom,
           });
-          context.report({ loc, messageId, data });
+          context.report({ loc, messageId, data: textsOf(placeholdersOf(kept)) });
         }
       },
     };

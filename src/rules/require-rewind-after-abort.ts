@@ -7,7 +7,7 @@
 import type { Finding } from '../analysis/result.js';
 import { redelivered } from '../fixes/rules/require-rewind-after-abort.js';
 import { createRule } from './create-rule.js';
-import { consumerAdvice } from './messages/recovery-advice.js';
+import { recoveryAdvice } from './messages/recovery-advice.js';
 import { advice, askingFor, EXIT, type Advice } from './messages/remedies.js';
 
 const MESSAGE_IDS = {
@@ -25,7 +25,7 @@ const START_AT_COMMITTED = askingFor(
 const adviceFor = (finding: Finding): Advice =>
   finding.hasRunner && !finding.catchesBadRecords
     ? advice`Whatever the \`outcome\`, rewind the consumer to its committed offsets, or ${EXIT}.`
-    : consumerAdvice(finding);
+    : recoveryAdvice({ ...finding, isInConsumer: true });
 
 export const requireRewindAfterAbort = createRule({
   name: 'require-rewind-after-abort',

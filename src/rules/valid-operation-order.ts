@@ -72,7 +72,7 @@ export const validOperationOrder = createRule({
     },
     noTransaction: {
       problem: '{{method}} is called on a transactional producer that has no open transaction.',
-      help: 'Begin one first.',
+      help: 'Begin a transaction first.',
     },
     afterAbort: {
       problem: '{{method}} can run after the abort {{at}}, when no transaction is open.',
@@ -81,7 +81,7 @@ export const validOperationOrder = createRule({
     pendingCommit: {
       problem:
         '{{method}} is refused after the commit {{at}} has timed out, because that commit is still pending.',
-      help: '{{recovery}} After a failed commit, {{leaveRecords}}.',
+      help: 'After a failed commit, {{leaveRecords}}. {{recovery}}',
     },
     pendingAbort: {
       problem:

@@ -11,7 +11,6 @@ import { clientsAt } from '../client-choice.js';
 import { RECIPE_CLIENTS, recipesOf, type RecipeClient, type RecipeName } from '../recipes.js';
 import type { SourceFile } from '../source-file.js';
 import { DESCRIPTORS } from '../kind-descriptors.js';
-import { forTimer } from '../../rules/messages/recovery-advice.js';
 import type { Remedy } from '../../rules/messages/remedies.js';
 import { DO_NOT_RESEND, LEAVE_TO_NEXT_RUN } from '../../rules/messages/wording.js';
 import type { RecipePointer, Report } from './result.js';
@@ -135,7 +134,7 @@ export function withAdviceForTimers({ queued, ...report }: Report, footprints: r
   return {
     ...report,
     ...queued.forTimer,
-    message: forTimer(report.message).replace(DO_NOT_RESEND, LEAVE_TO_NEXT_RUN),
-    help: forTimer(report.help).replace(DO_NOT_RESEND, LEAVE_TO_NEXT_RUN),
+    message: report.message.replace(DO_NOT_RESEND, LEAVE_TO_NEXT_RUN),
+    help: report.help.replace(DO_NOT_RESEND, LEAVE_TO_NEXT_RUN),
   };
 }

@@ -1,16 +1,20 @@
 /* What `check` says once for all reports that ask for a new producer. The recipes have the code. */
 import type { Finding } from '../../analysis/result.js';
+import { closeMethodOf } from '../../clients/derived-facts.js';
 import type { ClientId } from '../../clients/index.js';
 import type { ProducerApi } from './result.js';
 import type { Remedy } from '../../rules/messages/remedies.js';
 
-export const HOW_TO_RECREATE =
-  'To replace a producer, close it in a `catch`, clear its variable even if that fails, and create one in the next call:';
+/** The heading of the rules below, with the verbs of the clients that the reports are about. */
+export function howToRecreate(apis: readonly ProducerApi[]): string {
+  const close = [...new Set(apis.map(closeMethodOf))].sort().join(' or ');
+  return `To replace a producer, ${close} it in a \`catch\`, clear its variable even if that fails, and create one in the next call:`;
+}
 
 export const RECREATION_RULES: readonly string[] = [
-  'Create it, connect it and begin inside the `try` of that `catch`, because each of these can fail too.',
+  'Create it, connect or initialise it, and begin the transaction inside the `try` of that `catch`, because each of these can fail too.',
   'Give each producer one queue for all of its callers, and let a timer skip ticks until its whole run has ended.',
-  'On shutdown, refuse new calls, wait for the rest, and then close the producer.',
+  'On shutdown, refuse new calls, and wait for the rest before you close the producer.',
   'A failed commit may have succeeded, so sending its records again with the new producer can duplicate them.',
 ];
 

@@ -41,7 +41,7 @@ function isChecked({ liveTests, client }: Finding, field: string, value?: string
   );
 }
 
-const covered = (spelling: string): string => `Remove it: the handler already checks ${spelling}.`;
+const covered = (spelling: string): string => `Remove the check: the handler already checks ${spelling}.`;
 
 function checkFor(finding: Finding, { field, name, on }: ErrorSpelling, property: string): string {
   const spelled = field === 'code' ? constantAccess(finding.client, name) : name;
@@ -63,7 +63,7 @@ export function branchAdvice({ detail }: Finding): string | undefined {
     return 'Remove the check instead of correcting it: the retry that it guards would be wrong.';
   }
   return detail === 'recovers'
-    ? 'Correcting the check is not enough: run its recovery for unknown errors too.'
+    ? 'Remove the check and recover after every error, but never resend after a failed commit.'
     : undefined;
 }
 
@@ -78,7 +78,7 @@ export function flagAdvice(finding: Finding, flag: string): Advice {
   const { field } = errorSpellingOf('ProducerFencedException', client, operation) ?? {};
   if ((field !== 'code' && field !== 'type') || !neverOccurs(client, flag, true)) return REMOVE;
   if (ABORTABLE.test(flag)) return abortableAdvice(finding);
-  if (isChecked(finding, field)) return `Remove it, and rely on the check of \`${field}\`.`;
+  if (isChecked(finding, field)) return `Remove this check, and rely on the check of \`${field}\`.`;
   if (RETRIABLE.test(flag)) return rowAdvice(finding, 'TimeoutException', flag) ?? REMOVE;
   const fencing = rowAdvice(finding, 'ProducerFencedException', flag);
   return fencing ? `${fencing} Treat unknown errors as fatal too.` : REMOVE;
@@ -129,7 +129,7 @@ export function valueAdvice(finding: Finding, property: string, value: string | 
   const meant =
     near ?? (own?.field === property && own.on !== 'cause' && own.on !== 'inner' ? own.name : undefined);
   if (meant !== undefined && isAlternative(finding.node, meant)) {
-    return `Remove it: the same check already covers '${meant}'.`;
+    return `Remove this comparison: the same condition already covers '${meant}'.`;
   }
   if (near !== undefined) {
     return isChecked(finding, property, near) ? covered(`for '${near}'`) : `Check for '${near}'.`;

@@ -31,6 +31,10 @@ const PLACEHOLDER = /\{\{(\w+)\}\}/g;
 export const filledIn = (template: string, data: Data = {}): string =>
   template.replaceAll(PLACEHOLDER, (_, word: string) => adviceText(data[word] ?? ''));
 
+/** The placeholders as ESLint takes them. */
+export const textsOf = (data: Data): Record<string, string> =>
+  Object.fromEntries(Object.entries(data).map(([word, part = '']) => [word, adviceText(part)]));
+
 export const placeholdersIn = (template: string): string[] =>
   Array.from(template.matchAll(PLACEHOLDER), ([, word = '']) => word);
 

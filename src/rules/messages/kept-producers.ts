@@ -2,36 +2,21 @@
 import type { KeptProducer } from '../../analysis/results/notes/kept-producers.js';
 import { relativePath } from '../../support/relative-path.js';
 import type { Wording } from './diagnostics.js';
-import { forTimer } from './recovery-advice.js';
-import {
-  advice,
-  adviceText,
-  capitalised,
-  CONSUMER_REMEDY,
-  remediesOf,
-  SHARED_PRODUCER_REMEDY,
-} from './remedies.js';
+import { recoveryAfterAbort } from './recovery-advice.js';
+import type { Advice } from './remedies.js';
 
 const PROBLEM =
   'A failed {{operation}} can leave {{producer}} unusable, and no recovery was found{{reaction}}.';
 
-const SHARED = capitalised(SHARED_PRODUCER_REMEDY);
-
 export const KEPT_PRODUCER_MESSAGES = {
-  kept: { problem: PROBLEM, help: advice`${SHARED}. If a consumer calls this, exit.` },
+  kept: { problem: PROBLEM, help: '{{recovery}} If a consumer calls this, always exit.' },
   unfollowed: {
     problem:
       'A failed {{operation}} can leave {{producer}} unusable, and the callers that may recover were not followed.',
-    help: advice`${SHARED}. If a consumer calls this, exit; if your handler calls a function that recovers, list it in the setting \`surface\`.`,
+    help: '{{recovery}} If a consumer calls this, always exit. If a function of yours recovers, list it in the setting `surface`.',
   },
-  inConsumer: {
-    problem: PROBLEM,
-    help: advice`${capitalised(CONSUMER_REMEDY)}, but not after a bad record.`,
-  },
-  inTimer: {
-    problem: PROBLEM,
-    help: { text: `${forTimer(adviceText(SHARED))}.`, remedies: remediesOf(SHARED) },
-  },
+  inConsumer: { problem: PROBLEM, help: '{{recovery}}' },
+  inTimer: { problem: PROBLEM, help: '{{recovery}} Skip a tick while the previous run is in progress.' },
 } as const satisfies Record<string, Wording>;
 
 export function messageIdOf(kept: KeptProducer): keyof typeof KEPT_PRODUCER_MESSAGES {
@@ -47,9 +32,24 @@ function reactionText({ reaction }: KeptProducer, folder: string | undefined): s
   return `, unless \`${code}\` (${file === undefined ? 'line ' : `${file}:`}${line}) leads to one`;
 }
 
+function recoveryOf({ client, createsProducer, calledBy }: KeptProducer): Advice {
+  const isInConsumer = calledBy === 'consumer';
+  return recoveryAfterAbort({
+    client,
+    createsProducer,
+    isInConsumer,
+    // The consumer's handler may be in another file, so it is not known which errors it catches.
+    catchesBadRecords: isInConsumer,
+    startsConsumer: false,
+    hasProducerPerCall: false,
+    producerOwner: undefined,
+  });
+}
+
 /** @param folder - Other files are named relative to it. By default, that is the linted file's folder. */
-export const placeholdersOf = (kept: KeptProducer, folder?: string): Record<string, string> => ({
+export const placeholdersOf = (kept: KeptProducer, folder?: string): Record<string, Advice> => ({
   operation: kept.operation,
   producer: kept.name === undefined ? 'the producer' : `\`${kept.name}\``,
   reaction: reactionText(kept, folder),
+  recovery: recoveryOf(kept),
 });

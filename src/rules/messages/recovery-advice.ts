@@ -1,70 +1,96 @@
-/* Chooses the remedy for a broken producer, so that every rule asks for the same one. */
+/*
+ * Words the remedy for a broken producer, so that every rule asks for the same one. A remedy has two parts:
+ * the errors after which to act, and the action.
+ *
+ * Readers follow these texts word for word, and shorter ones have left programs broken:
+ *
+ * - After "close the producer", they never created another.
+ * - After "replace the producer", they closed one that was a parameter, and left its owner as it was.
+ * - After "any error in the transaction", they left the begin outside the `try`.
+ * - After a remedy for only the reported operation, they kept a broken producer after the others.
+ */
 import type { Finding } from '../../analysis/result.js';
-import {
-  advice,
-  adviceText,
-  capitalised,
-  CONSUMER_REMEDY,
-  EXIT,
-  PER_CALL_PRODUCER_REMEDY,
-  remediesOf,
-  SHARED_PRODUCER_REMEDY,
-  type Advice,
-} from './remedies.js';
+import { closeMethodOf } from '../../clients/derived-facts.js';
+import { profileOf } from '../../clients/index.js';
+import { advice, askingFor, EXIT, type Advice } from './remedies.js';
+
+/** What the choice of a remedy depends on. */
+export type Situation = Pick<
+  Finding,
+  | 'client'
+  | 'createsProducer'
+  | 'hasProducerPerCall'
+  | 'producerOwner'
+  | 'isInConsumer'
+  | 'startsConsumer'
+  | 'catchesBadRecords'
+>;
 
 /**
  * Follows any advice to exit outside a consumer. A consumer commits its position with its records; other
  * programs cannot tell after a restart whether their last commit has succeeded.
  */
-export const RESTART_RISK = '(a restart may send a committed record again)';
+export const RESTART_RISK = '(a restart may resend committed records)';
 
-export const servesConsumer = ({ isInConsumer, startsConsumer }: Finding): boolean =>
+/** An exit after a bad record would recur at each restart. */
+const CATCH_BAD_RECORDS = 'Catch parse and validation errors in their own `try`.';
+
+export const servesConsumer = ({ isInConsumer, startsConsumer }: Situation): boolean =>
   isInConsumer || startsConsumer;
 
-/** With the publisher's queue alone, each tick of a timer would queue the same unsent rows again. */
-export const forTimer = (text: string): string => text.replace('the publisher recipe', 'the outbox recipe');
-
-/** For the remedy that follows advice to retry some errors. */
-export const forOtherErrors = (part: Advice): Advice => ({
-  text: adviceText(part).replace(/(?<=[Aa]fter any )error/, 'other error'),
-  remedies: remediesOf(part),
-});
-
-/** The whole remedy for the situation of a finding, as a clause. */
-export function remedyFor(finding: Finding): Advice {
-  const { producerOwner, hasProducerPerCall, timerOverlap } = finding;
-  if (servesConsumer(finding)) return CONSUMER_REMEDY;
-  if (producerOwner !== undefined) {
-    return advice`${EXIT} after any error ${RESTART_RISK}, unless '${producerOwner}' can replace its producer`;
-  }
-  if (hasProducerPerCall) return PER_CALL_PRODUCER_REMEDY;
-  if (timerOverlap !== 'ticks') return SHARED_PRODUCER_REMEDY;
-  return { text: forTimer(adviceText(SHARED_PRODUCER_REMEDY)), remedies: remediesOf(SHARED_PRODUCER_REMEDY) };
-}
-
-/** An exit after a bad record would recur at each restart, and a failed send is no bad record. */
-const CATCH_BAD_RECORDS = 'catch bad records in a `try` with no send';
-
-/** The whole remedy for a consumer, in one or two sentences. */
-export const consumerAdvice = ({ catchesBadRecords }: Finding): Advice =>
-  catchesBadRecords
-    ? advice`${capitalised(CATCH_BAD_RECORDS)}. ${capitalised(CONSUMER_REMEDY)}.`
-    : advice`${capitalised(CONSUMER_REMEDY)}.`;
-
 /**
- * The whole remedy, as a sentence.
- *
- * @param andThen - A further step, such as "rethrow". It is left out if the remedy ends the process.
+ * Whether the advice is KIP-1050's, where an abortable error needs only an abort. The Node.js clients differ
+ * from it, so they get the simplest safe policy: a new producer after any error.
  */
-export function recoveryAdvice(finding: Finding, andThen?: string): Advice {
-  if (servesConsumer(finding)) return consumerAdvice(finding);
-  const further = andThen && finding.producerOwner === undefined ? `, and ${andThen}` : '';
-  return advice`${capitalised(remedyFor(finding))}${further}.`;
+export function keepsProducerAfterAbort(situation: Situation): boolean {
+  const { client, hasProducerPerCall, producerOwner } = situation;
+  const isSharedProducer = !servesConsumer(situation) && !hasProducerPerCall && producerOwner === undefined;
+  return isSharedProducer && profileOf(client).isJavaPort === true;
 }
 
-/** A first step, and then the whole remedy, unless the code has that already. */
-export function withRecovery(finding: Finding, step: Advice): Advice {
-  if (finding.recoversOnThrow && !servesConsumer(finding)) return advice`${step}.`;
-  const andCatch = finding.catchesBadRecords ? `, and ${CATCH_BAD_RECORDS}` : '';
-  return advice`${step}${andCatch}. ${capitalised(remedyFor(finding))}.`;
+/** What to do once the producer is broken, as a clause without a full stop. */
+export function recoveryAction(situation: Situation): Advice {
+  const { client, createsProducer, hasProducerPerCall, producerOwner } = situation;
+  const close = closeMethodOf(client);
+
+  // A restart continues from the committed offsets, even after a commit in doubt.
+  if (servesConsumer(situation)) return advice`${EXIT}, and have a supervisor restart the process`;
+  if (producerOwner !== undefined) {
+    return advice`${EXIT} ${RESTART_RISK}, unless '${producerOwner}' can replace its producer`;
+  }
+  // The next call creates a new producer anyway.
+  if (hasProducerPerCall) return `${close} the producer, ignoring errors`;
+
+  const replace = askingFor('recreate', 'replace the producer');
+  return createsProducer
+    ? advice`${replace}: ${close} it, ignoring errors, and create a new one when the next transaction starts`
+    : advice`${askingFor('exit', 'exit the process')}, or ${replace} in the code that creates it`;
 }
+
+/** The start of the remedy, which says after which errors to act. */
+function errorsToRecoverFrom(situation: Situation): string {
+  if (keepsProducerAfterAbort(situation)) {
+    return 'Abort only after TransactionAbortableException. After any other error, or a failed abort,';
+  }
+  return situation.catchesBadRecords
+    ? `${CATCH_BAD_RECORDS} After any other error, even from the begin or the abort,`
+    : 'After any error, even from the begin or the abort,';
+}
+
+/** The whole remedy, in full sentences. */
+export const recoveryAdvice = (situation: Situation): Advice =>
+  advice`${errorsToRecoverFrom(situation)} ${recoveryAction(situation)}.`;
+
+/** The remedy that follows a sentence which has said when to abort. */
+export const recoveryAfterAbort = (situation: Situation): Advice =>
+  keepsProducerAfterAbort(situation)
+    ? advice`After a failed abort, and after any error that is not abortable, ${recoveryAction(situation)}.`
+    : recoveryAdvice(situation);
+
+/** Whether a rethrow is all that is missing. A consumer must exit instead. */
+export const recoversAlready = (finding: Finding): boolean =>
+  finding.recoversOnThrow && !servesConsumer(finding);
+
+/** A first step, and then a remedy, unless the code has that already. */
+export const withRecovery = (finding: Finding, step: Advice, remedy = recoveryAdvice(finding)): Advice =>
+  recoversAlready(finding) ? advice`${step}.` : advice`${step}. ${remedy}`;

@@ -2,7 +2,7 @@
  * What a help text asks the user to do. Each phrase carries its remedy into the sentences that use it, so
  * `check` can choose a recipe and fill its JSON fields without reading the text:
  *
- *   advice`Abort, and ${EXIT}.`  // { text: 'Abort, and exit with a failure.', remedies: ['exit'] }
+ *   advice`Abort, and ${EXIT}.`  // { text: 'Abort, and call `process.exit(1)`.', remedies: ['exit'] }
  */
 
 /** The changes that a help text can ask for. Recipes show all but `commit` and `resend`. */
@@ -49,24 +49,8 @@ export function capitalised(part: Advice): Advice {
 }
 
 export const NEW_PRODUCER = askingFor('recreate', 'a new producer');
-export const EXIT = askingFor('exit', 'exit with a failure');
+/** It names the call, because readers of "exit with a failure" only set `process.exitCode`. */
+export const EXIT = askingFor('exit', 'call `process.exit(1)`');
 
 /** Marks advice to repeat the whole transaction after the reported error. */
 export const askingForResend = (part: Advice): Advice => askingFor('retry', askingFor('resend', part));
-
-/*
- * The whole remedy for a broken producer, one for each situation. Each is a clause without a full stop:
- *
- *   advice`${capitalised(SHARED_PRODUCER_REMEDY)}.`
- *
- * They cover every operation, so that following one brings no second report. docs/recovery.md has the code.
- */
-
-/** For a consumer. Its restart continues from the committed offsets, even after a commit in doubt. */
-export const CONSUMER_REMEDY = advice`${EXIT} after any error of the transaction, also a failed send or abort`;
-
-/** For a producer that later calls share. No sentence can teach its replacement, so this names a recipe. */
-export const SHARED_PRODUCER_REMEDY = advice`after any error of the transaction, ${askingFor('exit', 'exit')}, or ${askingFor('recreate', 'replace the producer')} as the publisher recipe does`;
-
-/** For a producer that each call creates. The next call gets a new one anyway. */
-export const PER_CALL_PRODUCER_REMEDY = 'after any error of the transaction, disconnect the producer';

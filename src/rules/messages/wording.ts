@@ -4,11 +4,12 @@ import { methodsOf, profileOf, type ErrorVariant } from '../../clients/index.js'
 import { categoryOfError } from '../../clients/overrides.js';
 import { breaksOnFailedSend, commitsWithCallback } from '../../clients/derived-facts.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
+import { enclosingFunction } from '../../support/syntax/enclosing.js';
 import { isFunction } from '../../support/syntax/node-kinds.js';
 import { lastNameOf } from '../../support/syntax/static-name.js';
 import { categoryOf, rowOf, type Category, type RowId } from '../../taxonomy/index.js';
 import { errorNameAmong, RESUMABLE_TESTS } from './error-spelling.js';
-import { recoveryAdvice, withRecovery } from './recovery-advice.js';
+import { recoveryAdvice, recoveryAfterAbort, withRecovery } from './recovery-advice.js';
 import type { Advice } from './remedies.js';
 
 /** The errors that most readers have met. A message names the first that applies. */
@@ -91,21 +92,21 @@ const placeOf = (node: TSESTree.Node, remote: RemoteLocation | undefined): strin
 /** What to do with the records of a commit that may have succeeded. */
 export const DO_NOT_RESEND = 'do not resend the records';
 
-/** The same for a timer, whose next run reads the unsent records again, as the outbox recipe does. */
+/** The same for a timer, whose next run reads the unsent records again. */
 export const LEAVE_TO_NEXT_RUN = 'leave the records to the next run (readers must skip duplicates)';
 
-/** The words for a rethrow, unless that would be an unhandled rejection. */
-export const rethrowOrGiveUp = ({ isLastHandler }: Finding, rethrow = 'rethrow the error'): string =>
-  isLastHandler ? 'give up this attempt' : rethrow;
+/** Whether a throw from the handler would be an uncaught exception, as in a callback of node-rdkafka. */
+export function isInErrorCallback({ client, handler, node }: Finding): boolean {
+  if (!commitsWithCallback(client)) return false;
+  const place = handler ?? node;
+  return isFunction(place) || enclosingFunction(place)?.async === false;
+}
 
-/** The same, unless the handler is an error-first callback: what that throws is an uncaught exception. */
-export const passErrorOn = (finding: Finding, rethrow?: string): string =>
-  rethrowOrGiveUp(
-    finding,
-    commitsWithCallback(finding.client) && isFunction(finding.handler ?? finding.node)
-      ? 'pass the error to your caller'
-      : rethrow,
-  );
+/** The words for a rethrow, or for what to do where nothing would catch it. */
+export function passErrorOn(finding: Finding, rethrow = 'rethrow the error'): string {
+  if (finding.isLastHandler) return 'give up this attempt';
+  return isInErrorCallback(finding) ? 'pass the error to your caller' : rethrow;
+}
 
 /** The condition under which a failed commit or abort may be repeated, in the client's own terms. */
 export function ifResumable({ client }: Finding): string {
@@ -114,14 +115,16 @@ export function ifResumable({ client }: Finding): string {
 }
 
 /** How to tell the caller of a failure. If a helper only returns, its timer marks the rows as sent. */
-export const passFailureOn = (finding: Finding): string =>
-  finding.isLastHandler ? 'end the whole run without marking its records as sent' : passErrorOn(finding);
+export const passFailureOn = (finding: Finding, rethrow?: string): string =>
+  finding.isLastHandler
+    ? 'end the whole run without marking its records as sent'
+    : passErrorOn(finding, rethrow);
 
 /** What to do with a transaction that accepts only an abort. */
 export const abortAdvice = (finding: Finding): Advice =>
   finding.isInConsumer
     ? recoveryAdvice(finding)
-    : withRecovery(finding, `Abort, and ${passFailureOn(finding)}`);
+    : withRecovery(finding, `Abort, and ${passFailureOn(finding)}`, recoveryAfterAbort(finding));
 
 /** The placeholders that all messages can use, besides those of {@link Finding.quoted}. */
 export interface Words extends Record<string, Advice> {

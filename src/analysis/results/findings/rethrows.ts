@@ -8,7 +8,7 @@ import {
   rejectionHandlerOf,
 } from '../../../support/syntax/promise-chain.js';
 import type { CheckReport } from '../../checks/check.js';
-import { entrySiteOf, type Site } from '../../domain/sites.js';
+import { contains as containsPlace, entrySiteOf, type Site } from '../../domain/sites.js';
 import type { Location } from '../../ir/instructions.js';
 import type { Run } from '../runs/run-checks.js';
 
@@ -43,6 +43,12 @@ export const isLastHandler = (handler: Site, nodes: Nodes, run: Run): boolean =>
       run.timers.has(entrySiteOf(origin.handler)) &&
       isUncaught(origin.handler, nodes, run),
   );
+
+/** Whether a handler is written in a function that a framework calls again and again, such as a route. */
+export function isInRoute(handler: Site, { repeated }: Run): boolean {
+  const entry = entrySiteOf(handler);
+  return repeated.has(entry) && containsPlace(entry.at, handler.at);
+}
 
 /**
  * Whether `no-unguarded-abort` would report the abort of a report next. That rule is also silent while the

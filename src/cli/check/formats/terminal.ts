@@ -5,7 +5,7 @@ import type { Paint } from '../../terminal/paint.js';
 import { wrapped } from '../../terminal/wrap.js';
 import { joinedLines } from '../../output.js';
 import { HOW_TO_RESTART, restartRules } from '../consumer-restart.js';
-import { EXIT_IN_CONSUMER, HOW_TO_RECREATE, RECREATION_RULES } from '../recreation.js';
+import { EXIT_IN_CONSUMER, howToRecreate, RECREATION_RULES } from '../recreation.js';
 import {
   noteText,
   unsafeFixOf,
@@ -71,10 +71,11 @@ function recoveryLines(all: readonly (Report | Note)[], width: number): string[]
     ...wrapped(heading, width),
     ...rules.flatMap(bulleted),
   ];
+  const recreated = all.flatMap(({ recreate }) => recreate ?? []);
   const exiting = all.flatMap(({ exitingConsumer }) => exitingConsumer ?? []);
   const rules = [...RECREATION_RULES, ...(exiting.length > 0 ? [EXIT_IN_CONSUMER] : [])];
   return [
-    ...(all.some(({ recreate }) => recreate) ? list(HOW_TO_RECREATE, rules) : []),
+    ...(recreated.length > 0 ? list(howToRecreate(recreated), rules) : []),
     ...(exiting.length > 0 ? list(HOW_TO_RESTART, restartRules(exiting)) : []),
   ];
 }
