@@ -33,8 +33,9 @@ const seemsToCreateProducer = oncePer(({ functions }: IrModule): boolean =>
 );
 
 /** Whether the linted file creates the producer of the operation at `call`. */
-export function createsProducer({ operations, project }: Run, call: Site): boolean {
-  const producer = operations.get(call)?.producer;
+export function createsProducer({ operations, intended, project }: Run, call: Site): boolean {
+  // A finding behind a test that is never true comes from the second run, which has its own sites.
+  const producer = (operations.get(call) ?? intended?.operations.get(call))?.producer;
   if (!producer) return false;
 
   const creation = creationOf(producer);
