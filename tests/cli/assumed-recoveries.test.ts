@@ -35,7 +35,7 @@ it.each(CALLS)('names the handler and the call of `%s`, and passes', async (hand
       kind: 'kept-producer',
       file: 'app.js',
       line: handler.includes('catch') ? 6 : 5,
-      message: `A failed commit can leave \`producer\` unusable, and no recovery was found, unless ${reaction} leads to one. After any error of the transaction, exit, or replace the producer as the publisher recipe does. If a consumer calls this, exit.`,
+      message: `A failed commit can leave \`producer\` unusable, and no recovery was found, unless ${reaction} leads to one. After any error, even from the begin or the abort, replace the producer: disconnect it, ignoring errors, and create a new one when the next transaction starts. If a consumer calls this, always exit.`,
       recreate: 'kafkajs',
       recipe:
         'For a publisher that queues its calls and replaces its producer, run: kafka-transactions recipe publisher --client kafkajs --js',

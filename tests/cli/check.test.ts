@@ -320,7 +320,7 @@ describe('the formats of check', () => {
     const { out } = await invoked(['check', '-f', 'concise'], project({ 'a.js': FIXABLE }));
 
     expect(out).toMatch(
-      /^a\.js:6:45 error \S+ \(fixable\) kafkajs rejects .* as the publisher recipe does\. For a publisher .* --js\n1 error/,
+      /^a\.js:6:45 error \S+ \(fixable\) kafkajs rejects .* when the next transaction starts\. For a publisher .* --js\n1 error/,
     );
   });
 

@@ -95,9 +95,7 @@ describe('a producer that a failed commit can break', () => {
           kind: 'kept-producer',
           line: 7,
           recipeCommand: 'kafka-transactions recipe publisher --client kafkajs --js',
-          message: expect.stringMatching(
-            /`this\.producer`.*replace the producer as the publisher recipe does/,
-          ) as string,
+          message: expect.stringMatching(/`this\.producer`.*replace the producer: disconnect it/) as string,
         },
       ],
     });

@@ -22,10 +22,12 @@ describe('the advice on recreating a producer', () => {
 
     expect(out.match(/ recipe publisher /g)).toHaveLength(2);
     expect(out.slice(out.indexOf('To replace'))).toMatchInlineSnapshot(`
-      "To replace a producer, close it in a \`catch\`, clear its variable even if that fails, and create one in the next call:
-        - Create it, connect it and begin inside the \`try\` of that \`catch\`, because each of these can fail too.
+      "To replace a producer, disconnect it in a \`catch\`, clear its variable even if that fails, and create one in the next
+      call:
+        - Create it, connect or initialise it, and begin the transaction inside the \`try\` of that \`catch\`, because each of
+          these can fail too.
         - Give each producer one queue for all of its callers, and let a timer skip ticks until its whole run has ended.
-        - On shutdown, refuse new calls, wait for the rest, and then close the producer.
+        - On shutdown, refuse new calls, and wait for the rest before you close the producer.
         - A failed commit may have succeeded, so sending its records again with the new producer can duplicate them.
       For a publisher that queues its calls and replaces its producer, run:
         kafka-transactions recipe publisher --client kafkajs --js
@@ -61,7 +63,7 @@ it('names the recipe that exits for a consumer that replaces its producer after 
   }`);
 
   expect(await printed(text)).toContain(
-    'Exit with a failure after any error of the transaction, also a failed send or abort.',
+    'After any error, even from the begin or the abort, call `process.exit(1)`, and have a supervisor restart the process.',
   );
   expect(await printed(text)).toContain('recipe consumer');
   expect(await printed(text)).not.toContain('To replace');
@@ -124,14 +126,16 @@ describe('the advice for a timer', () => {
     const { out } = await invoked(['check', '-f', 'json'], project({ 'a.ts': RUN + timer }));
 
     expect(new Set(out.match(/(?<=kafka-transactions recipe )\w+/g))).toEqual(new Set(['outbox']));
-    expect(out).toContain('replace the producer as the outbox recipe does');
-    expect(out).not.toMatch(/do not resend|the publisher recipe/i);
+    expect(out).toContain(
+      'After any error, even from the begin or the abort, replace the producer: disconnect it, ignoring errors, and create a new one when the next transaction starts.',
+    );
+    expect(out).not.toMatch(/do not resend/i);
   });
 
   it('asks for no rethrow, which nothing would catch', async () => {
     const { reports } = await checked(project({ 'a.js': `${RUN} await run(); setInterval(run, 500);` }));
 
-    expect(reports.map(({ help }) => help).join()).not.toContain('rethrow');
+    expect(reports.map(({ help }) => help).join()).not.toMatch(/rethrow/i);
   });
 
   it('names no recipe if a route shares the transaction', async () => {
@@ -166,8 +170,8 @@ describe('the advice for a timer', () => {
       'Within a run, await',
       `${KAFKAJS}${OWN_PRODUCER} setInterval(() => Promise.all([1, 2].map(publish)), 500);`,
     ],
-    ['Make all calls take turns', `${RUN} setInterval(() => run(), 500); setInterval(() => run(), 900);`],
-    ['Make all calls take turns', `${RUN} ${ROUTE} setInterval(run, 500);`],
+    ['Run all calls one at a time', `${RUN} setInterval(() => run(), 500); setInterval(() => run(), 900);`],
+    ['Run all calls one at a time', `${RUN} ${ROUTE} setInterval(run, 500);`],
   ])('says "%s" if more than its ticks overlap (%#)', async (help, text) => {
     expect(await printed(text)).toContain(help);
   });
@@ -229,7 +233,7 @@ it('asks for more than a spelling if the only recovery is behind a misspelt test
   }`;
 
   expect((await checked(project({ 'a.js': text }))).reports.map(({ help }) => help)).toEqual([
-    'After any error of the transaction, exit, or replace the producer as the publisher recipe does.',
-    'Correcting the check is not enough: run its recovery for unknown errors too.',
+    'After any error, even from the begin or the abort, replace the producer: disconnect it, ignoring errors, and create a new one when the next transaction starts.',
+    'Remove the check and recover after every error, but never resend after a failed commit.',
   ]);
 });

@@ -59,12 +59,12 @@ export class Store {
     [
       'send(record)',
       'send',
-      'it can duplicate records. Rethrow instead. After any error of the transaction, exit, or replace the producer as the publisher recipe does.',
+      'it can duplicate records. Rethrow instead of resending. After any error, even from the begin or the abort, exit the process, or replace the producer in the code that creates it.',
     ],
     [
       'abort()',
       'abort',
-      'the second abort fails too. Abort once. After any error of the transaction, exit, or replace the producer as the publisher recipe does.',
+      'the second abort fails too. Abort once. After any error, even from the begin or the abort, exit the process, or replace the producer in the code that creates it.',
     ],
   ])('says that a wrapper may make a retry of %s run', (call, method, rest) => {
     const code = `import type { Transaction } from 'kafkajs';

@@ -214,7 +214,7 @@ new RuleTester().run('fixes of no-abortable-handling-around-abort', noAbortableH
         {
           messageId: 'sharedTest',
           message:
-            'This passes the error from `abort()` (line 13) to a check for `isTxnRequiresAbort`, but a failed abort must not be treated as abortable (KIP-1050). Keep this error out of that check. After any error of the transaction, exit, or replace the producer as the publisher recipe does.',
+            "This passes the error from `abort()` (line 13) to a check for `isTxnRequiresAbort`, but a failed abort must not be treated as abortable (KIP-1050). Catch the abort's error separately. After any error, even from the begin or the abort, replace the producer: disconnect it, ignoring errors, and create a new one when the next transaction starts.",
           suggestions: [
             {
               messageId: 'removeBranch',

@@ -48,7 +48,7 @@ new RuleTester().run('fixes of no-dead-error-check', noDeadErrorCheck, {
         {
           messageId: 'deadValue',
           message:
-            "kafkajs never sets `type` to 'PRODUCER_FENCED' here. Remove it: the same check already covers 'INVALID_PRODUCER_EPOCH'.",
+            "kafkajs never sets `type` to 'PRODUCER_FENCED' here. Remove this comparison: the same condition already covers 'INVALID_PRODUCER_EPOCH'.",
           suggestions: [
             { messageId: 'removeTest', desc: 'Remove the check and the code that only it guards.' },
           ],

@@ -227,7 +227,7 @@ describe('a dead check', () => {
     ]);
     expect(describedMessagesOf(program(handler), 'program.ts').map(({ message }) => message)).toEqual([
       expect.stringMatching(/^This handler recovers only from the errors that it recognises/),
-      "kafkajs never sets `type` to 'INVALID_PRODUCER_EPOC' here. Correcting the check is not enough: run its recovery for unknown errors too.",
+      "kafkajs never sets `type` to 'INVALID_PRODUCER_EPOC' here, so this branch never runs. Remove the check and recover after every error, but never resend after a failed commit.",
     ]);
   });
 

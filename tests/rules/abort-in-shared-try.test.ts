@@ -88,7 +88,7 @@ it('asks to move the first abort, and offers no fix', () => {
 
   expect(others).toEqual([]);
   expect(report?.message).toBe(
-    'This aborts again if the error from `abortTransaction()` (line 3) passes the check for abortable errors, but aborting again cannot repair a failed abort (KIP-1050). Move the first abort out of this `try`. If it fails, exit with a failure, or close the producer and continue with a new one.',
+    'This aborts again if `abortTransaction()` (line 3) fails with an abortable error, but a second abort cannot repair a failed one (KIP-1050). Move the first abort out of this `try`. After a failed abort, and after any error that is not abortable, exit the process, or replace the producer in the code that creates it.',
   );
   expect([report?.fix, report?.suggestions]).toEqual([undefined, undefined]);
 });

@@ -62,7 +62,7 @@ describe('a transaction that stays open', () => {
     ],
   ])('must be aborted after a failed send, at a return %s', (_, body) => {
     expect(said(kafkajs(publishing(body)))).toEqual([
-      `${AFTER_ERROR} ${ABORT} After any error of the transaction, exit, or replace the producer as the publisher recipe does.`,
+      `${AFTER_ERROR} ${ABORT} After any error, even from the begin or the abort, replace the producer: disconnect it, ignoring errors, and create a new one when the next transaction starts.`,
     ]);
   });
 
@@ -88,7 +88,7 @@ describe('a transaction that stays open', () => {
     } }`);
 
     expect(said(code)).toEqual([
-      'After an error, this transaction is still open when the next one begins on line 2. Abort it after the error, because it may have only some of its records. After any error of the transaction, exit, or replace the producer as the publisher recipe does.',
+      'After an error, this transaction is still open when the next one begins on line 2. Abort it after the error, because it may have only some of its records. After any error, even from the begin or the abort, replace the producer: disconnect it, ignoring errors, and create a new one when the next transaction starts.',
     ]);
   });
 });
@@ -97,7 +97,7 @@ it('does not advise repeating a transaction whose commit has failed', () => {
   const body = 'await tx.commit().catch(() => tx.commit());';
 
   expect(messagesFrom('no-futile-retry', kafkajs(publishing(body)))).toEqual([
-    'This retry cannot succeed on the same producer after an application-recoverable error such as INVALID_PRODUCER_EPOCH from `commit()` (line 1). After any error of the transaction, exit, or replace the producer as the publisher recipe does. Never resend after a failed commit.',
+    'This retry cannot succeed on the same producer after an application-recoverable error such as INVALID_PRODUCER_EPOCH from `commit()` (line 1). Never resend after a failed commit. After any error, even from the begin or the abort, replace the producer: disconnect it, ignoring errors, and create a new one when the next transaction starts.',
   ]);
 });
 
@@ -113,16 +113,16 @@ it('does not ask for a new producer where the handler already creates one', () =
   const handler = `await tx?.abort().catch(console.error); ${REPLACE} return false;`;
 
   expect(messagesFrom('no-abort-after-commit', replaceable(handler))).toEqual([
-    'kafkajs cannot abort after the commit on line 4 fails, even with a producer-retriable error such as REQUEST_TIMED_OUT. Abort only before the commit. Keep the recovery or exit for a failed commit, and do not resend the records.',
+    'kafkajs cannot abort after the commit on line 4 fails, even with a producer-retriable error such as REQUEST_TIMED_OUT. Abort only if the commit has not been called. After a failed commit, do not resend the records, and still replace the producer or exit.',
   ]);
 });
 
 describe('a handler without a default', () => {
   const ACTION = "({ INVALID_PRODUCER_EPOCH: 'replace' })[error.type] ?? 'log'";
   const NO_DEFAULT =
-    'This handler lists errors and has no default, so unknown errors from `transaction()` (line 4) skip the recovery.';
+    'This handler has no default branch, so it ignores unknown errors from `commit()` (line 4), which leave the producer unusable.';
   const WRONG_BRANCH =
-    'In this handler, unknown errors from `transaction()` (line 4) take a branch that does not recover the producer.';
+    'In this handler, unknown errors from `commit()` (line 4) take a branch that keeps the producer, although they leave it unusable.';
 
   it.each([
     [`switch (${ACTION}) { case 'replace': ${REPLACE} }`, NO_DEFAULT],
@@ -141,7 +141,7 @@ describe('a handler without a default', () => {
     ],
   ])('is described by where unknown errors go: %s', (handler, problem) => {
     expect(messagesFrom('require-application-recoverable-path', replaceable(handler))).toEqual([
-      `${problem} After any error of the transaction, exit, or replace the producer as the publisher recipe does, and rethrow.`,
+      `${problem} Rethrow the error. After any error, even from the begin or the abort, replace the producer: disconnect it, ignoring errors, and create a new one when the next transaction starts.`,
     ]);
   });
 });
@@ -151,7 +151,7 @@ it('names the flag that a check compares with `true`', () => {
     ${publishing("await tx.abort().catch((error) => { if (has('abortable', true)(error)) return tx.abort(); throw error; });")}`);
 
   expect(messagesFrom('no-abortable-handling-around-abort', code)).toEqual([
-    'This checks the error from `abort()` (line 2) for `abortable`, but a failed abort must not be treated as abortable (KIP-1050). Remove the branch. After any error of the transaction, exit, or replace the producer as the publisher recipe does.',
+    'This checks the error from `abort()` (line 2) for `abortable`, but a failed abort must not be treated as abortable (KIP-1050). Remove the branch. After any error, even from the begin or the abort, replace the producer: disconnect it, ignoring errors, and create a new one when the next transaction starts.',
   ]);
 });
 
@@ -228,7 +228,7 @@ describe('the example error of a resend', () => {
     const body = `await tx.send(record).catch((error) => (${isRetried} ? tx.send(record) : process.exit(1))); await tx.commit();`;
 
     expect(messagesFrom('no-transactional-send-retry', kafkajs(publishing(body)))).toEqual([
-      'This resends the records of `send()` (line 1) in the same transaction after a producer-retriable error such as a timeout, which can duplicate them. Rethrow instead. After any error of the transaction, exit, or replace the producer as the publisher recipe does.',
+      'This resends the records of `send()` (line 1) in the same transaction after a producer-retriable error such as a timeout, which can duplicate them. Rethrow instead of resending. After any error, even from the begin or the abort, replace the producer: disconnect it, ignoring errors, and create a new one when the next transaction starts.',
     ]);
   });
 });
@@ -258,9 +258,9 @@ describe('a consumer whose handler also catches bad records', () => {
         ${body}
       } });`);
   const MOVE =
-    'Catch bad records in a `try` with no send. Exit with a failure after any error of the transaction, also a failed send or abort.';
+    'Catch parse and validation errors in their own `try`. After any other error, even from the begin or the abort, call `process.exit(1)`, and have a supervisor restart the process.';
   const EXIT =
-    'can be lost. Exit with a failure after any error of the transaction, also a failed send or abort.';
+    'can be lost. Do not commit. After any error, even from the begin or the abort, call `process.exit(1)`, and have a supervisor restart the process.';
 
   it.each([
     ['try { await tx.send(JSON.parse(message.value)); } catch {}', MOVE],
@@ -283,7 +283,7 @@ describe('a consumer whose handler also catches bad records', () => {
 
     expect(messagesFrom('require-application-recoverable-path', consuming(code))).toEqual([
       expect.stringContaining(
-        'Catch bad records in a `try` with no send. Exit with a failure after any error of the transaction, also a failed send or abort.',
+        'Catch parse and validation errors in their own `try`. After any other error, even from the begin or the abort, call `process.exit(1)`, and have a supervisor restart the process.',
       ),
     ]);
   });
@@ -302,33 +302,31 @@ it('a record that is too large is no example of an error that breaks a librdkafk
 
   expect(messagesFrom('no-defunct-producer-reuse', code)).toMatchInlineSnapshot(`
     [
-      "This reuses a producer left unusable by an application-recoverable error from \`produce()\` (line 5). The handler on line 5 does not recover. After any error of the transaction, exit, or replace the producer as the publisher recipe does.",
+      "This reuses a producer left unusable by an application-recoverable error from \`produce()\` (line 5). The handler on line 5 does not recover. After any error, even from the begin or the abort, replace the producer: disconnect it, ignoring errors, and create a new one when the next transaction starts.",
     ]
   `);
 });
 
+const END_RUN = 'End the whole run without marking its records as sent';
+
 it.each([
-  ['setInterval(() => flush().catch((error) => console.error(error)), 1000);', 'give up this attempt'],
-  ['setTimeout(() => { void flush().catch(console.error); }, 1000);', 'give up this attempt'],
-  ['setInterval(async () => { try { await flush(); } catch {} }, 1000);', 'give up this attempt'],
-  [
-    'function log(error) { console.error(error); } export function kick() { flush().catch(log); }',
-    'give up this attempt',
-  ],
+  ['setInterval(() => flush().catch((error) => console.error(error)), 1000);', END_RUN],
+  ['setTimeout(() => { void flush().catch(console.error); }, 1000);', END_RUN],
+  ['setInterval(async () => { try { await flush(); } catch {} }, 1000);', END_RUN],
+  ['function log(error) { console.error(error); } export function kick() { flush().catch(log); }', END_RUN],
   [
     'const tick = () => flush().catch(() => {}); setInterval(() => tick().catch(() => process.exit(1)), 1000);',
-    'rethrow',
+    'Rethrow the error',
   ],
-  ['export const tick = () => flush().catch(console.error);', 'rethrow'],
-])('the handler in `%s` is told to %s', (caller, action) => {
-  const recipe = /setInterval|setTimeout/.test(caller) ? 'outbox' : 'publisher';
+  ['export const tick = () => flush().catch(console.error);', 'Rethrow the error'],
+])('the handler in `%s` is told: %s', (caller, action) => {
   const code = kafkajs(
     `async function flush() { const tx = await producer.transaction(); await tx.commit(); } ${caller}`,
   );
 
   expect(messagesFrom('require-application-recoverable-path', code)).toEqual([
     expect.stringContaining(
-      `After any error of the transaction, exit, or replace the producer as the ${recipe} recipe does, and ${action}.`,
+      `${action}. After any error, even from the begin or the abort, replace the producer: disconnect it, ignoring errors, and create a new one when the next transaction starts.`,
     ),
   ]);
 });
@@ -344,5 +342,5 @@ it.each([
   );
   const [message] = messagesFrom('no-abort-after-commit', code);
 
-  expect(message?.includes("catch the abort's error")).toBe(isAsked);
+  expect(message?.includes("catch the abort's own error")).toBe(isAsked);
 });

@@ -27,7 +27,7 @@ describe('a consumer', () => {
     expect(said(consuming(`${ABORT} ${RECREATE} throw error;`))).toEqual([
       [
         'redelivered',
-        'This can duplicate records: the commit on line 6 may have succeeded despite a producer-retriable error such as REQUEST_TIMED_OUT, and the consumer delivers the input again if this throws. Exit with a failure after any error of the transaction, also a failed send or abort.',
+        'This can duplicate records: the commit on line 6 may have succeeded despite a producer-retriable error such as REQUEST_TIMED_OUT, and the consumer delivers the input again if this throws. After any error, even from the begin or the abort, call `process.exit(1)`, and have a supervisor restart the process.',
       ],
     ]);
   });
@@ -68,7 +68,7 @@ describe('a consumer', () => {
     expect(said(consuming(`${ABORT} console.error(error);`))).toEqual([
       [
         'swallowed',
-        'This handler swallows application-recoverable errors from `commit()` (line 6), which leave the producer unusable. Exit with a failure after any error of the transaction, also a failed send or abort.',
+        'This handler swallows application-recoverable errors from `commit()` (line 6), which leave the producer unusable. After any error, even from the begin or the abort, call `process.exit(1)`, and have a supervisor restart the process.',
       ],
     ]);
   });
@@ -107,13 +107,13 @@ describe('a producer of unknown origin', () => {
     'await producer.beginTransaction(); await producer.send(record); await producer.commitTransaction();';
   const exported = (body: string): string => `export async function publish(producer, record) { ${body} }`;
 
-  it('whose handler lists errors is told that unknown ones skip the recovery', () => {
+  it('whose handler lists errors is told that it ignores unknown ones', () => {
     const handler = "if (error.name === 'TransactionAbortableException') await producer.abortTransaction();";
 
     expect(said(exported(`try { ${WORK} } catch (error) { ${handler} }`))).toEqual([
       [
         'noDefault',
-        'This handler lists errors and has no default, so unknown errors from `beginTransaction()` (line 1) skip the recovery. After any error of the transaction, exit, or replace the producer as the publisher recipe does, and rethrow.',
+        'This handler has no default branch, so it ignores unknown errors from `commitTransaction()` (line 1), which leave the producer unusable. Rethrow every error. Abort only after TransactionAbortableException. After any other error, or a failed abort, exit the process, or replace the producer in the code that creates it.',
       ],
     ]);
   });

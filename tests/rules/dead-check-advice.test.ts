@@ -64,6 +64,6 @@ it.each([
       .map(({ message }) => message)
       .slice(1),
   ).toEqual([
-    "kafkajs never sets `type` to 'PRODUCER_FENCED' here. Remove it: the same check already covers 'INVALID_PRODUCER_EPOCH'.",
+    "kafkajs never sets `type` to 'PRODUCER_FENCED' here. Remove this comparison: the same condition already covers 'INVALID_PRODUCER_EPOCH'.",
   ]);
 });

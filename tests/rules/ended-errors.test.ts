@@ -36,7 +36,7 @@ describe('a route that answers 500', () => {
       expect.objectContaining({
         line: 9,
         message:
-          'This handler ends unknown errors from `send()` (line 7), and the next transaction gets the same unusable producer. After any error of the transaction, exit, or replace the producer as the publisher recipe does.',
+          'An unknown error from `commit()` (line 8) leaves the producer unusable. This handler does not replace it, so the next transaction fails too. After any error, even from the begin or the abort, replace the producer: disconnect it, ignoring errors, and create a new one when the next transaction starts.',
       }),
     ]);
     expect(messagesOf(code, 'program.js', MAIN)[0]).not.toHaveProperty('suggestions');

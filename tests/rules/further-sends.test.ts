@@ -30,7 +30,7 @@ it('does not claim that the records are the same, and offers no fix', () => {
   ).toEqual([
     {
       message:
-        'This sends again in the same transaction after a producer-retriable error such as REQUEST_TIMED_OUT from `send()` (line 4), which can duplicate records. Rethrow instead. After any error of the transaction, exit, or replace the producer as the publisher recipe does.',
+        'This sends again in the same transaction after a producer-retriable error such as REQUEST_TIMED_OUT from `send()` (line 4), which can duplicate records. Rethrow instead of resending. After any error, even from the begin or the abort, exit the process, or replace the producer in the code that creates it.',
     },
   ]);
 });

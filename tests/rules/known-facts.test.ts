@@ -46,7 +46,7 @@ describe('the warning about a producer that is kept', () => {
       .messages('publisher.js')
       .map(({ message }) => message);
   const REMEDY =
-    'After any error of the transaction, exit, or replace the producer as the publisher recipe does. If a consumer calls this, exit';
+    'After any error, even from the begin or the abort, replace the producer: disconnect it, ignoring errors, and create a new one when the next transaction starts. If a consumer calls this, always exit.';
 
   it('says so if the callers were not followed', () => {
     expect(
@@ -57,7 +57,7 @@ describe('the warning about a producer that is kept', () => {
           "import * as jobs from './jobs.js';\nfor (const job of Object.values(jobs)) await job().catch(() => process.exit(1));",
       }),
     ).toEqual([
-      `A failed commit can leave \`producer\` unusable, and the callers that may recover were not followed. ${REMEDY}; if your handler calls a function that recovers, list it in the setting \`surface\`.`,
+      `A failed commit can leave \`producer\` unusable, and the callers that may recover were not followed. ${REMEDY} If a function of yours recovers, list it in the setting \`surface\`.`,
     ]);
   });
 

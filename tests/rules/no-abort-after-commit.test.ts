@@ -149,7 +149,7 @@ export async function save(client, row) {
         {
           messageId: 'anyClient',
           message:
-            'The commit on line 5 may have succeeded despite a producer-retriable error such as a timeout, and this abort cannot undo it. Abort only before the commit. After any error of the transaction, exit, or replace the producer as the publisher recipe does.',
+            'The commit on line 5 may have succeeded despite a producer-retriable error such as a timeout, and this abort cannot undo it. Abort only if the commit has not been called. After any error, even from the begin or the abort, exit the process, or replace the producer in the code that creates it.',
           line: 7,
           column: 11,
           endLine: 7,
@@ -178,7 +178,7 @@ export async function publish(messages) {
         {
           messageId: 'ended',
           message:
-            "kafkajs cannot abort after the commit on line 6 fails, even with a producer-retriable error such as REQUEST_TIMED_OUT. Abort only before the commit, and catch the abort's error. Keep the recovery or exit for a failed commit, and do not resend the records.",
+            "kafkajs cannot abort after the commit on line 6 fails, even with a producer-retriable error such as REQUEST_TIMED_OUT. Abort only if the commit has not been called, catch the abort's own error, and rethrow the first. After a failed commit, do not resend the records, and still replace the producer or exit.",
           line: 8,
           column: 11,
           endLine: 8,
@@ -222,7 +222,7 @@ export function publish(messages) {
         {
           messageId: 'ended',
           message:
-            'kafkajs cannot abort after the commit on line 6 fails, even with a producer-retriable error such as REQUEST_TIMED_OUT. Abort only before the commit. After any error of the transaction, exit, or replace the producer as the publisher recipe does.',
+            'kafkajs cannot abort after the commit on line 6 fails, even with a producer-retriable error such as REQUEST_TIMED_OUT. Abort only if the commit has not been called. After any error, even from the begin or the abort, replace the producer: disconnect it, ignoring errors, and create a new one when the next transaction starts.',
           line: 7,
           column: 25,
           endLine: 7,
@@ -252,7 +252,7 @@ export async function publish(messages) {
         {
           messageId: 'ended',
           message:
-            "kafkajs cannot abort after the commit on line 7 fails, even with a producer-retriable error such as REQUEST_TIMED_OUT. Abort only before the commit, and catch the abort's error. Keep the recovery or exit for a failed commit, and do not resend the records.",
+            "kafkajs cannot abort after the commit on line 7 fails, even with a producer-retriable error such as REQUEST_TIMED_OUT. Abort only if the commit has not been called, catch the abort's own error, and rethrow the first. After a failed commit, do not resend the records, and still replace the producer or exit.",
           line: 10,
           column: 22,
           endLine: 10,
@@ -297,7 +297,7 @@ export async function finish() {
         {
           messageId: 'inDoubt',
           message:
-            "The commit on line 4 may have succeeded despite a producer-retriable error such as ERR__TIMED_OUT, and this abort cannot undo it. Abort only before the commit, and catch the abort's error. After any error of the transaction, exit, or replace the producer as the publisher recipe does.",
+            "The commit on line 4 may have succeeded despite a producer-retriable error such as ERR__TIMED_OUT, and this abort cannot undo it. Abort only if the commit has not been called, catch the abort's own error, and rethrow the first. After any error, even from the begin or the abort, replace the producer: disconnect it, ignoring errors, and create a new one when the next transaction starts.",
           line: 6,
           column: 62,
           endLine: 6,
@@ -343,7 +343,7 @@ export function finish(done) {
         {
           messageId: 'inDoubt',
           message:
-            'The commit on line 3 may have succeeded despite a producer-retriable error such as ERR__TIMED_OUT, and this abort cannot undo it. Abort only before the commit. After any error of the transaction, exit, or replace the producer as the publisher recipe does.',
+            'The commit on line 3 may have succeeded despite a producer-retriable error such as ERR__TIMED_OUT, and this abort cannot undo it. Abort only if the commit has not been called. After any error, even from the begin or the abort, replace the producer: disconnect it, ignoring errors, and create a new one when the next transaction starts.',
           line: 4,
           column: 23,
           endLine: 4,
@@ -388,7 +388,7 @@ export async function publish(messages) {
         {
           messageId: 'inDoubt',
           message:
-            "The commit on line 6 may have succeeded despite a producer-retriable error such as ERR__TIMED_OUT, and this abort cannot undo it. Abort only before the commit, and catch the abort's error. After any error of the transaction, exit, or replace the producer as the publisher recipe does.",
+            "The commit on line 6 may have succeeded despite a producer-retriable error such as ERR__TIMED_OUT, and this abort cannot undo it. Abort only if the commit has not been called, catch the abort's own error, and rethrow the first. After any error, even from the begin or the abort, replace the producer: disconnect it, ignoring errors, and create a new one when the next transaction starts.",
           line: 8,
           column: 11,
           endLine: 8,
@@ -444,7 +444,7 @@ export async function publish(messages) {
         {
           messageId: 'done',
           message:
-            "This abort can run after the commit on line 6 has succeeded, when there is nothing to abort. Abort only before the commit, and catch the abort's error.",
+            "This abort can run after the commit on line 6 has succeeded, when there is nothing to abort. Abort only if the commit has not been called, and catch the abort's own error.",
           line: 10,
           column: 11,
           endLine: 10,
@@ -478,7 +478,7 @@ export class Orders {
         {
           messageId: 'ended',
           message:
-            'kafkajs cannot abort after the commit on line 9 fails, even with a producer-retriable error such as REQUEST_TIMED_OUT. Abort only before the commit. After any error of the transaction, exit, or replace the producer as the publisher recipe does.',
+            'kafkajs cannot abort after the commit on line 9 fails, even with a producer-retriable error such as REQUEST_TIMED_OUT. Abort only if the commit has not been called. After any error, even from the begin or the abort, exit the process, or replace the producer in the code that creates it.',
           line: 11,
           column: 13,
           endLine: 11,

@@ -133,7 +133,7 @@ export async function rollBack() {
         {
           messageId: 'anyClient',
           message:
-            'This repeats `abort()` (line 6) even after an application-recoverable error. Abort once. After any error of the transaction, exit, or replace the producer as the publisher recipe does.',
+            'This repeats `abort()` (line 6) even after an application-recoverable error. Abort once. After any error, even from the begin or the abort, exit the process, or replace the producer in the code that creates it.',
           line: 4,
           column: 3,
           endLine: 4,
@@ -169,7 +169,7 @@ export async function rollBack() {
         {
           messageId: 'again',
           message:
-            'This repeats `abort()` (line 5) even after an application-recoverable error such as ERR__FENCED. Abort again only if `error.code === KafkaJS.ErrorCodes.ERR__TIMED_OUT`. After any error of the transaction, exit, or replace the producer as the publisher recipe does.',
+            'This repeats `abort()` (line 5) even after an application-recoverable error such as ERR__FENCED. Abort again only if `error.code === KafkaJS.ErrorCodes.ERR__TIMED_OUT`. After any error, even from the begin or the abort, replace the producer: disconnect it, ignoring errors, and create a new one when the next transaction starts.',
           line: 3,
           column: 3,
           endLine: 3,
@@ -212,7 +212,7 @@ export async function rollBack() {
         {
           messageId: 'ended',
           message:
-            'kafkajs rejects a second abort once `abort()` (line 9) has failed, even with a producer-retriable error such as REQUEST_TIMED_OUT. Abort once. After any error of the transaction, exit, or replace the producer as the publisher recipe does.',
+            'kafkajs rejects a second abort once `abort()` (line 9) has failed, even with a producer-retriable error such as REQUEST_TIMED_OUT. Abort once. After any error, even from the begin or the abort, replace the producer: disconnect it, ignoring errors, and create a new one when the next transaction starts.',
           line: 7,
           column: 5,
           endLine: 7,
@@ -245,7 +245,7 @@ export async function publish(messages) {
         {
           messageId: 'again',
           message:
-            "This repeats `abort()` (line 4) even after an application-recoverable error such as PRODUCER_FENCED. Abort again only if `error.findBy?.('code', 'PLT_KFK_NETWORK')`. After any error of the transaction, exit, or replace the producer as the publisher recipe does.",
+            "This repeats `abort()` (line 4) even after an application-recoverable error such as PRODUCER_FENCED. Abort again only if `error.findBy?.('code', 'PLT_KFK_NETWORK')`. After any error, even from the begin or the abort, replace the producer: close it, ignoring errors, and create a new one when the next transaction starts.",
           line: 6,
           column: 11,
           endLine: 6,
@@ -264,7 +264,7 @@ export async function publish(messages) {
         {
           messageId: 'again',
           message:
-            'This repeats `abort()` (line 3) even after an application-recoverable error such as ERR__FENCED. Abort again only if `error.isRetriable`. After any error of the transaction, exit, or replace the producer as the publisher recipe does.',
+            'This repeats `abort()` (line 3) even after an application-recoverable error such as ERR__FENCED. Abort again only if `error.isRetriable`. After any error, even from the begin or the abort, replace the producer: disconnect it, ignoring errors, and create a new one when the next transaction starts.',
           line: 3,
           column: 31,
           endLine: 3,
@@ -292,7 +292,7 @@ export async function publish(messages) {
         {
           messageId: 'abortableTest',
           message:
-            'This checks the error from `abortTransaction()` (line 3) for `isTxnRequiresAbort`, but a failed abort must not be treated as abortable (KIP-1050). Remove the branch. After any error of the transaction, exit, or replace the producer as the publisher recipe does.',
+            'This checks the error from `abortTransaction()` (line 3) for `isTxnRequiresAbort`, but a failed abort must not be treated as abortable (KIP-1050). Remove the branch. After any error, even from the begin or the abort, replace the producer: disconnect it, ignoring errors, and create a new one when the next transaction starts.',
           line: 4,
           column: 18,
           endLine: 4,
@@ -341,7 +341,7 @@ export async function publish(messages) {
         {
           messageId: 'abortableTest',
           message:
-            'This checks the error from `abort()` (line 8) for `TransactionAbortableException`, but a failed abort must not be treated as abortable (KIP-1050). Remove the branch. After any error of the transaction, exit, or replace the producer as the publisher recipe does.',
+            'This checks the error from `abort()` (line 8) for `TransactionAbortableException`, but a failed abort must not be treated as abortable (KIP-1050). Remove the branch. After any error, even from the begin or the abort, replace the producer: disconnect it, ignoring errors, and create a new one when the next transaction starts.',
           line: 10,
           column: 11,
           endLine: 10,
@@ -363,7 +363,7 @@ export async function publish(messages) {
         {
           messageId: 'abortableTest',
           message:
-            'This checks the error from `abort()` (line 3) for `120`, but a failed abort must not be treated as abortable (KIP-1050). Remove the branch. After any error of the transaction, exit, or replace the producer as the publisher recipe does.',
+            'This checks the error from `abort()` (line 3) for `120`, but a failed abort must not be treated as abortable (KIP-1050). Remove the branch. After any error, even from the begin or the abort, replace the producer: disconnect it, ignoring errors, and create a new one when the next transaction starts.',
           line: 4,
           column: 9,
           endLine: 4,
@@ -396,7 +396,7 @@ export class Orders {
         {
           messageId: 'abortableTest',
           message:
-            'This checks the error from `abort()` (line 6) for `TRANSACTION_ABORTABLE`, but a failed abort must not be treated as abortable (KIP-1050). Remove the branch. After any error of the transaction, exit, or replace the producer as the publisher recipe does.',
+            'This checks the error from `abort()` (line 6) for `TRANSACTION_ABORTABLE`, but a failed abort must not be treated as abortable (KIP-1050). Remove the branch. After any error, even from the begin or the abort, exit the process, or replace the producer in the code that creates it.',
           line: 8,
           column: 11,
           endLine: 8,

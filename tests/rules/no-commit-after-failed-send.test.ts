@@ -154,7 +154,7 @@ export async function publish(messages) {
         {
           messageId: 'records',
           message:
-            'The commit on line 9 runs even if `send()` (line 5) fails with a producer-retriable error such as REQUEST_TIMED_OUT, so records can be lost. Abort, and rethrow. After any error of the transaction, exit, or replace the producer as the publisher recipe does.',
+            'The commit on line 9 runs even if `send()` (line 5) fails with a producer-retriable error such as REQUEST_TIMED_OUT, so records can be lost. Abort instead of committing, and rethrow the error. After any error, even from the begin or the abort, replace the producer: disconnect it, ignoring errors, and create a new one when the next transaction starts.',
           line: 6,
           column: 5,
           endLine: 6,
@@ -203,7 +203,7 @@ export async function publish(batches) {
         {
           messageId: 'records',
           message:
-            'The commit on line 5 runs even if `send()` (line 4) fails with a producer-retriable error such as REQUEST_TIMED_OUT, so records can be lost. Abort, and rethrow. After any error of the transaction, exit, or replace the producer as the publisher recipe does.',
+            'The commit on line 5 runs even if `send()` (line 4) fails with a producer-retriable error such as REQUEST_TIMED_OUT, so records can be lost. Abort instead of committing, and rethrow the error. After any error, even from the begin or the abort, replace the producer: disconnect it, ignoring errors, and create a new one when the next transaction starts.',
           line: 4,
           column: 9,
           endLine: 4,
@@ -227,7 +227,7 @@ export async function publish(messages) {
         {
           messageId: 'records',
           message:
-            'The commit on line 7 runs even if `send()` (line 5) fails with a producer-retriable error such as REQUEST_TIMED_OUT, so records can be lost. Abort, and rethrow. After any error of the transaction, exit, or replace the producer as the publisher recipe does.',
+            'The commit on line 7 runs even if `send()` (line 5) fails with a producer-retriable error such as REQUEST_TIMED_OUT, so records can be lost. Abort instead of committing, and rethrow the error. After any error, even from the begin or the abort, replace the producer: close it, ignoring errors, and create a new one when the next transaction starts.',
           line: 6,
           column: 13,
           endLine: 8,
@@ -250,7 +250,7 @@ export async function publish(messages, offsets) {
         {
           messageId: 'offsets',
           message:
-            'The commit on line 6 runs even if `sendOffsets()` (line 5) fails with a producer-retriable error such as REQUEST_TIMED_OUT, so the input can be processed twice. Exit with a failure after any error of the transaction, also a failed send or abort.',
+            'The commit on line 6 runs even if `sendOffsets()` (line 5) fails with a producer-retriable error such as REQUEST_TIMED_OUT, so the input can be processed twice. Do not commit. After any error, even from the begin or the abort, call `process.exit(1)`, and have a supervisor restart the process.',
           line: 5,
           column: 48,
           endLine: 5,
@@ -302,7 +302,7 @@ export class Orders {
         {
           messageId: 'records',
           message:
-            'The commit on line 8 runs even if `send()` (line 7) fails with a producer-retriable error such as REQUEST_TIMED_OUT, so records can be lost. Abort, and rethrow. After any error of the transaction, exit, or replace the producer as the publisher recipe does.',
+            'The commit on line 8 runs even if `send()` (line 7) fails with a producer-retriable error such as REQUEST_TIMED_OUT, so records can be lost. Abort instead of committing, and rethrow the error. After any error, even from the begin or the abort, exit the process, or replace the producer in the code that creates it.',
           line: 7,
           column: 65,
           endLine: 7,

@@ -6,11 +6,11 @@ import { confluent, kafkajs, platformatic, rdkafka } from './clients.js';
 
 const MESSAGES = {
   requests:
-    'Concurrent requests share this producer, which allows one open transaction at a time. Give it one queue for all of its callers, as the publisher recipe does.',
+    'Concurrent requests share this producer, which allows one open transaction at a time. Run the transactions one at a time, through one queue that all callers of this producer share. A failed call must not stop the queue.',
   partitions:
     'Partitions that are consumed concurrently share this producer, which allows one open transaction at a time. Give each partition a producer with its own transactional id, or consume one partition at a time.',
   ticks:
-    'The timer can fire while its previous run still has a transaction open on this producer. Let the whole run, including its read of what to send, end before the next begins: skip a tick while a run is in progress.',
+    'The timer can fire while its previous run still has a transaction open on this producer. Skip a tick while the previous run is in progress: set a flag before the run reads what to send, and clear it in a `finally` when the run has ended.',
   calls:
     'Concurrent calls share this producer, which allows one open transaction at a time. Await each transaction before you begin the next.',
 };
@@ -165,7 +165,7 @@ new RuleTester().run('no-concurrent-transactions across producers and consumers'
           messageId: 'sameId',
           line: 3,
           message:
-            'Overlapping calls each create a producer or runner with the same transactional id, so they fence each other. Share one, with one queue for all of its callers.',
+            'Overlapping calls each create a producer or runner with the same transactional id, so they fence each other. Create only one, and run its transactions one at a time, through one queue that all callers share. A failed call must not stop the queue.',
         },
       ],
     },
@@ -178,7 +178,7 @@ new Worker('orders', (job) => publish(job.data), { concurrency: 2 });`,
           messageId: 'jobs',
           line: 3,
           message:
-            "Concurrent jobs share this producer, which allows one open transaction at a time. Set the worker's concurrency to 1, or give the producer one queue.",
+            "Concurrent jobs share this producer, which allows one open transaction at a time. Set the worker's concurrency to 1, or run the producer's transactions one at a time through one queue.",
         },
       ],
     },
@@ -190,7 +190,7 @@ new Worker('orders', (job) => publish(job.data), { concurrency: 2 });`,
           messageId: 'consumers',
           line: 3,
           message:
-            'Two consumers share this producer, which allows one open transaction at a time. Give each a producer with its own transactional id, or let both use one queue.',
+            'Two consumers share this producer, which allows one open transaction at a time. Give each consumer a producer with its own transactional id, or run their transactions one at a time through one queue.',
         },
       ],
     },

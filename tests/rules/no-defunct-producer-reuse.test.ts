@@ -133,7 +133,7 @@ export async function publish(batches, failed) {
         {
           messageId: 'reused',
           message:
-            'This reuses a producer left unusable by an application-recoverable error such as INVALID_PRODUCER_EPOCH from `send()` (line 6). The handler on line 7 does not recover. After any error of the transaction, exit, or replace the producer as the publisher recipe does.',
+            'This reuses a producer left unusable by an application-recoverable error such as INVALID_PRODUCER_EPOCH from `send()` (line 6). The handler on line 7 does not recover. After any error, even from the begin or the abort, replace the producer: disconnect it, ignoring errors, and create a new one when the next transaction starts.',
           line: 4,
           column: 31,
           endLine: 4,
@@ -162,7 +162,7 @@ export async function publish(messages, deadLetters) {
         {
           messageId: 'reused',
           message:
-            'This reuses a producer left unusable by an application-recoverable error such as INVALID_PRODUCER_EPOCH from `send()` (line 5). After any error of the transaction, exit, or replace the producer as the publisher recipe does.',
+            'This reuses a producer left unusable by an application-recoverable error such as INVALID_PRODUCER_EPOCH from `send()` (line 5). After any error, even from the begin or the abort, replace the producer: disconnect it, ignoring errors, and create a new one when the next transaction starts.',
           line: 8,
           column: 26,
           endLine: 8,
@@ -190,7 +190,7 @@ export const rollBack = () => producer.abort();
         {
           messageId: 'reused',
           message:
-            'This reuses a producer left unusable by an application-recoverable error such as ERR__FENCED from `commit()` (line 7). The handler on line 8 does not recover. After any error of the transaction, exit, or replace the producer as the publisher recipe does.',
+            'This reuses a producer left unusable by an application-recoverable error such as ERR__FENCED from `commit()` (line 7). The handler on line 8 does not recover. After any error, even from the begin or the abort, replace the producer: disconnect it, ignoring errors, and create a new one when the next transaction starts.',
           line: 4,
           column: 11,
           endLine: 4,
@@ -219,7 +219,7 @@ export async function publish(messages) {
         {
           messageId: 'pooled',
           message:
-            'This keeps a producer for reuse after an application-recoverable error such as INVALID_PRODUCER_EPOCH from `send()` (line 7) has made it unusable. After any error of the transaction, close it, and let the next one create a new producer.',
+            'This keeps a producer for reuse after an application-recoverable error such as INVALID_PRODUCER_EPOCH from `send()` (line 7) has made it unusable. After any error, even from the begin or the abort, do not keep the producer: disconnect it, ignoring errors, and let the next transaction create a new producer.',
           line: 12,
           column: 5,
           endLine: 12,
@@ -247,7 +247,7 @@ export async function publish(values, failed) {
         {
           messageId: 'reused',
           message:
-            'This reuses a producer left unusable by an application-recoverable error such as ERR__FENCED from `commit()` (line 7). The handler on line 8 does not recover. After any error of the transaction, exit, or replace the producer as the publisher recipe does.',
+            'This reuses a producer left unusable by an application-recoverable error such as ERR__FENCED from `commit()` (line 7). The handler on line 8 does not recover. After any error, even from the begin or the abort, replace the producer: disconnect it, ignoring errors, and create a new one when the next transaction starts.',
           line: 4,
           column: 11,
           endLine: 4,
@@ -278,7 +278,7 @@ export class Orders {
         {
           messageId: 'reused',
           message:
-            'This reuses a producer left unusable by an application-recoverable error such as INVALID_PRODUCER_EPOCH from `send()` (line 9). The handler on line 11 does not recover. After any error of the transaction, exit, or replace the producer as the publisher recipe does.',
+            'This reuses a producer left unusable by an application-recoverable error such as INVALID_PRODUCER_EPOCH from `send()` (line 9). The handler on line 11 does not recover. After any error, even from the begin or the abort, exit the process, or replace the producer in the code that creates it.',
           line: 7,
           column: 46,
           endLine: 7,
@@ -307,7 +307,7 @@ export async function publish(batches, failed) {
         {
           messageId: 'reused',
           message:
-            'This reuses a producer left unusable by an application-recoverable error such as PRODUCER_FENCED from `send()` (line 6). The handler on line 7 does not recover. After any error of the transaction, exit, or replace the producer as the publisher recipe does.',
+            'This reuses a producer left unusable by an application-recoverable error such as PRODUCER_FENCED from `send()` (line 6). The handler on line 7 does not recover. After any error, even from the begin or the abort, replace the producer: close it, ignoring errors, and create a new one when the next transaction starts.',
           line: 4,
           column: 31,
           endLine: 4,
@@ -337,7 +337,7 @@ export async function publish(batches, failed) {
         {
           messageId: 'reused',
           message:
-            'This reuses a producer left unusable by a producer-retriable error such as REQUEST_TIMED_OUT from `send()` (line 6). The handler on line 7 does not recover. After any error of the transaction, exit, or replace the producer as the publisher recipe does.',
+            'This reuses a producer left unusable by a producer-retriable error such as REQUEST_TIMED_OUT from `send()` (line 6). The handler on line 7 does not recover. After any error, even from the begin or the abort, replace the producer: disconnect it, ignoring errors, and create a new one when the next transaction starts.',
           line: 4,
           column: 31,
           endLine: 4,
@@ -367,7 +367,7 @@ export async function publish(batches, failed) {
         {
           messageId: 'reused',
           message:
-            'This reuses a producer left unusable by an invalid-configuration error such as TOPIC_AUTHORIZATION_FAILED from `send()` (line 6). The handler on line 7 does not recover. After any error of the transaction, exit, or replace the producer as the publisher recipe does.',
+            'This reuses a producer left unusable by an invalid-configuration error such as TOPIC_AUTHORIZATION_FAILED from `send()` (line 6). The handler on line 7 does not recover. After any error, even from the begin or the abort, replace the producer: close it, ignoring errors, and create a new one when the next transaction starts.',
           line: 4,
           column: 31,
           endLine: 4,
@@ -398,7 +398,7 @@ ruleTester.run('no-defunct-producer-reuse in the next call', noDefunctProducerRe
         {
           messageId: 'nextCall',
           message:
-            'The next call gets this producer, left unusable by an application-recoverable error such as INVALID_PRODUCER_EPOCH from `send()` (line 4). Exit with a failure after any error of the transaction, also a failed send or abort. Exit in the handler: a CRASH listener runs too late.',
+            'The next call gets this producer, left unusable by an application-recoverable error such as INVALID_PRODUCER_EPOCH from `send()` (line 4). After any error, even from the begin or the abort, call `process.exit(1)`, and have a supervisor restart the process. Exit in the handler: a CRASH listener runs too late.',
           line: 3,
         },
       ],

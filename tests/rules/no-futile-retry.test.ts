@@ -196,7 +196,7 @@ export async function checkpoint(offsets) {
         {
           messageId: 'mustAbort',
           message:
-            'This retry cannot succeed: after an invalid-configuration error such as GROUP_AUTHORIZATION_FAILED from `sendOffsets()` (line 5), the transaction must be aborted. Exit with a failure after any error of the transaction, also a failed send or abort.',
+            'This retry cannot succeed: after an invalid-configuration error such as GROUP_AUTHORIZATION_FAILED from `sendOffsets()` (line 5), the transaction must be aborted. After any error, even from the begin or the abort, call `process.exit(1)`, and have a supervisor restart the process.',
           line: 4,
           column: 3,
           endLine: 4,
@@ -218,7 +218,7 @@ export function start(done) {
         {
           messageId: 'endless',
           message:
-            'This retries `initTransactions()` (line 3) without a limit after a producer-retriable error such as ERR__TIMED_OUT. Limit the attempts, then rethrow. After any error of the transaction, exit, or replace the producer as the publisher recipe does.',
+            'This retries `initTransactions()` (line 3) without a limit after a producer-retriable error such as ERR__TIMED_OUT. Limit the attempts, then pass the error to your caller. After any error, even from the begin or the abort, replace the producer: disconnect it, ignoring errors, and create a new one when the next transaction starts.',
           line: 4,
           column: 23,
           endLine: 4,
@@ -244,7 +244,7 @@ export async function start() {
         {
           messageId: 'endless',
           message:
-            'This retries `init()` (line 6) without a limit after a producer-retriable error such as ERR__TIMED_OUT. Limit the attempts, then rethrow. After any error of the transaction, exit, or replace the producer as the publisher recipe does.',
+            'This retries `init()` (line 6) without a limit after a producer-retriable error such as ERR__TIMED_OUT. Limit the attempts, then rethrow the error. After any error, even from the begin or the abort, replace the producer: disconnect it, ignoring errors, and create a new one when the next transaction starts.',
           line: 4,
           column: 3,
           endLine: 4,
@@ -272,7 +272,7 @@ export const publish = (messages) =>
         {
           messageId: 'sameWork',
           message:
-            'This retry cannot succeed on the same producer after an application-recoverable error such as INVALID_PRODUCER_EPOCH from `send()` (line 7). After any error of the transaction, exit, or replace the producer as the publisher recipe does. Never resend after a failed commit.',
+            'This retry cannot succeed on the same producer after an application-recoverable error such as INVALID_PRODUCER_EPOCH from `send()` (line 7). Never resend after a failed commit. After any error, even from the begin or the abort, replace the producer: disconnect it, ignoring errors, and create a new one when the next transaction starts.',
           line: 4,
           column: 3,
           endLine: 13,
@@ -301,7 +301,7 @@ export async function publish(messages) {
         {
           messageId: 'sameWork',
           message:
-            'This retry cannot succeed on the same producer after an application-recoverable error such as ERR__FENCED from `send()` (line 6). After any error of the transaction, exit, or replace the producer as the publisher recipe does. Never resend after a failed commit.',
+            'This retry cannot succeed on the same producer after an application-recoverable error such as ERR__FENCED from `send()` (line 6). Never resend after a failed commit. After any error, even from the begin or the abort, replace the producer: disconnect it, ignoring errors, and create a new one when the next transaction starts.',
           line: 3,
           column: 3,
           endLine: 3,
@@ -330,7 +330,7 @@ export const publish = async (messages) => {
         {
           messageId: 'endless',
           message:
-            'This retries `beginTransaction()` (line 4) without a limit after a producer-retriable error such as REQUEST_TIMED_OUT. Limit the attempts, then rethrow. After any error of the transaction, exit, or replace the producer as the publisher recipe does.',
+            'This retries `beginTransaction()` (line 4) without a limit after a producer-retriable error such as REQUEST_TIMED_OUT. Limit the attempts, then rethrow the error. After any error, even from the begin or the abort, replace the producer: close it, ignoring errors, and create a new one when the next transaction starts.',
           line: 7,
           column: 12,
           endLine: 7,
@@ -359,7 +359,7 @@ export class Orders {
         {
           messageId: 'endless',
           message:
-            'This retries `transaction()` (line 8) without a limit after a producer-retriable error such as REQUEST_TIMED_OUT. Limit the attempts, then rethrow. After any error of the transaction, exit, or replace the producer as the publisher recipe does.',
+            'This retries `transaction()` (line 8) without a limit after a producer-retriable error such as REQUEST_TIMED_OUT. Limit the attempts, then rethrow the error. After any error, even from the begin or the abort, exit the process, or replace the producer in the code that creates it.',
           line: 6,
           column: 5,
           endLine: 6,

@@ -230,7 +230,7 @@ export async function publish(messages, producer: import('kafkajs').Producer) {
         {
           messageId: 'loop',
           message:
-            'This repeats `send()` (line 4) in the same transaction after a producer-retriable error such as REQUEST_TIMED_OUT, which can duplicate records. Rethrow instead. After any error of the transaction, exit, or replace the producer as the publisher recipe does.',
+            'This repeats `send()` (line 4) in the same transaction after a producer-retriable error such as REQUEST_TIMED_OUT, which can duplicate records. Rethrow instead of resending. After any error, even from the begin or the abort, exit the process, or replace the producer in the code that creates it.',
           line: 6,
           column: 11,
           endLine: 6,
@@ -306,7 +306,7 @@ export async function publish(messages) {
         {
           messageId: 'loop',
           message:
-            'This repeats `send()` (line 7) in the same transaction after a producer-retriable error such as ERR_REQUEST_TIMED_OUT, which can duplicate records. Abort and repeat the transaction, unless its commit failed. After any other error of the transaction, exit, or replace the producer as the publisher recipe does.',
+            'This repeats `send()` (line 7) in the same transaction after a producer-retriable error such as ERR_REQUEST_TIMED_OUT, which can duplicate records. If a send times out, abort and repeat the whole transaction a few times. After any other error, do not resend, but replace the producer: disconnect it, ignoring errors, and create a new one when the next transaction starts.',
           line: 5,
           column: 3,
           endLine: 5,
@@ -381,7 +381,7 @@ export async function publish(messages) {
         {
           messageId: 'loop',
           message:
-            'This repeats `produce()` (line 5) in the same transaction after a producer-retriable error such as ERR_REQUEST_TIMED_OUT, which can duplicate records. Abort and repeat the transaction, unless its commit failed. After any other error of the transaction, exit, or replace the producer as the publisher recipe does.',
+            'This repeats `produce()` (line 5) in the same transaction after a producer-retriable error such as ERR_REQUEST_TIMED_OUT, which can duplicate records. If a send times out, abort and repeat the whole transaction a few times. After any other error, do not resend, but replace the producer: disconnect it, ignoring errors, and create a new one when the next transaction starts.',
           line: 6,
           column: 75,
           endLine: 6,
@@ -419,7 +419,7 @@ export class Orders {
         {
           messageId: 'loop',
           message:
-            'This repeats `send()` (line 9) in the same transaction after a producer-retriable error such as REQUEST_TIMED_OUT, which can duplicate records. Rethrow instead. After any error of the transaction, exit, or replace the producer as the publisher recipe does.',
+            'This repeats `send()` (line 9) in the same transaction after a producer-retriable error such as REQUEST_TIMED_OUT, which can duplicate records. Rethrow instead of resending. After any error, even from the begin or the abort, exit the process, or replace the producer in the code that creates it.',
           line: 7,
           column: 5,
           endLine: 7,

@@ -39,7 +39,7 @@ describe('a rethrow', () => {
         severity: 1,
         messageId: 'kept',
         message:
-          'A failed commit can leave `producer` unusable, and no recovery was found. After any error of the transaction, exit, or replace the producer as the publisher recipe does. If a consumer calls this, exit.',
+          'A failed commit can leave `producer` unusable, and no recovery was found. After any error, even from the begin or the abort, replace the producer: disconnect it, ignoring errors, and create a new one when the next transaction starts. If a consumer calls this, always exit.',
         line: 8,
         column: 11,
         endLine: 8,
@@ -61,7 +61,7 @@ describe('a rethrow', () => {
     const project = new TestProject({ 'bus.js': consumer }, { ...plugin.configs.strict, rules });
 
     expect(project.messages('bus.js').map(({ message }) => message)).toEqual([
-      'A failed commit can leave `producer` unusable, and no recovery was found. Exit with a failure after any error of the transaction, also a failed send or abort, but not after a bad record.',
+      'A failed commit can leave `producer` unusable, and no recovery was found. Catch parse and validation errors in their own `try`. After any other error, even from the begin or the abort, call `process.exit(1)`, and have a supervisor restart the process.',
     ]);
   });
 
@@ -95,7 +95,7 @@ describe('a rethrow', () => {
     });
 
     expect(project.messages('bus.js').map(({ message }) => message)).toEqual([
-      'A failed commit can leave `producer` unusable, and no recovery was found, unless `giveUp(error)` (a.js:4) leads to one. After any error of the transaction, exit, or replace the producer as the publisher recipe does. If a consumer calls this, exit.',
+      'A failed commit can leave `producer` unusable, and no recovery was found, unless `giveUp(error)` (a.js:4) leads to one. After any error, even from the begin or the abort, replace the producer: disconnect it, ignoring errors, and create a new one when the next transaction starts. If a consumer calls this, always exit.',
     ]);
     expect(project.lint('a.js')).toEqual([]);
   });
@@ -152,7 +152,7 @@ describe('one status for all errors', () => {
       {
         line: 10,
         message:
-          'A failed commit can leave `producer` unusable, and no recovery was found. After any error of the transaction, exit, or replace the producer as the publisher recipe does. If a consumer calls this, exit.',
+          'A failed commit can leave `producer` unusable, and no recovery was found. After any error, even from the begin or the abort, replace the producer: disconnect it, ignoring errors, and create a new one when the next transaction starts. If a consumer calls this, always exit.',
       },
     ]);
   });

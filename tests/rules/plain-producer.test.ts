@@ -39,11 +39,11 @@ describe("a send outside a transaction, whose handler tests for KIP-1050's excep
   const BY_NAME = resending("error.name === 'TimeoutException'");
 
   it.each([
-    ['kafkajs', kafkajs],
-    ['@platformatic/kafka', platformatic],
-  ])('is reported for a resend with %s', (client, program) => {
+    ['kafkajs', kafkajs, 'disconnect'],
+    ['@platformatic/kafka', platformatic, 'close'],
+  ])('is reported for a resend with %s', (client, program, close) => {
     expect(messagesIn(program(BY_NAME))).toEqual([
-      `If this retry runs, it can duplicate the records of \`send()\` (line 3), which ${client} sends outside any transaction. Send them once, in a transaction. After any error of the transaction, exit, or replace the producer as the publisher recipe does.`,
+      `If this retry runs, it can duplicate the records of \`send()\` (line 3), which ${client} sends outside any transaction. Send the records once, in a transaction. After any error, even from the begin or the abort, replace the producer: ${close} it, ignoring errors, and create a new one when the next transaction starts.`,
     ]);
   });
 

@@ -135,7 +135,7 @@ export async function publishAll(batches) {
         {
           messageId: 'skipped',
           message:
-            'This handler recovers only from the errors that it recognises, so any other error from `commit()` (line 7) can leave a broken producer in use. After any error of the transaction, exit, or replace the producer as the publisher recipe does.',
+            'This handler recovers only from the errors that it recognises, so any other error from `commit()` (line 7) can leave a broken producer in use. After any error, even from the begin or the abort, exit the process, or replace the producer in the code that creates it.',
           line: 8,
           column: 7,
           endLine: 8,
@@ -168,7 +168,7 @@ export async function publish(messages) {
         {
           messageId: 'swallowed',
           message:
-            'This handler swallows application-recoverable errors from `commit()` (line 6), which leave the producer unusable. After any error of the transaction, exit, or replace the producer as the publisher recipe does, and rethrow.',
+            'This handler swallows application-recoverable errors from `commit()` (line 6), which leave the producer unusable. Rethrow the error. After any error, even from the begin or the abort, replace the producer: disconnect it, ignoring errors, and create a new one when the next transaction starts.',
           line: 7,
           column: 5,
           endLine: 7,
@@ -216,7 +216,7 @@ export async function publish(messages) {
         {
           messageId: 'swallowed',
           message:
-            'This handler swallows application-recoverable errors from `send()` (line 5), which leave the producer unusable. After any error of the transaction, exit, or replace the producer as the publisher recipe does, and rethrow.',
+            'This handler swallows application-recoverable errors from `send()` (line 5), which leave the producer unusable. Rethrow the error. After any error, even from the begin or the abort, replace the producer: disconnect it, ignoring errors, and create a new one when the next transaction starts.',
           line: 6,
           column: 5,
           endLine: 6,
@@ -264,7 +264,7 @@ export async function publish(messages) {
         {
           messageId: 'swallowed',
           message:
-            'This handler swallows application-recoverable errors from `send()` (line 5), which leave the producer unusable. After any error of the transaction, exit, or replace the producer as the publisher recipe does, and rethrow.',
+            'This handler swallows application-recoverable errors from `commit()` (line 6), which leave the producer unusable. Rethrow the error. After any error, even from the begin or the abort, replace the producer: disconnect it, ignoring errors, and create a new one when the next transaction starts.',
           line: 7,
           column: 5,
           endLine: 7,
@@ -307,7 +307,7 @@ export function finish(done) {
         {
           messageId: 'swallowed',
           message:
-            'This handler swallows application-recoverable errors from `commitTransaction()` (line 3), which leave the producer unusable. After any error of the transaction, exit, or replace the producer as the publisher recipe does, and pass the error to your caller.',
+            'This handler swallows application-recoverable errors from `commitTransaction()` (line 3), which leave the producer unusable. Pass the error to your caller. After any error, even from the begin or the abort, replace the producer: disconnect it, ignoring errors, and create a new one when the next transaction starts.',
           line: 3,
           column: 37,
           endLine: 3,
@@ -345,7 +345,7 @@ export async function start() {
         {
           messageId: 'swallowed',
           message:
-            'This handler swallows application-recoverable errors from `connect()` (line 4), which leave the producer unusable. After any error of the transaction, exit, or replace the producer as the publisher recipe does, and rethrow.',
+            'This handler swallows application-recoverable errors from `connect()` (line 4), which leave the producer unusable. Rethrow the error. After any error, even from the begin or the abort, replace the producer: disconnect it, ignoring errors, and create a new one when the next transaction starts.',
           line: 5,
           column: 5,
           endLine: 5,
@@ -385,7 +385,7 @@ export async function publish(messages) {
         {
           messageId: 'swallowed',
           message:
-            'This handler swallows application-recoverable errors from `commit()` (line 6), which leave the producer unusable. After any error of the transaction, exit, or replace the producer as the publisher recipe does, and rethrow.',
+            'This handler swallows application-recoverable errors from `commit()` (line 6), which leave the producer unusable. Rethrow the error. After any error, even from the begin or the abort, replace the producer: close it, ignoring errors, and create a new one when the next transaction starts.',
           line: 6,
           column: 36,
           endLine: 6,
@@ -428,7 +428,7 @@ export const rollBack = () => producer.abort();
         {
           messageId: 'swallowed',
           message:
-            'This handler swallows application-recoverable errors from `send()` (line 5), which leave the producer unusable. After any error of the transaction, exit, or replace the producer as the publisher recipe does, and rethrow.',
+            'This handler swallows application-recoverable errors from `commit()` (line 6), which leave the producer unusable. Rethrow the error. After any error, even from the begin or the abort, replace the producer: disconnect it, ignoring errors, and create a new one when the next transaction starts.',
           line: 7,
           column: 13,
           endLine: 9,
@@ -457,7 +457,7 @@ export class Orders {
         {
           messageId: 'swallowed',
           message:
-            'This handler swallows application-recoverable errors from `transaction()` (line 7), which leave the producer unusable. After any error of the transaction, exit, or replace the producer as the publisher recipe does, and rethrow.',
+            'This handler swallows application-recoverable errors from `commit()` (line 9), which leave the producer unusable. Rethrow the error. After any error, even from the begin or the abort, exit the process, or replace the producer in the code that creates it.',
           line: 10,
           column: 7,
           endLine: 10,

@@ -7,8 +7,8 @@ import * as batches from './batch-programs.js';
 import { confluent, kafkajs, platformatic, rdkafka } from './clients.js';
 const SKIPS =
   'This handler goes on to the next record after an abort, so the next commit skips the aborted input.';
-const REWIND = `${SKIPS} Exit with a failure after any error of the transaction, also a failed send or abort.`;
-const MESSAGE = `${SKIPS} Exit with a failure after any error of the transaction, also a failed send or abort.`;
+const REWIND = `${SKIPS} After any error, even from the begin or the abort, call \`process.exit(1)\`, and have a supervisor restart the process.`;
+const MESSAGE = `${SKIPS} After any error, even from the begin or the abort, call \`process.exit(1)\`, and have a supervisor restart the process.`;
 
 const NEXT = 'topics: [{ topic, partitions: [{ partition, offset: String(BigInt(message.offset) + 1n) }] }]';
 const SEND = "await tx.send({ topic: 'payments', messages: [message] });";

@@ -133,7 +133,7 @@ export async function publish(messages) {
         {
           messageId: 'throws',
           message:
-            'This transaction is still open when the function throws. Abort it before the error propagates. After any error of the transaction, exit, or replace the producer as the publisher recipe does.',
+            'This transaction is still open when the function throws. Abort it before the error propagates. After any error, even from the begin or the abort, replace the producer: disconnect it, ignoring errors, and create a new one when the next transaction starts.',
           line: 3,
           column: 29,
           endLine: 3,
@@ -204,7 +204,7 @@ export async function publish(messages) {
         {
           messageId: 'throws',
           message:
-            'This transaction is still open when the function throws. Abort it before the error propagates. After any error of the transaction, exit, or replace the producer as the publisher recipe does.',
+            'This transaction is still open when the function throws. Abort it before the error propagates. After any error, even from the begin or the abort, replace the producer: disconnect it, ignoring errors, and create a new one when the next transaction starts.',
           line: 3,
           column: 29,
           endLine: 3,
@@ -232,7 +232,7 @@ export async function publish(batches) {
         {
           messageId: 'againAfterError',
           message:
-            'After an error, this transaction is still open when the next one begins on line 4. Abort it after the error, because it may have only some of its records. After any error of the transaction, exit, or replace the producer as the publisher recipe does.',
+            'After an error, this transaction is still open when the next one begins on line 4. Abort it after the error, because it may have only some of its records. After any error, even from the begin or the abort, replace the producer: close it, ignoring errors, and create a new one when the next transaction starts.',
           line: 4,
           column: 31,
           endLine: 4,
@@ -382,7 +382,7 @@ export class Orders {
         {
           messageId: 'throws',
           message:
-            'This transaction is still open when the function throws. Abort it before the error propagates. After any error of the transaction, exit, or replace the producer as the publisher recipe does.',
+            'This transaction is still open when the function throws. Abort it before the error propagates. After any error, even from the begin or the abort, exit the process, or replace the producer in the code that creates it.',
           line: 8,
           column: 33,
           endLine: 8,

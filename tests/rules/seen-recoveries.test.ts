@@ -5,7 +5,7 @@ import { NEW_PRODUCER, TestProject, type Files } from '../analysis/project/proje
 
 const RULE = 'no-unrecovered-producer';
 const REMEDY =
-  'After any error of the transaction, exit, or replace the producer as the publisher recipe does. If a consumer calls this, exit.';
+  'After any error, even from the begin or the abort, replace the producer: disconnect it, ignoring errors, and create a new one when the next transaction starts. If a consumer calls this, always exit.';
 
 const projectOf = (code: string, others: Files = {}): TestProject =>
   new TestProject({ 'bus.js': code, ...others }, plugin.configs.strict);
@@ -99,7 +99,7 @@ export async function publish() {
   expect(rulesIn(code)).toContain(RULE);
 });
 
-it('points a timer to the outbox recipe', () => {
+it('tells a timer to skip ticks', () => {
   const code = publisher(
     'await alerts.post(error);',
     'setInterval(() => publish(failed.shift()), 100);',
@@ -108,7 +108,7 @@ it('points a timer to the outbox recipe', () => {
   const project = new TestProject({ 'bus.js': code }, { ...plugin.configs.strict, rules });
 
   expect(project.messages('bus.js').map(({ message }) => message)).toEqual([
-    'A failed commit can leave `producer` unusable, and no recovery was found, unless `alerts.post(error)` (line 16) leads to one. After any error of the transaction, exit, or replace the producer as the outbox recipe does.',
+    'A failed commit can leave `producer` unusable, and no recovery was found, unless `alerts.post(error)` (line 16) leads to one. After any error, even from the begin or the abort, replace the producer: disconnect it, ignoring errors, and create a new one when the next transaction starts. Skip a tick while the previous run is in progress.',
   ]);
 });
 

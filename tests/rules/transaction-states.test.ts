@@ -26,9 +26,9 @@ function handling(call: 'send' | 'commit', error: string, reaction: string, afte
 const ABORTABLE = 'TransactionAbortableException';
 const TIMEOUT = 'TimeoutException';
 const ABORT =
-  'Abort, and rethrow the error. After any error of the transaction, exit, or replace the producer as the publisher recipe does.';
+  'Abort, and rethrow the error. After a failed abort, and after any error that is not abortable, exit the process, or replace the producer in the code that creates it.';
 const START_AGAIN =
-  'Abort and repeat the transaction, unless its commit failed. After any other error of the transaction, exit, or replace the producer as the publisher recipe does.';
+  'After TransactionAbortableException, abort and repeat the whole transaction a few times. After any other error, do not resend, but exit the process, or replace the producer in the code that creates it.';
 
 describe('a transaction that must be aborted', () => {
   it.each([
@@ -36,7 +36,7 @@ describe('a transaction that must be aborted', () => {
     ['TopicAuthorizationException', 'an invalid-configuration', ABORT],
   ])('gets no resend after %s', (error, category, help) => {
     expect(textsOf(handling('send', error, 'await producer.send(record);'))).toEqual([
-      `4 no-transactional-send-retry: This sends again after ${category} error such as ${error} from \`send()\` (line 3), although the transaction must be aborted. ${help}`,
+      `4 no-transactional-send-retry: This sends again after ${category} error such as ${error} from \`send()\` (line 3), although the transaction can no longer be committed. ${help}`,
     ]);
   });
 
@@ -62,7 +62,7 @@ describe('a transaction that must be aborted', () => {
     const resend = 'await producer.send(record); await producer.commitTransaction();';
 
     expect(textsOf(handling('commit', ABORTABLE, resend))).toEqual([
-      `5 no-transactional-send-retry: This sends again after a producer-abortable error such as ${ABORTABLE} from \`commitTransaction()\` (line 4), although the transaction must be aborted. ${START_AGAIN}`,
+      `5 no-transactional-send-retry: This sends again after a producer-abortable error such as ${ABORTABLE} from \`commitTransaction()\` (line 4), although the transaction can no longer be committed. ${START_AGAIN}`,
     ]);
   });
 
@@ -145,7 +145,7 @@ async function discard(record) {
   const LOOP =
     'export async function dryRun(records) { for (const record of records) await discard(record); }';
   const HELP =
-    'After any error of the transaction, exit, or replace the producer as the publisher recipe does.';
+    'After any error, even from the begin or the abort, replace the producer: disconnect it, ignoring errors, and create a new one when the next transaction starts.';
 
   it('refuses the next begin while it is pending', () => {
     expect(textsOf(confluent(discarding(ON_TIMEOUT) + LOOP))).toEqual([
@@ -158,7 +158,7 @@ async function discard(record) {
       "import cron from 'node-cron'; cron.schedule('* * * * *', async () => discard(await load()));";
 
     expect(textsOf(confluent(discarding(ON_TIMEOUT) + job))).toEqual([
-      `4 no-defunct-producer-reuse: If \`abort()\` (line 6) times out, that abort stays pending, and the producer refuses the transaction of every later call. ${HELP.replace('publisher', 'outbox')}`,
+      `4 no-defunct-producer-reuse: If \`abort()\` (line 6) times out, that abort stays pending, and no later transaction can begin. ${HELP}`,
     ]);
   });
 
@@ -172,7 +172,7 @@ async function discard(record) {
     const handler = "if (error.type !== 'REQUEST_TIMED_OUT') process.exit(1);";
 
     expect(textsOf(kafkajs(discarding(handler) + LOOP))).toEqual([
-      '4 no-defunct-producer-reuse: This reuses a producer left unusable by a producer-retriable error such as REQUEST_TIMED_OUT from `abort()` (line 6). After any error of the transaction, exit, or replace the producer as the publisher recipe does.',
+      '4 no-defunct-producer-reuse: This reuses a producer left unusable by a producer-retriable error such as REQUEST_TIMED_OUT from `abort()` (line 6). After any error, even from the begin or the abort, replace the producer: disconnect it, ignoring errors, and create a new one when the next transaction starts.',
     ]);
   });
 });
@@ -188,7 +188,7 @@ describe('a failure that looks like a success', () => {
 
   it('is not told to abort a commit in doubt', () => {
     expect(textsOf(handling('commit', TIMEOUT, LOG))).toEqual([
-      `5 require-transaction-end: This handler drops a producer-retriable error such as ${TIMEOUT} from \`commitTransaction()\` (line 4), so the function returns as if it had committed. After any error of the transaction, exit, or replace the producer as the publisher recipe does, and rethrow. The commit may have succeeded, so do not resend the records.`,
+      `5 require-transaction-end: This handler drops a producer-retriable error such as ${TIMEOUT} from \`commitTransaction()\` (line 4), so the function returns as if it had committed. The commit may have succeeded, so do not resend the records, and rethrow. After a failed abort, and after any error that is not abortable, exit the process, or replace the producer in the code that creates it.`,
     ]);
   });
 

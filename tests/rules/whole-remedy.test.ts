@@ -25,7 +25,7 @@ export async function announce(record) {
 }`),
     ).toEqual([
       'This producer begins transactions but has no transactional id, so they cannot start. Give each instance its own id, which stays the same across restarts, and set `idempotent: true, maxInFlightRequests: 1`. Use another producer for sends outside a transaction.',
-      "kafkajs cannot abort after the commit on line 9 fails, even with a producer-retriable error such as REQUEST_TIMED_OUT. Abort only before the commit, and catch the abort's error. After any error of the transaction, exit, or replace the producer as the publisher recipe does.",
+      "kafkajs cannot abort after the commit on line 9 fails, even with a producer-retriable error such as REQUEST_TIMED_OUT. Abort only if the commit has not been called, catch the abort's own error, and rethrow the first. After any error, even from the begin or the abort, replace the producer: disconnect it, ignoring errors, and create a new one when the next transaction starts.",
     ]);
   });
 
@@ -102,7 +102,7 @@ export async function cast(record) {
   }
 }`),
     ).toEqual([
-      'This handler swallows application-recoverable errors from `commit()` (line 9), which leave the producer unusable. After any error of the transaction, disconnect the producer, and rethrow.',
+      'This handler swallows application-recoverable errors from `commit()` (line 9), which leave the producer unusable. Rethrow the error. After any error, even from the begin or the abort, disconnect the producer, ignoring errors.',
     ]);
   });
 
@@ -123,7 +123,7 @@ export async function cast(record) {
   }
 }`),
     ).toEqual([
-      'The commit on line 10 runs even if `send()` (line 9) fails with a producer-retriable error such as REQUEST_TIMED_OUT, so records can be lost. Abort, and rethrow.',
+      'The commit on line 10 runs even if `send()` (line 9) fails with a producer-retriable error such as REQUEST_TIMED_OUT, so records can be lost. Abort instead of committing, and rethrow the error.',
     ]);
   });
 });

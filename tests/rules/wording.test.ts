@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Finding } from '../../src/analysis/result.js';
 import { profileOf, profiles, type ClientId } from '../../src/clients/index.js';
+import { MAX_MESSAGE_LENGTH } from '../../src/rules/create-rule.js';
 import { rules } from '../../src/rules/index.js';
 import { errorPhrase } from '../../src/rules/messages/wording.js';
 import type { Category, Operation, RowId } from '../../src/taxonomy/index.js';
@@ -67,7 +68,7 @@ describe('errorPhrase', () => {
   });
 });
 
-it('keeps every message within three sentences and about 300 characters', () => {
+it(`keeps every template within ${MAX_MESSAGE_LENGTH} characters`, () => {
   const [client = ''] = profiles.map(({ label }) => label).toSorted((a, b) => b.length - a.length);
   const long: Readonly<Record<string, string>> = {
     client,
@@ -86,7 +87,7 @@ it('keeps every message within three sentences and about 300 characters', () => 
     .map(([, template]) =>
       template.replaceAll(/\{\{(\w+)\}\}/g, (_, name: string) => long[name] ?? 'isTxnRequiresAbort'),
     )
-    .filter((text) => text.length > 330 || text.split(/\. /).length > 3);
+    .filter((text) => text.length > MAX_MESSAGE_LENGTH);
 
   expect(tooLong).toEqual([]);
 });

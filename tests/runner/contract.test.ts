@@ -39,7 +39,7 @@ describe('a caller is reported if it', () => {
       'only logs the rejection in a consumer',
       consuming(`await ${RUN_WITH_OFFSETS}.catch((error) => console.error(error));`),
       'skipped',
-      'This handler goes on to the next record after an abort, so the next commit skips the aborted input. Whatever the `outcome`, rewind the consumer to its committed offsets, or exit with a failure.',
+      'This handler goes on to the next record after an abort, so the next commit skips the aborted input. Whatever the `outcome`, rewind the consumer to its committed offsets, or call `process.exit(1)`.',
     ],
     [
       'does not await the run',
@@ -51,7 +51,7 @@ describe('a caller is reported if it', () => {
       'lets a commit in doubt reach the consumer',
       consuming(`await ${RUN_WITH_OFFSETS};`),
       'runRedelivered',
-      "This can duplicate records: `run()` (line 4) may have committed despite a producer-retriable error such as REQUEST_TIMED_OUT, and the consumer delivers the input again if this throws. Exit with a failure if the error's `outcome` is 'in-doubt'.",
+      "This can duplicate records: `run()` (line 4) may have committed despite a producer-retriable error such as REQUEST_TIMED_OUT, and the consumer delivers the input again if this throws. If the error's `outcome` is 'in-doubt', call `process.exit(1)`.",
     ],
     ['retries by category', retryingIf("error.category === 'producer-retriable'"), 'runInDoubt', IN_DOUBT],
     [
@@ -64,7 +64,7 @@ describe('a caller is reported if it', () => {
       'retries what follows the run',
       retryingIf("error.outcome !== 'in-doubt'", 'record, save', 'await save();'),
       'runDone',
-      'This can duplicate records: it resends them after the run on line 4 has committed. Move the code that follows the run out of the retry.',
+      'This can duplicate records: it resends them after the run on line 4 has committed. Move the code that follows `run()` out of the retry.',
     ],
     [
       "tests for the client's error",
@@ -76,7 +76,7 @@ describe('a caller is reported if it', () => {
       'makes a runner for each request',
       `express().post('/', async (record) => { const runner = create(); await ${RUN}; });`,
       'sameId',
-      'Overlapping calls each create a producer or runner with the same transactional id, so they fence each other. Share one, with one queue for all of its callers.',
+      'Overlapping calls each create a producer or runner with the same transactional id, so they fence each other. Create only one, and run its transactions one at a time, through one queue that all callers share. A failed call must not stop the queue.',
     ],
   ])('%s', async (_, body, id, message) => {
     expect(await messagesOn(body)).toEqual([[id, message]]);

@@ -147,7 +147,7 @@ ${entry}`;
   it('says how to keep ticks apart', () => {
     expect(messagesOn(INTERVAL, 'no-concurrent-transactions')).toMatchInlineSnapshot(`
       [
-        "The timer can fire while its previous run still has a transaction open on this producer. Let the whole run, including its read of what to send, end before the next begins: skip a tick while a run is in progress.",
+        "The timer can fire while its previous run still has a transaction open on this producer. Skip a tick while the previous run is in progress: set a flag before the run reads what to send, and clear it in a \`finally\` when the run has ended.",
       ]
     `);
   });

@@ -77,7 +77,7 @@ describe('a CRASH listener', () => {
   it('gets a help that says where to exit, and why', () => {
     expect(lint(program(NO_RETRIES, EXIT), 'main.js').map(({ message }) => message)).toEqual([
       expect.stringContaining(
-        'Exit with a failure after any error of the transaction, also a failed send or abort. Exit in the handler: a CRASH listener runs too late.',
+        'After any error, even from the begin or the abort, call `process.exit(1)`, and have a supervisor restart the process. Exit in the handler: a CRASH listener runs too late.',
       ),
     ]);
   });

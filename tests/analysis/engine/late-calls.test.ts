@@ -51,7 +51,7 @@ describe('after `Promise.allSettled`', () => {
 
   it('a record that is sent again is reported at that send', () => {
     expect(reportsIn(settling('await transaction.send(records[index])'))).toEqual([
-      '8 This resends the records of `send()` (line 6) in the same transaction after a producer-retriable error such as ERR__TIMED_OUT, which can duplicate them. Abort and repeat the transaction, unless its commit failed.',
+      '8 This resends the records of `send()` (line 6) in the same transaction after a producer-retriable error such as ERR__TIMED_OUT, which can duplicate them. If a send times out, abort and repeat the whole transaction a few times. After any other error, do not resend, but rethrow the error.',
     ]);
   });
 

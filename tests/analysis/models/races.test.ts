@@ -83,7 +83,7 @@ describe('a race', () => {
     ).toContain('race');
     expect(works.flatMap(reportsIn).map(({ message }) => message)).toEqual([
       'If the timer wins the race, `send()` (line 14) is still pending at the commit on line 15. Treat the timeout as a failed send: abort instead of committing, and throw.',
-      'This resends the records of `send()` (line 14) after a timer has won the race, while that call can still write them. Rethrow instead. After any error of the transaction, exit, or replace the producer as the publisher recipe does.',
+      'This resends the records of `send()` (line 14) after a timer has won the race, while that call can still write them. Rethrow instead of resending. After any error, even from the begin or the abort, replace the producer: disconnect it, ignoring errors, and create a new one when the next transaction starts.',
     ]);
   });
 

@@ -30,7 +30,7 @@ it.each(['console.error(error)', "if (error.type === 'INVALID_PRODUCER_EPOCH') p
   'asks for a new producer too before `%s`',
   (recovery) => {
     expect(adviceFor(recovery)).toEqual([
-      'Abort once. After any error of the transaction, exit, or replace the producer as the publisher recipe does.',
+      'Abort once. After any error, even from the begin or the abort, replace the producer: disconnect it, ignoring errors, and create a new one when the next transaction starts.',
     ]);
   },
 );
@@ -39,6 +39,6 @@ it('allows for a recovery in an importer', () => {
   const main = "import { publish } from './bus.js'; publish({}).catch(() => process.exit(1));";
 
   expect(adviceFor('', { 'main.js': main })).toEqual([
-    'Abort once. After any error of the transaction, exit, or replace the producer as the publisher recipe does, unless a caller does.',
+    'Abort once. After any error, even from the begin or the abort, replace the producer: disconnect it, ignoring errors, and create a new one when the next transaction starts. A caller may do that instead.',
   ]);
 });

@@ -28,15 +28,15 @@ await kafka.consumer({}).run({
 
   it('is told to exit, even if it replaces its producer after some errors', () => {
     expect(adviceFor('process.exit(1)')).toEqual([
-      'Exit with a failure after any error of the transaction, also a failed send or abort.',
+      'After any error, even from the begin or the abort, call `process.exit(1)`, and have a supervisor restart the process.',
     ]);
     expect(adviceFor('producer = make()')).toEqual([
-      'Exit with a failure after any error of the transaction, also a failed send or abort.',
+      'After any error, even from the begin or the abort, call `process.exit(1)`, and have a supervisor restart the process.',
     ]);
   });
 });
 
-it('tells a script that ends to exit with a failure', () => {
+it('tells a script that ends to call `process.exit(1)`', () => {
   const script = `${CONFLUENT}
 const producer = make();
 async function main() {
@@ -47,7 +47,7 @@ async function main() {
 main().catch(console.error);`;
 
   expect(messagesIn(script).map((message) => message.replace(/.*?\. /, ''))).toEqual([
-    'Exit with a failure, for example with `process.exit(1)` (a restart may send a committed record again).',
+    'After any error, call `process.exit(1)` (a restart may resend committed records).',
   ]);
 });
 
@@ -65,9 +65,9 @@ export async function publish() {
   it.each([
     [
       '[90, -144].includes(error.code)',
-      'Remove it: the handler already checks for `KafkaJS.ErrorCodes.ERR__FENCED`.',
+      'Remove the check: the handler already checks for `KafkaJS.ErrorCodes.ERR__FENCED`.',
     ],
-    ['error.fatal || error.code === -144', 'Remove it, and rely on the check of `code`.'],
+    ['error.fatal || error.code === -144', 'Remove this check, and rely on the check of `code`.'],
     ['error.code === 90', 'Check for `KafkaJS.ErrorCodes.ERR__FENCED`.'],
   ])('is not to be replaced by that one: %s', (test, advice) => {
     expect(messagesIn(publisher(test)).map((message) => message.replace(/.*? here\. /, ''))).toEqual([
@@ -85,6 +85,6 @@ export const add = (transaction, record) =>
   });`;
 
   expect(messagesIn(code)).toEqual([
-    'This resends the records of `send()` (line 3) in the same transaction after a producer-retriable error, which can duplicate them. Rethrow instead. After any error of the transaction, exit, or replace the producer as the publisher recipe does.',
+    'This resends the records of `send()` (line 3) in the same transaction after a producer-retriable error, which can duplicate them. Rethrow instead of resending. After any error, even from the begin or the abort, exit the process, or replace the producer in the code that creates it.',
   ]);
 });

@@ -108,7 +108,7 @@ export async function place(record) {
         .messages('orders.js')
         .map(({ message }) => message),
     ).toEqual([
-      'This retry cannot succeed on the same producer after an application-recoverable error such as INVALID_PRODUCER_ID_MAPPING from `commit()` (publish.js:6). After any error of the transaction, exit, or replace the producer as the publisher recipe does. Never resend after a failed commit.',
+      'This retry cannot succeed on the same producer after an application-recoverable error such as INVALID_PRODUCER_ID_MAPPING from `commit()` (publish.js:6). Never resend after a failed commit. After any error, even from the begin or the abort, exit the process, or replace the producer in the code that creates it.',
     ]);
   });
 });

@@ -169,8 +169,8 @@ describe('a recovery behind a test that is never true', () => {
       recovering("failure.type === 'PRODUCER_FENCED'"),
     );
     expect(messagesIn(code)).toEqual([
-      'This handler recovers only from the errors that it recognises, so any other error from `transaction()` (line 3) can leave a broken producer in use. After any error of the transaction, exit, or replace the producer as the publisher recipe does.',
-      "kafkajs never sets `type` to 'PRODUCER_FENCED' here. Correcting the check is not enough: run its recovery for unknown errors too.",
+      'This handler recovers only from the errors that it recognises, so any other error from `commit()` (line 8) can leave a broken producer in use. After any error, even from the begin or the abort, replace the producer: disconnect it, ignoring errors, and create a new one when the next transaction starts.',
+      "kafkajs never sets `type` to 'PRODUCER_FENCED' here, so this branch never runs. Remove the check and recover after every error, but never resend after a failed commit.",
     ]);
   });
 

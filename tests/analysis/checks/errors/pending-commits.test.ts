@@ -20,7 +20,7 @@ ${caller}`;
 const LOOP = 'export async function load(pages) { for (const page of pages) await publish(page); }';
 const JOB = "cron.schedule('* * * * *', async () => publish(await load()));";
 const HELP =
-  'After any error of the transaction, exit, or replace the producer as the publisher recipe does. After a failed commit, do not resend the records.';
+  'After a failed commit, do not resend the records. After any error, even from the begin or the abort, replace the producer: disconnect it, ignoring errors, and create a new one when the next transaction starts.';
 
 it('reports the next begin of the same call', () => {
   expect(lint(publisher("console.warn('slow');", LOOP), 'a.js')).toMatchObject([
@@ -37,7 +37,7 @@ it('reports the begin of the next call', () => {
     {
       rule: 'no-defunct-producer-reuse',
       line: 7,
-      message: `If \`commit()\` (line 9) times out, that commit stays pending, and the producer refuses the transaction of every later call. ${HELP.replace('publisher', 'outbox').replace('do not resend the records', 'leave the records to the next run (readers must skip duplicates)')}`,
+      message: `If \`commit()\` (line 9) times out, that commit stays pending, and no later transaction can begin. ${HELP.replace('do not resend the records', 'leave the records to the next run (readers must skip duplicates)')}`,
     },
   ]);
 });

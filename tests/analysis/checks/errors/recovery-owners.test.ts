@@ -148,7 +148,7 @@ it('names both paths', () => {
   const lineOf = (text: string) => code.split('\n').findLastIndex((line) => line.includes(text)) + 1;
 
   expect(lint(code, 'a.js').map(({ message }) => message)).toEqual([
-    `The producer is replaced after a failed commit (line ${lineOf('tx.commit')}), but kept after an unknown error from \`send()\` (line ${lineOf('tx.send')}), which leaves it unusable too. After any error of the transaction, exit, or replace the producer as the publisher recipe does.`,
+    `The producer is replaced after a failed commit (line ${lineOf('tx.commit')}), but kept after an unknown error from \`send()\` (line ${lineOf('tx.send')}), which leaves it unusable too. After any error, even from the begin or the abort, replace the producer: disconnect it, ignoring errors, and create a new one when the next transaction starts.`,
   ]);
 });
 
@@ -158,7 +158,7 @@ it('suggests the missing await, and does not apply it', () => {
   const start = code.indexOf('return write') + 'return '.length;
 
   expect(report?.message).toMatch(
-    /^This promise is returned without `await`, so errors from `send\(\)` \(line \d+\) bypass the recovery in the `catch` on line \d+\. Use `return await`\.$/,
+    /^This promise is returned without `await`, so errors from `commit\(\)` \(line \d+\) bypass the recovery in the `catch` on line \d+\. Use `return await`\.$/,
   );
   expect(report?.fix).toBeUndefined();
   expect(report?.suggestions).toMatchObject([

@@ -16,7 +16,7 @@ async function connected() { const made = make(); await made.connect(); return m
 async function write(current, messages) { ${transaction(undefined, 'current')} }`;
 const FENCED = "error.type === 'INVALID_PRODUCER_EPOCH'";
 const DISCARD =
-  'After any error of the transaction, exit, or replace the producer as the publisher recipe does.';
+  'After any error, even from the begin or the abort, replace the producer: disconnect it, ignoring errors, and create a new one when the next transaction starts.';
 
 const messagesOf = (code: string): string[] =>
   lint(code, 'app.js').map(({ message }) => message.replace(/`\w+\(\)` \(line \d+\)/, 'CALL'));
@@ -41,11 +41,11 @@ ${caller}`;
     ],
     [
       'current = await connected();',
-      'this transaction still gets the old producer, because the recovery replaces it only in another variable. Clear the variable, field or cached promise from which this call gets it, and let the next transaction create a new producer.',
+      'this transaction still gets the old producer, because the recovery replaces it only in another variable. Clear the variable, field or cached promise from which this call gets the producer, and let the next transaction create a new one.',
     ],
     [
       'producer = make();',
-      'this transaction gets a new producer that was never connected. Create and connect it inside the `try` of the next transaction, as the publisher recipe does. A `connect()` in the handler fails during an outage.',
+      'this transaction gets a new producer that was never connected. In the error handler, only disconnect the old producer and clear its variable, because a `connect()` there fails during an outage. Create and connect the new one when the next transaction starts, inside its `try`.',
     ],
   ])('reports the half recovery %s', (handler, message) => {
     expect(messagesOf(program(handler))).toEqual([`After CALL fails, ${message}`]);
@@ -195,7 +195,7 @@ export async function publish(messages) {
 }`;
 
     expect(messagesOf(code)).toEqual([
-      'This handler swallows application-recoverable errors from CALL, and connecting the same producer again does not make it usable. After any error of the transaction, exit, or replace the producer as the publisher recipe does, and rethrow.',
+      'This handler swallows application-recoverable errors from CALL, and reconnecting does not make the producer usable. Rethrow the error. After any error, even from the begin or the abort, replace the producer: disconnect it, ignoring errors, and create a new one when the next transaction starts.',
     ]);
     expect(offersOf(code, 'app.js', /recoverable-path/)[0]?.summary).toMatch(/^none/);
     expect(messagesOf(`${code}\nawait publish([{ value: 'once' }]);`)).toEqual([]);

@@ -80,7 +80,7 @@ describe('one test for the errors of a commit and an abort', () => {
   it('names the test, and offers no fix, because the commit needs it', () => {
     expect(textsOf(lastError('while'), 'recommended')).toMatchInlineSnapshot(`
       [
-        "This repeats \`abort()\` (line 5) if its error passes the check for abortable errors on line 5, but aborting again cannot repair a failed abort (KIP-1050). Keep the abort's error out of that check. After any error of the transaction, exit, or replace the producer as the publisher recipe does.",
+        "This repeats \`abort()\` (line 5) if the check on line 5 finds its error abortable, but a second abort cannot repair a failed one (KIP-1050). Catch the abort's error separately. After any error, even from the begin or the abort, exit the process, or replace the producer in the code that creates it.",
       ]
     `);
     expect(fixesOf(lastError('while'))).toEqual([]);
@@ -255,7 +255,7 @@ describe('the same records', () => {
     const work = `while (queue.length > 0) { const messages = queue.splice(0, 9); try { ${SEND} } catch { queue.unshift(...messages); } }`;
 
     expect(textsOf(closing(work))).toEqual([
-      'This repeats `send()` (line 6) in the same transaction after a producer-retriable error such as REQUEST_TIMED_OUT, which can duplicate records. Rethrow instead. After any error of the transaction, exit, or replace the producer as the publisher recipe does.',
+      'This repeats `send()` (line 6) in the same transaction after a producer-retriable error such as REQUEST_TIMED_OUT, which can duplicate records. Rethrow instead of resending. After any error, even from the begin or the abort, replace the producer: disconnect it, ignoring errors, and create a new one when the next transaction starts.',
     ]);
   });
 
@@ -263,7 +263,7 @@ describe('the same records', () => {
     const work = `for (const messages of queue) { try { ${SEND} } catch { queue.push(messages); } }`;
 
     expect(textsOf(closing(work))).toEqual([
-      'The commit on line 7 runs even if `send()` (line 6) fails with a producer-retriable error such as REQUEST_TIMED_OUT, so records can be lost, or duplicated if resent. Abort, and rethrow. After any error of the transaction, exit, or replace the producer as the publisher recipe does.',
+      'The commit on line 7 runs even if `send()` (line 6) fails with a producer-retriable error such as REQUEST_TIMED_OUT, so records can be lost or duplicated. Abort instead of committing, and rethrow the error. After any error, even from the begin or the abort, replace the producer: disconnect it, ignoring errors, and create a new one when the next transaction starts.',
     ]);
   });
 

@@ -92,7 +92,7 @@ describe('a producer that is kept for the next call', () => {
 
     expect(reports.filter(({ rule }) => rule === RULE).map(({ message }) => message)).toMatchInlineSnapshot(`
         [
-          "The next call gets this producer, left unusable by an application-recoverable error such as INVALID_PRODUCER_EPOCH from \`send()\` (line 10). Exit with a failure after any error of the transaction, also a failed send or abort. Exit in the handler: a CRASH listener runs too late.",
+          "The next call gets this producer, left unusable by an application-recoverable error such as INVALID_PRODUCER_EPOCH from \`send()\` (line 10). After any error, even from the begin or the abort, call \`process.exit(1)\`, and have a supervisor restart the process. Exit in the handler: a CRASH listener runs too late.",
         ]
       `);
   });

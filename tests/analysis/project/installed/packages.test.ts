@@ -167,10 +167,10 @@ describe('an installed package', () => {
     });
 
     expect(project.messages('held.ts')[0]?.message).toContain(
-      "Exit with a failure after any error (a restart may send a committed record again), unless '@acme/kafka' can replace its producer.",
+      "After any error, even from the begin or the abort, call `process.exit(1)` (a restart may resend committed records), unless '@acme/kafka' can replace its producer.",
     );
     expect(project.messages('passed.ts')[0]?.message).toContain(
-      'replace the producer as the publisher recipe does',
+      'After any error, even from the begin or the abort, exit the process, or replace the producer in the code that creates it.',
     );
   });
 
