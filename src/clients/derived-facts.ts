@@ -23,6 +23,14 @@ export const breaksOnFailedSend = (client: ClientId): boolean =>
 export const breaksOnFailedEnd = (client: ClientId): boolean =>
   possibleClients(client).some((id) => profileOf(id).behaviour.stuckAfterFailedEnd);
 
+/** Whether a commit that has timed out can be called again. */
+export const canResumeCommit = (client: ClientId): boolean =>
+  !breaksOnFailedEnd(client) && profileOf(client).behaviour.resumesCommit;
+
+/** Whether an abort that has timed out can be called again. */
+export const canResumeAbort = (client: ClientId): boolean =>
+  !breaksOnFailedEnd(client) && profileOf(client).behaviour.resumesAbort;
+
 /** The name of the method that closes a producer: `close` or `disconnect`. */
 export const closeMethodOf = (client: ClientId): string => methodsOf(client, 'close')[0]?.name ?? 'close';
 

@@ -7,7 +7,7 @@
  */
 import type { Finding } from '../analysis/result.js';
 import { profileOf } from '../clients/index.js';
-import { breaksOnFailedEnd } from '../clients/derived-facts.js';
+import { canResumeAbort } from '../clients/derived-facts.js';
 import { abortHandling } from '../fixes/rules/no-abortable-handling-around-abort.js';
 import { leavesProducerUsable, REPEATED_ABORT } from '../taxonomy/index.js';
 import { createRule } from './create-rule.js';
@@ -40,7 +40,7 @@ function messageIdOf({ client, detail, mayBeWrapped }: Finding<'abortable-test' 
       return mayBeWrapped ? 'neverTrueUnlessWrapped' : 'neverTrue';
     case 'repeated':
       if (profileOf(client).behaviour.stuckAfterFailedEnd) return 'ended';
-      return breaksOnFailedEnd(client) ? 'anyClient' : 'again';
+      return canResumeAbort(client) ? 'again' : 'anyClient';
   }
 }
 

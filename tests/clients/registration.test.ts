@@ -53,6 +53,13 @@ describe.each(profiles)('the client $id', ({ id, label, versions }) => {
     expect(textOf('tests/package.json')).toContain(`"${label}"`);
   });
 
+  it('accepts an abort after a refused commit, unless that commit leaves it stuck (step 3)', () => {
+    // The advice for a refused commit is to abort, or for a stuck producer to replace it. There is no third.
+    const { abortsAfterFailedCommit, stuckAfterFailedEnd } = profileOf(id).behaviour;
+
+    expect(abortsAfterFailedCommit).toBe(!stuckAfterFailedEnd);
+  });
+
   it('is in CLIENT_PACKAGES and CLIENT_MODULES (step 4)', () => {
     expect(CLIENT_PACKAGES).toContain(label);
     expect(CLIENT_MODULES).toContain(label);
