@@ -4,8 +4,10 @@
  * - checks/usage/concurrent.ts
  * - checks/usage/rival-runners.ts
  */
+import type { DetailOf } from '../analysis/checks/finding-kind.js';
+import type { Finding } from '../analysis/result.js';
 import { createRule } from './create-rule.js';
-import { askingFor } from './messages/remedies.js';
+import { askingFor, type Advice } from './messages/remedies.js';
 
 const MESSAGE_IDS = {
   requests: 'requests',
@@ -34,10 +36,36 @@ const QUEUE = askingFor(
   'queue',
   'Run the transactions one at a time, through one queue that all callers of this producer share. A failed call must not stop the queue.',
 );
-const SHARE_AND_QUEUE = askingFor(
-  'queue',
-  'Create only one, and run its transactions one at a time, through one queue that all callers share. A failed call must not stop the queue.',
-);
+
+const ADVICE: Readonly<Record<DetailOf<'concurrent'>, Advice>> = {
+  requests: QUEUE,
+  ticks: QUEUE,
+  partitions:
+    'Give each partition a producer with its own transactional id, or consume one partition at a time.',
+  jobs: askingFor(
+    'queue',
+    "Set the worker's concurrency to 1, or run the producer's transactions one at a time through one queue.",
+  ),
+  calls: 'Await each transaction before you begin the next.',
+  consumers: askingFor(
+    'queue',
+    'Give each consumer a producer with its own transactional id, or run their transactions one at a time through one queue.',
+  ),
+  'same-id': askingFor(
+    'queue',
+    'Create only one, and run its transactions one at a time, through one queue that all callers share. A failed call must not stop the queue.',
+  ),
+  'two-runners': 'Share one runner, or give each its own id.',
+};
+
+const REMOVE_TIMEOUT =
+  "Remove the queue's `timeout`: when it expires, the next transaction starts although this one is still open.";
+
+function adviceFor({ detail, timerOverlap, isInQueueWithTimeout }: Finding<'concurrent'>): Advice {
+  if (isInQueueWithTimeout) return REMOVE_TIMEOUT;
+  const isAboutTimer = timerOverlap !== undefined && ['requests', 'ticks', 'same-id'].includes(detail);
+  return isAboutTimer ? TIMER_ADVICE[timerOverlap] : ADVICE[detail];
+}
 
 export const noConcurrentTransactions = createRule({
   name: 'no-concurrent-transactions',
@@ -56,7 +84,7 @@ export const noConcurrentTransactions = createRule({
     partitions: {
       problem:
         'Partitions that are consumed concurrently share this producer, which allows one open transaction at a time.',
-      help: 'Give each partition a producer with its own transactional id, or consume one partition at a time.',
+      help: '{{advice}}',
     },
     ticks: {
       problem: 'The timer can fire while its previous run still has a transaction open on this producer.',
@@ -64,21 +92,15 @@ export const noConcurrentTransactions = createRule({
     },
     jobs: {
       problem: 'Concurrent jobs share this producer, which allows one open transaction at a time.',
-      help: askingFor(
-        'queue',
-        "Set the worker's concurrency to 1, or run the producer's transactions one at a time through one queue.",
-      ),
+      help: '{{advice}}',
     },
     calls: {
       problem: 'Concurrent calls share this producer, which allows one open transaction at a time.',
-      help: 'Await each transaction before you begin the next.',
+      help: '{{advice}}',
     },
     consumers: {
       problem: 'Two consumers share this producer, which allows one open transaction at a time.',
-      help: askingFor(
-        'queue',
-        'Give each consumer a producer with its own transactional id, or run their transactions one at a time through one queue.',
-      ),
+      help: '{{advice}}',
     },
     sameId: {
       problem:
@@ -87,14 +109,12 @@ export const noConcurrentTransactions = createRule({
     },
     twoRunners: {
       problem: 'This runner has the same transactional id as another one, so they keep fencing each other.',
-      help: 'Share one runner, or give each its own id.',
+      help: '{{advice}}',
     },
   },
   kinds: ['concurrent'],
-  message: ({ detail, timerOverlap }) => ({
-    messageId: MESSAGE_IDS[detail],
-    data: {
-      advice: timerOverlap ? TIMER_ADVICE[timerOverlap] : detail === 'same-id' ? SHARE_AND_QUEUE : QUEUE,
-    },
+  message: (finding) => ({
+    messageId: MESSAGE_IDS[finding.detail],
+    data: { advice: adviceFor(finding) },
   }),
 });

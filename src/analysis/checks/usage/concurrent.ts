@@ -19,11 +19,13 @@ import { freshTermsOf, constantTextOf, union, type Value } from '../../domain/va
 import { behaviourOf } from '../../engine/entry-points/entry-kinds.js';
 import { idsOf } from '../../kafka/creations.js';
 import type { ClientCall, OperationEvent } from '../../kafka/events.js';
+import { RUN_UNTIL_TIMEOUT } from '../../models/libraries/concurrency.js';
+import { isModelCode } from '../../project/project.js';
 import type { Check, CheckReport } from '../check.js';
 import { silenceReasonAt, type SilenceReason } from '../silence-reason.js';
 import { Locks } from '../queries/locks.js';
 import type { DetailOf } from '../finding-kind.js';
-import type { Interpreter } from '../../engine/interpreter.js';
+import type { Frame, Interpreter } from '../../engine/interpreter.js';
 import { isOneOfSeveral } from '../queries/keyed-producers.js';
 
 /** Whether a producer is made by, or chosen for, the invocation that starts at `entrySite`. */
@@ -59,6 +61,15 @@ const isPooled = (interpreter: Interpreter, state: State, producer: Value): bool
   [...interpreter.shared.values()].some(
     (object) => object.kind === 'map' && contentsOf(object).includes(producer),
   );
+
+/** Whether a call is in a task of a queue that would keep the tasks apart, if it had no `timeout`. */
+function isInQueueWithTimeout(innermost: Frame | undefined): boolean {
+  for (let frame = innermost; frame; frame = frame.parent) {
+    const { name, at } = frame.closure.fn;
+    if (name === RUN_UNTIL_TIMEOUT && isModelCode(at)) return true;
+  }
+  return false;
+}
 
 /** The path has started a consumer. */
 const CONSUMING = newMark();
@@ -150,7 +161,15 @@ export const concurrent: Check = ({ interpreter, report, fates }) => {
           locks.lockingHelperOf(entrySiteOf(site)),
       );
       producers.set(site, producer);
-      found.set(site, { kind: 'concurrent', detail, site, client, operation, call: site });
+      found.set(site, {
+        kind: 'concurrent',
+        detail,
+        site,
+        client,
+        operation,
+        call: site,
+        isInQueueWithTimeout: isInQueueWithTimeout(event.invocation.frame),
+      });
     },
     finish() {
       for (const [site, one] of found) {

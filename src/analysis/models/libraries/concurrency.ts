@@ -6,6 +6,9 @@ import type { Library } from './library.js';
 
 const LOCKS = ['Mutex', 'MutexInterface', 'Semaphore', 'SemaphoreInterface', 'withTimeout', 'tryAcquire'];
 
+/** The function of the model that runs a task which can overlap with the next only after a timeout. */
+export const RUN_UNTIL_TIMEOUT = 'runUntilTimeout';
+
 export const CONCURRENCY: Library = {
   source: `
 async function callInTurn(fn, ...args) {
@@ -91,13 +94,22 @@ function isQuiet(queue, options) {
   const throws = optionFor(queue, options, 'throwOnTimeout');
   return isOlderThan('p-queue', 9) && !isUnknown(throws) && (throws === null || throws === false);
 }
+function ${RUN_UNTIL_TIMEOUT}(task) {
+  return task({});
+}
 async function enqueue(task, options) {
   const isUnlimited = lacks(this, 'concurrency') && lacks(this, 'intervalCap');
   const mayTimeOut = hasDeadline(this, options);
-  // A task that times out frees its slot. If it is part of a transaction, the overlap is harmless, because
-  // that transaction must be aborted anyway.
-  const overlaps = isUnlimited || isAboveOne(optionOf(this, 'concurrency')) || (mayTimeOut && !isInTransaction());
-  const result = overlaps ? task({}) : callInTurn(task, {});
+  let result;
+  if (isUnlimited || isAboveOne(optionOf(this, 'concurrency'))) {
+    result = task({});
+  } else if (mayTimeOut && !isInTransaction()) {
+    // A task that times out frees its slot. If it is part of a transaction, the overlap is harmless, because
+    // that transaction must be aborted anyway.
+    result = ${RUN_UNTIL_TIMEOUT}(task);
+  } else {
+    result = callInTurn(task, {});
+  }
   return await (mayTimeOut ? pTimeout(result, isQuiet(this, options) ? { message: false } : {}) : result);
 }
 function enqueueAll(tasks, options) {
