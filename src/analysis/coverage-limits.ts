@@ -249,7 +249,7 @@ export const COSTLY_STEPS = {
   /** An entry point goes on to the next {@link Stage} each time that it has taken this many steps. */
   entryPoint: 5_000,
   /** The same for a caller in a large package, for a search for dependencies, and in a costly run. */
-  minorEntryPoint: 600,
+  entryPointPrunedEarly: 600,
   /** All entry points of a file. */
   run: 30_000,
   /**

@@ -120,7 +120,7 @@ export interface RecordedTransaction<Finding> {
   readonly node: TSESTree.Node | undefined;
   readonly calls: readonly RecordedCall<Finding>[];
   /** The application's own errors while the transaction is open. */
-  readonly own: Handling<Finding>;
+  readonly applicationErrors: Handling<Finding>;
   /** The mistakes that need no error. */
   readonly withoutError: readonly Coverage<Finding>[];
 }

@@ -23,7 +23,7 @@ import type { Candidate, FixContext, Proposal } from './candidate.js';
 import { isSafeDeletion } from './deletion-gate.js';
 import type { Change } from './editing/change.js';
 import { losesDirective } from './editing/directives.js';
-import { withCommentsApart } from './editing/trailing-comments.js';
+import { withCommentsOnOwnLines } from './editing/trailing-comments.js';
 import { withoutUnused } from './editing/unused.js';
 import { hasFixProperty } from './fix-properties.js';
 import { outdatesComment } from './preconditions/comments.js';
@@ -49,7 +49,7 @@ export function optionOf<Ids extends string>(candidate: Candidate<Ids>, of: FixC
     return { ...option, applicability: weakest(own, guess), restarted: [of.finding] };
   }
 
-  const change = withCommentsApart(of.sourceCode, candidate.change);
+  const change = withCommentsOnOwnLines(of.sourceCode, candidate.change);
   const { cleanUp, leftovers } = withoutUnused(of, change);
   const whole = [...change, ...cleanUp];
   const inFile = weakest(

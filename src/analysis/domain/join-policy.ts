@@ -129,7 +129,7 @@ export function isDefaultFor(pair: StatePair, unknown: Value, literal: Value, st
  * or if all of them return.
  */
 export const canJoinCompletions = (pair: StatePair, a: Completion, b: Completion): boolean =>
-  pair.loss === Loss.Control && (!pair.a.isBusy || (a.isReturn && b.isReturn));
+  pair.loss === Loss.Control && (!pair.a.hasTransactionOrError || (a.isReturn && b.isReturn));
 
 /** A shared field that one path has found to be nullish, and the other has not read, counts as not read. */
 export function countsAsUnread(pair: StatePair, a: Value | undefined, b: Value | undefined): boolean {

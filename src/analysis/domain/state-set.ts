@@ -69,8 +69,8 @@ export class StateSet {
   }
 
   /** What may be given up to keep a state from being added to `count` others with its key. */
-  #lossFor({ isBusy }: State, count: number): Loss {
-    const precise = this.precision[isBusy ? 'busy' : 'idle'];
+  #lossFor({ hasTransactionOrError }: State, count: number): Loss {
+    const precise = this.precision[hasTransactionOrError ? 'busy' : 'idle'];
     if (precise === 0) return Loss.Control;
     if (count < precise) return Loss.Unknowns;
     return count < CROWDED_STATES ? Loss.Constants : Loss.Control;

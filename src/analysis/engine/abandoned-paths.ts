@@ -19,7 +19,12 @@ export function noteLimit(
   // The reserve is released at the first transaction that is not analysed in another file.
   const isInCaller = interpreter.reserve > 0;
   const begins = fn.at.file === interpreter.project.linted.file && namesBegin(fn);
-  addLimit(interpreter, { kind, site, isInCaller, mayHideMistake: !isInCaller && (state.isBusy || begins) });
+  addLimit(interpreter, {
+    kind,
+    site,
+    isInCaller,
+    mayHideMistake: !isInCaller && (state.hasTransactionOrError || begins),
+  });
 }
 
 export function addLimit(interpreter: Interpreter, limit: Limit, entry?: IrFunction): void {

@@ -11,7 +11,7 @@ import { oncePer } from '../../support/memoize.js';
 import { reachableFrom } from '../../support/work-list.js';
 import type { Block, IrFunction, IrModule, Operand } from '../ir/instructions.js';
 import { calleeNameOf } from '../ir/uses.js';
-import { find, keyOf, nodesOf, type Node } from '../project/references.js';
+import { find, constantKeyOf, nodesOf, type Node } from '../project/references.js';
 import type { Project } from '../selection/project.js';
 import { batchOf, inputOf, isSameBatch, onlyValueOf, type Batch } from './batches.js';
 import { isExit } from './calls/reached-code.js';
@@ -28,7 +28,7 @@ const COMPARISONS: Readonly<Record<string, (left: number, right: number) => bool
   '!==': (left, right) => left !== right,
 };
 
-const isSize = (key: Operand): boolean => keyOf(key) === 'length' || keyOf(key) === 'size';
+const isSize = (key: Operand): boolean => constantKeyOf(key) === 'length' || constantKeyOf(key) === 'size';
 
 const isBatch = (node: Node | undefined, batch: Batch): boolean =>
   node !== undefined && isSameBatch(batchOf(node), batch);
@@ -148,7 +148,8 @@ function parameterOf({ root, keys }: Batch, fn: IrFunction): { index: number; ke
   const { code } = root;
   const indexOf = (operand: Operand): number => fn.parameters.findIndex((register) => register === operand);
   // The instruction that takes a parameter has no source: a `load` for `{ rows }`, or else a copy.
-  if (code.op === 'load') return { index: indexOf(code.object), keys: [keyOf(code.key) ?? '', ...keys] };
+  if (code.op === 'load')
+    return { index: indexOf(code.object), keys: [constantKeyOf(code.key) ?? '', ...keys] };
   return { index: 'from' in code ? indexOf(code.from) : -1, keys };
 }
 

@@ -1,7 +1,7 @@
 /* Traces a list back to where it comes from, through the steps that keep it empty or not. */
 import type { Call, Operand, Register, Variable } from '../ir/instructions.js';
 import { calleeNameOf } from '../ir/uses.js';
-import { find, keyOf, nodesOf, type Node } from '../project/references.js';
+import { find, constantKeyOf, nodesOf, type Node } from '../project/references.js';
 
 /** Where a list comes from. For `job.rows.map(toRecord)`, `root` is `job` and `keys` has `rows`. */
 export interface Batch {
@@ -57,9 +57,11 @@ function previousOf(node: Node, keys: readonly string[]): [Node | undefined, rea
   const { code, sources } = node;
   if (code.op === 'read') return [onlyValueOf(code.variable, node), keys];
   // `byTopic[topic]` is taken to be the same list wherever it is written.
-  if (code.op === 'load') return [sources.get(code.object), [keyOf(code.key) ?? '[]', ...keys]];
+  if (code.op === 'load') return [sources.get(code.object), [constantKeyOf(code.key) ?? '[]', ...keys]];
   if (code.op === 'object') {
-    const property = code.properties.findLast(({ key }) => key !== undefined && keyOf(key) === keys[0]);
+    const property = code.properties.findLast(
+      ({ key }) => key !== undefined && constantKeyOf(key) === keys[0],
+    );
     return [property && sources.get(property.value), keys.slice(1)];
   }
   if (code.op === 'move' && code.alternative) {

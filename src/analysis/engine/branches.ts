@@ -141,7 +141,7 @@ function doubtTransactions(state: State, test: Value, side: boolean, site: Site)
  * would otherwise forget which side each path took, and a second `if (isLast)` could contradict the first.
  */
 function keepOutcome({ values }: Interpreter, state: State, test: Value, side: boolean): void {
-  if (!state.isBusy || test.kind !== 'term' || !['!', '===', '<'].includes(test.op)) return;
+  if (!state.hasTransactionOrError || test.kind !== 'term' || !['!', '===', '<'].includes(test.op)) return;
   const outcome = values.constant(side, test.flags & (Flag.Counter | Flag.Numeric));
   state.registers = state.registers.map((value) => (value === test ? outcome : value));
 }

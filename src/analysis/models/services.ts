@@ -65,8 +65,8 @@ function keyOf(token: Value): string {
 export function register(interpreter: Interpreter, state: State, token: Value, service: Service): void {
   const key = keyOf(interpreter.force(state, token));
   const known = servicesOf(interpreter).get(key);
-  if (service.target && !state.isBusy) publish(interpreter, state, [service.target]);
-  if (state.isBusy || (known && known.target !== service.target)) {
+  if (service.target && !state.hasTransactionOrError) publish(interpreter, state, [service.target]);
+  if (state.hasTransactionOrError || (known && known.target !== service.target)) {
     servicesOf(interpreter).set(key, { ...service, target: undefined });
   } else if (known) {
     (known.repeats ??= []).push(service);

@@ -22,7 +22,7 @@ export interface Node {
   hasDefault?: true;
 }
 
-export const keyOf = (operand: Operand | undefined): string | undefined =>
+export const constantKeyOf = (operand: Operand | undefined): string | undefined =>
   typeof operand === 'object' ? String(operand.constant) : undefined;
 
 /** Statements reuse their registers, so an operand comes from the last instruction that assigned it. */
@@ -52,7 +52,7 @@ const indexOf = oncePer((module: IrModule): Map<Subject | undefined, Node[]> => 
   for (const node of module.functions.flatMap((fn) => nodesOf(fn, module))) {
     const { code } = node;
     if ('variable' in code) appendTo(index, code.variable, node);
-    else if ('key' in code) appendTo(index, keyOf(code.key), node);
+    else if ('key' in code) appendTo(index, constantKeyOf(code.key), node);
     else if (code.op === 'closure') appendTo(index, code.fn, node);
     else if (code.op === 'import') appendTo(index, 'import', node);
   }
@@ -128,7 +128,7 @@ export class References {
       nodes.length === 1 ? this.definitionOf(nodes[0], depth + 1) : undefined;
     const propertyOf = (owner: Node | undefined, name: string | undefined): Node | undefined => {
       if (owner?.code.op !== 'object' || name === undefined) return undefined;
-      const written = owner.code.properties.filter(({ key }) => keyOf(key) === name);
+      const written = owner.code.properties.filter(({ key }) => constantKeyOf(key) === name);
       const stored = assignedBy(find(owner.module, 'store', name));
       return only([...written.flatMap(({ value }) => owner.sources.get(value) ?? []), ...stored]);
     };
@@ -143,7 +143,7 @@ export class References {
       case 'load': {
         const owner = only([sources.get(code.object)]);
         const isLibrary = owner?.code.op === 'import' || owner?.code.op === 'global';
-        return isLibrary ? owner : propertyOf(owner, keyOf(code.key));
+        return isLibrary ? owner : propertyOf(owner, constantKeyOf(code.key));
       }
       case 'call': {
         const callee = code.form === 'new' ? only([sources.get(code.callee)]) : undefined;
@@ -218,7 +218,7 @@ export class References {
       // No known file uses the export, so some other code does.
       return names.length > 0 && readers?.length === 0 && !this.ignoresUnusedExports ? undefined : readers;
     }
-    const name = code.op === 'store' ? keyOf(code.key) : undefined;
+    const name = code.op === 'store' ? constantKeyOf(code.key) : undefined;
     if (code.op !== 'store' || name === undefined) return undefined;
     const target = sources.get(code.object);
     if (isThis(target) && module.privateFields.has(name)) return holding(find(module, 'load', name), keys);
@@ -241,17 +241,19 @@ export class References {
       return holding(find(module, 'closure', fn), [RESULT, ...keys]);
     }
     if (code.op === 'object') {
-      const names = code.properties.filter(({ value }) => is(value)).map(({ key }) => keyOf(key));
+      const names = code.properties.filter(({ value }) => is(value)).map(({ key }) => constantKeyOf(key));
       const under = (name?: string): Flow => (name ? this.holdersOf(user, [name, ...keys]) : undefined);
       return all(names.filter((name) => name !== 'constructor').map(under));
     }
     if (first === undefined) return 'use';
-    if (code.op === 'load' && keyOf(code.key)) return keyOf(code.key) === first ? holding([user], rest) : [];
+    if (code.op === 'load' && constantKeyOf(code.key))
+      return constantKeyOf(code.key) === first ? holding([user], rest) : [];
     if (code.op !== 'call' || code.args.some(({ value }) => is(value))) return 'use';
     if (is(code.callee)) return holding([user], rest);
-    if (first === RESULT || keyOf(code.callee) === undefined || keyOf(code.callee) === 'then') return 'use';
+    if (first === RESULT || constantKeyOf(code.callee) === undefined || constantKeyOf(code.callee) === 'then')
+      return 'use';
     // What the holder's methods do with the value is found through their `this`.
-    return keyOf(code.callee) === first ? holding([user], rest.slice(1)) : [];
+    return constantKeyOf(code.callee) === first ? holding([user], rest.slice(1)) : [];
   }
 
   /**

@@ -9,7 +9,7 @@ export const STYLES = { error: 'wrong', warning: 'open' } as const;
 
 const shown = (text: string): string => withVisibleControls(text.replaceAll('\t', '  '));
 
-export const placeOf = ({ file, line, column }: ReportStep): string =>
+export const locationTextOf = ({ file, line, column }: ReportStep): string =>
   withVisibleControls(`${file}:${line}:${column}`);
 
 /** The offset of a column in its line, once that is shown without its indentation. */
@@ -79,7 +79,7 @@ export function sourceLines(report: Report, width: number, paint: Paint): string
   let { file } = report;
   for (const labels of groupsOf(steps, (step) => `${step.file}:${step.line}`)) {
     const [first] = labels;
-    if (first.file !== file) lines.push(`${gutter('┌')} ${placeOf(first)}`);
+    if (first.file !== file) lines.push(`${gutter('┌')} ${locationTextOf(first)}`);
     ({ file } = first);
     const columns = labels.map(({ column }) => column);
     // Only the indentation that the lines of a file share is removed, so that nested code looks nested.

@@ -38,7 +38,7 @@ export interface ExplainedFile {
   readonly unresolvedImports: Explanation['unresolvedImports'];
   readonly ir: string | undefined;
   /** `src/orders.ts:23`. */
-  readonly placeOf: (at: FileLine) => string;
+  readonly lineTextOf: (at: FileLine) => string;
 }
 
 const covers = ({ loc }: TSESTree.Node, line: number): boolean =>
@@ -104,7 +104,7 @@ function explain(
     unresolvedCalls: unresolvedCalls(sourceCode, analysis, isKafkaProject),
     unresolvedImports: explanation.unresolvedImports,
     ir: withIr ? explanation.ir() : undefined,
-    placeOf: (at) => `${nameOf(at.file)}:${at.line}`,
+    lineTextOf: (at) => `${nameOf(at.file)}:${at.line}`,
   };
 }
 

@@ -27,10 +27,10 @@ function subjectsText(subjects: ReadonlySet<StopSubject>): string {
   ]);
 }
 
-function evidenceText(evidence: ClientEvidence, { placeOf }: ExplainedFile): string {
+function evidenceText(evidence: ClientEvidence, { lineTextOf }: ExplainedFile): string {
   switch (evidence.kind) {
     case 'created':
-      return `the producer is made at ${placeOf(evidence.at)}`;
+      return `the producer is made at ${lineTextOf(evidence.at)}`;
     case 'setting':
       return `the \`modules\` setting describes '${evidence.key}'`;
     case 'runner':
@@ -59,11 +59,11 @@ function testText({ test }: Stop): string {
   return ` (\`${shortCode(test.text)}\`${listed.length > 0 ? ` lets through ${LIST.format(listed)}` : ''})`;
 }
 
-const stopText = (stop: Stop, { placeOf }: ExplainedFile): string =>
-  `${placeOf(stop.at)}  ${subjectsText(stop.subjects)}: ${reasonText(stop)}${testText(stop)}`;
+const stopText = (stop: Stop, { lineTextOf }: ExplainedFile): string =>
+  `${lineTextOf(stop.at)}  ${subjectsText(stop.subjects)}: ${reasonText(stop)}${testText(stop)}`;
 
-const droppedText = (dropped: DroppedFindings, { placeOf }: ExplainedFile): string =>
-  `${placeOf(dropped.at)}  ${[...dropped.kinds].map((kind) => ruleOf(kind).name).join(', ')}: ${reasonText(dropped)}`;
+const droppedText = (dropped: DroppedFindings, { lineTextOf }: ExplainedFile): string =>
+  `${lineTextOf(dropped.at)}  ${[...dropped.kinds].map((kind) => ruleOf(kind).name).join(', ')}: ${reasonText(dropped)}`;
 
 const reportText = (
   { place, rule, kind, message, suppressed }: ExplainedReport,
@@ -82,13 +82,13 @@ function transactionLines(
 ): string[] {
   const place = `${file.name}:${node.loc.start.line}`;
   const within = functionNameAt(node);
-  const begun = begin && file.placeOf(begin);
+  const begun = begin && file.lineTextOf(begin);
   const origin = !begun ? ', begun by other code' : begun === place ? '' : `, begun at ${begun}`;
   return [
     `${place}  Transaction${within === undefined ? '' : ` in \`${within}\``}${origin}`,
     ...indented([
       `Client: ${client} (${evidenceText(evidence, file)})`,
-      ...new Set(entries.map(({ at, kind }) => `Entry point: ${file.placeOf(at)}, ${entryText(kind)}`)),
+      ...new Set(entries.map(({ at, kind }) => `Entry point: ${file.lineTextOf(at)}, ${entryText(kind)}`)),
       ...section(
         'Reports',
         reports.map((report) => reportText(report, file)),
@@ -131,11 +131,11 @@ export function explanationLines(file: ExplainedFile): string[] {
     section('Limits reached', file.limits.map(placed)),
     section(
       'Paths were dropped in these functions to save work, so reports may be missing',
-      file.prunedFunctions.map(file.placeOf),
+      file.prunedFunctions.map(file.lineTextOf),
     ),
     section(
       `The rules skip each of these functions, because ${SKIP_REASONS['harmless-caller']}`,
-      file.harmlessFunctions.map(file.placeOf),
+      file.harmlessFunctions.map(file.lineTextOf),
     ),
     section('Calls not traced to a client', file.unresolvedCalls.map(placed)),
     section(

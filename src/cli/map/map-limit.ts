@@ -1,7 +1,7 @@
 import { dirname, resolve } from 'node:path';
 import type { ReachedLimit } from '../../analysis/result.js';
 import type { MapLimit } from './handling-map.js';
-import { placeOf } from './places.js';
+import { startOf } from './places.js';
 
 const LIMITS: Readonly<Record<ReachedLimit['kind'], string>> = {
   states: 'the number of states at one point',
@@ -26,5 +26,5 @@ export function mapLimitOf(
   const limit = maximum === undefined ? LIMITS[kind] : `${LIMITS[kind]} (${maximum.toLocaleString('en-US')})`;
   const where = remote ? ` in ${nameOf(resolve(dirname(realFile), remote.file))}:${remote.line}` : '';
   const message = `The analysis reached its limit on ${limit}${where}. Paths and reports may be missing.`;
-  return { kind, place: placeOf(node), message };
+  return { kind, place: startOf(node), message };
 }

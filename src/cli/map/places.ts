@@ -1,7 +1,7 @@
 import type { TSESTree } from '@typescript-eslint/utils';
 import type { Place, TransactionTable } from './handling-map.js';
 
-export const placeOf = ({ loc: { start } }: TSESTree.Node): Place => ({
+export const startOf = ({ loc: { start } }: TSESTree.Node): Place => ({
   line: start.line,
   column: start.column + 1,
 });

@@ -3,7 +3,7 @@ import type { Finding } from '../../analysis/result.js';
 import type { Rule } from '../../rules/create-rule.js';
 import { rules, type RuleName } from '../../rules/index.js';
 import type { HandlingMap, MapReport } from './handling-map.js';
-import { placeOf } from './places.js';
+import { startOf } from './places.js';
 
 const RULES = new Map<FindingKind, Rule>(
   Object.values(rules).flatMap((rule) => rule.kinds.map((kind) => [kind, rule])),
@@ -28,7 +28,7 @@ export function reportOf(finding: Finding, index: number): MapReport {
   return {
     number: index + 1,
     rule: rule.name as RuleName,
-    place: placeOf(finding.node),
+    place: startOf(finding.node),
     message: rule.text(finding),
   };
 }

@@ -28,7 +28,7 @@ import type {
   TransactionTable,
 } from './handling-map.js';
 import { pathsKey, pathsOf } from './paths.js';
-import { placeOf } from './places.js';
+import { startOf } from './places.js';
 import { shortCode } from '../../support/short-code.js';
 import { isAboutHandling, reportOf } from './reports.js';
 import { worstOf } from './verdicts.js';
@@ -57,8 +57,16 @@ const relevant = (coverage: Covered): Covered =>
   );
 
 /** The findings that the table of a transaction lists, in source order. */
-export function findingsIn({ calls, own, withoutError }: RecordedTransaction<Finding>): Finding[] {
-  const coverage = relevant([...calls.flatMap((call) => call.coverage), ...own.coverage, ...withoutError]);
+export function findingsIn({
+  calls,
+  applicationErrors,
+  withoutError,
+}: RecordedTransaction<Finding>): Finding[] {
+  const coverage = relevant([
+    ...calls.flatMap((call) => call.coverage),
+    ...applicationErrors.coverage,
+    ...withoutError,
+  ]);
   return [...new Set(coverage.flatMap(({ finding }) => finding ?? []))].sort(
     (a, b) => a.node.range[0] - b.node.range[0],
   );
@@ -71,7 +79,7 @@ const numbersOf = (coverage: Covered, { findings }: Context): number[] =>
 function reportedPaths(coverage: Covered, kindOf: (kind: FindingKind) => MapStep['kind']): Path[] {
   const kinds = new Map(coverage.map(({ finding, kind }) => [finding, kindOf(kind)]));
   return [...kinds].flatMap(([finding, kind]) =>
-    finding ? [[{ kind, words: stepWords(kind, 'own'), place: placeOf(finding.node) }]] : [],
+    finding ? [[{ kind, words: stepWords(kind, 'own'), place: startOf(finding.node) }]] : [],
   );
 }
 
@@ -145,7 +153,7 @@ const inReadingOrder = (a: OperationLine, b: OperationLine): number =>
   a.call.column - b.call.column;
 
 export function tableOf(transaction: RecordedTransaction<Finding>, options: TableOptions): TransactionTable {
-  const { kind, client, begin, node, calls, own, withoutError } = transaction;
+  const { kind, client, begin, node, calls, applicationErrors, withoutError } = transaction;
   const context = { ...options, findings: findingsIn(transaction) };
   const operations = calls.map((call): OperationLine => ({
     operation: call.table.operation,
@@ -154,8 +162,8 @@ export function tableOf(transaction: RecordedTransaction<Finding>, options: Tabl
     cells: CATEGORIES.map((category) => cellOf(call, category, context)),
   }));
   const lines: OwnLine[] = [];
-  if (own.timelines.length + relevant(own.coverage).length > 0) {
-    lines.push({ of: 'own', ...assess(own, 1n, { operation: 'own' }, context) });
+  if (applicationErrors.timelines.length + relevant(applicationErrors.coverage).length > 0) {
+    lines.push({ of: 'own', ...assess(applicationErrors, 1n, { operation: 'own' }, context) });
   }
   const mistakes = relevant(withoutError);
   const ways = reportedPaths(mistakes, (mistake) => DESCRIPTORS[mistake].stepWithoutError ?? 'goes-on');
@@ -167,7 +175,7 @@ export function tableOf(transaction: RecordedTransaction<Finding>, options: Tabl
     client,
     within: node && functionNameAt(node),
     begun: begin && options.placeAt(begin),
-    ...(node && begin?.file !== undefined && { via: placeOf(node) }),
+    ...(node && begin?.file !== undefined && { via: startOf(node) }),
     operations: operations.sort(inReadingOrder),
     own: lines,
     reports: context.findings.map(reportOf),

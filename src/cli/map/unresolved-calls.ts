@@ -3,7 +3,7 @@ import type { Analysis } from '../../analysis/result.js';
 import { SETTINGS_KEY } from '../../settings.js';
 import type { Source } from '../../support/syntax/estree.js';
 import type { UnresolvedCall } from './handling-map.js';
-import { placeOf } from './places.js';
+import { startOf } from './places.js';
 import { shortCode } from '../../support/short-code.js';
 import { untracedBegins, type UntracedBegin } from '../../analysis/results/notes/untraced-begins.js';
 
@@ -15,7 +15,7 @@ function describe(source: Source, { call, specifier }: UntracedBegin): Unresolve
       ? `annotate it with the client's type, or turn on \`${settings}.types\``
       : `describe '${specifier}' in \`${settings}.modules\``;
   return {
-    place: placeOf(call),
+    place: startOf(call),
     code,
     setting: specifier === undefined ? 'types' : 'modules',
     message: `\`${code}\` was not analysed: its receiver could not be traced to a Kafka client. If it is a producer, ${remedy}.`,

@@ -6,7 +6,7 @@ import { isFirstOnLine, layoutOf, lineStart } from './layout.js';
  * If a change removes the brace of `} // end of the retry`, the comment would join the code before it. This
  * adds the line break that keeps it on a line of its own.
  */
-export function withCommentsApart(source: Source, change: Change): Change {
+export function withCommentsOnOwnLines(source: Source, change: Change): Change {
   const breaks = source.getAllComments().flatMap((comment) => {
     const [start] = comment.range;
     const brace = source.getTokenBefore(comment, { includeComments: true });

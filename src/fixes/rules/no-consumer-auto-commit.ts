@@ -18,7 +18,7 @@ function settingOf({ client, detail }: Finding): readonly [key: string, block?: 
 
 const switchedOff = (key: string): string => `${key === NATIVE_KEY ? `'${key}'` : key}: false`;
 
-function placeOf(finding: Finding): string {
+function settingsTextOf(finding: Finding): string {
   const { method = '' } = profileOf(finding.client).consumer?.autoCommit ?? {};
   if (finding.detail === 'options') return `the options of \`${method}()\``;
   const [, block] = settingOf(finding);
@@ -28,7 +28,7 @@ function placeOf(finding: Finding): string {
 /** How the client switches auto-commit off, and where. */
 export const autoCommitSettingOf = (finding: Finding): { setting: string; place: string } => ({
   setting: switchedOff(settingOf(finding)[0]),
-  place: placeOf(finding),
+  place: settingsTextOf(finding),
 });
 
 /** Switches auto-commit off in the options of the reported call. */

@@ -21,7 +21,7 @@ import { isTested } from '../editing/dead-branch.js';
 import { alwaysEnds } from '../editing/loops.js';
 import { deleted } from '../editing/removal.js';
 import { isSameCode } from '../editing/statements.js';
-import { withCommentsApart } from '../editing/trailing-comments.js';
+import { withCommentsOnOwnLines } from '../editing/trailing-comments.js';
 import { doesOnly } from '../effects.js';
 import { isBackoff } from './backoff.js';
 import { changeOf, edited, originalOf, sourceOf, type Draft } from './draft.js';
@@ -69,7 +69,7 @@ export function simplified(
     const nodes = nodesIn(source, source.ast);
     const change = nextStep(context, draft, nodes, between, rewrites);
     if (change) {
-      draft = edited(context, draft, withCommentsApart(source, change));
+      draft = edited(context, draft, withCommentsOnOwnLines(source, change));
     } else if (hasLeftover(context, draft, nodes) || (between.length > 0 && reversesTest(context, draft))) {
       break;
     } else {

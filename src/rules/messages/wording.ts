@@ -86,7 +86,7 @@ function methodOf({ client, operation, call, remoteCall, method }: Finding): str
   return isNamed ? called : (method ?? methodsOf(client, operation)[0]?.name ?? operation);
 }
 
-const placeOf = (node: TSESTree.Node, remote: RemoteLocation | undefined): string =>
+const lineTextOf = (node: TSESTree.Node, remote: RemoteLocation | undefined): string =>
   remote ? `${remote.file}:${remote.line}` : `line ${node.loc.start.line}`;
 
 /** What to do with the records of a commit that may have succeeded. */
@@ -155,11 +155,11 @@ export function wordsOf(finding: Finding, about?: readonly Category[]): Words {
   const method = `\`${methodOf(finding)}()\``;
   const label = finding.clientName;
   const remote = finding.remoteRelated ?? (finding.related ? undefined : finding.remoteCall);
-  const place = placeOf(finding.related ?? finding.call, remote);
+  const place = lineTextOf(finding.related ?? finding.call, remote);
   return {
     ...finding.quoted,
     method,
-    call: `${method} (${placeOf(finding.call, finding.remoteCall)})`,
+    call: `${method} (${lineTextOf(finding.call, finding.remoteCall)})`,
     error: errorPhrase(finding, about),
     recovery: recoveryAdvice(finding),
     leaveRecords:

@@ -27,7 +27,7 @@ import type { DetailOf } from '../finding-kind.js';
  * Where to report: the call that leads to the operation, in the handler or else in the loop that continued
  * after the error.
  */
-const placeOf = ({ loop }: ErrorRecord, { handler }: ErrorOrigin, site: Site): Site =>
+const reportedSiteOf = ({ loop }: ErrorRecord, { handler }: ErrorOrigin, site: Site): Site =>
   callFrom(handler && isWithin(site, handler) ? handler : loop, site);
 
 export const defunctReuse: Check = (context) => {
@@ -52,7 +52,7 @@ export const defunctReuse: Check = (context) => {
       reportError(context, origin, {
         kind: 'defunct-reuse',
         detail: detail === 'reused' && has(error, Status.Reconnected) ? 'reconnected' : detail,
-        site: detail === 'pooled' ? callFrom(origin.handler, site) : placeOf(error, origin, site),
+        site: detail === 'pooled' ? callFrom(origin.handler, site) : reportedSiteOf(error, origin, site),
         offender: site,
         // A handler that reuses the producer itself has the report, and may still rethrow.
         endedBy:

@@ -61,7 +61,7 @@ export const missingOffsets: Check = ({ interpreter, report }) => {
     // A callback passed to unknown code is not executed. If it captures the transaction, it may send the
     // offsets.
     calledUnknown(_, { state, args }) {
-      if (!state.isBusy || !args.some(({ kind }) => kind === 'closure')) return;
+      if (!state.hasTransactionOrError || !args.some(({ kind }) => kind === 'closure')) return;
       const given = reachable(interpreter.values, state, args, 'all');
       for (const { begin, handle } of state.sessions) if (begin && given.has(handle)) withOffsets.add(begin);
     },

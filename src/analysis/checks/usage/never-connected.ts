@@ -19,7 +19,7 @@ import type { Value } from '../../domain/values.js';
 import type { Interpreter } from '../../engine/interpreter.js';
 import { calleeNameOf, instructionsOf } from '../../ir/uses.js';
 import type { OperationEvent } from '../../kafka/events.js';
-import { keyOf, nodesOf, type Node } from '../../project/references.js';
+import { constantKeyOf, nodesOf, type Node } from '../../project/references.js';
 import { namesBegin } from '../../selection/relevance.js';
 import { about, type Check, type CheckReport } from '../check.js';
 import { useOfClientMember } from '../queries/client-members.js';
@@ -37,7 +37,7 @@ function privateFieldsOf({ shared, project: { linted } }: Interpreter, producer:
     names.every((name) => linted.privateFields.has(name)) &&
     linted.functions
       .flatMap((fn) => nodesOf(fn, linted))
-      .filter(({ code }) => code.op === 'load' && names.includes(keyOf(code.key) ?? ''))
+      .filter(({ code }) => code.op === 'load' && names.includes(constantKeyOf(code.key) ?? ''))
       .every(isReceiver);
   return isPrivate ? names : [];
 }
@@ -106,7 +106,7 @@ export const neverConnected: Check = ({ interpreter, report }) => {
         const isAlone = inRoutes.has(producer) || (send !== undefined && isCreatedPrivately(send));
         const isOwn = isAlone ? !isExportedOrReturned(interpreter, producer) : fields.length > 0;
         const isOther = ({ code }: Node): boolean => {
-          const field = code.op === 'load' ? keyOf(code.key) : undefined;
+          const field = code.op === 'load' ? constantKeyOf(code.key) : undefined;
           if (field !== undefined && fields.length > 0) return !fields.includes(field);
           return looksLikeOtherClient(field ?? (code.op === 'read' ? code.variable.name : ''));
         };

@@ -49,7 +49,7 @@ function identityOf(interpreter: Interpreter, creation: Creation): string | unde
  * Where to report: the outermost call that creates this runner but not its rival. One factory function may
  * create both.
  */
-const placeOf = ({ site }: Runner, rival: Runner): Site =>
+const reportedSiteOf = ({ site }: Runner, rival: Runner): Site =>
   site.chain.find(({ at }, index) => at !== rival.site.chain[index]?.at) ?? site;
 
 export const rivalRunners: Check = ({ interpreter, report }) => {
@@ -132,7 +132,7 @@ export const rivalRunners: Check = ({ interpreter, report }) => {
       );
       for (const a of kept) for (const b of kept) if (canCoexist(a, b)) compare(a, b);
       for (const [runner, rival] of rivals) {
-        const site = isOwn(runner) ? placeOf(runner, rival) : firstRuns.get(runner);
+        const site = isOwn(runner) ? reportedSiteOf(runner, rival) : firstRuns.get(runner);
         const call = about({ client: runner.shape.client, operation: 'begin', site: rival.site });
         if (site) report({ ...call, kind: 'concurrent', detail: 'two-runners', site });
       }

@@ -6,7 +6,7 @@
 import { contains } from '../../domain/sites.js';
 import type { IrModule, Item, Location, Operand } from '../../ir/instructions.js';
 import { readSource } from '../../project/file-system.js';
-import { keyOf, nodesOf, type Node } from '../../project/references.js';
+import { constantKeyOf, nodesOf, type Node } from '../../project/references.js';
 import type { AnalysisScope } from '../../selection/scope.js';
 import { modulesBehind } from './mentioned-code.js';
 
@@ -28,15 +28,15 @@ interface Definition {
 function definitionsBy({ code, sources }: Node): Definition[] {
   const define = (name: string | undefined, value: Operand, at: Location): Definition => {
     const source = sources.get(value)?.code;
-    return { name, text: keyOf(value), at: source && 'at' in source ? source.at : at };
+    return { name, text: constantKeyOf(value), at: source && 'at' in source ? source.at : at };
   };
   switch (code.op) {
     case 'write':
       return [define(code.variable.name, code.from, code.at)];
     case 'store':
-      return [define(keyOf(code.key), code.from, code.at)];
+      return [define(constantKeyOf(code.key), code.from, code.at)];
     case 'object':
-      return code.properties.map(({ key, value, at }) => define(keyOf(key), value, at));
+      return code.properties.map(({ key, value, at }) => define(constantKeyOf(key), value, at));
     default:
       return [];
   }
@@ -68,7 +68,7 @@ export function eventAtPath(path: readonly string[], module: IrModule, scope: An
 
 /** The event that the argument of an `emit()` or an `on()` names. */
 export function eventInArgument({ value, at }: Item, module: IrModule, scope: AnalysisScope): EventName {
-  const text = keyOf(value);
+  const text = constantKeyOf(value);
   if (text !== undefined) return { text };
   const written = readSource(module.file)?.slice(at.start, at.end) ?? '';
   const isPath = /^[\w$.]+$/.test(written);

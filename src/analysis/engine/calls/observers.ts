@@ -16,7 +16,7 @@ import type { State } from '../../domain/state.js';
 import { STOPPING_METHODS } from '../../domain/stopping-methods.js';
 import type { Instruction, Location } from '../../ir/instructions.js';
 import {
-  keyOf,
+  constantKeyOf,
   nodesOf,
   References,
   RESULT,
@@ -146,20 +146,20 @@ export class Observers {
   ): Flow {
     const { code, sources } = user;
     if (code.op === 'store') {
-      const isReplaced = (keyOf(code.key) ?? keys[0]) === (keys[0] ?? 'emit');
+      const isReplaced = (constantKeyOf(code.key) ?? keys[0]) === (keys[0] ?? 'emit');
       const stored = this.#references.definitionOf(sources.get(code.from));
       const isOwn = keys.length > 1 ? stored?.code.op === 'object' : stored === emitter;
       return isReplaced && !isOwn ? undefined : [];
     }
-    if (code.op === 'load') return LISTENING.test(keyOf(code.key) ?? 'on') ? undefined : [];
+    if (code.op === 'load') return LISTENING.test(constantKeyOf(code.key) ?? 'on') ? undefined : [];
     if (code.op !== 'call') {
       return isBranch(user) || (code.op === 'prim' && user.users.some(isBranch)) ? [] : undefined;
     }
     if (code.form === 'super' || this.#isLogger(user)) return [];
-    const method = keyOf(code.callee);
+    const method = constantKeyOf(code.callee);
     if (method === undefined || keys.length > 0 || isArgumentOf(user, node)) return undefined;
     const [name, listener] = code.args.map(({ value }) => value);
-    const event = keyOf(name);
+    const event = constantKeyOf(name);
     if (
       LISTENING.test(method) &&
       (event === undefined || isEvent(event)) &&
@@ -216,9 +216,9 @@ export class Observers {
       return !LOCAL_RESOURCES.test(this.libraryOf(made)) || this.#isWatched(made);
     }
     // An `error` event throws if it has no listener.
-    const name = event ?? keyOf(code.args[0]?.value) ?? 'error';
+    const name = event ?? constantKeyOf(code.args[0]?.value) ?? 'error';
     const isOverridden =
-      made.code.op === 'object' && made.code.properties.some(({ key }) => keyOf(key) === 'emit');
+      made.code.op === 'object' && made.code.properties.some(({ key }) => constantKeyOf(key) === 'emit');
     if (
       calleeNameOf(code) !== 'emit' ||
       name === 'error' ||

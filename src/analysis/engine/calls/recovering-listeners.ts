@@ -17,7 +17,7 @@ import { calleeNameOf, instructionsOf, isUnused } from '../../ir/uses.js';
 import { readSource } from '../../project/file-system.js';
 import { errorHandlerFilesNear, filesMentioningNear, importersOf } from '../../project/package-index.js';
 import { loadModule } from '../../project/parse.js';
-import { keyOf, type Node } from '../../project/references.js';
+import { constantKeyOf, type Node } from '../../project/references.js';
 import { isOwnPath } from '../../project/resolution/packages.js';
 import { mentions } from '../../project/scan.js';
 import { importedFiles } from '../../project/source-files.js';
@@ -40,7 +40,7 @@ function recovers(node: Node): boolean {
   if (isExit(node)) return true;
   if (code.op === 'call') return isRecoveringName(calleeNameOf(code));
   if (code.op === 'write') return code.variable.depth < fn.depth && looksLikeProducer(code.variable.name);
-  return code.op === 'store' && looksLikeProducer(keyOf(code.key) ?? '');
+  return code.op === 'store' && looksLikeProducer(constantKeyOf(code.key) ?? '');
 }
 
 /** An event that a failure leads to. */
@@ -116,7 +116,7 @@ function listenersAddedBy(call: Call, module: IrModule, scope: AnalysisScope): L
   }
   const [first, second] = call.args;
   if (!first || !second || !LISTENING.test(calleeNameOf(call))) return [];
-  const awaited = keyOf(second.value);
+  const awaited = constantKeyOf(second.value);
   if (awaited !== undefined) {
     return [{ kind: 'call', event: { text: awaited }, ...waiterOf(call, module, scope) }];
   }

@@ -29,7 +29,7 @@ const skippedCallbacks = oncePer<Interpreter, [], Map<Value, Set<IrFunction>>>((
  * second attempt, which would otherwise get another value for the same list.
  */
 export function skipsCallback(interpreter: Interpreter, state: State, items: Value, fn: IrFunction): boolean {
-  if (!state.isBusy) {
+  if (!state.hasTransactionOrError) {
     addTo(skippedCallbacks(interpreter), items, fn);
     return true;
   }

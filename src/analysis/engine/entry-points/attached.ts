@@ -21,8 +21,8 @@ export function attach(
 ): void {
   // A value stored during a transaction or after an error holds only on this path, so it must not be visible
   // to all handlers.
-  if (state.isBusy) interpreter.attached.delete(name);
-  const members = state.isBusy ? undefined : transactingMembersOf(interpreter, state, value);
+  if (state.hasTransactionOrError) interpreter.attached.delete(name);
+  const members = state.hasTransactionOrError ? undefined : transactingMembersOf(interpreter, state, value);
   if (!members) return;
   publish(interpreter, state, [value]);
   interpreter.attached.set(name, (owner) => (isOwner(owner) ? value : undefined));

@@ -119,14 +119,18 @@ function canSkip(
   call: Invocation,
   statistics: CallStatistics,
 ): boolean {
-  const { isBusy } = call.state;
+  const { hasTransactionOrError } = call.state;
   const isAffordable = statistics.calls > 0 && statistics.steps < COSTLY_STEPS.entryPoint;
   const isNeeded = statistics.isNeeded || (isAffordable && mayBuildRecords(interpreter, fn, call));
   if (isNeeded || isProtected(call.state, statistics)) return false;
-  if (!isBusy && interpreter.pruning.costlyPlaces.has(fn.at) && !interpreter.project.isRelevant(fn)) {
+  if (
+    !hasTransactionOrError &&
+    interpreter.pruning.costlyPlaces.has(fn.at) &&
+    !interpreter.project.isRelevant(fn)
+  ) {
     return getsOnlyData(interpreter, call);
   }
-  const canSkipHere = isBusy || interpreter.previous ? canSkipWhileBusy : canSkipWhileIdle;
+  const canSkipHere = hasTransactionOrError || interpreter.previous ? canSkipWhileBusy : canSkipWhileIdle;
   return interpreter.pruning.hasReached(Stage.Costly) && canSkipHere(interpreter, fn, call, statistics);
 }
 
@@ -183,9 +187,13 @@ export function prunedCall(
   if (!frame || rowIteration || closure.fn.kind === 'constructor' || frame.closure.fn.kind === 'module') {
     return execute();
   }
-  const statistics = pruning.placeOf(site, closure.fn);
+  const statistics = pruning.statisticsOf(site, closure.fn);
   statistics.isOnSuccessPath ||= state.isOnSuccessPath && !interpreter.previous;
-  if (pruning.hasGivenUp(closure.fn) && !interpreter.previous && (state.errors.length > 0 || !state.isBusy)) {
+  if (
+    pruning.hasGivenUp(closure.fn) &&
+    !interpreter.previous &&
+    (state.errors.length > 0 || !state.hasTransactionOrError)
+  ) {
     return giveUp(interpreter, closure, call);
   }
   const isSkipped = canSkip(interpreter, closure, call, statistics);
@@ -194,7 +202,7 @@ export function prunedCall(
     return isSkipped ? skip(interpreter, closure, call) : [];
   }
   const { steps } = pruning;
-  const { isBusy } = state;
+  const { hasTransactionOrError } = state;
   const outcomes = execute();
   statistics.calls++;
   statistics.steps += pruning.steps - steps;
@@ -203,11 +211,12 @@ export function prunedCall(
     outcomes.some(
       (outcome) =>
         outcome.state.errors.length === 0 &&
-        ((outcome.state.isBusy && !isBusy) || returnsTrackedValue(interpreter, outcome)),
+        ((outcome.state.hasTransactionOrError && !hasTransactionOrError) ||
+          returnsTrackedValue(interpreter, outcome)),
     );
   const isCostly =
     pruning.hasReached(Stage.Costly) &&
-    pruning.steps - steps > Math.max(COSTLY_STEPS.minorEntryPoint, CHEAP_CALL);
-  if (isCostly && !isBusy && !statistics.isNeeded) pruning.costlyPlaces.add(closure.fn.at);
+    pruning.steps - steps > Math.max(COSTLY_STEPS.entryPointPrunedEarly, CHEAP_CALL);
+  if (isCostly && !hasTransactionOrError && !statistics.isNeeded) pruning.costlyPlaces.add(closure.fn.at);
   return outcomes;
 }

@@ -61,7 +61,9 @@ export class UnreachedTransactions {
   /** The states that run a block, given those that pruning has kept. */
   select(block: Block, all: State[], kept: State[]): State[] {
     if (kept.length === all.length || this.unreached.size === 0) return kept;
-    const dropped = all.filter((state) => state.isOnSuccessPath && !state.isBusy && !kept.includes(state));
+    const dropped = all.filter(
+      (state) => state.isOnSuccessPath && !state.hasTransactionOrError && !kept.includes(state),
+    );
     if (this.interpreter.pruning.steps < this.#resumedUntil) return [...kept, ...dropped];
     for (const state of dropped) this.#dropped.push([block, state.fork()]);
     return kept;

@@ -20,7 +20,7 @@ export function noteWrapper(
   result: Value,
   { args: [inner], code }: Invocation,
 ): void {
-  if (!inner || state.isBusy || code?.isAwaited || code?.isDiscarded) return;
+  if (!inner || state.hasTransactionOrError || code?.isAwaited || code?.isDiscarded) return;
   // A method of an object, such as `body('id').custom(check)`, takes a callback for its own purposes.
   if (!/^[^()]*:[^()]*\(\)$/.test(libraryNameOf(result) ?? '')) return;
   if (TAKES_OPTIONS.test(libraryNameOf(result) ?? '')) return;

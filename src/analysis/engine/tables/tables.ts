@@ -42,7 +42,7 @@ export function holdsError(interpreter: Interpreter, state: State, { frame, site
  */
 export function isSetUp(interpreter: Interpreter, state: State, { frame }: Position): boolean {
   const fn = frame?.closure.fn;
-  if (!fn || state.isBusy || frame.buildsException) return false;
+  if (!fn || state.hasTransactionOrError || frame.buildsException) return false;
   return (
     fn.kind === 'module' || fn.kind === 'constructor' || (!fn.isAsync && !interpreter.project.isRelevant(fn))
   );

@@ -52,7 +52,7 @@ interface Handling {
 interface Group extends Omit<RecordedTransaction<Finding>, 'calls'> {
   readonly calls: Map<string, Handling & { table: VariantTable; at: Position; text: string }>;
   /** What follows the application's own errors in this transaction. */
-  readonly own: Handling;
+  readonly applicationErrors: Handling;
   /** The findings that need no error, such as an early return. */
   readonly withoutError: Coverage<Finding>[];
 }
@@ -131,7 +131,9 @@ class Transactions {
     for (const { origin, client, tree } of recorder.groups) {
       const handling = origin.call
         ? this.#handlingOf(origin.call)
-        : client && !origin.commit && this.#group('transaction', client, origin.begin, origin.site).own;
+        : client &&
+          !origin.commit &&
+          this.#group('transaction', client, origin.begin, origin.site).applicationErrors;
       if (handling && !trees.get(handling)?.push(tree)) trees.set(handling, [tree]);
     }
     for (const [{ timelines }, all] of trees) timelines.push(...timelinesUnder(all, this.#positionOf));
@@ -153,7 +155,7 @@ class Transactions {
       begin: begin && this.#positionOf(begin),
       node,
       calls: new Map(),
-      own: { timelines: [], coverage: [] },
+      applicationErrors: { timelines: [], coverage: [] },
       withoutError: [],
     };
     this.#groups.set(key, group);
@@ -186,11 +188,11 @@ class Transactions {
 
   /** Attaches an open transaction to each error that leaves it open, or to the transaction itself. */
   #coverLeftOpen(begin: OperationCall, finding: Finding | undefined): void {
-    const { calls, own, withoutError } = this.#groupOf(begin);
+    const { calls, applicationErrors, withoutError } = this.#groupOf(begin);
     const cover = ({ coverage }: Handling, mask: bigint): boolean =>
       mask !== 0n && coverage.push({ finding, kind: 'left-open', mask }) > 0;
     const covered = [
-      cover(own, leftOpenVariants(own)),
+      cover(applicationErrors, leftOpenVariants(applicationErrors)),
       ...[...calls.values()].map((call) =>
         cover(call, leftOpenVariants(call) & ~maskOf(call.table, 'application-recoverable')),
       ),
@@ -204,7 +206,7 @@ class Transactions {
     if (origin) {
       const { coverage } = origin.call
         ? this.#handlingOf(origin.call)
-        : this.#group('transaction', client, origin.begin, origin.site).own;
+        : this.#group('transaction', client, origin.begin, origin.site).applicationErrors;
       coverage.push({ finding, kind, mask: origin.mask });
       return;
     }

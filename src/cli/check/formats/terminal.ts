@@ -15,7 +15,7 @@ import {
   type RecipePointer,
   type Report,
 } from '../result.js';
-import { placeOf, sourceLines, STYLES } from '../source-lines.js';
+import { locationTextOf, sourceLines, STYLES } from '../source-lines.js';
 import { noteGroups } from './note-groups.js';
 
 const INDENT = '  ';
@@ -29,7 +29,7 @@ const labelled = (label: string, text: string, width: number, paint: Paint): str
 function headOf(report: Report, paint: Paint): string {
   const { severity, rule, fix } = report;
   const id = withVisibleControls(`${NAMESPACE}/${rule}${fix ? ' (fixable)' : ''}`);
-  return `${paint('strong', placeOf(report))} ${paint(STYLES[severity], severity)} ${paint('faint', id)}`;
+  return `${paint('strong', locationTextOf(report))} ${paint(STYLES[severity], severity)} ${paint('faint', id)}`;
 }
 
 function reportLines(report: Report, width: number, paint: Paint): string[] {

@@ -10,7 +10,7 @@ import {
   sourceValueOf,
 } from '../../../engine/calls/reached-code.js';
 import type { Interpreter } from '../../../engine/interpreter.js';
-import { keyOf, type Node } from '../../../project/references.js';
+import { constantKeyOf, type Node } from '../../../project/references.js';
 
 /** The callee, followed by the arguments. Empty if the value is not the result of a call. */
 function callOf(interpreter: Interpreter, value: Value): readonly Value[] {
@@ -66,7 +66,7 @@ function mayUseState(interpreter: Interpreter, { code, sources }: Node): boolean
     // `totals[id]` and `gauges.level` may change, unlike a field of a parameter or `EventType.Closed`.
     const owner = sources.get(code.object)?.code;
     const isOuter = owner?.op === 'import' || (owner?.op === 'read' && owner.variable.depth === 0);
-    return isOuter && !/^[A-Z]/.test(keyOf(code.key) ?? '');
+    return isOuter && !/^[A-Z]/.test(constantKeyOf(code.key) ?? '');
   }
   if (code.op !== 'call') return code.op === 'step';
   const name = code.path.at(-1) ?? '';
