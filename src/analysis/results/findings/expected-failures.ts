@@ -19,8 +19,9 @@ function withExpectedFailure(finding: Finding, all: readonly Finding[]): Finding
   const alike = all.filter((other) => isSameHandling(other, finding));
   for (const operation of EXPECTED_TO_FAIL) {
     if (operation === finding.operation) break;
-    const describedAs = alike.find((other) => other.operation === operation);
-    if (describedAs) return { ...finding, describedAs };
+    const expected = alike.find((other) => other.operation === operation);
+    // Only the finding of an init or a begin knows that the handler is in a consumer's start-up.
+    if (expected) return { ...finding, describedAs: { ...expected, startsConsumer: finding.startsConsumer } };
   }
   return finding;
 }
