@@ -6,7 +6,7 @@ import { offersOf } from './offered.js';
 
 it.each([
   ['Kafka', /^unsafe: Remove the retry, and send once\. A timeout will now fail the call\.$/],
-  ['any', /^none: The producer is not known to be replaced/],
+  ['any', /^none: Removing the retry is not enough/],
 ])('knows that a producer lasts for one call only if its client is traced: %s', (type, summary) => {
   const code = `
 import type { Kafka } from 'kafkajs';

@@ -22,11 +22,8 @@ export async function publish(record) {
 
 it.each([
   ['publish({}).catch(() => process.exit(1));', /^editor: .*callers in other files/],
-  [
-    'setInterval(() => publish({}).catch(console.error), 10);',
-    /^none: The producer is not known to be replaced/,
-  ],
-  ['export const place = (record) => publish(record);', /^none: The producer is not known to be replaced/],
+  ['setInterval(() => publish({}).catch(console.error), 10);', /^none: Removing the retry is not enough/],
+  ['export const place = (record) => publish(record);', /^none: Removing the retry is not enough/],
 ])('removes the resend of a kept producer only if its caller exits: %s', (caller, summary) => {
   const files = { 'main.js': `import { publish } from './publish.js';\n${caller}` };
 

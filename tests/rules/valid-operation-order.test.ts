@@ -39,7 +39,7 @@ const secondInit = (method: string) => ({
 });
 const noTransaction = (method: string) => ({
   messageId: 'noTransaction',
-  message: `\`${method}()\` is called on a transactional producer that has no open transaction. Begin one first.`,
+  message: `\`${method}()\` is called on a transactional producer that has no open transaction. Begin a transaction first.`,
 });
 const endedTwice = (line: number) => ({
   messageId: 'endedTwice',
