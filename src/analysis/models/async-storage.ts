@@ -7,7 +7,8 @@ import type { Outcome, State } from '../domain/state.js';
 import type { Value } from '../domain/values.js';
 import { innerCall, type Invocation, type Interpreter, type Native } from '../engine/interpreter.js';
 import { patch } from '../engine/objects.js';
-import { callThrough, callUnknown, escape, isTransparent } from '../engine/calls/unknown-calls.js';
+import { callThrough, isTransparent } from '../engine/calls/transparent-calls.js';
+import { callUnknown, escape } from '../engine/calls/unknown-calls.js';
 import { computing } from './intrinsics.js';
 
 const STORE = '[store]';
@@ -47,7 +48,7 @@ const run: Native = (interpreter, call) => {
   });
 };
 
-/** Calls a function without a model, from which on the stores of some storages are unknown. */
+/** Forgets the stores of some storages, and then calls a function that has no model. */
 function callWithout(
   interpreter: Interpreter,
   name: string,

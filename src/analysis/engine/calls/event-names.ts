@@ -45,7 +45,8 @@ function definitionsBy({ code, sources }: Node): Definition[] {
 /** The texts that the top level of a module gives to a path such as `['OrderEvents', 'Failed']`. */
 function textsAt(path: readonly string[], module: IrModule): string[] {
   const all = nodesOf(module.main, module).flatMap(definitionsBy);
-  const named = (name: string | undefined): Definition[] => all.filter((one) => one.name === name);
+  const named = (name: string | undefined): Definition[] =>
+    all.filter((definition) => definition.name === name);
   // Two enums may both have a member `Failed`.
   const owners = path.slice(0, -1).map(named);
   const isInOwners = ({ at }: Definition): boolean =>
@@ -80,6 +81,7 @@ export function eventInArgument({ value, at }: Item, module: IrModule, scope: An
  * number of parts, so `order.*` matches `order.failed`, and neither `mail.failed` nor `order.item.failed`.
  */
 export function matchesPattern(pattern: string, name: string): boolean {
+  // Escapes the punctuation, and then translates the wildcards. `**` takes the dot beside it along.
   const source = pattern
     .replace(/[^\w*]/g, '\\$&')
     .replace(/\\\.\*\*|\*\*\\\.|\*\*|\*/g, (wildcard) => (wildcard === '*' ? '[^.]*' : '.*'));

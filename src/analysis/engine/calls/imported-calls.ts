@@ -11,7 +11,7 @@ import type { Closure } from '../../domain/values.js';
 import { isModelCode } from '../../project/project.js';
 import type { Frame, Invocation, Interpreter } from '../interpreter.js';
 
-/** Computes `Frame.origin` for a new call. */
+/** Computes `Frame.codeKind` for a new call. */
 export function codeKindOf(
   interpreter: Interpreter,
   { fn }: Closure,
@@ -63,9 +63,13 @@ export function applyContract(interpreter: Interpreter, state: State, frame: Fra
   }
   const isInside = (site: Site | undefined): boolean =>
     site?.chain.includes(frame.site) === true && site.at.file !== interpreter.project.linted.file;
-  state.updateErrors((error) =>
-    !error.table && error.origins.every(({ site, commit }) => commit && isInside(site)) ? undefined : error,
-  );
+  state.updateErrors((error) => {
+    const isApplicationError = !error.table;
+    const isDropped =
+      isApplicationError && error.origins.every(({ site, commit }) => commit && isInside(site));
+    return isDropped ? undefined : error;
+  });
+
   const last = state.sessions.findLast(({ begin }) => isInside(begin));
   if (last && state.sessions.length > 1) {
     state.sessions = state.sessions.filter(

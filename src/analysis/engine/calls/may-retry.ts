@@ -13,6 +13,7 @@ import { fieldOf, valueAtPath } from '../imports.js';
 import type { Invocation, Interpreter } from '../interpreter.js';
 import { functionsIn, functionsNamed, mayReach, sourceValueOf } from './reached-code.js';
 
+/** The `catch` blocks and the arguments of `.catch()` in some functions. */
 const handlersIn = (functions: readonly IrFunction[]): Location[] =>
   [
     ...instructionsOf(functions, 'catch').filter(({ isFinally }) => !isFinally),
@@ -59,13 +60,10 @@ export function mayRetry(
     if (code.op === 'read' && callbacks.includes(code.variable.name)) {
       return handlersIn([...reached]).some((handler) => contains(handler, code.at));
     }
-    const hasLoop = fn.blocks.some(({ isInLoop }) => isInLoop);
+    if (code.op !== 'call') return false;
+    if (fn.blocks.some(({ isInLoop }) => isInLoop) || mayRecurseWithTask(fn)) return true;
     return (
-      code.op === 'call' &&
-      (hasLoop ||
-        mayRecurseWithTask(fn) ||
-        callsRetryLibrary(interpreter, code, module) ||
-        executesPolicy(interpreter, code, module, receiver))
+      callsRetryLibrary(interpreter, code, module) || executesPolicy(interpreter, code, module, receiver)
     );
   });
 }

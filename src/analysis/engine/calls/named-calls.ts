@@ -7,6 +7,8 @@ import { isErrorPath, isFunction, constantTextOf, type Term, type Value } from '
 import { isOnRequest } from '../entry-points/invoke.js';
 import type { Invocation, Interpreter } from '../interpreter.js';
 
+const STATIC_ERROR_TEST = /(Kafka\w*Error)\.isError$/;
+
 /** The result of a call such as `isAbortable(error)`, which only tests the error and does not surface it. */
 export function verdictOf(
   interpreter: Interpreter,
@@ -16,9 +18,7 @@ export function verdictOf(
 ): Term | undefined {
   const [error = call.receiver, other] = call.args;
   // `KafkaTimeoutError.isError(error)` and `errorIs(error, Abortable)` ask what `isAbortable(error)` does.
-  const asked = other
-    ? errorAskedFor(path, wordOf(other))
-    : /(Kafka\w*Error)\.isError$/.exec(path.join('.'))?.[1];
+  const asked = other ? errorAskedFor(path, wordOf(other)) : STATIC_ERROR_TEST.exec(path.join('.'))?.[1];
   const name = asked ? `is${asked}` : (path.at(-1) ?? '');
   const isClassifier = asked ?? (!other && looksLikeClassifier(name));
   if (!isErrorPath(error) || call.code?.isDiscarded || !isClassifier) return undefined;

@@ -14,7 +14,7 @@ import { oncePer } from '../../../support/memoize.js';
 import { isWithin, type Site } from '../../domain/sites.js';
 import type { State } from '../../domain/state.js';
 import { STOPPING_METHODS } from '../../domain/stopping-methods.js';
-import type { Instruction, Location } from '../../ir/instructions.js';
+import type { Call, Instruction, InstructionOf, Location } from '../../ir/instructions.js';
 import {
   constantKeyOf,
   nodesOf,
@@ -38,6 +38,16 @@ export const LISTENING = /^(?:on|once|addListener|prepend(?:Once)?Listener)$/;
 const CLOSING: readonly string[] = [...STOPPING_METHODS, 'abort', 'end'];
 const CHANGING = /^(?:set|add|push|unshift|delete|clear)$/;
 const READING = /^(?:get|has|keys|values|entries|fromEntries|join|slice|at|toString|toFixed|toISOString)$/;
+const CREATING = /^(?:create|open|connect)/;
+/** These methods return the emitter, as in `events.on('sent', count).on('failed', exit)`. */
+const CHAINING = /^(?:on|once|off)$|Listeners?$/;
+
+/** How many calls and base classes are followed to find the library of a value. */
+const MAX_LIBRARY_DEPTH = 4;
+
+/** Following a use of a value ends in one of two ways: the use is harmless, or the value may be observed. */
+const HARMLESS: Flow = [];
+const OBSERVED: Flow = undefined;
 
 const isArgumentOf = ({ code, sources }: Node, value: Node): boolean =>
   code.op === 'call' && code.args.some((arg) => sources.get(arg.value) === value);
@@ -64,7 +74,8 @@ export class Observers {
 
   /** The package or the global that a value comes from, such as `events` for an instance of a subclass. */
   libraryOf(value: Node | undefined, depth = 0): string {
-    const { code, sources } = (depth < 4 ? this.#references.definitionOf(value) : undefined) ?? {};
+    const { code, sources } =
+      (depth < MAX_LIBRARY_DEPTH ? this.#references.definitionOf(value) : undefined) ?? {};
     if (code?.op === 'import') return code.specifier.replace(/^node:/, '');
     if (code?.op === 'global') return code.name;
     if (code?.op === 'object') return this.libraryOf(sources?.get(code.prototype), depth + 1);
@@ -79,7 +90,7 @@ export class Observers {
     if (!made) return undefined;
     const { code } = made;
     if (code.op !== 'call') return code.op === 'object' || code.op === 'list' ? made : undefined;
-    return code.form === 'new' || /^(?:create|open|connect)/.test(calleeNameOf(code)) ? made : undefined;
+    return code.form === 'new' || CREATING.test(calleeNameOf(code)) ? made : undefined;
   }
 
   #isLogger(node: Node): boolean {
@@ -112,14 +123,14 @@ export class Observers {
   /** Follows what is computed from written data, until it is logged. */
   readonly #followData = (user: Node, { node, keys }: Holder): Flow => {
     const { code } = user;
-    if (this.#isLogger(user) || (code.op === 'store' && user.sources.get(code.key) !== node)) return [];
+    if (this.#isLogger(user) || (code.op === 'store' && user.sources.get(code.key) !== node)) return HARMLESS;
     if (this.#isPure(user)) return [{ node: user, keys: [] }];
-    if (code.op !== 'call') return undefined;
+    if (code.op !== 'call') return OBSERVED;
     if (CHANGING.test(calleeNameOf(code)) && this.#isOnCollection(user)) {
       return this.#references.holdersOf(this.creationOf(user), [])?.concat({ node: user, keys: [] });
     }
     // An emitter ignores the result of a listener such as `() => failures++`.
-    return keys[0] === RESULT && LISTENING.test(calleeNameOf(code)) ? [] : undefined;
+    return keys[0] === RESULT && LISTENING.test(calleeNameOf(code)) ? HARMLESS : OBSERVED;
   };
 
   /** Whether a function may do more than log or count. */
@@ -138,37 +149,53 @@ export class Observers {
     });
   }
 
-  #followEmitter(
+  /** Whether a store replaces `emit`, or the field that holds the emitter, with some other value. */
+  #replacesEmitter(
+    code: InstructionOf<'store'>,
+    { sources }: Node,
+    { keys }: Holder,
+    emitter: Node,
+  ): boolean {
+    const isReplaced = (constantKeyOf(code.key) ?? keys[0]) === (keys[0] ?? 'emit');
+    const stored = this.#references.definitionOf(sources.get(code.from));
+    const storesEmitter = keys.length > 1 ? stored?.code.op === 'object' : stored === emitter;
+    return isReplaced && !storesEmitter;
+  }
+
+  /** Follows one use of an emitter, in search of a listener that may do more than log. */
+  #followEmitter(user: Node, holder: Holder, emitter: Node, isEvent: (name: string) => boolean): Flow {
+    const { code } = user;
+    switch (code.op) {
+      case 'store':
+        return this.#replacesEmitter(code, user, holder, emitter) ? OBSERVED : HARMLESS;
+      case 'load':
+        // Whoever reads `events.on` or `events[name]` can add a listener.
+        return LISTENING.test(constantKeyOf(code.key) ?? 'on') ? OBSERVED : HARMLESS;
+      case 'call':
+        return this.#followEmitterCall(code, user, holder, isEvent);
+      default: {
+        const isOnlyTested = isBranch(user) || (code.op === 'prim' && user.users.some(isBranch));
+        return isOnlyTested ? HARMLESS : OBSERVED;
+      }
+    }
+  }
+
+  #followEmitterCall(
+    code: Call,
     user: Node,
     { node, keys }: Holder,
-    emitter: Node,
     isEvent: (name: string) => boolean,
   ): Flow {
-    const { code, sources } = user;
-    if (code.op === 'store') {
-      const isReplaced = (constantKeyOf(code.key) ?? keys[0]) === (keys[0] ?? 'emit');
-      const stored = this.#references.definitionOf(sources.get(code.from));
-      const isOwn = keys.length > 1 ? stored?.code.op === 'object' : stored === emitter;
-      return isReplaced && !isOwn ? undefined : [];
-    }
-    if (code.op === 'load') return LISTENING.test(constantKeyOf(code.key) ?? 'on') ? undefined : [];
-    if (code.op !== 'call') {
-      return isBranch(user) || (code.op === 'prim' && user.users.some(isBranch)) ? [] : undefined;
-    }
-    if (code.form === 'super' || this.#isLogger(user)) return [];
+    if (code.form === 'super' || this.#isLogger(user)) return HARMLESS;
     const method = constantKeyOf(code.callee);
-    if (method === undefined || keys.length > 0 || isArgumentOf(user, node)) return undefined;
+    // Only a named method of the emitter itself is understood.
+    if (method === undefined || keys.length > 0 || isArgumentOf(user, node)) return OBSERVED;
+
     const [name, listener] = code.args.map(({ value }) => value);
     const event = constantKeyOf(name);
-    if (
-      LISTENING.test(method) &&
-      (event === undefined || isEvent(event)) &&
-      this.mayAct(sources.get(listener))
-    ) {
-      return undefined;
-    }
-    // These methods return the emitter, as in `events.on('sent', count).on('failed', exit)`.
-    return /^(?:on|once|off)$|Listeners?$/.test(method) ? [{ node: user, keys }] : [];
+    const listensToEvent = LISTENING.test(method) && (event === undefined || isEvent(event));
+    if (listensToEvent && this.mayAct(user.sources.get(listener))) return OBSERVED;
+    return CHAINING.test(method) ? [{ node: user, keys }] : HARMLESS;
   }
 
   /** The use at which a queue's worker escapes, or gets a listener for `events` that may do more than log. */
@@ -182,27 +209,30 @@ export class Observers {
     return references.lastEscape;
   }
 
-  /** A resource may only get calls without a callback, whose results are not used. */
+  /** Whether code does more with a resource than write to it and close it, and so may notice the close. */
   #isWatched(resource: Node): boolean {
     const hasCallback = ({ code, sources }: Node): boolean =>
       code.op !== 'call' ||
       code.args.some(({ value }) => this.#references.definitionOf(sources.get(value))?.code.op === 'closure');
-    const isOutput = (user: Node, { node }: Holder): boolean =>
-      user.code.op === 'call' &&
-      user.code.isDiscarded === true &&
-      (CLOSING.includes(calleeNameOf(user.code)) ||
-        (calleeNameOf(user.code) === 'write' && !user.code.isAwaited)) &&
-      !isArgumentOf(user, node) &&
-      !hasCallback(user);
+    const isOutput = (user: Node, { node }: Holder): boolean => {
+      if (user.code.op !== 'call' || !user.code.isDiscarded) return false;
+      const method = calleeNameOf(user.code);
+      const closesOrWrites = CLOSING.includes(method) || (method === 'write' && !user.code.isAwaited);
+      return closesOrWrites && !isArgumentOf(user, node) && !hasCallback(user);
+    };
     return (
       hasCallback(resource) ||
       this.#references.escapes([{ node: resource, keys: [] }], (...use) =>
-        isOutput(...use) ? [] : undefined,
+        isOutput(...use) ? HARMLESS : OBSERVED,
       )
     );
   }
 
-  /** @param event - The name of the event that an `emit()` has, if it is not written there. */
+  /**
+   * Whether anything but a logger may notice a write, a close or an event.
+   *
+   * @param event - The name of the event that an `emit()` has, if it is not written there.
+   */
   observe(effect: Node, event?: string): boolean {
     const { code } = effect;
     const references = this.#references;
@@ -215,18 +245,14 @@ export class Observers {
     if (CLOSING.includes(calleeNameOf(code))) {
       return !LOCAL_RESOURCES.test(this.libraryOf(made)) || this.#isWatched(made);
     }
+    if (calleeNameOf(code) !== 'emit') return true;
+
     // An `error` event throws if it has no listener.
     const name = event ?? constantKeyOf(code.args[0]?.value) ?? 'error';
+    if (name === 'error') return true;
     const isOverridden =
       made.code.op === 'object' && made.code.properties.some(({ key }) => constantKeyOf(key) === 'emit');
-    if (
-      calleeNameOf(code) !== 'emit' ||
-      name === 'error' ||
-      isOverridden ||
-      !isEmitterPackage(this.libraryOf(made))
-    ) {
-      return true;
-    }
+    if (isOverridden || !isEmitterPackage(this.libraryOf(made))) return true;
     return references.escapes(references.holdersOf(made, []), (...use) =>
       this.#followEmitter(...use, made, (other) => other === name),
     );
@@ -261,20 +287,22 @@ export function isUnobserved(
   const isEffect = method === undefined || method === 'emit' || isClose || CHANGING.test(method);
   const module = isEffect ? interpreter.project.moduleOf(code.at.file) : undefined;
   if (!module || !frame) return false;
+
   const key = event === undefined ? site : site.child(interpreter.values.constant(event), site.at);
-  let answer = answers(interpreter).get(key);
-  if (answer === undefined) {
-    const observers = new Observers(interpreter, method === 'emit');
-    const effect = nodesOf(frame.closure.fn, module).find((node) => node.code === code);
-    const made = isClose && effect ? observers.creationOf(effect) : undefined;
-    const isTemporary =
-      made?.code.op === 'call' &&
-      made.fn === effect?.fn &&
-      observers.libraryOf(made) !== '' &&
-      isMadeByHandler(state, frame.site.child(made.code, made.code.at));
-    answer = isTemporary || (effect !== undefined && !observers.observe(effect, event));
-    answers(interpreter).set(key, answer);
-    if (!answer) observersOf(interpreter).set(site, observers.lastObserver);
-  }
+  const known = answers(interpreter).get(key);
+  if (known !== undefined) return known;
+
+  const observers = new Observers(interpreter, method === 'emit');
+  const effect = nodesOf(frame.closure.fn, module).find((node) => node.code === code);
+  const made = isClose && effect ? observers.creationOf(effect) : undefined;
+  // The handler closes a library's object that it has just created itself.
+  const isTemporary =
+    made?.code.op === 'call' &&
+    made.fn === effect?.fn &&
+    observers.libraryOf(made) !== '' &&
+    isMadeByHandler(state, frame.site.child(made.code, made.code.at));
+  const answer = isTemporary || (effect !== undefined && !observers.observe(effect, event));
+  answers(interpreter).set(key, answer);
+  if (!answer) observersOf(interpreter).set(site, observers.lastObserver);
   return answer;
 }

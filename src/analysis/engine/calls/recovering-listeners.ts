@@ -68,7 +68,9 @@ type ListenerCode = Pick<Listener, 'functions' | 'isTrusted'>;
 const hasWaitingCaller = (name: string, { file }: IrModule, { root, parser }: AnalysisScope): boolean =>
   [file, ...(root === undefined ? [] : filesMentioningNear(file, root, name))]
     .flatMap((other) => loadModule(other, parser)?.functions ?? [])
-    .some((fn) => instructionsOf([fn], 'call').some((one) => one.path.includes(name) && !isUnused(one, fn)));
+    .some((fn) =>
+      instructionsOf([fn], 'call').some((call) => call.path.includes(name) && !isUnused(call, fn)),
+    );
 
 /**
  * The function that has `once(events, 'failed')` is a listener. At the top level, the callback of its
@@ -78,7 +80,8 @@ function waiterOf(call: Call, module: IrModule, scope: AnalysisScope): ListenerC
   const fn = module.functions.findLast(({ at }) => contains(at, call.at)) ?? module.main;
   const chain = instructionsOf([fn], 'call').findLast(({ at }) => contains(at, call.at)) ?? call;
   const waiters = fn.depth > 0 ? [fn] : module.functions.filter(({ at }) => contains(chain.at, at));
-  const functions = waiters.map((one) => ({ module, fn: one }));
+  const functions = waiters.map((waiter) => ({ module, fn: waiter }));
+
   const nodes = nodesReachedFrom(functions, scope);
   const isWaitedFor = fn.depth > 0 ? !fn.name || hasWaitingCaller(fn.name, module, scope) : chain.isAwaited;
   const mayRecover = isWaitedFor || nodes.length === 0 || nodes.some(({ code }) => code.op === 'throw');
@@ -104,8 +107,8 @@ function subscriberOf(call: Call, module: IrModule, scope: AnalysisScope): Liste
     .flatMap(({ args }) => args)
     .flatMap(({ at }) => module.functions.filter((fn) => contains(at, fn.at)))
     .map((fn) => ({ module, fn }));
-  const others = given.functions.filter(isEndOfStream);
-  const functions = given.functions.filter(({ fn }) => !others.some((one) => contains(one.fn.at, fn.at)));
+  const endings = given.functions.filter(isEndOfStream);
+  const functions = given.functions.filter(({ fn }) => !endings.some((end) => contains(end.fn.at, fn.at)));
   return { ...given, functions: [...operators, ...functions] };
 }
 
@@ -116,6 +119,7 @@ function listenersAddedBy(call: Call, module: IrModule, scope: AnalysisScope): L
   }
   const [first, second] = call.args;
   if (!first || !second || !LISTENING.test(calleeNameOf(call))) return [];
+  // In `await once(events, 'failed')`, the name is the second argument.
   const awaited = constantKeyOf(second.value);
   if (awaited !== undefined) {
     return [{ kind: 'call', event: { text: awaited }, ...waiterOf(call, module, scope) }];
@@ -206,7 +210,7 @@ function withConstant(emission: Emission, scope: AnalysisScope): Emission {
   const module = at && emission.by === 'emit' && loadModule(at.file, scope.parser);
   if (!module) return emission;
   const call = instructionsOf(module.functions, 'call').find(
-    (one) => one.at.start === at.start && one.at.end === at.end,
+    (other) => other.at.start === at.start && other.at.end === at.end,
   );
   const [first] = call?.args ?? [];
   const written = first && eventInArgument(first, module, scope);
@@ -224,6 +228,7 @@ export function hasRecoveringListener(emissions: readonly Emission[], linted: Li
       .filter((listener) => hears(listener, emission));
     const nodes = listeners.flatMap(({ functions }) => nodesReachedFrom(functions, linted));
     if (listeners.some(({ isTrusted }) => isTrusted) || nodes.some(recovers)) return true;
+
     const following = [
       ...nodes.flatMap((node) => emissionsBy(node, linted)),
       ...modules.flatMap((module) => viewsOf(emission, module)),

@@ -25,8 +25,8 @@ export const codeOf = oncePer((fn: IrFunction, { project }: Interpreter): string
 const skippedCallbacks = oncePer<Interpreter, [], Map<Value, Set<IrFunction>>>(() => new Map());
 
 /**
- * Whether the callback of `orders.map(toMessage)` is skipped. It is outside a transaction, and then also in a
- * second attempt, which would otherwise get another value for the same list.
+ * Whether the callback of `orders.map(toMessage)` is skipped. Outside a transaction it always is. A second
+ * attempt must then skip it too, or it would get another value for the same list.
  */
 export function skipsCallback(interpreter: Interpreter, state: State, items: Value, fn: IrFunction): boolean {
   if (!state.hasTransactionOrError) {

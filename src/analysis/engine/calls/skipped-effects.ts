@@ -40,6 +40,7 @@ interface Writes {
 
 const writesOf = oncePer((fn: IrFunction, module: IrModule | undefined): Writes => {
   const isInside = (writer: { readonly fn: IrFunction }): boolean => contains(fn.at, writer.fn.at);
+  // The variables with a store such as `config[key] = …`. A key that is a number is a register.
   const owners = (module ? nodesOf(fn, module) : []).flatMap(({ code, sources }) => {
     const owner = code.op === 'store' && typeof code.key === 'number' ? sources.get(code.object) : undefined;
     return owner?.code.op === 'read' ? owner.code.variable : [];
@@ -188,12 +189,8 @@ function forgetReachable(
     const object = state.heap.get(address);
     if (object?.kind === 'record' || object?.kind === 'patch') {
       forgetFields(interpreter, state, address, (name) => fields.has(name));
-    } else if (
-      resizes &&
-      (object?.kind === 'list' || object?.kind === 'map') &&
-      !object.items.some(isKeptInJoin)
-    ) {
-      fill(interpreter, state, address, object);
+    } else if (object?.kind === 'list' || object?.kind === 'map') {
+      if (resizes && !object.items.some(isKeptInJoin)) fill(interpreter, state, address, object);
     }
   }
 }
@@ -212,7 +209,8 @@ export function forgetWrites(
     forgetWrites(interpreter, state, callee.target, [callee.receiver, ...callee.args]);
   }
   if (callee.kind !== 'closure') return;
-  const closures = [...reachableFrom([callee], (one) => calleesOf(interpreter, state, one, given))];
+
+  const closures = [...reachableFrom([callee], (caller) => calleesOf(interpreter, state, caller, given))];
   const starts = [...given];
   const fields = new Set<string>();
   let resizes = false;

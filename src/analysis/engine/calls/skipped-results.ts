@@ -54,7 +54,9 @@ function resultsOfInstance(interpreter: Interpreter, current: State, value: Valu
   if (nameIn(value, 'field') !== undefined && !/^(?:value|uuid)$/.test(member ?? '')) return [];
   const receiver = readInstance(interpreter, current, owner) ?? owner;
   if (receiver.kind !== 'object') return [];
-  const [state, key] = [current.fork(), interpreter.values.constant(member ?? 'toString')];
+
+  const state = current.fork();
+  const key = interpreter.values.constant(member ?? 'toString');
   return runForValues(interpreter, () =>
     outcomesOf(state, load(interpreter, state, receiver, key, outermost(receiver.site))).flatMap((loaded) =>
       loaded.value.kind === 'closure' && !interpreter.project.isRelevant(loaded.value.fn)
@@ -80,7 +82,8 @@ export function differsPerProcess(
     depth > 0
       ? [...skippedResults(interpreter, state, value), ...resultsOfInstance(interpreter, state, value)]
       : [];
-  return results.length > 0
-    ? results.every((result) => differsPerProcess(interpreter, result.state, result.value, depth - 1))
-    : value.kind === 'term' && value.args.some((arg) => differsPerProcess(interpreter, state, arg, depth));
+  if (results.length > 0) {
+    return results.every((result) => differsPerProcess(interpreter, result.state, result.value, depth - 1));
+  }
+  return value.kind === 'term' && value.args.some((arg) => differsPerProcess(interpreter, state, arg, depth));
 }
