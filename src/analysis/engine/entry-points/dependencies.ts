@@ -67,6 +67,8 @@ export function transactingMembersOf(
   if (start.kind === 'constant') return undefined;
   // Most arguments are unknown data, which holds nothing.
   if (start.kind === 'term' && start.op !== 'module' && !CLIENT_SHAPES.has(start.shape?.is)) return undefined;
+
+  // Searches from the value down to the transacting parts, and remembers what holds each part.
   const holders = new Map<Value, { readonly name: string | undefined; readonly holder: Value }[]>();
   const found: Value[] = [];
   const names = new Set<string>();
@@ -86,6 +88,8 @@ export function transactingMembersOf(
     return parts.map(([, part]) => part);
   });
   if (found.length === 0) return undefined;
+
+  // Goes back up from those parts, and collects the names under which they can be called.
   for (const value of reachableFrom(found, (part) => holders.get(part)?.map(({ holder }) => holder) ?? [])) {
     for (const { name } of holders.get(value) ?? []) {
       if (name !== undefined && name !== 'constructor' && mayBeCalledDirectly(value)) names.add(name);

@@ -31,8 +31,13 @@ import type { Wiring } from './wiring.js';
 import { placeOfErrorCallback } from './error-callbacks.js';
 import { instructionsOf, isConstructorFunction } from '../../ir/uses.js';
 
-const closureOf = (value: Value): Closure | undefined =>
-  value.kind === 'bound' ? closureOf(value.target) : value.kind === 'closure' ? value : undefined;
+/** How many wrappers around a function of this module are looked through. */
+const MAX_WRAPPERS = 3;
+
+function closureOf(value: Value): Closure | undefined {
+  if (value.kind === 'bound') return closureOf(value.target);
+  return value.kind === 'closure' ? value : undefined;
+}
 
 export class EntryPoints {
   readonly #queue: Entry[] = [];
@@ -73,6 +78,8 @@ export class EntryPoints {
     interpreter.pruning.startEntryPoint();
     this.#isSearching = true;
     run();
+
+    // The budget may have grown during the run, by the share of the imported functions.
     const spent = grant + (budget.left - left) - interpreter.stepsLeft - interpreter.reserve;
     budget.spent += spent;
     if (interpreter.entry?.kind !== 'module') budget.spentByFunctions += spent;
@@ -85,22 +92,18 @@ export class EntryPoints {
   grantSteps({ site, begin }: OperationCall): void {
     const { interpreter, budget, module } = this;
     const file = site.chain.findLast(({ at }) => !isModelCode(at))?.at.file ?? module.file;
-    if (
-      interpreter.reserve > 0 &&
-      file !== module.file &&
-      !interpreter.project.isInstalled(file) &&
-      begin &&
-      interpreter.hasContract(begin)
-    ) {
+    const isInOtherProjectFile = file !== module.file && !interpreter.project.isInstalled(file);
+    // A transaction that is checked in its own file gets only a part of the reserve, and only once.
+    if (interpreter.reserve > 0 && isInOtherProjectFile && begin && interpreter.hasContract(begin)) {
       const steps = this.#isSearching ? Math.min(interpreter.reserve - 1, budget.callerGrant('checked')) : 0;
       this.#isSearching = false;
-      [interpreter.stepsLeft, interpreter.reserve] = [
-        interpreter.stepsLeft + steps,
-        interpreter.reserve - steps,
-      ];
+      interpreter.stepsLeft += steps;
+      interpreter.reserve -= steps;
       return;
     }
-    [interpreter.stepsLeft, interpreter.reserve] = [interpreter.stepsLeft + interpreter.reserve, 0];
+
+    interpreter.stepsLeft += interpreter.reserve;
+    interpreter.reserve = 0;
     // Calls and tables measure their cost in steps, so it is left alone while there is plenty.
     if (interpreter.stepsLeft > budget.grant / 2) return;
     for (const fn of interpreter.entered) {
@@ -109,7 +112,7 @@ export class EntryPoints {
   }
 
   /** Whether a function is this module's and may perform an operation, or wraps one that is. */
-  #isOwn(state: State, value: Value, depth = 3): boolean {
+  #isOwn(state: State, value: Value, depth = MAX_WRAPPERS): boolean {
     const { interpreter, module } = this;
     if (value.kind === 'bound') {
       return [value.target, ...value.args].some((part) => this.#isOwn(state, part, depth));
@@ -154,6 +157,7 @@ export class EntryPoints {
       ...ofClass.map(({ specifier, name = '' }) => `${specifier}:${name}().${method}`),
     ].find((name) => models.entryKindOf(name, at.file));
     if (!registrar) return undefined;
+
     const kind = models.entryKindOf(registrar, at.file);
     const isController = models.isControllerPackage(registrar);
     const inherited = ofClass.filter(({ specifier }) => models.isControllerPackage(specifier));
@@ -176,24 +180,37 @@ export class EntryPoints {
     );
   }
 
+  /** If a framework or a platform calls an exported function, the entry point as that calls it. */
+  #asHandler(entry: Entry, fn: IrFunction): Entry | undefined {
+    const decorated = this.#decorated(entry, fn);
+    if (decorated) return decorated;
+    return isPlatformHandler(this.interpreter, entry.callee) ? { ...entry, kind: 'job' } : undefined;
+  }
+
   #add(entry: Entry): void {
+    const { interpreter } = this;
     const fn = this.#functionOf(entry);
-    const key = entry.receiver ? this.interpreter.values.bound(entry.callee, entry.receiver) : entry.callee;
-    if (fn) this.interpreter.coverage.registered(fn);
-    if (fn && entry.isScheduled) this.interpreter.coverage.scheduled.add(fn);
-    if (!fn || ((this.#kinds.has(key) || this.wiring.argumentsOf(fn)) && entry.kind === 'exported')) return;
-    if (entry.kind === 'exported' && costlyMainsOf(this.interpreter).has(fn)) return;
-    const decorated = entry.kind === 'exported' && this.#decorated(entry, fn);
-    if (decorated) {
-      this.#add(decorated);
-      return;
+    const key = entry.receiver ? interpreter.values.bound(entry.callee, entry.receiver) : entry.callee;
+    if (!fn) return;
+    interpreter.coverage.registered(fn);
+    if (entry.isScheduled) interpreter.coverage.scheduled.add(fn);
+
+    if (entry.kind === 'exported') {
+      // It is already queued, gets its arguments from a wiring file, or has been run by the top level.
+      if (this.#kinds.has(key) || this.wiring.argumentsOf(fn) || costlyMainsOf(interpreter).has(fn)) return;
+      const handler = this.#asHandler(entry, fn);
+      if (handler) {
+        this.#add(handler);
+        return;
+      }
     }
-    if (entry.kind === 'exported' && isPlatformHandler(this.interpreter, entry.callee)) {
-      this.#add({ ...entry, kind: 'job' });
-      return;
-    }
+
     if (this.#kinds.get(key) === entry.kind) return;
     this.#kinds.set(key, entry.kind);
+    this.#enqueue(entry, fn);
+  }
+
+  #enqueue(entry: Entry, fn: IrFunction): void {
     // In `app.post(path, asyncHandler(route))`, the wrapper has already received the route as a callback.
     const earlier = this.#queue.findIndex(
       ({ callee, kind }) => callee === entry.callee && kind === 'callback',
@@ -205,12 +222,11 @@ export class EntryPoints {
 
     const count = this.#activations.get(fn) ?? 0;
     this.#activations.set(fn, count + 1);
-    if (count < MAX_ACTIVATIONS) {
-      (entry.kind === 'exported' && (fn.isPrivate || this.#isCalledMethod(entry, fn))
-        ? this.#reserve
-        : this.#queue
-      ).push(entry);
-    }
+    if (count >= MAX_ACTIVATIONS) return;
+
+    const isInternal = entry.kind === 'exported' && (fn.isPrivate || this.#isCalledMethod(entry, fn));
+    if (isInternal) this.#reserve.push(entry);
+    else this.#queue.push(entry);
   }
 
   /**
@@ -231,28 +247,26 @@ export class EntryPoints {
   expose(state: State, value: Value, { site, ...registration }: Registration): void {
     const { interpreter } = this;
     interpreter.wiring?.exposed(state, value);
-    if (
-      interpreter.isValuesOnly ||
-      interpreter.previous ||
-      value.kind === 'constant' ||
-      value.kind === 'term'
-    ) {
-      return;
-    }
-    const at =
-      site && behaviourOf(registration).repeats
-        ? this.#placeOfImportedHandler(state, value, site)
-        : undefined;
+    if (interpreter.isValuesOnly || interpreter.previous) return;
+    if (value.kind === 'constant' || value.kind === 'term') return;
+
+    const isRepeated = site && behaviourOf(registration).repeats;
+    const at = isRepeated ? this.#placeOfImportedHandler(state, value, site) : undefined;
     if (at) {
       publish(interpreter, state, [value]);
       this.#add({ callee: value, receiver: undefined, at, ...registration });
       return;
     }
+
     const found = reachable(interpreter.values, state, [value], 'data');
     if (![...found].some((part) => this.#isOwn(state, part) || this.#isClass(state, part))) return;
     publish(interpreter, state, [value]);
+    this.#addFunctionsIn(state, value, registration);
+  }
+
+  #addFunctionsIn(state: State, value: Value, registration: Omit<Registration, 'site'>): void {
     const visited = new Set<Value>();
-    const visit = (part: Value, receiver: Value | undefined): void => {
+    const add = (part: Value, receiver: Value | undefined): void => {
       if (this.#isClass(state, part)) {
         this.#add({ callee: part, receiver: undefined, kind: 'exported' });
       } else if (this.#isOwn(state, part) && closureOf(part)?.fn.kind !== 'constructor') {
@@ -263,15 +277,20 @@ export class EntryPoints {
           ...registration,
         });
       }
+    };
+    const visit = (part: Value, receiver: Value | undefined): void => {
+      add(part, receiver);
       if (visited.has(part)) return;
       visited.add(part);
+
       if (part.kind === 'promise') visit(part.value, undefined);
-      const names = new Set(['prototype', 'constructor']);
+      // A name is added once it is seen, so that an override hides the method of its base class.
+      const skipped = new Set(['prototype', 'constructor']);
       for (let object = state.get(part); object; object = object.prototype && state.get(object.prototype)) {
         for (const item of object.items) visit(item, undefined);
         for (const [name, field] of object.fields) {
-          if (!names.has(name)) visit(field, part);
-          names.add(name);
+          if (!skipped.has(name)) visit(field, part);
+          skipped.add(name);
         }
       }
     };
@@ -295,14 +314,15 @@ export class EntryPoints {
     return override ? { at: override.at } : {};
   }
 
+  /** If a class extends an imported one, finds the template methods of that base class. */
   #addTemplates(state: State, constructor: IrFunction, prototype: Value): void {
     const { project } = this.interpreter;
-    const own = state.get(prototype);
-    const base = own?.prototype && state.get(own.prototype)?.fields.get('constructor');
+    const methods = state.get(prototype);
+    const base = methods?.prototype && state.get(methods.prototype)?.fields.get('constructor');
     if (base?.kind !== 'closure' || base.fn.at.file === this.module.file) return;
     // An override is a method, or a function in a field: `report = () => …`.
     const overrides = [
-      ...contentsOf(own).flatMap((method) => (method.kind === 'closure' ? method.fn : [])),
+      ...contentsOf(methods).flatMap((method) => (method.kind === 'closure' ? method.fn : [])),
       ...this.module.functions.filter(({ parent }) => parent === constructor),
     ].filter((fn) => fn !== constructor && project.mayTransact(fn));
     const baseModule = project.moduleOf(base.fn.at.file);
@@ -310,7 +330,10 @@ export class EntryPoints {
       name !== undefined && baseModule && mayHandleErrorsOf(name, baseModule) ? name : [],
     );
     if (transacting.length > 0) project.receive(base.fn.at.file, transacting);
-    const hooks = [...(own?.fields.keys() ?? []), ...transacting].filter((name) => name !== 'constructor');
+
+    const hooks = [...(methods?.fields.keys() ?? []), ...transacting].filter(
+      (name) => name !== 'constructor',
+    );
     for (const fn of baseModule?.functions ?? []) {
       if (hooks.some((name) => fn.names.has(name)) && project.isTransacting(fn)) this.#templates.add(fn);
     }
@@ -342,7 +365,7 @@ export class EntryPoints {
     }
   }
 
-  /** A function that a library has made stands at the user's call, as in `retryDecorator(publish)`. */
+  /** The place of a function that a library has made is the user's call, as in `retryDecorator(publish)`. */
   #placeOfModelFunction({ callee }: Entry): Location {
     const calls = closureOf(callee)?.scopes.at(-1)?.chain ?? [];
     return (calls.findLast(({ at }) => !isModelCode(at)) ?? this.module.main).at;
@@ -357,12 +380,9 @@ export class EntryPoints {
     const isNew = fn.kind === 'constructor' || this.#isClass(new State(interpreter.shared), entry.callee);
     // A constructor, and a function that receives a dependency, set up the other entry points.
     const isSetUp = isNew || entry.args !== undefined;
-    if (
-      (!isSetUp && interpreter.coverage.skipsAsHarmless(fn, entry.kind !== 'exported')) ||
-      !interpreter.coverage.begin(fn)
-    ) {
-      return;
-    }
+    if (!isSetUp && interpreter.coverage.skipsAsHarmless(fn, entry.kind !== 'exported')) return;
+    if (!interpreter.coverage.begin(fn)) return;
+
     if (entry.receiver) this.#openReceiver(entry.receiver, fn);
     interpreter.entry = entry;
     this.#withOwnSteps(() => {
@@ -382,10 +402,13 @@ export class EntryPoints {
     const { interpreter } = this;
     for (const { state, value, isThrow, isRejection = false } of outcomes) {
       interpreter.host.exit({ state, kind: isThrow ? 'throw' : 'return', value, entry, site, isRejection });
-      for (const part of isThrow ? [] : reachable(interpreter.values, state, [value], 'data')) {
+      if (isThrow) continue;
+
+      for (const part of reachable(interpreter.values, state, [value], 'data')) {
         if (!state.get(value)?.prototype) interpreter.returned.add(part);
       }
-      if (!isThrow && state.errors.length === 0 && entry.kind !== 'module') {
+      // The caller can call the functions that an entry point returns.
+      if (state.errors.length === 0 && entry.kind !== 'module') {
         this.expose(state, value, { kind: 'exported' });
       }
     }
@@ -397,48 +420,70 @@ export class EntryPoints {
 
   run(): void {
     const { interpreter, module } = this;
-    const entry: Entry = { callee: interpreter.values.undefined, receiver: undefined, kind: 'module' };
-    interpreter.entry = entry;
-    this.#withOwnSteps(() => {
-      const { site, outcomes } = runModule(interpreter, module);
-      this.#finish(entry, site, outcomes);
-    });
-    this.budget.spent += this.wiring.run();
-    interpreter.stepsLeft = this.budget.grant;
-    for (const wired of this.wiring.entries) {
-      interpreter.coverage.registered(wired.callee.fn);
-      this.#queue.push(wired);
-    }
+    this.#runTopLevel();
+    this.#runWiring();
+
     const site = scopeOf(interpreter, module);
     const state = new State(interpreter.shared);
-    for (const name of module.exports.size > 0 ? module.exports.keys() : [undefined]) {
-      const isLocal = name === undefined || typeof module.exports.get(name) === 'string';
-      const value = isLocal ? exportedValue(interpreter, state, module.file, name) : undefined;
-      if (value) this.expose(state, value, { kind: 'exported' });
-      if (value) interpreter.exported.push(value);
-    }
+    this.#exposeExports(state);
     this.#drain();
+
     for (const variable of module.variables.values()) {
       const value = interpreter.shared.get(cellOf(interpreter, site, variable))?.items[0];
-      const isUnused =
-        value &&
-        [...reachable(interpreter.values, state, [value], 'data')].some(
-          (part) =>
-            part.kind === 'closure' &&
-            part.fn.kind !== 'constructor' &&
-            this.#isOwn(state, part) &&
-            !interpreter.entered.has(part.fn) &&
-            !part.fn.isPrivate,
-        );
-      if (isUnused && (value.kind === 'object' || this.#isClass(state, value))) {
-        this.#exposeUnused(state, value);
-      }
+      if (!value || !this.#hasUnusedFunction(state, value)) continue;
+      if (value.kind === 'object' || this.#isClass(state, value)) this.#exposeUnused(state, value);
     }
     for (const reserved of this.#reserve) {
       if (!interpreter.entered.has(this.#functionOf(reserved) ?? module.main)) this.#queue.push(reserved);
       this.#drain();
     }
     this.#enterRest();
+  }
+
+  #runTopLevel(): void {
+    const { interpreter, module } = this;
+    const entry: Entry = { callee: interpreter.values.undefined, receiver: undefined, kind: 'module' };
+    interpreter.entry = entry;
+    this.#withOwnSteps(() => {
+      const { site, outcomes } = runModule(interpreter, module);
+      this.#finish(entry, site, outcomes);
+    });
+  }
+
+  /** Queues the functions to which other files pass a dependency. */
+  #runWiring(): void {
+    const { interpreter } = this;
+    this.budget.spent += this.wiring.run();
+    interpreter.stepsLeft = this.budget.grant;
+    for (const wired of this.wiring.entries) {
+      interpreter.coverage.registered(wired.callee.fn);
+      this.#queue.push(wired);
+    }
+  }
+
+  #exposeExports(state: State): void {
+    const { interpreter, module } = this;
+    // Without a name, `exportedValue` gives all of `module.exports`.
+    const names = module.exports.size > 0 ? module.exports.keys() : [undefined];
+    for (const name of names) {
+      const isLocal = name === undefined || typeof module.exports.get(name) === 'string';
+      const value = isLocal ? exportedValue(interpreter, state, module.file, name) : undefined;
+      if (!value) continue;
+      this.expose(state, value, { kind: 'exported' });
+      interpreter.exported.push(value);
+    }
+  }
+
+  /** Whether a value holds a public function that may perform an operation, and that nothing has called. */
+  #hasUnusedFunction(state: State, value: Value): boolean {
+    return [...reachable(this.interpreter.values, state, [value], 'data')].some(
+      (part) =>
+        part.kind === 'closure' &&
+        part.fn.kind !== 'constructor' &&
+        this.#isOwn(state, part) &&
+        !this.interpreter.entered.has(part.fn) &&
+        !part.fn.isPrivate,
+    );
   }
 
   /** The methods of an object that is not exported are entered only if nothing has called them. */
@@ -460,10 +505,8 @@ export class EntryPoints {
       rest.some((other) => other !== fn && !interpreter.entered.has(other) && other.names.has(fn.name ?? ''));
     for (const callersOnly of [true, false]) {
       for (const fn of rest) {
-        const callee =
-          interpreter.entered.has(fn) || (callersOnly && isCalled(fn))
-            ? undefined
-            : closureIn(interpreter, [scopeOf(interpreter, module)], fn);
+        const isSkipped = interpreter.entered.has(fn) || (callersOnly && isCalled(fn));
+        const callee = isSkipped ? undefined : closureIn(interpreter, [scopeOf(interpreter, module)], fn);
         if (callee) this.#enter({ callee, receiver: undefined, kind: 'exported' });
         this.#drain();
       }

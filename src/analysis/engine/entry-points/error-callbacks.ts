@@ -76,12 +76,11 @@ export function placeOfErrorCallback(
     return undefined;
   }
   const callbacks = valuesNamed(interpreter, state, handler, calledOnErrors(module));
-  const own = callbacks.find(
+  const supplied = callbacks.find(
     (callback) => callback.kind === 'closure' && callback.fn.at.file === linted.file,
   );
-  if (own?.kind === 'closure') {
-    return own.fn.at;
-  }
+  if (supplied?.kind === 'closure') return supplied.fn.at;
+
   const isLogger = (callback: Value): boolean =>
     !isFunction(callback) && interpreter.models.isLogger([], libraryNameOf(callback));
   return callbacks.some((callback) => isLogger(callback) || interpreter.isLazy(callback))

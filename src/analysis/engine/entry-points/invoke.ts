@@ -14,12 +14,12 @@ export interface Result extends Outcome {
  * Whether a value is an argument of an entry point, or is derived from one. If `entry` is given, it must be
  * the entry point that reaches that site.
  */
-export const isArgument = (value: Value | undefined, entry?: Site): boolean =>
-  value?.kind === 'term' &&
-  value.op !== 'this' &&
-  (value.op === 'arguments'
-    ? !entry || (value.site !== undefined && entrySiteOf(value.site) === entrySiteOf(entry))
-    : isArgument(value.args[0], entry));
+export function isArgument(value: Value | undefined, entry?: Site): boolean {
+  if (value?.kind !== 'term' || value.op === 'this') return false;
+  if (value.op !== 'arguments') return isArgument(value.args[0], entry);
+  if (!entry) return true;
+  return value.site !== undefined && entrySiteOf(value.site) === entrySiteOf(entry);
+}
 
 /** The fields through which a request leads to its whole application, as in `request.server.close()`. */
 const APPLICATION_FIELDS: ReadonlySet<string | undefined> = new Set(['app', 'server']);
@@ -49,14 +49,12 @@ export function invoke(
       values.term('parameter', [rest], { name: names[index] ?? String(index), shape: shapes[index] }),
   );
   const self = receiver ?? values.term('this', [rest]);
-  return interpreter.call(callee, callAt(position, state, self, args, { rest, isNew })).flatMap((outcome) =>
-    outcome.isThrow || outcome.value.kind === 'term'
-      ? [outcome]
-      : awaitValue(interpreter, outcome.state, outcome.value, position).map((one) => ({
-          isRejection: one.isThrow,
-          ...one,
-        })),
-  );
+
+  return interpreter.call(callee, callAt(position, state, self, args, { rest, isNew })).flatMap((outcome) => {
+    if (outcome.isThrow || outcome.value.kind === 'term') return [outcome];
+    const awaited = awaitValue(interpreter, outcome.state, outcome.value, position);
+    return awaited.map((result) => ({ isRejection: result.isThrow, ...result }));
+  });
 }
 
 /** Runs code to compute its values only. No operation fails and nothing is reported. */

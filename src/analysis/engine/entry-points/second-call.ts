@@ -55,12 +55,10 @@ function sharedKey(state: State): string {
  * Whether a call has ended a transaction that began elsewhere. The next call may get the same, ended
  * transaction object.
  */
-const isSharedHandleEnded = ({ phase, begin, handle, producer }: Session): boolean =>
-  (phase === 'committed' || phase === 'aborted') &&
-  !begin &&
-  handle !== producer &&
-  handle.kind === 'term' &&
-  handle.op === 'resource';
+function isSharedHandleEnded({ phase, begin, handle, producer }: Session): boolean {
+  if (phase !== 'committed' && phase !== 'aborted') return false;
+  return !begin && handle !== producer && handle.kind === 'term' && handle.op === 'resource';
+}
 
 interface Start {
   readonly state: State;
@@ -74,6 +72,7 @@ const isReplaced = (error: ErrorRecord): boolean => has(error, Status.Replaced);
 
 const hasReplaced = ({ errors }: Start): boolean => errors.some(isReplaced);
 
+/** Limits each kind of start separately, so that one kind cannot displace the others. */
 function withinLimit(starts: readonly Start[]): Start[] {
   const certain = starts.filter(({ lasting, errors }) => lasting.length > 0 || errors.length === 0);
   return [
@@ -110,9 +109,8 @@ function startsAfter(interpreter: Interpreter, entry: Entry, outcomes: readonly 
     );
     const hasEndedShared =
       isCalledAgain && state.errors.length === 0 && state.sessions.some(isSharedHandleEnded);
-    if (errors.length === 0 && !hasEndedShared) {
-      continue;
-    }
+    if (errors.length === 0 && !hasEndedShared) continue;
+
     const key = `${hasEndedShared} ${sharedKey(state)}`;
     const start = starts.get(key) ?? { state, lasting: [], errors: [] };
     starts.set(key, start);
@@ -122,6 +120,29 @@ function startsAfter(interpreter: Interpreter, entry: Entry, outcomes: readonly 
   return withinLimit([...starts.values()]);
 }
 
+/** What a second call inherits from the state in which the first one has ended. */
+function inheritedState(interpreter: Interpreter, { state: before, errors }: Start): State {
+  const state = new State(interpreter.shared);
+  state.replaceHeap(new Map(before.heap));
+  clearSettledPromises(interpreter, state);
+  state.sessions = before.sessions.filter(
+    (session) =>
+      session.isClosed || (errors.length > 0 ? session.setup === 'new' : isSharedHandleEnded(session)),
+  );
+  state.recoveryBranches = before.recoveryBranches;
+  return state;
+}
+
+function runSecondCall(interpreter: Interpreter, entry: Entry, start: State, site: Site, first: Site): void {
+  for (const state of afterMiddleware(interpreter, entry, start, site)) {
+    // Reuse the first call's arguments, so that a look-up such as `producers.get(partition)` finds the same
+    // producer.
+    for (const outcome of invoke(interpreter, entry, site, { state, argumentsAt: first })) {
+      interpreter.host.exit({ ...outcome, kind: outcome.isThrow ? 'throw' : 'return', entry, site });
+    }
+  }
+}
+
 export function callAgain(
   interpreter: Interpreter,
   entry: Entry,
@@ -129,32 +150,20 @@ export function callAgain(
   outcomes: readonly Outcome[],
 ): void {
   let optionalSteps = 0;
-  for (const { state: before, lasting, errors } of startsAfter(interpreter, entry, outcomes)) {
+  for (const start of startsAfter(interpreter, entry, outcomes)) {
+    const { lasting, errors } = start;
+    // Such a call may never happen, and serves only to find a recovery.
     const isOptional = lasting.length === 0 && errors.length > 0;
-    if (isOptional && optionalSteps > MAX_OPTIONAL_STEPS) {
-      break;
-    }
+    if (isOptional && optionalSteps > MAX_OPTIONAL_STEPS) break;
+
     const stepsLeft = interpreter.stepsLeft + interpreter.reserve;
     // Each start has its own site, because a summary of an earlier start would hide this one's events.
     const site = first.caller ? new Site(first.caller.at).child(first, first.at) : new Site(first.at);
-    const start = new State(interpreter.shared);
-    start.replaceHeap(new Map(before.heap));
-    clearSettledPromises(interpreter, start);
-    start.sessions = before.sessions.filter(
-      (session) =>
-        session.isClosed || (errors.length > 0 ? session.setup === 'new' : isSharedHandleEnded(session)),
-    );
-    start.recoveryBranches = before.recoveryBranches;
+    const inherited = inheritedState(interpreter, start);
     if (entry.route && errors.length > 0) searchOtherFiles(interpreter);
     interpreter.events.callingAgain(errors);
     interpreter.previous = lasting;
-    for (const state of afterMiddleware(interpreter, entry, start, site)) {
-      // Reuse the first call's arguments, so that a look-up such as `producers.get(partition)` finds the same
-      // producer.
-      for (const outcome of invoke(interpreter, entry, site, { state, argumentsAt: first })) {
-        interpreter.host.exit({ ...outcome, kind: outcome.isThrow ? 'throw' : 'return', entry, site });
-      }
-    }
+    runSecondCall(interpreter, entry, inherited, site, first);
     interpreter.previous = undefined;
     optionalSteps += isOptional ? stepsLeft - interpreter.stepsLeft - interpreter.reserve : 0;
   }

@@ -78,19 +78,19 @@ export class Wiring {
     this.#recipients.set(fn.at.file, calls.add(`${start} ${file}`));
     if (fn.at.file !== interpreter.project.linted.file) return;
     const known = entries.filter((entry) => entry.callee.fn === fn);
-    if (
-      known.length >= MAX_DEPENDENCY_SETS ||
-      known.some((entry) => args.every((arg, at) => arg === entry.args?.[at]))
-    ) {
-      return;
-    }
+    if (known.length >= MAX_DEPENDENCY_SETS) return;
+    const isDuplicate = known.some((entry) => args.every((arg, index) => arg === entry.args?.[index]));
+    if (isDuplicate) return;
+
     const receiver = self.kind === 'object' && fn.kind !== 'constructor' ? self : undefined;
     publish(
       interpreter,
       state,
       [callee, receiver, ...args].filter((value) => value !== undefined),
     );
-    const isInTransaction = state.sessions.some((one) => isActive(one) && args.includes(one.handle));
+    const isInTransaction = state.sessions.some(
+      (session) => isActive(session) && args.includes(session.handle),
+    );
     entries.push({ callee, receiver, kind: 'exported', args, isInTransaction });
   }
 
@@ -111,6 +111,7 @@ export class Wiring {
     const { interpreter } = this;
     const scope = scopeOf(interpreter, module);
     const outermost = module.functions.filter((fn) => fn.depth === 1 && this.#mayWire(fn));
+    // The first round adds no function, and so runs only the callbacks that the top level has exposed.
     for (const closure of [undefined, ...outermost.map((fn) => closureIn(interpreter, [scope], fn))]) {
       if (closure?.kind === 'closure') this.#callbacks.add(closure);
       // A probe may expose further callbacks.
