@@ -32,7 +32,7 @@ function hookSiteOf(
     const { at } = callee.fn;
     return isModelCode(at) || interpreter.project.isInstalled(at.file) ? undefined : site.beside(at);
   }
-  // `bus.run(work, console.error)`
+  // A library's function is a hook if the project has passed it, as in `bus.run(work, console.error)`.
   const call = projectCallOf(interpreter.project, site);
   let called = frame;
   while (called && called.site !== call) {
@@ -46,7 +46,7 @@ export function noteErrorHook(interpreter: Interpreter, callee: Value, call: Inv
   if (state.errors.length === 0 || !interpreter.project.isInstalled(site.at.file)) {
     return;
   }
-  // The project may supply a logger, but that is not asked what to do.
+  // The project may supply a logger, but a logger does not decide what becomes of the error.
   const isLogger = code !== undefined && interpreter.models.isLogger(writtenPath(call) ?? [], undefined);
   const hook = isLogger ? undefined : hookSiteOf(interpreter, callee, call);
   if (!hook) {

@@ -30,9 +30,11 @@ export function callPackage(
   const state = call.state.fork();
   const typeErrors = typeErrorsOf(interpreter);
   const { count, areIgnored } = typeErrors;
-  const isSuccess = (one: Outcome): boolean => !one.isThrow && one.state.errors.length <= state.errors.length;
+  const isSuccess = (outcome: Outcome): boolean =>
+    !outcome.isThrow && outcome.state.errors.length <= state.errors.length;
   const outcomes = execute(call);
   if (typeErrors.count === count || outcomes.some(isSuccess)) return outcomes;
+
   typeErrors.areIgnored = true;
   const again = execute({ ...call, state: state.fork() });
   typeErrors.areIgnored = areIgnored;

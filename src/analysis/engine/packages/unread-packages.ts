@@ -56,8 +56,9 @@ function exportBehind(interpreter: Interpreter, value: Value): Export | undefine
 /** The installed file that has defined an object or its class. */
 function definingFile(interpreter: Interpreter, state: State, object: Value | undefined): string | undefined {
   const maker = (object && state.get(object)?.prototype) ?? object;
-  const at = maker?.kind === 'closure' ? maker.fn.at : maker?.kind === 'object' ? maker.site.at : undefined;
-  return at && interpreter.project.isInstalled(at.file) ? at.file : undefined;
+  if (maker?.kind !== 'closure' && maker?.kind !== 'object') return undefined;
+  const { file } = maker.kind === 'closure' ? maker.fn.at : maker.site.at;
+  return interpreter.project.isInstalled(file) ? file : undefined;
 }
 
 /** Helpers store any function under these keys, so they say nothing about a method of that name. */
@@ -82,7 +83,7 @@ export function checkUnknownCall(
   const exported = exportBehind(interpreter, callee);
   const name = unknownExports(interpreter).get(callee)?.name ?? fieldNameOf(callee) ?? '';
   const file = exported?.file ?? definingFile(interpreter, state, callee.args[0]);
-  // The same holds for a function in a namespace that gets an error, as in `errors.isFatal(error)`.
+  // Nor should it be a package's function that the project passes an error to, as in `errors.isFatal(error)`.
   const isClassifier = (defining: string): boolean =>
     !interpreter.project.isInstalled(site.at.file) &&
     args.some(({ taint }) => taint !== 0) &&
@@ -95,7 +96,8 @@ export function checkUnknownCall(
   ) {
     interpreter.project.noteUnread(file, name);
   }
-  // In `this.producer.transaction()`, the package has created the producer, but it was lost.
+
+  // In `this.producer.transaction()`, the package has created the producer, but the engine has lost it.
   const isBegin = name === 'transaction' || name === 'beginTransaction';
   const createsProducer = (): boolean =>
     interpreter.project.moduleOf(site.at.file)?.main.names.has('transactionalId') === true;
@@ -178,14 +180,14 @@ export function checkedCall(interpreter: Interpreter, call: Invocation, execute:
     return execute();
   }
   // A generator that is passed to a helper is a compiled `async` function. Generators are never executed.
-  if (
-    args.some((arg) => arg.kind === 'closure' && arg.fn.isGenerator && interpreter.project.isRelevant(arg.fn))
-  ) {
-    interpreter.project.noteUnread(site.at.file, code.path.join('.'));
-  }
+  const isCompiledAsync = (arg: Value): boolean =>
+    arg.kind === 'closure' && arg.fn.isGenerator && interpreter.project.isRelevant(arg.fn);
+  if (args.some(isCompiledAsync)) interpreter.project.noteUnread(site.at.file, code.path.join('.'));
   if (!isPackageSetUp(interpreter, call)) {
     return execute();
   }
+
+  // A helper that gets a class and the name of a method should replace that method.
   const methods = namedMethods(interpreter, call);
   const outcomes = execute();
   const results = outcomes.filter(({ isThrow }) => !isThrow);
@@ -200,10 +202,13 @@ export function checkedCall(interpreter: Interpreter, call: Invocation, execute:
       doubtedMethods(interpreter).add(method.fn);
     }
   }
+
   // The result may reach the project in a namespace, as `events.Bus`.
-  for (const { value } of args.some(({ kind }) => kind === 'closure') ? results : []) {
-    noteUnknownExport(interpreter, value, { file: site.at.file, name: '' });
+  if (args.some(({ kind }) => kind === 'closure')) {
+    for (const { value } of results) noteUnknownExport(interpreter, value, { file: site.at.file, name: '' });
   }
+
+  // If the top level keeps what a helper has made of the client's module, its members should be known.
   const getsClient = args.some(
     (arg) => arg.kind === 'term' && arg.op === 'resource' && !arg.site && shapeOf(arg)?.is === 'client',
   );

@@ -29,7 +29,7 @@ function resolveMiddleware(interpreter: Interpreter, state: State, value: Value)
   if (value.site) return factory;
   const made =
     factory.kind === 'closure'
-      ? interpreter.probe(factory, undefined).find((one) => isFunction(one.value))
+      ? interpreter.probe(factory, undefined).find((outcome) => isFunction(outcome.value))
       : undefined;
   if (made) publish(interpreter, made.state, [made.value]);
   return made?.value ?? value;
@@ -64,7 +64,11 @@ export function parameterCountOf(value: Value): number | undefined {
   return count === undefined ? undefined : count - value.args.length;
 }
 
-const isExpressErrorHandler = (value: Value): boolean => parameterCountOf(value) === 4;
+/** Express recognises `(error, request, response, next) => …` by its number of parameters. */
+export const EXPRESS_ERROR_HANDLER_LENGTH = 4;
+
+export const isExpressErrorHandler = (value: Value): boolean =>
+  parameterCountOf(value) === EXPRESS_ERROR_HANDLER_LENGTH;
 
 /** The Fastify hooks that may apply to a route. */
 export const hooksOf = (interpreter: Interpreter, { route, hooks = [] }: Entry): Hook[] => [
@@ -93,6 +97,7 @@ function stateAtNext(interpreter: Interpreter, middleware: Value, site: Site): S
   if (!wrappersIn(interpreter, interpreter.force(state, middleware)).every(isNonBlocking)) return undefined;
   if (isRouter(callee) || isExpressErrorHandler(callee)) return state;
   if (callee.kind !== 'closure' || mayWaitForEnd(callee.fn)) return undefined;
+
   const called = values.ref(site);
   const next = values.bound(values.library('middlewareNext'), called);
   const request = values.term('arguments', [], { site });
@@ -129,6 +134,7 @@ export function initialState(interpreter: Interpreter, entry: Entry, site: Site)
   for (const value of [...layers.map((layer) => layer.value), ...middleware]) {
     pass(value, stateAtNext(interpreter, value, new Site(site.at)));
   }
+
   const hooks = route ? hooksOf(interpreter, entry).filter(({ isRemote }) => !isRemote) : [];
   const isReleasedLater = hooks.some(({ isBefore }) => !isBefore) || mayReleaseLock(entry.callee);
   for (const { value } of hooks.filter(({ isBefore }) => isBefore)) {
@@ -161,14 +167,13 @@ function statesAfter(
   isHook: boolean,
 ): State[] {
   const count = parameterCountOf(callee);
-  if (count === undefined || count === 4) {
-    return [state];
-  }
+  if (count === undefined || count === EXPRESS_ERROR_HANDLER_LENGTH) return [state];
+
   const { values } = interpreter;
   const rest = values.term('arguments', [], { site });
   const next = values.library('middlewareNextInSecondCall');
-  const isPromise = isHook && isPromiseHook(callee);
-  const args = isPromise ? [] : count === 2 ? [rest, next] : [rest, rest, next];
+  const argsWithNext = count === 2 ? [rest, next] : [rest, rest, next];
+  const args = isHook && isPromiseHook(callee) ? [] : argsWithNext;
   const outcomes = interpreter.call(callee, { ...outerCall(interpreter, state, site, args), rest });
   const passing = statesAtNext(interpreter).splice(0);
   if (passing.length > 0) {
@@ -192,12 +197,10 @@ export function afterMiddleware(interpreter: Interpreter, entry: Entry, start: S
   const { route, middleware = [] } = entry;
   const hooks = route ? hooksOf(interpreter, entry).filter(({ isBefore }) => isBefore) : [];
   const hookValues = hooks.map(({ value }) => value);
+  const layerValues = layersBefore(interpreter, entry).map(({ value }) => value);
+
   let states = [start];
-  for (const value of [
-    ...layersBefore(interpreter, entry).map((layer) => layer.value),
-    ...hookValues,
-    ...middleware,
-  ]) {
+  for (const value of [...layerValues, ...hookValues, ...middleware]) {
     const callee = resolverOf(interpreter)(value);
     const call = site.child(callee, site.at);
     states = states

@@ -42,7 +42,9 @@ export function runErrorPlugins(interpreter: Interpreter): void {
 export function parentScopeOf(interpreter: Interpreter, scope: Value): Value | undefined {
   const origin = ownersOf(scope).at(-1);
   const at = origin?.kind === 'term' && origin.op === 'arguments' ? origin.site?.at : undefined;
-  for (const [written, parent] of at ? pluginsOf(interpreter) : []) {
+  if (!at) return undefined;
+
+  for (const [written, parent] of pluginsOf(interpreter)) {
     const plugin = interpreter.force(new State(interpreter.shared), written);
     // A plugin with properties may have `Symbol.for('skip-override')`, and then gets no scope of its own.
     if (plugin.kind === 'closure' && plugin.fn.at === at && !interpreter.shared.get(plugin)?.fields.size) {

@@ -14,13 +14,10 @@ export function isErrorObject(state: State, value: Value): boolean {
     const prototype = state.get(value)?.prototype;
     return prototype !== undefined && isErrorObject(state, prototype);
   }
-  return (
-    value.kind === 'term' &&
-    (value.op === 'error' ||
-      value.op === 'wrapped' ||
-      fieldNameOf(value) === 'cause' ||
-      /error|boom/i.test(libraryNameOf(value) ?? ''))
-  );
+  if (value.kind !== 'term') return false;
+  if (value.op === 'error' || value.op === 'wrapped' || fieldNameOf(value) === 'cause') return true;
+  // A library has made it, as with `new Error()` or `Boom.badGateway()`.
+  return /error|boom/i.test(libraryNameOf(value) ?? '');
 }
 
 /**

@@ -11,6 +11,10 @@ import { publish } from '../shared-state.js';
 /** Middleware whose callback computes its options or its output, as in `cors(optionsFor)`. */
 const TAKES_OPTIONS = /^(?:cors|morgan|koa-logger|hono\/logger):/;
 
+/** The library name of what a package's own function returns, such as `express-async-handler:()`. */
+const RESULT_OF_EXPORT = /^[^()]*:[^()]*\(\)$/;
+
+/** For the result of each wrapper, the value that it has wrapped. */
 const wrapped = oncePer<Interpreter, [], Map<Value, Value>>(() => new Map());
 
 /** Records the result of an unknown call, if that may wrap its first argument. */
@@ -22,7 +26,7 @@ export function noteWrapper(
 ): void {
   if (!inner || state.hasTransactionOrError || code?.isAwaited || code?.isDiscarded) return;
   // A method of an object, such as `body('id').custom(check)`, takes a callback for its own purposes.
-  if (!/^[^()]*:[^()]*\(\)$/.test(libraryNameOf(result) ?? '')) return;
+  if (!RESULT_OF_EXPORT.test(libraryNameOf(result) ?? '')) return;
   if (TAKES_OPTIONS.test(libraryNameOf(result) ?? '')) return;
   if (!isFunction(inner) && !interpreter.isLazy(inner) && !wrapped(interpreter).has(inner)) return;
   if (!wrappersIn(interpreter, inner).includes(result)) wrapped(interpreter).set(result, inner);

@@ -31,7 +31,7 @@ function noteDefault(state: State, value: Value, site: Site, isOwnTest: (test: S
   updateOrigins(state, errors, (origin) => {
     if (!isUnmatched(origin)) return {};
     const fallback = { site, mask: origin.mask };
-    return { choices: origin.choices.map((one) => (one.fallback ? one : { ...one, fallback })) };
+    return { choices: origin.choices.map((choice) => (choice.fallback ? choice : { ...choice, fallback })) };
   });
 }
 

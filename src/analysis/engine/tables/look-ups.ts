@@ -42,9 +42,11 @@ export function isNamed(interpreter: Interpreter, key: Value, name: string): Val
   const subject = key.kind === 'term' && nameIn(key, 'built-in') === 'String' ? key.args[1] : key;
   // The fields of errors are words or numbers. Comparing them directly also recognises the codes that the
   // settings declare.
-  return isErrorPath(subject) && subject.op === 'field' && !/^(?:true|false|undefined|null)$/.test(name)
-    ? equals(interpreter, subject, values.constant(/^-?\d+$/.test(name) ? Number(name) : name))
-    : equals(interpreter, values.term('template', [key]), values.constant(name));
+  if (isErrorPath(subject) && subject.op === 'field' && !/^(?:true|false|undefined|null)$/.test(name)) {
+    const isInteger = /^-?\d+$/.test(name);
+    return equals(interpreter, subject, values.constant(isInteger ? Number(name) : name));
+  }
+  return equals(interpreter, values.term('template', [key]), values.constant(name));
 }
 
 /**
@@ -62,10 +64,12 @@ function propertiesOf(
     return new Map(table.items.map((item, index) => [String(index), item]));
   }
   if (table?.kind !== 'record') return undefined;
+
   const properties = new Map<string, Value>();
   let hasSpread = false;
   for (const [name, value] of table.fields) {
-    if (name.startsWith('[...')) {
+    const isSpread = name.startsWith('[...');
+    if (isSpread) {
       const spread = propertiesOf(interpreter, state, interpreter.force(state, value), [...outer, address]);
       if (!spread) return undefined;
       for (const entry of spread) properties.set(...entry);
@@ -88,9 +92,9 @@ function rowsOf(interpreter: Interpreter, state: State, address: Value, key: Val
     );
   }
   const rows = [...table.fields].flatMap(([name, value]) => {
-    const own = table.keys?.get(name);
-    const isKnown = own && (own.kind !== 'term' || isMissing(own) || own.shape?.is === 'member');
-    return isKnown ? { test: equals(interpreter, key, own), value } : [];
+    const rowKey = table.keys?.get(name);
+    const isKnown = rowKey && (rowKey.kind !== 'term' || isMissing(rowKey) || rowKey.shape?.is === 'member');
+    return isKnown ? { test: equals(interpreter, key, rowKey), value } : [];
   });
   return table.isOpen || rows.length < table.fields.size ? undefined : rows;
 }
@@ -110,7 +114,7 @@ export function rowsFor(
   if (!table) return undefined;
   if (
     [...table.fields.keys()].some(isOversizedKey) ||
-    contentsOf(table).some((one) => hasFlag(one, Flag.Oversized))
+    contentsOf(table).some((part) => hasFlag(part, Flag.Oversized))
   ) {
     noteOversizedTable(interpreter, state, site);
   }

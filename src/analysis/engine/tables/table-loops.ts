@@ -32,10 +32,8 @@ function addSteps(interpreter: Interpreter, steps: number): void {
   if (interpreter.wiring) {
     interpreter.wiring.extend(steps);
   } else if (interpreter.reserve > steps) {
-    [interpreter.stepsLeft, interpreter.reserve] = [
-      interpreter.stepsLeft + steps,
-      interpreter.reserve - steps,
-    ];
+    interpreter.stepsLeft += steps;
+    interpreter.reserve -= steps;
   }
 }
 
@@ -94,15 +92,14 @@ export class TableLoops {
     const isSearch = holdsError(interpreter, state, position);
     const onlyComputes = this.#onlyComputes(loop);
     if (!isSearch && !onlyComputes) return undefined;
+
     noteRows(interpreter, list.items);
     const rows = list.items.length;
     const extra = rows > MAX_UNROLLED && rows <= MAX_ROWS ? STEPS_PER_ROW * rows : 0;
     const { stepsLeft } = interpreter;
     addSteps(interpreter, extra);
-    const allowance = Math.min(
-      ALLOWANCE.steps,
-      interpreter.stepsLeft - stepsLeft + stepsLeft * ALLOWANCE.share,
-    );
+    const addedSteps = interpreter.stepsLeft - stepsLeft;
+    const allowance = Math.min(ALLOWANCE.steps, addedSteps + stepsLeft * ALLOWANCE.share);
     return {
       isSearch,
       minStepsLeft: outer?.minStepsLeft ?? interpreter.stepsLeft - allowance,
@@ -111,7 +108,7 @@ export class TableLoops {
   }
 
   #enter(loop: Loop, state: State, source: Value, position: Position): void {
-    const outer = this.#roundIn(this.loops.get(loop.header)?.slice(0, -1) ?? [], state);
+    const outer = this.#iterationIn(this.loops.get(loop.header)?.slice(0, -1) ?? [], state);
     const plan = this.#plan(loop, state, source, position, outer);
     const plans = this.#plans.get(loop) ?? new Map<Value | undefined, Plan | undefined>();
     this.#plans.set(loop, plans.set(loop.indexing ? undefined : source, plan));
@@ -134,12 +131,17 @@ export class TableLoops {
     return [plans?.get(undefined), index?.kind === 'constant' ? Number(index.value) : undefined];
   }
 
-  #roundIn(loops: readonly Loop[], state: State): RowIteration | undefined {
+  #iterationIn(loops: readonly Loop[], state: State): RowIteration | undefined {
     let { rowIteration } = this.frame;
     let key = '';
     for (const loop of loops) {
       const [plan, index] = this.#progress(loop, state);
-      rowIteration = plan && index !== undefined ? { index, key: (key += ` ${index}`), ...plan } : undefined;
+      if (plan && index !== undefined) {
+        key += ` ${index}`;
+        rowIteration = { index, key, ...plan };
+      } else {
+        rowIteration = undefined;
+      }
     }
     return rowIteration;
   }
@@ -150,7 +152,7 @@ export class TableLoops {
    */
   rowIterationAt(block: Block, state: State): RowIteration | undefined {
     const loops = this.loops.get(block);
-    return loops ? this.#roundIn(loops, state) : this.frame.rowIteration;
+    return loops ? this.#iterationIn(loops, state) : this.frame.rowIteration;
   }
 
   /**
@@ -185,6 +187,7 @@ export class TableLoops {
     const { values } = this.interpreter;
     const loop = this.loops.get(header)?.at(-1);
     if (loop?.header !== header || cursor.source.kind !== 'object') return [cursor, false];
+
     const source =
       (cursor.index === 0 ? pairsOf(this.interpreter, state, cursor.source) : undefined) ?? cursor.source;
     if (cursor.index === 0) this.#enter(loop, state, source, position);
@@ -192,12 +195,11 @@ export class TableLoops {
     if (!plan) return [cursor, false];
     const rows = state.get(source)?.items.length ?? 0;
     if (!this.#isCut(plan, rows)) return [values.cursor(cursor.index, source), true];
+
     // A walk through `['cause', 'errors']` is costly because it is recursive, and its list is no error table.
     const isWalk = rows <= MAX_UNROLLED && isRecursive(this.frame);
-    return [
-      values.cursor(0, isWalk ? values.term('part', [source]) : oversized(this.interpreter, source)),
-      false,
-    ];
+    const remaining = isWalk ? values.term('part', [source]) : oversized(this.interpreter, source);
+    return [values.cursor(0, remaining), false];
   }
 
   /** Follows `for (let i = 0; i < table.length; i++)`. For its `i++`, gives the next index as a constant. */
@@ -206,10 +208,12 @@ export class TableLoops {
     if (!loop?.indexing || (code !== loop.indexing.length && code !== loop.indexing.step)) return undefined;
     const [plan, index] = this.#progress(loop, state);
     if (code.op === 'step') {
-      return plan && index !== undefined && index < MAX_ROWS && !this.#isCut(plan, index)
-        ? this.interpreter.values.constant(index + 1)
-        : undefined;
+      if (!plan || index === undefined) return undefined;
+      const isWithinLimits = index < MAX_ROWS && !this.#isCut(plan, index);
+      return isWithinLimits ? this.interpreter.values.constant(index + 1) : undefined;
     }
+
+    // The first read of `table.length` starts the loop.
     const list = typeof code.object === 'number' ? state.registers[code.object] : undefined;
     if (list && index === 0) {
       this.#enter(loop, state, resolveTable(this.interpreter, state, list, at()), at());

@@ -55,6 +55,7 @@ const isBelowTopLevel = (frame: Position['frame']): boolean =>
 export const isPackageSetUp = (interpreter: Interpreter, { site, frame }: Position): boolean =>
   interpreter.project.isInstalled(site.at.file) && isBelowTopLevel(frame);
 
+/** Whether the code may build a table, or search one for an error. */
 export const isTableCode = (interpreter: Interpreter, state: State, position: Position): boolean =>
   isSetUp(interpreter, state, position) ||
   holdsError(interpreter, state, position) ||
