@@ -13,7 +13,7 @@ import type { Invocation, Interpreter, Native } from '../engine/interpreter.js';
 import { callUnknown } from '../engine/calls/unknown-calls.js';
 import { decoratedClasses, register, resolve, scopeCache, type Service } from './services.js';
 
-/** Gives the result of the call, unless that is the unknown `result`. */
+/** Returns the value of the call. If it returns undefined, the value is `result`, an unknown one. */
 type Method = (interpreter: Interpreter, call: Invocation, result: Value) => Value | undefined;
 
 /** The resolvers of awilix and the bindings of inversify. A container has one too, for its defaults. */
@@ -45,6 +45,7 @@ function optionsIn({ state, args }: Invocation, index: number): Partial<Service>
   return isOpen ? { ...options, lifetime: undefined } : options;
 }
 
+/** A method that creates a draft of a service, which later calls configure and register. */
 const drafting =
   (partsOf: (call: Invocation, container: Service | undefined) => Partial<Service>): Method =>
   (interpreter, call, result) => {
@@ -73,7 +74,7 @@ const scoping =
     return receiver;
   };
 
-/** Until then, the target of a binding is its token. */
+/** inversify's `bind(token).to(target)` and the like. Before that call, the draft's target is the token. */
 const binding =
   (kind: Service['kind']): Method =>
   (interpreter, { state, receiver, args, code }, result) => {
@@ -96,6 +97,7 @@ const bind = drafting(({ args, receiver }, container) => ({
 
 const PROVIDERS = { useClass: 'class', useFactory: 'factory', useValue: 'value', useToken: 'alias' } as const;
 
+/** tsyringe's `register(token, provider)` and its short forms. */
 const providing =
   (parts: Partial<Service>): Method =>
   (interpreter, call) => {
@@ -116,14 +118,15 @@ const providing =
     return call.receiver;
   };
 
+/** awilix's `register(name, resolver)` and `register({ name: resolver })`. */
 const registerResolvers: Method = (interpreter, { state, receiver, args: [first = receiver, second] }) => {
   const { values, attached } = interpreter;
   const named = Array.from(
     state.get(first)?.fields ?? [],
-    ([key, one]) => [values.constant(key), one] as const,
+    ([key, registered]) => [values.constant(key), registered] as const,
   );
-  for (const [token, one] of second ? [[first, second] as const] : named) {
-    const draft = draftsOf(interpreter).get(one) ?? DEFAULTS;
+  for (const [token, registered] of second ? [[first, second] as const] : named) {
+    const draft = draftsOf(interpreter).get(registered) ?? DEFAULTS;
     register(interpreter, state, token, {
       ...draft,
       injection: draft.injection ?? draftsOf(interpreter).get(receiver)?.injection,
@@ -210,12 +213,8 @@ export function findContainerMethod(name: string): Native | undefined {
   const method = library === undefined ? undefined : METHODS[`${library} ${member ?? ''}`];
   if (!method) return undefined;
   return (interpreter, call) => {
-    const {
-      state,
-      site,
-      receiver,
-      args: [token],
-    } = call;
+    const { state, site, receiver } = call;
+    const [token] = call.args;
     if (method === 'resolves') {
       const instance = token && resolve(interpreter, state, token, site);
       // An unknown service is code of the project, and may be the recovery from an error.

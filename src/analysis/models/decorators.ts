@@ -82,15 +82,19 @@ export const decorateMethod: Native = (interpreter, { state, site, args }) => {
     isFactory === interpreter.values.constant(true)
       ? resultOf(interpreter, state.fork(), site, callee, factoryArgs)
       : returning(state.fork(), callee);
-  const { state: after, value: wrapper } =
-    (made?.value.kind === 'closure'
-      ? replacementOf(interpreter, made.value, [target, key, method], { state: made.state, site })
-      : undefined) ?? {};
+  if (made?.value.kind !== 'closure') return unchanged;
+
+  const replacement = replacementOf(interpreter, made.value, [target, key, method], {
+    state: made.state,
+    site,
+  });
+  const { state: after, value: wrapper } = replacement ?? {};
   const owner = after?.get(target);
   if (!after || !owner || wrapper?.kind !== 'closure') return unchanged;
   // A method that has gone through unknown code is better analysed as it is written.
   const names = namesOf(interpreter, after, wrapper, method);
   if (names.length === 0) return unchanged;
+
   interpreter.project.receive(wrapper.fn.at.file, names);
   interpreter.decorated.set(wrapper, {
     at: site.at,

@@ -28,7 +28,7 @@ function variantsAccepting(
   bit: number,
 ): bigint | undefined {
   const variantsIn = (path: State | undefined): bigint => {
-    const error = path?.errors.find((one) => one.bit === bit);
+    const error = path?.errors.find((record) => record.bit === bit);
     return error ? variantsOf(error) : 0n;
   };
   let [accepted, rejected] = [0n, 0n];
@@ -49,16 +49,12 @@ function variantsAccepting(
  * error alone.
  */
 function filterByError(interpreter: Interpreter, call: Invocation): Outcome[] | undefined {
-  const {
-    state,
-    site,
-    receiver,
-    args: [predicate],
-  } = call;
+  const { state, site, receiver } = call;
+  const [predicate] = call.args;
   const table = state.get(receiver);
   if (!table || predicate?.kind !== 'closure' || table.items.length > MAX_ROWS) return undefined;
   const bit = errorsIn(interpreter, state, [predicate], 'local');
-  const error = state.errors.find((one) => one.bit === bit);
+  const error = state.errors.find((record) => record.bit === bit);
   if (
     !error ||
     !isTable(state, table) ||
@@ -68,6 +64,8 @@ function filterByError(interpreter: Interpreter, call: Invocation): Outcome[] | 
     return undefined;
   }
   noteRows(interpreter, table.items);
+
+  // Each row splits every group of variants into those that select it and those that do not.
   let groups: { mask: bigint; items: Value[] }[] = [{ mask: variantsOf(error), items: [] }];
   for (const [index, row] of table.items.entries()) {
     const accepted = variantsAccepting(
@@ -90,7 +88,7 @@ function filterByError(interpreter: Interpreter, call: Invocation): Outcome[] | 
     const origins = error.origins.flatMap((origin) =>
       origin.mask & mask ? { ...origin, mask: origin.mask & mask } : [],
     );
-    path.updateErrors((one) => (one === error ? { ...one, origins } : one));
+    path.updateErrors((record) => (record === error ? { ...record, origins } : record));
     noteChoice(path, bit, site, items.length > 0);
     return returning(path, allocate(interpreter, path, site, heapObject('list', { items })));
   });

@@ -33,7 +33,7 @@ type Test = (state: State) => Outcome[];
 const isTrue = ({ value }: Outcome): boolean => value.kind === 'constant' && value.value === true;
 
 const andThen = (outcomes: readonly Outcome[], next: (value: Value) => Test): Outcome[] =>
-  outcomes.flatMap((one) => (one.isThrow ? one : next(one.value)(one.state)));
+  outcomes.flatMap((outcome) => (outcome.isThrow ? outcome : next(outcome.value)(outcome.state)));
 
 /** The wildcards that match `undefined`, and the operators that can. */
 const MATCH_UNDEFINED: ReadonlySet<string> = new Set(['_', 'any', 'unknown', 'nullish', 'not', 'when']);
@@ -80,12 +80,17 @@ class Matcher {
       );
   }
 
-  /** Runs the tests in turn, for as long as they give `answer`. */
+  /**
+   * Runs the tests in turn, for as long as they give `answer`: `true` makes it an "and", and `false` an "or".
+   * Without tests, the result is `answer`.
+   */
   #while(answer: boolean, tests: readonly Test[]): Test {
     return (state) =>
       tests.reduce(
         (outcomes, test) =>
-          outcomes.flatMap((one) => (!one.isThrow && isTrue(one) === answer ? test(one.state) : one)),
+          outcomes.flatMap((outcome) =>
+            !outcome.isThrow && isTrue(outcome) === answer ? test(outcome.state) : outcome,
+          ),
         [returning(state, this.interpreter.values.constant(answer))],
       );
   }
@@ -134,6 +139,7 @@ class Matcher {
         return (state) =>
           andThen(inner.#matches(first)(state), (answer) => this.#holds(negate(interpreter, answer)));
       case 'select':
+        // The name and the pattern in `P.select(name, pattern)` are both optional.
         return args.length === (constantTextOf(first) === undefined ? 0 : 1)
           ? this.#while(true, [])
           : inner.#matches(second);

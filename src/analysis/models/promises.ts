@@ -7,7 +7,7 @@ import type { Value } from '../domain/values.js';
 import { isMadeByHandler } from '../engine/calls/observers.js';
 import { allocate } from '../engine/collections.js';
 import { doubt, errorsIn, onThrow } from '../engine/error-flow.js';
-import { innerCall, type Interpreter, type Native } from '../engine/interpreter.js';
+import { innerCall, type Interpreter, type Invocation, type Native } from '../engine/interpreter.js';
 import { assumeExit } from '../engine/process-exit.js';
 import { awaitValue, observe, ONLY_REJECTS, settleChains, toPromise } from '../engine/promises.js';
 import { noteEffect } from '../engine/reactions.js';
@@ -168,6 +168,7 @@ const construct: Native = (interpreter, call) => {
         toPromise(interpreter, settlement ? returning(after, settlement) : outcome, site, operation),
       );
     }
+
     const [executor] = call.args;
     // `await new Promise(() => {})` in a handler waits for an exit that a timer or a listener will make.
     const cannotSettle =
@@ -177,6 +178,7 @@ const construct: Native = (interpreter, call) => {
     if (cannotSettle && !isModelCode(site.at) && isMadeByHandler(after, site)) {
       return assumeExit(interpreter, { state: after, site });
     }
+
     const canReject =
       operation !== undefined || executor?.kind !== 'closure' || executor.fn.parameters.length !== 1;
     const unsettled = { ...object, isOpen: operation !== undefined, isExact: !canReject };
@@ -193,41 +195,37 @@ const construct: Native = (interpreter, call) => {
 /** The code that awaits a long-lived promise, such as `crashed`. Like a listener, it is not executed. */
 export const waitersOf = ({ values }: Interpreter): Value => values.term('unknown', [], { name: 'waiters' });
 
+/** Settles a promise that another entry point has made, and that is awaited there. */
+function settleShared(interpreter: Interpreter, call: Invocation, isRejected: boolean, value: Value): void {
+  const { state, site, receiver } = call;
+  escape(interpreter, state, [value], site);
+  const outlivesCalls = receiver.kind === 'object' && entrySiteOf(receiver.site) !== entrySiteOf(site);
+  if (outlivesCalls && behaviourOf(interpreter.entry).repeats) {
+    const args = [interpreter.values.constant(isRejected), value];
+    noteEffect(interpreter, state, 'call', site, args, waitersOf(interpreter));
+  }
+}
+
+/** The `resolve` or `reject` that an executor gets. Its receiver is the deferred promise. */
 const settle =
   (isRejected: boolean): Native =>
-  (interpreter, { state, site, receiver, args: [value = interpreter.values.undefined] }) => {
+  (interpreter, call) => {
+    const { state, site, receiver } = call;
+    const [value = interpreter.values.undefined] = call.args;
     const object = state.get(receiver);
-    // One that another entry point has made is awaited there.
     if (!object || state.shared.has(receiver)) {
-      escape(interpreter, state, [value], site);
-      const outlivesCalls = receiver.kind === 'object' && entrySiteOf(receiver.site) !== entrySiteOf(site);
-      if (outlivesCalls && behaviourOf(interpreter.entry).repeats) {
-        noteEffect(
-          interpreter,
-          state,
-          'call',
-          site,
-          [interpreter.values.constant(isRejected), value],
-          waitersOf(interpreter),
-        );
-      }
+      settleShared(interpreter, call, isRejected, value);
     } else if (object.items.length === 0) {
       if (isRejected) onThrow(interpreter, state, value, site);
-      state.set(receiver, {
-        ...object,
-        items: [
-          isRejected || value.kind !== 'promise'
-            ? interpreter.values.settled(site, isRejected, value)
-            : value,
-        ],
-      });
+      const adoptsPromise = !isRejected && value.kind === 'promise';
+      const settlement = adoptsPromise ? value : interpreter.values.settled(site, isRejected, value);
+      state.set(receiver, { ...object, items: [settlement] });
       // Awaiting the deferred promise also awaits the chain that settles it.
-      const call = observe(state, value) ?? state.last;
-      if (call) state.pending = [...state.pending, { promise: receiver, site, call }];
+      const operation = observe(state, value) ?? state.last;
+      if (operation) state.pending = [...state.pending, { promise: receiver, site, call: operation }];
       state.last = undefined;
-    }
-    // Interleavings are not modelled, so the rejection may really have come first.
-    else if (isRejected) {
+    } else if (isRejected) {
+      // It is already settled, but the rejection may really have come first: interleavings are not modelled.
       doubt(state, errorsIn(interpreter, state, [value]), site, DoubtReason.Progress);
     }
     return [returning(state, interpreter.values.undefined)];
@@ -248,7 +246,6 @@ const settled = (isRejected: boolean): Native =>
 export const PROMISE_NATIVES: ReadonlyMap<string, Native> = new Map([
   ...RACE_NATIVES,
   ['Promise', construct],
-
   ['bluebird:', construct],
   ['deferred.resolve', settle(false)],
   ['deferred.reject', settle(true)],

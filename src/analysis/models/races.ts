@@ -83,19 +83,24 @@ const finishRace: Native = computing((interpreter, call, promises, winner): Outc
   const losers = elementsOf(interpreter, call.state, promises).items.filter((promise) => promise !== winner);
   // A timer such as `sleep(ms).then(() => { throw error; })` has run ahead of time. Having lost, it has
   // thrown nothing yet.
-  const own = errorsWhere(call.state, ({ table }) => !table);
+  const applicationErrors = errorsWhere(call.state, ({ table }) => !table);
   const rejected = losers.filter((loser) => innermost(call.state, loser).kind === 'promise');
   const ignored =
-    own & errorsIn(interpreter, call.state, rejected) & ~errorsIn(interpreter, call.state, [winner]);
+    applicationErrors &
+    errorsIn(interpreter, call.state, rejected) &
+    ~errorsIn(interpreter, call.state, [winner]);
   call.state.updateErrors((error) => (error.bit & ignored ? undefined : error));
   if (interpreter.operationOf.has(winner) || !losers.some((loser) => interpreter.operationOf.has(loser))) {
     return awaitValue(interpreter, call.state, winner, call);
   }
+
+  // An operation has lost against something else, such as a timer.
   return runTimer(interpreter, call, winner).flatMap((state) => {
     const isKnown = isFulfilled(state, winner);
     const outcomes = awaitValue(interpreter, state, winner, call);
     for (const outcome of outcomes) {
-      for (const loser of outcome.isThrow || isKnown ? losers : []) giveUp(interpreter, outcome.state, loser);
+      if (!outcome.isThrow && !isKnown) continue;
+      for (const loser of losers) giveUp(interpreter, outcome.state, loser);
     }
     return outcomes;
   });
@@ -106,15 +111,13 @@ export const RACE_NATIVES: ReadonlyMap<string, Native> = new Map([
   // Whether a promise is rejected with the error of an operation.
   [
     'hasFailed',
-    computing((interpreter, { state }, promise) =>
-      interpreter.values.constant(
-        interpreter.operationOf.has(promise) &&
-          innermost(state, promise).kind === 'promise' &&
-          (errorsIn(interpreter, state, [promise]) &
-            errorsWhere(state, ({ table }) => table !== undefined)) !==
-            0,
-      ),
-    ),
+    computing((interpreter, { state }, promise) => {
+      const isRejectedOperation =
+        interpreter.operationOf.has(promise) && innermost(state, promise).kind === 'promise';
+      if (!isRejectedOperation) return interpreter.values.constant(false);
+      const clientErrors = errorsWhere(state, ({ table }) => table !== undefined);
+      return interpreter.values.constant((errorsIn(interpreter, state, [promise]) & clientErrors) !== 0);
+    }),
   ],
   [
     'giveUp',

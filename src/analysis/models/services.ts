@@ -57,13 +57,13 @@ export const scopeCache = (interpreter: Interpreter): Value => interpreter.value
 export const decoratedClasses = oncePer<Interpreter, [], Set<Value>>(() => new Set());
 
 /** `Symbol.for('Orders')` has the key of its text, so that a file which names it can be found. */
-function keyOf(token: Value): string {
+function registryKeyOf(token: Value): string {
   const isSymbol = token.kind === 'term' && nameIn(token, 'built-in') === 'Symbol.for';
   return nameOf((isSymbol ? token.args.at(-1) : undefined) ?? token);
 }
 
 export function register(interpreter: Interpreter, state: State, token: Value, service: Service): void {
-  const key = keyOf(interpreter.force(state, token));
+  const key = registryKeyOf(interpreter.force(state, token));
   const known = servicesOf(interpreter).get(key);
   if (service.target && !state.hasTransactionOrError) publish(interpreter, state, [service.target]);
   if (state.hasTransactionOrError || (known && known.target !== service.target)) {
@@ -154,8 +154,8 @@ function make(
   if (!made) return undefined;
   state.replaceHeap(new Map(made.state.heap));
   // A lifecycle hook may connect a new producer.
-  state.sessions = made.state.sessions.map((one) =>
-    state.sessions.includes(one) ? one : { ...one, setup: undefined },
+  state.sessions = made.state.sessions.map((session) =>
+    state.sessions.includes(session) ? session : { ...session, setup: undefined },
   );
   state.errors = made.state.errors;
   return made.value;
@@ -185,11 +185,12 @@ function serviceOfClass(interpreter: Interpreter, target: Closure): Service {
  * awilix's `RESOLVER`.
  */
 function mayDeclareLifetime(interpreter: Interpreter, state: State, target: Closure): boolean {
-  const withBases = reachableFrom<Value>([target], (one) =>
-    [state.get(one)?.prototype ?? []].flat().map((base) => interpreter.force(state, base)),
-  );
+  const withBases = reachableFrom<Value>([target], (derived) => {
+    const base = state.get(derived)?.prototype;
+    return base ? [interpreter.force(state, base)] : [];
+  });
   const keys = [...withBases]
-    .flatMap((one) => [state.get(one), state.heap.get(one)])
+    .flatMap((value) => [state.get(value), state.heap.get(value)])
     .flatMap((object) => [...(object?.fields.keys() ?? [])]);
   return (
     keys.some(isComputed) ||
@@ -209,6 +210,39 @@ function lifetimeOf(
   return !isFinal && mayDeclareLifetime(interpreter, state, target) ? undefined : lifetime;
 }
 
+function resolveAlias(
+  interpreter: Interpreter,
+  state: State,
+  alias: Service,
+  target: Value,
+  from: Site,
+): Value | undefined {
+  // An alias with a lifetime of its own keeps what it has resolved.
+  if (alias.lifetime !== 'transient') return undefined;
+  const isAliasOfAlias = servicesOf(interpreter).get(registryKeyOf(target))?.kind === 'alias';
+  return isAliasOfAlias ? undefined : resolve(interpreter, state, target, from);
+}
+
+/** The one instance of a service. It is made without this path's transactions and errors, and then shared. */
+function sharedInstanceOf(
+  interpreter: Interpreter,
+  state: State,
+  service: Service,
+  target: Closure,
+): Value | undefined {
+  const clean = state.fork();
+  clean.sessions = [];
+  clean.errors = [];
+  const { at } = target.fn;
+  const instance =
+    service.instance ?? make(interpreter, clean, service, target, new Site(at).child(service, at));
+  if (instance && !service.instance) {
+    service.instance = instance;
+    publish(interpreter, clean, [instance]);
+  }
+  return instance;
+}
+
 /** The value of a token; undefined if it is not known. */
 export function resolve(
   interpreter: Interpreter,
@@ -218,44 +252,37 @@ export function resolve(
 ): Value | undefined {
   const token = interpreter.force(state, written);
   const service =
-    servicesOf(interpreter).get(keyOf(token)) ??
+    servicesOf(interpreter).get(registryKeyOf(token)) ??
     (token.kind === 'closure' ? serviceOfClass(interpreter, token) : undefined);
   if (!service?.target || service.isResolving || --interpreter.stepsLeft <= 0) return undefined;
+
   const { kind } = service;
   const target = interpreter.force(state, service.target);
   if (kind === 'value') return target;
-  // An alias with a lifetime of its own keeps what it has resolved.
-  if (kind === 'alias') {
-    return service.lifetime !== 'transient' || servicesOf(interpreter).get(keyOf(target))?.kind === 'alias'
-      ? undefined
-      : resolve(interpreter, state, target, from);
-  }
+  if (kind === 'alias') return resolveAlias(interpreter, state, service, target, from);
   if (target.kind !== 'closure') return undefined;
+
   const lifetime = lifetimeOf(interpreter, state, service, target);
+  // After a failure, it is unknown whether such a service is the old instance or a new one.
   if (!lifetime && (interpreter.previous ?? state.errors.length > 0)) return undefined;
   const site = from.child(service, from.at);
   if (lifetime === 'transient') return make(interpreter, state, service, target, site);
   if (lifetime === 'scoped') {
-    const key = `${entrySiteOf(site).id} ${keyOf(token)}`;
+    const key = `${entrySiteOf(site).id} ${registryKeyOf(token)}`;
     const instance =
       state.heap.get(scopeCache(interpreter))?.fields.get(key) ??
       make(interpreter, state, service, target, site);
     if (instance) patch(state, scopeCache(interpreter), key, instance);
     return instance;
   }
-  const own = state.fork();
-  [own.sessions, own.errors] = [[], []];
-  const instance =
-    service.instance ??
-    make(interpreter, own, service, target, new Site(target.fn.at).child(service, target.fn.at));
-  if (instance && !service.instance) publish(interpreter, own, [(service.instance = instance)]);
-  return instance;
+  return sharedInstanceOf(interpreter, state, service, target);
 }
 
 /** The one instance that a value with the type of a class stands for, under whatever token. */
 export function singletonOf(interpreter: Interpreter, constructor: Closure): Value | undefined {
   const [key, service] =
-    [...servicesOf(interpreter)].find(([, one]) => one.kind === 'class' && one.target === constructor) ?? [];
+    [...servicesOf(interpreter)].find(([, { kind, target }]) => kind === 'class' && target === constructor) ??
+    [];
   const isRegistered = service?.lifetime === 'singleton';
   return isRegistered || isDeclaredSingleton(constructor)
     ? resolve(
@@ -267,9 +294,12 @@ export function singletonOf(interpreter: Interpreter, constructor: Closure): Val
     : undefined;
 }
 
+/** Makes the services that the linted file names or defines, to learn which of them lead to a transaction. */
 export function resolveServices(interpreter: Interpreter): void {
   const { file, main, exports, functions } = interpreter.project.linted;
   if (servicesOf(interpreter).size === 0) return;
+
+  // The constant first arguments of all calls, such as `'orders'` in `container.resolve('orders')`.
   const texts = instructionsOf(functions, 'call').map(
     ({ args: [first] }) => typeof first?.value === 'object' && first.value.constant,
   );

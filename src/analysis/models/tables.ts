@@ -39,6 +39,7 @@ export function foldedMethod(interpreter: Interpreter, call: Invocation): Value 
   ) {
     return undefined;
   }
+
   const list = state.get(receiver);
   if (
     name === 'join' &&
@@ -47,6 +48,7 @@ export function foldedMethod(interpreter: Interpreter, call: Invocation): Value 
   ) {
     return interpreter.values.constant(list.items.map(nameOf).join(part));
   }
+
   if (text === undefined) return undefined;
   if (name === 'includes' || name === 'startsWith' || name === 'endsWith') {
     return interpreter.values.constant(text[name](part));

@@ -88,6 +88,7 @@ function possibleKeys(): Primitive[] {
 /** For each function and its other arguments, the keys whose answer is not that for an unknown key. */
 const tables = oncePer<Interpreter, [], Map<string, (readonly [Value, Value])[]>>(() => new Map());
 
+/** Answers a look-up whose argument `key` comes from an error, with one row for each possible key. */
 function callByError(
   interpreter: Interpreter,
   call: Invocation,
@@ -97,20 +98,22 @@ function callByError(
 ): Outcome[] {
   const position = call.args.indexOf(key);
   const thrown = interpreter.values.term('unknown');
-  const answerFor = (one: Primitive): Value =>
-    answer(interpreter, lookUp, args.with(position, one)) ?? thrown;
+  const answerFor = (candidate: Primitive): Value =>
+    answer(interpreter, lookUp, args.with(position, candidate)) ?? thrown;
   const absent = answerFor('');
+
   const id = [lookUp.name, ...args].join();
   const table =
     tables(interpreter).get(id) ??
     possibleKeys()
-      .map((one) => [interpreter.values.constant(one), answerFor(one)] as const)
+      .map((candidate) => [interpreter.values.constant(candidate), answerFor(candidate)] as const)
       .filter(([, value]) => value !== absent && value !== thrown);
   tables(interpreter).set(id, table);
+
   // Compared directly, a field such as `error.code` also equals the error's Java name. Only `name` can really
   // hold that.
   const subject = fieldNameOf(key) === 'name' ? key : interpreter.values.term('verbatim', [key]);
-  const rows = table.map(([one, value]) => ({ test: equals(interpreter, subject, one), value }));
+  const rows = table.map(([rowKey, value]) => ({ test: equals(interpreter, subject, rowKey), value }));
   return lookUpByError(interpreter, call.state, rows, call.site, absent).flatMap((outcome) =>
     outcome.value === thrown
       ? endPath(interpreter, { state: outcome.state, site: call.site }, 'model')
