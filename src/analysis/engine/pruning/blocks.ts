@@ -13,11 +13,16 @@ import {
   SeenTraits,
 } from './traits.js';
 
-/** Equal for the paths that need no recovery, and on which the same mistakes are left to find. */
-function settledKeyOf(state: State): string | undefined {
+/** Fewer states than this are all kept. */
+const MIN_STATES_TO_PRUNE = 3;
+
+/** Equal for paths on which the same mistakes are left to find. Only for errors that need no recovery. */
+function remainingMistakesOf(state: State): string | undefined {
   const [first] = state.errors;
   if (!first || !needsNoRecovery(state)) return undefined;
-  return `${hasFailedCommit(state)} ${has(first, Status.Caught)} ${!first.table && hasOpenTransaction(state)}`;
+
+  const isApplicationErrorInTransaction = !first.table && hasOpenTransaction(state);
+  return `${hasFailedCommit(state)} ${has(first, Status.Caught)} ${isApplicationErrorInTransaction}`;
 }
 
 /** The states that have a trait which none before them has. */
@@ -27,23 +32,29 @@ export function pruned(
   states: State[],
   live: readonly number[],
 ): State[] {
-  if (states.length < 3 || !interpreter.pruning.hasReached(Stage.Costly)) return states;
-  const seen = new SeenTraits();
-  const settled = new Set<string>();
+  const { pruning } = interpreter;
+  if (states.length < MIN_STATES_TO_PRUNE || !pruning.hasReached(Stage.Costly)) return states;
+
+  const seenTraits = new SeenTraits();
+  const seenMistakes = new Set<string>();
   const kept = states.filter((state) => {
     const locals = live.map((register) => state.registers[register]);
-    // Any flag may decide whether a broken producer is used again.
-    const isNew = seen.add(
-      state,
-      needsNoRecovery(state) ? controlOutlinesOf(locals) : outlinesOf(interpreter, state, locals),
-    );
-    const key = isNew && interpreter.pruning.hasReached(Stage.Severe) ? settledKeyOf(state) : undefined;
-    if (key === undefined) return isNew;
-    const isFirst = !settled.has(key);
-    settled.add(key);
-    if (!isFirst && state.errors.some(({ table }) => table)) interpreter.pruning.noteGap('lost-errors');
+    // If the producer may still be broken, any flag may decide whether it is used again.
+    const outlines = needsNoRecovery(state)
+      ? controlOutlinesOf(locals)
+      : outlinesOf(interpreter, state, locals);
+    const hasNewTrait = seenTraits.add(state, outlines);
+    if (!hasNewTrait) return false;
+
+    // Severe pruning drops a state despite its new trait, if an earlier one can show the same mistakes.
+    const mistakes = pruning.hasReached(Stage.Severe) ? remainingMistakesOf(state) : undefined;
+    if (mistakes === undefined) return true;
+    const isFirst = !seenMistakes.has(mistakes);
+    seenMistakes.add(mistakes);
+    if (!isFirst && state.errors.some(({ table }) => table)) pruning.noteGap('lost-errors');
     return isFirst;
   });
-  if (kept.length < states.length) interpreter.pruning.noteDropped(site);
+
+  if (kept.length < states.length) pruning.noteDropped(site);
   return kept;
 }

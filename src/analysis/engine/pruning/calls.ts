@@ -12,7 +12,6 @@
  * - Drop the path, if a path with the same traits (traits.ts) has already made this call.
  *
  * A function that has used up its whole budget is given up: every further call is skipped or dropped.
- * A state is busy if it has a transaction or an error, and idle otherwise.
  */
 import { oncePer } from '../../../support/memoize.js';
 import { COSTLY_STEPS } from '../../coverage-limits.js';
@@ -40,7 +39,7 @@ const CHEAP_CALL = 60;
  * How often a costly call runs before paths with an error may end there. The paths of other failures get to a
  * retry first, so that of a failed commit needs more.
  */
-const MAX_CALLS = { settled: 4, afterCommit: 32, unrecovered: 32 };
+const MAX_CALLS = { withoutRecovery: 4, afterCommit: 32, unrecovered: 32 };
 
 /** Whether the executions of one call have together used up its steps, and are not cheap on average. */
 const isOverBudget = ({ steps, calls }: CallStatistics): boolean =>
@@ -73,28 +72,27 @@ const mayBuildRecords = (interpreter: Interpreter, fn: IrFunction, { code }: Inv
   !interpreter.previous &&
   !interpreter.project.isRelevant(fn);
 
-/** A call is no recovery if successful paths make it too, and it cannot exit, throw or use a client. */
-function canSkipWhileBusy(
+/** Whether a call can be skipped on a path with a transaction or an error, or in a second call. */
+function canSkipInTransactionOrAfterError(
   interpreter: Interpreter,
   fn: IrFunction,
   call: Invocation,
   statistics: CallStatistics,
 ): boolean {
+  if (!isOverBudget(statistics)) return false;
+  // A call may be a recovery if only failing paths make it, or if it can use a client, exit or throw.
+  if (!statistics.isOnSuccessPath) return false;
+  if (interpreter.project.isRelevant(fn) || escalatesIn(interpreter)(fn)) return false;
+
+  // Severe pruning also skips a call that gets more than data, if nothing is left to end or to recover.
   const { state } = call;
-  const isUnrelated =
-    isOverBudget(statistics) &&
-    statistics.isOnSuccessPath &&
-    !interpreter.project.isRelevant(fn) &&
-    !escalatesIn(interpreter)(fn);
-  const isSettled =
+  const isSeverelyPruned =
     interpreter.pruning.hasReached(Stage.Severe) && needsNoRecovery(state) && !hasOpenTransaction(state);
-  return (
-    isUnrelated && (getsOnlyData(interpreter, call) || (isSettled && !wrapsOperation(interpreter, call)))
-  );
+  return getsOnlyData(interpreter, call) || (isSeverelyPruned && !wrapsOperation(interpreter, call));
 }
 
 /** Without a transaction or an error, a call is skipped if it has used up its steps or adds nothing. */
-function canSkipWhileIdle(
+function canSkipOutsideTransaction(
   interpreter: Interpreter,
   fn: IrFunction,
   call: Invocation,
@@ -104,12 +102,15 @@ function canSkipWhileIdle(
   // A loop around a transaction of this file is pruned between its iterations instead.
   const isLoopBody = call.isInLoop && fn.at.file === project.linted.file && project.mayTransact(fn);
   if (isOverBudget(statistics)) return !isLoopBody || statistics.calls > MAX_CALLS.unrecovered;
-  if (interpreter.wiring?.has(fn) || fn.instructionCount <= CHEAP_CALL / 2) return false;
-  // Such a run looks for values, and not for transactions.
-  const isUseless = project.isRelevant(fn)
+
+  const isShort = fn.instructionCount <= CHEAP_CALL / 2;
+  if (interpreter.wiring?.has(fn) || isShort) return false;
+
+  // A run that only computes values has no use for a function that merely runs a transaction.
+  const addsNothing = project.isRelevant(fn)
     ? interpreter.isValuesOnly && project.isMereCaller(fn)
     : onlyComputes(fn);
-  return isUseless && getsOnlyData(interpreter, call);
+  return addsNothing && getsOnlyData(interpreter, call);
 }
 
 /** Whether a call can count as an unknown call. */
@@ -119,19 +120,22 @@ function canSkip(
   call: Invocation,
   statistics: CallStatistics,
 ): boolean {
-  const { hasTransactionOrError } = call.state;
+  const { pruning, project } = interpreter;
+  if (statistics.isNeeded) return false;
   const isAffordable = statistics.calls > 0 && statistics.steps < COSTLY_STEPS.entryPoint;
-  const isNeeded = statistics.isNeeded || (isAffordable && mayBuildRecords(interpreter, fn, call));
-  if (isNeeded || isProtected(call.state, statistics)) return false;
-  if (
-    !hasTransactionOrError &&
-    interpreter.pruning.costlyPlaces.has(fn.at) &&
-    !interpreter.project.isRelevant(fn)
-  ) {
+  if (isAffordable && mayBuildRecords(interpreter, fn, call)) return false;
+  if (isProtected(call.state, statistics)) return false;
+
+  // A function that has been costly before is skipped even if this entry point is not costly yet.
+  const { hasTransactionOrError } = call.state;
+  if (!hasTransactionOrError && pruning.costlyPlaces.has(fn.at) && !project.isRelevant(fn)) {
     return getsOnlyData(interpreter, call);
   }
-  const canSkipHere = hasTransactionOrError || interpreter.previous ? canSkipWhileBusy : canSkipWhileIdle;
-  return interpreter.pruning.hasReached(Stage.Costly) && canSkipHere(interpreter, fn, call, statistics);
+
+  if (!pruning.hasReached(Stage.Costly)) return false;
+  return hasTransactionOrError || interpreter.previous
+    ? canSkipInTransactionOrAfterError(interpreter, fn, call, statistics)
+    : canSkipOutsideTransaction(interpreter, fn, call, statistics);
 }
 
 /** Whether a path with an error ends at a costly call, because others like it have made that call. */
@@ -141,20 +145,18 @@ function canDrop(interpreter: Interpreter, { state, args }: Invocation, statisti
     return false;
   }
   if (isProtected(state, statistics)) return false;
-  if (
-    !(statistics.seen ??= new SeenTraits()).add(
-      state,
-      needsNoRecovery(state) ? [] : outlinesOf(interpreter, state, args),
-    )
-  ) {
-    return true;
-  }
-  const isSettled =
-    pruning.hasReached(Stage.Exhausted) &&
-    needsNoRecovery(state) &&
-    statistics.calls > MAX_CALLS[hasFailedCommit(state) ? 'afterCommit' : 'settled'];
-  if (isSettled) pruning.noteGap('lost-errors');
-  return isSettled;
+
+  statistics.seen ??= new SeenTraits();
+  const outlines = needsNoRecovery(state) ? [] : outlinesOf(interpreter, state, args);
+  const hasNewTrait = statistics.seen.add(state, outlines);
+  if (!hasNewTrait) return true;
+
+  // At the last stage, a path that needs no recovery ends despite its new trait, after enough calls.
+  if (!pruning.hasReached(Stage.Exhausted) || !needsNoRecovery(state)) return false;
+  const maxCalls = hasFailedCommit(state) ? MAX_CALLS.afterCommit : MAX_CALLS.withoutRecovery;
+  if (statistics.calls <= maxCalls) return false;
+  pruning.noteGap('lost-errors');
+  return true;
 }
 
 function skip(interpreter: Interpreter, closure: Closure, call: Invocation): Outcome[] {
@@ -169,10 +171,18 @@ function giveUp(interpreter: Interpreter, closure: Closure, call: Invocation): O
   const { errors } = call.state;
   pruning.noteDropped(call.site);
   if (errors.length === 0) return skip(interpreter, closure, call);
+
   pruning.noteGap('lost-errors');
   if (!needsNoRecovery(call.state)) pruning.unfinishedEntries.add(entrySiteOf(call.site));
   for (const { origins } of errors) for (const { site } of origins) pruning.cutOrigins.add(site);
   return [];
+}
+
+/** Whether a call succeeds with a client's value, or with a transaction that it has begun. */
+function hasNeededResult(interpreter: Interpreter, outcome: Outcome, wasInTransaction: boolean): boolean {
+  if (outcome.state.errors.length > 0) return false;
+  const hasBegun = outcome.state.hasTransactionOrError && !wasInTransaction;
+  return hasBegun || returnsTrackedValue(interpreter, outcome);
 }
 
 /** Calls `execute`, unless a costly run can skip the call or drop the path. */
@@ -184,39 +194,39 @@ export function prunedCall(
 ): Outcome[] {
   const { pruning } = interpreter;
   const { state, site, frame, rowIteration } = call;
-  if (!frame || rowIteration || closure.fn.kind === 'constructor' || frame.closure.fn.kind === 'module') {
-    return execute();
-  }
+  const isAtTopLevel = !frame || frame.closure.fn.kind === 'module';
+  if (isAtTopLevel || rowIteration || closure.fn.kind === 'constructor') return execute();
+
   const statistics = pruning.statisticsOf(site, closure.fn);
-  statistics.isOnSuccessPath ||= state.isOnSuccessPath && !interpreter.previous;
-  if (
-    pruning.hasGivenUp(closure.fn) &&
-    !interpreter.previous &&
-    (state.errors.length > 0 || !state.hasTransactionOrError)
-  ) {
+  const isSecondCall = interpreter.previous !== undefined;
+  statistics.isOnSuccessPath ||= state.isOnSuccessPath && !isSecondCall;
+
+  // Read before the call, which changes the state.
+  const { hasTransactionOrError } = state;
+  const isInUnfailedTransaction = hasTransactionOrError && state.errors.length === 0;
+  if (pruning.hasGivenUp(closure.fn) && !isSecondCall && !isInUnfailedTransaction) {
     return giveUp(interpreter, closure, call);
   }
-  const isSkipped = canSkip(interpreter, closure, call, statistics);
-  if (isSkipped || canDrop(interpreter, call, statistics)) {
+  if (canSkip(interpreter, closure, call, statistics)) {
     pruning.noteDropped(site);
-    return isSkipped ? skip(interpreter, closure, call) : [];
+    return skip(interpreter, closure, call);
   }
-  const { steps } = pruning;
-  const { hasTransactionOrError } = state;
+  if (canDrop(interpreter, call, statistics)) {
+    pruning.noteDropped(site);
+    return [];
+  }
+
+  const stepsBefore = pruning.steps;
   const outcomes = execute();
   statistics.calls++;
-  statistics.steps += pruning.steps - steps;
+  statistics.steps += pruning.steps - stepsBefore;
   statistics.isNeeded ||=
     isOverBudget(statistics) &&
-    outcomes.some(
-      (outcome) =>
-        outcome.state.errors.length === 0 &&
-        ((outcome.state.hasTransactionOrError && !hasTransactionOrError) ||
-          returnsTrackedValue(interpreter, outcome)),
-    );
+    outcomes.some((outcome) => hasNeededResult(interpreter, outcome, hasTransactionOrError));
+
   const isCostly =
     pruning.hasReached(Stage.Costly) &&
-    pruning.steps - steps > Math.max(COSTLY_STEPS.entryPointPrunedEarly, CHEAP_CALL);
+    pruning.steps - stepsBefore > Math.max(COSTLY_STEPS.entryPointPrunedEarly, CHEAP_CALL);
   if (isCostly && !hasTransactionOrError && !statistics.isNeeded) pruning.costlyPlaces.add(closure.fn.at);
   return outcomes;
 }

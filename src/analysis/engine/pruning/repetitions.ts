@@ -7,12 +7,20 @@ import { isModelCode } from '../../project/project.js';
 import type { Interpreter } from '../interpreter.js';
 import { isConstant, outlinesOf, SeenTraits, type Locals } from './traits.js';
 
+/** How the previous iteration has ended, if with an error of the client or with a commit. */
+function previousEndOf({ errors, sessions }: State): 'failure' | 'commit' | undefined {
+  if (errors[0]?.table) return 'failure';
+  return sessions.some(({ phase }) => phase === 'committed') ? 'commit' : undefined;
+}
+
 /** One execution of a loop, or the recursive calls that one activation makes at one site. */
 export class Repetition {
   readonly #seen = new SeenTraits();
   /** The states of the cheap iterations. Their traits are computed only if they are needed. */
   readonly #early: [State, Locals][] = [];
-  readonly #failedAfter = new Set<'failure' | 'commit'>();
+  /** The ends of an iteration after which the failures have been explored once more. */
+  readonly #exploredAfter = new Set<'failure' | 'commit'>();
+  /** The outlines of the constants with which the first iteration has started. */
   #firstConstants: readonly string[] | undefined;
 
   constructor(
@@ -21,10 +29,10 @@ export class Repetition {
     private readonly firstStep = interpreter.pruning.steps,
   ) {}
 
-  #record(state: State, locals: Locals): { isNew: boolean; failsAgain: boolean } {
+  #record(state: State, locals: Locals): { isNew: boolean; exploresFailures: boolean } {
     const outlines = outlinesOf(this.interpreter, state, locals);
     const isNew = this.#seen.add(state, outlines);
-    return { isNew, failsAgain: isNew && this.#failsAgain(state, outlines) };
+    return { isNew, exploresFailures: isNew && this.#exploresFailures(state, outlines) };
   }
 
   /**
@@ -32,19 +40,25 @@ export class Repetition {
    * in `if (attempt === 2)`. If one has changed, the failures are explored once more after a commit, and once
    * more after a failure.
    */
-  #failsAgain({ errors, sessions, isEnteringLoop }: State, outlines: readonly string[]): boolean {
-    const first = this.#firstConstants;
+  #exploresFailures(state: State, outlines: readonly string[]): boolean {
+    const firstConstants = this.#firstConstants;
     this.#firstConstants ??= outlines.filter(isConstant);
-    if (!first || (isEnteringLoop && errors.length === 0)) return true;
-    if (first.every((outline) => outlines.includes(outline))) return false;
-    const hasCommitted = sessions.some(({ phase }) => phase === 'committed');
-    const after = errors[0]?.table ? 'failure' : hasCommitted ? 'commit' : undefined;
-    if (!after || this.#failedAfter.has(after)) return false;
-    this.#failedAfter.add(after);
+    const isFirstIteration = !firstConstants || (state.isEnteringLoop && state.errors.length === 0);
+    if (isFirstIteration) return true;
+
+    const hasSameConstants = firstConstants.every((outline) => outlines.includes(outline));
+    if (hasSameConstants) return false;
+
+    const previousEnd = previousEndOf(state);
+    if (!previousEnd || this.#exploredAfter.has(previousEnd)) return false;
+    this.#exploredAfter.add(previousEnd);
     return true;
   }
 
-  /** Whether a state starts an iteration. If so, sets its {@link State.settledIn}. */
+  /**
+   * Whether a state starts an iteration. If the failures in that iteration need not be explored again, sets
+   * {@link State.settledIn}.
+   */
   admits(state: State, locals: Locals): boolean {
     const { site } = this;
     const { pruning } = this.interpreter;
@@ -54,17 +68,21 @@ export class Repetition {
     );
     const spent = pruning.steps - this.firstStep;
     if (isInTransaction && spent < COSTLY_STEPS.loopInTransaction) return true;
+
+    // This loop decides anew for each iteration. The decision of a loop around it stays.
     if (state.settledIn === site) state.settledIn = undefined;
-    const isNested = state.isSettledAt(site);
+    const isInPrunedLoop = state.isSettledAt(site);
     const isCostly = spent >= COSTLY_STEPS.loop || pruning.costlyPlaces.has(site.at);
-    if (!isCostly && !isNested) {
+    if (!isCostly && !isInPrunedLoop) {
       this.#early.push([state.fork(), locals]);
       return true;
     }
+
     if (isCostly && !isModelCode(site.at)) pruning.costlyPlaces.add(site.at);
     for (const early of this.#early.splice(0)) this.#record(...early);
-    const { isNew, failsAgain } = this.#record(state, locals);
-    if (!failsAgain && !isNested) state.settledIn = site;
+
+    const { isNew, exploresFailures } = this.#record(state, locals);
+    if (!exploresFailures && !isInPrunedLoop) state.settledIn = site;
     if (!isNew) pruning.noteDropped(site);
     return isNew;
   }

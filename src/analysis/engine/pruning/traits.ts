@@ -1,12 +1,16 @@
 /*
  * Decides which states a costly run keeps. A full analysis has a state for each combination of errors, flags
- * and counters. Instead, a state is kept only if it has a new trait: a value of one variable, or a pair of a
+ * and counters. Instead, a state is kept only if it has a new trait: a value of one variable, or a pair of an
  * error origin and one flag. The number of states is then a sum, and not a product.
  *
  * What may excuse a finding is a trait too: how far a recovery has got, the reactions to an error, and
  * the sides of the tests that may lead to a recovery.
+ *
+ * Traits are strings. That of a variable is its outline, which has the form `place:value`. For example,
+ * `r3:0` says that register 3 is zero, and `.status:?` that a field `status` is unknown.
  */
 import { has, Status } from '../../domain/errors.js';
+import type { HeapObject } from '../../domain/heap.js';
 import { isKeptInJoin } from '../../domain/reachability.js';
 import type { Session } from '../../domain/sessions.js';
 import type { State } from '../../domain/state.js';
@@ -14,7 +18,7 @@ import type { Value } from '../../domain/values.js';
 import type { Interpreter } from '../interpreter.js';
 
 /** The statuses that say how far a recovery has got. */
-const STAGE = Status.Caught | Status.ClosedOrReplaced | Status.Replaced | Status.Restarted;
+const RECOVERY_STATUSES = Status.Caught | Status.ClosedOrReplaced | Status.Replaced | Status.Restarted;
 
 /** The live registers of a block, or the arguments of a recursive call. */
 export type Locals = readonly (Value | undefined)[];
@@ -27,7 +31,14 @@ function outlineOf(value: Value | undefined): string {
   if (value?.kind === 'promise') return `${value.isRejected} ${outlineOf(value.value)}`;
   if (value?.kind === 'closure') return `@${value.fn.at.start}`;
   if (value?.kind !== 'term') return value?.kind ?? '?';
-  return value.taint !== 0 ? 'error' : isKeptInJoin(value) ? `@${value.site?.at.start ?? ''}` : '?';
+  if (value.taint !== 0) return 'error';
+  return isKeptInJoin(value) ? `@${value.site?.at.start ?? ''}` : '?';
+}
+
+/** What a test can tell about the size of a list or a map. */
+function sizeOutlineOf({ isExact, isNonEmpty }: HeapObject): string {
+  if (isExact) return isNonEmpty ? 'exact' : '0';
+  return isNonEmpty ? 'some' : '?';
 }
 
 /** The outlines of the locals that may decide where a path goes on: no texts, numbers or objects. */
@@ -41,13 +52,13 @@ export const controlOutlinesOf = (locals: Locals): string[] =>
 export function outlinesOf(interpreter: Interpreter, { heap }: State, locals: Locals): string[] {
   const consulted = interpreter.pruning.consultedFields();
   const outlines = locals.map((value, index) => `r${index}:${outlineOf(value)}`);
-  for (const [{ id }, { kind, fields, keys, items, isNonEmpty, isExact }] of heap) {
+  for (const [{ id }, object] of heap) {
+    const { kind, fields, keys, items } = object;
     for (const [name, value] of fields) {
       if (consulted.has(name) || keys?.has(name)) outlines.push(`.${name}:${outlineOf(value)}`);
     }
     if (kind === 'cell' || kind === 'deferred') outlines.push(`${id}:${outlineOf(items[0])}`);
-    if (kind !== 'list' && kind !== 'map') continue;
-    outlines.push(isExact ? `${id}:${isNonEmpty ? 'exact' : '0'}` : `${id}:${isNonEmpty ? 'some' : '?'}`);
+    else if (kind === 'list' || kind === 'map') outlines.push(`${id}:${sizeOutlineOf(object)}`);
   }
   return outlines;
 }
@@ -58,6 +69,7 @@ const isFlag = (outline: string): boolean => !outline.endsWith(':0') && !outline
 /** In an open transaction, a local counter is paired too, because of `if (sent > 0) await tx.commit()`. */
 const isLocal = (outline: string): boolean => outline.startsWith('r');
 
+/** Matches `r3:0` and `r3:=17`, where 17 is the id of a constant. */
 export const isConstant = (outline: string): boolean => /:(?:0|=\d+)$/.test(outline);
 
 const typestateOf = ({ producer, phase, isClosed, setup = 'initialised', isEscaped }: Session): string =>
@@ -78,13 +90,15 @@ export class SeenTraits {
   /** For each subject, such as an error origin, the variants with which it has had each trait. */
   readonly #seen = new Map<string, Map<string, bigint>>();
 
+  /** Returns whether a trait is new for the subject, or comes with a new variant in `mask`. */
   #add(subject: string, traits: readonly string[], mask = 1n): boolean {
     const seen = this.#seen.get(subject) ?? new Map<string, bigint>();
     this.#seen.set(subject, seen);
     let isNew = false;
     for (const trait of traits) {
       const known = seen.get(trait);
-      if (known === mask || (known !== undefined && (known | mask) === known)) continue;
+      const hasNoNewVariant = known === mask || (known !== undefined && (known | mask) === known);
+      if (hasNoNewVariant) continue;
       seen.set(trait, known === undefined ? mask : known | mask);
       isNew = true;
     }
@@ -94,21 +108,27 @@ export class SeenTraits {
   /** Records the traits of a state. Returns whether any was new. */
   add({ errors, sessions, pending, recoveryBranches, marks }: State, outlines: readonly string[]): boolean {
     const isOpen = hasOpenTransaction({ sessions });
-    const stage = `${isOpen} ${errors.map(({ bit, status }) => `${bit}/${status & STAGE}`).join()}`;
+    const recoveries = errors.map(({ bit, status }) => `${bit}/${status & RECOVERY_STATUSES}`);
+    const stage = `${isOpen} ${recoveries.join()}`;
     const isApplicationError = errors.length > 0 && !errors[0]?.table;
+    const flags = isApplicationError
+      ? []
+      : outlines.filter((outline) => isFlag(outline) || (isOpen && isLocal(outline)));
     const traits = [
       `${pending.length > 0} ${errors.map(({ status }) => status).join()}`,
       ...sessions.map(typestateOf),
       ...recoveryBranches.map(({ site, side }) => `${site.id}/${String(side)}`),
-      ...(isApplicationError
-        ? []
-        : outlines.filter((outline) => isFlag(outline) || (isOpen && isLocal(outline)))),
+      ...flags,
     ];
-    const news = [this.#add(`value ${isOpen}`, outlines), this.#add(stage, [...traits, `marks ${marks}`])];
+
+    // Each value counts by itself. The traits count for each stage of a recovery, and for each failed call.
+    let isNew = this.#add(`value ${isOpen}`, outlines);
+    if (this.#add(stage, [...traits, `marks ${marks}`])) isNew = true;
     for (const { call, doubt, handler, reactions, mask } of errors.flatMap(({ origins }) => origins)) {
+      const failedCall = `${stage} ${call?.site.id ?? ''} ${!doubt}`;
       const handling = `handler ${handler?.at.start ?? ''} ${reactions.length > 0}`;
-      news.push(this.#add(`${stage} ${call?.site.id ?? ''} ${!doubt}`, [...traits, handling], mask));
+      if (this.#add(failedCall, [...traits, handling], mask)) isNew = true;
     }
-    return news.includes(true);
+    return isNew;
   }
 }

@@ -39,6 +39,7 @@ const unreachedBlocksIn = oncePer((interpreter: Interpreter) =>
 /** The states that one activation of a function has kept aside. */
 export class UnreachedTransactions {
   readonly #dropped: [Block, State][] = [];
+  /** The step until which such states are not dropped. Zero if none has been resumed yet. */
   #resumedUntil = 0;
 
   private constructor(
@@ -46,10 +47,11 @@ export class UnreachedTransactions {
     private readonly unreached: Set<Block>,
   ) {}
 
+  /** Undefined if the function has no transaction left to reach, or the run does not look for one. */
   static in(interpreter: Interpreter, fn: IrFunction): UnreachedTransactions | undefined {
-    if (interpreter.isValuesOnly || interpreter.previous || fn.at.file !== interpreter.project.linted.file) {
-      return undefined;
-    }
+    if (interpreter.isValuesOnly || interpreter.previous) return undefined;
+    if (fn.at.file !== interpreter.project.linted.file) return undefined;
+
     const unreached = unreachedBlocksIn(interpreter)(fn);
     return unreached.size > 0 ? new UnreachedTransactions(interpreter, unreached) : undefined;
   }
@@ -64,14 +66,17 @@ export class UnreachedTransactions {
     const dropped = all.filter(
       (state) => state.isOnSuccessPath && !state.hasTransactionOrError && !kept.includes(state),
     );
-    if (this.interpreter.pruning.steps < this.#resumedUntil) return [...kept, ...dropped];
+    const isResuming = this.interpreter.pruning.steps < this.#resumedUntil;
+    if (isResuming) return [...kept, ...dropped];
+
     for (const state of dropped) this.#dropped.push([block, state.fork()]);
     return kept;
   }
 
   /** The states to resume, once no others are left. Each function gets one attempt. */
   takeResumed(): [Block, State][] {
-    if (this.#resumedUntil > 0) this.unreached.clear();
+    const hasHadAttempt = this.#resumedUntil > 0;
+    if (hasHadAttempt) this.unreached.clear();
     if (this.unreached.size === 0 || this.#dropped.length === 0) return [];
     this.#resumedUntil = this.interpreter.pruning.steps + MAX_RESUMED_STEPS;
     return this.#dropped.splice(0);
