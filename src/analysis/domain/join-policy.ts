@@ -44,6 +44,9 @@ export interface StatePair {
 
 const isPrecise = ({ loss }: StatePair): boolean => loss === Loss.Unknowns;
 
+/** Matches the name of a library's constant, such as `Codes.Timeout`. */
+const CAPITALISED_MEMBER = /\.[A-Z]\w*$/;
+
 const isBoolean = (value: Value): boolean => value.kind === 'constant' && typeof value.value === 'boolean';
 
 /**
@@ -52,7 +55,7 @@ const isBoolean = (value: Value): boolean => value.kind === 'constant' && typeof
 const isUnknown = (value: Value): boolean =>
   value.kind === 'term' &&
   !isKeptInJoin(value) &&
-  (value.shape === undefined || /\.[A-Z]\w*$/.test(libraryNameOf(value) ?? ''));
+  (value.shape === undefined || CAPITALISED_MEMBER.test(libraryNameOf(value) ?? ''));
 
 /**
  * Whether the same calls have failed in the same ways on two paths, so that no value can record a difference

@@ -57,6 +57,7 @@ export const isActive = ({ phase, isClosed }: Session): boolean =>
 
 export const hasEnded = ({ phase }: Session): boolean => phase === 'committed' || phase === 'aborted';
 
+/** The parts of a session in which two states must agree to be joined. */
 export function sessionKey(session: Session): string {
   if (session.isClosed) {
     return `${session.producer.id} closed${session.phase === 'committed' ? ' committed' : ''};`;

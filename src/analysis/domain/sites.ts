@@ -1,3 +1,4 @@
+/* Places in the code, told apart by the calls that led to them. */
 import type { Location } from '../ir/instructions.js';
 
 /**
@@ -18,8 +19,12 @@ export class Site {
 
   /** The site of `key` (an instruction, a variable) inside the function that this site calls. */
   child(key: object, at: Location): Site {
-    let child = (this.#children ??= new Map<object, Site>()).get(key);
-    if (!child) this.#children.set(key, (child = new Site(at, this)));
+    this.#children ??= new Map<object, Site>();
+    let child = this.#children.get(key);
+    if (!child) {
+      child = new Site(at, this);
+      this.#children.set(key, child);
+    }
     return child;
   }
 
@@ -48,17 +53,19 @@ export function isWithin(site: Site, outer: Site): boolean {
   return false;
 }
 
-/** Whether `site` is reached by a function that `origin` was reached by, and that has called itself since. */
+/** Whether `site` is the same place as `origin`, but deeper in a recursion. */
 export function isRecursion(origin: Site, site: Site): boolean {
   const [before, now] = [origin.chain, site.chain];
-  const depth = before.findIndex((step, index) => step !== now[index]);
-  const again = now.length - before.length;
-  return (
-    (depth >= 0 &&
-      again > 0 &&
-      before.slice(depth).every((step, index) => step.at === now[depth + index + again]?.at)) ||
-    (depth < 0 && again > 0 && origin.at === site.at)
-  );
+  const addedCalls = now.length - before.length;
+  if (addedCalls <= 0) return false;
+
+  const divergence = before.findIndex((step, index) => step !== now[index]);
+  // The new chain continues the old one, so `origin` is the recursive call itself.
+  if (divergence < 0) return origin.at === site.at;
+  // The chains end alike, as `publish > send` and `publish > retry > publish > send` do.
+  return before
+    .slice(divergence)
+    .every((step, index) => step.at === now[divergence + index + addedCalls]?.at);
 }
 
 /**

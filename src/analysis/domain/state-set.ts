@@ -18,13 +18,10 @@ import type { Site } from './sites.js';
 import type { State } from './state.js';
 import type { Values } from './values.js';
 
-/**
- * How many states with one key are kept apart by their constants: during a transaction or a failure, and
- * otherwise.
- */
+/** How many states with one key are kept apart by their constants. */
 export interface Precision {
-  readonly busy: number;
-  readonly idle: number;
+  readonly withTransactionOrError: number;
+  readonly otherwise: number;
 }
 
 /**
@@ -60,9 +57,12 @@ export class StateSet {
     const { key } = state;
     let group = this.#groups.get(key);
     if (!group) this.#groups.set(key, (group = []));
+
+    // First try a join that loses nothing, and then one that loses as much as the group's size allows.
     const loss = this.#lossFor(state, group.length);
     if (this.#joinInto(group, state, Loss.Unknowns)) return;
     if (loss !== Loss.Unknowns && this.#joinInto(group, state, loss)) return;
+
     if (group.length === 0 || !group.every((known) => haveDisjointErrors(known, state))) this.size++;
     group.push(state);
     this.#fresh.add(state);
@@ -70,7 +70,7 @@ export class StateSet {
 
   /** What may be given up to keep a state from being added to `count` others with its key. */
   #lossFor({ hasTransactionOrError }: State, count: number): Loss {
-    const precise = this.precision[hasTransactionOrError ? 'busy' : 'idle'];
+    const precise = hasTransactionOrError ? this.precision.withTransactionOrError : this.precision.otherwise;
     if (precise === 0) return Loss.Control;
     if (count < precise) return Loss.Unknowns;
     return count < CROWDED_STATES ? Loss.Constants : Loss.Control;
@@ -78,9 +78,9 @@ export class StateSet {
 
   #joinInto(group: State[], state: State, loss: Loss): boolean {
     for (const [index, known] of group.entries()) {
-      if (loss !== Loss.Unknowns && group.length < MAX_ERROR_CLASSES && haveDisjointErrors(known, state)) {
-        continue;
-      }
+      const keepsErrorClassesApart = loss !== Loss.Unknowns && group.length < MAX_ERROR_CLASSES;
+      if (keepsErrorClassesApart && haveDisjointErrors(known, state)) continue;
+
       const join = new Join(this.values, this.site, loss, known, state);
       const joined = join.states(this.live);
       // A table may give each error its own row. Telling those states apart is charged only for the heap that
@@ -88,6 +88,7 @@ export class StateSet {
       const isOtherClass = !joined && haveDisjointErrors(known, state);
       this.work += (isOtherClass ? 0 : 1) + Math.floor(join.size / ENTRIES_PER_STEP);
       if (!joined) continue;
+
       for (const { origins } of state.errors) this.work += origins.length;
       group[index] = joined;
       if (this.#fresh.delete(known) || join.isChanged) this.#fresh.add(joined);

@@ -21,17 +21,21 @@ export interface VariantTable {
 }
 
 /**
- * Of variants that no program can tell apart, those of KIP-1050's own rows: what the KIP does not list is
- * handled as the listed error that looks the same.
+ * Drops each variant that KIP-1050 does not list, if it looks like one that it does list. No program can tell
+ * the two apart, so both are handled as the listed error.
  */
 function distinguishable(variants: readonly ErrorVariant[]): readonly ErrorVariant[] {
   const listed = new Set<string>();
-  const looks = (v: ErrorVariant): string => JSON.stringify([v.layers, v.inner]);
-  const isListed = (v: ErrorVariant): boolean =>
-    v.row !== 'local' && v.row !== 'unknown' && rowOf(v.row).inKip;
-  for (const variant of variants) if (isListed(variant)) listed.add(looks(variant));
+  const appearanceOf = (variant: ErrorVariant): string => JSON.stringify([variant.layers, variant.inner]);
+  const isListed = (variant: ErrorVariant): boolean =>
+    variant.row !== 'local' && variant.row !== 'unknown' && rowOf(variant.row).inKip;
+  for (const variant of variants) if (isListed(variant)) listed.add(appearanceOf(variant));
   return variants.filter(
-    (v) => v.row === 'unknown' || v.row === 'local' || isListed(v) || !listed.has(looks(v)),
+    (variant) =>
+      variant.row === 'unknown' ||
+      variant.row === 'local' ||
+      isListed(variant) ||
+      !listed.has(appearanceOf(variant)),
   );
 }
 

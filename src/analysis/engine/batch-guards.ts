@@ -102,13 +102,16 @@ function isBehindTest(call: Node, batch: Batch, reassignments: readonly Node[]):
   const { fn, module } = call;
   const nodes = nodesOf(fn, module);
   const exits = nodes.filter((node) => node.code.op === 'call' && isExit(node));
-  const has = (block: Block, { code }: Node): boolean => block.instructions.some((one) => one === code);
+  const has = (block: Block, { code }: Node): boolean =>
+    block.instructions.some((instruction) => instruction === code);
   const successorsOf = (block: Block): readonly Block[] => {
     if (exits.some((exit) => has(block, exit))) return [];
     const next = successorsIfEmpty(block, nodes, batch);
     return block.handler ? [...next, block.handler] : next;
   };
-  // An earlier test says nothing about the new value in `rows = rows.filter(isValid)`.
+
+  // An earlier test says nothing about the new value in `rows = rows.filter(isValid)`, so the search
+  // starts again at each such assignment.
   const starts = fn.blocks.flatMap((block, index) => {
     const assignment = reassignments.find((write) => has(block, write));
     if (index === 0) return [block];
@@ -116,7 +119,8 @@ function isBehindTest(call: Node, batch: Batch, reassignments: readonly Node[]):
     const followsCall = has(block, call) && nodes.indexOf(assignment) > nodes.indexOf(call);
     return followsCall ? successorsOf(block) : [block];
   });
-  return ![...reachableFrom(starts, successorsOf)].some((block) => has(block, call));
+  const reachedIfEmpty = [...reachableFrom(starts, successorsOf)];
+  return !reachedIfEmpty.some((block) => has(block, call));
 }
 
 /** Whether a list is a literal with an element, or one of the parts that `chunk(rows, 100)` gives. */
@@ -148,8 +152,9 @@ function parameterOf({ root, keys }: Batch, fn: IrFunction): { index: number; ke
   const { code } = root;
   const indexOf = (operand: Operand): number => fn.parameters.findIndex((register) => register === operand);
   // The instruction that takes a parameter has no source: a `load` for `{ rows }`, or else a copy.
-  if (code.op === 'load')
+  if (code.op === 'load') {
     return { index: indexOf(code.object), keys: [constantKeyOf(code.key) ?? '', ...keys] };
+  }
   return { index: 'from' in code ? indexOf(code.from) : -1, keys };
 }
 

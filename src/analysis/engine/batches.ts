@@ -74,17 +74,18 @@ function previousOf(node: Node, keys: readonly string[]): [Node | undefined, rea
 /** The origin of the list that an instruction's result is, or has under some keys. */
 export function batchOf(node: Node, keys: readonly string[] = [], depth = 0): Batch {
   const [previous, previousKeys] = previousOf(node, keys);
-  const own = { root: node.code.op === 'read' ? node.code.variable : node, keys };
-  const batch = previous && depth < MAX_DEPTH ? batchOf(previous, previousKeys, depth + 1) : own;
+  const here = { root: node.code.op === 'read' ? node.code.variable : node, keys };
+  const batch = previous && depth < MAX_DEPTH ? batchOf(previous, previousKeys, depth + 1) : here;
+
   // In `(rows = await poll()).length`, a new list goes by the name of its variable.
   const assignment = node.users.find(({ code }) => code.op === 'write')?.code;
   const isReassigned = assignment?.op === 'write' && assignment.variable.writeCount > 1;
   return isReassigned && 'code' in batch.root ? { root: assignment.variable, keys } : batch;
 }
 
-export function isSameBatch(one: Batch, other: Batch): boolean {
-  // Each method has a `this` of its own.
+export function isSameBatch(a: Batch, b: Batch): boolean {
+  // Each method has its own variable for `this`, so those are compared by name.
   const isThis = ({ root }: Batch): boolean => 'name' in root && root.name === 'this';
-  const hasSameRoot = one.root === other.root || (isThis(one) && isThis(other));
-  return hasSameRoot && one.keys.join('.') === other.keys.join('.');
+  const hasSameRoot = a.root === b.root || (isThis(a) && isThis(b));
+  return hasSameRoot && a.keys.join('.') === b.keys.join('.');
 }

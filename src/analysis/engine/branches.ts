@@ -13,17 +13,19 @@ import { onlyGuards } from '../ir/uses.js';
 import { isModelCode } from '../project/project.js';
 import { isLogCall } from './calls/escalation.js';
 import { assume, type Split } from './conditions.js';
+import { incrementedValuesOf } from './counters.js';
 import { mayBeEmpty } from './empty-loops.js';
 import {
   caughtErrors,
   doubt,
   errorsWhere,
   hasIsolatedFailure,
+  isInHandler,
   markBounded,
   markBoundedBy,
 } from './error-flow.js';
 import { isAfterFailure, type Interpreter, type Position } from './interpreter.js';
-import { incrementedValuesOf, testsSize } from './operators.js';
+import { testsSize } from './operators.js';
 import { outcomeByDefault } from './overrides.js';
 import { isTestOfBuffer } from './queues.js';
 
@@ -34,11 +36,11 @@ const isNumeric = (test: Value): boolean =>
  * Whether a numeric test may limit the number of attempts. In a loop, outside the error's handler, it must
  * read a counter or the clock. A test such as `batch.length > 100` is about the data.
  */
-const mayCountAttempts = ({ errors }: State, test: Value, { site, isInLoop }: Position): boolean =>
+const mayCountAttempts = (state: State, test: Value, { site, isInLoop }: Position): boolean =>
   !isInLoop ||
   isModelCode(site.at) ||
   hasFlag(test, Flag.Counter | Flag.Volatile) ||
-  errors.some(({ origins }) => origins.some(({ handler }) => handler && isWithin(site, handler)));
+  isInHandler(state, site);
 
 /**
  * Whether a `<` test has a bound that was a constant until paths were joined, as in `i < (flag ? 1 : n)`. On
@@ -53,28 +55,35 @@ function hasJoinedBound(test: Value | undefined): boolean {
   );
 }
 
-/** Chooses the sides to follow when the test of a loop could be either true or false. */
-function atLoopTest(code: Branch, test: Value, [yes, no]: readonly [State, State], site: Site): Split {
-  const staying = code.no === code.loopExit ? yes : code.yes === code.loopExit ? no : undefined;
-  if (!staying) return [yes, no];
-  if (hasJoinedBound(test)) {
-    doubt(staying, caughtErrors(staying), site, DoubtReason.Progress);
-    for (const session of staying.sessions) {
-      if (session.phase === 'committed') {
-        staying.putSession({ ...session, doubt: withDoubt(session.doubt, site, DoubtReason.Progress) });
-      }
+/** The path that stays in a loop with a joined bound may not exist, so its errors and commits get a doubt. */
+function doubtIteration(state: State, site: Site): void {
+  doubt(state, caughtErrors(state), site, DoubtReason.Progress);
+  for (const session of state.sessions) {
+    if (session.phase === 'committed') {
+      state.putSession({ ...session, doubt: withDoubt(session.doubt, site, DoubtReason.Progress) });
     }
   }
+}
+
+/** Chooses the sides to follow when the test of a loop could be either true or false. */
+function atLoopTest(code: Branch, test: Value, [yes, no]: readonly [State, State], site: Site): Split {
+  const staysIfTrue = code.no === code.loopExit;
+  if (!staysIfTrue && code.yes !== code.loopExit) return [yes, no];
+
+  const staying = staysIfTrue ? yes : no;
+  if (hasJoinedBound(test)) doubtIteration(staying, site);
+  if (!staying.isEnteringLoop && hasIsolatedFailure(staying, site)) {
+    return staysIfTrue ? [undefined, no] : [yes, undefined];
+  }
+
   // A loop is assumed to run at least once. If the handler has compared the counter, as in
   // `if (attempt === max) throw error`, it is assumed to deal with the last attempt, so the loop does not end
   // by its own test.
   const isLastAttemptHandled =
     hasFlag(test, Flag.Counter) && staying.errors.some((error) => has(error, Status.Counted));
-  if (!staying.isEnteringLoop && hasIsolatedFailure(staying, site)) {
-    return staying === yes ? [undefined, no] : [yes, undefined];
-  }
-  if (!staying.isEnteringLoop && !isLastAttemptHandled) return [yes, no];
-  return staying === yes ? [yes, undefined] : [undefined, no];
+  const mustStay = staying.isEnteringLoop || isLastAttemptHandled;
+  if (!mustStay) return [yes, no];
+  return staysIfTrue ? [yes, undefined] : [undefined, no];
 }
 
 /** The fresh terms of a test, with the counter that `this.retries++` has stored in place of its old value. */
@@ -146,6 +155,35 @@ function keepOutcome({ values }: Interpreter, state: State, test: Value, side: b
   state.registers = state.registers.map((value) => (value === test ? outcome : value));
 }
 
+/** After an error, a numeric test such as `attempt < 3` may limit a retry, unless it only guards a log. */
+function markRetryLimit(
+  interpreter: Interpreter,
+  state: State,
+  code: Branch,
+  test: Value,
+  position: Position,
+): void {
+  if (!isNumeric(test) || onlyGuards(code, (call) => isLogCall(interpreter, call))) return;
+  markBounded(state);
+  if (!code.loopExit && mayCountAttempts(state, test, position)) markBounded(state, Status.Counted);
+}
+
+/** Records that a path has taken one side of a test that could go either way, and that is not a loop's. */
+function noteUndecidedSide(
+  interpreter: Interpreter,
+  path: State,
+  test: Value,
+  side: boolean,
+  position: Position,
+): void {
+  markBoundedBy(path, position.site, side);
+  keepOutcome(interpreter, path, test, side);
+  if (path.errors.length > 0 && !isTestOfBuffer(interpreter, path, test)) {
+    doubtErrors(interpreter, path, test, side, position);
+  }
+  doubtTransactions(path, test, side, position.site);
+}
+
 export function branch(
   interpreter: Interpreter,
   state: State,
@@ -153,39 +191,34 @@ export function branch(
   test: Value,
   position: Position,
 ): Split {
-  interpreter.events.branched(state, test, code, position.site);
+  const { events, coverage } = interpreter;
+  const { site } = position;
   const isOnError = test.taint !== 0;
-  const onlyLogs = (): boolean => onlyGuards(code, (call) => isLogCall(interpreter, call));
-  if (state.errors.length > 0 && isNumeric(test) && !isOnError && !onlyLogs()) {
-    markBounded(state);
-    if (!code.loopExit && mayCountAttempts(state, test, position)) markBounded(state, Status.Counted);
-  }
-  const [yes, no] = assume(interpreter, state, test, position.site);
-  if (yes) interpreter.coverage.branched(code.at, yes, true);
-  if (no) interpreter.coverage.branched(code.at, no, false);
-  if (!isOnError && isAfterFailure(interpreter, state)) {
-    if (yes && no) {
-      interpreter.events.tookSide(yes, test, true, code, position.site);
-      interpreter.events.tookSide(no, test, false, code, position.site);
-    } else {
-      interpreter.events.decided(state, [test]);
-    }
-  }
+  events.branched(state, test, code, site);
+  if (state.errors.length > 0 && !isOnError) markRetryLimit(interpreter, state, code, test, position);
+
+  const [yes, no] = assume(interpreter, state, test, site);
+  if (yes) coverage.branched(code.at, yes, true);
+  if (no) coverage.branched(code.at, no, false);
   // For a test on an error, `host.split` has already recorded the doubts.
-  if (!yes || !no || isOnError) return [yes, no];
-  for (const path of [yes, no]) {
-    if (code.loopExit) {
-      markBounded(path);
-      continue;
-    }
-    markBoundedBy(path, position.site, path === yes);
-    keepOutcome(interpreter, path, test, path === yes);
-    if (path.errors.length > 0 && !isTestOfBuffer(interpreter, path, test)) {
-      doubtErrors(interpreter, path, test, path === yes, position);
-    }
-    doubtTransactions(path, test, path === yes, position.site);
+  if (isOnError) return [yes, no];
+  if (!yes || !no) {
+    if (isAfterFailure(interpreter, state)) events.decided(state, [test]);
+    return [yes, no];
   }
-  const { loopExit } = code;
-  if (!loopExit || (testsSize(test) && mayBeEmpty(interpreter, yes, position, loopExit))) return [yes, no];
-  return atLoopTest(code, test, [yes, no], position.site);
+
+  if (isAfterFailure(interpreter, state)) {
+    events.tookSide(yes, test, true, code, site);
+    events.tookSide(no, test, false, code, site);
+  }
+  if (!code.loopExit) {
+    noteUndecidedSide(interpreter, yes, test, true, position);
+    noteUndecidedSide(interpreter, no, test, false, position);
+    return [yes, no];
+  }
+
+  markBounded(yes);
+  markBounded(no);
+  if (testsSize(test) && mayBeEmpty(interpreter, yes, position, code.loopExit)) return [yes, no];
+  return atLoopTest(code, test, [yes, no], site);
 }

@@ -8,6 +8,9 @@ import type { IrFunction, IrModule } from '../ir/instructions.js';
 /** An owner begins a transaction itself. A distant caller is an indirect one in a large package. */
 export type Role = 'owner' | 'caller' | 'distant-caller';
 
+/** Once a caller's functions have spent the steps of their file, each further grant is divided by this. */
+const OVERSPENT_DIVISOR = 4;
+
 export class Budget {
   readonly #counted = new Set<IrFunction>();
   #total = FILE_STEPS.base;
@@ -43,7 +46,7 @@ export class Budget {
     if (this.role === 'owner') return Infinity;
     const steps =
       CALLER_STEPS[this.role === 'caller' && this.isInLargePackage ? 'caller-in-large-package' : this.role];
-    return steps[stage] / (this.spentByFunctions < steps.file ? 1 : 4);
+    return steps[stage] / (this.spentByFunctions < steps.file ? 1 : OVERSPENT_DIVISOR);
   }
 
   /**

@@ -28,6 +28,9 @@ import { isSetUp } from './tables/tables.js';
  */
 const MAX_UNTRACKED_ITEMS = 24;
 
+/** An exact list that is shorter than this stays exact if it gets the same constant again. */
+const MAX_WITH_REPEATS = 4;
+
 /** The longest list that a loop goes through one by one, unless it is a table. */
 export const MAX_UNROLLED = 48;
 
@@ -82,14 +85,10 @@ export function entriesOf(
  */
 export function pairsOf(interpreter: Interpreter, state: State, source: Value): Value | undefined {
   const object = state.get(source);
-  return object?.kind === 'map' && object.fields.size > 0 && source.kind === 'object'
-    ? allocate(
-        interpreter,
-        state,
-        source.site.child(entriesOf, source.site.at),
-        entriesOf(interpreter, state, source, object),
-      )
-    : undefined;
+  if (object?.kind !== 'map' || object.fields.size === 0 || source.kind !== 'object') return undefined;
+
+  const site = source.site.child(entriesOf, source.site.at);
+  return allocate(interpreter, state, site, entriesOf(interpreter, state, source, object));
 }
 
 /** The values that iterating over `source` gives. */
@@ -113,9 +112,9 @@ export function elementsOf(interpreter: Interpreter, state: State, source: Value
 }
 
 export function append(list: HeapObject, value: Value): HeapObject {
-  if (list.items.includes(value) && !(list.isExact && value.kind === 'constant' && list.items.length < 4)) {
-    return { ...list, isExact: false, isNonEmpty: true };
-  }
+  const keepsRepeat = list.isExact && value.kind === 'constant' && list.items.length < MAX_WITH_REPEATS;
+  if (list.items.includes(value) && !keepsRepeat) return { ...list, isExact: false, isNonEmpty: true };
+
   if (list.items.length >= MAX_UNTRACKED_ITEMS && value.kind !== 'promise' && value.taint === 0) {
     return { ...list, isExact: false, isOpen: true, isNonEmpty: true };
   }
@@ -136,10 +135,13 @@ export function appendRow(
   const isOversized =
     list.items.length >= MAX_UNTRACKED_ITEMS &&
     hasFlag(structuralValueOf(interpreter.values, state, row), Flag.Oversized);
-  if (!isOversized && (!isBuilding || !list.isExact || row.kind === 'promise')) return append(list, row);
-  if (!isOversized && list.items.length < MAX_ROWS) {
-    return { ...list, items: [...list.items, row], isNonEmpty: true };
+  if (!isOversized) {
+    const isRowOfTable = isBuilding && list.isExact && row.kind !== 'promise';
+    if (!isRowOfTable) return append(list, row);
+    if (list.items.length < MAX_ROWS) return { ...list, items: [...list.items, row], isNonEmpty: true };
   }
+
+  // The table is too large. One unknown element stands for all the rows that a join could forget.
   const rest = elementOf(interpreter, oversized(interpreter, interpreter.values.ref(position.site)));
   return { ...list, items: [...list.items.filter(isKeptInJoin), rest], isExact: false, isOpen: false };
 }
@@ -221,6 +223,25 @@ export interface IterationStep {
   readonly next?: { readonly item: Value; readonly iterator: Value };
 }
 
+/** The elements that a loop goes through. */
+function iteratedElementsOf(
+  interpreter: Interpreter,
+  state: State,
+  source: Value,
+  isTable: boolean,
+): Omit<Elements, 'structuralValue'> {
+  const list = state.get(source);
+  if (isTable && list?.isExact) return { items: list.items, isExact: true, freshTerms: [] };
+
+  const elements = elementsOf(interpreter, state, source);
+  const isLong = !isTable && elements.items.length > MAX_UNROLLED && !elements.items.some(isKeptInJoin);
+  if (!isLong) return elements;
+
+  // A long list of untracked data is not unrolled. One unknown element represents all of them.
+  const element = elementOfLong(interpreter, state, source);
+  return { items: [element], isExact: false, freshTerms: [element] };
+}
+
 /** Advances an iterator. A collection of unknown size is assumed to have at least one element. */
 export function advance(
   interpreter: Interpreter,
@@ -232,17 +253,8 @@ export function advance(
   if (iterator.kind !== 'cursor') return [{ state }];
   const { index, source } = iterator;
   const list = state.get(source);
-  const all =
-    isTable && list?.isExact
-      ? { items: list.items, isExact: true, freshTerms: [] }
-      : elementsOf(interpreter, state, source);
-  // A long list of untracked data is not unrolled. One unknown element represents all of them.
-  const isLong = !isTable && all.items.length > MAX_UNROLLED && !all.items.some((item) => isKeptInJoin(item));
-  const element = isLong ? elementOfLong(interpreter, state, source) : undefined;
-  const { items, isExact, freshTerms } = element
-    ? { items: [element], isExact: false, freshTerms: [element] }
-    : all;
-  const at = (path: State, position: number): IterationStep[] => {
+  const { items, isExact, freshTerms } = iteratedElementsOf(interpreter, state, source, isTable);
+  const stepTo = (path: State, position: number): IterationStep[] => {
     const item = items[position];
     return item
       ? [{ state: path, next: { item, iterator: interpreter.values.cursor(position + 1, source) } }]
@@ -251,21 +263,24 @@ export function advance(
   markBounded(state);
 
   const size = list ? sizeOf(interpreter, state, source, list) : interpreter.values.field(source, 'length');
+  // Once the loop has been entered, the path knows that the size is not zero.
   if (index === 0 && size.kind === 'term') {
     state.facts = [...state.facts.slice(-MAX_FACTS), { term: size, holds: true, site }];
   }
   if (isExact && items.length > 1) {
     state.marks = index < items.length ? state.marks | UNROLLING : state.marks & ~UNROLLING;
   }
-  if (index < items.length) return at(state, index);
+  if (index < items.length) return stepTo(state, index);
   if (isExact || items.length === 0 || hasIsolatedFailure(state, site, isModelCode(site.at))) {
     return [{ state }];
   }
+
+  // The size is unknown. One path ends the loop, and another goes through the items again, as new values.
   const again = state.fork();
   const successors = freshTerms.map((freshTerm) =>
     interpreter.values.term('advanced', [freshTerm], { site }),
   );
   for (const [index, freshTerm] of freshTerms.entries()) invalidate(again, freshTerm, successors[index]);
   undoInvalidation(state, successors);
-  return [{ state }, ...at(again, 0)];
+  return [{ state }, ...stepTo(again, 0)];
 }

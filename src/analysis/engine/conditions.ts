@@ -24,54 +24,67 @@ const isFailedProducer = ({ errors }: State, value: Value | undefined): boolean 
     ({ producer }) => producer.kind === 'term' && producer.op === 'typed' && producer.args[0] === value,
   );
 
+const comparesWithConstant = ({ op, args }: Term): boolean => op === '===' && args[1]?.kind === 'constant';
+
+/** Whether `term` is truthy on a path on which `falsy` is not. */
+function followsFromFalsy(falsy: Term, term: Term): boolean {
+  // After `value != null`, a value that does not come from an error is assumed to pass `if (value)`.
+  if (falsy.op === 'nullish' && falsy.args[0] === term && term.taint === 0) return true;
+  return term.op === 'nullish' && falsy === term.args[0] && startsNullish(falsy);
+}
+
+/** Whether `term` is falsy on a path on which `truthy`, another term, is truthy. */
+function isRuledOutBy(truthy: Term, term: Term): boolean {
+  // `value` and `value == null` rule each other out.
+  if (term.op === 'nullish') return truthy === term.args[0];
+  if (truthy.op === 'nullish' && truthy.args[0] === term) return true;
+
+  // `value == null` and `value === 'a'` each rule out `value === 'b'`.
+  if (!comparesWithConstant(term) || truthy.args[0] !== term.args[0]) return false;
+  return truthy.op === 'nullish' || comparesWithConstant(truthy);
+}
+
 /** The truth value of a term according to the path condition, or undefined if that does not decide it. */
 function knownTruthOf(state: State, term: Term): boolean | undefined {
-  const [subject, expected] = term.args;
   if (isFailedProducer(state, term)) return true;
-  const testsAbsence = term.op === 'nullish' || (term.op === '===' && expected?.kind === 'constant');
-  if (testsAbsence && isFailedProducer(state, subject)) return false;
+  const failsForObjects = term.op === 'nullish' || comparesWithConstant(term);
+  if (failsForObjects && isFailedProducer(state, term.args[0])) return false;
+
   for (const { term: known, holds } of state.facts) {
     if (known === term) return holds;
-    if (!holds && known.op === 'nullish' && known.args[0] === term && term.taint === 0) return true;
-    if (!holds && term.op === 'nullish' && known === subject && startsNullish(known)) return true;
-    if (!holds) continue;
-    const isAbsent = known.op === 'nullish';
-    if (term.op === 'nullish' ? known === subject : isAbsent && known.args[0] === term) return false;
-    if (
-      term.op === '===' &&
-      known.args[0] === subject &&
-      expected?.kind === 'constant' &&
-      (isAbsent || (known.op === '===' && known.args[1]?.kind === 'constant'))
-    ) {
-      return false;
-    }
+    if (!holds && followsFromFalsy(known, term)) return true;
+    if (holds && isRuledOutBy(known, term)) return false;
   }
   return undefined;
 }
 
-const isDecided = (condition: Value): boolean => isMissing(condition) || isTruthy(condition);
+function splitUndecided(interpreter: Interpreter, state: State, condition: Term, site: Site): Split {
+  const testsError = state.errors.some(({ bit }) => bit & condition.taint);
+  const [yes, no] = testsError ? interpreter.host.split(state, condition, site) : [state, state.fork()];
 
-export function assume(interpreter: Interpreter, state: State, condition: Value, site: Site): Split {
-  if (condition.kind !== 'term' || isDecided(condition)) {
-    return (condition.kind === 'constant' && !condition.value) || isMissing(condition)
-      ? [undefined, state]
-      : [state, undefined];
-  }
-  const [operand] = condition.args;
-  if (condition.op === '!' && operand) {
-    const [yes, no] = assume(interpreter, state, operand, site);
-    return [no, yes];
-  }
-  if (condition.taint !== 0 && condition.flags & Flag.Oversized) noteOversizedTable(interpreter, state, site);
-  const known = knownTruthOf(state, condition);
-  if (known !== undefined) return known ? [state, undefined] : [undefined, state];
-  const [yes, no] = state.errors.some(({ bit }) => bit & condition.taint)
-    ? interpreter.host.split(state, condition, site)
-    : [state, state.fork()];
+  // A test of the time or of a random number may go the other way next time, so it is not remembered.
   if (yes && no && !(condition.flags & Flag.Volatile)) {
     const facts = state.facts.slice(-MAX_FACTS);
     yes.facts = [...facts, { term: condition, holds: true, site }];
     no.facts = [...facts, { term: condition, holds: false, site }];
   }
   return [yes, no];
+}
+
+/** Splits a state into the paths on which a condition is truthy and falsy. One of them may be impossible. */
+export function assume(interpreter: Interpreter, state: State, condition: Value, site: Site): Split {
+  if (condition.kind === 'constant') return condition.value ? [state, undefined] : [undefined, state];
+  if (isMissing(condition)) return [undefined, state];
+  if (condition.kind !== 'term' || isTruthy(condition)) return [state, undefined];
+
+  const [operand] = condition.args;
+  if (condition.op === '!' && operand) {
+    const [yes, no] = assume(interpreter, state, operand, site);
+    return [no, yes];
+  }
+
+  if (condition.taint !== 0 && condition.flags & Flag.Oversized) noteOversizedTable(interpreter, state, site);
+  const known = knownTruthOf(state, condition);
+  if (known !== undefined) return known ? [state, undefined] : [undefined, state];
+  return splitUndecided(interpreter, state, condition, site);
 }

@@ -115,16 +115,8 @@ export class Coverage {
   #reachOf(fn: IrFunction): Reach {
     let reach = this.entries.get(fn);
     if (!reach) {
-      this.entries.set(
-        fn,
-        (reach = {
-          calls: new Set(),
-          registers: new Set(),
-          lateFailures: new Set(),
-          gaps: new Set(),
-          steps: 0,
-        }),
-      );
+      reach = { calls: new Set(), registers: new Set(), lateFailures: new Set(), gaps: new Set(), steps: 0 };
+      this.entries.set(fn, reach);
     }
     return reach;
   }

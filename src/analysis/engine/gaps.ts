@@ -29,12 +29,12 @@ export function functionsLeadingTo(module: IrModule, { file, start, end }: Span)
 export function gapsAt({ coverage, project }: Pick<Interpreter, 'coverage' | 'project'>, at: Span): Set<Gap> {
   const incomplete = [...coverage.entries].filter(([, { gaps }]) => gaps.size > 0);
   const leading = incomplete.length > 0 ? functionsLeadingTo(project.linted, at) : [];
-  const reaching = incomplete.filter(
-    ([entry, { calls }]) =>
-      leading.length === 0 ||
-      entry === project.linted.main ||
-      leading.some((fn) => fn === entry || calls.has(fn)),
-  );
+  // Without such functions, as for the top level or another file, any entry point may lead there.
+  const mayReach = (entry: IrFunction, calls: ReadonlySet<IrFunction>): boolean =>
+    leading.length === 0 ||
+    entry === project.linted.main ||
+    leading.some((fn) => fn === entry || calls.has(fn));
+  const reaching = incomplete.filter(([entry, { calls }]) => mayReach(entry, calls));
   return new Set(reaching.flatMap(([, { gaps }]) => [...gaps]));
 }
 

@@ -372,8 +372,9 @@ export interface Models {
   entryKindOf(name: string, file: string): EntryKind | undefined;
   /** Whether such a function or decorator runs its callback on a schedule. */
   isScheduler(name: string): boolean;
-  /** The queue with which such a function or decorator registers a worker, if it emits failures. */
+  /** Whether a name is from a package whose decorators define controllers. */
   isControllerPackage(name: string): boolean;
+  /** The queue with which such a function or decorator registers a worker, if it emits failures. */
   jobQueueOf(name: string, options?: ReadonlyMap<string, Value>): JobQueue | undefined;
   /** Whether a method of an application or a router returns its receiver, as `use()` does. */
   returnsApplication(name: string, argumentCount: number): boolean;

@@ -53,13 +53,11 @@ export function keysOf(
   if ((table?.kind !== 'record' && table?.kind !== 'map') || table.prototype || !hasConstantKeys(table)) {
     return undefined;
   }
+
   // `delete` is modelled as storing `undefined`.
-  if (
-    [...table.fields.values()].includes(interpreter.values.undefined) ||
-    !isTableCode(interpreter, state, position)
-  ) {
-    return undefined;
-  }
+  const mayHaveDeletedKey = [...table.fields.values()].includes(interpreter.values.undefined);
+  if (mayHaveDeletedKey || !isTableCode(interpreter, state, position)) return undefined;
+
   const items = [...table.fields.keys()].map(
     (name) => table.keys?.get(name) ?? interpreter.values.constant(name),
   );
@@ -81,14 +79,15 @@ export function loadComputed(
   key: Value,
 ): Value | Outcome[] {
   const choices = object.kind === 'list' ? object.items : [...object.fields.values()];
-  const isData =
+  const isSymbolic =
     choices.every(({ kind }) => kind === 'constant') || choices.length > MAX_DISPATCH || key.taint !== 0;
-  if (isData || object.isOpen) {
+  if (isSymbolic || object.isOpen) {
     return interpreter.values.term('index', [address, key], {
       flags: object.items.length > MAX_ROWS ? Flag.Oversized : 0,
       shape: object.shape?.is === 'list' ? object.shape.item() : undefined,
     });
   }
+
   // With a counter as the key, as in `records[i]`, each iteration reads a different element.
   const indexed = choices.map((choice) =>
     choice.kind === 'term' && choice.taint === 0 && !choice.shape

@@ -29,7 +29,7 @@ import {
 } from '../domain/values.js';
 import { instructionsOf, isReturnedAt } from '../ir/uses.js';
 import { isComputed } from './keys.js';
-import type { Interpreter, Position } from './interpreter.js';
+import type { Frame, Interpreter, Position } from './interpreter.js';
 
 /** Data that is written over an object: all the fields of `spread`, or one field under `key`. */
 export type Overwrite = { readonly spread: Value } | { readonly key: Value };
@@ -107,7 +107,7 @@ const isSearched = ({ project }: Interpreter, name: string): boolean =>
  * handler, and `retryOn: [TIMEOUT]` a retry. A placeholder is given up if the project may set it. So is
  * an empty list that is not searched, or a loop over it would never run.
  */
-function isPlainDefault(
+function canBeOverridden(
   interpreter: Interpreter,
   state: State,
   owner: HeapObject,
@@ -132,18 +132,27 @@ export function overridesBy(
 ): [string, Value][] {
   if ('key' in overwrite && !mayBeAnyName(overwrite.key)) return [];
   const source = 'key' in overwrite ? overwrite.key : overwrite.spread;
-  return [...object.fields].flatMap(([name, value]): [string, Value][] => {
-    if (isComputed(name) || !isPlainDefault(interpreter, state, object, name, value)) return [];
-    if ('spread' in overwrite && !mayHaveField(interpreter, state, source, name)) return [];
+  const overrides: [string, Value][] = [];
+  for (const [name, value] of object.fields) {
+    if (isComputed(name) || !canBeOverridden(interpreter, state, object, name, value)) continue;
+    if ('spread' in overwrite && !mayHaveField(interpreter, state, source, name)) continue;
     const freshTerms = freshTermsOf(structuralValueOf(interpreter.values, state, value));
-    return [[name, interpreter.values.term('default', [value, source, ...freshTerms], { name })]];
-  });
+    overrides.push([name, interpreter.values.term('default', [value, source, ...freshTerms], { name })]);
+  }
+  return overrides;
 }
 
 const isError = (state: State, { prototype }: HeapObject): boolean => {
   const base = prototype && state.get(prototype);
   return base ? isError(state, base) : libraryNameOf(prototype)?.endsWith('Error.prototype') === true;
 };
+
+/** Whether a path has begun a transaction, and the object at `site` follows an operation or is returned. */
+function isResultOfTransaction({ sessions, last }: State, site: Site, frame: Frame | undefined): boolean {
+  if (!sessions.some(({ phase }) => phase !== 'unknown')) return false;
+  const isAfterOperation = last !== undefined && !['init', 'begin'].includes(last.table.operation);
+  return isAfterOperation || (frame !== undefined && isReturnedAt(site.at, frame.closure.fn));
+}
 
 /** The first answer for each place stays, so that a retry reads the same values as the first attempt. */
 const outcomeSites = oncePer<Interpreter, [], Map<Site, boolean>>(() => new Map());
@@ -159,14 +168,9 @@ export function mayBeOutcome(
   object: HeapObject,
   { site, frame }: Position,
 ): boolean {
-  const isAfterOperation =
-    state.last !== undefined && !['init', 'begin'].includes(state.last.table.operation);
   const isOutcome =
     outcomeSites(interpreter).get(site) ??
-    (state.errors.length > 0 ||
-      isError(state, object) ||
-      (state.sessions.some(({ phase }) => phase !== 'unknown') &&
-        (isAfterOperation || (frame !== undefined && isReturnedAt(site.at, frame.closure.fn)))));
+    (state.errors.length > 0 || isError(state, object) || isResultOfTransaction(state, site, frame));
   outcomeSites(interpreter).set(site, isOutcome);
   return isOutcome;
 }
@@ -208,12 +212,12 @@ export function overrideOf(
   address: Value,
   name: string,
 ): Value | undefined {
-  const own = state.heap.get(address);
+  const onPath = state.heap.get(address);
   const override =
-    own?.overrides?.get(name) ??
-    (own?.fields.has(name) ? undefined : state.get(address)?.overrides?.get(name));
+    onPath?.overrides?.get(name) ??
+    (onPath?.fields.has(name) ? undefined : state.get(address)?.overrides?.get(name));
   if (!override || interpreter.project.propertyWriters(name).length === 0) return override;
-  const written = own?.kind === 'patch' ? undefined : own?.fields.get(name);
+  const written = onPath?.kind === 'patch' ? undefined : onPath?.fields.get(name);
   return written?.kind === 'constant' && typeof written.value === 'number' ? override : undefined;
 }
 
@@ -232,7 +236,9 @@ export function outcomeByDefault(test: Value): boolean | undefined {
   const [left, right] = test.args;
   if (test.op === '!' || (test.op === '===' && right?.kind === 'constant')) {
     const flag = left && outcomeByDefault(left);
-    return flag === undefined ? undefined : flag === (right?.kind === 'constant' && right.value);
+    // `!flag` is treated as `flag === false`.
+    const expected = right?.kind === 'constant' && right.value;
+    return flag === undefined ? undefined : flag === expected;
   }
   const written = asWritten(test);
   return written.kind === 'constant' && typeof written.value === 'boolean' ? written.value : undefined;

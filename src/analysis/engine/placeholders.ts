@@ -1,6 +1,5 @@
 /* Recognises a method that stands for an abstract one, as `read() { throw new Error('Override'); }` does. */
-import { contains, isWithin, type Site } from '../domain/sites.js';
-import type { State } from '../domain/state.js';
+import { contains } from '../domain/sites.js';
 import type { Value } from '../domain/values.js';
 import type { Block, IrFunction } from '../ir/instructions.js';
 import { calleeNameOf, instructionsOf } from '../ir/uses.js';
@@ -37,17 +36,17 @@ function classOf({ fn, module }: Code): Node | undefined {
 function mayInherit(override: Code, method: IrFunction, project: Project): boolean {
   const references = new References(project, false);
   const visited = new Set<Node>();
-  for (let own = classOf(override); own?.code.op === 'object' && !visited.has(own);) {
-    visited.add(own);
+  for (let subclass = classOf(override); subclass?.code.op === 'object' && !visited.has(subclass);) {
+    visited.add(subclass);
     // The class's prototype is made from `Base.prototype`.
-    const inherited = own.sources.get(own.code.prototype);
+    const inherited = subclass.sources.get(subclass.code.prototype);
     if (inherited?.code.op !== 'load') return false;
     const base = references.definitionOf(inherited.sources.get(inherited.code.object));
     // A package's class, or a built-in one.
     if (base?.code.op === 'import' || base?.code.op === 'global') return false;
     if (base?.code.op !== 'closure') return true;
-    own = classOf({ fn: base.code.fn, module: base.module });
-    if (own?.code.op !== 'object' || contains(own.code.at, method.at)) return true;
+    subclass = classOf({ fn: base.code.fn, module: base.module });
+    if (subclass?.code.op !== 'object' || contains(subclass.code.at, method.at)) return true;
   }
   return false;
 }
@@ -90,12 +89,10 @@ export function mayThrow(override: Code, { options }: Project): boolean {
       .filter(({ path }) => path.length === 1 || (path.length === 2 && path[0] === 'this'))
       .map(calleeNameOf);
     // A helper that only throws may be a placeholder itself.
-    const helpers = functionsNamed(new Set(names), module, options).filter((one) => !onlyThrows(one.fn));
+    const helpers = functionsNamed(new Set(names), module, options).filter(
+      (helper) => !onlyThrows(helper.fn),
+    );
     for (const helper of helpers) reached.set(helper.fn, helper.module);
   }
   return false;
 }
-
-/** In a handler, an override may exit or throw, so a placeholder is not assumed to return there. */
-export const isInHandler = ({ errors }: State, site: Site): boolean =>
-  errors.some(({ origins }) => origins.some(({ handler }) => handler && isWithin(site, handler)));

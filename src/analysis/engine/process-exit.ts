@@ -33,10 +33,11 @@ export function withoutImpossibleReturns(
   outcomes: Outcome[],
 ): Outcome[] {
   const shape = shapeOf(callee);
-  const { neverReturns } = callee.kind === 'closure' ? callee.fn : shape?.is === 'function' ? shape : {};
-  if (!neverReturns || code?.isOptional || (neverReturns === 'if-awaited' && !code?.isAwaited)) {
-    return outcomes;
-  }
+  const declared = shape?.is === 'function' ? shape.neverReturns : undefined;
+  const neverReturns = callee.kind === 'closure' ? callee.fn.neverReturns : declared;
+  if (!neverReturns || code?.isOptional) return outcomes;
+  if (neverReturns === 'if-awaited' && !code?.isAwaited) return outcomes;
+
   return outcomes.flatMap((outcome) => {
     const { state, value, isThrow } = outcome;
     return isThrow || (value.kind === 'promise' && value.isRejected)

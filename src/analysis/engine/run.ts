@@ -42,7 +42,10 @@ interface Outcome extends Pick<Interpreter, 'limits' | 'pruning'>, Pick<Wiring, 
  */
 export function runEngine({ budget, createHost, wiringFiles, search, ...parts }: Setup): Outcome {
   const module = parts.project.linted;
+  const prunesEarly = search !== undefined || (budget.role !== 'owner' && parts.project.isLarge);
+  const delaysPruning = !search && budget.role === 'caller';
   let probes = 0;
+
   // Every step reads this object. With a spread and getters in its literal, V8 would make it a hash table.
   const engine: Omit<Interpreter, 'host' | 'events'> = {
     project: parts.project,
@@ -62,14 +65,9 @@ export function runEngine({ budget, createHost, wiringFiles, search, ...parts }:
     returned: new Set(),
     entered: new Set(),
     limits: [],
-    pruning: new Pruning(
-      module.file,
-      search !== undefined || (budget.role !== 'owner' && parts.project.isLarge),
-      !search && budget.role === 'caller',
-      (gap) => {
-        interpreter.coverage.noteGap(gap, interpreter.isValuesOnly);
-      },
-    ),
+    pruning: new Pruning(module.file, prunesEarly, delaysPruning, (gap) => {
+      interpreter.coverage.noteGap(gap, interpreter.isValuesOnly);
+    }),
     entry: undefined,
     stepsLeft: 0,
     reserve: 0,
@@ -111,6 +109,7 @@ export function runEngine({ budget, createHost, wiringFiles, search, ...parts }:
   Object.assign(interpreter, { host, events: host.events });
   const wiring = new Wiring(interpreter, wiringFiles, search);
   const entryPoints = new EntryPoints(interpreter, module, budget, wiring);
+
   if (search) budget.spent += wiring.run();
   else entryPoints.run();
   const affectsOtherRoutes =

@@ -39,22 +39,19 @@ export function noteSharedAssignment(
   const key = `${address.id}.${field}`;
   // The promise of a set-up, such as `restarting`, may have no operation that can fail.
   const isSetUp = state.errors.length === 0 && !state.sessions.some(({ begin }) => begin);
+  const slots = clearedSlots(interpreter);
   if (isNullish(value) && (state.isOnSuccessPath || isSetUp)) {
-    clearedSlots(interpreter).set(key, {
-      ...clearedSlots(interpreter).get(key),
-      address,
-      field,
-      empty: value,
-      site,
-    });
+    slots.set(key, { ...slots.get(key), address, field, empty: value, site });
   }
-  const slot = clearedSlots(interpreter).get(key);
-  if (slot && isNullish(value) && !state.isOnSuccessPath) slot.isClearedAfterFailure = true;
-  const setUp = isSetUp && value.kind === 'promise' ? value.site : undefined;
-  const call = state.pending.find(({ promise }) => promise === value)?.site ?? setUp;
-  if (slot && (slot.isClearedAfterFailure || setUp) && call && isWithin(slot.site, call)) {
-    slotsByPromise(interpreter).set(value, slot);
-  }
+  const slot = slots.get(key);
+  if (!slot) return;
+  if (isNullish(value) && !state.isOnSuccessPath) slot.isClearedAfterFailure = true;
+
+  // A promise clears the slot itself if the clearing assignment has run inside the call that returned it.
+  const setUpCall = isSetUp && value.kind === 'promise' ? value.site : undefined;
+  if (!slot.isClearedAfterFailure && !setUpCall) return;
+  const call = state.pending.find(({ promise }) => promise === value)?.site ?? setUpCall;
+  if (call && isWithin(slot.site, call)) slotsByPromise(interpreter).set(value, slot);
 }
 
 export const isSelfClearing = (interpreter: Interpreter, promise: Value): boolean =>

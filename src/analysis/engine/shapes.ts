@@ -27,6 +27,9 @@ const LISTS: ReadonlySet<string> = new Set([
 ]);
 const TRANSPARENT: ReadonlySet<string> = new Set(['Readonly', 'Required', 'Partial', 'NonNullable']);
 
+/** A longer name of a library's member is not extended by further members or calls. */
+const MAX_NAME_LENGTH = 80;
+
 const resolvedTypes = oncePer<Interpreter, [], Map<TypeExpression, Shape | undefined>>(() => new Map());
 
 export function resolveType(
@@ -81,14 +84,14 @@ export function memberShape(
 export function memberName(owner: string, name: string): string {
   if (owner.endsWith(':')) return name === 'default' ? owner : owner + name;
   if (owner === 'globalThis' || owner === 'global') return name;
-  return owner.length > 80 ? owner : `${owner}.${name}`;
+  return owner.length > MAX_NAME_LENGTH ? owner : `${owner}.${name}`;
 }
 
 /** The shape of what a function with that shape returns. */
 export function resultShape(interpreter: Interpreter, shape: Shape | undefined): Shape | undefined {
   if (shape?.is === 'function') return shape.returns();
   if (shape?.is === 'library') {
-    return shape.name.length > 80 ? shape : { is: 'library', name: `${shape.name}()` };
+    return shape.name.length > MAX_NAME_LENGTH ? shape : { is: 'library', name: `${shape.name}()` };
   }
   return shape?.is === 'member' ? interpreter.host.itemShape(shape) : undefined;
 }
@@ -96,12 +99,10 @@ export function resultShape(interpreter: Interpreter, shape: Shape | undefined):
 export const awaitedShape = (shape: Shape | undefined): Shape | undefined =>
   shape?.is === 'promise' ? shape.item() : shape;
 
-export const itemShape = (interpreter: Interpreter, shape: Shape | undefined): Shape | undefined =>
-  shape?.is === 'list'
-    ? shape.item()
-    : shape?.is === 'client'
-      ? interpreter.host.itemShape(shape)
-      : undefined;
+export function itemShape(interpreter: Interpreter, shape: Shape | undefined): Shape | undefined {
+  if (shape?.is === 'list') return shape.item();
+  return shape?.is === 'client' ? interpreter.host.itemShape(shape) : undefined;
+}
 
 /**
  * The shape of a union or an intersection. A client's type wins, and `Producer | Transaction` counts as the
@@ -146,26 +147,37 @@ function importedType(
       ? undefined
       : { is: 'library', name: `${path.reduce(memberName, `${target.name}:`)}()` };
   }
-  const [first, ...others] = path;
-  if (target.kind !== 'file') return undefined;
-  if (others.length === 0 && isCommonJsClass(interpreter, target.file, first)) {
+  return target.kind === 'file' ? typeFromFile(interpreter, module, specifier, target.file, path) : undefined;
+}
+
+/** The type at `path` in a file that `module` imports as `specifier`. */
+function typeFromFile(
+  interpreter: Interpreter,
+  module: IrModule,
+  specifier: string,
+  file: string,
+  [first, ...others]: readonly string[],
+): Shape | undefined {
+  if (others.length === 0 && isCommonJsClass(interpreter, file, first)) {
     return { is: 'instance', file: module.file, name: first ?? 'default', specifier };
   }
   if (first === undefined) return undefined;
+
   const found =
-    interpreter.project.findDeclaredType(target.file, first) ??
-    (interpreter.project.reachesClient(target.file, first) || looksLikeLoggerType(first)
-      ? interpreter.project.findExport(target.file, first)
+    interpreter.project.findDeclaredType(file, first) ??
+    (interpreter.project.reachesClient(file, first) || looksLikeLoggerType(first)
+      ? interpreter.project.findExport(file, first)
       : undefined);
   const shape = exportedType(interpreter, found, others);
-  if (others.length > 0 || !interpreter.project.isInstalled(target.file)) {
+  if (others.length > 0 || !interpreter.project.isInstalled(file)) {
     return shape;
   }
+
   // The class behind an installed type is whatever importing that name gives. A compiler may have renamed or
   // wrapped it.
   const isClass = found
     ? shape?.is === 'instance' && isInstalledDeclaration(shape.file)
-    : interpreter.project.definesClass(target.file, first);
+    : interpreter.project.definesClass(file, first);
   return isClass ? { is: 'instance', file: module.file, name: first, specifier } : shape;
 }
 

@@ -21,7 +21,7 @@ function stateWith(registers: Value[], session?: Partial<Session>): State {
 
 /** A set in which only register 0 is live. */
 function setOf(...states: State[]): StateSet {
-  const set = new StateSet(values, site, [0], { busy: 8, idle: 2 });
+  const set = new StateSet(values, site, [0], { withTransactionOrError: 8, otherwise: 2 });
   for (const state of states) set.add(state);
   return set;
 }
@@ -67,7 +67,7 @@ describe('StateSet', () => {
   });
 
   it('joins the exits of a finally block at once in a long function, if nothing is at stake', () => {
-    const set = new StateSet(values, site, [0], { busy: 8, idle: 0 });
+    const set = new StateSet(values, site, [0], { withTransactionOrError: 8, otherwise: 0 });
     for (const exits of [1n, 4n]) set.add(stateWith([values.completion(exits, false)]));
 
     expect(set.take().map(({ registers }) => registers)).toEqual([[values.completion(5n, false)]]);
