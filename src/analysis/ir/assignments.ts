@@ -76,23 +76,29 @@ export function lowerBinding(b: Builder, target: TSESTree.Node, value: Operand):
   }
 }
 
+/** The right side of `n = n + 1` or `n = n - 1`, which changes a counter as `n += 1` does. */
+function countingIn({
+  operator,
+  left,
+  right,
+}: TSESTree.AssignmentExpression): TSESTree.BinaryExpression | undefined {
+  if (operator !== '=' || left.type !== T.Identifier || right.type !== T.BinaryExpression) return undefined;
+  if (right.operator !== '+' && right.operator !== '-') return undefined;
+  const isByNumber = right.right.type === T.Literal && typeof right.right.value === 'number';
+  return isByNumber && pathOf(right.left).join() === left.name ? right : undefined;
+}
+
 /** `tags` are those of the statement's comment, which documents a function that is assigned. */
 export function lowerAssignment(
   b: Builder,
   node: TSESTree.AssignmentExpression,
   tags: readonly TypeTag[] = [],
 ): Operand {
-  const right = (): Operand => b.expression(node.right, { name: pathOf(node.left).at(-1), tags });
-  // `n = n + 1` is a counter like `n += 1`.
-  const { left, right: sum } = node;
-  const isSum =
-    sum.type === T.BinaryExpression &&
-    (sum.operator === '+' || sum.operator === '-') &&
-    sum.right.type === T.Literal &&
-    typeof sum.right.value === 'number';
-  if (node.operator === '=' && isSum && left.type === T.Identifier && pathOf(sum.left).join() === left.name) {
-    return lowerStep(b, node, left, sum.operator, () => b.expression(sum.right)).value;
-  }
+  const { left } = node;
+  const counting = countingIn(node);
+  if (counting) return lowerStep(b, node, left, counting.operator, () => b.expression(counting.right)).value;
+
+  const right = (): Operand => b.expression(node.right, { name: pathOf(left).at(-1), tags });
   if (node.operator === '=') {
     const value = right();
     b.isAssigning = true;
@@ -100,6 +106,7 @@ export function lowerAssignment(
     b.isAssigning = false;
     return value;
   }
+
   const operator = node.operator.slice(0, -1);
   if (operator === '&&' || operator === '||' || operator === '??') {
     const reference = referenceOf(b, node.left);
@@ -114,6 +121,7 @@ export function lowerAssignment(
   return lowerStep(b, node, left, operator, right).value;
 }
 
+/** Lowers `target += by` and the like. Returns the value before and after. */
 function lowerStep(
   b: Builder,
   node: TSESTree.Node,

@@ -32,7 +32,7 @@ export interface FunctionOptions {
   readonly decorators?: IrFunction['decorators'];
   /** Emits the field initialisers of a constructor. */
   readonly initialise?: (builder: Builder) => void;
-  /** The type that the variable or the property is declared with. */
+  /** The JSDoc tags of the variable or the property that holds the function. */
   readonly tags?: readonly TypeTag[];
 }
 
@@ -67,6 +67,7 @@ export type Enclosure =
   | {
       readonly kind: 'target';
       readonly labels: readonly string[];
+      /** Whether a `break` without a label leaves it. */
       readonly isImplicit: boolean;
       readonly breakTo: Block;
       readonly continueTo?: Block;
@@ -129,7 +130,7 @@ export class Builder {
   start(block: Block): Block {
     block.index = this.fn.blocks.push(block) - 1;
     block.handler = this.handler;
-    block.isInLoop = this.enclosures.some((one) => one.kind === 'target' && one.continueTo);
+    block.isInLoop = this.enclosures.some((around) => around.kind === 'target' && around.continueTo);
     return (this.block = block);
   }
 
@@ -183,6 +184,7 @@ export class Builder {
 
   expression(node: TSESTree.Node, options?: FunctionOptions): Operand {
     const { targets } = this.module;
+    // In `commit = promisify(p.commitTransaction)`, `commit` becomes an alias of each name on the right.
     // Local variables are left out: what uses them is in the same function anyway.
     const isAlias =
       options?.name !== undefined &&
@@ -194,6 +196,7 @@ export class Builder {
     return value;
   }
 
+  /** Emits a primitive operation, such as `+` or `typeof`. */
   prim(operator: string, args: readonly Operand[], node: TSESTree.Node): Register {
     return this.value({ op: 'prim', operator, args, at: this.at(node) });
   }

@@ -4,7 +4,7 @@ import { staticName } from '../../support/syntax/static-name.js';
 import { withoutWrappers } from '../../support/syntax/unwrapped.js';
 import { lowerKey } from './assignments.js';
 import { UNDEFINED, type Builder } from './builder.js';
-import { BASE_CLASS, type Block, type Item, type Operand } from './instructions.js';
+import { BASE_CLASS, type Block, type Call, type Item, type Operand } from './instructions.js';
 import { pathOf } from './names.js';
 import { typeArgumentsOf } from './type-expression.js';
 
@@ -68,40 +68,60 @@ function lowerArguments(b: Builder, node: CallNode): Item[] {
   ];
 }
 
+function formOf(node: CallNode, target: TSESTree.Node): Call['form'] {
+  if (node.type === T.NewExpression) return 'new';
+  return target.type === T.Super ? 'super' : 'call';
+}
+
+/** Notes the name `commit()` for a function that is bound, or called without arguments. */
+function mentionCall(b: Builder, node: CallNode, path: readonly string[]): void {
+  const isBound = /^(?:bind|call|apply)$/.test(path.at(-1) ?? '');
+  const hasNoArguments = node.type !== T.TaggedTemplateExpression && node.arguments.length === 0;
+  if (isBound || hasNoArguments) b.mention(`${path.at(isBound ? -2 : -1) ?? ''}()`);
+}
+
+function lowerCallee(
+  b: Builder,
+  node: CallNode,
+  written: TSESTree.Node,
+  chain: Chain,
+): Pick<Call, 'callee' | 'receiver' | 'isMethod'> {
+  const target = withoutWrappers(written);
+  if (target.type === T.Super) {
+    return { callee: b.read(BASE_CLASS, node), receiver: b.read('this', node), isMethod: false };
+  }
+  if (target.type !== T.MemberExpression || node.type === T.NewExpression) {
+    return { callee: lowerLink(b, written, { skip: chain.skip }), receiver: UNDEFINED, isMethod: false };
+  }
+
+  const object = lowerObject(b, target, chain);
+  const key = lowerKey(b, target.property, target.computed);
+  b.mention(key);
+  if (target.object.type !== T.Super) return { callee: key, receiver: object, isMethod: true };
+  // `super.send()` takes the method from the base class, and calls it on `this`.
+  return { callee: b.load(object, key, target), receiver: b.read('this', node), isMethod: false };
+}
+
 function lowerCall(b: Builder, node: CallNode, chain: Chain): Operand {
   const specifier = requiredSpecifier(node);
   if (specifier !== undefined) return b.import({ specifier, name: undefined }, node);
-  const isTagged = node.type === T.TaggedTemplateExpression;
-  const written = isTagged ? node.tag : node.callee;
+
+  const written = node.type === T.TaggedTemplateExpression ? node.tag : node.callee;
   const target = withoutWrappers(written);
-  const isOptional = node.type === T.CallExpression && node.optional;
-  const form = node.type === T.NewExpression ? 'new' : target.type === T.Super ? 'super' : 'call';
-  let callee: Operand;
-  let receiver = UNDEFINED;
-  let isMethod = false;
+  const form = formOf(node, target);
   const path = pathOf(target);
-  const isBound = /^(?:bind|call|apply)$/.test(path.at(-1) ?? '');
-  if (isBound || (!isTagged && node.arguments.length === 0)) {
-    b.mention(`${path.at(isBound ? -2 : -1) ?? ''}()`);
-  }
-  // The receiver of `restart().catch(…)` is called for its effect.
-  const depth = /^(?:then|catch|finally)$/.test(path.at(-1) ?? '') || path[0] === 'Promise' ? 0 : 1;
+  mentionCall(b, node, path);
+
+  // In `restart().catch(…)` and `Promise.all([restart()])`, `restart` is called for its effect: no operand.
+  const takesPromises = /^(?:then|catch|finally)$/.test(path.at(-1) ?? '') || path[0] === 'Promise';
+  const depth = takesPromises ? 0 : 1;
   b.operandDepth += depth;
-  if (target.type === T.Super) {
-    callee = b.read(BASE_CLASS, node);
-    receiver = b.read('this', node);
-  } else if (target.type === T.MemberExpression && form === 'call') {
-    receiver = lowerObject(b, target, chain);
-    callee = lowerKey(b, target.property, target.computed);
-    b.mention(callee);
-    isMethod = target.object.type !== T.Super;
-    if (!isMethod) [callee, receiver] = [b.load(receiver, callee, target), b.read('this', node)];
-  } else {
-    callee = lowerLink(b, written, { skip: chain.skip });
-  }
+  const { callee, receiver, isMethod } = lowerCallee(b, node, written, chain);
   const args = lowerArguments(b, node);
   b.operandDepth -= depth;
+
   const isAwaited = chain.isAwaited ?? false;
+  const isOptional = node.type === T.CallExpression && node.optional;
   const result = b.call(callee, b.at(node), {
     form,
     isMethod,

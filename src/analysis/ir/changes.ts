@@ -13,11 +13,10 @@ export interface Change {
   readonly kind: 'adds' | 'assigns' | 'removes';
 }
 
-/** Calls `visit` with each instruction of a function, and the instructions that last set its registers. */
-function forEachInstruction(
-  fn: IrFunction,
-  visit: (code: Instruction, sources: ReadonlyMap<Operand, Instruction>) => void,
-): void {
+/** The instruction that has last set each register. */
+type Sources = ReadonlyMap<Operand, Instruction>;
+
+function forEachInstruction(fn: IrFunction, visit: (code: Instruction, sources: Sources) => void): void {
   const sources = new Map<Operand, Instruction>();
   for (const code of fn.blocks.flatMap(({ instructions }) => instructions)) {
     visit(code, sources);
@@ -36,24 +35,32 @@ function locationOf(code: Instruction | undefined): Variable | string | undefine
 const ADDING = /^(?:push|unshift|add|set)$/;
 const REMOVING = /^(?:pop|shift|splice|delete|clear)$/;
 
+function kindOfMethod(name: string): Change['kind'] | undefined {
+  if (ADDING.test(name)) return 'adds';
+  return REMOVING.test(name) ? 'removes' : undefined;
+}
+
+/** Whether an operand is a falsy constant or `[]`. */
+function isEmpty(operand: Operand, sources: Sources): boolean {
+  if (typeof operand === 'object') return !operand.constant;
+  const source = sources.get(operand);
+  return source?.op === 'list' && source.items.length === 0;
+}
+
 export const changesIn = oncePer(
   ({ functions }: IrModule): ReadonlyMap<Variable | string | undefined, readonly Change[]> => {
     const changes = new Map<Variable | string | undefined, Change[]>();
     for (const fn of functions) {
       forEachInstruction(fn, (code, sources) => {
         if (code.op === 'call' && code.isMethod) {
-          const method = code.path.at(-1) ?? '';
-          const kind = ADDING.test(method) ? 'adds' : REMOVING.test(method) && 'removes';
+          const kind = kindOfMethod(code.path.at(-1) ?? '');
           if (kind) appendTo(changes, locationOf(sources.get(code.receiver)), { fn, kind });
         } else if (code.op === 'store' && typeof code.key === 'number') {
+          // `pending[id] = record`, whose key is in a register.
           appendTo(changes, locationOf(sources.get(code.object)), { fn, kind: 'adds' });
         } else if (code.op === 'store' || (code.op === 'write' && code.variable.isCaptured)) {
-          const source = sources.get(code.from);
-          const isEmpty =
-            typeof code.from === 'object'
-              ? !code.from.constant
-              : source?.op === 'list' && source.items.length === 0;
-          appendTo(changes, locationOf(code), { fn, kind: isEmpty ? 'removes' : 'assigns' });
+          const kind = isEmpty(code.from, sources) ? 'removes' : 'assigns';
+          appendTo(changes, locationOf(code), { fn, kind });
         }
       });
     }
@@ -76,10 +83,8 @@ const callersIn = oncePer(
         if (code.op !== 'call') return;
         // `pending.add(item)` inside a method `add` is no call of that method.
         if (code.path.at(-1) !== fn.name) appendTo(callers, code.path.at(-1) ?? '', fn);
-        for (const operand of [
-          code.callee,
-          ...(registersCallbacks(code) ? [] : code.args.map(({ value }) => value)),
-        ]) {
+        const callbacks = registersCallbacks(code) ? [] : code.args.map(({ value }) => value);
+        for (const operand of [code.callee, ...callbacks]) {
           const source = sources.get(operand);
           if (source?.op === 'closure') appendTo(callers, source.fn, fn);
           if (source?.op === 'read') appendTo(callers, source.variable.name, fn);

@@ -46,12 +46,9 @@ export function lowerShortCircuit(
   const to = b.value({ op: 'move', from: left, at });
   const evaluate = b.newBlock();
   const done = b.newBlock();
-  const test =
-    operator === '??'
-      ? b.prim('nullish', [to], node)
-      : operator === 'default'
-        ? b.prim('absent', [to], node)
-        : to;
+  let test = to;
+  if (operator === '??') test = b.prim('nullish', [to], node);
+  if (operator === 'default') test = b.prim('absent', [to], node);
   const [yes, no] = operator === '||' ? [done, evaluate] : [evaluate, done];
   b.end({ op: 'branch', test, yes, no, at }, evaluate);
   const alternative = operator === '&&' ? undefined : { at: b.at(rightNode), isFallback: true };

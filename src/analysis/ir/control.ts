@@ -8,6 +8,7 @@ import type { Location, Operand } from './instructions.js';
 
 type Finally = Extract<Enclosure, { kind: 'finally' }>;
 
+/** Jumps into a `finally` block, and saves a value. `then` emits the code that goes on after the block. */
 function runFinally(
   b: Builder,
   enclosure: Finally,
@@ -32,21 +33,15 @@ function leave(
   at: Location,
   finish: (value: Operand) => void,
 ): void {
-  const enclosure = b.enclosures.slice(depth).findLast((one): one is Finally => one.kind === 'finally');
-  if (enclosure) {
-    runFinally(
-      b,
-      enclosure,
-      value,
-      at,
-      (saved) => {
-        leave(b, depth, saved, at, finish);
-      },
-      depth === 0,
-    );
-  } else {
+  const enclosure = b.enclosures.slice(depth).findLast((around) => around.kind === 'finally');
+  if (!enclosure) {
     finish(value);
+    return;
   }
+  const leaveOuter = (saved: Operand): void => {
+    leave(b, depth, saved, at, finish);
+  };
+  runFinally(b, enclosure, value, at, leaveOuter, depth === 0);
 }
 
 export function lowerReturn(b: Builder, result: Operand, at: Location): void {
@@ -60,11 +55,11 @@ export function lowerJump(
   node: TSESTree.BreakStatement | TSESTree.ContinueStatement,
   isContinue: boolean,
 ): void {
-  const index = b.enclosures.findLastIndex(
-    (one) =>
-      one.kind === 'target' &&
-      (node.label ? one.labels.includes(node.label.name) : isContinue ? one.continueTo : one.isImplicit),
-  );
+  const index = b.enclosures.findLastIndex((around) => {
+    if (around.kind !== 'target') return false;
+    if (node.label) return around.labels.includes(node.label.name);
+    return isContinue ? around.continueTo !== undefined : around.isImplicit;
+  });
   const enclosure = b.enclosures[index];
   if (enclosure?.kind !== 'target') return;
   const target = (isContinue ? enclosure.continueTo : undefined) ?? enclosure.breakTo;
@@ -117,6 +112,8 @@ export function lowerTryFinally(
   body();
   b.handler = outer;
   b.enclosures.pop();
+
+  // The body completes normally, or throws. Its returns and jumps have added their exits already.
   runFinally(b, enclosure, UNDEFINED, at, () => {
     b.end({ op: 'jump', target: done });
   });
@@ -124,6 +121,7 @@ export function lowerTryFinally(
   runFinally(b, enclosure, b.value({ op: 'catch', isFinally: true, at }), at, (value) => {
     b.end({ op: 'throw', value, at });
   });
+
   b.enter(enclosure.body);
   finalize(enclosure.value);
   const exits = enclosure.exits.map((emit) => ({ emit, block: b.newBlock() }));

@@ -5,7 +5,7 @@ import { lowerBinding } from './assignments.js';
 import { addAlias, UNDEFINED, type Builder } from './builder.js';
 import { requiredSpecifier } from './calls.js';
 import { annotationOf, lowerFunction } from './functions.js';
-import type { Property } from './instructions.js';
+import type { Operand, Property } from './instructions.js';
 import { declarationOf, hoistedNames, lexicalNames, pathOf } from './names.js';
 import {
   fieldsOf,
@@ -20,14 +20,15 @@ export const DEFAULT_EXPORT = 'default';
 
 const nameOf = (node: TSESTree.Node): string => staticName(node, false) ?? '';
 
+/** Undefined for `import * as kafka`. */
+function importedNameOf(part: TSESTree.ImportClause): string | undefined {
+  if (part.type === T.ImportSpecifier) return nameOf(part.imported);
+  return part.type === T.ImportDefaultSpecifier ? 'default' : undefined;
+}
+
 function recordImport({ module }: Builder, node: TSESTree.ImportDeclaration): void {
   for (const part of node.specifiers) {
-    const name =
-      part.type === T.ImportSpecifier
-        ? nameOf(part.imported)
-        : part.type === T.ImportDefaultSpecifier
-          ? 'default'
-          : undefined;
+    const name = importedNameOf(part);
     module.imports.set(part.local.name, { specifier: node.source.value, name });
     if (name !== undefined && name !== 'default') addAlias(module, name, part.local.name);
   }
@@ -50,6 +51,14 @@ function recordExport({ module }: Builder, node: TSESTree.ExportNamedDeclaration
   for (const name of names) module.exports.set(name, name);
 }
 
+function recordDefaultExport(b: Builder, node: TSESTree.Node): void {
+  // `export default publish` and `export default function publish() {}` export a variable of their own.
+  const isLocalName = node.type === T.Identifier && !b.module.imports.has(node.name);
+  const name = isLocalName ? node.name : (lexicalNames(node)[0] ?? DEFAULT_EXPORT);
+  b.declare(DEFAULT_EXPORT);
+  b.module.exports.set('default', name);
+}
+
 function interfaceType(node: TSESTree.TSInterfaceDeclaration): TypeExpression {
   // Version 5 of the parser leaves out empty lists.
   const bases = ((node.extends as TSESTree.TSInterfaceHeritage[] | undefined) ?? []).map(
@@ -70,10 +79,7 @@ function hoist(b: Builder, statement: TSESTree.Node): void {
   if (statement.type === T.ExportNamedDeclaration) {
     recordExport(b, statement);
   } else if (statement.type === T.ExportDefaultDeclaration) {
-    const [name = node.type === T.Identifier && !module.imports.has(node.name) ? node.name : DEFAULT_EXPORT] =
-      lexicalNames(node);
-    b.declare(DEFAULT_EXPORT);
-    module.exports.set('default', name);
+    recordDefaultExport(b, node);
   } else if (node.type === T.ImportDeclaration) {
     recordImport(b, node);
   } else if (node.type === T.ExportAllDeclaration) {
@@ -88,6 +94,7 @@ function hoist(b: Builder, statement: TSESTree.Node): void {
   ) {
     module.imports.set(node.id.name, { specifier: nameOf(node.moduleReference.expression), name: undefined });
   }
+
   if (node.type === T.TSTypeAliasDeclaration) {
     module.types.set(node.id.name, typeExpressionOf(node.typeAnnotation));
   } else if (node.type === T.TSInterfaceDeclaration) {
@@ -128,12 +135,17 @@ function recordRequire({ module }: Builder, { id, init }: TSESTree.VariableDecla
   const specifier = init ? requiredSpecifier(init) : undefined;
   if (specifier === undefined) return;
   if (id.type === T.Identifier) module.imports.set(id.name, { specifier, name: undefined });
-  for (const part of id.type === T.ObjectPattern ? id.properties : []) {
+  if (id.type !== T.ObjectPattern) return;
+  for (const part of id.properties) {
     if (part.type === T.Property && part.value.type === T.Identifier) {
       module.imports.set(part.value.name, { specifier, name: nameOf(part.key) });
     }
   }
 }
+
+/** The value of a variable without an initialiser. That of `declare const producer` is set elsewhere. */
+const defaultValueOf = (b: Builder, { declare }: TSESTree.VariableDeclaration, id: TSESTree.Node): Operand =>
+  declare ? b.prim('unknown', [], id) : UNDEFINED;
 
 export function lowerVariables(
   b: Builder,
@@ -141,18 +153,17 @@ export function lowerVariables(
   statement: TSESTree.Node,
 ): void {
   const tags = b.module.tagsOf(statement);
+  const documented = tags.find(({ tag }) => tag === 'type')?.type;
   for (const declarator of node.declarations) {
     const { id, init } = declarator;
-    const type = annotationOf(id) ?? tags.find(({ tag }) => tag === 'type')?.type;
+    const type = annotationOf(id) ?? documented;
     const variable = id.type === T.Identifier ? b.resolve(id.name) : undefined;
     if (variable && type) variable.type = type;
     recordRequire(b, declarator);
+    // `var producer;` keeps the value that the variable has.
     if (!init && node.kind === 'var' && !node.declare) continue;
-    const value = init
-      ? b.expression(init, { name: variable?.name, tags })
-      : node.declare
-        ? b.prim('unknown', [], id)
-        : UNDEFINED;
+
+    const value = init ? b.expression(init, { name: variable?.name, tags }) : defaultValueOf(b, node, id);
     lowerBinding(b, id, variable ? value : b.typed(value, type, id));
   }
 }

@@ -71,13 +71,16 @@ function documentedType(
   const all = tags.filter(({ tag }) => tag === 'param');
   const whole = all.filter(({ name }) => name?.includes('.') !== true);
   const target = pattern.type === T.AssignmentPattern ? pattern.left : pattern;
-  const own = target.type === T.Identifier ? whole.find(({ name }) => name === target.name) : whole[position];
-  if (!own) return undefined;
-  const prefix = `${own.name ?? ''}.`;
-  const fields = all.flatMap(({ name, type }) =>
-    name?.startsWith(prefix) ? [[name.slice(prefix.length), type] as const] : [],
-  );
-  return fields.length > 0 ? { is: 'object', fields: new Map(fields) } : own.type;
+  // A destructured parameter has no name, so it is matched by its position.
+  const tag = target.type === T.Identifier ? whole.find(({ name }) => name === target.name) : whole[position];
+  if (!tag) return undefined;
+
+  const prefix = `${tag.name ?? ''}.`;
+  const fields = new Map<string, TypeExpression>();
+  for (const { name, type } of all) {
+    if (name?.startsWith(prefix)) fields.set(name.slice(prefix.length), type);
+  }
+  return fields.size > 0 ? { is: 'object', fields } : tag.type;
 }
 
 function lowerParameters(b: Builder, node: FunctionNode, tags: readonly TypeTag[]): void {
@@ -145,6 +148,8 @@ export function lowerFunction(
     : tags.find(({ tag }) => tag === 'returns')?.type;
   b.fn.neverReturns = neverReturnsWith(b.returnType);
   lowerParameters(b, node, tags);
+
+  // The constructor of a subclass initialises its fields after `super()`.
   if (prototype === undefined) options.initialise?.(b);
   else b.initialise = options.initialise;
   if (node.body.type === T.BlockStatement) {

@@ -1,6 +1,15 @@
 /* What the engine assumes of every lowered function. */
 import { failInvariant } from '../../support/invariant.js';
-import { EXCEPTION, RECEIVER, REST, type Block, type IrFunction, type IrModule } from './instructions.js';
+import {
+  EXCEPTION,
+  RECEIVER,
+  REST,
+  type Block,
+  type IrFunction,
+  type IrModule,
+  type Operand,
+  type Variable,
+} from './instructions.js';
 import { liveRegisters, operandsOf, successorsOf, assignedRegisterOf } from './liveness.js';
 
 function problemInEdges(block: Block, { blocks }: IrFunction): string | undefined {
@@ -21,19 +30,20 @@ function problemInEdges(block: Block, { blocks }: IrFunction): string | undefine
     : 'has a handler that does not start with `catch`';
 }
 
+const isOutOfRange = (operand: Operand | undefined, { registerCount }: IrFunction): boolean =>
+  typeof operand === 'number' && (operand < 0 || operand >= registerCount);
+
+const isInReach = (variable: Variable, fn: IrFunction): boolean =>
+  variable.depth === fn.depth || (variable.isCaptured && fn.captures.has(variable));
+
 function problemInCode({ instructions, terminator }: Block, fn: IrFunction): string | undefined {
   for (const code of [...instructions, terminator]) {
-    for (const register of [...operandsOf(code), assignedRegisterOf(code)]) {
-      if (typeof register === 'number' && (register < 0 || register >= fn.registerCount)) {
-        return 'uses a register that is out of range';
-      }
-    }
+    const operands = [...operandsOf(code), assignedRegisterOf(code)];
+    if (operands.some((operand) => isOutOfRange(operand, fn))) return 'uses a register that is out of range';
     if ((code.op === 'call' || code.op === 'await') && code !== instructions.at(-1)) {
       return 'continues after a call or `await`';
     }
-    if (code.op !== 'read' && code.op !== 'write') continue;
-    const { variable } = code;
-    if (variable.depth !== fn.depth && !(variable.isCaptured && fn.captures.has(variable))) {
+    if ((code.op === 'read' || code.op === 'write') && !isInReach(code.variable, fn)) {
       return 'uses an outer variable that is not captured';
     }
   }

@@ -5,12 +5,15 @@
  */
 import { collectionOf, OTHER_TYPE, type TypeExpression } from './type-expression.js';
 
+/** A name, a quoted string, an arrow, or any other single character. */
+const TOKEN = /[A-Za-z_$][\w$]*|'[^']*'|"[^"]*"|=>|[^\s]/g;
+
 /**
  * Reads the text of a JSDoc type such as `import('kafkajs').Transaction | null`. What it cannot read is
  * `other`.
  */
 function parseTypeText(text: string): TypeExpression {
-  const tokens = text.match(/[A-Za-z_$][\w$]*|'[^']*'|"[^"]*"|=>|[^\s]/g) ?? [];
+  const tokens = text.match(TOKEN) ?? [];
   let at = 0;
   const peek = (): string | undefined => tokens[at];
   const take = (token: string): boolean => {
@@ -18,8 +21,11 @@ function parseTypeText(text: string): TypeExpression {
     at++;
     return true;
   };
+  const takeString = (): string => tokens[at++]?.slice(1, -1) ?? '';
   const isName = (token: string | undefined): token is string =>
     token !== undefined && /^[A-Za-z_$]/.test(token);
+
+  // A recursive descent parser, with one function for each rule of the grammar.
   const path = (): string[] => {
     const names: string[] = [];
     while (isName(peek())) {
@@ -37,27 +43,28 @@ function parseTypeText(text: string): TypeExpression {
     take('>');
     return list;
   };
+  const objectType = (): TypeExpression => {
+    const fields = new Map<string, TypeExpression>();
+    while (isName(peek())) {
+      const name = tokens[at++] as string;
+      take('?');
+      if (!take(':')) break;
+      fields.set(name, union());
+      if (!take(',') && !take(';')) break;
+    }
+    take('}');
+    return { is: 'object', fields };
+  };
   const primary = (): TypeExpression => {
     if (take('(')) {
       const inner = union();
       take(')');
       return inner;
     }
-    if (take('{')) {
-      const fields = new Map<string, TypeExpression>();
-      while (isName(peek())) {
-        const name = tokens[at++] as string;
-        take('?');
-        if (!take(':')) break;
-        fields.set(name, union());
-        if (!take(',') && !take(';')) break;
-      }
-      take('}');
-      return { is: 'object', fields };
-    }
+    if (take('{')) return objectType();
     if (take('import')) {
       take('(');
-      const module = tokens[at++]?.slice(1, -1) ?? '';
+      const module = takeString();
       take(')');
       return { is: 'import', module, path: take('.') ? path() : [] };
     }
@@ -75,7 +82,7 @@ function parseTypeText(text: string): TypeExpression {
         type = collectionOf(type);
         continue;
       }
-      const key = tokens[at++]?.slice(1, -1) ?? '';
+      const key = takeString();
       take(']');
       type = { is: 'index', object: type, key };
     }
@@ -120,30 +127,34 @@ function addProperty(tags: TypeTag[], name: string | undefined, type: TypeExpres
   tags[tags.length - 1] = { ...typedef, type: { is: 'object', fields } };
 }
 
+/** The offset after the `}` that closes a type, whose text begins at `start`. */
+function endOfType(comment: string, start: number): number {
+  let end = start;
+  for (let depth = 1; end < comment.length && depth > 0; end++) {
+    if (comment[end] === '{') depth++;
+    if (comment[end] === '}') depth--;
+  }
+  return end;
+}
+
+function tagCalled(word: string): TypeTag['tag'] {
+  if (word === 'type' || word === 'typedef') return word;
+  return word.startsWith('return') ? 'returns' : 'param';
+}
+
 /** Reads the type tags of a comment's text. */
 export function typeTagsOf(comment: string): TypeTag[] {
   const tags = importTagsOf(comment);
   const opening = /@(param|arg|argument|type|returns?|typedef|prop(?:erty)?)\s*\{/g;
   for (let match = opening.exec(comment); match; match = opening.exec(comment)) {
-    let depth = 1;
-    let end = opening.lastIndex;
-    while (end < comment.length && depth > 0) {
-      if (comment[end] === '{') depth++;
-      if (comment[end] === '}') depth--;
-      end++;
-    }
-    const text = comment.slice(opening.lastIndex, end - 1).replace(/\n\s*\*/g, ' ');
+    const end = endOfType(comment, opening.lastIndex);
+    // A type may span lines, each of which starts with `*`.
+    const type = parseTypeText(comment.slice(opening.lastIndex, end - 1).replace(/\n\s*\*/g, ' '));
+    // The name of an optional parameter is in brackets: `@param {T} [name]`.
     const name = /^\s*\[?\s*([A-Za-z_$][\w$.]*)/.exec(comment.slice(end))?.[1];
     const word = match[1] as string;
-    if (word.startsWith('prop')) {
-      addProperty(tags, name, parseTypeText(text));
-      continue;
-    }
-    tags.push({
-      tag: word === 'type' || word === 'typedef' ? word : word.startsWith('return') ? 'returns' : 'param',
-      name,
-      type: parseTypeText(text),
-    });
+    if (word.startsWith('prop')) addProperty(tags, name, type);
+    else tags.push({ tag: tagCalled(word), name, type });
   }
   return tags;
 }

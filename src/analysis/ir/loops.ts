@@ -36,6 +36,13 @@ function lowerNext(
   lowerBinding(b, node.left.type === T.VariableDeclaration ? node.left.declarations[0].id : node.left, item);
 }
 
+function lowerInit(b: Builder, { init }: TSESTree.ForStatement): void {
+  if (init?.type === T.AssignmentExpression) declareImplicit(b, init.left);
+  if (init?.type === T.VariableDeclaration) b.module.lowerStatements(b, [init]);
+  else if (init) b.expression(init);
+}
+
+/** The header starts each iteration. The latch, to which `continue` leads, ends it with the back edge. */
 export function lowerLoop(b: Builder, node: LoopNode, labels: readonly string[]): void {
   const [header, latch, done] = [b.newBlock(), b.newBlock(), b.newBlock()];
   const at = b.at(node);
@@ -50,18 +57,17 @@ export function lowerLoop(b: Builder, node: LoopNode, labels: readonly string[])
     b.enter(header);
     lowerNext(b, node, iterator, done);
   } else {
-    const init = node.type === T.ForStatement ? node.init : null;
-    if (init?.type === T.AssignmentExpression) declareImplicit(b, init.left);
-    if (init?.type === T.VariableDeclaration) b.module.lowerStatements(b, [init]);
-    else if (init) b.expression(init);
+    if (node.type === T.ForStatement) lowerInit(b, node);
     b.enter(header);
     if (node.type !== T.DoWhileStatement) lowerTest(b, node.test, done);
   }
+
   b.enclosures.push({ kind: 'target', labels, isImplicit: true, breakTo: done, continueTo: latch });
   // The first block of the body has been entered already.
   b.block.isInLoop = true;
   b.module.lowerStatements(b, [node.body]);
   b.enclosures.pop();
+
   b.enter(latch);
   if (node.type === T.ForStatement && node.update) b.expression(node.update);
   if (node.type === T.DoWhileStatement) lowerTest(b, node.test, done);

@@ -66,8 +66,10 @@ export function lowerModule({ file, text, ast, checkedTypeOf, nodes }: ModuleSou
   for (const { tag, name, type } of [...tags.values()].flat()) {
     if (tag === 'typedef' && name !== undefined) context.types.set(name, type);
   }
+
   const at = context.locate(ast);
   const b = beginFunction(context, undefined, { name: undefined, kind: 'module', at });
+  // Every file gets the `exports` and `module` of CommonJS.
   const exports = b.record([], at);
   const module = b.record([['exports', exports]], at);
   for (const [name, value] of Object.entries({ exports, module })) {
@@ -77,6 +79,7 @@ export function lowerModule({ file, text, ast, checkedTypeOf, nodes }: ModuleSou
   hoistVariables(b, statements, ast);
   lowerStatements(b, statements);
   b.end({ op: 'return', value: module, at });
+
   // Exports and `typeof` types read top-level variables after the top level has run.
   for (const variable of b.scope.variables.values()) variable.isCaptured = true;
   const lowered: IrModule = {

@@ -42,7 +42,9 @@ function printBlock(block: Block, fn: IrFunction, module: IrModule): string[] {
   const { instructions, terminator, handler, isLoopHeader } = block;
   const lines = [...instructions, terminator].map((code) => {
     const target = assignedRegisterOf(code);
-    const operands = operandsOf(code).flatMap((one) => (one === undefined ? [] : printOperand(one)));
+    const operands = operandsOf(code)
+      .filter((operand) => operand !== undefined)
+      .map(printOperand);
     const successors = code === terminator ? successorsOf(block).map(label) : [];
     const parts = [code.op, detailOf(code, fn, module), [...operands, ...successors].join(', ')];
     const line = ('at' in code ? String(code.at.line) : '').padStart(6);
@@ -60,14 +62,15 @@ function printBlock(block: Block, fn: IrFunction, module: IrModule): string[] {
  */
 export function printFunction(fn: IrFunction, module: IrModule): string {
   const { name, kind, isAsync, isGenerator, parameters, blocks, at } = fn;
-  const head = `${isAsync ? 'async ' : ''}${kind}${isGenerator ? '*' : ''}${name === undefined ? '' : ` ${JSON.stringify(name)}`}`;
+  const quotedName = name === undefined ? '' : ` ${JSON.stringify(name)}`;
+  const head = `${isAsync ? 'async ' : ''}${kind}${isGenerator ? '*' : ''}${quotedName}`;
   // Lowering leaves a block after each jump, which nothing leads to.
   const reached = reachableFrom(blocks.slice(0, 1), (block) =>
     successorsOf(block).concat(block.handler ?? []),
   );
   return [
     `@${module.functions.indexOf(fn)} ${head}(${parameters.map(printOperand).join(', ')}), line ${at.line}`,
-    ...blocks.flatMap((block) => (reached.has(block) ? printBlock(block, fn, module) : [])),
+    ...blocks.filter((block) => reached.has(block)).flatMap((block) => printBlock(block, fn, module)),
   ].join('\n');
 }
 

@@ -35,13 +35,13 @@ function lowerSwitch(b: Builder, node: TSESTree.SwitchStatement, labels: readonl
     b,
     node.cases.flatMap(({ consequent }) => consequent),
   );
-  for (const {
-    clause: { test },
-    block: yes,
-  } of cases) {
+
+  for (const { clause, block: yes } of cases) {
+    const { test } = clause;
     if (!test) continue;
     const no = b.newBlock();
     b.statement(() => {
+      // In `switch (true)`, each case is a condition.
       if (typeof value === 'object' && value.constant === true) {
         lowerCondition(b, test, { yes, no, next: no });
       } else {
@@ -50,18 +50,18 @@ function lowerSwitch(b: Builder, node: TSESTree.SwitchStatement, labels: readonl
       }
     });
   }
+
   const fallback = cases.find(({ clause }) => !clause.test)?.block;
-  // A switch without a default may well cover every value that its discriminant can have.
   if (fallback) {
     b.end({ op: 'jump', target: fallback });
   } else {
-    const [yes, no] = [done, b.newBlock()];
-    b.end(
-      { op: 'branch', test: b.prim('unmatched', [value], node), yes, no, at: b.at(node.discriminant) },
-      no,
-    );
+    // A switch without a default may well cover every value that its discriminant can have.
+    const no = b.newBlock();
+    const test = b.prim('unmatched', [value], node);
+    b.end({ op: 'branch', test, yes: done, no, at: b.at(node.discriminant) }, no);
     b.end({ op: 'unreachable' });
   }
+
   b.enclosures.push({ kind: 'target', labels, isImplicit: true, breakTo: done });
   for (const { clause, block } of cases) {
     b.enter(block);
@@ -181,6 +181,7 @@ function lowerStatement(b: Builder, statement: TSESTree.Node, labels: readonly s
       b.end({ op: 'throw', value: b.expression(node.argument), at: b.at(node) });
       break;
     case T.FunctionDeclaration:
+      // `hoistDeclarations` has defined it.
       break;
     default:
       // What remains is the expression of `export default`, or has no effect.
@@ -212,32 +213,29 @@ function throwSuppressed(b: Builder, errors: readonly Operand[], at: Location): 
   b.end({ op: 'throw', value: b.value({ op: 'list', items, at }), at });
 }
 
+/** The statements after a `using` declaration run as in `try { rest } finally { dispose }`. */
+function lowerUsing(b: Builder, node: TSESTree.VariableDeclaration, rest: readonly TSESTree.Node[]): void {
+  const at = b.at(node);
+  const lowerRest = (): void => {
+    lowerSequence(b, rest);
+  };
+  const dispose = (): void => {
+    lowerDisposal(b, node);
+  };
+  lowerTryFinally(b, at, lowerRest, (pending) => {
+    lowerTryCatch(b, at, dispose, (error) => {
+      throwSuppressed(b, [error, pending], at);
+    });
+  });
+}
+
 function lowerSequence(b: Builder, statements: readonly TSESTree.Node[]): void {
   for (const [index, node] of statements.entries()) {
     b.statement(() => {
       lowerStatement(b, node);
     });
     if (node.type === T.VariableDeclaration && node.kind.endsWith('using')) {
-      const at = b.at(node);
-      lowerTryFinally(
-        b,
-        at,
-        () => {
-          lowerSequence(b, statements.slice(index + 1));
-        },
-        (pending) => {
-          lowerTryCatch(
-            b,
-            at,
-            () => {
-              lowerDisposal(b, node);
-            },
-            (error) => {
-              throwSuppressed(b, [error, pending], at);
-            },
-          );
-        },
-      );
+      lowerUsing(b, node, statements.slice(index + 1));
       return;
     }
   }

@@ -56,6 +56,7 @@ function pathOf(name: TSESTree.EntityName | TSESTree.TSImportType): string[] {
   if (name.type === T.TSQualifiedName) return [...pathOf(name.left), name.right.name];
   return [name.type === T.Identifier ? name.name : ''];
 }
+
 function literalTypeOf(node: TSESTree.TSTypeLiteral): TypeExpression {
   const [only] = node.members;
   return only?.type === T.TSIndexSignature && node.members.length === 1
@@ -121,13 +122,8 @@ export function typeExpressionOf(node: TSESTree.TypeNode | undefined): TypeExpre
 export function fieldsOf(members: readonly TSESTree.TypeElement[]): ReadonlyMap<string, TypeExpression> {
   const fields = new Map<string, TypeExpression>();
   for (const member of members) {
-    if (
-      (member.type !== T.TSPropertySignature && member.type !== T.TSMethodSignature) ||
-      member.computed ||
-      member.key.type !== T.Identifier
-    ) {
-      continue;
-    }
+    if (member.type !== T.TSPropertySignature && member.type !== T.TSMethodSignature) continue;
+    if (member.computed || member.key.type !== T.Identifier) continue;
     const type: TypeExpression =
       member.type === T.TSPropertySignature
         ? typeExpressionOf(member.typeAnnotation?.typeAnnotation)
