@@ -11,6 +11,7 @@ export interface Called {
   readonly field: string | undefined;
 }
 
+/** The field of an error that each list of spellings describes. */
 const FIELDS = { classes: 'class', names: 'name', types: 'type', codes: 'code', apiIds: 'apiId' } as const;
 
 /** Every name and code of a row, each with where it is used. */
@@ -55,7 +56,8 @@ export function rowsCalled(text: string): readonly Called[] {
     typeof name === 'number'
       ? /^-?\d+$/.test(asked) && name === Number(asked)
       : name?.toLowerCase() === asked;
-  return [...new Set(allNames().flatMap(([name, called]) => (isAsked(name) ? called : [])))];
+  const matches = allNames().filter(([name]) => isAsked(name));
+  return [...new Set(matches.map(([, called]) => called))];
 }
 
 /**

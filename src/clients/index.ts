@@ -102,14 +102,14 @@ const OF_DATABASES: ReadonlyMap<string, Operation> = new Map([
  * that exist and for all other names.
  */
 export function foreignOperationOf(client: ClientId, type: TypeName, method: string): Operation | undefined {
-  const own = typeOf(client, type);
-  if (!isTransactional(own.kind) || own.members[method]?.is === 'method') return undefined;
+  const receiver = typeOf(client, type);
+  if (!isTransactional(receiver.kind) || receiver.members[method]?.is === 'method') return undefined;
   for (const { kind, name, member } of ALL_MEMBERS) {
     if (name === method && isTransactional(kind) && member.is === 'method' && member.operation) {
       return member.operation;
     }
   }
-  const [, meant] = Object.entries(own.members).find(([name]) => slipsOf(name).includes(method)) ?? [];
+  const [, meant] = Object.entries(receiver.members).find(([name]) => slipsOf(name).includes(method)) ?? [];
   return meant?.is === 'method' ? meant.operation : OF_DATABASES.get(method);
 }
 
@@ -204,7 +204,7 @@ export function rowsSpelled(
   return rows.filter((row) => layersOfRow(row, client).some(({ fields }) => fields[field] === value));
 }
 
-/** Is there no error of the client that has that value in that field? */
+/** Whether no error of the client can have that value in that field. */
 export function neverOccurs(client: ClientId, field: string, value: string | number | boolean): boolean {
   return !everyVariant(client).some(
     (variant) =>

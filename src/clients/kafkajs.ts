@@ -76,7 +76,7 @@ function protocolError(code: number, { type, retriable }: (typeof KAFKAJS_ERRORS
 }
 
 /** src/retry/index.js: wraps a retriable error once the retries are used up. */
-const SPENT = errorOf('KafkaJSNumberOfRetriesExceeded', false);
+const RETRIES_EXCEEDED = errorOf('KafkaJSNumberOfRetriesExceeded', false);
 /** src/retry/index.js: wraps a non-retriable error that is thrown inside the retrier without `bail`. */
 const NON_RETRIABLE = errorOf('KafkaJSNonRetriableError', false);
 
@@ -86,7 +86,7 @@ const UNKNOWN_CODE_ERROR = protocolError(UNKNOWN_CODE.code, UNKNOWN_CODE);
 const OWN_ERRORS: Partial<Record<RowId, readonly ErrorLayer[]>> = {
   // src/network/requestQueue/socketRequest.js; src/utils/lock.js
   TimeoutException: [errorOf('KafkaJSRequestTimeoutError', true), errorOf('KafkaJSLockTimeout', false)],
-  // src/network/connection.js; a connection time-out has no code
+  // src/network/connection.js; a connection timeout has no code
   NetworkException: [
     errorOf('KafkaJSConnectionError', true),
     ...CONNECTION_CODES.map((code) => errorOf('KafkaJSConnectionError', true, { code })),
@@ -143,11 +143,11 @@ const NEVER_ANSWERED: readonly RowId[] = [
 
 /** The errors of a row before a retrier wraps them. */
 function originalsOf(row: Row): readonly ErrorLayer[] {
-  const own = OWN_ERRORS[row.id] ?? [];
+  const clientErrors = OWN_ERRORS[row.id] ?? [];
   const code = rowOf(DOWNGRADED_TO[row.id] ?? row.id).protocolCode;
-  if (code === null) return own;
+  if (code === null) return clientErrors;
   const known = KAFKAJS_ERRORS[code];
-  return [known ? protocolError(code, known) : UNKNOWN_CODE_ERROR, ...own];
+  return [known ? protocolError(code, known) : UNKNOWN_CODE_ERROR, ...clientErrors];
 }
 
 function variant(row: ErrorVariant['row'], ...layers: readonly [ErrorLayer, ...ErrorLayer[]]): ErrorVariant {
@@ -163,7 +163,7 @@ function isNamed(layer: ErrorLayer, ...names: readonly KafkaJSClass[]): boolean 
  * Errors that hit the metadata refresh outside sendMessages' own handler: src/cluster/index.js,
  * addMultipleTargetTopics.
  */
-const SPENT_BY_METADATA: readonly RowId[] = [
+const RAISED_BY_METADATA_REFRESH: readonly RowId[] = [
   'LeaderNotAvailableException',
   'NetworkException',
   'TimeoutException',
@@ -173,8 +173,10 @@ const SPENT_BY_METADATA: readonly RowId[] = [
 function fromSend(row: Row, error: ErrorLayer): readonly ErrorVariant[] {
   if (error === TYPE_ERROR) return [variant(row.id, error)];
   if (error.fields['retriable'] === true) {
-    const spent = variant(row.id, SPENT, error);
-    return SPENT_BY_METADATA.includes(row.id) ? [spent, variant(row.id, NON_RETRIABLE, error)] : [spent];
+    const exhausted = variant(row.id, RETRIES_EXCEEDED, error);
+    return RAISED_BY_METADATA_REFRESH.includes(row.id)
+      ? [exhausted, variant(row.id, NON_RETRIABLE, error)]
+      : [exhausted];
   }
   // Wrapped when the cluster has disconnected meanwhile, or when the metadata refresh raised it.
   return [variant(row.id, error), variant(row.id, NON_RETRIABLE, error)];
@@ -184,9 +186,9 @@ function fromSend(row: Row, error: ErrorLayer): readonly ErrorVariant[] {
  * src/cluster/index.js, findGroupCoordinator: it retries only these errors; the others propagate unwrapped.
  */
 function fromCoordinator(row: Row, error: ErrorLayer): readonly ErrorVariant[] {
-  if (isNamed(error, 'KafkaJSBrokerNotFound')) return [variant(row.id, SPENT, error)];
+  if (isNamed(error, 'KafkaJSBrokerNotFound')) return [variant(row.id, RETRIES_EXCEEDED, error)];
   if (isNamed(error, 'KafkaJSConnectionError')) {
-    return [variant(row.id, error), variant(row.id, SPENT, error)];
+    return [variant(row.id, error), variant(row.id, RETRIES_EXCEEDED, error)];
   }
   return [variant(row.id, error)];
 }
@@ -206,7 +208,7 @@ const RETRIED_BY_INIT = [
 function fromBegin(row: Row, error: ErrorLayer): readonly ErrorVariant[] {
   const { type } = error.fields;
   return typeof type === 'string' && (RETRIED_BY_INIT.includes(type) || type === 'LEADER_NOT_AVAILABLE')
-    ? [variant(row.id, SPENT, error)]
+    ? [variant(row.id, RETRIES_EXCEEDED, error)]
     : fromCoordinator(row, error);
 }
 
@@ -216,7 +218,7 @@ function fromBegin(row: Row, error: ErrorLayer): readonly ErrorVariant[] {
  */
 function fromSendOffsets(row: Row, error: ErrorLayer): readonly ErrorVariant[] {
   return error.fields['type'] === 'UNKNOWN_TOPIC_OR_PARTITION'
-    ? [variant(row.id, SPENT, error)]
+    ? [variant(row.id, RETRIES_EXCEEDED, error)]
     : fromCoordinator(row, error);
 }
 

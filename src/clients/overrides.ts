@@ -61,13 +61,15 @@ export const CATEGORY_OVERRIDES: readonly CategoryOverride[] = [
   },
 ];
 
-export const overrideOf = (client: ClientId, { row, layers }: ErrorVariant): CategoryOverride | undefined =>
-  CATEGORY_OVERRIDES.find(
-    ({ clients, rows, field }) =>
-      clients.includes(client) &&
-      (rows?.some((id) => id === row) ?? true) &&
-      (field === undefined || layers[0].fields[field[0]] === field[1]),
-  );
+function appliesTo({ rows, field }: CategoryOverride, { row, layers }: ErrorVariant): boolean {
+  if (rows && !rows.some((id) => id === row)) return false;
+  if (!field) return true;
+  const [name, value] = field;
+  return layers[0].fields[name] === value;
+}
+
+export const overrideOf = (client: ClientId, variant: ErrorVariant): CategoryOverride | undefined =>
+  CATEGORY_OVERRIDES.find((override) => override.clients.includes(client) && appliesTo(override, variant));
 
 /** The category of an error that a client raises: that of its row, unless the client has an override. */
 export const categoryOfError = (client: ClientId, variant: ErrorVariant, operation: Operation): Category =>

@@ -166,11 +166,11 @@ const OWN_ERRORS: Partial<Record<RowId, readonly Original[]>> = {
 };
 
 function originalsOf(row: Row): readonly Original[] {
-  const own = OWN_ERRORS[row.id] ?? [];
-  if (row.protocolCode === null) return own;
+  const clientErrors = OWN_ERRORS[row.id] ?? [];
+  if (row.protocolCode === null) return clientErrors;
   const known = PLATFORMATIC_ERRORS[row.protocolCode];
-  if (known === undefined) return own;
-  return [{ layers: [RESPONSE], inner: [protocolError(row.protocolCode, known)] }, ...own];
+  if (known === undefined) return clientErrors;
+  return [{ layers: [RESPONSE], inner: [protocolError(row.protocolCode, known)] }, ...clientErrors];
 }
 
 /** Properties that hold objects or differ from case to case. */

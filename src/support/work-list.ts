@@ -24,6 +24,7 @@ export function reachability<T>(
       const verdict = known.get(item);
       if (verdict === false) continue;
       if (verdict ?? isGoal(item)) {
+        // Every item on the way here leads to the goal too.
         for (let on: T | undefined = item; on !== undefined; on = predecessors.get(on)) known.set(on, true);
         return true;
       }

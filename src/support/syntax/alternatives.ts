@@ -11,7 +11,7 @@ function valuesIn(test: TSESTree.Node | null): readonly TSESTree.Node[] {
     case T.ArrayExpression:
       return test.elements.flatMap(valuesIn);
     case T.SwitchStatement:
-      return test.cases.flatMap((one) => valuesIn(one.test));
+      return test.cases.flatMap((clause) => valuesIn(clause.test));
     default:
       return [test];
   }
@@ -34,5 +34,5 @@ export function isAlternative(node: TSESTree.Node, value: string | number): bool
   while (test.parent && test.type !== T.SwitchStatement && PARTS_OF_TESTS.has(test.parent.type)) {
     test = test.parent;
   }
-  return valuesIn(test).some((one) => (one.type === T.Literal ? one.value : lastNameOf(one)) === value);
+  return valuesIn(test).some((part) => (part.type === T.Literal ? part.value : lastNameOf(part)) === value);
 }

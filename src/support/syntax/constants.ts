@@ -16,6 +16,25 @@ const OPERATORS: Readonly<Record<string, (a: Constant, b: Constant) => Constant>
   '&&': (a, b) => a && b,
 };
 
+function unaryResultOf(operator: string, operand: Constant): Constant | undefined {
+  if (operator === '!') return !operand;
+  return operator === '-' ? -Number(operand) : undefined;
+}
+
+/** The value of `++n` or `--n`. That of `n++` and `n--` is the old one. */
+function updateResultOf({ prefix, operator }: TSESTree.UpdateExpression, before: Constant): Constant {
+  if (!prefix) return before;
+  return Number(before) + (operator === '++' ? 1 : -1);
+}
+
+/** The initialiser of a variable that is never reassigned, if it comes before this use. */
+function earlierInitialiserOf(source: Source, use: TSESTree.Node): TSESTree.Node | undefined {
+  const variable = variableOf(source, use);
+  const declarator = variable && !isReassigned(variable) ? variable.defs[0]?.node : undefined;
+  const init = declarator?.type === T.VariableDeclarator ? declarator.init : undefined;
+  return init && init.range[1] <= use.range[0] ? init : undefined;
+}
+
 /**
  * The value of an expression over numbers, booleans and variables that hold them.
  *
@@ -32,27 +51,18 @@ export function constantOf(
   if (node.type === T.Literal) {
     return typeof node.value === 'number' || typeof node.value === 'boolean' ? node.value : undefined;
   }
-  if (node.type === T.UpdateExpression) {
+  if (node.type === T.UpdateExpression || node.type === T.UnaryExpression) {
     const value = of(node.argument);
-    return node.prefix && value !== undefined ? Number(value) + (node.operator === '++' ? 1 : -1) : value;
-  }
-  if (node.type === T.UnaryExpression) {
-    const value = of(node.argument);
-    return value === undefined
-      ? undefined
-      : node.operator === '!'
-        ? !value
-        : node.operator === '-'
-          ? -Number(value)
-          : undefined;
+    if (value === undefined) return undefined;
+    return node.type === T.UpdateExpression
+      ? updateResultOf(node, value)
+      : unaryResultOf(node.operator, value);
   }
   if (node.type === T.BinaryExpression || node.type === T.LogicalExpression) {
     const [left, right] = [of(node.left), of(node.right)];
     return left === undefined || right === undefined ? undefined : OPERATORS[node.operator]?.(left, right);
   }
   if (valueOfName) return valueOfName(node);
-  const variable = variableOf(source, node);
-  const declarator = variable && !isReassigned(variable) ? variable.defs[0]?.node : undefined;
-  const init = declarator?.type === T.VariableDeclarator ? declarator.init : undefined;
-  return init && init.range[1] <= node.range[0] ? of(init) : undefined;
+  const init = earlierInitialiserOf(source, node);
+  return init && of(init);
 }

@@ -19,18 +19,13 @@ export function alwaysLeaves(node: TSESTree.Node): boolean {
     case T.IfStatement:
       return alwaysLeaves(node.consequent) && node.alternate !== null && alwaysLeaves(node.alternate);
     case T.TryStatement:
-      return (
-        (node.finalizer !== null && alwaysLeaves(node.finalizer)) ||
-        (alwaysLeaves(node.block) && (node.handler === null || alwaysLeaves(node.handler.body)))
-      );
+      if (node.finalizer !== null && alwaysLeaves(node.finalizer)) return true;
+      return alwaysLeaves(node.block) && (node.handler === null || alwaysLeaves(node.handler.body));
     case T.SwitchStatement: {
-      const last = node.cases.at(-1);
-      return (
-        node.cases.some(({ test }) => test === null) &&
-        last !== undefined &&
-        last.consequent.length > 0 &&
-        node.cases.every(({ consequent }) => consequent.length === 0 || leavesSwitch(consequent))
-      );
+      const hasDefault = node.cases.some(({ test }) => test === null);
+      if (!hasDefault || node.cases.at(-1)?.consequent.length === 0) return false;
+      // An empty case falls through to the next.
+      return node.cases.every(({ consequent }) => consequent.length === 0 || leavesSwitch(consequent));
     }
     default:
       return false;

@@ -38,17 +38,16 @@ export function declaredFunction(source: Source, expression: TSESTree.Node): Fun
   if (isFunction(node)) return node;
   if (node.type === T.MemberExpression && node.object.type === T.ThisExpression) {
     const element = enclosingClass(node)?.body.body.find(
-      (one) => 'key' in one && staticName(one.key, one.computed) === memberName(node),
+      (member) => 'key' in member && staticName(member.key, member.computed) === memberName(node),
     );
     const value = element && 'value' in element && element.value ? unwrapped(element.value) : undefined;
     return value && isFunction(value) ? value : undefined;
   }
+
   const variable = variableOf(source, node);
-  const declaration = variable?.defs.findLast((one) => one.node.type === T.FunctionDeclaration);
-  return variable &&
-    declaration?.node.type === T.FunctionDeclaration &&
-    !isReassigned(variable) &&
-    declaration.node.id === declaration.name
-    ? declaration.node
-    : undefined;
+  const definition = variable?.defs.findLast((def) => def.node.type === T.FunctionDeclaration);
+  if (!variable || definition?.node.type !== T.FunctionDeclaration || isReassigned(variable))
+    return undefined;
+  // The definition of a parameter has its function as the node too.
+  return definition.node.id === definition.name ? definition.node : undefined;
 }

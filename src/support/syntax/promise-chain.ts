@@ -31,7 +31,8 @@ export function chainStart(chain: TSESTree.Node): TSESTree.Node {
 export function rejectionHandlerOf(call: TSESTree.Node): TSESTree.Node | undefined {
   if (call.type !== T.CallExpression) return undefined;
   const name = calledMethod(call)?.name;
-  return name === 'catch' ? call.arguments[0] : name === 'then' ? call.arguments[1] : undefined;
+  if (name === 'catch') return call.arguments[0];
+  return name === 'then' ? call.arguments[1] : undefined;
 }
 
 /** The statement or `void` expression that discards the value of an expression. */

@@ -16,8 +16,10 @@ export const memberName = (node: TSESTree.MemberExpression): string | undefined 
   staticName(node.property, node.computed);
 
 /** The name of an identifier, or the static name of a member. */
-export const lastNameOf = (node: TSESTree.Node): string | undefined =>
-  node.type === T.Identifier ? node.name : node.type === T.MemberExpression ? memberName(node) : undefined;
+export function lastNameOf(node: TSESTree.Node): string | undefined {
+  if (node.type === T.Identifier) return node.name;
+  return node.type === T.MemberExpression ? memberName(node) : undefined;
+}
 
 /** The receiver and name of the method that a node calls; undefined if it is no method call. */
 export function calledMethod(

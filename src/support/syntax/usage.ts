@@ -32,6 +32,7 @@ const MUTATORS = new Set(['push', 'unshift', 'add', 'set', 'splice', 'delete', '
  * Whether the value of an expression is mutated there: `x.push(...)`, `x.y.z = ...`, `x[y]++`, `delete x.y`.
  */
 export function isMutated(expression: TSESTree.Node): boolean {
+  // Finds the whole chain of members that starts with the expression: `x.y.z` for `x`.
   let access: TSESTree.Node = expression;
   for (
     let at = wrapped(access);
