@@ -22,7 +22,7 @@ export function clientShape(owner: ClientId, typeName: string): Shape {
   return type === 'other' ? { is: 'library', name: `${client}:other` } : { is: 'client', client, type };
 }
 
-/** The type of what a begin gives. */
+/** The type that a begin returns: `transaction` with kafkajs, and the producer itself with node-rdkafka. */
 export const handleTypeOf = (client: ClientId): string =>
   profileOf(client).behaviour.operationsOn === 'handle' ? 'transaction' : 'this';
 
@@ -31,19 +31,17 @@ export function kindOf(value: Value | undefined): ApiKind | undefined {
   return shape?.is === 'client' ? typeOf(shape.client, shape.type).kind : undefined;
 }
 
-const own = <T>(table: Readonly<Record<string, T>> | undefined, name: string): T | undefined =>
+/** Looks up a name from the user's code. It ignores what every object inherits, such as `toString`. */
+const entryOf = <T>(table: Readonly<Record<string, T>> | undefined, name: string): T | undefined =>
   table && Object.hasOwn(table, name) ? table[name] : undefined;
 
 /** The profile's entry for a value with the shape `member`. A static member has the name `Class.member`. */
 export function memberOf(shape: Shape | undefined): Member | undefined {
   if (shape?.is !== 'member') return undefined;
   const [name = '', inner] = shape.name.split('.');
-  const member = own(typeOf(shape.client, shape.type).members, name);
-  return inner === undefined
-    ? member
-    : member && 'statics' in member
-      ? own<Member>(member.statics, inner)
-      : undefined;
+  const member = entryOf(typeOf(shape.client, shape.type).members, name);
+  if (inner === undefined) return member;
+  return member && 'statics' in member ? entryOf<Member>(member.statics, inner) : undefined;
 }
 
 export function namespaceOf(values: Values, client: ClientId, { namespace }: ModuleShape): Term {
@@ -57,7 +55,7 @@ export function exportedType(
 ): Shape | undefined {
   const name = path.filter((part) => part !== 'default').join('.');
   if (module.records?.includes(name)) return RECORD;
-  const type = own(module.types, name);
+  const type = entryOf(module.types, name);
   const shape = type === undefined ? undefined : clientShape(client, type);
   return shape?.is === 'client' && path.at(-1) === 'Transaction'
     ? { ...shape, isInTransaction: true }
@@ -69,7 +67,7 @@ export function importedType(specifier: string, path: readonly string[]): Shape 
   return module && exportedType(module.client, module.shape, path);
 }
 
-/** What an object owns of a type: the producer of a NestJS client is the same however it is obtained. */
+/** The one value of a type that belongs to an object, such as the producer of a NestJS client. */
 export function partOf(values: Values, owner: Term, shape: Shape): Term {
   const isNamespace = shape.is === 'client' && typeOf(shape.client, shape.type).kind === 'namespace';
   return values.term(isNamespace ? 'resource' : 'owned', isNamespace ? [] : [owner], { shape });
@@ -86,6 +84,7 @@ export function producerOf(values: Values, receiver: Term): Value {
   return kindOf(receiver) === 'transaction' && owner && kindOf(owner) === 'producer' ? owner : receiver;
 }
 
+/** A constant in a table of codes, as in `ERRORS.ERR__TIMED_OUT`, or a static member of a class. */
 function memberOfMember(
   values: Values,
   object: Term,
@@ -94,11 +93,11 @@ function memberOfMember(
 ): Value | undefined {
   const member = memberOf(shape);
   if (member?.is === 'codes') {
-    const code = own(member.values, name);
+    const code = entryOf(member.values, name);
     return code === undefined ? values.term('missing', [values.constant(name)]) : values.constant(code);
   }
   if (member?.is === 'error-class' && name === 'name') return values.constant(member.name);
-  const constant = member?.is === 'error-class' ? own(member.constants, name) : undefined;
+  const constant = member?.is === 'error-class' ? entryOf(member.constants, name) : undefined;
   if (constant !== undefined) return values.constant(constant);
   const inner: Shape = { ...shape, name: `${shape.name}.${name}` };
   return memberOf(inner) && values.field(object, name, { shape: inner });
@@ -122,16 +121,13 @@ export function memberValue(values: Values, state: State, object: Term, name: st
   if (shape?.is !== 'client') {
     return isAbsentBelow(object, name) ? values.term('absent', [values.constant(name)]) : undefined;
   }
+
   const type = typeOf(shape.client, shape.type);
-  const member = own(type.members, name);
+  const member = entryOf(type.members, name);
   if (!member) {
     if (type.absent?.includes(name)) return values.term('absent', [values.constant(name)]);
     if (name === 'default' && type.kind === 'namespace') return object;
-    // What `promisifyAll` adds.
-    const base = name.endsWith('Async')
-      ? memberValue(values, state, object, name.slice(0, -'Async'.length))
-      : undefined;
-    return base && values.bound(values.library('promisified'), object, [base]);
+    return promisifiedMember(values, state, object, name);
   }
   if (member.is !== 'value') {
     return values.field(object, name, {
@@ -139,6 +135,13 @@ export function memberValue(values: Values, state: State, object: Term, name: st
     });
   }
   return propertyValue(values, state, object, name, member, shape.client);
+}
+
+/** A method that `promisifyAll` adds, such as `commitTransactionAsync`. */
+function promisifiedMember(values: Values, state: State, object: Term, name: string): Value | undefined {
+  if (!name.endsWith('Async')) return undefined;
+  const original = memberValue(values, state, object, name.slice(0, -'Async'.length));
+  return original && values.bound(values.library('promisified'), object, [original]);
 }
 
 /** The value of a property, which may depend on the state of the transaction. */
@@ -156,14 +159,12 @@ function propertyValue(
   const part = clientShape(client, member.type);
   if (part.is !== 'client') return values.field(object, name, { shape: part });
   if (typeOf(part.client, part.type).kind !== 'transaction') return partOf(values, object, part);
-  // A begin that fails leaves its transaction on the producer.
-  if (
-    state.errors.some(
-      (error) => error.table?.operation === 'begin' && !has(error, Status.Cancelled | Status.Restarted),
-    )
-  ) {
-    return values.term('resource', [object], { shape: part });
-  }
+
+  // The property holds the current transaction. A begin that fails leaves its transaction there.
+  const hasFailedBegin = state.errors.some(
+    (error) => error.table?.operation === 'begin' && !has(error, Status.Cancelled | Status.Restarted),
+  );
+  if (hasFailedBegin) return values.term('resource', [object], { shape: part });
   if (!isKnown) return partOf(values, object, part);
   return hasEnded(session) ? values.undefined : session.handle;
 }

@@ -6,7 +6,7 @@ import { behaviourOf } from '../engine/entry-points/entry-kinds.js';
 import type { Entry, Invocation, Interpreter } from '../engine/interpreter.js';
 import { reachableFrom } from '../../support/work-list.js';
 
-/** The object of which a value is the field of that name. */
+/** For the value `batch.messages` and the name `messages`, the value `batch`. */
 function ownerOf(value: Value | undefined, name: string): Value | undefined {
   const field = value && untyped(value);
   return field?.kind === 'term' && fieldNameOf(field) === name ? field.args[0] : undefined;
@@ -50,6 +50,7 @@ export function isDelivered({ entry }: Interpreter, value: Value): boolean {
   if (value.kind !== 'term') return false;
   const { shape, op } = value;
   if (op === 'consumed' || (isBatchHandler(entry) && isBatchRecords(value))) return true;
+  // `for await (const message of stream)`
   if (op === 'element') return shape?.is === 'client' && typeOf(shape.client, shape.type).isRecord === true;
   if (op === 'parameter') return shape?.is === 'record' && entry?.shapes?.includes(shape) === true;
   return isPayloadField(entry, value, 'message');

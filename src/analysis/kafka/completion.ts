@@ -13,6 +13,18 @@ import { clientShape, kindOf, partOf, RECORD, RECORDS } from './api.js';
 import type { ClientCall } from './events.js';
 import { callBack } from './listeners.js';
 
+/** Whether a lone argument is the method's input, as in `send(record)`, and so no callback. */
+const takesData = ({ style, operation }: ClientCall['method']): boolean =>
+  style === 'either' && operation !== 'commit' && operation !== 'abort' && operation !== 'close';
+
+/** Whether an operation's last argument may be a callback of unknown origin, as in `commit(done)`. */
+function mayBeCallback(last: Value, method: ClientCall['method'], argumentCount: number): boolean {
+  if (last.kind !== 'term' || method.operation === undefined) return false;
+  if (argumentCount <= (method.callbackIndex ?? 0)) return false;
+  if (argumentCount === 1 && takesData(method)) return false;
+  return last.shape?.is !== 'client' && last.shape?.is !== 'record';
+}
+
 /** The function to which a call reports its result, if it has one. */
 export function callbackOf({ client, method, invocation: { args } }: ClientCall): Value | undefined {
   const last = args.at(-1);
@@ -21,20 +33,7 @@ export function callbackOf({ client, method, invocation: { args } }: ClientCall)
     return isFunction(last) || looksLikeCallback(pathOfTerm(last).join()) ? last : undefined;
   }
   if (method.style === 'sync' || method.style === 'promise' || !last) return undefined;
-  if (isFunction(last)) return last;
-  if (args.length <= (method.callbackIndex ?? 0)) return undefined;
-  const isData =
-    method.style === 'either' &&
-    args.length === 1 &&
-    method.operation !== 'commit' &&
-    method.operation !== 'abort' &&
-    method.operation !== 'close';
-  return last.kind === 'term' &&
-    !last.shape?.is.match(/client|record/) &&
-    !isData &&
-    method.operation !== undefined
-    ? last
-    : undefined;
+  return isFunction(last) || mayBeCallback(last, method, args.length) ? last : undefined;
 }
 
 /** How a call completes. */
@@ -45,6 +44,7 @@ export function styleOf(event: ClientCall): CallStyle {
     invocation: { code },
   } = event;
   if (profileOf(client).isJavaPort && callbackOf(event)) return 'callback';
+  // `producer.commitTransaction();` without `await` is taken to block and throw, as it does in Java.
   if (profileOf(client).isJavaPort && code?.isDiscarded && !code.isAwaited) return 'sync';
   if (method.style !== 'either') return method.style;
   return callbackOf(event) ? 'callback' : 'promise';
@@ -54,11 +54,13 @@ export function styleOf(event: ClientCall): CallStyle {
  * Whether a call passes a callback where the client takes none. That is reported as such; what follows from
  * it is not.
  */
-export const hasIgnoredCallback = ({ client, method, invocation: { args } }: ClientCall): boolean =>
-  (method.style === 'promise' && args.some(isFunction) && !profileOf(client).isJavaPort) ||
-  (method.takes?.[0]?.is === 'options' && isFunction(args[0]));
+export function hasIgnoredCallback({ client, method, invocation: { args } }: ClientCall): boolean {
+  if (method.style === 'promise' && args.some(isFunction) && !profileOf(client).isJavaPort) return true;
+  // The callback stands where the client expects options.
+  return method.takes?.[0]?.is === 'options' && isFunction(args[0]);
+}
 
-/** What a call that succeeds gives. */
+/** The value that a call returns if it succeeds. */
 export function resultOf(
   { values }: Interpreter,
   { client, method, receiver, producer, invocation: { site } }: ClientCall,
@@ -72,23 +74,22 @@ export function resultOf(
       isFresh: true,
     });
   }
+
   const shape = clientShape(client, method.returns ?? 'other');
   if (method.operation === 'begin' && shape.is === 'client') {
     return values.term('resource', [producer], { site, shape });
   }
   if (kindOf(receiver) === 'context') return partOf(values, receiver, shape);
-  if (method.operation !== undefined && method.operation !== 'send' && shape.is !== 'client') {
-    return values.undefined;
+  if (shape.is === 'client') {
+    const hasItems = typeOf(shape.client, shape.type).items !== undefined;
+    return values.term('resource', [], { site, shape, isFresh: hasItems });
   }
+
+  // Among the other operations, only a send has a result.
+  if (method.operation === 'send') return values.term('resource', [], { site, shape });
+  if (method.operation !== undefined) return values.undefined;
   // The result of a method such as `isConnected()` depends on the producer.
-  if (shape.is !== 'client' && !method.operation && receiver === producer) {
-    return values.term('result', [producer], { site, shape });
-  }
-  return values.term(shape.is === 'client' || method.operation ? 'resource' : 'result', [], {
-    site,
-    shape,
-    isFresh: shape.is === 'client' && typeOf(shape.client, shape.type).items !== undefined,
-  });
+  return values.term('result', receiver === producer ? [producer] : [], { site, shape });
 }
 
 /** Calls an error-first callback at once with each result. */
@@ -104,7 +105,9 @@ export function completeByCallback(
     const args = isThrow ? [value] : [interpreter.values.constant(null), value];
     const after = callBack(interpreter, callback, { ...invocation, state }, args, result);
     // An unknown last argument of `produce()` may be its headers, and no callback that gets the error.
-    for (const { state: path } of isThrow && callback.kind === 'term' && method.callbackIndex ? after : []) {
+    const mayBeHeaders = callback.kind === 'term' && method.callbackIndex;
+    if (!isThrow || !mayBeHeaders) return after;
+    for (const { state: path } of after) {
       const surfaced = errorsWhere(path, (error) => has(error, Status.Surfaced));
       doubt(path, surfaced & value.taint, invocation.site, DoubtReason.UnknownHandler);
     }

@@ -52,8 +52,9 @@ export function isConsuming({ interpreter, client, operation, invocation }: Oper
 }
 
 /**
- * A pause holds back the next record, but does not end a loop that retries this one. A pause in the handler
- * of an exception that is not followed, such as a record that is not due, is no answer to a later failure.
+ * Notes that a consumer is paused. That holds back the next record, but does not end a loop that retries this
+ * one. It does not count in the handler of an error that the analysis does not follow, such as one for a
+ * record that is not due: that pause is no reaction to a later failure of Kafka.
  */
 export function markPaused(interpreter: Interpreter, call: Invocation): void {
   const { errors, hasCaught } = call.state;

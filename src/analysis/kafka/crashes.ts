@@ -20,16 +20,13 @@ interface Consumer {
 const consumersOf = oncePer<Interpreter, [], Map<Value, Consumer>>(() => new Map());
 
 export function noteRetries(interpreter: Interpreter, { state, settings, created, site }: Creation): void {
-  const own = settingIn(interpreter, state, settings[0] ?? interpreter.values.undefined, ['retry']);
+  const retry = settingIn(interpreter, state, settings[0] ?? interpreter.values.undefined, ['retry']);
   // Without a `retry` of its own, a consumer has five retries, whatever the `Kafka` object has.
   const retries =
-    own === 'absent' ? undefined : firstSetting(interpreter, state, settings, ['retry', 'retries']);
-  consumersOf(interpreter).set(created, {
-    site,
-    hasRetries:
-      typeof retries !== 'object' ||
-      interpreter.force(state, retries.value) !== interpreter.values.constant(0),
-  });
+    retry === 'absent' ? undefined : firstSetting(interpreter, state, settings, ['retry', 'retries']);
+  const isZero =
+    typeof retries === 'object' && interpreter.force(state, retries.value) === interpreter.values.constant(0);
+  consumersOf(interpreter).set(created, { site, hasRetries: !isZero });
 }
 
 export function noteHandler(interpreter: Interpreter, { receiver }: ClientCall, handler: Value): void {
@@ -39,6 +36,7 @@ export function noteHandler(interpreter: Interpreter, { receiver }: ClientCall, 
 
 /** Where a handler's consumer is created, if it has no retries. If it is not known, any one may be it. */
 export function consumerWithoutRetries(interpreter: Interpreter, { callee }: Entry): Site | undefined {
-  const own = consumersOf(interpreter).get(callee);
-  return (own ? [own] : [...consumersOf(interpreter).values()]).find(({ hasRetries }) => !hasRetries)?.site;
+  const consumer = consumersOf(interpreter).get(callee);
+  const candidates = consumer ? [consumer] : [...consumersOf(interpreter).values()];
+  return candidates.find(({ hasRetries }) => !hasRetries)?.site;
 }

@@ -60,7 +60,7 @@ export class Creations {
     return this.#hasId.get(producer);
   }
 
-  /** A new producer replaces that of the errors being handled. */
+  /** Starts the session of a new producer. Inside a handler, it replaces the producer that has failed. */
   #create(creation: Creation, producer: Value): void {
     const { state, client, path } = creation;
     const ids = idsOf(this.interpreter, creation);
@@ -70,6 +70,7 @@ export class Creations {
       this.#hasId.set(producer, false);
     }
     if (this.hasId(producer) !== false) this.interpreter.host.transactionalUses++;
+
     const previous = state.sessionOf(producer);
     // Nothing more is to be learned from the producers that it replaces.
     state.sessions = state.sessions.filter(({ isClosed }) => !isClosed);
@@ -98,9 +99,9 @@ export class Creations {
       path: path ?? [],
     };
     if (kindOf(created) === 'consumer') this.observer.createdConsumer(creation);
-    if (operation ?? path) {
-      this.#create(creation, path ? partOf(values, created, clientShape(client, 'producer')) : created);
-    }
+    // With a `path`, the object owns a producer, as NestJS's `ClientKafka` does.
+    if (path) this.#create(creation, partOf(values, created, clientShape(client, 'producer')));
+    else if (operation) this.#create(creation, created);
     return [returning(state, created)];
   }
 
@@ -113,8 +114,11 @@ export class Creations {
     const inherited = profileOf(client).transactional.inheritsFromKafka ? [clientSettings] : [];
     const settings = [args[0] ?? rest ?? this.interpreter.values.undefined, ...inherited];
     const creation = { ...creationBy(invocation, created), client, settings, clientSettings, path: [] };
-    if (!isProducer) noteRetries(this.interpreter, creation);
-    if (isProducer) this.#create(creation, created);
-    else this.observer.createdConsumer(creation);
+    if (isProducer) {
+      this.#create(creation, created);
+    } else {
+      noteRetries(this.interpreter, creation);
+      this.observer.createdConsumer(creation);
+    }
   }
 }

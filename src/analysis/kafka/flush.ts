@@ -26,15 +26,13 @@ export function failedFlush(
   bitOf: (table: VariantTable) => number,
 ): Outcome[] {
   const session = state.sessionOf(producer);
-  if (!flushErrors || !session || session.end || session.isClosed || session.payloads.length === 0) return [];
-  if (
-    interpreter.previous ||
-    interpreter.isValuesOnly ||
-    state.errors.length > 0 ||
-    !followsFailure(interpreter, state, site)
-  ) {
-    return [];
-  }
+  if (!flushErrors || !session) return [];
+  const mayHaveQueuedRecords = !session.end && !session.isClosed && session.payloads.length > 0;
+  if (!mayHaveQueuedRecords) return [];
+  // Nothing fails in a second call, or in code that is run only for its values.
+  if (interpreter.previous || interpreter.isValuesOnly) return [];
+  if (state.errors.length > 0 || !followsFailure(interpreter, state, site)) return [];
+
   const { begin, payloads } = session;
   const table = flushTable(flushErrors, client);
   const call = { site, table, method: name, producer, begin };

@@ -85,12 +85,14 @@ export function endsLikeLibrdkafka(
   const { args } = invocation;
   const words = originWordsOf(call, receiver);
   if (!fitsLibrdkafka(invocation) || rollsBack(call.module) || words.some(looksLikeOtherSystem)) return false;
+
+  // `client.abortTransaction(5000, done)`
   const hasTimeout = startsWithTimeout(invocation);
-  return (
-    (hasTimeout && args.length === 2) ||
-    ((hasTimeout || isFunction(args.at(-1))) && isNamedAfterKafka(interpreter, call, words)) ||
-    (importsLibrdkafka(call.module) && receiverNamesOf(call).some(looksLikeProducer))
-  );
+  if (hasTimeout && args.length === 2) return true;
+  // `kafkaProducer.abortTransaction(done)`
+  const hasTimeoutOrCallback = hasTimeout || isFunction(args.at(-1));
+  if (hasTimeoutOrCallback && isNamedAfterKafka(interpreter, call, words)) return true;
+  return importsLibrdkafka(call.module) && receiverNamesOf(call).some(looksLikeProducer);
 }
 
 /** Whether the receiver of a send has a name such as `txProducer`, and belongs to no other system. */

@@ -25,13 +25,12 @@ const isListening = ({ name }: ClientCall): boolean =>
 export function listenerOf(event: ClientCall, name: string): Value | undefined {
   const [first, listener] = event.invocation.args;
   const isProducer = profileOf(event.client).hasProducerEvents && kindOf(event.receiver) === 'producer';
-  return isProducer && isListening(event) && constantTextOf(first) === name && isFunction(listener)
-    ? listener
-    : undefined;
+  if (!isProducer || !isListening(event)) return undefined;
+  return constantTextOf(first) === name && isFunction(listener) ? listener : undefined;
 }
 
 /**
- * Calls a function at once on the client's behalf, which then gives `result`. A path on which it throws or
+ * Calls a function at once on the client's behalf, and then returns `result`. A path on which it throws or
  * rejects ends the process.
  */
 export function callBack(
@@ -96,15 +95,14 @@ export function awaitReady(interpreter: Interpreter, event: ClientCall): Outcome
     invocation: { state },
   } = event;
   const listener = listenerOf(event, 'ready');
+  if (!listener) return undefined;
+
   const isConnecting = state.unfinished?.producer === producer && state.unfinished.step === 'connect';
+  if (!isConnecting && state.sessionOf(producer)?.setup !== 'new') return undefined;
   const patch = state.heap.get(producer) ?? heapObject('patch');
-  if (
-    !listener ||
-    patch.fields.has(ON_READY) ||
-    (state.sessionOf(producer)?.setup !== 'new' && !isConnecting)
-  ) {
-    return undefined;
-  }
+  // There is room for one listener. A second is registered like any other.
+  if (patch.fields.has(ON_READY)) return undefined;
+
   state.set(producer, withField(patch, ON_READY, listener));
   return isConnecting ? emitReady(interpreter, event) : [returning(state, receiver)];
 }
@@ -125,6 +123,8 @@ export function reportFailedDelivery(
   const bit = bitOf(table);
   const report = interpreter.values.term('result', [], { site });
   const error = interpreter.values.term('error', [], { taint: bit });
+
+  // No path has made this send, so its transaction and its records are made up here.
   const call = { site, table, producer, begin: undefined };
   const payloads = [interpreter.values.term('payload', [report])];
   state.putSession({ ...newSession(client, producer, producer), phase: 'open' });
@@ -132,6 +132,19 @@ export function reportFailedDelivery(
   onCatch(interpreter, state, error, activationOf(listener, site));
   mark(state, bit, Status.Surfaced);
   callAndDiscard(interpreter, listener, { ...invocation, state }, [error, report]);
+}
+
+/** Makes an entry point of each handler in the options of `consumer.run({ eachMessage })`. */
+function registerConsumerHandlers(interpreter: Interpreter, event: ClientCall, options: Value): void {
+  const { state, site } = event.invocation;
+  for (const [key, handler] of state.get(options)?.fields ?? []) {
+    const payload = event.method.handlers?.[key];
+    const kind = consumerKind(interpreter, state, options, key);
+    const resolved = interpreter.force(state, handler);
+    noteHandler(interpreter, event, resolved);
+    const shapes = payload === undefined ? [] : [clientShape(event.client, payload)];
+    interpreter.expose(state, resolved, { kind, site, shapes });
+  }
 }
 
 /**
@@ -143,17 +156,7 @@ export function registerHandlers(interpreter: Interpreter, event: ClientCall): v
   const { state, args, site } = invocation;
   const [first, second] = args;
   if (method.handlers && first) {
-    for (const [key, handler] of state.get(first)?.fields ?? []) {
-      const payload = method.handlers[key];
-      const kind = consumerKind(interpreter, state, first, key);
-      const resolved = interpreter.force(state, handler);
-      noteHandler(interpreter, event, resolved);
-      interpreter.expose(state, resolved, {
-        kind,
-        site,
-        shapes: payload === undefined ? [] : [clientShape(client, payload)],
-      });
-    }
+    registerConsumerHandlers(interpreter, event, first);
   } else if (method.passes && isFunction(first)) {
     interpreter.expose(state, first, {
       kind: 'callback',
@@ -161,8 +164,10 @@ export function registerHandlers(interpreter: Interpreter, event: ClientCall): v
       shapes: [clientShape(client, method.passes)],
     });
   } else if (first?.kind === 'constant' && second && first.value === typeOf(client, type).recordEvent) {
+    // `consumer.on('data', (record) => …)`
     interpreter.expose(state, second, { kind: 'listener', site, shapes: [RECORD] });
   } else if (method.record === 'counted' && args.length === 1 && isFunction(first)) {
+    // `consumer.consume((error, record) => …)`
     interpreter.expose(state, first, { kind: 'listener', site, shapes: [undefined, RECORD] });
   } else if (isListening(event) && second) {
     register(interpreter, second, invocation, 'fire-and-forget');

@@ -62,6 +62,7 @@ export class Operations {
 
   #sessionOf({ client, producer, receiver, method, invocation: { state } }: ClientCall): Session {
     const known = state.sessionOf(producer);
+    // The producer's session is that of another transaction than the receiver.
     const isOtherHandle =
       known &&
       kindOf(receiver) === 'transaction' &&
@@ -113,11 +114,8 @@ export class Operations {
     return !this.#isFailureCheckedElsewhere(event) && !this.#isOnReplacement(event);
   }
 
-  run(
-    event: ClientCall,
-    operation: Operation,
-    style: CallStyle,
-  ): { call: OperationCall; outcomes: Outcome[] } {
+  /** Adds to a call what the checks need to know of its operation. */
+  #describe(event: ClientCall, operation: Operation, style: CallStyle): OperationEvent {
     const { interpreter } = this;
     const { client, producer, invocation } = event;
     const { state, site } = invocation;
@@ -135,7 +133,7 @@ export class Operations {
       destination: payload && destinationOf(interpreter, invocation),
     };
     if (payload) this.#sends.add(site);
-    const full: OperationEvent = {
+    return {
       interpreter,
       operation,
       state,
@@ -148,50 +146,80 @@ export class Operations {
       // Last, because V8 is slow to add properties to a copy.
       ...event,
     };
-    // Nothing fails in a second call (`previous` is then set), which ends at its first begin, or in code that
-    // is run only for the values that it leaves.
-    if (interpreter.previous || interpreter.isValuesOnly) {
-      if (interpreter.previous) this.observer.nextCall(full, interpreter.previous);
-      const isLast = interpreter.previous !== undefined && operation === 'begin';
-      return {
-        call,
-        outcomes: isLast ? [] : transition(interpreter.values, full, resultOf(interpreter, event), undefined),
-      };
+  }
+
+  run(
+    clientCall: ClientCall,
+    operation: Operation,
+    style: CallStyle,
+  ): { call: OperationCall; outcomes: Outcome[] } {
+    const event = this.#describe(clientCall, operation, style);
+    // Nothing fails in a second call (`previous` is then set), or in code that is run only for its values.
+    const canFail = !this.interpreter.previous && !this.interpreter.isValuesOnly;
+    const outcomes = canFail ? this.#runWithFailure(event, style) : this.#runWithoutFailure(event);
+    return { call: event.call, outcomes };
+  }
+
+  #runWithoutFailure(event: OperationEvent): Outcome[] {
+    const { interpreter } = this;
+    if (interpreter.previous) {
+      this.observer.nextCall(event, interpreter.previous);
+      // A second call ends at its first begin.
+      if (event.operation === 'begin') return [];
     }
-    if (operation === 'begin' || isActive(full.session)) interpreter.grantSteps(call);
+    return transition(interpreter.values, event, resultOf(interpreter, event), undefined);
+  }
+
+  #runWithFailure(event: OperationEvent, style: CallStyle): Outcome[] {
+    const { interpreter } = this;
+    const { operation, producer, state, site, call } = event;
+    if (operation === 'begin' || isActive(event.session)) interpreter.grantSteps(call);
     if (operation === 'begin') clearSettledPromises(interpreter, state);
-    this.observer.operation(full);
+
+    this.observer.operation(event);
     if (state.isOnSuccessPath) this.#onSuccessPath.set(site, producer);
-    if (isRenewal(full)) markReplaced(interpreter, state, errorsOf(state, producer), site);
+    if (isRenewal(event)) markReplaced(interpreter, state, errorsOf(state, producer), site);
+
     const { errors } = state;
-    const abandoned = advanceErrors(full);
+    const abandoned = advanceErrors(event);
     for (const error of abandoned) this.observer.abandoned(state, error, errors);
-    if (errors.length > 0 && isKnownContinuation(interpreter, state, site)) return { call, outcomes: [] };
+    // In a costly loop, one path that has left its errors behind stands for the others in the same state.
+    if (errors.length > 0 && isKnownContinuation(interpreter, state, site)) return [];
     joinContinuation(interpreter, state, site, abandoned);
+
     if (operation !== 'close' && style !== 'sync') state.last = call;
+    const result = resultOf(interpreter, event);
+    const mayFail = this.#isFailureNew(event) && followsFailure(interpreter, state, site, call.table);
     const outcomes = transition(
       interpreter.values,
-      full,
-      resultOf(interpreter, event),
-      this.#isFailureNew(full) && followsFailure(interpreter, state, site, table)
-        ? this.bitOf(table)
-        : undefined,
+      event,
+      result,
+      mayFail ? this.bitOf(call.table) : undefined,
     );
-    // The session of a closed producer without transactions would only keep paths from being joined.
+    if (operation === 'close') this.#forgetPlainProducer(event);
+
+    this.#announceFailures(outcomes);
+    return outcomes;
+  }
+
+  #announceFailures(outcomes: readonly Outcome[]): void {
+    for (const { state, isThrow } of outcomes) {
+      const error = isThrow ? state.errors.at(-1) : undefined;
+      if (error) this.observer.raised(state, error);
+    }
+  }
+
+  /** The session of a closed producer without transactions would only keep paths from being joined. */
+  #forgetPlainProducer({ state, session, producer }: OperationEvent): void {
     const isPlain = session.phase === 'unknown' && this.creations.hasId(producer) === false;
-    if (operation === 'close' && isPlain && errorsOf(state, producer) === 0) {
+    if (isPlain && errorsOf(state, producer) === 0) {
       state.sessions = state.sessions.filter((other) => other.producer !== producer);
     }
-    for (const { state: after, isThrow } of outcomes) {
-      const error = isThrow ? after.errors.at(-1) : undefined;
-      if (error) this.observer.raised(after, error);
-    }
-    return { call, outcomes };
   }
 
   /**
-   * Unknown code that gets an open transaction may send with it. That it does is not known, so the checks see
-   * only the failure.
+   * The path on which unknown code, as in `await write(transaction)`, rejects because a send has failed. It
+   * is not known that the code sends at all, so the checks see only the failure and no operation.
    */
   failInSend({ state, site, args, code, frame }: Invocation): Outcome[] {
     const { interpreter } = this;
@@ -200,6 +228,7 @@ export class Operations {
     const isObserved = code && (code.isAwaited || !code.isDiscarded);
     if (!session || shape?.is !== 'client' || !isObserved || state.errors.length > 0) return [];
     if (interpreter.previous || interpreter.isValuesOnly || frame?.codeKind === 'unawaited') return [];
+
     const send = Object.values(typeOf(shape.client, shape.type).members).find(
       (member) => member.is === 'method' && member.operation === 'send',
     );
@@ -211,11 +240,7 @@ export class Operations {
     const failed = state.fork();
     failed.putError(newError(bit, producer, { site, call, begin, mask: table.all, payloads: [] }));
     failed.putSession({ ...session, isEscaped: true });
-    return [
-      returning(
-        failed,
-        interpreter.values.settled(site, true, interpreter.values.term('error', [], { taint: bit })),
-      ),
-    ];
+    const error = interpreter.values.term('error', [], { taint: bit });
+    return [returning(failed, interpreter.values.settled(site, true, error))];
   }
 }

@@ -28,6 +28,7 @@ export class OtherMethods {
     private readonly operations: Operations,
   ) {}
 
+  /** The result of `transaction.isActive()`. */
   #isActive({ client, producer, invocation: { state, site } }: ClientCall): Value {
     const session = state.sessionOf(producer);
     if (!session || session.phase === 'unknown' || session.isEscaped) {
@@ -46,9 +47,8 @@ export class OtherMethods {
     if (session?.isClosed) {
       return errors.length > 0 && !errors.some((error) => has(error, Status.Reconnected)) ? false : undefined;
     }
-    if (session?.setup === 'new') {
-      return session.isEscaped ? undefined : false;
-    }
+    // Unknown code that has received a new producer may have connected it.
+    if (session?.setup === 'new') return session.isEscaped ? undefined : false;
     return errors.length > 0 || (session && isActive(session)) ? true : undefined;
   }
 
@@ -89,17 +89,19 @@ export class OtherMethods {
       mark(state, caughtErrors(state), Status.Cancelled);
       if (session) state.putSession({ ...session, phase: 'aborted' });
     }
+
     const isConsumer = kindOf(receiver) === 'consumer' || method.role === 'pause';
     if (isConsumer && STOPPING.has(name) && !isMadeByHandler(state, receiver.site)) {
       if (name === 'pause') markPaused(interpreter, event.invocation);
       else markStopped(interpreter, event.invocation, state.errors.length > 0);
     }
     if (isConsumer && name === 'resume') state.marks &= ~STOPPED;
+
     const onDelivery = state.errors.length === 0 ? listenerOf(event, 'delivery-report') : undefined;
-    if (
-      onDelivery &&
-      (this.creations.hasId(producer) ?? interpreter.project.mayTransact(interpreter.project.linted.main))
-    ) {
+    if (!onDelivery) return;
+    const { project } = interpreter;
+    const isTransactional = this.creations.hasId(producer) ?? project.mayTransact(project.linted.main);
+    if (isTransactional) {
       reportFailedDelivery(interpreter, event, onDelivery, (table) => this.operations.bitOf(table));
     }
   }
@@ -111,28 +113,27 @@ export class OtherMethods {
     if (method.role === 'is-active') return [returning(state, this.#isActive(event))];
     const isConnected = method.role === 'is-connected' ? this.#isConnected(event) : undefined;
     if (isConnected !== undefined) return [returning(state, interpreter.values.constant(isConnected))];
+
     const result = resultOf(interpreter, event);
     this.creations.noteResult(event, result);
     this.#applyEffects(event);
     const waiting = awaitReady(interpreter, event);
     if (waiting) return waiting;
     registerHandlers(interpreter, event);
-    const isRecordListener = method.record === 'counted' && args.length === 1;
+    // Each call of a method such as `consume(1)` returns other records.
     if (result.kind === 'term' && result.freshTerms.includes(result)) invalidate(state, result);
+
+    // The function in `consume(listener)` has become an entry point above.
+    const isRecordListener = method.record === 'counted' && args.length === 1;
     if (callback && !isRecordListener) {
       const failures = failedFlush(interpreter, event, (table) => this.operations.bitOf(table));
       return completeByCallback(interpreter, callback, [returning(state, result), ...failures], event);
     }
     if (method.style === 'sync' || method.style === 'callback') return [returning(state, result)];
+    if (method.returns !== undefined)
+      return [returning(state, interpreter.values.settled(site, false, result))];
     // It can fail like any other call of a library.
     const shape: Shape = { is: 'promise', item: () => (result.kind === 'term' ? result.shape : undefined) };
-    return [
-      returning(
-        state,
-        method.returns === undefined
-          ? interpreter.values.term('call', [], { site, shape })
-          : interpreter.values.settled(site, false, result),
-      ),
-    ];
+    return [returning(state, interpreter.values.term('call', [], { site, shape }))];
   }
 }

@@ -16,9 +16,12 @@ export const isOutsideSend = ({ membership }: MethodMember): boolean =>
 
 /** The function that makes a call, and those of its callers that may catch its error. */
 const possibleHandlersOf = (frame: Frame | undefined): IrFunction[] =>
-  stackOf(frame).flatMap(({ closure: { fn } }, index, stack) =>
-    stack[index + 1]?.isInTry === false && !fn.names.has('catch') ? [] : [fn],
-  );
+  stackOf(frame)
+    .filter(({ closure }, index, stack) => {
+      const callee = stack[index + 1];
+      return callee?.isInTry !== false || closure.fn.names.has('catch');
+    })
+    .map(({ closure }) => closure.fn);
 
 /**
  * Whether no transaction precedes such a send on its path, and a function that may handle its error names an

@@ -17,11 +17,14 @@ export interface Respelling {
 /** Undefined if the term tests for no name or code, or for one of KIP-1050's own names. */
 export const respellingIn = oncePer((test: Term): Respelling | undefined => {
   const [subject, other] = test.args;
+  // `error.errorCode === 120`
   if (test.op === '===' && other?.kind === 'constant' && typeof other.value === 'number') {
     if (!isErrorPath(subject)) return undefined;
     const row = /code|errno/i.test(fieldNameOf(subject) ?? '') ? rowByProtocolCode(other.value) : undefined;
     return { spelling: String(other.value), exceptions: row && [row.id] };
   }
+
+  // A flag such as `error.isAbortable`, or a name such as `error instanceof KafkaTimeoutError`.
   const flag = isErrorPath(test) ? fieldNameOf(test) : undefined;
   const spelling = flag && ABORTABLE.test(flag) ? flag : spellingIn(test);
   if (!spelling || isCanonicalName(spelling) || /^(?:KafkaException|Error)$/.test(spelling)) return undefined;

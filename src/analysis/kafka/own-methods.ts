@@ -49,6 +49,8 @@ export const isStub = (functions: readonly IrFunction[]): boolean =>
 export const hasThrow = (functions: readonly IrFunction[]): boolean =>
   functions.flatMap(allInstructionsOf).some(({ op }) => op === 'throw');
 
+const RECOVERING_METHODS = /^(?:catch|close|(?:dis|re)connect|initTransactions)$/;
+
 /**
  * Whether some functions may recover by themselves, unlike the Java client. They restart something, or have a
  * handler that does more than log and translate its error.
@@ -60,9 +62,7 @@ export function mayRecover(functions: readonly IrFunction[]): boolean {
     const isInHandler = handlers.some(({ at }) => contains(at, code.at));
     if (code.op === 'store') return isInHandler;
     const name = code.path.at(-1) ?? '';
-    if (looksLikeRecovery(name) || /^(?:catch|close|(?:dis|re)connect|initTransactions)$/.test(name)) {
-      return true;
-    }
+    if (looksLikeRecovery(name) || RECOVERING_METHODS.test(name)) return true;
     return isInHandler && !code.isThrown && !isBuiltIn(code) && !looksLikeLogging(code.path);
   });
 }

@@ -33,17 +33,20 @@ interface Change {
 
 /** What the paths without a failure do after a commit. */
 class Successes {
+  /** The loops that start another iteration. */
   readonly loops = new Set<Site>();
   /** For each test of a loop, whether it always ends the loop then, as `while (!isSent)` does. */
   readonly loopTests = new Map<Site, boolean>();
   /** The functions that call themselves, and send again. */
   readonly recursions = new Set<IrFunction>();
+  /** The timers that are set, by their place in the source. `pauses` has the same timers as sites. */
   readonly timers = new Set<Location>();
   readonly pauses = new Set<Site>();
   /** For each begin, the records that were committed just before it. */
   readonly committed = new Map<Site | undefined, Set<Term>>();
   /** The records of each send. */
   readonly sent = new Map<Site, Set<Term>>();
+  /** The condition of each branch. */
   readonly tests = new Map<Site, Value>();
   /** The unknown calls and the assignments to fields. Undefined for one that also follows a failure. */
   readonly changes = new Map<Site, Change | undefined>();
@@ -60,6 +63,7 @@ const recursionsAt = ({ invocation }: OperationEvent): IrFunction[] =>
     .map(({ closure }) => closure.fn)
     .filter((fn, depth, all) => !isModelCode(fn.at) && all.indexOf(fn) < depth);
 
+/** The observer that collects the `Successes`. */
 export function periodicSends(interpreter: Interpreter): Observer {
   const { loops, loopTests, recursions, timers, pauses, committed, sent, tests, changes } =
     successesOf(interpreter);
@@ -78,22 +82,20 @@ export function periodicSends(interpreter: Interpreter): Observer {
       noteChange(state, site, { args: [value] });
     },
     branched(state, test, { loopExit, yes, no }, site) {
-      if (followsCommit(state) && loopExit && !state.isEnteringLoop) {
+      if (!followsCommit(state)) return;
+      if (loopExit && !state.isEnteringLoop) {
         const exits = test.kind === 'constant' && test.flags === 0 && (test.value ? yes : no) === loopExit;
         loopTests.set(site, exits && loopTests.get(site) !== false);
       }
       // `while (!signal.aborted)` waits for a shutdown, and says nothing about the records.
-      if (followsCommit(state) && !partsOf(test).some((part) => fieldNameOf(part) === 'aborted')) {
-        tests.set(site, test);
-      }
+      if (!partsOf(test).some((part) => fieldNameOf(part) === 'aborted')) tests.set(site, test);
     },
     repeated({ isOnSuccessPath, sessions }, loop) {
-      if (
-        isOnSuccessPath &&
-        sessions.some(({ phase, begin }) => phase === 'committed' && begin && isWithin(begin, loop))
-      ) {
-        loops.add(loop);
-      }
+      if (!isOnSuccessPath) return;
+      const hasCommitted = sessions.some(
+        ({ phase, begin }) => phase === 'committed' && begin && isWithin(begin, loop),
+      );
+      if (hasCommitted) loops.add(loop);
     },
     scheduled(state, timer) {
       if (!followsCommit(state)) return;
@@ -108,7 +110,7 @@ export function periodicSends(interpreter: Interpreter): Observer {
       const { state, site, operation, session, payload } = event;
       if (!state.isOnSuccessPath) return;
       if (payload) addTo(sent, site, payload);
-      for (const fn of payload ? recursionsAt(event) : []) recursions.add(fn);
+      if (payload) for (const fn of recursionsAt(event)) recursions.add(fn);
       if (operation === 'begin' && session.phase === 'committed') {
         for (const earlier of session.payloads) addTo(committed, site, earlier);
       }
@@ -133,11 +135,11 @@ const readsClock = (payload: Term): boolean =>
 
 /** Whether records come from a parameter, an import or a query, and not only from settings and the clock. */
 const hasInput = (payload: Term): boolean =>
-  partsOf(payload).some(
-    (part) =>
-      part.kind === 'term' &&
-      (part.op === 'await' || (part.args.length === 0 && part.op !== 'volatile' && !libraryNameOf(part))),
-  );
+  partsOf(payload).some((part) => {
+    if (part.kind !== 'term') return false;
+    if (part.op === 'await') return true;
+    return part.args.length === 0 && part.op !== 'volatile' && !libraryNameOf(part);
+  });
 
 /**
  * Whether only a success changes what a loop sends or tests, so that the loop repeats the work that fails:
@@ -149,11 +151,14 @@ const hasInput = (payload: Term): boolean =>
  */
 function advancesOnSuccess(interpreter: Interpreter, loop: Site, payload: Term): boolean {
   const { tests, changes, pauses } = successesOf(interpreter);
+  // What the loop's own conditions read, including the calls whose results they await.
   const tested = [...tests]
-    .flatMap(([site, test]) => (site.caller === loop.caller && isWithin(site, loop) ? partsOf(test) : []))
+    .filter(([site]) => site.caller === loop.caller && isWithin(site, loop))
+    .flatMap(([, test]) => partsOf(test))
     .flatMap((part) => [part, ...partsOf(interpreter.awaited.get(part) ?? part)]);
   // All parameters derive from one `arguments` term, which does not relate them.
   const sent = partsOf(payload).filter((part) => part.kind !== 'term' || part.op !== 'arguments');
+
   const mayBeHeartbeat = readsClock(payload) || [...pauses].some((pause) => isWithin(pause, loop));
   const isRead = ({ receiver = interpreter.values.undefined, args }: Change): boolean => {
     const changed = [receiver, ...args].filter((value) => tested.includes(value));
@@ -194,23 +199,22 @@ export function isPeriodicSend(error: ErrorRecord, event: OperationEvent): boole
       recursionsAt(event).length > 0 && !isChangedBySuccess(interpreter, payload);
     return isNextTick(interpreter, error, site) && (readsClock(payload) || isNextBeat());
   }
-  const isAttempt = error.table !== undefined && has(error, Status.Counted);
-  return (
-    !isAttempt &&
-    [...loops].some(({ at }) => at === error.loop?.at) &&
-    committed.get(session.begin)?.has(payload) === true &&
-    areOneRecord([...(sent.get(site) ?? [])]) &&
-    !advancesOnSuccess(interpreter, error.loop, payload)
-  );
+
+  // A loop that counts its failures is a retry.
+  if (error.table !== undefined && has(error, Status.Counted)) return false;
+  const repeatsAfterSuccess = [...loops].some(({ at }) => at === error.loop?.at);
+  if (!repeatsAfterSuccess || !committed.get(session.begin)?.has(payload)) return false;
+  return areOneRecord([...(sent.get(site) ?? [])]) && !advancesOnSuccess(interpreter, error.loop, payload);
 }
 
+/** Whether a loop goes on after a commit, and has no test that always ends it then. */
 function continuesAfterSuccess(interpreter: Interpreter, loop: Site): boolean {
   const { loops, loopTests } = successesOf(interpreter);
-  const loopOf = (test: Site): Site | undefined =>
+  const innermostLoopOf = (test: Site): Site | undefined =>
     [...loops]
       .filter((around) => around.caller === test.caller && isWithin(test, around))
       .sort((a, b) => b.at.start - a.at.start)[0];
-  return loops.has(loop) && ![...loopTests].some(([test, exits]) => exits && loopOf(test) === loop);
+  return loops.has(loop) && ![...loopTests].some(([test, exits]) => exits && innermostLoopOf(test) === loop);
 }
 
 /**
@@ -228,17 +232,19 @@ export function isPeriodicCall(
   const { interpreter, site } = event;
   const { loop } = error;
   const { loops, sent, recursions, pauses } = successesOf(interpreter);
+  const followsSuccess =
+    loop && isWithin(site, loop) ? continuesAfterSuccess(interpreter, loop) : sent.has(site);
+  if (followsSuccess || isNextTick(interpreter, error, site)) return true;
+
+  // After a success, the function calls itself or sets a timer.
   const callsItself = (fn: IrFunction): boolean =>
     recursions.has(fn) || [...pauses].some(({ chain }) => chain.some(({ at }) => contains(fn.at, at)));
+  if (!loop && recursionsAt(event).some(callsItself)) return true;
+
   // A supervisor starts a heartbeat's loop again.
   const isRestarted = (inner: Site): boolean =>
     isWithin(origin.site, inner) &&
     (loop ? isWithin(inner, loop) : !isWithin(site, inner)) &&
     continuesAfterSuccess(interpreter, inner);
-  return (
-    (loop && isWithin(site, loop) ? continuesAfterSuccess(interpreter, loop) : sent.has(site)) ||
-    isNextTick(interpreter, error, site) ||
-    (!loop && recursionsAt(event).some(callsItself)) ||
-    (!sendsElements && [...loops].some(isRestarted))
-  );
+  return !sendsElements && [...loops].some(isRestarted);
 }

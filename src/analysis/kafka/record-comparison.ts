@@ -21,12 +21,12 @@ type Likeness = 'same' | 'different' | 'unknown';
  * Whether a send carries records that an error has left in doubt: those of a failed send, which come first,
  * or any of a failed flush or commit.
  */
-const isIdentical = (payload: Term | undefined, error: ErrorRecord, origin: ErrorOrigin): boolean =>
-  payload !== undefined &&
-  (error.table?.operation === 'send' && !has(error, Status.Queued)
-    ? origin.payloads[0] === payload
-    : origin.payloads.includes(payload)) &&
-  !isInvalidated(payload, error);
+function isIdentical(payload: Term | undefined, error: ErrorRecord, origin: ErrorOrigin): boolean {
+  if (!payload) return false;
+  const isFailedSend = error.table?.operation === 'send' && !has(error, Status.Queued);
+  const isInDoubt = isFailedSend ? origin.payloads[0] === payload : origin.payloads.includes(payload);
+  return isInDoubt && !isInvalidated(payload, error);
+}
 
 /** Whether a send carries the records of one that has lost a race against a timer. */
 export const repeatsRaceLoser = ({ payload, session }: OperationEvent): boolean =>
@@ -119,7 +119,10 @@ const isRestamped = (payload: Term, error: ErrorRecord, { payloads }: ErrorOrigi
   !hasMovedOn(error) &&
   payload.freshTerms.every((freshTerm) => !wasInvalidated(error, freshTerm) || isLibraryResult(freshTerm));
 
-/** False for another topic, the next element, and a record that is made from the error. */
+/**
+ * Whether a send may carry the failed records in another form, as `send(stamped(record))` does. False for
+ * another topic, the next element, and a record that is made from the error.
+ */
 function mayBeRebuilt(send: OperationEvent, error: ErrorRecord, origin: ErrorOrigin): boolean {
   const { interpreter, state, site, payload, call, invocation } = send;
   if (!payload || has(error, Status.Restarted)) return false;
@@ -146,7 +149,8 @@ export function compareInTransaction(
     isRecomputed(send, error, origin) ||
     isElementResent(send, error, origin) ||
     isPartResent(send, origin);
-  return isSame ? 'same' : mayBeRebuilt(send, error, origin) ? 'unknown' : 'different';
+  if (isSame) return 'same';
+  return mayBeRebuilt(send, error, origin) ? 'unknown' : 'different';
 }
 
 /** Compares a new transaction, by its first send, with the one that has failed. */

@@ -39,7 +39,8 @@ function compile(source: string, flags: string): Search {
   );
   return onceByKey((text: string) => {
     const matcher = pattern.matcher(text);
-    return (native.sticky ? matcher.lookingAt() : matcher.find()) ? matcher.start() : -1;
+    const isFound = native.sticky ? matcher.lookingAt() : matcher.find();
+    return isFound ? matcher.start() : -1;
   });
 }
 

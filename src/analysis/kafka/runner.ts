@@ -41,8 +41,8 @@ class Run {
   }
 
   #awaited(outcomes: readonly Outcome[], position: Position): Outcome[] {
-    return outcomes.flatMap((one) =>
-      one.isThrow ? one : awaitValue(this.interpreter, one.state, one.value, position),
+    return outcomes.flatMap((outcome) =>
+      outcome.isThrow ? outcome : awaitValue(this.interpreter, outcome.state, outcome.value, position),
     );
   }
 
@@ -124,10 +124,12 @@ class Run {
     const { interpreter, call, client } = this;
     const producer = this.#producer();
     const work = interpreter.force(call.state, call.args[0] ?? interpreter.values.term('unknown'));
+    // Goes on with `next` on the paths on which a step has succeeded, and rejects on the others.
     const then = (outcomes: readonly Outcome[], next: (outcome: Outcome) => Outcome[]): Outcome[] =>
-      outcomes.flatMap((one) =>
-        one.isThrow || this.#failureIn(one.state) ? this.#reject(one, producer) : next(one),
+      outcomes.flatMap((outcome) =>
+        outcome.isThrow || this.#failureIn(outcome.state) ? this.#reject(outcome, producer) : next(outcome),
       );
+
     call.state.putSession(newSession(client, producer, producer));
     return then(this.#operate('begin', call.state, producer), (begun) => {
       const inner = {
@@ -152,15 +154,8 @@ export function createRunner(
   if (!client) return undefined;
   // The factory's settings are checked in its own file, wherever `run` is called.
   if (args[0]) interpreter.expose(state, args[0], { kind: 'callback' });
-  return [
-    returning(
-      state,
-      interpreter.values.term('resource', args.slice(0, 1), {
-        site,
-        shape: { is: 'runner', client, type: 'runner' },
-      }),
-    ),
-  ];
+  const shape = { is: 'runner', client, type: 'runner' } as const;
+  return [returning(state, interpreter.values.term('resource', args.slice(0, 1), { site, shape }))];
 }
 
 /** The outcomes of a runner's `run`; undefined for any other function. */

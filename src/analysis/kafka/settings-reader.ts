@@ -15,6 +15,17 @@ export interface Given {
 /** `unknown` if the analysis cannot see whether the setting is given. */
 export type Setting = Given | 'absent' | 'unknown';
 
+/** The name under which the engine stores a field with an unknown key, as in `{ [name]: value }`. */
+const COMPUTED_KEY = /^\[\d/;
+
+const isEmpty = (value: Value): boolean => isNullish(value) || constantTextOf(value) === '';
+
+/** Whether a spread follows a field, as in `{ transactionalId: 'a', ...options }`. */
+function isBeforeSpread({ fields }: HeapObject, name: string): boolean {
+  const names = [...fields.keys()];
+  return names.slice(names.indexOf(name) + 1).some((other) => other.startsWith('[...'));
+}
+
 /**
  * Whether an object may have a field that its literal lacks: from its class, under a computed key, or from
  * other code.
@@ -26,12 +37,13 @@ function mayHaveField(
   object: HeapObject,
   name: string,
 ): boolean {
-  if (object.prototype || [...object.fields.keys()].some((key) => /^\[\d/.test(key))) return true;
+  if (object.prototype || [...object.fields.keys()].some((key) => COMPUTED_KEY.test(key))) return true;
   return shared.has(address)
     ? interpreter.project.propertyWriters(name).length > 0
     : object.isOpen && object.fields.size === 0;
 }
 
+/** The setting under a path of keys, such as `['retry', 'retries']`. */
 export function settingIn(
   interpreter: Interpreter,
   state: State,
@@ -42,24 +54,23 @@ export function settingIn(
   if (isNullish(address)) return 'absent';
   const object = state.get(address);
   if (object?.kind !== 'record' || name === undefined) return 'unknown';
-  const patched = state.heap.get(address)?.fields.get(name);
-  const field = patched ?? object.fields.get(name);
-  const names = [...object.fields.keys()];
-  const isOverridden =
-    field && names.slice(names.indexOf(name) + 1).some((other) => other.startsWith('[...'));
-  if (!field || isOverridden) {
+
+  const field = state.heap.get(address)?.fields.get(name) ?? object.fields.get(name);
+  if (!field || isBeforeSpread(object, name)) {
     // A later spread wins if it is known to have the setting.
     const spread = spreadsOf(object)
       .map((source) => settingIn(interpreter, state, source, [name, ...rest]))
       .findLast((found) => found !== 'absent' && !(field && found === 'unknown'));
     if (spread) return spread;
-    if (!field) return mayHaveField(interpreter, state, address, object, name) ? 'unknown' : 'absent';
   }
+  if (!field) return mayHaveField(interpreter, state, address, object, name) ? 'unknown' : 'absent';
+
   const value = interpreter.force(state, field);
   if (rest.length > 0) return settingIn(interpreter, state, value, rest);
+
   // A producer with `{ transactionalId: 'a', ...options }` has an id, but it is not known which.
   const override = value.kind === 'constant' ? overrideOf(interpreter, state, address, name) : undefined;
-  if (isNullish(value) || constantTextOf(value) === '') return override ? 'unknown' : 'absent';
+  if (isEmpty(value)) return override ? 'unknown' : 'absent';
   return { value: override ?? value, written: object.written?.get(name) };
 }
 

@@ -27,12 +27,8 @@ import { isNextTick, isPeriodicSend } from './periodic-sends.js';
 import { compareInTransaction, compareTransactions } from './record-comparison.js';
 import { isRefetched } from './records.js';
 
-/**
- * The phase after an operation has succeeded, and after it has failed. An operation that is not listed keeps
- * the phase.
- */
-const PHASES: Partial<Record<Operation, { readonly success: Phase; readonly failure?: Phase }>> = {
-  begin: { success: 'open' },
+/** The phase after a commit or an abort has succeeded, and after it has failed. */
+const END_PHASES: Partial<Record<Operation, { readonly success: Phase; readonly failure: Phase }>> = {
   commit: { success: 'committed', failure: 'committing' },
   abort: { success: 'aborted', failure: 'aborting' },
 };
@@ -41,8 +37,9 @@ const PHASES: Partial<Record<Operation, { readonly success: Phase; readonly fail
 export type Relation =
   /** The failed call is made again. */
   | 'retry'
-  /** A new transaction does the same work, or other work. */
+  /** A new transaction sends the records of the failed one. */
   | 'same-work'
+  /** A new transaction sends other records. */
   | 'other-work'
   /** It may be a retry, or other work. */
   | 'undecided'
@@ -50,6 +47,7 @@ export type Relation =
   | 'continuation'
   | 'unrelated';
 
+/** Whether an error is that of a producer, and not of the one that an earlier iteration had in its place. */
 export const isOnProducer = (error: ErrorRecord, producer: Value): boolean =>
   error.producer === producer &&
   !(producer.kind === 'term' && producer.freshTerms.some((freshTerm) => wasInvalidated(error, freshTerm)));
@@ -67,24 +65,28 @@ export const isRenewalByOwner = ({ name, receiver, producer, invocation }: Clien
   invocation.state.sessionOf(producer)?.renewal === 'due';
 
 /** Whether a new value is only a wait, or a time or random number in the handler, as for jitter. */
-const isBackoff = ({ op, site }: Term, { handler }: ErrorOrigin): boolean =>
-  op === 'await' || (op === 'volatile' && !!site && !!handler && isWithin(site, handler));
+function isBackoff({ op, site }: Term, { handler }: ErrorOrigin): boolean {
+  if (op === 'await') return true;
+  return op === 'volatile' && !!site && !!handler && isWithin(site, handler);
+}
 
 /**
  * Whether a failed begin is made again by a loop or by recursion, with nothing to suggest that it is for
  * other work.
  */
-const isBeginRepeated = (error: ErrorRecord, site: Site, sends: ReadonlySet<Site>): boolean =>
-  (error.loop !== undefined &&
-    ![...sends].some((send) => error.loop && isWithin(send, error.loop)) &&
-    error.invalidated.every(({ op }) => op !== 'advanced')) ||
-  (!has(error, STORED) &&
-    error.origins.some((origin) =>
-      origin.site === site
-        ? error.invalidated.length === 0
-        : isRecursion(origin.site, site) &&
-          error.invalidated.every((freshTerm) => isBackoff(freshTerm, origin)),
-    ));
+function isBeginRepeated(error: ErrorRecord, site: Site, sends: ReadonlySet<Site>): boolean {
+  const { loop, invalidated } = error;
+  // A loop that sends nothing and takes no next element only repeats the begin.
+  const isLoopWithoutSend = loop !== undefined && ![...sends].some((send) => isWithin(send, loop));
+  if (isLoopWithoutSend && invalidated.every(({ op }) => op !== 'advanced')) return true;
+  if (has(error, STORED)) return false;
+
+  // Otherwise nothing may have changed since the failure, except for the wait before a recursive call.
+  return error.origins.some((origin) => {
+    if (origin.site === site) return invalidated.length === 0;
+    return isRecursion(origin.site, site) && invalidated.every((freshTerm) => isBackoff(freshTerm, origin));
+  });
+}
 
 /** Whether a loop or recursion has led from an error to a site. */
 export const isNextIteration = ({ loop, origins }: ErrorRecord, site: Site): boolean =>
@@ -106,15 +108,12 @@ export function canRetryBegin(client: ClientId): boolean {
 function isBeginInHandler({ handler, site: failed }: ErrorOrigin, { site, sends }: OperationEvent): boolean {
   const isBetween = ({ at }: Site): boolean =>
     at.file === site.at.file && failed.at.start < at.start && at.start <= site.at.start;
-  return (
-    !!handler &&
-    isWithin(site, handler) &&
-    isBetween(site) &&
-    ![...sends].some(({ chain }) => chain.some(isBetween))
-  );
+  if (!handler || !isWithin(site, handler) || !isBetween(site)) return false;
+  // No send stands between the two begins in the source.
+  return ![...sends].some(({ chain }) => chain.some(isBetween));
 }
 
-/** Whether an operation is a second attempt at the start or the send that has failed on its producer. */
+/** Whether an operation is a second attempt at the init, begin or send that has failed on its producer. */
 function isSecondAttempt(error: ErrorRecord, event: OperationEvent): boolean {
   const { operation, site, sends } = event;
   if (operation === 'begin') {
@@ -123,13 +122,15 @@ function isSecondAttempt(error: ErrorRecord, event: OperationEvent): boolean {
     }
     return isBeginRepeated(error, site, sends) && !isNextTick(event.interpreter, error, site);
   }
-  if (operation !== 'send' || has(error, Status.Restarted)) return operation === 'init';
+  if (operation === 'init') return true;
+  if (operation !== 'send' || has(error, Status.Restarted)) return false;
   return error.origins.some((origin) => compareInTransaction(event, error, origin) === 'same');
 }
 
 /** The purpose of a transaction that began after an error, judged by its first send. */
 function purposeOf(error: ErrorRecord, event: OperationEvent): Relation {
   const { operation, session, site, isOnSuccessPath } = event;
+  // A transaction without a send is judged at its commit.
   const isFirst = operation === 'send' || (operation === 'commit' && session.payloads.length === 0);
   if (has(error, Status.Reused) || !isFirst) return 'unrelated';
   // A second call that also follows a success is no retry.
@@ -143,13 +144,16 @@ function purposeOf(error: ErrorRecord, event: OperationEvent): Relation {
 export function relationOf(error: ErrorRecord, event: OperationEvent): Relation {
   const { operation, producer, payload } = event;
   if (!has(error, Status.Caught)) return 'unrelated';
-  const isOwn = isOnProducer(error, producer);
-  const failed = error.table?.operation;
-  if (isOwn && failed === operation && isSecondAttempt(error, event)) return 'retry';
+  const isSameProducer = isOnProducer(error, producer);
+  const isSameOperation = error.table?.operation === operation;
+  if (isSameProducer && isSameOperation && isSecondAttempt(error, event)) return 'retry';
   if (isRefetched(payload, error)) return 'undecided';
   if (has(error, Status.Restarted)) return purposeOf(error, event);
-  if (!isOwn || operation === 'begin' || operation === 'init' || operation === 'close') return 'unrelated';
-  return failed === operation && operation !== 'send' ? 'retry' : 'continuation';
+
+  const isOutsideTransaction = operation === 'begin' || operation === 'init' || operation === 'close';
+  if (!isSameProducer || isOutsideTransaction) return 'unrelated';
+  // A send of the same records was recognised above, so this one has others.
+  return isSameOperation && operation !== 'send' ? 'retry' : 'continuation';
 }
 
 /**
@@ -157,47 +161,61 @@ export function relationOf(error: ErrorRecord, event: OperationEvent): Relation 
  * Otherwise a loop would run again for each phase in which the old producer was dropped.
  */
 function forgetReplaced(state: State, before: readonly ErrorRecord[], current: Value): void {
-  for (const error of state.errors.length === 0 ? before : []) {
+  if (state.errors.length > 0) return;
+  for (const error of before) {
     if (error.producer !== current && has(error, Status.Replaced)) {
       state.sessions = state.sessions.filter(({ producer }) => producer !== error.producer);
     }
   }
 }
 
+/** Notes an operation in an earlier error. Undefined if that settles the error. */
+function withOperation(
+  error: ErrorRecord,
+  event: OperationEvent,
+  relation: Relation,
+): ErrorRecord | undefined {
+  const { operation, site, producer } = event;
+  if (operation === 'close') {
+    // A wrapper such as `pify(producer)` is closed with its producer.
+    return partsOf(error.producer).includes(producer) ? withStatus(error, Status.ClosedOrReplaced) : error;
+  }
+  if (!has(error, Status.Caught)) return error;
+  if (operation === 'begin') return withStatus(error, Status.Restarted);
+  if (relation !== 'continuation') return error;
+
+  if (operation === 'abort') return error.abort ? error : { ...error, abort: site };
+  // The commit delivers the records that a failed flush has left in the queue.
+  if (operation === 'commit' && has(error, Status.Queued)) return undefined;
+  // The application has dealt with its own error, and the transaction goes on.
+  return error.table ? error : undefined;
+}
+
 /**
- * Gives up the errors that an operation supersedes, and notes it in the others. Gives those that the path has
+ * Drops the errors that an operation supersedes, and notes it in the others. Returns those that the path has
  * left behind for other work.
  */
 export function advanceErrors(event: OperationEvent): ErrorRecord[] {
-  const { state, operation, site, producer, isOnSuccessPath } = event;
+  const { state, site, producer, isOnSuccessPath } = event;
   const { errors } = state;
   const abandoned: ErrorRecord[] = [];
   state.updateErrors((error) => {
     const relation = relationOf(error, event);
     if (relation === 'retry' || relation === 'same-work' || relation === 'undecided') return undefined;
-    if (relation === 'other-work') {
-      if (!isNextIteration(error, site) && !isRecursiveTransaction(error, event) && !isOnSuccessPath) {
-        return withStatus(error, Status.Reused);
-      }
-      abandoned.push(error);
-      return undefined;
-    }
-    if (operation === 'close') {
-      // A wrapper such as `pify(producer)` is closed with its producer.
-      return partsOf(error.producer).includes(producer) ? withStatus(error, Status.ClosedOrReplaced) : error;
-    }
-    if (!has(error, Status.Caught)) return error;
-    if (operation === 'begin') return withStatus(error, Status.Restarted);
-    if (relation !== 'continuation') return error;
-    if (operation === 'abort') return error.abort ? error : { ...error, abort: site };
-    if (operation === 'commit' && has(error, Status.Queued)) return undefined;
-    // The application has dealt with its own error, and the transaction goes on.
-    return error.table ? error : undefined;
+    if (relation !== 'other-work') return withOperation(error, event, relation);
+
+    // The error is kept through a transaction that only follows a failure, such as one for a dead letter.
+    const hasMovedOn =
+      isNextIteration(error, site) || isRecursiveTransaction(error, event) || isOnSuccessPath;
+    if (!hasMovedOn) return withStatus(error, Status.Reused);
+    abandoned.push(error);
+    return undefined;
   });
   forgetReplaced(state, errors, producer);
   return abandoned;
 }
 
+/** A path has one failure at a time. But an abort can fail after another call has, and a begin can again. */
 function canFail({ state, operation, session }: OperationEvent): boolean {
   if (operation === 'close' || session.isClosed) return false;
   const others = state.errors.filter(
@@ -207,6 +225,20 @@ function canFail({ state, operation, session }: OperationEvent): boolean {
     ? others.every(({ table }) => table?.operation !== 'abort')
     : others.length === 0;
 }
+
+const openedSession = (session: Session, handle: Value, begin: Site): Session => ({
+  ...session,
+  phase: 'open',
+  handle,
+  begin,
+  setup: session.setup === 'new' && !session.isEscaped ? 'new' : undefined,
+  end: undefined,
+  payloads: [],
+  raceLoser: undefined,
+  isEscaped: false,
+  doubt: undefined,
+  isClosed: false,
+});
 
 function nextSession(
   { operation, session, site, payload, method }: OperationEvent,
@@ -219,24 +251,9 @@ function nextSession(
   if (operation === 'init') {
     return { ...session, setup: session.setup && result === 'success' ? 'initialised' : undefined };
   }
-  const phase = PHASES[operation]?.[result];
-  if (operation === 'begin') {
-    return phase
-      ? {
-          ...session,
-          phase,
-          handle,
-          begin: site,
-          setup: session.isEscaped || session.setup !== 'new' ? undefined : 'new',
-          end: undefined,
-          payloads: [],
-          raceLoser: undefined,
-          isEscaped: false,
-          doubt: undefined,
-          isClosed: false,
-        }
-      : session;
-  }
+  if (operation === 'begin') return result === 'success' ? openedSession(session, handle, site) : session;
+
+  const phase = END_PHASES[operation]?.[result];
   if (phase) {
     return { ...session, phase, end: site, raceLoser: undefined, isEscaped: false, doubt: undefined };
   }
@@ -248,6 +265,7 @@ function nextSession(
 function fail(values: Values, event: OperationEvent, state: State, bit: number): Outcome {
   const { operation, call, site, session, payload, producer } = event;
   const sent = operation === 'begin' || operation === 'init' ? [] : session.payloads;
+  // The records of a failed send come first.
   const payloads =
     operation === 'send' && payload ? [payload, ...sent.filter((other) => other !== payload)] : sent;
   const begin = operation === 'begin' ? site : session.begin;
@@ -265,8 +283,8 @@ function forgetClosed(state: State, current: Value): void {
 }
 
 /**
- * Runs an operation. `result` is what it gives if it succeeds, and `bit` identifies its error. Without one it
- * does not fail.
+ * Runs an operation. `result` is what it returns if it succeeds, and `bit` identifies its error. Without a
+ * bit it does not fail.
  */
 export function transition(
   values: Values,
@@ -276,13 +294,10 @@ export function transition(
 ): Outcome[] {
   const { state, operation, session, client, producer } = event;
   // The client refuses to go on with a transaction that has ended.
-  if (
-    (hasEnded(session) || session.phase === 'aborting') &&
-    !session.isEscaped &&
-    (operation === 'send' || operation === 'sendOffsets' || operation === 'commit')
-  ) {
-    return endPath(event.interpreter, event, 'refused');
-  }
+  const isOver = (hasEnded(session) || session.phase === 'aborting') && !session.isEscaped;
+  const needsOpenTransaction = operation === 'send' || operation === 'sendOffsets' || operation === 'commit';
+  if (isOver && needsOpenTransaction) return endPath(event.interpreter, event, 'refused');
+
   forgetClosed(state, producer);
   const failure = bit !== undefined && canFail(event) ? [fail(values, event, state.fork(), bit)] : [];
   const handle = profileOf(client).behaviour.operationsOn === 'handle' ? result : producer;
