@@ -3,7 +3,7 @@
  *
  * - checks/errors/abort-loop.ts
  * - checks/errors/abortable-category.ts
- * - checks/errors/error-checks.ts
+ * - checks/errors/abortable-tests.ts
  */
 import type { Finding } from '../analysis/result.js';
 import { profileOf } from '../clients/index.js';

@@ -1,7 +1,7 @@
 /*
  * The checks behind this rule, in src/analysis:
  *
- * - checks/errors/error-checks.ts
+ * - checks/errors/dead-tests.ts
  */
 import type { Finding } from '../analysis/result.js';
 import { liveTest, type Advised } from '../fixes/rules/no-dead-error-check.js';
@@ -9,6 +9,14 @@ import { AST_NODE_TYPES as T, type TSESTree } from '../support/syntax/estree.js'
 import { createRule, type Message } from './create-rule.js';
 import { branchAdvice, flagAdvice, tableAdvice, valueAdvice } from './messages/dead-check-advice.js';
 import { adviceText } from './messages/remedies.js';
+
+function comparisonMessageId(
+  property: string,
+  isMissing: boolean,
+): 'missingConstant' | 'deadClass' | 'deadValue' {
+  if (isMissing) return 'missingConstant';
+  return property === 'instanceof' ? 'deadClass' : 'deadValue';
+}
 
 function messageOf(
   finding: Finding,
@@ -33,8 +41,7 @@ function messageOf(
   }
   const isNumber = /^-?\d+$/.test(spelling);
   return {
-    messageId:
-      missing !== undefined ? 'missingConstant' : property === 'instanceof' ? 'deadClass' : 'deadValue',
+    messageId: comparisonMessageId(property, missing !== undefined),
     data: {
       field,
       literal: isNumber || spelling === 'false' ? spelling : `'${spelling}'`,
@@ -43,7 +50,7 @@ function messageOf(
   };
 }
 
-/** Whether a test is the whole condition of an `if`, and is false, unlike `error.type !== 'PRODUCER_FENCED'`. */
+/** Whether a test is the whole condition of an `if`, and is false, unlike `error.type !== 'FENCED'`. */
 function blocksBranch(test: TSESTree.Node): boolean {
   const isNegated = test.type === T.BinaryExpression && test.operator.startsWith('!');
   return test.parent?.type === T.IfStatement && !isNegated;

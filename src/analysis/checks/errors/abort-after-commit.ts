@@ -18,8 +18,13 @@ import { silenceReasonAt } from '../silence-reason.js';
 import { CleanUpAborts } from '../queries/clean-up-aborts.js';
 import { callFrom } from '../queries/places.js';
 
+/** Whether a commit has raised an error, or the application has thrown it after a commit succeeded. */
 const isAfterCommit = ({ table, origins }: ErrorRecord): boolean =>
   table ? table.operation === 'commit' : origins.some(({ commit }) => commit);
+
+/** Whether an error certainly gets here, and does not come from the begin of another transaction. */
+const isCertainAndNotFromBegin = (error: ErrorRecord): boolean =>
+  certainOrigins(error).length > 0 && error.table?.operation !== 'begin';
 
 export const abortAfterCommit: Check = ({ interpreter, report, fates }) => {
   const cleanUps = new CleanUpAborts();
@@ -27,6 +32,8 @@ export const abortAfterCommit: Check = ({ interpreter, report, fates }) => {
     operation(event) {
       const { state, site, operation, session, client } = event;
       if (operation !== 'abort' || session.isEscaped || session.isClosed) return;
+
+      // The error whose handler aborts. The failure of an earlier abort is passed over.
       const earlier = state.errors.findLast(({ table }) => table?.operation !== 'abort')?.origins[0];
       const parts = {
         kind: 'abort-after-commit',
@@ -38,13 +45,14 @@ export const abortAfterCommit: Check = ({ interpreter, report, fates }) => {
         call: session.end ?? site,
         unless: () => silenceReasonAt(cleanUps.has(site) && site, 'clean-up-abort'),
       } as const;
-      if (
-        session.phase === 'committed' &&
-        state.errors.every((error) => certainOrigins(error).length > 0 && error.table?.operation !== 'begin')
-      ) {
+
+      if (session.phase === 'committed' && state.errors.every(isCertainAndNotFromBegin)) {
         report({ ...parts, detail: 'done', earlier });
       }
-      for (const error of session.phase === 'committing' ? state.errors : []) {
+
+      // What remains is an abort after a commit that has failed, but may have taken effect.
+      if (session.phase !== 'committing') return;
+      for (const error of state.errors) {
         if (error.table?.operation !== 'commit' || relationOf(error, event) !== 'continuation') continue;
         for (const origin of certainOrigins(error, inDoubtVariants(error.table))) {
           report({ ...parts, detail: 'doubt', call: origin.site, origin });

@@ -31,33 +31,34 @@ export const abortableCategory: Check = (context) => {
   const comparisons = new Map<Site, ErrorOrigin | undefined>();
   return {
     decided({ errors }, operands, site) {
-      const matches = operands.filter((operand) => constantTextOf(operand) === ABORTABLE).length;
+      const abortableOperands = operands.filter((operand) => constantTextOf(operand) === ABORTABLE).length;
+      if (!site || abortableOperands === 0) return;
       const error = errors.at(-1);
-      if (!site || matches === 0 || error?.table?.operation !== 'abort' || !has(error, Status.Caught)) {
+      if (error?.table?.operation !== 'abort' || !has(error, Status.Caught)) return;
+
+      // Both sides are `producer-abortable`, so the comparison is true on this path.
+      if (abortableOperands > 1) {
+        comparisons.set(site, undefined);
         return;
       }
+
+      // The category comes from the error only if the path has branched on that error.
       const origin = error.origins.find(
         ({ handler, choices }) => handler && isWithin(site, handler) && choices.length > 0,
       );
-      if (matches > 1 || (origin && !comparisons.has(site))) {
-        comparisons.set(site, matches > 1 ? undefined : origin);
-      }
+      if (origin && !comparisons.has(site)) comparisons.set(site, origin);
     },
     finish() {
       for (const [site, origin] of comparisons) {
-        if (origin && hasSecondAbort(context.interpreter, origin, site)) {
-          reportError(
-            context,
-            { ...origin, choices: [] },
-            {
-              kind: 'abortable-test',
-              detail: 'own',
-              site: callFrom(origin.handler, site),
-              offender: site,
-              quoted: { property: 'category', spelling: ABORTABLE },
-            },
-          );
-        }
+        if (!origin || !hasSecondAbort(context.interpreter, origin, site)) continue;
+        const withoutChoices = { ...origin, choices: [] };
+        reportError(context, withoutChoices, {
+          kind: 'abortable-test',
+          detail: 'own',
+          site: callFrom(origin.handler, site),
+          offender: site,
+          quoted: { property: 'category', spelling: ABORTABLE },
+        });
       }
     },
   };

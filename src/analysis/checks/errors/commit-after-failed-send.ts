@@ -16,26 +16,80 @@
  *   await tx.commit();
  */
 import { DoubtReason } from '../../domain/doubts.js';
-import { has, Status, type ErrorOrigin } from '../../domain/errors.js';
+import { has, Status, type ErrorOrigin, type ErrorRecord } from '../../domain/errors.js';
 import type { Site } from '../../domain/sites.js';
-import { maskOf } from '../../domain/variants.js';
+import { maskOf, overlap, without, type VariantTable } from '../../domain/variants.js';
+import type { OperationEvent } from '../../kafka/events.js';
 import { relationOf } from '../../kafka/transitions.js';
-import { certainOrigins, reportError, type Check } from '../check.js';
+import { certainOrigins, reportError, type Check, type CheckContext } from '../check.js';
 import { PossibleResends } from '../queries/possible-resends.js';
 import { RefusedRecords } from '../queries/refused-records.js';
 
+/** The errors of a send whose record has left the local queue. */
+const sentVariants = (table: VariantTable): bigint => without(table.raised, table.beforeSend);
+
+/**
+ * Whether an undecided test may let through only errors after which a commit is correct: a full local
+ * queue, or an error that the application threw itself.
+ */
+function mayBeRight({ interpreter }: CheckContext, { doubt, call, handler }: ErrorOrigin): boolean {
+  if (doubt === undefined) return false;
+  const mayBeFullQueue = call !== undefined && call.table.beforeSend !== 0n;
+  return mayBeFullQueue || (handler !== undefined && interpreter.applicationErrorHandlers.has(handler));
+}
+
 export const commitAfterFailedSend: Check = (context) => {
-  /**
-   * Whether an undecided test may let through only errors after which a commit is correct: a full local
-   * queue, or an error that the application threw itself.
-   */
-  const mayBeRight = ({ doubt, call, handler }: ErrorOrigin): boolean =>
-    doubt !== undefined &&
-    ((call !== undefined && call.table.beforeSend !== 0n) ||
-      (handler !== undefined && context.interpreter.applicationErrorHandlers.has(handler)));
   const resends = new PossibleResends();
   const refused = new RefusedRecords();
   const suspects: { readonly origin: ErrorOrigin; readonly commit: Site }[] = [];
+
+  /** Reports a record that a full local queue has refused, unless it is sent again before the commit. */
+  function reportFullQueue({ site, session }: OperationEvent, error: ErrorRecord, table: VariantTable): void {
+    if (session.isEscaped) return;
+    for (const origin of certainOrigins(error, table.beforeSend)) {
+      // The same path is a suspect already, because of its other errors.
+      if (overlap(origin.pathMask ?? 0n, sentVariants(table))) continue;
+      reportError(context, origin, {
+        kind: 'commit-after-failed-send',
+        detail: 'full',
+        site: origin.handler ?? site,
+        offender: site,
+        related: site,
+        unless: () => !refused.isLost(error, origin, site),
+      });
+    }
+  }
+
+  /** After an abort, the commit commits nothing. It fails with a new error, which hides the original one. */
+  function reportHiddenError(commit: Site, error: ErrorRecord, table: VariantTable): void {
+    if (has(error, Status.Surfaced)) return;
+    for (const origin of certainOrigins(error, table.raised & maskOf(table, 'application-recoverable'))) {
+      reportError(context, origin, {
+        kind: 'swallowed',
+        detail: 'untested',
+        site: origin.handler ?? commit,
+        unless: () => context.fates.failureSignalOf(origin),
+      });
+    }
+  }
+
+  function judgeCommit(event: OperationEvent, error: ErrorRecord): void {
+    const { table } = error;
+    if (table?.operation !== 'send' && table?.operation !== 'sendOffsets') return;
+    // After a failed flush the records are still queued, and the commit delivers them.
+    if (has(error, Status.Queued)) return;
+    if (relationOf(error, event) !== 'continuation') return;
+
+    if (error.abort) {
+      reportHiddenError(event.site, error, table);
+      return;
+    }
+    for (const origin of certainOrigins(error, sentVariants(table), DoubtReason.ErrorTest)) {
+      suspects.push({ origin, commit: event.site });
+    }
+    reportFullQueue(event, error, table);
+  }
+
   return {
     ...refused.observer,
     retained(state, value, target, site) {
@@ -43,54 +97,20 @@ export const commitAfterFailedSend: Check = (context) => {
       resends.noteStored(state, value, site);
     },
     operation(event) {
-      const { state, site, operation } = event;
-      if (operation === 'send') for (const sends of [resends, refused]) sends.noteSend(event);
-      if (operation !== 'commit') return;
-      for (const error of state.errors) {
-        const { table } = error;
-        if (
-          (table?.operation !== 'send' && table?.operation !== 'sendOffsets') ||
-          has(error, Status.Queued) ||
-          relationOf(error, event) !== 'continuation'
-        ) {
-          continue;
-        }
-        const sent = table.raised & ~table.beforeSend;
-        if (!error.abort) {
-          for (const origin of certainOrigins(error, sent, DoubtReason.ErrorTest)) {
-            suspects.push({ origin, commit: site });
-          }
-          for (const origin of certainOrigins(error, table.beforeSend)) {
-            if (event.session.isEscaped || (origin.pathMask ?? 0n) & sent) continue;
-            const unless = (): boolean => !refused.isLost(error, origin, site);
-            const places = { site: origin.handler ?? site, offender: site, related: site, unless };
-            reportError(context, origin, { ...places, kind: 'commit-after-failed-send', detail: 'full' });
-          }
-        }
-        // The handler has aborted, so the commit commits nothing. It fails with a new error, which hides the
-        // original one.
-        else if (!has(error, Status.Surfaced)) {
-          for (const origin of certainOrigins(
-            error,
-            table.raised & maskOf(table, 'application-recoverable'),
-          )) {
-            reportError(context, origin, {
-              kind: 'swallowed',
-              detail: 'untested',
-              site: origin.handler ?? site,
-              unless: () => context.fates.failureSignalOf(origin),
-            });
-          }
-        }
+      if (event.operation === 'send') {
+        resends.noteSend(event);
+        refused.noteSend(event);
+      } else if (event.operation === 'commit') {
+        for (const error of event.state.errors) judgeCommit(event, error);
       }
     },
     finish() {
       for (const { origin, commit } of suspects) {
-        if (mayBeRight(origin)) continue;
-        const ofSend = resends.has(origin.site) ? 'maybe-resent' : 'send';
+        if (mayBeRight(context, origin)) continue;
+        const detailOfSend = resends.has(origin.site) ? 'maybe-resent' : 'send';
         reportError(context, origin, {
           kind: 'commit-after-failed-send',
-          detail: origin.call?.table.operation === 'send' ? ofSend : 'offsets',
+          detail: origin.call?.table.operation === 'send' ? detailOfSend : 'offsets',
           site: origin.handler ?? commit,
           offender: commit,
           related: commit,

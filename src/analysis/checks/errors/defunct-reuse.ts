@@ -30,25 +30,30 @@ import type { DetailOf } from '../finding-kind.js';
 const reportedSiteOf = ({ loop }: ErrorRecord, { handler }: ErrorOrigin, site: Site): Site =>
   callFrom(handler && isWithin(site, handler) ? handler : loop, site);
 
+/** Whether a call is in the handler of another call's error, as the send of a dead letter is. */
+const isInHandlerOfOtherCall = (site: Site, { origins }: ErrorRecord): boolean =>
+  origins.some(({ handler, site: failed }) => handler && isWithin(site, handler) && failed !== site);
+
 export const defunctReuse: Check = (context) => {
   const pools = new Pools(context.interpreter);
+
+  /**
+   * @param variantsIn - Selects the errors after which this use of the producer is wrong.
+   * @param pool - The collection to which the producer is added. It may turn out not to be a pool.
+   */
   const report = (
     error: ErrorRecord,
     site: Site,
     detail: DetailOf<'defunct-reuse'>,
-    effect = unusableVariants,
+    variantsIn = unusableVariants,
     pool?: Value,
   ): void => {
     // Errors of an abort are skipped: the error that led to the abort is the one to report.
-    if (
-      !error.table ||
-      error.table.operation === 'abort' ||
-      has(error, Status.ClosedOrReplaced | Status.Reused) ||
-      !has(error, Status.Caught)
-    ) {
-      return;
-    }
-    for (const origin of certainOrigins(error, effect(error.table))) {
+    if (!error.table || error.table.operation === 'abort') return;
+    // Only the first use after a handler counts, and only if nothing has closed or replaced the producer.
+    if (has(error, Status.ClosedOrReplaced | Status.Reused) || !has(error, Status.Caught)) return;
+
+    for (const origin of certainOrigins(error, variantsIn(error.table))) {
       reportError(context, origin, {
         kind: 'defunct-reuse',
         detail: detail === 'reused' && has(error, Status.Reconnected) ? 'reconnected' : detail,
@@ -65,11 +70,13 @@ export const defunctReuse: Check = (context) => {
       });
     }
   };
+
   return {
     operation(event) {
       const { state, site, producer, operation, session } = event;
       for (const error of state.errors) {
-        const relation = isOnProducer(error, producer) ? relationOf(error, event) : 'unrelated';
+        if (!isOnProducer(error, producer)) continue;
+        const relation = relationOf(error, event);
         if (relation === 'other-work') {
           report(error, session.begin ?? site, 'reused');
         } else if (relation === 'same-work') {
@@ -77,9 +84,7 @@ export const defunctReuse: Check = (context) => {
         } else if (
           relation === 'continuation' &&
           operation === 'send' &&
-          error.origins.some(
-            ({ handler, site: failed }) => handler && isWithin(site, handler) && failed !== site,
-          )
+          isInHandlerOfOtherCall(site, error)
         ) {
           report(error, site, 'reused', defunctVariants);
         }

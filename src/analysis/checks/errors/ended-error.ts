@@ -12,14 +12,18 @@
  * Accepted:
  *   try { await transact(record); } catch { res.sendStatus(500); process.send('restart'); }
  */
+import { overlap } from '../../domain/variants.js';
 import { unknownVariants } from '../../kafka/effects.js';
 import type { CheckReport } from '../check.js';
 
-/** A reuse of a producer, as a report about the handler that has ended an unknown error. */
+/** Turns the report of a producer's reuse into one about the handler that caught an unknown error before. */
 export function handlerReportOf(report: CheckReport): CheckReport | undefined {
   const { detail, endedBy, onlyLogsAndResponds, client, operation, call, origin, producer } = report;
-  if (detail === 'failed-abort' || !endedBy || !onlyLogsAndResponds || !origin?.call) return undefined;
-  const error = { client, operation, call, origin, ...(producer && { producer }) };
-  const isUnknown = (origin.mask & unknownVariants(origin.call.table)) !== 0n;
-  return isUnknown ? { ...error, kind: 'swallowed', detail: 'kept', site: endedBy } : undefined;
+  // That handler does recover, unless its abort fails.
+  if (detail === 'failed-abort') return undefined;
+  if (!endedBy || !onlyLogsAndResponds || !origin?.call) return undefined;
+  if (!overlap(origin.mask, unknownVariants(origin.call.table))) return undefined;
+
+  const failure = { client, operation, call, origin, ...(producer && { producer }) };
+  return { ...failure, kind: 'swallowed', detail: 'kept', site: endedBy };
 }

@@ -14,16 +14,21 @@ import { has, Status, type ErrorRecord } from '../../domain/errors.js';
 import type { Site } from '../../domain/sites.js';
 import { maskOf, type VariantTable } from '../../domain/variants.js';
 import { defunctVariants } from '../../kafka/effects.js';
+import type { OperationEvent } from '../../kafka/events.js';
 import { canRetryBegin, isOnProducer, relationOf } from '../../kafka/transitions.js';
-import { certainOrigins, reportError, type Check } from '../check.js';
+import { certainOrigins, reportError, type Check, type CheckContext } from '../check.js';
 import { repetitionOf } from '../queries/places.js';
 import { isKeptInCall } from '../queries/fates/fate.js';
 
 /** The errors after which the same producer refuses a second attempt. */
 function incurableVariants(error: ErrorRecord, table: VariantTable): bigint {
-  if (table.operation === 'begin' && canRetryBegin(table.client)) return 0n;
-  const isBlocked = table.operation === 'begin' && profileOf(table.client).behaviour.ongoingAfterFailedBegin;
-  return isBlocked && !has(error, Status.Cancelled) ? table.raised : defunctVariants(table);
+  if (table.operation !== 'begin') return defunctVariants(table);
+  if (canRetryBegin(table.client)) return 0n;
+
+  // Some clients consider a transaction to be ongoing after any failed begin, until it is cancelled.
+  const isBlocked =
+    profileOf(table.client).behaviour.ongoingAfterFailedBegin && !has(error, Status.Cancelled);
+  return isBlocked ? table.raised : defunctVariants(table);
 }
 
 /**
@@ -34,32 +39,38 @@ function endlessVariants(error: ErrorRecord, table: VariantTable, site: Site): b
   const isRepeated = error.loop !== undefined || error.origins.some((origin) => origin.site.at === site.at);
   if (!isRepeated || has(error, Status.Bounded) || error.bound) return 0n;
   if (table.operation === 'init' || table.operation === 'begin') return table.raised;
-  return certainOrigins(error, defunctVariants(table)).length > 0
-    ? 0n
-    : table.raised & maskOf(table, 'invalid-configuration');
+
+  const isReportedAsFutile = certainOrigins(error, defunctVariants(table)).length > 0;
+  return isReportedAsFutile ? 0n : table.raised & maskOf(table, 'invalid-configuration');
+}
+
+function reportRetry(context: CheckContext, event: OperationEvent, error: ErrorRecord): void {
+  const { state, site, producer, operation } = event;
+  const { table } = error;
+  const relation = relationOf(error, event);
+  if (!table || (relation !== 'retry' && relation !== 'same-work')) return;
+  // A second abort is left to abort-loop.ts.
+  if (operation === 'abort') return;
+  // If an abort failed while cleaning up after another error, report only that other error.
+  if (table.operation === 'abort' && state.errors.length > 1) return;
+  if (has(error, Status.ClosedOrReplaced) || !isOnProducer(error, producer)) return;
+
+  const endless = endlessVariants(error, table, site);
+  const isEndless = endless !== 0n;
+  for (const origin of certainOrigins(error, isEndless ? endless : incurableVariants(error, table))) {
+    reportError(context, origin, {
+      kind: 'futile-retry',
+      detail: isEndless ? 'endless' : 'same-work',
+      site: repetitionOf(context.interpreter, error, origin, site),
+      offender: site,
+      related: site,
+      unless: () => !isEndless && context.fates.silenceReasonOf(error, origin, isKeptInCall),
+    });
+  }
 }
 
 export const futileRetry: Check = (context) => ({
   operation(event) {
-    const { state, site, producer, operation } = event;
-    for (const error of state.errors) {
-      const { table } = error;
-      const relation = relationOf(error, event);
-      if (!table || operation === 'abort' || (relation !== 'retry' && relation !== 'same-work')) continue;
-      // If an abort failed while cleaning up after another error, report only that other error.
-      if (table.operation === 'abort' && state.errors.length > 1) continue;
-      if (has(error, Status.ClosedOrReplaced) || !isOnProducer(error, producer)) continue;
-      const endless = endlessVariants(error, table, site);
-      for (const origin of certainOrigins(error, endless || incurableVariants(error, table))) {
-        reportError(context, origin, {
-          kind: 'futile-retry',
-          detail: endless ? 'endless' : 'same-work',
-          site: repetitionOf(context.interpreter, error, origin, site),
-          offender: site,
-          related: site,
-          unless: () => !endless && context.fates.silenceReasonOf(error, origin, isKeptInCall),
-        });
-      }
-    }
+    for (const error of event.state.errors) reportRetry(context, event, error);
   },
 });

@@ -17,17 +17,15 @@
  */
 import { has, Status, type ErrorRecord, type ErrorOrigin } from '../../domain/errors.js';
 import type { Site } from '../../domain/sites.js';
-import type { Value } from '../../domain/values.js';
 import { behaviourOf } from '../../engine/entry-points/entry-kinds.js';
 import { lastingVariants } from '../../kafka/effects.js';
 import type { OperationEvent } from '../../kafka/events.js';
-import { certainOrigins, reportError, type Check } from '../check.js';
+import { certainOrigins, creationSiteOf, reportError, type Check } from '../check.js';
 import { isOneOfSeveral } from '../queries/keyed-producers.js';
 import { producerKeyOf } from '../queries/places.js';
 import { defectAt, type Defect } from '../queries/fates/producer-defects.js';
 
-const isCreatedProducer = (producer: Value): boolean =>
-  producer.kind === 'term' && producer.op === 'resource' && producer.site !== undefined;
+/** A begin that gets no working producer, although the path has closed or replaced one after an error. */
 
 interface Suspect {
   readonly error: ErrorRecord;
@@ -40,11 +38,13 @@ export const halfRecovery: Check = (context) => {
   const { interpreter, fates } = context;
   const suspects: Suspect[] = [];
 
-  function inspect(event: OperationEvent, error: ErrorRecord): void {
+  function noteIfBroken(event: OperationEvent, error: ErrorRecord): void {
     const { operation, state, site, producer, runner } = event;
     if (operation !== 'begin' || runner || !error.table || !has(error, Status.ClosedOrReplaced)) return;
+
     const defect = defectAt(event, error);
-    if (!defect || state.errors.length > 1 || !isCreatedProducer(producer)) return;
+    if (!defect || state.errors.length > 1 || !creationSiteOf(producer)) return;
+
     const origins = certainOrigins(error, lastingVariants(error.table));
     if (origins.length === 0 || isOneOfSeveral(interpreter, state, producer)) return;
     for (const origin of origins) suspects.push({ error, origin, begin: site, defect });
@@ -52,24 +52,25 @@ export const halfRecovery: Check = (context) => {
 
   return {
     operation(event) {
-      for (const error of event.state.errors) if (has(error, Status.Caught)) inspect(event, error);
+      for (const error of event.state.errors) if (has(error, Status.Caught)) noteIfBroken(event, error);
     },
     nextCall(event, errors) {
-      if (!behaviourOf(interpreter.entry).passesErrorsOn) for (const error of errors) inspect(event, error);
+      if (behaviourOf(interpreter.entry).passesErrorsOn) return;
+      for (const error of errors) noteIfBroken(event, error);
     },
     finish() {
       for (const { error, origin, begin, defect } of suspects) {
         const broken = { ...origin, mask: fates.variantsLeftWith(defect, error, origin) };
-        if (broken.mask !== 0n) {
-          reportError(context, broken, {
-            kind: 'defunct-reuse',
-            detail: defect,
-            site: begin,
-            related: origin.site,
-            producer: producerKeyOf(error.producer),
-            unless: () => fates.silenceReasonOf(error, broken),
-          });
-        }
+        // Other paths complete the recovery from each of these errors.
+        if (broken.mask === 0n) continue;
+        reportError(context, broken, {
+          kind: 'defunct-reuse',
+          detail: defect,
+          site: begin,
+          related: origin.site,
+          producer: producerKeyOf(error.producer),
+          unless: () => fates.silenceReasonOf(error, broken),
+        });
       }
     },
   };

@@ -19,6 +19,7 @@
  */
 import { SKIPPED_RECOVERY } from '../../../taxonomy/index.js';
 import { has, Status, STORED, type ErrorRecord } from '../../domain/errors.js';
+import type { Session } from '../../domain/sessions.js';
 import { entrySiteOf } from '../../domain/sites.js';
 import { overlap, without } from '../../domain/variants.js';
 import { behaviourOf } from '../../engine/entry-points/entry-kinds.js';
@@ -34,10 +35,14 @@ import { unendedSession } from '../queries/unended-transactions.js';
 /** Identifies an entry point together with the value that it returns. */
 const resultKeyOf = ({ site, value }: Exit): string => `${entrySiteOf(site).id} ${value.id}`;
 
+/** Whether a handler has caught an error, and the path has not stored it, returned it or passed it on. */
 const isDropped = (interpreter: Interpreter, exit: Exit, error: ErrorRecord): boolean =>
   has(error, Status.Caught) &&
   !has(error, STORED | Status.Returned) &&
   (surfacedAtExit(interpreter, exit) & error.bit) === 0;
+
+/** Whether a path has committed or aborted a transaction that it has not begun. */
+const endsEarlierTransaction = ({ begin, end }: Session): boolean => end !== undefined && !begin;
 
 export const hiddenFailure: Check = (context) => {
   const { interpreter, fates } = context;
@@ -49,18 +54,15 @@ export const hiddenFailure: Check = (context) => {
   const judge = (exit: Exit, error: ErrorRecord): void => {
     const { table } = error;
     const session = unendedSession(exit.state, error);
-    if (!table || table.operation === 'abort' || !session?.begin || session.doubt) {
-      return;
-    }
+    if (!table || table.operation === 'abort' || !session?.begin || session.doubt) return;
+    if (!isDropped(interpreter, exit, error)) return;
     // A transaction that is left in a field shows that it has not ended, as a flag would.
-    if (!isDropped(interpreter, exit, error) || outliving(interpreter, exit).has(session.handle)) {
-      return;
-    }
+    if (outliving(interpreter, exit).has(session.handle)) return;
     // The unknown code in `withProducer((producer) => …)` may close the producer afterwards.
-    if (exit.entry.kind === 'callback' && isArgument(error.producer, exit.site)) {
-      return;
-    }
+    if (exit.entry.kind === 'callback' && isArgument(error.producer, exit.site)) return;
+
     const result = resultKeyOf(exit);
+    // These are the errors after which the producer is usable, and the transaction must still be ended.
     const survivable = without(table.raised, table.beforeSend | variantsOfMistake(table, SKIPPED_RECOVERY));
     for (const origin of certainOrigins(error, survivable)) {
       const isInDoubt = table.operation === 'commit' && overlap(origin.mask, inDoubtVariants(table));
@@ -81,19 +83,16 @@ export const hiddenFailure: Check = (context) => {
 
   return {
     operation({ state, operation }) {
-      cleansUpLater ||= operation === 'begin' && state.sessions.some(({ begin, end }) => end && !begin);
+      cleansUpLater ||= operation === 'begin' && state.sessions.some(endsEarlierTransaction);
     },
     exit(exit) {
       const { errors, sessions } = exit.state;
-      if (exit.kind !== 'return' || behaviourOf(exit.entry).passesErrorsOn) {
-        return;
-      }
+      if (exit.kind !== 'return' || behaviourOf(exit.entry).passesErrorsOn) return;
+
       if (errors.length === 0 && sessions.some(({ phase }) => phase === 'committed')) {
         successes.add(resultKeyOf(exit));
       }
-      for (const error of errors) {
-        judge(exit, error);
-      }
+      for (const error of errors) judge(exit, error);
     },
   };
 };

@@ -14,11 +14,14 @@ import { has, Status, type ErrorRecord, type ErrorOrigin } from '../../domain/er
 import type { Site } from '../../domain/sites.js';
 import type { Value } from '../../domain/values.js';
 import { isArgument } from '../../engine/entry-points/invoke.js';
+import type { Exit } from '../../engine/interpreter.js';
 import { lastingVariants } from '../../kafka/effects.js';
 import { isInRunner } from '../../kafka/runner.js';
-import { certainOrigins, reportError, type Check } from '../check.js';
+import { certainOrigins, creationSiteOf, reportError, type Check } from '../check.js';
+import type { DetailOf } from '../finding-kind.js';
 import { endingHandlerOf, producerKeyOf } from '../queries/places.js';
 
+/** An error after which the next call begins a transaction on the same producer. */
 interface Suspect {
   readonly error: ErrorRecord;
   readonly origin: ErrorOrigin;
@@ -37,30 +40,39 @@ export const keptProducer: Check = (context) => {
    * For each failed operation, whether every path on which nothing else fails replaces the producer or exits.
    */
   const isGivenUp = new Map<Site, boolean>();
+  /** The errors of the paths on which an entry point throws. */
   const thrown = new Set<ErrorRecord>();
+
+  function noteFateOfSoleError(exit: Exit): void {
+    const [error, otherError] = exit.state.errors;
+    if (!error?.table || otherError || exit.kind === 'side') return;
+
+    for (const { site } of certainOrigins(error, lastingVariants(error.table))) {
+      // Another path has kept the producer already.
+      if (isGivenUp.get(site) === false) continue;
+      const fate = context.fates.fateAtExit(exit, error);
+      isGivenUp.set(site, fate === 'exits' || fate === 'replaced');
+    }
+  }
+
+  function causeOf({ error, origin }: Suspect): { detail: DetailOf<'defunct-reuse'>; related: Site } {
+    // The handler does recover, unless its abort fails first.
+    if (error.abort && isGivenUp.get(origin.site)) return { detail: 'failed-abort', related: error.abort };
+    const isReconnected = has(error, Status.ClosedOrReplaced | Status.Reconnected);
+    return { detail: isReconnected ? 'reconnected' : 'next-call', related: origin.site };
+  }
+
   return {
     exit(exit) {
-      const { state, kind } = exit;
-      for (const error of kind === 'throw' ? state.errors : []) thrown.add(error);
-      const [error, other] = state.errors;
-      if (error?.table && !other && kind !== 'side') {
-        for (const { site } of certainOrigins(error, lastingVariants(error.table))) {
-          isGivenUp.set(
-            site,
-            isGivenUp.get(site) !== false &&
-              ['exits', 'replaced'].includes(context.fates.fateAtExit(exit, error)),
-          );
-        }
-      }
+      if (exit.kind === 'throw') for (const error of exit.state.errors) thrown.add(error);
+      noteFateOfSoleError(exit);
     },
     operation({ runner, producer, site }) {
-      const made = producer.kind === 'term' && producer.op === 'resource' ? producer.site : undefined;
-      if (runner?.site && made && !made.chain.some(isInRunner)) {
-        runners.set(
-          producer,
-          runner.site.at.file === interpreter.project.linted.file ? runner.site : site.beside(runner.site.at),
-        );
-      }
+      const creation = creationSiteOf(producer);
+      if (!runner?.site || !creation || creation.chain.some(isInRunner)) return;
+
+      const isInLintedFile = runner.site.at.file === interpreter.project.linted.file;
+      runners.set(producer, isInLintedFile ? runner.site : site.beside(runner.site.at));
     },
     raised(_state, { producer, origins: [origin] }) {
       const site = runners.get(producer);
@@ -81,6 +93,7 @@ export const keptProducer: Check = (context) => {
       // half-recovery.ts.
       if (session.isClosed || session.renewal === 'done') return;
       for (const error of errors) {
+        // The handler has replaced the producer, but this call still gets the old one. See half-recovery.ts.
         const isStale = has(error, Status.Replaced) && session.phase === 'unknown';
         if (!error.table || error.producer !== producer || isStale) continue;
         for (const origin of certainOrigins(error, lastingVariants(error.table))) {
@@ -89,17 +102,11 @@ export const keptProducer: Check = (context) => {
       }
     },
     finish() {
-      for (const { origin, begin, error } of suspects) {
+      for (const suspect of suspects) {
+        const { origin, begin, error } = suspect;
         reportError(context, origin, {
           kind: 'defunct-reuse',
-          ...(error.abort && isGivenUp.get(origin.site)
-            ? { detail: 'failed-abort', related: error.abort }
-            : {
-                detail: has(error, Status.ClosedOrReplaced | Status.Reconnected)
-                  ? 'reconnected'
-                  : 'next-call',
-                related: origin.site,
-              }),
+          ...causeOf(suspect),
           site: begin,
           // If the abort has failed too, its error may have left the handler instead.
           endedBy: thrown.has(error) ? undefined : endingHandlerOf(error, origin),

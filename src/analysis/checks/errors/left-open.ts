@@ -12,13 +12,23 @@
  *   const tx = await producer.transaction();
  *   await tx.commit();
  */
+import type { Operation } from '../../../taxonomy/index.js';
+import { addTo } from '../../../support/multimap.js';
 import { has, Status, type ErrorRecord } from '../../domain/errors.js';
 import type { Session } from '../../domain/sessions.js';
 import type { Site } from '../../domain/sites.js';
 import type { State } from '../../domain/state.js';
 import type { Value } from '../../domain/values.js';
-import { maskOf } from '../../domain/variants.js';
-import { about, ALL_VARIANTS, certainOrigins, type Check, type CheckReport } from '../check.js';
+import { maskOf, without } from '../../domain/variants.js';
+import type { Exit } from '../../engine/interpreter.js';
+import {
+  about,
+  ALL_VARIANTS,
+  certainOrigins,
+  creationSiteOf,
+  type Check,
+  type CheckReport,
+} from '../check.js';
 import type { SilenceReason } from '../silence-reason.js';
 import { isExportedOrReturned, outliving } from '../queries/exits.js';
 import { Transactions } from '../queries/places.js';
@@ -34,123 +44,122 @@ function needsAbort(error: ErrorRecord): boolean {
   if (has(error, Status.ClosedOrReplaced) || table?.operation === 'abort' || table?.operation === 'commit') {
     return false;
   }
-  return (
-    certainOrigins(error, table ? table.raised & ~maskOf(table, 'application-recoverable') : ALL_VARIANTS)
-      .length > 0
-  );
+
+  const survivable = table ? without(table.raised, maskOf(table, 'application-recoverable')) : ALL_VARIANTS;
+  return certainOrigins(error, survivable).length > 0;
+}
+
+/** Whether a transaction is certainly open, and the path has to end it. */
+const isOpen = (state: State, session: Session): boolean =>
+  session.phase === 'open' &&
+  !session.isClosed &&
+  !session.isEscaped &&
+  !session.doubt &&
+  state.errors.every(needsAbort);
+
+/**
+ * A transaction that is left open with a client that has no transaction object. Any code that can reach the
+ * producer may still end it.
+ */
+interface OpenOnProducer {
+  readonly report: CheckReport;
+  readonly producer: Value;
+  readonly hasFailed: boolean;
 }
 
 export const leftOpen: Check = ({ interpreter, report, fates }) => {
   const transactions = new Transactions();
   const reports: CheckReport[] = [];
-
-  /**
-   * Reports for clients that have no transaction object. They are dropped if other code can reach the
-   * producer and end the transaction.
-   */
-  const onProducers: {
-    readonly report: CheckReport;
-    readonly producer: Value;
-    readonly hasFailed: boolean;
-  }[] = [];
-  const endedElsewhere = new Map<Value, Set<string>>();
+  const onProducers: OpenOnProducer[] = [];
+  /** For each producer, its operations on paths without a begin, as in a `stop()` method. */
+  const operationsWithoutBegin = new Map<Value, Set<Operation>>();
+  /** The producers on which some path aborts a transaction that it has begun. */
+  const abortedAfterBegin = new Set<Value>();
   /**
    * The begins whose result is used as a transaction object, as with kafkajs. A method that closes the
    * producer is not meant to end these.
    */
   const withHandle = new Set<Site>();
-  const isOpen = (state: State, session: Session): boolean =>
-    session.phase === 'open' &&
-    !session.isClosed &&
-    !session.isEscaped &&
-    !session.doubt &&
-    state.errors.every(needsAbort);
+
   /** Closing or replacing the producer ends its transaction too. */
-  const possibleRecovery = (error: ErrorRecord | undefined): SilenceReason | undefined => {
-    const silenceReasons = error?.origins.map((origin) =>
-      fates.silenceReasonOf(error, origin, isUnrecovered),
-    );
-    return silenceReasons?.every(Boolean) ? silenceReasons[0] : undefined;
-  };
-  const describe = (
-    { client, begin: site }: Session,
+  function possibleRecovery(error: ErrorRecord | undefined): SilenceReason | undefined {
+    const reasons = error?.origins.map((origin) => fates.silenceReasonOf(error, origin, isUnrecovered));
+    return reasons?.every(Boolean) ? reasons[0] : undefined;
+  }
+
+  /** Undefined if the transaction has not begun on this path. */
+  function reportOf(
+    { client, begin }: Session,
     detail: DetailOf<'left-open'>,
     related?: Site,
     error?: ErrorRecord,
-  ): CheckReport[] =>
-    site
-      ? [
-          {
-            ...about({ client, operation: 'begin', site }),
-            kind: 'left-open',
-            detail,
-            related,
-            earlier: error?.origins[0],
-            unless: () => possibleRecovery(error),
-          },
-        ]
-      : [];
+  ): CheckReport | undefined {
+    if (!begin) return undefined;
+    return {
+      ...about({ client, operation: 'begin', site: begin }),
+      kind: 'left-open',
+      detail,
+      related,
+      earlier: error?.origins[0],
+      unless: () => possibleRecovery(error),
+    };
+  }
+
+  function noteOpenAtExit({ state, kind, entry }: Exit, session: Session): void {
+    const [error] = state.errors;
+    const described =
+      kind === 'throw'
+        ? reportOf(session, 'throws', undefined, error)
+        : reportOf(session, 'returns', state.lastReturn, error);
+    if (!described) return;
+
+    const found = { ...described, endsScript: entry.kind === 'module' };
+    const { producer, handle } = session;
+    if (handle === producer) onProducers.push({ report: found, producer, hasFailed: error !== undefined });
+    else reports.push(found);
+  }
+
+  function mayBeEndedElsewhere({ report: found, producer, hasFailed }: OpenOnProducer): boolean {
+    const isCreatedHere = creationSiteOf(producer)?.at.file === interpreter.project.linted.file;
+    if (!isCreatedHere || isExportedOrReturned(interpreter, producer)) return true;
+
+    const elsewhere = operationsWithoutBegin.get(producer);
+    if (elsewhere?.has('close') && !withHandle.has(found.call)) return true;
+    if (elsewhere?.has('abort')) return true;
+    return hasFailed ? abortedAfterBegin.has(producer) : elsewhere?.has('commit') === true;
+  }
+
   return {
     operation({ state, site, operation, session, producer, call, method, invocation }) {
       transactions.note(call);
-      if (operation === 'begin' && method.returns === 'this' && !invocation.code?.isDiscarded) {
-        withHandle.add(site);
-      }
-      if (operation === 'begin' && isOpen(state, session) && state.pending.length === 0) {
-        reports.push(...describe(session, 'again', site, state.errors[0]));
-      }
-      if (!session.begin || operation === 'abort') {
-        endedElsewhere.set(
-          producer,
-          (endedElsewhere.get(producer) ?? new Set<string>()).add(session.begin ? 'own abort' : operation),
-        );
-      }
+      if (!session.begin) addTo(operationsWithoutBegin, producer, operation);
+      else if (operation === 'abort') abortedAfterBegin.add(producer);
+      if (operation !== 'begin') return;
+
+      if (method.returns === 'this' && !invocation.code?.isDiscarded) withHandle.add(site);
+      if (!isOpen(state, session) || state.pending.length > 0) return;
+      const found = reportOf(session, 'again', site, state.errors[0]);
+      if (found) reports.push(found);
     },
     ended(state, _site, reason) {
       if (reason !== 'out-of-scope') return;
       for (const session of state.sessions) {
-        if (session.phase === 'open') reports.push(...describe(session, 'stranded'));
+        const found = session.phase === 'open' && reportOf(session, 'stranded');
+        if (found) reports.push(found);
       }
     },
     exit(exit) {
       const { state, kind } = exit;
-      const open =
-        kind === 'return' || kind === 'throw'
-          ? state.sessions.filter((session) => session.begin && isOpen(state, session))
-          : [];
-      const kept = open.length > 0 ? outliving(interpreter, exit) : undefined;
-      for (const session of open) {
-        const { producer, handle } = session;
-        if (kept?.has(handle)) continue;
-        for (const found of describe(
-          session,
-          kind === 'throw' ? 'throws' : 'returns',
-          kind === 'return' ? state.lastReturn : undefined,
-          state.errors[0],
-        )) {
-          const described = { ...found, endsScript: exit.entry.kind === 'module' };
-          if (handle === producer) {
-            onProducers.push({ report: described, producer, hasFailed: state.errors.length > 0 });
-          } else {
-            reports.push(described);
-          }
-        }
-      }
+      if (kind !== 'return' && kind !== 'throw') return;
+      const open = state.sessions.filter((session) => session.begin && isOpen(state, session));
+      if (open.length === 0) return;
+
+      // Other code can end a transaction that is returned or stored.
+      const kept = outliving(interpreter, exit);
+      for (const session of open) if (!kept.has(session.handle)) noteOpenAtExit(exit, session);
     },
     finish() {
-      for (const { report: found, producer, hasFailed } of onProducers) {
-        const others = endedElsewhere.get(producer);
-        const isMadeHere =
-          producer.kind === 'term' &&
-          producer.op === 'resource' &&
-          producer.site?.at.file === interpreter.project.linted.file;
-        const hasHolder =
-          !isMadeHere ||
-          isExportedOrReturned(interpreter, producer) ||
-          (others?.has('close') === true && !withHandle.has(found.call)) ||
-          ['abort', hasFailed ? 'own abort' : 'commit'].some((end) => others?.has(end));
-        if (!hasHolder) reports.push(found);
-      }
+      for (const open of onProducers) if (!mayBeEndedElsewhere(open)) reports.push(open.report);
       for (const found of reports) report({ ...found, site: transactions.callTo(found.site, found.site) });
     },
   };

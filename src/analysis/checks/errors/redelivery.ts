@@ -22,7 +22,7 @@ import { isRedelivering } from '../../kafka/consumers.js';
 import { consumerWithoutRetries } from '../../kafka/crashes.js';
 import { retriableVariants } from '../../kafka/effects.js';
 import { isInRunner } from '../../kafka/runner.js';
-import { certainOrigins, reportError, type Check } from '../check.js';
+import { certainOrigins, creationSiteOf, reportError, type Check } from '../check.js';
 import { silenceReasonAt } from '../silence-reason.js';
 import { useOfClientMember } from '../queries/client-members.js';
 import type { Fate } from '../queries/fates/fate.js';
@@ -38,21 +38,20 @@ const PRECAUTIONS: readonly string[] = ['fetchOffsets', 'committed', 'seek', 'Ka
  * and closed by this call of the entry point.
  */
 function isFollowedByNewProducer(fate: Fate, error: ErrorRecord, entry: Site): boolean {
-  const { producer, origins } = error;
-  const made = producer.kind === 'term' && producer.op === 'resource' ? producer.site : undefined;
-  return (
-    fate === 'replaced' ||
-    origins.some(({ site }) => isInRunner(site)) ||
-    (fate === 'closed' && made !== undefined && entrySiteOf(made) === entrySiteOf(entry))
-  );
+  if (fate === 'replaced' || error.origins.some(({ site }) => isInRunner(site))) return true;
+
+  const creation = creationSiteOf(error.producer);
+  return fate === 'closed' && creation !== undefined && entrySiteOf(creation) === entrySiteOf(entry);
 }
 
 export const redelivery: Check = (context) => {
   const { interpreter, fates } = context;
   const suspects: { readonly origin: ErrorOrigin; readonly entry: Entry }[] = [];
+  /** The begins of the transactions that send offsets. */
   const withOffsets = new Set<Site | undefined>();
   /** The transactions that unknown code gets in order to send, as in `await this.handle(message, tx)`. */
   const passedOn = new Set<Site | undefined>();
+
   return {
     operation({ operation, session }) {
       if (operation === 'sendOffsets') withOffsets.add(session.begin);
@@ -62,13 +61,10 @@ export const redelivery: Check = (context) => {
       const { state, kind, entry, site } = exit;
       if (kind !== 'throw' || !isRedelivering(entry) || fates.isStopping(state)) return;
       for (const error of state.errors) {
-        if (
-          error.table?.operation === 'commit' &&
-          isFollowedByNewProducer(fates.fateAtExit(exit, error), error, site)
-        ) {
-          for (const origin of certainOrigins(error, retriableVariants(error.table))) {
-            suspects.push({ origin, entry });
-          }
+        if (error.table?.operation !== 'commit') continue;
+        if (!isFollowedByNewProducer(fates.fateAtExit(exit, error), error, site)) continue;
+        for (const origin of certainOrigins(error, retriableVariants(error.table))) {
+          suspects.push({ origin, entry });
         }
       }
     },
@@ -79,20 +75,20 @@ export const redelivery: Check = (context) => {
         ...[...interpreter.coverage.entries.values()].flatMap(({ calls }) => [...calls]),
       ];
       const precaution = silenceReasonAt(useOfClientMember(interpreter, PRECAUTIONS, functions), 'rewind');
+
       for (const { origin, entry } of suspects) {
         const hasRecords = origin.payloads.length > 0 || passedOn.has(origin.begin);
-        if (withOffsets.has(origin.begin) && hasRecords) {
-          reportError(context, origin, {
-            kind: 'replay',
-            detail: 'redelivered',
-            site: origin.handler ?? origin.site,
-            related: origin.site,
-            unless: () =>
-              silenceReasonAt(consumerWithoutRetries(interpreter, entry), 'no-retries') ??
-              precaution ??
-              fates.possibleExitAfter(origin),
-          });
-        }
+        if (!withOffsets.has(origin.begin) || !hasRecords) continue;
+        reportError(context, origin, {
+          kind: 'replay',
+          detail: 'redelivered',
+          site: origin.handler ?? origin.site,
+          related: origin.site,
+          unless: () =>
+            silenceReasonAt(consumerWithoutRetries(interpreter, entry), 'no-retries') ??
+            precaution ??
+            fates.possibleExitAfter(origin),
+        });
       }
     },
   };

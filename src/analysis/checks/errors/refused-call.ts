@@ -74,13 +74,13 @@ const silenceReasonOf = (
 ): SilenceReason | undefined =>
   fates.silenceReasonOf(error, origin, isKept) ?? fates.holderCallAfter(error, origin);
 
+/** Reports a repeated call, or a begin after a failed commit, although the transaction must be aborted. */
 function reportMissingAbort(context: CheckContext, call: LaterCall): void {
   const { event, error, table, isNextCall } = call;
   const { operation, site } = event;
   for (const origin of refusingOrigins(call, 'must-abort')) {
-    if (looksRetriable(origin, table)) {
-      continue;
-    }
+    if (looksRetriable(origin, table)) continue;
+
     const parts = { offender: site, related: site, unless: () => silenceReasonOf(context, error, origin) };
     if (operation === table.operation && !isNextCall) {
       reportError(context, origin, {
@@ -100,48 +100,51 @@ function reportMissingAbort(context: CheckContext, call: LaterCall): void {
   }
 }
 
-/** Platformatic's transaction object still accepts sends while a commit is pending. */
-const isRefusedSend = ({ event, table, isNextCall }: LaterCall): boolean =>
-  event.operation === 'send' &&
-  table.operation === 'commit' &&
-  profileOf(table.client).behaviour.operationsOn === 'producer' &&
-  (isNextCall || !isEndUncertain(event.state));
+/** Whether the later call is a send that the client refuses while a commit is pending. */
+function isRefusedSend({ event, table, isNextCall }: LaterCall): boolean {
+  if (event.operation !== 'send' || table.operation !== 'commit') return false;
+  // Platformatic's transaction object still accepts sends.
+  if (profileOf(table.client).behaviour.operationsOn !== 'producer') return false;
+  // With `if (--pending === 0) commit()`, a path on which a send follows the commit may be infeasible.
+  return isNextCall || !isEndUncertain(event.state);
+}
 
 /**
- * Whether a handler has told an abort's error from the unknown one. `abort().catch(log)` does not, and
- * swallowed.ts decides whether such a handler may go on.
+ * Whether a test keeps the unknown error of an abort off this path. `abort().catch(log)` has no such test,
+ * and swallowed.ts decides whether such a handler may go on.
  */
-const isSelected = ({ mask, pathMask = mask }: ErrorOrigin, table: VariantTable): boolean =>
+const excludesUnknownError = ({ mask, pathMask = mask }: ErrorOrigin, table: VariantTable): boolean =>
   !overlap(pathMask, unknownVariants(table));
 
-/** The other errors that make a producer unusable are left to defunct-reuse.ts. */
+/** Reports a begin after a failed abort has broken the producer. defunct-reuse.ts has the other failures. */
 function reportFailedAbort(context: CheckContext, call: LaterCall): void {
   const { event, error, table, isNextCall } = call;
-  const isBeginAfterAbort = table.operation === 'abort' && event.operation === 'begin' && !isNextCall;
-  for (const origin of isBeginAfterAbort ? refusingOrigins(call, 'defunct') : []) {
-    if (isSelected(origin, table)) {
-      reportError(context, origin, {
-        kind: 'defunct-reuse',
-        detail: 'reused',
-        site: event.site,
-        offender: event.site,
-        related: origin.site,
-        unless: () => silenceReasonOf(context, error, origin, isKeptInCall),
-      });
-    }
+  if (table.operation !== 'abort' || event.operation !== 'begin' || isNextCall) return;
+
+  for (const origin of refusingOrigins(call, 'defunct')) {
+    if (!excludesUnknownError(origin, table)) continue;
+    reportError(context, origin, {
+      kind: 'defunct-reuse',
+      detail: 'reused',
+      site: event.site,
+      offender: event.site,
+      related: origin.site,
+      unless: () => silenceReasonOf(context, error, origin, isKeptInCall),
+    });
   }
 }
 
+/** Reports a begin or a send while a commit or an abort is in doubt. */
 function reportPendingEnd(context: CheckContext, call: LaterCall): void {
   const { event, error, table, isNextCall } = call;
-  if (breaksOnFailedEnd(table.client) || (event.operation !== 'begin' && !isRefusedSend(call))) {
-    return;
-  }
+  // Nothing is pending with such a client: the failure has made the producer unusable.
+  if (breaksOnFailedEnd(table.client)) return;
+  if (event.operation !== 'begin' && !isRefusedSend(call)) return;
+
   const isAbort = table.operation === 'abort';
   for (const origin of refusingOrigins(call, 'in-doubt')) {
-    if (isAbort && !isSelected(origin, table)) {
-      continue;
-    }
+    if (isAbort && !excludesUnknownError(origin, table)) continue;
+
     const parts = { detail: isAbort ? 'pending-abort' : 'pending-commit', related: origin.site } as const;
     if (isNextCall) {
       reportError(context, origin, {
@@ -167,15 +170,19 @@ function reportPendingEnd(context: CheckContext, call: LaterCall): void {
 export const refusedCall: Check = (context) => {
   /** The errors whose transactions had not ended when their entry point did. */
   const unended = new Set<ErrorRecord>();
-  const judge = (event: OperationEvent, error: ErrorRecord, isNextCall: boolean): void => {
+
+  function judge(event: OperationEvent, error: ErrorRecord, isNextCall: boolean): void {
     const { table } = error;
-    if (table && table.operation !== 'send' && !event.runner && isOnProducer(error, event.producer)) {
-      const call = { event, error, table, isNextCall };
-      reportMissingAbort(context, call);
-      reportFailedAbort(context, call);
-      reportPendingEnd(context, call);
-    }
-  };
+    // The calls after a failed send have checks of their own.
+    if (!table || table.operation === 'send') return;
+    if (event.runner || !isOnProducer(error, event.producer)) return;
+
+    const call = { event, error, table, isNextCall };
+    reportMissingAbort(context, call);
+    reportFailedAbort(context, call);
+    reportPendingEnd(context, call);
+  }
+
   return {
     operation(event) {
       for (const error of event.state.errors) {
@@ -185,19 +192,17 @@ export const refusedCall: Check = (context) => {
       }
     },
     exit({ state, entry, site }) {
-      for (const error of behaviourOf(entry).passesErrorsOn ? [] : state.errors) {
-        if (unendedSession(state, error) && !isArgument(error.producer, site)) {
-          unended.add(error);
-        }
+      if (behaviourOf(entry).passesErrorsOn) return;
+      for (const error of state.errors) {
+        // If the producer is an argument, the next call may get another.
+        if (unendedSession(state, error) && !isArgument(error.producer, site)) unended.add(error);
       }
     },
     nextCall(event, errors) {
       // Only the first operation of the next call matters: a commit, an abort or a close cleans up after the
       // earlier call.
       for (const error of errors) {
-        if (unended.delete(error)) {
-          judge(event, error, true);
-        }
+        if (unended.delete(error)) judge(event, error, true);
       }
     },
   };

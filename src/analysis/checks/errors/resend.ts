@@ -31,6 +31,7 @@ import { compareInTransaction, repeatsRaceLoser } from '../../kafka/record-compa
 import { hasAdvanced } from '../../kafka/records.js';
 import { isNextIteration, relationOf } from '../../kafka/transitions.js';
 import { about, certainOrAssumedOrigins, reportError, type Check, type CheckContext } from '../check.js';
+import type { DetailOf } from '../finding-kind.js';
 import type { SilenceReason } from '../silence-reason.js';
 import { FurtherSends } from '../queries/further-sends.js';
 import { divergence, outsideHelper, repetitionOf } from '../queries/places.js';
@@ -41,6 +42,7 @@ import { divergence, outsideHelper, repetitionOf } from '../queries/places.js';
  */
 const MAY_RESUME = newStatus();
 
+/** The errors of an operation after which it is a mistake to send the same records again. */
 const resentVariants = (table: VariantTable): bigint =>
   variantsOfMistake(table, RESEND) | retriableStateVariants(table);
 
@@ -73,6 +75,13 @@ function restartBefore(
   return fates.holderCallAfter(error, origin, mayBeTimeout ? looksLikeRestart : undefined);
 }
 
+/** Whether a send of unknown records may be a retry: after a failed send, or after a failed sendOffsets. */
+function coversFurtherSends(event: OperationEvent, error: ErrorRecord): boolean {
+  const later = laterCallOf(error);
+  if (!later) return error.table?.operation === 'send';
+  return later === 'offsets' && !mayResume(event, error);
+}
+
 /** Reports a send that only a failed call leads to, although its records are not known to be the same. */
 function reportFurtherSend(
   context: CheckContext,
@@ -82,11 +91,9 @@ function reportFurtherSend(
 ): void {
   const { interpreter } = context;
   const { site } = event;
-  const later = laterCallOf(error);
-  const isCovered = later
-    ? later === 'offsets' && !mayResume(event, error)
-    : error.table?.operation === 'send';
-  if (!error.table || !isCovered || relationOf(error, event) !== 'continuation') return;
+  if (!error.table || !coversFurtherSends(event, error)) return;
+  if (relationOf(error, event) !== 'continuation') return;
+
   // An undecided test may select only the application's own errors, after which the transaction can go on.
   const mayBeApplicationError = ({ doubt, handler }: ErrorOrigin): boolean =>
     ((doubt?.reasons ?? 0) & DoubtReason.ErrorTest) !== 0 &&
@@ -124,11 +131,10 @@ function continuesAfter(error: ErrorRecord, event: OperationEvent): boolean {
  * Whether the records of a repeated send may be new: an index may continue where it stopped, or the next
  * input may produce a record that looks the same.
  */
-const mayResume = ({ payload }: OperationEvent, error: ErrorRecord): boolean =>
-  !payload ||
-  hasFlag(payload, Flag.Counter) ||
-  (hasAdvanced(error) && payload.freshTerms.length === 0) ||
-  has(error, MAY_RESUME);
+function mayResume({ payload }: OperationEvent, error: ErrorRecord): boolean {
+  if (!payload || hasFlag(payload, Flag.Counter) || has(error, MAY_RESUME)) return true;
+  return hasAdvanced(error) && payload.freshTerms.length === 0;
+}
 
 /**
  * The error origins of a failed flush, sendOffsets or commit after which records that the transaction already
@@ -144,16 +150,54 @@ function failedLaterCalls(event: OperationEvent, error: ErrorRecord, table: Vari
 /** The call that has failed, if it is one that follows the sends. */
 function laterCallOf(error: ErrorRecord): 'flush' | 'offsets' | 'commit' | undefined {
   if (has(error, Status.Queued)) return 'flush';
-  const operation = RESEND.operations.find(
-    (listed) => listed !== 'send' && listed === error.table?.operation,
-  );
-  return operation && (operation === 'commit' ? 'commit' : 'offsets');
+  const failed = RESEND.operations.find((listed) => listed === error.table?.operation);
+  if (!failed || failed === 'send') return undefined;
+  return failed === 'commit' ? 'commit' : 'offsets';
+}
+
+/** How a failed send comes to be repeated at `site`. */
+function detailOfRepeatedSend(origin: ErrorOrigin, site: Site): DetailOf<'resend'> {
+  if (origin.call?.isOutside) return 'outside';
+  return origin.site.at === site.at ? 'loop' : 'handler';
+}
+
+/** Reports a send that repeats one that has lost a race against a timer, and is still pending. */
+function reportRepeatedRaceLoser({ interpreter, report }: CheckContext, event: OperationEvent): void {
+  const { site } = event;
+  const { raceLoser } = event.session;
+  if (!raceLoser || !repeatsRaceLoser(event)) return;
+  report({
+    ...about({ ...raceLoser.table, site: raceLoser.site }),
+    kind: 'resend',
+    detail: 'race',
+    site: outsideHelper(interpreter, divergence(raceLoser.site, site), site),
+    offender: site,
+    related: raceLoser.site,
+  });
 }
 
 export const resend: Check = (context) => {
   /** The sends that repeat a fixed record even if nothing fails, as a loop that produces ten pings does. */
   const repeating = new Set<Site>();
   const sends = new FurtherSends();
+
+  /** Reports a send whose records are known to be in the transaction of a failed call already. */
+  function reportSameRecords(event: OperationEvent, error: ErrorRecord, table: VariantTable): void {
+    const { site } = event;
+    const later = laterCallOf(error);
+    const origins = later ? failedLaterCalls(event, error, table) : failedSends(event, error, table);
+    for (const origin of origins) {
+      reportError(context, origin, {
+        kind: 'resend',
+        detail: later ?? detailOfRepeatedSend(origin, site),
+        site: repetitionOf(context.interpreter, error, origin, site),
+        offender: site,
+        related: later ? site : origin.site,
+        unless: () => (later === 'flush' && repeating.has(site)) || restartBefore(context, error, origin),
+      });
+    }
+  }
+
   return {
     repeated(state, loop) {
       sends.noteIteration(state, loop);
@@ -168,36 +212,15 @@ export const resend: Check = (context) => {
       const { state, site, operation, payload } = event;
       if (operation !== 'send') return;
       sends.noteSend(event);
-      const { raceLoser, payloads } = event.session;
-      const repeatsFixedRecord = payload?.freshTerms.length === 0 && payloads.includes(payload);
+      const repeatsFixedRecord = payload?.freshTerms.length === 0 && event.session.payloads.includes(payload);
       if (state.isOnSuccessPath && repeatsFixedRecord) repeating.add(site);
-      if (raceLoser && repeatsRaceLoser(event)) {
-        context.report({
-          ...about({ ...raceLoser.table, site: raceLoser.site }),
-          kind: 'resend',
-          detail: 'race',
-          site: outsideHelper(context.interpreter, divergence(raceLoser.site, site), site),
-          offender: site,
-          related: raceLoser.site,
-        });
-      }
+
+      reportRepeatedRaceLoser(context, event);
       for (const error of state.errors) {
-        const { table } = error;
-        if (!table || error.abort) continue;
-        const later = laterCallOf(error);
+        // After an abort, the records may be sent again.
+        if (!error.table || error.abort) continue;
         reportFurtherSend(context, sends, event, error);
-        const origins = later ? failedLaterCalls(event, error, table) : failedSends(event, error, table);
-        for (const origin of origins) {
-          reportError(context, origin, {
-            kind: 'resend',
-            detail:
-              later ?? (origin.call?.isOutside ? 'outside' : origin.site.at === site.at ? 'loop' : 'handler'),
-            site: repetitionOf(context.interpreter, error, origin, site),
-            offender: site,
-            related: later ? site : origin.site,
-            unless: () => (later === 'flush' && repeating.has(site)) || restartBefore(context, error, origin),
-          });
-        }
+        reportSameRecords(event, error, error.table);
       }
     },
   };

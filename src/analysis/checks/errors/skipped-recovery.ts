@@ -37,31 +37,31 @@ interface Skip extends Suspect {
   readonly recovery: Recovery;
 }
 
-/**
- * The recoveries that the listed errors reach and the suspect does not. If the unknown error also reaches a
- * recovery on some paths, the other paths count only if they compare a counter, as in `if (++failures > 3)`,
- * which shows that they are feasible.
- */
+/** The recoveries that the listed errors reach and the suspect does not. */
 function skippedBy(suspect: Suspect): Recovery[] {
   const { error, origin, table, recovered, keptVariants } = suspect;
+  if (!recovered) return [];
+
+  // If the unknown error also reaches a recovery on some paths, this path counts only if it compares a
+  // counter, as in `if (++failures > 3)`, which shows that it is feasible.
   const reachedBySuspect = recoveriesOf(suspect);
   const maySuspectRecover = reachedBySuspect.some(
     ({ site, handler }) => origin.doubt !== undefined || isWithin(site, handler),
   );
-  if (!recovered || (maySuspectRecover && !has(error, Status.Counted))) {
-    return [];
-  }
+  if (maySuspectRecover && !has(error, Status.Counted)) return [];
+
   // Only errors that need a new producer, or get one, count as listed. Exiting on a configuration error is
   // not a recovery.
   const needingRecovery = variantsOfMistake(table, SKIPPED_RECOVERY) | recovered.replaced;
-  const otherErrors = without(table.raised, origin.mask);
-  const listed = otherErrors & needingRecovery;
+  const listed = without(table.raised, origin.mask) & needingRecovery;
   const alwaysRecovered = without(listed, keptVariants);
-  return [...recovered.bySite.values()].filter((recovery) =>
-    reachedBySuspect.includes(recovery)
-      ? recovery.handler === origin.handler && overlap(recovery.mask, alwaysRecovered)
-      : overlap(recovery.mask, maySuspectRecover ? alwaysRecovered : listed),
-  );
+
+  return [...recovered.bySite.values()].filter((recovery) => {
+    // If the unknown error recovers on some paths, only an error that recovers on all is treated better.
+    const favoursListed = overlap(recovery.mask, alwaysRecovered);
+    if (reachedBySuspect.includes(recovery)) return favoursListed && recovery.handler === origin.handler;
+    return maySuspectRecover ? favoursListed : overlap(recovery.mask, listed);
+  });
 }
 
 /**
@@ -98,6 +98,7 @@ function reportSkip(context: CheckContext, skip: Skip): void {
     deciding && (deciding.caller === recovery.handler.caller || !isWithin(recovery.site, recovery.handler));
   const handler = isDecidedEarlier ? deciding : recovery.handler;
   const offender = divergence(choices.at(-1)?.site ?? handler, recovery.site);
+
   // Add to the report the fatal errors that the handler's list omits, which take the same path as the unknown
   // error.
   const omitted = without(variantsOfMistake(table, SKIPPED_RECOVERY), recovery.mask);
@@ -116,6 +117,7 @@ function reportSkip(context: CheckContext, skip: Skip): void {
   );
 }
 
+/** The confirmed suspects, each with a recovery that a branch in its handler has made it skip. */
 export const skipsOf = oncePer((context: CheckContext): Skip[] => {
   const suspects = suspectsOf(context);
   return suspects.all.flatMap((suspect) => {
@@ -128,6 +130,7 @@ export const skipsOf = oncePer((context: CheckContext): Skip[] => {
 });
 
 function reportSkips(context: CheckContext, skips: readonly Skip[]): void {
+  // A skip is certain if the producer is seen to be used again, or if the listed errors get a new one.
   const certain = skips.filter(
     ({ table, isReused, recovered, recovery }) =>
       table.operation !== 'init' && (isReused || overlap(recovery.mask, recovered?.replaced ?? 0n)),

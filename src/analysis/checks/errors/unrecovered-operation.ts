@@ -39,14 +39,14 @@ function reportOtherOperation(
 ): void {
   const { error, origin, table, isReused } = suspect;
   // If no handler deals with the error, no-defunct-producer-reuse has the better report.
-  if (isReused && !isInOwner && !error.abort) {
-    return;
-  }
-  const ownHandler = origin.handler?.caller === owner.handler.caller ? origin.handler : undefined;
+  if (isReused && !isInOwner && !error.abort) return;
+
+  // The suspect's handler, if it is in the same call of the function as the owner.
+  const siblingHandler = origin.handler?.caller === owner.handler.caller ? origin.handler : undefined;
   reportError(context, origin, {
     kind: 'swallowed',
     detail: 'other-operation',
-    site: isInOwner ? owner.handler : (ownHandler ?? divergence(owner.handler, origin.site)),
+    site: isInOwner ? owner.handler : (siblingHandler ?? divergence(owner.handler, origin.site)),
     offender: callFrom(owner.handler, owner.site),
     related: owner.origin.site,
     quoted: { recovered: owner.origin.call?.table.operation ?? '', kept: table.operation },
@@ -63,6 +63,7 @@ export const unrecoveredOperation: Check = (context) => ({
       const { origin, recovered } = suspect;
       // A missing `await` is the cause, and has a report of its own.
       if (bypasses.byOperation.has(origin.site) && suspects.confirm(suspect, recovered)) continue;
+
       const owner = recoveries.owners.get(origin.begin);
       if (!owner || selectiveHandlers.has(owner.handler) || !isReplacedOnlyAfterOthers(suspect, owner)) {
         continue;
