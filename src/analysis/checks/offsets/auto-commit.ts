@@ -14,8 +14,10 @@ import { reachable } from '../../domain/reachability.js';
 import type { Site } from '../../domain/sites.js';
 import type { Value } from '../../domain/values.js';
 import { autoCommitIn } from '../../kafka/consumers.js';
+import type { ClientCall } from '../../kafka/events.js';
 import { firstSetting, settingIn } from '../../kafka/settings-reader.js';
 import type { Check } from '../check.js';
+import type { DetailOf } from '../finding-kind.js';
 import { useOfClientMember } from '../queries/client-members.js';
 
 interface Consumer {
@@ -41,12 +43,54 @@ function applySetting(consumer: Consumer, setting: Consumer['setting'], site: Si
   else consumer.isExempt = true;
 }
 
+/** Where auto-commit is left on: in the options of a call such as `run()`, or in the consumer's settings. */
+function detailOf({ site, isNative }: Consumer, enabledAt: Site): DetailOf<'auto-commit'> {
+  if (enabledAt.at !== site?.at) return 'options';
+  return isNative ? 'native' : 'settings';
+}
+
 export const autoCommit: Check = ({ interpreter, report }) => {
   const consumers = new Map<Value, Consumer>();
   /** The `sendOffsets` call for each consumer, or for each group id. */
   const offsetCalls = new Map<Value, Site>();
   /** The consumer of each handler, such as `eachMessage`, if that consumer's creation was not seen. */
   const consumersByHandler = new Map<Value | undefined, Value>();
+
+  /** Applies the options of the method that starts a consumer, such as `run()`. */
+  function noteStart({ client, name, receiver, invocation: { state, site, args } }: ClientCall): void {
+    const where = profileOf(client).consumer?.autoCommit;
+    if (where?.method !== name) return;
+
+    // kafkajs reads `autoCommit` only in `run()`, so it does not matter how the consumer was created.
+    if (!consumers.has(receiver) && where.keys.length === 0 && args[0]) {
+      consumers.set(receiver, { client, setting: 'absent', isNative: false, group: undefined });
+      for (const handler of state.get(args[0])?.fields.values() ?? []) {
+        consumersByHandler.set(handler, receiver);
+      }
+    }
+    const consumer = consumers.get(receiver);
+    if (!consumer) return;
+
+    const option = autoCommitIn(interpreter, state, args.slice(0, 1), where.optionKeys);
+    if (option !== 'absent') applySetting(consumer, option, site);
+    else if (consumer.setting === 'on') applySetting(consumer, 'on', consumer.site ?? site);
+    else applySetting(consumer, consumer.setting, site);
+  }
+
+  /** The offsets belong to the consumer whose handler is running, or that the arguments name. */
+  function noteSentOffsets({ invocation: { state, site, args } }: ClientCall): void {
+    const running = consumersByHandler.get(interpreter.entry?.callee);
+    if (running) offsetCalls.set(running, site);
+
+    const group = args[0] && settingIn(interpreter, state, args[0], ['consumerGroupId']);
+    if (typeof group === 'object') offsetCalls.set(group.value, site);
+
+    const data = args.filter(({ kind }) => kind !== 'closure');
+    for (const value of reachable(interpreter.values, state, data, 'data')) {
+      if (consumers.has(value)) offsetCalls.set(value, site);
+    }
+  }
+
   return {
     createdConsumer({ client, state, site, created, settings, at }) {
       const { method, keys = [], store } = profileOf(client).consumer?.autoCommit ?? {};
@@ -75,57 +119,27 @@ export const autoCommit: Check = ({ interpreter, report }) => {
       // If a method that starts the consumer has the setting, as `run()` does, its options decide instead.
       if (method === undefined) applySetting(consumer, setting, place);
     },
-    called({ client, name, method, receiver, invocation: { state, site, args } }) {
-      const where = profileOf(client).consumer?.autoCommit;
-      // kafkajs reads `autoCommit` only in `run()`, so it does not matter how the consumer was created.
-      if (!consumers.has(receiver) && where?.method === name && where.keys.length === 0 && args[0]) {
-        consumers.set(receiver, { client, setting: 'absent', isNative: false, group: undefined });
-        for (const handler of state.get(args[0])?.fields.values() ?? []) {
-          consumersByHandler.set(handler, receiver);
-        }
-      }
-      const consumer = consumers.get(receiver);
-      if (consumer && where?.method === name) {
-        const setting = autoCommitIn(interpreter, state, args.slice(0, 1), where.optionKeys);
-        applySetting(
-          consumer,
-          setting === 'absent' ? consumer.setting : setting,
-          setting === 'absent' && consumer.setting === 'on' ? (consumer.site ?? site) : site,
-        );
-      }
-      if (method.operation !== 'sendOffsets') return;
-      // The offsets belong to the consumer whose handler is running, or that the arguments name.
-      const running = consumersByHandler.get(interpreter.entry?.callee);
-      if (running) offsetCalls.set(running, site);
-      const group = args[0] && settingIn(interpreter, state, args[0], ['consumerGroupId']);
-      if (typeof group === 'object') offsetCalls.set(group.value, site);
-      for (const value of reachable(
-        interpreter.values,
-        state,
-        args.filter(({ kind }) => kind !== 'closure'),
-        'data',
-      )) {
-        if (consumers.has(value)) offsetCalls.set(value, site);
-      }
+    called(call) {
+      noteStart(call);
+      if (call.method.operation === 'sendOffsets') noteSentOffsets(call);
     },
     finish() {
-      for (const [
-        value,
-        { client, group, isNative, site: settings, enabledAt: site, isExempt },
-      ] of consumers) {
+      for (const [value, consumer] of consumers) {
+        const { client, group, enabledAt, isExempt } = consumer;
         const call = offsetCalls.get(value) ?? (group && offsetCalls.get(group));
+        if (!call || !enabledAt || isExempt) continue;
+
         // Settings in another file are reported where the offsets are sent.
-        if (call && site && !isExempt) {
-          report({
-            kind: 'auto-commit',
-            detail: site.at !== settings?.at ? 'options' : isNative ? 'native' : 'settings',
-            site: site.at.file === interpreter.project.linted.file ? site : call.beside(site.at),
-            client,
-            operation: 'sendOffsets',
-            call,
-            related: call,
-          });
-        }
+        const isInLintedFile = enabledAt.at.file === interpreter.project.linted.file;
+        report({
+          kind: 'auto-commit',
+          detail: detailOf(consumer, enabledAt),
+          site: isInLintedFile ? enabledAt : call.beside(enabledAt.at),
+          client,
+          operation: 'sendOffsets',
+          call,
+          related: call,
+        });
       }
     },
   };

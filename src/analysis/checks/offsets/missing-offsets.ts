@@ -47,6 +47,8 @@ export const missingOffsets: Check = ({ interpreter, report }) => {
   };
   const isInput = (value: Value): boolean =>
     isDelivered(interpreter, value) || usesPayload(interpreter, value);
+
+  /** Whether the analysis has dropped paths of an entry point that may send the offsets. */
   const mayHaveMissedOffsets = (entry: IrFunction | undefined): boolean => {
     const isCut = interpreter.coverage.hasGap('cut', entry);
     // A distant caller that was cut off gets a note, and no conclusion about its whole handler.
@@ -54,6 +56,7 @@ export const missingOffsets: Check = ({ interpreter, report }) => {
     const isPartial = isCut || interpreter.coverage.hasGap('pruned', entry);
     return isPartial && [...interpreter.entered].some((fn) => interpreter.project.sendsOffsets(fn));
   };
+
   return {
     created: (creation) => producers.set(creation.created, { ...creation, state: creation.state.fork() }),
     createdConsumer: (creation) =>
@@ -80,23 +83,18 @@ export const missingOffsets: Check = ({ interpreter, report }) => {
     },
     finish() {
       for (const [begin, { site, client, producer }] of sends) {
-        if (
-          committed.has(begin) &&
-          !mayHaveMissedOffsets(committed.get(begin)) &&
-          !withOffsets.has(begin) &&
-          !withOffsets.has(producer) &&
-          !isMirror(producers.get(producer))
-        ) {
-          report({
-            kind: 'missing-offsets',
-            detail: 'missing',
-            site,
-            client,
-            operation: 'begin',
-            call: begin,
-            related: begin,
-          });
-        }
+        if (!committed.has(begin) || mayHaveMissedOffsets(committed.get(begin))) continue;
+        if (withOffsets.has(begin) || withOffsets.has(producer)) continue;
+        if (isMirror(producers.get(producer))) continue;
+        report({
+          kind: 'missing-offsets',
+          detail: 'missing',
+          site,
+          client,
+          operation: 'begin',
+          call: begin,
+          related: begin,
+        });
       }
     },
   };

@@ -42,11 +42,12 @@ export const missingRewind: Check = ({ interpreter, report, fates }) => {
    */
   const afterResolve: ErrorOrigin[] = [];
 
-  const rewind = (state: State, at: Site, isSeek = false): void => {
+  const noteRewind = (state: State, at: Site, isSeek = false): void => {
     rewinds.note(state, at, isSeek);
     deadLetters.noteRewind(state);
   };
-  const judge = (state: State, error: ErrorRecord): void => {
+  /** Makes a suspect of an error that has led to an abort, and was then neither passed on nor stored. */
+  const noteIfIgnored = (state: State, error: ErrorRecord): void => {
     const { abort } = error;
     if (abort && has(error, Status.Caught) && !has(error, Status.Surfaced | STORED)) {
       for (const origin of abortedOrigins(fates, state, error)) suspects.push({ origin, abort, error });
@@ -68,29 +69,29 @@ export const missingRewind: Check = ({ interpreter, report, fates }) => {
     },
     // A new consumer starts from the committed offsets.
     createdConsumer({ state, site }) {
-      rewind(state, site);
+      noteRewind(state, site);
     },
     escaped(state, values, site) {
       if (state.errors.length > 0 && [...values].some((value) => shapeOf(value)?.is === 'client')) {
-        rewind(state, site);
+        noteRewind(state, site);
       }
     },
     // The consumer of a wrapper is known only by the methods that it shares with the clients.
     calledUnknown(_callee, { state, site, code }) {
-      if (code?.path.at(-1)?.startsWith('seek')) rewind(state, site, true);
+      if (code?.path.at(-1)?.startsWith('seek')) noteRewind(state, site, true);
     },
     called(call) {
       const { state, site } = call.invocation;
       if (call.method.role === 'resolve-offset') {
         // After an error, `resolveOffset` skips the record on purpose, which is as good as a rewind.
-        if (state.errors.length > 0) rewind(state, site);
+        if (state.errors.length > 0) noteRewind(state, site);
         else if (isBatchHandler(interpreter.entry)) resolved.noteResolve(call);
       }
-      if (mayRewind(call)) rewind(state, site, call.name === 'seek');
+      if (mayRewind(call)) noteRewind(state, site, call.name === 'seek');
       deadLetters.noteCall(call);
     },
     abandoned(state, error) {
-      if (hasAdvanced(error)) judge(state, error);
+      if (hasAdvanced(error)) noteIfIgnored(state, error);
     },
     exit({ state, kind, entry }) {
       if ((kind === 'return' || kind === 'throw') && hasResolvedEarly(state)) {
@@ -98,8 +99,10 @@ export const missingRewind: Check = ({ interpreter, report, fates }) => {
           if (!has(error, REWOUND)) afterResolve.push(...abortedOrigins(fates, state, error));
         }
       }
+
+      // When a consumer's handler resolves, the client moves on to the next record.
       if (kind !== 'return' || !behaviourOf(entry).consumes) return;
-      for (const error of state.errors) if (!error.loop) judge(state, error);
+      for (const error of state.errors) if (!error.loop) noteIfIgnored(state, error);
       const discarded = deadLetters.discardedOn(state);
       if (discarded && !fates.isStopping(state)) suspects.push(discarded);
     },
@@ -111,6 +114,7 @@ export const missingRewind: Check = ({ interpreter, report, fates }) => {
         const { site } = invocation;
         report({ kind: 'early-resolve', site, client, operation: 'abort', call: site });
       }
+
       for (const { origin, abort, error } of suspects) {
         const sent = offsets.get(origin.begin);
         if (!sent || !origin.handler) continue;

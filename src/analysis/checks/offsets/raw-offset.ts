@@ -19,10 +19,19 @@ import type { DetailOf } from '../finding-kind.js';
 const TO_NUMBER: ReadonlySet<string> = new Set(['Number', 'BigInt', 'parseInt', 'unary+', 'Math.max']);
 
 /** Whether a term changes the representation of an offset, or selects one, and keeps its value. */
-const isConversion = ({ op, name }: Term): boolean =>
-  op === 'typed' ||
-  ((op === 'built-in' || op === 'method' || op === 'operator') &&
-    (TO_NUMBER.has(name) || name === 'String' || name === 'toString'));
+function isConversion({ op, name }: Term): boolean {
+  if (op === 'typed') return true;
+  const isOperation = op === 'built-in' || op === 'method' || op === 'operator';
+  return isOperation && (TO_NUMBER.has(name) || name === 'String' || name === 'toString');
+}
+
+/** Whether a term reads one item of a list: in a loop, as `list[index]` or as `list[0]`. */
+const isListItem = (term: Term): boolean =>
+  term.op === 'element' || term.op === 'index' || /^\d/.test(fieldNameOf(term) ?? '');
+
+/** Whether a term keeps the value of an operand, as `` `${offset}` `` and `Number(offset)` do. */
+const keepsValue = (term: Term): boolean =>
+  term.op === 'template' ? term.args.length === 1 : isConversion(term) || nameIn(term, 'data') === '';
 
 const isEmptyText = (value: Value): boolean => value.kind === 'constant' && value.value === '';
 
@@ -41,15 +50,11 @@ class Consumed {
   isList(value: Value | undefined): boolean {
     if (value?.kind !== 'term') return false;
     if (value.shape?.is === 'list' && value.shape.item()?.is === 'record') return true;
-    if (
-      isField(value, 'messages') ||
-      ((value.op === 'part' || value.op === 'typed') && this.isList(value.args[0]))
-    ) {
-      return true;
-    }
-    return (
-      this.values !== undefined && this.#hasContent(this.values.term('element', [value], { isFresh: true }))
-    );
+    if (isField(value, 'messages')) return true;
+    if ((value.op === 'part' || value.op === 'typed') && this.isList(value.args[0])) return true;
+
+    const item = this.values?.term('element', [value], { isFresh: true });
+    return item !== undefined && this.#hasContent(item);
   }
 
   #hasContent(value: Value): boolean {
@@ -64,9 +69,7 @@ class Consumed {
     }
     if (value?.kind !== 'term') return false;
     if (this.#hasContent(value) || (value.op === 'typed' && this.isRecord(value.args[0]))) return true;
-    return value.op === 'element' || value.op === 'index' || /^\d/.test(fieldNameOf(value) ?? '')
-      ? this.isList(value.args[0])
-      : isField(value, 'message');
+    return isListItem(value) ? this.isList(value.args[0]) : isField(value, 'message');
   }
 
   /**
@@ -76,20 +79,22 @@ class Consumed {
   isOffset(value: Value | undefined, asText = false): boolean {
     if (value?.kind !== 'term') return false;
     const { op, args } = value;
-    if (op === 'template' ? args.length === 1 : isConversion(value) || nameIn(value, 'data') === '') {
-      return !(asText && TO_NUMBER.has(value.name)) && args.some((arg) => this.isOffset(arg, asText));
+    if (keepsValue(value)) {
+      if (asText && TO_NUMBER.has(value.name)) return false;
+      return args.some((arg) => this.isOffset(arg, asText));
     }
     // `offset + ''` only converts the offset to a string.
     if (op === '+') return args.some(isEmptyText) && args.some((arg) => this.isOffset(arg, asText));
     if (op === 'call') {
-      return (
-        isField(args[0], 'lastOffset') ||
-        (args[0]?.kind === 'term' && args[0].op === 'call' && this.isOffset(args[0], asText))
-      );
+      const [callee] = args;
+      // `batch.lastOffset()`
+      if (isField(callee, 'lastOffset')) return true;
+      return callee?.kind === 'term' && callee.op === 'call' && this.isOffset(callee, asText);
     }
     return fieldNameOf(value) === 'offset' && this.isRecord(args[0]);
   }
 
+  /** Whether a constant is appended to an offset that is a string: `message.offset + 1` makes '41' of '4'. */
   isAppended(value: Value | undefined): boolean {
     if (value?.kind !== 'term') return false;
     if (value.op === '+') {
@@ -114,24 +119,18 @@ function positionsIn(
 
 export const rawOffset: Check = ({ interpreter, report }) => ({
   called({ method, client, invocation: { state, site, args } }) {
-    if (
-      method.operation !== 'sendOffsets' ||
-      method.record === 'taken' ||
-      method.takes?.[0]?.is === 'consumer' ||
-      !args[0]
-    ) {
-      return;
-    }
+    if (method.operation !== 'sendOffsets' || !args[0]) return;
+    // The method takes the record or the consumer, and works out the offset itself.
+    if (method.record === 'taken' || method.takes?.[0]?.is === 'consumer') return;
+
     const consumed = new Consumed(interpreter.values);
     const isText = profileOf(client).behaviour.offsets === 'string';
     const detailOf = (value: Value, isField: boolean): DetailOf<'raw-offset'> | undefined => {
       if (!isField) return consumed.isRecord(value) || consumed.isList(value) ? 'record' : undefined;
-      return consumed.isOffset(value)
-        ? 'offset'
-        : isText && consumed.isAppended(value)
-          ? 'appended'
-          : undefined;
+      if (consumed.isOffset(value)) return 'offset';
+      return isText && consumed.isAppended(value) ? 'appended' : undefined;
     };
+
     for (const { value, at, isField } of positionsIn(state, args[0])) {
       const detail = detailOf(value, isField);
       if (detail === undefined) continue;

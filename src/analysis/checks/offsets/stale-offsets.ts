@@ -37,14 +37,19 @@ export const staleOffsets: Check = ({ interpreter, report }) => {
   const resolving = new Set<Site>();
   /** The loops that commit a transaction in each iteration. */
   const recordLoops = new Set<Site>();
+
   /** Whether code that was not executed may resolve the offsets. */
-  const mayResolveUnseen = (site: Site): boolean =>
-    !resolving.has(entrySiteOf(site)) &&
-    (site.at.file !== interpreter.project.linted.file ||
-      interpreter.project.linted.functions.some(
-        ({ at, names, depth }) =>
-          depth > 0 && site.chain.some((call) => contains(at, call.at)) && names.has('resolveOffset'),
-      ));
+  function mayResolveUnseen(site: Site): boolean {
+    if (resolving.has(entrySiteOf(site))) return false;
+    const { file, functions } = interpreter.project.linted;
+    if (site.at.file !== file) return true;
+
+    return functions.some(
+      ({ at, names, depth }) =>
+        depth > 0 && site.chain.some((call) => contains(at, call.at)) && names.has('resolveOffset'),
+    );
+  }
+
   return {
     called({ method, invocation: { state, site } }) {
       if (method.role !== 'resolve-offset') return;

@@ -56,8 +56,9 @@ export const startPosition: Check = ({ interpreter, report }) => {
       // What an exported function throws is left to its callers, which need not restart it.
       const endsProcess = kind === 'exit' || (entry.kind === 'module' && kind !== 'side');
       if (streams.size === 0 || !endsProcess) return;
-      for (const { begin } of state.errors.flatMap(({ origins, loop }) => (loop ? [] : origins))) {
-        stopping.add(begin);
+      for (const { origins, loop } of state.errors) {
+        // If a loop has gone on after the error, that error is not what ends the process.
+        if (!loop) for (const { begin } of origins) stopping.add(begin);
       }
     },
     finish() {

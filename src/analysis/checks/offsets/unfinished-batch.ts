@@ -94,6 +94,7 @@ export const unfinishedBatch: Check = ({ interpreter, report }) => {
     },
     branched(state, test, _code, site) {
       const loop = unfinishedLoop(state, site);
+      // An undecided test after the loop may tell that it was left early.
       if (loop && test.kind === 'term' && !isWithin(site, loop.site)) state.marks &= ~UNFINISHED;
     },
     called({ receiver, name, invocation: { state } }) {
@@ -112,15 +113,16 @@ export const unfinishedBatch: Check = ({ interpreter, report }) => {
     },
     finish() {
       for (const { site, sends, collects, hasOther, offsets, commit } of loops.values()) {
-        if (offsets && commit && (sends || collects) && !hasOther) {
-          report({
-            ...about(offsets),
-            kind: 'unfinished-batch',
-            detail: 'early-exit',
-            site,
-            related: offsets.site,
-          });
-        }
+        if (!offsets || !commit || hasOther) continue;
+        const onlySearches = !sends && !collects;
+        if (onlySearches) continue;
+        report({
+          ...about(offsets),
+          kind: 'unfinished-batch',
+          detail: 'early-exit',
+          site,
+          related: offsets.site,
+        });
       }
     },
   };

@@ -21,7 +21,7 @@ import { idsOf } from '../../kafka/creations.js';
 import type { ClientCall, OperationEvent } from '../../kafka/events.js';
 import { RUN_UNTIL_TIMEOUT } from '../../models/libraries/concurrency.js';
 import { isModelCode } from '../../project/project.js';
-import type { Check, CheckReport } from '../check.js';
+import { setIfUnanimous, type Check, type CheckReport } from '../check.js';
 import { silenceReasonAt, type SilenceReason } from '../silence-reason.js';
 import { Locks } from '../queries/locks.js';
 import type { DetailOf } from '../finding-kind.js';
@@ -31,20 +31,19 @@ import { isOneOfSeveral } from '../queries/keyed-producers.js';
 /** Whether a producer is made by, or chosen for, the invocation that starts at `entrySite`. */
 function isPerInvocation(value: Value, entrySite: Site): boolean {
   if (value.kind !== 'term') return value.kind === 'object' && entrySiteOf(value.site) === entrySite;
-  return (
-    value.op === 'entry' ||
-    value.op === 'index' ||
-    (value.site !== undefined && entrySiteOf(value.site) === entrySite) ||
-    value.args.some((arg) => isPerInvocation(arg, entrySite))
-  );
+  // An argument of the entry point, or a look-up such as `producers[partition]`.
+  if (value.op === 'entry' || value.op === 'index') return true;
+  if (value.site && entrySiteOf(value.site) === entrySite) return true;
+  return value.args.some((arg) => isPerInvocation(arg, entrySite));
 }
 
 /** Whether the path has started another transaction on the producer, and has not awaited it. */
 function hasUnawaitedTransaction({ producer, state: { pending } }: OperationEvent): boolean {
-  const made = producer.kind === 'term' ? producer.site : undefined;
-  if (freshTermsOf(producer).length > 0 || (made && pending.some(({ site }) => isWithin(made, site)))) {
-    return false;
-  }
+  // Each iteration, or each of the pending calls, may have a producer of its own.
+  if (freshTermsOf(producer).length > 0) return false;
+  const creation = producer.kind === 'term' ? producer.site : undefined;
+  if (creation && pending.some(({ site }) => isWithin(creation, site))) return false;
+
   return pending.some(
     ({ call, site, promise }) =>
       promise.kind === 'promise' &&
@@ -81,16 +80,8 @@ class Consumers {
   /** The consumers that were started while another one was running. */
   readonly #later = new Set<Value>();
 
-  start(
-    {
-      receiver,
-      invocation: {
-        state,
-        args: [options],
-      },
-    }: ClientCall,
-    isAfterStop: boolean,
-  ): void {
+  start({ receiver, invocation: { state, args } }: ClientCall, isAfterStop: boolean): void {
+    const [options] = args;
     if (!options || !state.isOnSuccessPath) return;
     if (state.marks & CONSUMING && !isAfterStop) this.#later.add(receiver);
     state.marks |= CONSUMING;
@@ -104,9 +95,9 @@ class Consumers {
    * it too.
    */
   share(handler: Value | undefined, producer: Value): boolean {
-    const own = this.#ofHandler.get(handler);
-    if (!own) return false;
-    const users = union(this.#ofProducer.get(producer) ?? [], own);
+    const consumers = this.#ofHandler.get(handler);
+    if (!consumers) return false;
+    const users = union(this.#ofProducer.get(producer) ?? [], consumers);
     this.#ofProducer.set(producer, users);
     return users.length > 1 && users.some((consumer) => this.#later.has(consumer));
   }
@@ -120,28 +111,32 @@ export const concurrent: Check = ({ interpreter, report, fates }) => {
   const ids = new Map<Value, string | undefined>();
   const locks = new Locks(interpreter);
   const consumers = new Consumers();
-  const overlapOf = (event: OperationEvent): DetailOf<'concurrent'> | undefined => {
+
+  /** How a begin can overlap with another, if it can. */
+  function overlapOf(event: OperationEvent): DetailOf<'concurrent'> | undefined {
     const { producer, state, site, runner } = event;
     const { overlap } = behaviourOf(interpreter.entry);
     if (!runner && hasUnawaitedTransaction(event)) return 'calls';
-    if (!isPerInvocation(runner ?? producer, entrySiteOf(site))) {
-      return runner
-        ? undefined
-        : (overlap ?? (consumers.share(interpreter.entry?.callee, producer) ? 'consumers' : undefined));
+
+    const isShared = !isPerInvocation(runner ?? producer, entrySiteOf(site));
+    if (isShared) {
+      // A runner serialises its transactions.
+      if (runner) return undefined;
+      return overlap ?? (consumers.share(interpreter.entry?.callee, producer) ? 'consumers' : undefined);
     }
+
+    // Each invocation has its own producer. They still fence each other if their id is a constant.
     if (overlap === undefined || ids.get(producer) === undefined) return undefined;
-    return reachable(interpreter.values, state, sharedAddresses(state), 'all').has(runner ?? producer)
-      ? undefined
-      : 'same-id';
-  };
+    const kept = reachable(interpreter.values, state, sharedAddresses(state), 'all');
+    // One that is kept in shared state, as by `producer ??= create()`, may be created only once.
+    return kept.has(runner ?? producer) ? undefined : 'same-id';
+  }
+
   return {
     ...locks.observer,
     created(creation) {
-      const { created } = creation;
-      const id = constantTextOf(
-        idsOf(interpreter, creation).find((setting) => typeof setting === 'object')?.value,
-      );
-      ids.set(created, !ids.has(created) || ids.get(created) === id ? id : undefined);
+      const id = idsOf(interpreter, creation).find((setting) => typeof setting === 'object');
+      setIfUnanimous(ids, creation.created, constantTextOf(id?.value));
     },
     called(event) {
       if (event.method.handlers) consumers.start(event, fates.isStopping(event.invocation.state));
@@ -152,12 +147,13 @@ export const concurrent: Check = ({ interpreter, report, fates }) => {
       silenceReasons.set(site, silenceReasons.get(site) ?? locks.lockBefore(state, site));
       const detail = overlapOf(event);
       if (detail === undefined) return;
-      const isChosen =
+
+      const isOneOfMany =
         (producers.get(site) ?? producer) !== producer || isPooled(interpreter, state, producer);
       silenceReasons.set(
         site,
         silenceReasons.get(site) ??
-          silenceReasonAt(isChosen && site, 'several-producers') ??
+          silenceReasonAt(isOneOfMany && site, 'several-producers') ??
           locks.lockingHelperOf(entrySiteOf(site)),
       );
       producers.set(site, producer);
@@ -172,8 +168,11 @@ export const concurrent: Check = ({ interpreter, report, fates }) => {
       });
     },
     finish() {
-      for (const [site, one] of found) {
-        report({ ...one, unless: () => silenceReasons.get(site) ?? locks.libraryLockOf(entrySiteOf(site)) });
+      for (const [site, finding] of found) {
+        report({
+          ...finding,
+          unless: () => silenceReasons.get(site) ?? locks.libraryLockOf(entrySiteOf(site)),
+        });
       }
     },
   };

@@ -19,6 +19,7 @@ import { behaviourOf } from '../../engine/entry-points/entry-kinds.js';
 import { errorsIn } from '../../engine/error-flow.js';
 import type { Exit, Interpreter } from '../../engine/interpreter.js';
 import { allInstructionsOf, instructionsOf } from '../../ir/uses.js';
+import type { OperationEvent } from '../../kafka/events.js';
 import { firstSetting } from '../../kafka/settings-reader.js';
 import { CLIENT_METHODS } from '../../selection/relevance.js';
 import { about, certainOrigins, type Check } from '../check.js';
@@ -26,6 +27,7 @@ import { outliving } from '../queries/exits.js';
 import { divergence, userSite } from '../queries/places.js';
 import type { DetailOf } from '../finding-kind.js';
 
+/** Whether the promise is that of the client's own call, and not of a function around it. */
 const isDirect = ({ site, call }: Pending): boolean => site === call.site;
 
 /** Whether the promise covers a whole transaction, from its begin on. */
@@ -51,7 +53,8 @@ function isCountedDown({ project }: Interpreter, { site }: Pending): boolean {
 /** Whether a promise that is pending at an exit is rejected with an error that is never surfaced. */
 function isDropped(interpreter: Interpreter, { state, kind, entry }: Exit, pending: Pending): boolean {
   const { promise, call, site } = pending;
-  const held = promise.kind === 'promise' && promise.isRejected ? errorsIn(interpreter, state, [promise]) : 0;
+  const rejectedWith =
+    promise.kind === 'promise' && promise.isRejected ? errorsIn(interpreter, state, [promise]) : 0;
   // An unhandled rejection of a program's main function ends the process.
   const isMain = entry.kind === 'module' && site.chain.length === 1;
   // A whole transaction that is run by another module's function may be fire-and-forget on purpose.
@@ -59,12 +62,19 @@ function isDropped(interpreter: Interpreter, { state, kind, entry }: Exit, pendi
     return false;
   }
   // A path that throws because of another error need not wait for its sends.
-  if (kind === 'throw' && call.table.operation !== 'abort' && state.errors.some(({ bit }) => !(bit & held))) {
+  if (
+    kind === 'throw' &&
+    call.table.operation !== 'abort' &&
+    state.errors.some(({ bit }) => !(bit & rejectedWith))
+  ) {
     return false;
   }
   return state.errors.some(
     (error) =>
-      error.bit & held && error.table && !has(error, Status.Surfaced) && certainOrigins(error).length > 0,
+      error.bit & rejectedWith &&
+      error.table &&
+      !has(error, Status.Surfaced) &&
+      certainOrigins(error).length > 0,
   );
 }
 
@@ -84,7 +94,7 @@ function isCommitBeforeFinally({ project }: Interpreter, { call, site }: Pending
 }
 
 export const floating: Check = ({ interpreter, report }) => {
-  const note = (
+  const reportFloating = (
     { site, call }: Pick<Pending, 'site' | 'call'>,
     detail: DetailOf<'floating'>,
     related: Site,
@@ -104,7 +114,45 @@ export const floating: Check = ({ interpreter, report }) => {
    * although that client's commit normally does.
    */
   const delaying = new Set<Value>();
+  /** The commits that are pending when a `finally` closes their producer. */
   const overtaken = new Map<Site, { readonly pending: Pending; readonly close: Site }>();
+
+  function noteClose({ state, site, producer }: OperationEvent): void {
+    if (state.errors.length > 0) return;
+    for (const pending of state.pending) {
+      if (pending.call.producer === producer && isCommitBeforeFinally(interpreter, pending, site)) {
+        overtaken.set(pending.site, { pending, close: site });
+      }
+    }
+  }
+
+  function reportPendingAtCommit({ state, site, producer, client, session }: OperationEvent): void {
+    const { raceLoser } = session;
+    if (raceLoser) reportFloating({ site: raceLoser.site, call: raceLoser }, 'race', site);
+    if (state.errors.length > 0) return;
+    // The commit itself waits for the pending sends.
+    if (profileOf(client).behaviour.commitFlushes && !delaying.has(producer)) return;
+
+    for (const pending of state.pending) {
+      if (pending.call.producer !== producer || pending.promise.kind !== 'promise') continue;
+      if (isWholeTransaction(pending) || isCountedDown(interpreter, pending)) continue;
+      reportFloating(pending, 'before-end', site);
+    }
+  }
+
+  /** Reports the errors with which an entry point rejects, if its caller discards the promise. */
+  function reportUnhandledRejections({ state, entry, value, site, isRejection }: Exit): void {
+    if (!isRejection || !behaviourOf(entry).isResultDiscarded) return;
+
+    const leaving = errorsIn(interpreter, state, [value]);
+    for (const error of state.errors) {
+      if (!(leaving & error.bit) || has(error, Status.Surfaced | Status.ClosedOrReplaced)) continue;
+      for (const { call } of certainOrigins(error)) {
+        if (call) reportFloating({ site, call }, 'unhandled', call.site);
+      }
+    }
+  }
+
   return {
     created({ client, state, settings, created }) {
       const { delaysSends = [] } = profileOf(client).behaviour;
@@ -120,51 +168,25 @@ export const floating: Check = ({ interpreter, report }) => {
       // A wrapper may return a promise with further methods, such as Bluebird's `timeout()`.
       const isNative = isDirect(pending) && nameIn(pending.call.producer, 'resource') !== undefined;
       if (isNative || CLIENT_METHODS.includes(fieldNameOf(callee) ?? '')) {
-        note(pending, 'never-awaited', pending.call.site);
+        reportFloating(pending, 'never-awaited', pending.call.site);
       }
     },
-    operation({ state, site, operation, producer, client, session: { raceLoser } }) {
-      if (operation === 'close' && state.errors.length === 0) {
-        for (const pending of state.pending) {
-          if (pending.call.producer === producer && isCommitBeforeFinally(interpreter, pending, site)) {
-            overtaken.set(pending.site, { pending, close: site });
-          }
-        }
-      }
-      if (operation === 'commit' && raceLoser) note({ site: raceLoser.site, call: raceLoser }, 'race', site);
-      if (operation !== 'commit' || state.errors.length > 0) return;
-      if (profileOf(client).behaviour.commitFlushes && !delaying.has(producer)) return;
-      for (const pending of state.pending) {
-        if (
-          pending.call.producer === producer &&
-          pending.promise.kind === 'promise' &&
-          !isWholeTransaction(pending) &&
-          !isCountedDown(interpreter, pending)
-        ) {
-          note(pending, 'before-end', site);
-        }
-      }
+    operation(event) {
+      if (event.operation === 'close') noteClose(event);
+      else if (event.operation === 'commit') reportPendingAtCommit(event);
     },
     exit(exit) {
-      const { state, kind, entry, value } = exit;
-      const leaving =
-        exit.isRejection && behaviourOf(entry).isResultDiscarded ? errorsIn(interpreter, state, [value]) : 0;
-      for (const error of state.errors) {
-        if (leaving & error.bit && !has(error, Status.Surfaced | Status.ClosedOrReplaced)) {
-          for (const { call } of certainOrigins(error)) {
-            if (call) note({ site: exit.site, call }, 'unhandled', call.site);
-          }
-        }
-      }
-      for (const pending of kind === 'exit' ? [] : state.pending) {
+      reportUnhandledRejections(exit);
+      if (exit.kind === 'exit') return;
+      for (const pending of exit.state.pending) {
         if (isDropped(interpreter, exit, pending) && !outliving(interpreter, exit).has(pending.promise)) {
-          note(pending, isDirect(pending) ? 'never-awaited' : 'dropped', pending.call.site);
+          reportFloating(pending, isDirect(pending) ? 'never-awaited' : 'dropped', pending.call.site);
         }
       }
     },
     // These are reported last, so that a commit that is also never awaited gets that message instead.
     finish() {
-      for (const { pending, close } of overtaken.values()) note(pending, 'before-close', close);
+      for (const { pending, close } of overtaken.values()) reportFloating(pending, 'before-close', close);
     },
   };
 };

@@ -19,7 +19,14 @@ import {
   type ClientId,
 } from '../../../clients/index.js';
 import type { State } from '../../domain/state.js';
-import { fieldNameOf, isFunction, isNullish, constantTextOf, type Value } from '../../domain/values.js';
+import {
+  fieldNameOf,
+  isFunction,
+  isNullish,
+  constantTextOf,
+  type Term,
+  type Value,
+} from '../../domain/values.js';
 import type { Location } from '../../ir/instructions.js';
 import { kindOf } from '../../kafka/api.js';
 import { callbackOf } from '../../kafka/completion.js';
@@ -35,42 +42,41 @@ import { useOfClientMember } from '../queries/client-members.js';
  * be correct.
  */
 function isMismatch(state: State, value: Value, shape: ArgumentShape): boolean {
-  if (value.kind === 'term') {
-    const kind = kindOf(value);
-    if (value.op === 'absent') return true;
-    return (
-      kind !== undefined &&
-      shape.is !== 'any' &&
-      (shape.is === 'consumer' ? kind !== 'consumer' && kind !== 'other' : kind !== 'other')
-    );
-  }
+  if (value.kind === 'term') return isTermMismatch(value, shape);
   if (shape.is === 'any' || isNullish(value)) return false;
+
   const object = value.kind === 'object' ? state.get(value) : undefined;
+  // A primitive or a function fits no shape.
   if (!object) return value.kind !== 'object' && value.kind !== 'promise';
   if (object.kind === 'list') {
-    return (
-      shape.is !== 'list' || object.items.some((item) => shape.item && isMismatch(state, item, shape.item))
-    );
+    if (shape.is !== 'list') return true;
+    return object.items.some((item) => shape.item && isMismatch(state, item, shape.item));
   }
-  if (shape.is !== 'object') {
-    return shape.is === 'list' || (shape.is === 'consumer' && !object.isOpen && !object.prototype);
-  }
-  if (
-    shape.refused?.some((name) => !isNullish(object.fields.get(name) ?? value) && object.fields.has(name))
-  ) {
-    return true;
-  }
+
+  const hasOnlyKnownFields = !object.isOpen && !object.prototype;
+  if (shape.is === 'consumer') return hasOnlyKnownFields;
+  if (shape.is !== 'object') return shape.is === 'list';
+
+  const isSet = (field: Value | undefined): boolean => field !== undefined && !isNullish(field);
+  if (shape.refused?.some((name) => isSet(object.fields.get(name)))) return true;
   return Object.entries(shape.fields).some(([name, wanted]) => {
     const field = object.fields.get(name);
-    return field
-      ? isMismatch(state, field, wanted)
-      : !object.isOpen && !object.prototype && !state.shared.has(value);
+    // Other code may add a missing field to a shared object.
+    return field ? isMismatch(state, field, wanted) : hasOnlyKnownFields && !state.shared.has(value);
   });
 }
 
+/** A symbolic value is wrong only if it is a field that does not exist, or the wrong object of a client. */
+function isTermMismatch(value: Term, shape: ArgumentShape): boolean {
+  const kind = kindOf(value);
+  if (value.op === 'absent') return true;
+  if (kind === undefined || kind === 'other' || shape.is === 'any') return false;
+  return shape.is !== 'consumer' || kind !== 'consumer';
+}
+
 /**
- * A shape as a program would write it: `{ consumer, topics: [{ topic, partitions: [{ partition, offset }] }]
- * }`.
+ * A shape as a program would write it:
+ * `{ consumer, topics: [{ topic, partitions: [{ partition, offset }] }] }`.
  */
 function spell(shape: ArgumentShape | undefined): string {
   if (shape?.is === 'list') return `[${spell(shape.item)}]`;
@@ -80,12 +86,11 @@ function spell(shape: ArgumentShape | undefined): string {
     .join(', ')} }`;
 }
 
-const describe = (shape: ArgumentShape): string =>
-  shape.is === 'consumer'
-    ? 'the consumer'
-    : shape.is === 'options'
-      ? 'its options first, and a callback after them'
-      : `\`${spell(shape)}\``;
+function describe(shape: ArgumentShape): string {
+  if (shape.is === 'consumer') return 'the consumer';
+  if (shape.is === 'options') return 'its options first, and a callback after them';
+  return `\`${spell(shape)}\``;
+}
 
 function wrongArgument({
   method: { takes = [], record },
@@ -95,12 +100,14 @@ function wrongArgument({
     const arg = args[position];
     return arg ? isMismatch(state, arg, shape) : args.length === 0 && shape.is !== 'options';
   });
-  const wrong = args[index];
+  // A method that takes the record adds one itself, so `{ ...message, offset: offset + 1n }` is wrong.
   const offset = record === 'taken' && args[0] ? state.get(args[0])?.fields.get('offset') : undefined;
-  if (rest || (index < 0 && !(offset?.kind === 'term' && offset.op === '+'))) return undefined;
-  const absent = [wrong, ...((wrong && state.get(wrong)?.fields.values()) ?? [])].find(
-    (part) => part?.kind === 'term' && part.op === 'absent',
-  );
+  const addsToOffset = offset?.kind === 'term' && offset.op === '+';
+  if (rest || (index < 0 && !addsToOffset)) return undefined;
+
+  const wrong = args[index];
+  const fields = wrong && state.get(wrong)?.fields.values();
+  const absent = [wrong, ...(fields ?? [])].find((part) => part?.kind === 'term' && part.op === 'absent');
 
   const advice =
     record === 'taken'
@@ -115,11 +122,15 @@ function wrongArgument({
 /** The sentence that tells the user what to call in this client instead of another client's method. */
 function adviceFor(client: ClientId, type: string, operation: Operation): string {
   const all = methodsOf(client, operation);
-  const own = all.filter(({ on }) => on === typeOf(client, type).kind);
-  const methods = own.length > 0 ? own : all;
-  const names = [...new Set(methods.map(({ name }) => `\`${name}()\``))];
+  const onSameObject = all.filter(({ on }) => on === typeOf(client, type).kind);
+  const methods = onSameObject.length > 0 ? onSameObject : all;
   if (!methods[0]) return operation === 'init' ? 'It initialises the producer by itself.' : '';
-  return `Use ${(operation === 'sendOffsets' ? names : names.slice(0, 1)).join(' and ')}${own.length > 0 ? '' : ` of the ${methods[0].on}`}.`;
+
+  const names = [...new Set(methods.map(({ name }) => `\`${name}()\``))];
+  // A client may need two calls to send offsets. The methods of any other operation are alternatives.
+  const needed = operation === 'sendOffsets' ? names : names.slice(0, 1);
+  const owner = onSameObject.length > 0 ? '' : ` of the ${methods[0].on}`;
+  return `Use ${needed.join(' and ')}${owner}.`;
 }
 
 const UNKNOWN_METHOD_ADVICE =
@@ -135,12 +146,14 @@ function detailOf(event: ClientCall, usesGetter: () => boolean): DetailOf<'inval
   if (style === 'promise' && args.some(isFunction)) {
     return operation === 'begin' ? 'useless-callback' : 'ignored-callback';
   }
-  if (style === 'callback' && operation !== 'send' && operation !== 'close' && !rest && !callbackOf(event)) {
-    return 'no-promise';
-  }
+  const needsCallback = style === 'callback' && operation !== 'send' && operation !== 'close';
+  if (needsCallback && !rest && !callbackOf(event)) return 'no-promise';
+
   const givesHandle =
     operation === 'begin' && profileOf(client).behaviour.operationsOn === 'handle' && !callbackOf(event);
-  return givesHandle && code?.isDiscarded && code.isAwaited && !usesGetter() ? 'discarded-handle' : undefined;
+  if (!givesHandle || !code?.isDiscarded || !code.isAwaited) return undefined;
+  // The program may get the transaction from a property of the producer instead.
+  return usesGetter() ? undefined : 'discarded-handle';
 }
 
 const transactionGettersOf = oncePer(({ members }: ApiType): string[] =>
@@ -159,7 +172,8 @@ export const undefinedGroup: Check = ({ report }) => {
     operation(event) {
       const { method, state, site, invocation } = event;
       const [shape] = method.takes ?? [];
-      const [options] = shape?.is === 'object' && 'consumerGroupId' in shape.fields ? invocation.args : [];
+      if (shape?.is !== 'object' || !('consumerGroupId' in shape.fields)) return;
+      const [options] = invocation.args;
       const offsets = options && state.heap.get(options);
       if (!offsets) return;
       const group = offsets.fields.get('consumerGroupId');
@@ -173,12 +187,9 @@ export const undefinedGroup: Check = ({ report }) => {
 
 export const invalidCall: Check = ({ interpreter, report }) => ({
   called(event) {
-    const {
-      method: { operation },
-      client,
-      type,
-      invocation: { site },
-    } = event;
+    const { method, client, type, invocation } = event;
+    const { operation } = method;
+    const { site } = invocation;
     if (operation === undefined || operation === 'create') return;
     const usesGetter = (): boolean =>
       useOfClientMember(interpreter, transactionGettersOf(typeOf(client, type))) !== undefined;
@@ -193,6 +204,7 @@ export const invalidCall: Check = ({ interpreter, report }) => ({
     }
   },
   calledForeign({ client, type, name, invocation: { state, site, code } }, operation) {
+    // `tx.flush?.()`, `if (tx.flush) tx.flush()`, or a method that the program adds itself.
     const isGuarded =
       code?.isOptional === true ||
       state.facts.some(({ term }) => mentions(term, name)) ||

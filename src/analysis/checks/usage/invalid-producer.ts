@@ -17,7 +17,7 @@ import type { Interpreter } from '../../engine/interpreter.js';
 import { differsPerProcess } from '../../engine/calls/skipped-results.js';
 import { isArgument } from '../../engine/entry-points/invoke.js';
 import type { Location } from '../../ir/instructions.js';
-import type { Creation } from '../../kafka/events.js';
+import type { ClientCall, Creation } from '../../kafka/events.js';
 import { firstSetting, settingIn, type Setting } from '../../kafka/settings-reader.js';
 import { durationOf, LONGEST_TRANSACTION } from '../../models/events.js';
 import { hasTestName } from '../../project/test-files.js';
@@ -36,6 +36,15 @@ interface SettingsReview {
   readonly problems: readonly Problem[];
 }
 
+/** A producer, with a review of its settings for each path on which it is created. */
+interface CreatedProducer {
+  readonly creation: Creation;
+  /** The facts of the first of those paths. */
+  readonly facts: State['facts'];
+  readonly reviews: SettingsReview[];
+}
+
+/** The delivery timeouts that exceed the transaction's timeout. */
 function longTimeouts(
   interpreter: Interpreter,
   { client, state, settings, topicSettings = settings, at }: Creation,
@@ -46,25 +55,48 @@ function longTimeouts(
   const given = limits?.find((setting) => setting !== 'absent');
   if (!limits || given === 'unknown') return [];
   const limit = given ? durationOf(given.value) : LONGEST_TRANSACTION;
-  return ['message.timeout.ms', 'delivery.timeout.ms'].flatMap((setting) => {
+
+  const problems: Problem[] = [];
+  for (const setting of ['message.timeout.ms', 'delivery.timeout.ms']) {
     const timeout = firstSetting(interpreter, state, topicSettings, [setting]);
-    return typeof timeout === 'object' && durationOf(timeout.value) > limit
-      ? { detail: 'long-timeout', at: timeout.written ?? at, quoted: { setting, limit: String(limit) } }
-      : [];
-  });
+    if (typeof timeout === 'object' && durationOf(timeout.value) > limit) {
+      problems.push({
+        detail: 'long-timeout',
+        at: timeout.written ?? at,
+        quoted: { setting, limit: String(limit) },
+      });
+    }
+  }
+  return problems;
 }
 
-function verdictOf(interpreter: Interpreter, creation: Creation): SettingsReview {
+/** Finds an id under a key that this client refuses or, if `isAbsent`, under the key of another client. */
+function misplacedId(
+  interpreter: Interpreter,
+  { client, state, settings, path, at }: Creation,
+  isAbsent: boolean,
+  further: string,
+): Problem | undefined {
+  const { idKeys, refusedIdKeys = [] } = profileOf(client).transactional;
+  const keysOfAllClients = isAbsent ? profiles.flatMap(({ transactional }) => transactional.idKeys) : [];
+  for (const key of [...refusedIdKeys, ...keysOfAllClients]) {
+    const stray = settings[0] && settingIn(interpreter, state, settings[0], [...path, ...key]);
+    if (typeof stray !== 'object') continue;
+    const quoted = { setting: key.join('.'), key: idKeys[0]?.join('.') ?? '', further };
+    return { detail: 'misplaced-id', at: stray.written ?? at, quoted };
+  }
+  return undefined;
+}
+
+const spellSetting = ({ path, value }: { path: readonly string[]; value: unknown }): string =>
+  `${path.join('.')}: ${String(value)}`;
+
+function reviewSettings(interpreter: Interpreter, creation: Creation): SettingsReview {
   const { client, state, settings, path, at } = creation;
-  const {
-    idKeys,
-    refusedIdKeys = [],
-    required,
-    toReuseId = {},
-    randomByDefault,
-  } = profileOf(client).transactional;
+  const { idKeys, required, toReuseId = {}, randomByDefault } = profileOf(client).transactional;
   const read = (key: readonly string[]): Setting =>
     firstSetting(interpreter, state, settings, [...path, ...key]);
+
   const ids = idKeys.map(read);
   const isAbsent = ids.every((id) => id === 'absent');
   const unset = Object.entries(toReuseId).filter(([key]) => read([key]) === 'absent');
@@ -78,27 +110,21 @@ function verdictOf(interpreter: Interpreter, creation: Creation): SettingsReview
       typeof given === 'object' && given.value.kind === 'constant' && given.value.value !== setting.value;
     return isWrong ? { ...setting, written: given.written } : [];
   });
+
   // These are not reported until the producer has an id, so the report about the id lists them.
-  const further = [...missing, ...wrong]
-    .map(({ path: key, value }) => `${key.join('.')}: ${String(value)}`)
-    .concat(forReuse)
-    .join(', ');
-  const strayKeys = isAbsent ? profiles.flatMap(({ transactional }) => transactional.idKeys) : [];
-  for (const key of [...refusedIdKeys, ...strayKeys]) {
-    const stray = settings[0] && settingIn(interpreter, state, settings[0], [...path, ...key]);
-    if (typeof stray !== 'object') continue;
-    const quoted = { setting: key.join('.'), key: idKeys[0]?.join('.') ?? '', further };
-    return { hasId: true, problems: [{ detail: 'misplaced-id', at: stray.written ?? at, quoted }] };
-  }
+  const further = [...missing, ...wrong].map(spellSetting).concat(forReuse).join(', ');
+  const misplaced = misplacedId(interpreter, creation, isAbsent, further);
+  if (misplaced) return { hasId: true, problems: [misplaced] };
   if (isAbsent) {
     const detail = randomByDefault ? 'random-by-default' : 'no-id';
     return { hasId: false, problems: [{ detail, at, quoted: { further } }] };
   }
-  const problems = ids.flatMap((id): Problem[] =>
-    typeof id === 'object' && differsPerProcess(interpreter, state, id.value)
-      ? [{ detail: 'random-id', at: id.written ?? at, quoted: { further: forReuse.join(', ') } }]
-      : [],
-  );
+
+  const problems: Problem[] = [];
+  for (const id of ids) {
+    if (typeof id !== 'object' || !differsPerProcess(interpreter, state, id.value)) continue;
+    problems.push({ detail: 'random-id', at: id.written ?? at, quoted: { further: forReuse.join(', ') } });
+  }
   // The settings for reusing an id are not needed with a random id, which has never been used before.
   if (forReuse.length > 0 && problems.length === 0) {
     problems.push({ detail: 'fenced-on-restart', at, quoted: { settings: forReuse.join(', ') } });
@@ -110,13 +136,14 @@ function verdictOf(interpreter: Interpreter, creation: Creation): SettingsReview
       quoted: { setting: key.join('.'), value: String(value) },
     });
   }
+
   const last = missing.at(-1);
-  // The message shows `setting: value`. To list several, all but the last value go into `setting`, such as
-  // `a: 1, b`.
-  const setting = missing
-    .map((one) => (one === last ? one.path.join('.') : `${one.path.join('.')}: ${String(one.value)}`))
-    .join(', ');
-  if (last) problems.push({ detail: 'setting', at, quoted: { setting, value: String(last.value) } });
+  if (last) {
+    // The message shows `setting: value`. To list several, all but the last value go into `setting`, such as
+    // `a: 1, b`.
+    const setting = [...missing.slice(0, -1).map(spellSetting), last.path.join('.')].join(', ');
+    problems.push({ detail: 'setting', at, quoted: { setting, value: String(last.value) } });
+  }
   problems.push(...longTimeouts(interpreter, creation));
   return { hasId: ids.some((id) => typeof id === 'object'), problems };
 }
@@ -138,103 +165,122 @@ export function hasUnknownSettings(
   return keys.some((key) => firstSetting(interpreter, state, settings, [...path, ...key]) === 'unknown');
 }
 
+/** Whether an init or a begin may be given the options for reusing an id. */
+function mayGetReuseOptions(interpreter: Interpreter, { client, invocation }: ClientCall): boolean {
+  const [options] = invocation.args;
+  if (!options || options.kind === 'closure') return false;
+  return Object.keys(profileOf(client).transactional.toReuseId ?? {}).some(
+    (key) => settingIn(interpreter, invocation.state, options, [key]) !== 'absent',
+  );
+}
+
 export const invalidProducer: Check = ({ interpreter, report }) => {
-  /** The verdict of each path on which a producer is made. */
-  const made = new Map<Value, { creation: Creation; facts: State['facts']; verdicts: SettingsReview[] }>();
+  const made = new Map<Value, CreatedProducer>();
+  /** The first call that starts transactions on each producer. */
   const begins = new Map<Value, Site>();
+  /** The values that are put in a collection or a field. */
   const stored = new Set<Value>();
   /**
    * The producers whose init or begin call may be given the options for reusing an id, so that their settings
    * need not have them.
    */
   const initialisedWithOptions = new Set<Value>();
-  /** Whether a test chooses between a producer and one with an id, and a path may have only the latter. */
-  const isOfOtherMode = (producer: Value, { facts }: State, site: Site): boolean => {
-    const { facts: own = [], verdicts = [] } = made.get(producer) ?? {};
-    const others = [...made.values()].flatMap((other) => (other.verdicts[0]?.hasId ? other.facts : []));
-    const mode = own.find(({ term, holds }) =>
-      others.some((one) => one.term === term && one.holds !== holds),
+  const isInLintedFile = ({ file }: Location): boolean => file === interpreter.project.linted.file;
+
+  /**
+   * Whether a path may never have this producer, because a test chooses between it and one with an id:
+   * `isTransactional ? kafka.producer({ transactionalId }) : kafka.producer()`.
+   */
+  function isOfOtherMode(producer: Value, { facts }: State, site: Site): boolean {
+    const { facts: factsAtCreation = [], reviews = [] } = made.get(producer) ?? {};
+    if (reviews[0]?.hasId) return false;
+    const factsWithId = [...made.values()].flatMap((other) => (other.reviews[0]?.hasId ? other.facts : []));
+    const mode = factsAtCreation.find(({ term, holds }) =>
+      factsWithId.some((fact) => fact.term === term && fact.holds !== holds),
     );
+    if (!mode) return false;
+
+    // A test before the begin may select the other mode, unless it is known to select this one.
     const tests = facts.filter(({ term }) => !isArgument(term, site));
-    const isOwnMode = tests.some(({ term, holds }) => term === mode?.term && holds === mode.holds);
-    return mode !== undefined && !verdicts[0]?.hasId && tests.length > 0 && !isOwnMode;
-  };
+    return tests.length > 0 && !tests.some(({ term, holds }) => term === mode.term && holds === mode.holds);
+  }
+
+  /**
+   * One class may wrap a transactional producer in one instance and a non-transactional one in another, so
+   * its begin proves nothing about either.
+   */
+  const isSharedBegin = (producer: Value, { at }: Site): boolean =>
+    [...begins].some(
+      ([other, site]) =>
+        made.get(other)?.creation.site.at !== made.get(producer)?.creation.site.at &&
+        site.at === at &&
+        site.chain.length === 1,
+    );
+
+  /** Whether code that was not seen may get a producer of this file, and begin its transactions. */
+  function isProvided(producer: Value, creation: Site): boolean {
+    if (!isInLintedFile(creation.at)) return false;
+    // `producers.get(partition).transaction()` may get any producer that another function has stored.
+    const mayBeLookedUp = stored.has(producer) && [...begins.keys()].some((begun) => !made.has(begun));
+    return mayBeLookedUp || isExportedOrReturned(interpreter, producer);
+  }
+
+  /** The reviews of the paths on which a producer is meant for transactions. */
+  function transactionalReviewsOf(producer: Value, { creation, reviews }: CreatedProducer): SettingsReview[] {
+    const begin = begins.get(producer);
+    const withId = reviews.filter(({ hasId }) => hasId);
+    // An id shows that purpose even if the transactions begin in another file.
+    if (withId.length > 0) return begin || isProvided(producer, creation.site) ? withId : [];
+    return begin && !isSharedBegin(producer, begin) ? reviews : [];
+  }
+
+  function reportProblems(producer: Value, created: CreatedProducer): void {
+    const { client, site } = created.creation;
+    const begin = begins.get(producer);
+    const reviews = transactionalReviewsOf(producer, created);
+    for (const { detail, at, quoted = {} } of reviews[0]?.problems ?? []) {
+      // In a test file, a new id for each run is intended.
+      if (detail === 'random-id' && hasTestName(site.at.file)) continue;
+      if (detail === 'fenced-on-restart' && initialisedWithOptions.has(producer)) continue;
+      const isOnEveryPath = reviews.every(({ problems }) =>
+        problems.some((other) => other.detail === detail),
+      );
+      if (!isOnEveryPath) continue;
+
+      const isRemote = at && !isInLintedFile(at) && !isInLintedFile(site.at);
+      report({
+        kind: 'invalid-producer',
+        detail,
+        site: (isRemote && begin ? begin : site).beside(at),
+        client,
+        operation: 'create',
+        call: site,
+        related: begin,
+        quoted,
+      });
+    }
+  }
+
   return {
     created(creation) {
-      const entry = made.get(creation.created) ?? { creation, facts: creation.state.facts, verdicts: [] };
-      entry.verdicts.push(verdictOf(interpreter, creation));
+      const entry = made.get(creation.created) ?? { creation, facts: creation.state.facts, reviews: [] };
+      entry.reviews.push(reviewSettings(interpreter, creation));
       made.set(creation.created, entry);
     },
-    called({ method, client, producer, invocation: { site, state, args } }) {
-      const [options] = args;
-      if (
-        (method.operation === 'begin' || method.operation === 'init') &&
-        options &&
-        options.kind !== 'closure' &&
-        Object.keys(profileOf(client).transactional.toReuseId ?? {}).some(
-          (key) => settingIn(interpreter, state, options, [key]) !== 'absent',
-        )
-      ) {
-        initialisedWithOptions.add(producer);
-      }
-      const isStart =
-        method.operation === 'begin' ||
-        (method.operation === 'init' && profileOf(client).behaviour.initialisedBy === 'init');
+    called(call) {
+      const { method, client, producer, invocation } = call;
+      if (method.operation !== 'begin' && method.operation !== 'init') return;
+      if (mayGetReuseOptions(interpreter, call)) initialisedWithOptions.add(producer);
+
+      const isStart = method.operation === 'begin' || profileOf(client).behaviour.initialisedBy === 'init';
       if (!isStart || begins.has(producer)) return;
-      if (!isOfOtherMode(producer, state, site)) begins.set(producer, site);
+      if (!isOfOtherMode(producer, invocation.state, invocation.site)) begins.set(producer, invocation.site);
     },
     retained(state, value) {
       for (const part of [value, ...(state.get(value)?.fields.values() ?? [])]) stored.add(part);
     },
     finish() {
-      // One class may wrap a transactional producer in one instance and a non-transactional one in another,
-      // so its begin proves nothing about either.
-      const isSharedBegin = (producer: Value, { at }: Site): boolean =>
-        [...begins].some(
-          ([other, site]) =>
-            made.get(other)?.creation.site.at !== made.get(producer)?.creation.site.at &&
-            site.at === at &&
-            site.chain.length === 1,
-        );
-      // `producers.get(partition).transaction()` may get any producer that another function has stored.
-      const isLookedUp = [...begins.keys()].some((producer) => !made.has(producer));
-      for (const [
-        producer,
-        {
-          creation: { client, site },
-          verdicts,
-        },
-      ] of made) {
-        const begin = begins.get(producer);
-        // A producer that has a transactional id and is exported or returned is meant for transactions, even
-        // if they begin in another file.
-        const isProvided =
-          site.at.file === interpreter.project.linted.file &&
-          ((isLookedUp && stored.has(producer)) || isExportedOrReturned(interpreter, producer));
-        const withId = verdicts.filter(({ hasId }) => hasId);
-        const relevant =
-          withId.length > 0 ? withId : begin && !isSharedBegin(producer, begin) ? verdicts : [];
-        for (const { detail, at, quoted = {} } of begin || isProvided ? (relevant[0]?.problems ?? []) : []) {
-          // In a test file, a new id for each run is intended.
-          if (detail === 'random-id' && hasTestName(site.at.file)) continue;
-          if (detail === 'fenced-on-restart' && initialisedWithOptions.has(producer)) continue;
-          if (!relevant.every(({ problems }) => problems.some((other) => other.detail === detail))) continue;
-          const isRemote =
-            at &&
-            at.file !== interpreter.project.linted.file &&
-            site.at.file !== interpreter.project.linted.file;
-          report({
-            kind: 'invalid-producer',
-            detail,
-            site: (isRemote && begin ? begin : site).beside(at),
-            client,
-            operation: 'create',
-            call: site,
-            related: begin,
-            quoted,
-          });
-        }
-      }
+      for (const [producer, created] of made) reportProblems(producer, created);
     },
   };
 };

@@ -36,21 +36,27 @@ export const neverBegins: Check = ({ interpreter, report }) => {
    * transaction.
    */
   const idle = new Set<Value>();
-  const beginners = new Set<Entry | undefined>();
+  const beginningEntries = new Set<Entry | undefined>();
   /** The entry points that send without a transaction. Their offsets are part of the same mistake. */
-  const senders = new Set<Entry | undefined>();
+  const sendingEntries = new Set<Entry | undefined>();
   const sendsInTransaction = new Set<Site>();
-  const mayBeginElsewhere = (entry: Entry | undefined): boolean =>
-    behaviourOf(entry).consumes && beginners.has(entry)
-      ? beginners.size > 1
-      : beginners.size > 0 || namesBegin(linted.main);
+
+  function mayBeginElsewhere(entry: Entry | undefined): boolean {
+    // A begin in another branch of the same consumer callback does not count.
+    if (behaviourOf(entry).consumes && beginningEntries.has(entry)) return beginningEntries.size > 1;
+    return beginningEntries.size > 0 || namesBegin(linted.main);
+  }
+
   /** Whether a public field, or a variable of another file, holds a producer. */
   const isHeldForOthers = (producer: Value): boolean =>
-    [...interpreter.shared].some(([address, { fields, items, prototype }]) =>
-      prototype
-        ? [...fields].some(([name, value]) => value === producer && !linted.privateFields.has(name))
-        : items.includes(producer) && 'site' in address && address.site?.at.file !== linted.file,
-    );
+    [...interpreter.shared].some(([address, { fields, items, prototype }]) => {
+      // An instance of a class.
+      if (prototype) {
+        return [...fields].some(([name, value]) => value === producer && !linted.privateFields.has(name));
+      }
+      return items.includes(producer) && 'site' in address && address.site?.at.file !== linted.file;
+    });
+
   return {
     created(creation) {
       const { client, site, created } = creation;
@@ -62,7 +68,7 @@ export const neverBegins: Check = ({ interpreter, report }) => {
     operation(event) {
       const { operation, producer, session, site } = event;
       const { entry } = interpreter;
-      if (operation === 'begin') beginners.add(entry);
+      if (operation === 'begin') beginningEntries.add(entry);
       if (session.phase !== 'unknown') {
         sendsInTransaction.add(site);
         return;
@@ -73,8 +79,8 @@ export const neverBegins: Check = ({ interpreter, report }) => {
         mayBeginElsewhere(entry) ||
         isExportedOrReturned(interpreter, producer) ||
         isHeldForOthers(producer);
-      if (operation === 'send') senders.add(entry);
-      const isRefused = operation === 'send' || (operation === 'sendOffsets' && !senders.has(entry));
+      if (operation === 'send') sendingEntries.add(entry);
+      const isRefused = operation === 'send' || (operation === 'sendOffsets' && !sendingEntries.has(entry));
       if (isRefused && idle.has(producer)) {
         report({ ...about(event), kind: 'invalid-order', detail: 'no-transaction', unless });
       }

@@ -27,37 +27,49 @@ import { exportedBy, isExportedOrReturned } from '../queries/exits.js';
 
 /** The fields that hold a producer, if all are private and are only read to call its methods. */
 function privateFieldsOf({ shared, project: { linted } }: Interpreter, producer: Value): string[] {
-  const names = [...shared.values()].flatMap(({ fields, items }) =>
-    [...fields, ...items.entries()].flatMap(([name, value]) => (value === producer ? String(name) : [])),
-  );
+  const names: string[] = [];
+  for (const { fields, items } of shared.values()) {
+    for (const [name, value] of [...fields, ...items.entries()]) {
+      if (value === producer) names.push(String(name));
+    }
+  }
   const isReceiver = (node: Node): boolean =>
     node.users.every(({ code, sources }) => code.op === 'call' && sources.get(code.receiver) === node);
-  const isPrivate =
-    names.length > 0 &&
-    names.every((name) => linted.privateFields.has(name)) &&
-    linted.functions
-      .flatMap((fn) => nodesOf(fn, linted))
-      .filter(({ code }) => code.op === 'load' && names.includes(constantKeyOf(code.key) ?? ''))
-      .every(isReceiver);
-  return isPrivate ? names : [];
+  if (names.length === 0 || !names.every((name) => linted.privateFields.has(name))) return [];
+
+  const reads = linted.functions
+    .flatMap((fn) => nodesOf(fn, linted))
+    .filter(({ code }) => code.op === 'load' && names.includes(constantKeyOf(code.key) ?? ''));
+  return reads.every(isReceiver) ? names : [];
 }
 
 /** Whether other code can call no function, such as `getProducer()`, that creates the producer of a send. */
 function isCreatedPrivately({ interpreter, producer, site }: OperationEvent): boolean {
   const { functions, variables } = interpreter.project.linted;
-  const exported = [...exportedBy(interpreter)].flatMap((value) =>
-    value.kind === 'closure' ? value.fn : [],
-  );
-  return (producer.kind === 'term' ? (producer.site?.chain ?? []) : []).every(({ at, caller }) => {
-    const fn = functions.findLast((one) => contains(one.at, at));
+  const exported = [...exportedBy(interpreter)]
+    .filter((value) => value.kind === 'closure')
+    .map(({ fn }) => fn);
+  const callsToCreation = producer.kind === 'term' ? (producer.site?.chain ?? []) : [];
+  return callsToCreation.every(({ at, caller }) => {
+    // The entry point, and any other function that the send is in too, is no such getter.
     if (!caller?.caller || site.chain.includes(caller)) return true;
+    const fn = functions.findLast((candidate) => contains(candidate.at, at));
+    if (!fn) return false;
+
     // Any other caller may have it connected, as in `connectWithRetry(getProducer())`.
-    const callers = functions.filter((one) =>
-      instructionsOf([one], 'call').some((call) => calleeNameOf(call) === fn?.name),
+    const users = functions.filter((user) =>
+      instructionsOf([user], 'call').some((call) => calleeNameOf(call) === fn.name),
     );
-    if (!fn || !callers.every((one) => namesBegin(one) || contains(one.at, caller.at))) return false;
+    if (!users.every((user) => namesBegin(user) || contains(user.at, caller.at))) return false;
     return fn.isPrivate || (variables.has(fn.name ?? '') && !exported.includes(fn));
   });
+}
+
+/** Whether the receiver of a `connect()` is something else than the producer that these fields hold. */
+function isOtherReceiver({ code }: Node, fields: readonly string[]): boolean {
+  const field = code.op === 'load' ? constantKeyOf(code.key) : undefined;
+  if (field !== undefined && fields.length > 0) return !fields.includes(field);
+  return looksLikeOtherClient(field ?? (code.op === 'read' ? code.variable.name : ''));
 }
 
 export const neverConnected: Check = ({ interpreter, report }) => {
@@ -69,7 +81,9 @@ export const neverConnected: Check = ({ interpreter, report }) => {
   const inRoutes = new Set<Value>();
   /** The uses on a path that has created the producer, as after `this.producer ??= create()`. */
   const firstSends = new Map<Value, OperationEvent>();
+  /** The producers that a statement at the top level creates itself. */
   const atTopLevel = new Set<Value>();
+  /** Those too that it creates through a function. */
   const atLoad = new Set<Value>();
   return {
     created({ created, site, path }) {
@@ -103,14 +117,13 @@ export const neverConnected: Check = ({ interpreter, report }) => {
         if (!found) continue;
         const fields = privateFieldsOf(interpreter, producer);
         const send = firstSends.get(producer);
-        const isAlone = inRoutes.has(producer) || (send !== undefined && isCreatedPrivately(send));
-        const isOwn = isAlone ? !isExportedOrReturned(interpreter, producer) : fields.length > 0;
-        const isOther = ({ code }: Node): boolean => {
-          const field = code.op === 'load' ? constantKeyOf(code.key) : undefined;
-          if (field !== undefined && fields.length > 0) return !fields.includes(field);
-          return looksLikeOtherClient(field ?? (code.op === 'read' ? code.variable.name : ''));
-        };
-        if (isOwn && !useOfClientMember(interpreter, ['connect'], undefined, isOther)) report(found);
+        const isSetUpHere = inRoutes.has(producer) || (send !== undefined && isCreatedPrivately(send));
+        const isPrivate = isSetUpHere ? !isExportedOrReturned(interpreter, producer) : fields.length > 0;
+        if (!isPrivate) continue;
+
+        // Code that was not executed may still connect it.
+        const isOther = (receiver: Node): boolean => isOtherReceiver(receiver, fields);
+        if (!useOfClientMember(interpreter, ['connect'], undefined, isOther)) report(found);
       }
     },
   };

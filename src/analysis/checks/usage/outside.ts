@@ -12,8 +12,17 @@
  *   await tx.commit();
  */
 import type { Site } from '../../domain/sites.js';
+import type { ClientCall } from '../../kafka/events.js';
 import { about, type Check, type CheckReport } from '../check.js';
+import type { DetailOf } from '../finding-kind.js';
 import { Transactions } from '../queries/places.js';
+
+/** How a call bypasses a transaction, if it does. */
+function bypassOf({ method }: ClientCall): DetailOf<'outside'> | undefined {
+  if (method.membership === 'rejects') return 'rejects';
+  if (method.membership === 'outside' || method.role === 'outside-send') return 'outside';
+  return method.role === 'consumer-commit' ? 'consumer' : undefined;
+}
 
 export const outside: Check = ({ report }) => {
   const transactions = new Transactions();
@@ -22,20 +31,25 @@ export const outside: Check = ({ report }) => {
     operation({ call }) {
       transactions.note(call);
     },
-    called({ method, client, producer, invocation: { state, site } }) {
-      const isSend =
-        method.membership === 'outside' || method.membership === 'rejects' || method.role === 'outside-send';
-      if ((!isSend && method.role !== 'consumer-commit') || state.errors.length > 0) return;
+    called(event) {
+      const { client, producer, invocation } = event;
+      const { state, site } = invocation;
+      const detail = bypassOf(event);
+      if (!detail || state.errors.length > 0) return;
+
+      const isSend = detail !== 'consumer';
       for (const { phase, isClosed, begin, producer: owner } of state.sessions) {
-        if (phase !== 'open' || isClosed || !begin || (isSend && owner !== producer)) continue;
-        const detail = isSend ? (method.membership === 'rejects' ? 'rejects' : 'outside') : 'consumer';
+        if (phase !== 'open' || isClosed || !begin) continue;
+        // A send bypasses only the transaction of its own producer.
+        if (isSend && owner !== producer) continue;
         const call = about({ client, operation: isSend ? 'send' : 'sendOffsets', site });
         found.set(site, { ...call, kind: 'outside', detail, offender: site, related: begin });
       }
     },
     finish() {
-      for (const [site, one] of found) {
-        report(one.detail === 'consumer' ? one : { ...one, site: transactions.callTo(site, one.related) });
+      for (const [site, finding] of found) {
+        if (finding.detail === 'consumer') report(finding);
+        else report({ ...finding, site: transactions.callTo(site, finding.related) });
       }
     },
   };

@@ -70,11 +70,13 @@ export const parallelSends: Check = ({ interpreter, report }) => {
     operation(event) {
       const { operation, state, site, client } = event;
       if (operation !== 'send' || state.errors.length > 0 || reported.has(site)) return;
-      const earlier = state.pending.find((one) => isSendInSameTransaction(one, event));
+      const earlier = state.pending.find((pending) => isSendInSameTransaction(pending, event));
       if (!earlier || !hasUnsafeParallelSends(client, interpreter.project.linted.file)) return;
       // The runner starts each send after the one before.
       if (isInRunner(event.call.begin)) return;
+
       const start = userSite(earlier.site);
+      // The calls that lead to this send, below the function that has started the earlier one.
       const calls = site.chain.filter((step) => !start.caller?.chain.includes(step));
       reported.add(site);
       report({

@@ -20,7 +20,7 @@ import { fieldNameOf, constantTextOf, type Shape, type Term, type Value } from '
 import type { Interpreter } from '../../engine/interpreter.js';
 import { clusterOf, idsOf } from '../../kafka/creations.js';
 import type { Creation } from '../../kafka/events.js';
-import { about, type Check } from '../check.js';
+import { about, setIfUnanimous, type Check } from '../check.js';
 
 type Runner = Term & { readonly site: Site; readonly shape: Extract<Shape, { is: 'runner' }> };
 
@@ -74,9 +74,6 @@ export const rivalRunners: Check = ({ interpreter, report }) => {
   /** Each runner that has a rival, with that rival. */
   const rivals = new Map<Runner, Runner>();
 
-  const note = (key: Value | undefined, identity: string | undefined): void => {
-    identities.set(key, !identities.has(key) || identities.get(key) === identity ? identity : undefined);
-  };
   const identityOfRunner = (runner: Runner): string | undefined =>
     identities.get(identities.has(runner) ? runner : runner.args[0]);
   const isClosedUnder = (runner: Runner, site: Site): boolean =>
@@ -87,22 +84,27 @@ export const rivalRunners: Check = ({ interpreter, report }) => {
     a.site.at !== b.site.at ||
     entrySiteOf(a.site) === entrySiteOf(b.site) ||
     (isTopLevel(a) && isTopLevel(b));
-  const isOwn = ({ site }: Runner): boolean => entrySiteOf(site).at.file === interpreter.project.linted.file;
+  const isOfLintedFile = ({ site }: Runner): boolean =>
+    entrySiteOf(site).at.file === interpreter.project.linted.file;
 
   function compare(a: Runner, b: Runner): void {
     const identity = identityOfRunner(a);
     if (a === b || identity === undefined || identity !== identityOfRunner(b)) return;
     // Two runners of one imported file are reported there.
-    if (!isOwn(a) && entrySiteOf(a.site).at.file === entrySiteOf(b.site).at.file) return;
-    const isFirst = isOwn(a) === isOwn(b) ? a.site.id < b.site.id : isOwn(b);
-    rivals.set(isFirst ? b : a, isFirst ? a : b);
+    if (!isOfLintedFile(a) && entrySiteOf(a.site).at.file === entrySiteOf(b.site).at.file) return;
+
+    // Report the runner of the linted file, or else the one whose site was reached later.
+    const reportsB = isOfLintedFile(a) === isOfLintedFile(b) ? a.site.id < b.site.id : isOfLintedFile(b);
+    if (reportsB) rivals.set(b, a);
+    else rivals.set(a, b);
   }
 
   return {
     created(creation) {
       const identity = identityOf(interpreter, creation);
-      note(creation.created, identity);
-      if (interpreter.entry?.callee.kind === 'closure') note(interpreter.entry.callee, identity);
+      setIfUnanimous(identities, creation.created, identity);
+      const factory = interpreter.entry?.callee;
+      if (factory?.kind === 'closure') setIfUnanimous(identities, factory, identity);
     },
     calledUnknown(callee, { site }) {
       const [runner] = callee.kind === 'term' && fieldNameOf(callee) === 'close' ? callee.args : [];
@@ -110,11 +112,8 @@ export const rivalRunners: Check = ({ interpreter, report }) => {
     },
     operation({ operation, runner, producer, site, state }) {
       if (operation !== 'begin' || !isRunner(runner)) return;
-      note(runner, identities.get(producer));
-      runnerOf.set(
-        producer,
-        !runnerOf.has(producer) || runnerOf.get(producer) === runner ? runner : undefined,
-      );
+      setIfUnanimous(identities, runner, identities.get(producer));
+      setIfUnanimous(runnerOf, producer, runner);
       if (!firstRuns.has(runner)) firstRuns.set(runner, site);
       for (const { producer: earlier } of state.sessions) {
         const other = runnerOf.get(earlier);
@@ -127,12 +126,15 @@ export const rivalRunners: Check = ({ interpreter, report }) => {
         const other = runnerOf.get(earlier);
         if (other) compare(other, runner);
       }
+
+      // Runners that stay in shared state exist together, even if no path runs both.
       const kept = [...new Set([...interpreter.shared.values()].flatMap(contentsOf).filter(isRunner))].filter(
         (runner) => !isClosedUnder(runner, runner.site),
       );
       for (const a of kept) for (const b of kept) if (canCoexist(a, b)) compare(a, b);
+
       for (const [runner, rival] of rivals) {
-        const site = isOwn(runner) ? reportedSiteOf(runner, rival) : firstRuns.get(runner);
+        const site = isOfLintedFile(runner) ? reportedSiteOf(runner, rival) : firstRuns.get(runner);
         const call = about({ client: runner.shape.client, operation: 'begin', site: rival.site });
         if (site) report({ ...call, kind: 'concurrent', detail: 'two-runners', site });
       }

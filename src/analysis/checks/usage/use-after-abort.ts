@@ -19,11 +19,11 @@
  *   }
  */
 import { isAccepted } from '../../../taxonomy/index.js';
-import { has, Status } from '../../domain/errors.js';
+import { has, Status, type ErrorRecord } from '../../domain/errors.js';
 import { looksLikeThrowing } from '../../name-guesses/control-flow.js';
 import type { Session } from '../../domain/sessions.js';
 import type { Site } from '../../domain/sites.js';
-import { newMark } from '../../domain/state.js';
+import { newMark, type State } from '../../domain/state.js';
 import { Flag, hasFlag, libraryNameOf, type Term, type Value } from '../../domain/values.js';
 import { mayReact } from '../../engine/calls/unknown-calls.js';
 import type { Invocation } from '../../engine/interpreter.js';
@@ -65,46 +65,58 @@ const mayLeave = (callee: Value, { code }: Invocation): boolean =>
 
 const isAborted = ({ phase }: Session): boolean => phase === 'aborted' || phase === 'aborting';
 
+/** Whether unknown code that has got one of the errors may have thrown it, or an undecided test may have. */
+const mayHaveThrown = ({ marks, errors }: State): boolean =>
+  (marks & TESTED) !== 0 ||
+  errors.some((error) => has(error, Status.Surfaced) || certainOrigins(error).length === 0);
+
+/** Whether an error has led to an abort, or is that abort's own. */
+const belongsToAbort = (error: ErrorRecord, abort: Site): boolean =>
+  error.abort === abort || error.origins.some(({ site }) => site === abort);
+
 export const useAfterAbort: Check = ({ interpreter, fates, report }) => {
   /**
    * The aborts after which some path begins again. An undecided test, such as `count % 100 === 0`, may always
    * choose that path.
    */
   const restarted = new Set<Site>();
-  const judge = (event: OperationEvent): void => {
+
+  function reportUse(event: OperationEvent, error: ErrorRecord, abort: Site): void {
+    const { operation, state } = event;
+    const isRetry = relationOf(error, event) === 'retry';
+    const mayBeSkipped = mayHaveThrown(state) || ((state.marks & MAY_HAVE_LEFT) !== 0 && !isRetry);
+    const mayBeGuarded = (state.marks & GUARDED) !== 0 || (operation === 'commit' && mayBeSkipped);
+    // A test can limit the retries of a failed commit, but cannot make a commit valid after the abort. Nor
+    // can the begin of the next batch, which follows the last retry.
+    const retriesCommit = isRetry && operation === 'commit';
+    if (mayBeGuarded && !retriesCommit) return;
+    if (!belongsToAbort(error, abort) || !waitsFor(abort, event)) return;
+
+    for (const origin of certainOrigins(error)) {
+      report({
+        ...about(event),
+        kind: 'invalid-order',
+        detail: 'after-abort',
+        related: abort,
+        origin,
+        // A wrapper may send other records, such as a dead letter, outside of a transaction.
+        holdsForAnyClient: !mayBeSkipped && (operation !== 'send' || isRetry),
+        unless: () => (restarted.has(abort) && !retriesCommit) || fates.possibleExitAfter(origin),
+      });
+    }
+  }
+
+  function judge(event: OperationEvent): void {
     const { operation, state, session } = event;
-    const { end, isEscaped, isClosed } = session;
-    if (!isAborted(session) || !end || isEscaped || isClosed) return;
-    if (operation === 'begin' && state.errors.length > 0) restarted.add(end);
+    const { end: abort, isEscaped, isClosed } = session;
+    if (!isAborted(session) || !abort || isEscaped || isClosed) return;
+    if (operation === 'begin' && state.errors.length > 0) restarted.add(abort);
     if (operation === 'init' || isAccepted('aborted', operation)) return;
     if (fates.isStopping(state)) return;
-    // Unknown code that has got one of the errors may have thrown it, or an undecided test may have.
-    const mayHaveThrown =
-      (state.marks & TESTED) !== 0 ||
-      state.errors.some((error) => has(error, Status.Surfaced) || certainOrigins(error).length === 0);
-    for (const error of state.errors) {
-      const isRetry = relationOf(error, event) === 'retry';
-      const mayBeSkipped = mayHaveThrown || ((state.marks & MAY_HAVE_LEFT) !== 0 && !isRetry);
-      const mayBeGuarded = (state.marks & GUARDED) !== 0 || (operation === 'commit' && mayBeSkipped);
-      // A test can limit the retries of a failed commit, but none makes one right after the abort. Nor does
-      // the begin of the next batch, which follows the last retry.
-      const retriesCommit = isRetry && operation === 'commit';
-      if (mayBeGuarded && !retriesCommit) continue;
-      const hasAborted = error.abort === end || error.origins.some(({ site }) => site === end);
-      for (const origin of hasAborted && waitsFor(end, event) ? certainOrigins(error) : []) {
-        report({
-          ...about(event),
-          kind: 'invalid-order',
-          detail: 'after-abort',
-          related: end,
-          origin,
-          // A wrapper may send other records, such as a dead letter, outside of a transaction.
-          holdsForAnyClient: !mayBeSkipped && (operation !== 'send' || isRetry),
-          unless: () => (restarted.has(end) && !retriesCommit) || fates.possibleExitAfter(origin),
-        });
-      }
-    }
-  };
+
+    for (const error of state.errors) reportUse(event, error, abort);
+  }
+
   return {
     branched(state, test, { loopExit }) {
       if (loopExit || test.kind !== 'term' || test.taint !== 0 || !state.sessions.some(isAborted)) return;
