@@ -20,29 +20,32 @@ const THROWING_FUNCTIONS =
 const NOTIFYING_WORDS = /^(?:alert|alerting|alarm|incident|ticket|notifier|notification|pager|event)s?$/;
 
 /**
+ * `raise` and `error` can also mean telling someone. They do in `raiseAlert()` and `notifier.error()`, and
+ * in an awaited method, since a function that only throws has nothing to wait for.
+ */
+function looksLikeNotifying(name: string, owner: string, isAwaited: boolean): boolean {
+  if ([...wordsIn(name), ...wordsIn(owner)].some((word) => NOTIFYING_WORDS.test(word))) return true;
+  return isAwaited && owner !== 'this' && !/raise(?:Error|Exception)/.test(name);
+}
+
+/**
  * Whether a name says that a call may throw or exit, as `redirect()`, `assert.fail()` and `ctx.throw()` do.
  * Any other unknown call that does not get the error is assumed to return. This can remove a report of a
  * commit after an abort.
- *
- * `raise` and `error` can also mean telling someone. They do in `raiseAlert()` and `notifier.error()`, and
- * in an awaited method, since a function that only throws has nothing to wait for.
  */
 export function looksLikeThrowing(path: readonly string[], isAwaited = false): boolean {
   const [name = '', owner = 'this'] = path.slice(-2).reverse();
   // AdonisJS's `response.abort()` throws.
   if (owner === 'response' && name === 'abort') return true;
   if (looksLikeAnswer(path)) return false;
+
   const words = [...wordsIn(name), owner];
-  const notifies =
-    [...words, ...wordsIn(owner)].some((word) => NOTIFYING_WORDS.test(word)) ||
-    (isAwaited && owner !== 'this' && !/raise(?:Error|Exception)/.test(name));
-  return (
-    words.some((word) => THROWING_WORDS.test(word)) ||
-    (!notifies && (words.includes('raise') || name === 'error')) ||
-    (owner === 'this' && THROWING_FUNCTIONS.test(name)) ||
-    name.endsWith('OrFail') ||
-    recoveryNamedBy(path) !== undefined
-  );
+  if (words.some((word) => THROWING_WORDS.test(word)) || name.endsWith('OrFail')) return true;
+  if (owner === 'this' && THROWING_FUNCTIONS.test(name)) return true;
+
+  const mayRaise = words.includes('raise') || name === 'error';
+  if (mayRaise && !looksLikeNotifying(name, owner, isAwaited)) return true;
+  return recoveryNamedBy(path) !== undefined;
 }
 
 /**

@@ -15,13 +15,12 @@ export const looksLikeKafkaErrorTest = (words: string, seesOtherErrors: boolean)
 export const looksLikeTypeTest = (libraryName: string): boolean =>
   /:is(?:Error|String|Number|Nil|Object)$/.test(libraryName);
 
+const CLASSIFIERS =
+  /^(?:classify|categori[sz]e|(?:get)?(?:error)?category(?:of)?)(?:kafka)?(?:error|exception)?$/i;
+
 /** `isAbortable(error)` and `classify(error)` only test the error too. This can add a report. */
 export const looksLikeClassifier = (name: string): boolean =>
-  /^is[A-Z]/.test(name)
-    ? exceptionNamedBy(name) !== undefined
-    : /^(?:classify|categori[sz]e|(?:get)?(?:error)?category(?:of)?)(?:kafka)?(?:error|exception)?$/i.test(
-        name,
-      );
+  /^is[A-Z]/.test(name) ? exceptionNamedBy(name) !== undefined : CLASSIFIERS.test(name);
 
 /** The error that `errorIs(error, Abortable)` or `hasCode(error, 'PRODUCER_FENCED')` tests for. */
 export const errorAskedFor = (path: readonly string[], argument = ''): string | undefined =>
@@ -50,22 +49,32 @@ const OF_MESSAGING = /event|stream|messag|bus\b/i;
 /** Words that suggest another system, as in `DatabaseTimeoutError`. */
 const OF_OTHERS = /database|db(?![a-z])|sql|query|mongo|redis|http|fetch|(?<![a-z])lock/i;
 
-/** @param origin - The package and the name of an imported class, as in `got:TimeoutError`. */
+/**
+ * The errors that a class name or a code suggests: `TimeoutException` for `KafkaDeadlineError`.
+ *
+ * @param origin - The package and the name of an imported class, as in `got:TimeoutError`.
+ */
 export function exceptionsSaidBy(spelling: string, origin = ''): Exceptions {
   // A record that never left the client, as with a full queue, may be sent again.
   if (/(?:queue|buffer).?full|seriali[sz]|encod/i.test(spelling)) return undefined;
+
   const isOfClient = OF_CLIENT.test(`${origin} ${spelling}`);
+  const isProtocolStyle = /^[A-Z]+_[A-Z_]+$/.test(spelling);
   // `AuthorizationError` and `InvalidRequestError` are as likely to be the application's own.
-  const named = isOfClient || /^[A-Z]+_[A-Z_]+$/.test(spelling) ? exceptionNamedBy(spelling) : undefined;
+  const named = isOfClient || isProtocolStyle ? exceptionNamedBy(spelling) : undefined;
   if (named) return [named];
-  const isOfOthers = OF_OTHERS.test(spelling) || (origin.includes(':') && !OF_MESSAGING.test(origin));
-  if (isOfOthers && !isOfClient) return undefined;
-  return WORDS.find(([pattern]) => pattern.test(spelling))?.[1] ?? (isOfClient ? 'any' : undefined);
+
+  const isOfOtherPackage = origin.includes(':') && !OF_MESSAGING.test(origin);
+  if (!isOfClient && (isOfOtherPackage || OF_OTHERS.test(spelling))) return undefined;
+
+  const suggested = WORDS.find(([pattern]) => pattern.test(spelling))?.[1];
+  return suggested ?? (isOfClient ? 'any' : undefined);
 }
 
 /** A search may have other words too, as in `/abortable|concurrent/` and `includes('abortable state')`. */
 export const ABORTABLE_TEXT = /(?<!no[nt].{0,4}|un)abortable/i;
 
+/** The category that the words of a test suggest. */
 export const CATEGORY_WORDS: readonly (readonly [RegExp, Category | 'before-send'])[] = [
   [/queue.?full/i, 'before-send'],
   [/abort/i, 'producer-abortable'],
@@ -75,7 +84,9 @@ export const CATEGORY_WORDS: readonly (readonly [RegExp, Category | 'before-send
 
 /** How programs spell the flags of Kafka's errors, rightly or not. */
 export const FLAG_LIKE = /^(?:is)?(?:retr[iy]able|fatal|abortable|fenced|txnrequiresabort)$/i;
+/** How the clients' own error names and codes start. */
 export const NAME_LIKE = /^(?:KafkaJS|LibrdKafka|PLT_KFK_|ERR__)/;
+/** Words of the error names in Kafka's protocol, such as `PRODUCER_FENCED`. */
 export const TYPE_LIKE = /KAFKA|BROKER|PRODUCER|TRANSACTION|TXN|FENC|EPOCH|COORDINATOR|LEADER|GROUP_/;
 
 /** A caller whose text has such a word may test a Kafka error, and is never skipped. */

@@ -25,10 +25,11 @@ export const mentionsKafkaApi = (text: string): boolean =>
 export const mentionsProducer = (text: string): boolean => mentionsKafka(text) || /producer/i.test(text);
 
 /** Whether a text may begin a Kafka transaction, even if nothing in it identifies a client. */
-export const mayHaveUntracedBegin = (text: string, isKafkaProject: boolean): boolean =>
-  /\.\s*(?:transaction|beginTransaction)\b/.test(text) &&
-  (mentionsKafka(text) ||
-    (isKafkaProject && (mentionsProducer(text) || /\.\s*(?:send|produce)/i.test(text))));
+export function mayHaveUntracedBegin(text: string, isKafkaProject: boolean): boolean {
+  if (!/\.\s*(?:transaction|beginTransaction)\b/.test(text)) return false;
+  if (mentionsKafka(text)) return true;
+  return isKafkaProject && (mentionsProducer(text) || /\.\s*(?:send|produce)/i.test(text));
+}
 
 /**
  * Whether the code around a `transaction()` uses Kafka's words. A database rolls back where a producer
@@ -71,7 +72,7 @@ export const namesLibrdkafkaError = (text: string): boolean =>
   /\bisTxnRequiresAbort\b|\bERR__[A-Z]/.test(text);
 
 /** The names that JavaScript clients use, such as `KafkaProtocolError`, `AbortableError` and `abortable`. */
-const OWN_ERROR = /\bKafka\w*Error\b|AbortableError\b|(?:^|[.'"]|\bis)[aA]bortable\b/;
+const CLIENT_ERROR = /\bKafka\w*Error\b|AbortableError\b|(?:^|[.'"]|\bis)[aA]bortable\b/;
 
 /** Whether a name or a text has the name of an error that only Kafka has. */
-export const namesKafkaError = (text: string): boolean => KAFKA_ERROR.test(text) || OWN_ERROR.test(text);
+export const namesKafkaError = (text: string): boolean => KAFKA_ERROR.test(text) || CLIENT_ERROR.test(text);

@@ -1,6 +1,7 @@
 /* Guesses whether a call waits for a lock, in the process or in a database. */
 import { wordsIn } from './words.js';
 
+/** Tells the text of an SQL query from a method's name. */
 const isQuery = (nameOrQuery: string): boolean => /\s/.test(nameOrQuery);
 
 /**
@@ -11,7 +12,7 @@ export const looksLikeLock = (name: string): boolean =>
   /^(?:wait|take|once|setnx)$|^waitFor/i.test(name) ||
   wordsIn(name).some((word) => /(?<![bc])lock|^acquire$|mutex|semaphore|^leases?$/.test(word));
 
-/** So may a call with the argument `'SELECT pg_advisory_lock(1)'` or `'NX'`. */
+/** A call with the argument `'SELECT pg_advisory_lock(1)'` or `'NX'` may wait for a lock too. */
 export const looksLikeLockArgument = (text: string): boolean =>
   /(?<![bc-])lock(?!ed)|\bNX\b|FOR UPDATE(?! SKIP)/i.test(text);
 

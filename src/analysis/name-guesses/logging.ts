@@ -14,6 +14,15 @@ const SUPERVISING_WORDS =
 /** Any other `error('text')` may exit, answer a request, fail a job or end a stream. */
 const LOGGING_OWNERS = /^(?:ctx|context|runtime|app|diagnostics|diag|audit|journal|l|lg)$/;
 
+/** Whether a call is like `log()`, `anything.warn()`, `appLogger.write()` or `counter.add()`. */
+function isLoggerCall(name: string, owner: string | undefined): boolean {
+  if (owner === undefined) return LOG_FUNCTIONS.test(name);
+
+  const [verb = ''] = wordsIn(name);
+  const noun = wordsIn(owner).at(-1) ?? '';
+  return LOG_LEVELS.test(name) || LOGGERS.test(noun) || (MONITORS.test(noun) && RECORDING_VERBS.test(verb));
+}
+
 /**
  * Whether a name says that a call only records an error. This can add a report, because other unknown code is
  * assumed to handle an error that it receives.
@@ -33,16 +42,15 @@ export function loggingNamedBy(
     .slice(-2)
     .reverse()
     .map((part) => part.replace(/^#/, ''));
-  const [nameWords, ownerWords] = [wordsIn(name), wordsIn(owner ?? '')];
-  const [verb = '', noun = ''] = [nameWords[0], ownerWords.at(-1)];
-  const isOnLogger =
-    owner === undefined
-      ? LOG_FUNCTIONS.test(name)
-      : LOG_LEVELS.test(name) || LOGGERS.test(noun) || (MONITORS.test(noun) && RECORDING_VERBS.test(verb));
-  if (isOnLogger || RECORDING_METHODS.test(name) || name === 'noop') return 'always';
+  if (isLoggerCall(name, owner) || RECORDING_METHODS.test(name) || name === 'noop') return 'always';
 
+  const nameWords = wordsIn(name);
+  const ownerWords = wordsIn(owner ?? '');
   const words = [...ownerWords, ...nameWords];
   if (words.some((word) => SUPERVISING_WORDS.test(word) || RECOVERING_VERBS.test(word))) return undefined;
+
+  const [verb = ''] = nameWords;
+  const noun = ownerWords.at(-1) ?? '';
   const isErrorLine = nameWords.join() === 'error' && isLikeLogLine && LOGGING_OWNERS.test(noun);
   const isRecordingVerb = RECORDING_VERBS.test(verb) || /^(?:incr|decr)$/.test(verb);
   const isMetric = isRecordingVerb && words.some((word) => MONITORING_WORDS.test(word));
