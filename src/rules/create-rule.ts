@@ -117,10 +117,10 @@ export function createRule<
   FixIds extends string = never,
 >({ name, meta, messages, fixes, kinds, message, candidates }: RuleParts<MessageIds, Kind, FixIds>): Rule {
   const templates: Record<string, string> = { ...templatesOf(messages), ...fixes, remote: REMOTE };
-  const ownMessageOf = (finding: Finding): Message<MessageIds> => message(finding as Finding<Kind>);
+  const ruleMessageOf = (finding: Finding): Message<MessageIds> => message(finding as Finding<Kind>);
   const wordedMessageOf = (finding: Finding): FullMessage => {
-    const { messageId, about, data: own } = ownMessageOf(finding);
-    const words = { ...wordsOf(finding, about), ...own };
+    const { messageId, about, data: ruleWords } = ruleMessageOf(finding);
+    const words = { ...wordsOf(finding, about), ...ruleWords };
     const wording = wordingWith(messages[messageId], words);
     const data = textsOf(words);
     if (!finding.remote) return { ...wording, message: joined(wording), messageId, data };
@@ -131,7 +131,7 @@ export function createRule<
     const worded = wordedMessageOf(finding);
     return worded.message.length <= MAX_MESSAGE_LENGTH ? worded : wordedMessageOf(withFileNamesOnly(finding));
   };
-  const made = new WeakMap<Finding, Offer<FixIds>>();
+  const offered = new WeakMap<Finding, Offer<FixIds>>();
   // Not by ESLintUtils.RuleCreator, which clones a rule's options for every file.
   return {
     name,
@@ -151,15 +151,17 @@ export function createRule<
           const { sourceCode } = context;
           const analysis = analysisOf(sourceCode, context);
           const reported = reportedFindings(sourceCode, context);
-          const findings = reported.filter(({ kind }) => kinds.some((own) => own === kind));
+          const findings = reported.filter(({ kind }) => kinds.some((taken) => taken === kind));
           if (!analysis || findings.length === 0) return;
+
           const file = { reported, analysis, sourceCode };
           const offers = candidates && offersFor(findings, candidates, file, context);
           for (const finding of findings) {
             const offer = offers?.get(finding);
             const described = finding.describedAs ?? finding;
-            if (offer) made.set(finding, offer).set(described, offer);
+            if (offer) offered.set(finding, offer).set(described, offer);
             const { fix = null, suggest = [] } = offer ?? {};
+
             const loc = headOf(finding.node, sourceCode);
             const { messageId, data, ...texts } = messageOf(described);
             recordDiagnostic(sourceCode, {
@@ -186,12 +188,12 @@ export function createRule<
     },
     kinds,
     namedError(finding) {
-      const { messageId, about } = ownMessageOf(finding);
+      const { messageId, about } = ruleMessageOf(finding);
       return placeholdersIn(joined(messages[messageId])).includes('error')
         ? exampleOf(finding, about)?.error
         : undefined;
     },
-    offerFor: (finding) => made.get(finding),
+    offerFor: (finding) => offered.get(finding),
     fixText: (description) => descriptionText(templates[description.messageId] ?? '', description),
     text: (finding) => messageOf(finding.describedAs ?? finding).message,
     remedies: (finding) => remediesOf(messageOf(finding).help),

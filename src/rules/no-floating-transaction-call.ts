@@ -81,15 +81,15 @@ export const noFloatingTransactionCall = createRule({
   kinds: ['floating'],
   message(finding) {
     const { client, operation, hasRunner, detail } = finding;
-    // The runner waits for the calls of its work before it commits.
+    // The runner waits for the calls that its callback has made before it commits.
     const id = hasRunner && detail === 'before-end' ? 'dropped' : MESSAGE_IDS[detail];
-    const next = hasRunner
+    const advice = hasRunner
       ? 'Catch that error in the callback, and act on its `outcome`.'
       : withRecovery(finding, 'Catch that error in the callback');
     const givesHandle = operation === 'begin' && profileOf(client).behaviour.operationsOn === 'handle';
     return {
       messageId: id === 'neverAwaited' && givesHandle ? 'notYetBegun' : id,
-      data: { advice: next, wait: howToWait(finding) },
+      data: { advice, wait: howToWait(finding) },
     };
   },
   candidates: awaitFixes,

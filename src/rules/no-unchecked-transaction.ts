@@ -16,6 +16,8 @@ import { recordDiagnostic } from './messages/diagnostics.js';
 
 const name = 'no-unchecked-transaction';
 
+const BETWEEN_SENTENCES = /(?<=\.) (?=[A-Z])/;
+
 export const noUncheckedTransaction: Rule = {
   name,
   meta: {
@@ -40,7 +42,8 @@ export const noUncheckedTransaction: Rule = {
         for (const { at, cause } of uncheckedTransactionsOf(sourceCode, context)) {
           if (lines.has(at.line)) continue;
           lines.add(at.line);
-          const [problem = '', ...help] = cause.message.split(/(?<=\.) (?=[A-Z])/);
+
+          const [problem = '', ...help] = cause.message.split(BETWEEN_SENTENCES);
           const start = sourceCode.getLocFromIndex(at.start);
           // A call with a callback is underlined only on its first line.
           const lineEnd = at.start + (sourceCode.lines[start.line - 1]?.length ?? 0) - start.column;

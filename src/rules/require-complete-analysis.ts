@@ -80,27 +80,29 @@ export const requireCompleteAnalysis: Rule = {
     schema: [],
     messages: templatesOf(MESSAGES),
   },
-  create: (context) =>
-    isFileSkipped(context.sourceCode, context)
-      ? {}
-      : {
-          'Program:exit'() {
-            const { sourceCode } = context;
-            for (const limit of analysisOf(sourceCode, context)?.limits ?? []) {
-              const { kind, node, remote, isInCaller } = limit;
-              if (isInCaller) continue;
-              const head = node.type === T.Program ? undefined : headOf(node, sourceCode);
-              const start = head?.start ?? { line: 1, column: 0 };
-              recordDiagnostic(sourceCode, {
-                rule: name,
-                start,
-                ...textsOf(limit),
-                relativeTo: (folder) => textsOf({ ...limit, remote: placeRelativeTo(folder, remote) }),
-              });
-              context.report({ loc: head ?? start, messageId: kind, data: placeholdersOf(limit) });
-            }
-          },
-        },
+  create(context) {
+    const { sourceCode } = context;
+    if (isFileSkipped(sourceCode, context)) return {};
+    return {
+      'Program:exit'() {
+        for (const limit of analysisOf(sourceCode, context)?.limits ?? []) {
+          const { kind, node, remote, isInCaller } = limit;
+          if (isInCaller) continue;
+
+          // A limit of the whole file is reported at its start.
+          const head = node.type === T.Program ? undefined : headOf(node, sourceCode);
+          const start = head?.start ?? { line: 1, column: 0 };
+          recordDiagnostic(sourceCode, {
+            rule: name,
+            start,
+            ...textsOf(limit),
+            relativeTo: (folder) => textsOf({ ...limit, remote: placeRelativeTo(folder, remote) }),
+          });
+          context.report({ loc: head ?? start, messageId: kind, data: placeholdersOf(limit) });
+        }
+      },
+    };
+  },
   // It reports limits, not findings.
   kinds: [],
   text: () => '',

@@ -70,11 +70,10 @@ export function branchAdvice({ detail }: Finding): string | undefined {
 /** Advice for a flag that is never set. */
 export function flagAdvice(finding: Finding, flag: string): Advice {
   const { client, operation } = finding;
-  const own = flagMatching(
-    finding,
-    FLAG_MEANINGS.find((meaning) => meaning.test(flag)),
-  );
-  if (own !== undefined && own !== flag) return checkFlag(finding, own);
+  const meaning = FLAG_MEANINGS.find((pattern) => pattern.test(flag));
+  const synonym = flagMatching(finding, meaning);
+  if (synonym !== undefined && synonym !== flag) return checkFlag(finding, synonym);
+
   const { field } = errorSpellingOf('ProducerFencedException', client, operation) ?? {};
   if ((field !== 'code' && field !== 'type') || !neverOccurs(client, flag, true)) return REMOVE;
   if (ABORTABLE.test(flag)) return abortableAdvice(finding);
@@ -109,25 +108,37 @@ export function valueAdvice(finding: Finding, property: string, value: string | 
     layer !== undefined &&
     (isClass ? layer.classes.includes(String(value)) : layer.fields[property] === value);
   const variants = commonVariants(finding);
-  const { path } = finding.quoted ?? {};
-  if (variants.some(({ layers }) => matches(layers[0]))) {
-    // Without a path the spelling is right, but only another form of the call raises that error, such as one
-    // with a callback.
-    if (!path) return REMOVE;
-    return isChecked(finding, property, value)
-      ? covered('the error itself for it')
-      : `This error is not wrapped: check ${isClass ? '' : `\`${property}\` of `}the error itself.`;
-  }
+
+  if (variants.some(({ layers }) => matches(layers[0]))) return unwrappedAdvice(finding, property, value);
   if (isChecked(finding, property, value)) return covered('the nested error for it');
   if (variants.some(({ layers }) => matches(layers[1]))) {
     return isClass ? "Check the error's `cause`." : `Check \`cause.${property}\`.`;
   }
   if (variants.some(({ inner }) => inner?.some(matches))) return 'Search the nested errors with `findBy()`.';
+
   const near = typeof value === 'string' && !isClass ? nearSpelling(variants, property, value) : undefined;
-  const row = rowNamed(value);
-  const own = row && errorSpellingOf(row, finding.client, finding.operation);
-  const meant =
-    near ?? (own?.field === property && own.on !== 'cause' && own.on !== 'inner' ? own.name : undefined);
+  return respellingAdvice(finding, property, rowNamed(value), near);
+}
+
+/** Advice for a value that the caught error itself can have. */
+function unwrappedAdvice(finding: Finding, property: string, value: string | number): string {
+  // Without a path the spelling is right, but only another form of the call raises that error, such as one
+  // with a callback.
+  if (!finding.quoted?.['path']) return REMOVE;
+  if (isChecked(finding, property, value)) return covered('the error itself for it');
+  return `This error is not wrapped: check ${property === 'instanceof' ? '' : `\`${property}\` of `}the error itself.`;
+}
+
+/** Advice for a value that no error has. It may name a `row` of the taxonomy, or be a typo of `near`. */
+function respellingAdvice(
+  finding: Finding,
+  property: string,
+  row: RowId | undefined,
+  near: string | undefined,
+): string {
+  const spelling = row && errorSpellingOf(row, finding.client, finding.operation);
+  const isInSameField = spelling?.field === property && spelling.on === 'error';
+  const meant = near ?? (isInSameField ? spelling.name : undefined);
   if (meant !== undefined && isAlternative(finding.node, meant)) {
     return `Remove this comparison: the same condition already covers '${meant}'.`;
   }

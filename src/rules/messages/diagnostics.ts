@@ -57,12 +57,12 @@ const recorded = new WeakMap<object, Map<string, Diagnostic>>();
 
 type Identity = Pick<Diagnostic, 'rule' | 'start' | 'message'>;
 
-const keyOf = ({ rule, start, message }: Identity): string =>
+const diagnosticKeyOf = ({ rule, start, message }: Identity): string =>
   `${rule} ${start.line}:${start.column} ${message}`;
 
 export function recordDiagnostic(sourceCode: object, diagnostic: Diagnostic): void {
   const known = recorded.get(sourceCode) ?? new Map<string, Diagnostic>();
-  recorded.set(sourceCode, known.set(keyOf(diagnostic), diagnostic));
+  recorded.set(sourceCode, known.set(diagnosticKeyOf(diagnostic), diagnostic));
 }
 
 /**
@@ -70,4 +70,4 @@ export function recordDiagnostic(sourceCode: object, diagnostic: Diagnostic): vo
  * an invalid comment.
  */
 export const diagnosticOf = (sourceCode: object, identity: Identity): Diagnostic | undefined =>
-  recorded.get(sourceCode)?.get(keyOf(identity));
+  recorded.get(sourceCode)?.get(diagnosticKeyOf(identity));

@@ -44,8 +44,10 @@ const CODE_TABLES: Readonly<Record<ClientId, string | undefined>> = {
  * The expression for a constant such as `ERR__FENCED`. A code is a number, so the name alone invites a wrong
  * comparison.
  */
-export const constantAccess = (client: ClientId, name: string): string =>
-  [CODE_TABLES[client] ?? [], name].flat().join('.');
+export function constantAccess(client: ClientId, name: string): string {
+  const table = CODE_TABLES[client];
+  return table === undefined ? name : `${table}.${name}`;
+}
 
 /**
  * For each client that can repeat a commit or an abort, a test of `error` that is true only where that is
@@ -72,9 +74,10 @@ function spellingsOn(
   if (Object.keys(profileOf(client).modules).length === 0) return [];
   const constant = constantsOf(client).find(([, value]) => value === fields['code'])?.[0];
   if (constant !== undefined) {
-    return constant === LOCAL_CODES[row] || constant === 'ERR__MSG_TIMED_OUT' || Number(fields['code']) > 0
-      ? [{ field: 'code', name: constant, on }]
-      : [];
+    // A broker's code is positive. Most of librdkafka's own codes stand for many rows.
+    const namesRow =
+      constant === LOCAL_CODES[row] || constant === 'ERR__MSG_TIMED_OUT' || Number(fields['code']) > 0;
+    return namesRow ? [{ field: 'code', name: constant, on }] : [];
   }
   return (['type', 'apiId'] as const).flatMap((field) => {
     const name = fields[field];
@@ -118,7 +121,7 @@ export function errorNameAmong(
 ): string | undefined {
   const usual = errorSpellingOf(row, client, operation);
   const names = spellingsOf(variants, row, client).flatMap(({ name, on }) => (on === usual?.on ? name : []));
-  // Each kind of time-out is an error of its own. Another code for fencing would read like the one that is
+  // Each kind of timeout is an error of its own. Another code for fencing would read like the one that is
   // handled.
   return names.find((name) => name === usual?.name) ?? (row === 'TimeoutException' ? names[0] : undefined);
 }

@@ -32,13 +32,16 @@ function shortened(code: string): string {
  */
 export function titleData(template: string, { data = {}, conditions }: Description<string>): Data {
   const code = Object.fromEntries(Object.entries(data).map(([key, text]) => [key, shortened(text)]));
-  const about = (wanted: FixReason['risk']): string[] =>
+  const conditionsAbout = (wanted: FixReason['risk']): string[] =>
     conditions.filter(({ risk }) => risk === wanted).map(({ text, brief = text }) => brief);
-  const grave = [...about('records'), ...about('outage')];
-  const all = grave.length > 0 ? grave : about('other');
+  const grave = [...conditionsAbout('records'), ...conditionsAbout('outage')];
+  const candidates = grave.length > 0 ? grave : conditionsAbout('other');
+
+  // Drop one condition after another until the title fits.
   for (let count = MAX_TITLE_CONDITIONS; ; count--) {
-    const remaining = appended([...all.slice(0, count), ...(count < all.length ? [SEE_CHECK] : [])]);
-    const title = { ...code, remaining };
+    const sentences = candidates.slice(0, count);
+    if (count < candidates.length) sentences.push(SEE_CHECK);
+    const title = { ...code, remaining: appended(sentences) };
     if (count === 0 || filledIn(template, title).length <= MAX_TITLE_LENGTH) return title;
   }
 }

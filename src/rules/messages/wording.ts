@@ -12,6 +12,9 @@ import { errorNameAmong, RESUMABLE_TESTS } from './error-spelling.js';
 import { recoveryAdvice, recoveryAfterAbort, withRecovery } from './recovery-advice.js';
 import type { Advice } from './remedies.js';
 
+/** These only lead to an operation, as in `send.call(producer)`, and are not its name. */
+const INDIRECT_CALLS: readonly string[] = ['call', 'apply', 'then', 'catch', 'map', 'forEach', 'on'];
+
 /** The errors that most readers have met. A message names the first that applies. */
 const FAMILIAR: readonly RowId[] = [
   'TimeoutException',
@@ -37,8 +40,11 @@ export function exampleOf(
   about: readonly Category[] = [],
 ): Example | undefined {
   const categoryIn = (variant: ErrorVariant): Category => categoryOfError(client, variant, operation);
-  const familiar = [...FAMILIAR, ...rows].flatMap((row) => [...variants].filter((one) => one.row === row));
-  const candidates = [...familiar.filter((one) => about.includes(categoryIn(one))), ...familiar];
+  const familiar = [...FAMILIAR, ...rows].flatMap((row) =>
+    [...variants].filter((variant) => variant.row === row),
+  );
+  const candidates = [...familiar.filter((variant) => about.includes(categoryIn(variant))), ...familiar];
+
   const named = (variant: ErrorVariant): NamedError | undefined => {
     const { row } = variant;
     if (row === 'unknown' || row === 'local') return undefined;
@@ -50,15 +56,18 @@ export function exampleOf(
     if (about.includes('application-recoverable') && !rowOf(row).inKip && !breaksOnFailedSend(client)) {
       return undefined;
     }
-    const alike = [...variants].filter((one) => one.row === row && categoryIn(one) === categoryIn(variant));
+    const alike = [...variants].filter(
+      (other) => other.row === row && categoryIn(other) === categoryIn(variant),
+    );
     // An unidentified client may not have Java's names.
-    const own =
+    const nameInClient =
       isGuessed && profileOf(client).hasAssumedErrors
         ? undefined
         : errorNameAmong(alike, row, client, operation);
-    const name = own ?? (row === 'TimeoutException' ? 'a timeout' : undefined);
+    const name = nameInClient ?? (row === 'TimeoutException' ? 'a timeout' : undefined);
     return name === undefined ? undefined : { row, name };
   };
+
   const example = candidates.find(named) ?? candidates[0];
   return example && { category: categoryIn(example), error: named(example) };
 }
@@ -81,9 +90,8 @@ export function errorPhrase(errors: Errors, about?: readonly Category[]): string
  */
 function methodOf({ client, operation, call, remoteCall, method }: Finding): string {
   const called = call.type === T.CallExpression && !remoteCall ? lastNameOf(call.callee) : undefined;
-  const isNamed =
-    called !== undefined && !['call', 'apply', 'then', 'catch', 'map', 'forEach', 'on'].includes(called);
-  return isNamed ? called : (method ?? methodsOf(client, operation)[0]?.name ?? operation);
+  if (called !== undefined && !INDIRECT_CALLS.includes(called)) return called;
+  return method ?? methodsOf(client, operation)[0]?.name ?? operation;
 }
 
 const lineTextOf = (node: TSESTree.Node, remote: RemoteLocation | undefined): string =>
