@@ -69,7 +69,8 @@ function variableAt(source: Source, use: TSESTree.Node): Declaration | undefined
   const pattern = name.parent.parent;
   const hasRest = pattern?.type === T.ObjectPattern && pattern.properties.at(-1)?.type === T.RestElement;
   // A function that only calls itself still counts as unused.
-  const isOwn = (one: TSESTree.Node): boolean => 'id' in node && node.id === name && contains(node, one);
+  const isOwn = (reference: TSESTree.Node): boolean =>
+    'id' in node && node.id === name && contains(node, reference);
   return {
     name,
     uses: variable.references.flatMap(({ init, identifier }) =>
@@ -96,7 +97,7 @@ function privateMemberAt(source: Source, { parent: access }: TSESTree.Node): Dec
   const nodes = nodesIn(source, owner.body);
   const name = nodes.map(privateKeyOf).find((key) => key && staticName(key, false) === memberName(access));
   const uses = nodes.filter(
-    (one) => one.type === T.MemberExpression && memberName(one) === memberName(access),
+    (node) => node.type === T.MemberExpression && memberName(node) === memberName(access),
   );
   const isLogger =
     access.parent.type === T.MemberExpression && LOG_LEVELS.test(memberName(access.parent) ?? '');

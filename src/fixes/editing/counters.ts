@@ -11,8 +11,8 @@ import { isControl } from './loops.js';
 
 /** The expressions that assign the counters and flags of a loop. */
 export const stepsIn = (source: Source, loop: LoopNode): TSESTree.Node[] =>
-  nodesIn(source, loop).flatMap((one) =>
-    isWritten(one) && isControl(source, loop, one) ? (one.parent ?? []) : [],
+  nodesIn(source, loop).flatMap((node) =>
+    isWritten(node) && isControl(source, loop, node) ? (node.parent ?? []) : [],
   );
 
 /** The variable that `n++`, `n -= 1` or `n + 1` counts with, and whether it goes up. */
@@ -36,6 +36,28 @@ export const isRising = (
     .map(stepOf)
     .find((step) => step && usesOf(source, step[0]).some((use) => contains(expression, use)))?.[1];
 
+const COMPARISON = /^(?:[<>]=?|[=!]==?)$/;
+
+/** The value of a test of a counter in the last attempt. Undefined for any other node. */
+function finalValueOf(
+  source: Source,
+  node: TSESTree.Node,
+  steps: readonly TSESTree.Node[],
+): boolean | undefined {
+  // `while (retries--)` counts down to zero.
+  if (node.type === T.Identifier || node.type === T.UpdateExpression) {
+    return isTested(node) && isRising(source, node, steps) === false ? false : undefined;
+  }
+  if (node.type !== T.BinaryExpression || !COMPARISON.test(node.operator)) return undefined;
+
+  const leftRises = isRising(source, node.left, steps);
+  const rightRises = isRising(source, node.right, steps);
+  if (leftRises === undefined && rightRises === undefined) return undefined;
+  // At the limit, `attempt === 3` and `attempt >= 3` are true, and so is `retries <= 0`.
+  const leftGains = leftRises ?? !rightRises;
+  return node.operator.startsWith('=') || node.operator.startsWith(leftGains ? '>' : '<');
+}
+
 /**
  * Finds the tests of a retry limit, such as `attempt < 3`, each with its value in the last attempt.
  *
@@ -46,17 +68,10 @@ export function limitsIn(
   code: readonly TSESTree.Node[],
   steps: readonly TSESTree.Node[],
 ): Map<TSESTree.Node, boolean> {
-  const rises = (side: TSESTree.Node): boolean | undefined => isRising(source, side, steps);
   const limits = new Map<TSESTree.Node, boolean>();
-  for (const node of code.flatMap((one) => nodesIn(source, one))) {
-    if (node.type === T.Identifier || node.type === T.UpdateExpression) {
-      if (isTested(node) && rises(node) === false) limits.set(node, false);
-    } else if (node.type === T.BinaryExpression && /^(?:[<>]=?|[=!]==?)$/.test(node.operator)) {
-      const [left, right] = [rises(node.left), rises(node.right)];
-      if ((left ?? right) !== undefined) {
-        limits.set(node, ['=', (left ?? !right) ? '>' : '<'].includes(node.operator.charAt(0)));
-      }
-    }
+  for (const node of code.flatMap((part) => nodesIn(source, part))) {
+    const value = finalValueOf(source, node, steps);
+    if (value !== undefined) limits.set(node, value);
   }
   return limits;
 }

@@ -90,9 +90,11 @@ function withoutOperand(
 ): Removal | undefined {
   const other = whole.left === constant ? whole.right : whole.left;
   if (whole.operator === '??') return undefined;
+  // `true || other` and `false && other`
   if ((whole.operator === '||') === truth) {
     return whole.left === constant || isPure(other) ? decided(source, whole, truth, isPure) : undefined;
   }
+  // `other || false` has the truth value of `other`, but not always its value.
   if (whole.right === constant && !isTested(whole)) return undefined;
   // `(a || dead) && b` becomes `a && b`: the parentheses are removed too.
   const bindsTighter = hasType(other, [
@@ -127,6 +129,7 @@ function withoutCase(source: Source, node: TSESTree.SwitchCase): Removal | undef
   const comesFromAbove = before !== undefined && !before.consequent.some(alwaysLeaves);
   const colon = node.test && source.getTokenAfter(node.test, (token) => token.value === ':');
   if (!colon) return undefined;
+  // If the case above falls through, it still needs the statements.
   const isLabelAlone = comesFromAbove || node.consequent.length === 0;
   const range: TSESTree.Range = isLabelAlone ? [node.range[0], colon.range[1]] : node.range;
   return { change: [removedWithLine(source, range)], dropped: isLabelAlone ? [] : node.consequent };

@@ -13,9 +13,11 @@ export function fieldOf(access: TSESTree.Node): TSESTree.Node | undefined {
     if (member.type === T.PropertyDefinition && staticName(member.key, member.computed) === name) {
       return member;
     }
-    for (const one of member.type === T.MethodDefinition ? member.value.params : []) {
-      if (one.type === T.TSParameterProperty && lastNameOf(one.parameter) === name) return one.parameter;
-    }
+    if (member.type !== T.MethodDefinition) continue;
+    const property = member.value.params
+      .filter((parameter) => parameter.type === T.TSParameterProperty)
+      .find(({ parameter }) => lastNameOf(parameter) === name);
+    if (property) return property.parameter;
   }
   return undefined;
 }

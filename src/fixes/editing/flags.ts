@@ -14,7 +14,8 @@ function valueOf(source: Source, node: TSESTree.Node, succeeds = false): Known {
   if (node.type === T.AwaitExpression) return resultOf(source, node.argument, succeeds);
   if (isAbsentValue(node)) return node.type === T.Literal ? 'null' : 'undefined';
   const value = constantOf(source, node);
-  return typeof value === 'boolean' ? (value ? 'true' : 'false') : undefined;
+  if (typeof value !== 'boolean') return undefined;
+  return value ? 'true' : 'false';
 }
 
 function resultOf(source: Source, promise: TSESTree.Node, succeeds: boolean): Known {
@@ -26,6 +27,7 @@ function resultOf(source: Source, promise: TSESTree.Node, succeeds: boolean): Kn
   return callback && isFunction(callback) ? valueOf(source, callback.body) : undefined;
 }
 
+/** The truth value of a test if the flag, which is read at `uses`, has a known value. */
 function truthOf(
   source: Source,
   test: TSESTree.Node,
@@ -47,7 +49,8 @@ function truthOf(
     return undefined;
   }
   const other = valueOf(source, node.right);
-  const isEqual = value === other || (node.operator.length === 2 && isAbsent(value) && isAbsent(other));
+  const isLoose = node.operator === '==' || node.operator === '!=';
+  const isEqual = value === other || (isLoose && isAbsent(value) && isAbsent(other));
   return other && isEqual === node.operator.startsWith('=');
 }
 

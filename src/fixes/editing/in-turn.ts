@@ -53,22 +53,17 @@ function loopBody(source: Source, fn: FunctionNode, indent: string): Piece[] | u
   return statement && [`{${newline}${indent}${level}`, ...statement, `${newline}${indent}}`];
 }
 
+/** Rewrites `records.map((record) => send(record))`, or such a `forEach`, as a `for … of` loop. */
 function asLoop(source: Source, call: TSESTree.Node, indent: string): Piece[] | undefined {
   const { name, receiver } = calledMethod(call) ?? {};
+  if (!receiver || (name !== 'map' && name !== 'forEach') || wrapped(call) !== call) return undefined;
   const [fn, thisArgument] = call.type === T.CallExpression ? call.arguments : [];
-  if (
-    !receiver ||
-    !fn ||
-    !isFunction(fn) ||
-    hasOwnThis(source, fn) ||
-    thisArgument ||
-    wrapped(call) !== call
-  ) {
-    return undefined;
-  }
+  if (!fn || !isFunction(fn) || hasOwnThis(source, fn) || thisArgument) return undefined;
+
   const [item, index] = fn.params;
   const body = loopBody(source, fn, indent);
-  if (!item || index || !body || (name !== 'map' && name !== 'forEach')) return undefined;
+  if (!item || index || !body) return undefined;
+  // The loop's variable is a `const`, and cannot have a type annotation.
   if (source.getDeclaredVariables(fn).some(isReassigned)) return undefined;
   const end = ('typeAnnotation' in item ? item.typeAnnotation?.range[0] : undefined) ?? item.range[1];
   return ['for (const ', [item.range[0], end], ' of ', receiver.range, ') ', ...body];

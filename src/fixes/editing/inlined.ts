@@ -87,9 +87,9 @@ export function inlined(
   const returns =
     fn.body === only ||
     exitsOf([fn.body]).some((exit) => exit.type === T.ReturnStatement && isKept(exit, edits));
-  if (only && (returns || !isResultUsed || (statement && !fn.async))) {
-    return inlinedExpression(source, context, fn, only, edits);
-  }
+  const isSynchronousStatement = statement !== undefined && !fn.async;
+  const fitsAsExpression = returns || !isResultUsed || isSynchronousStatement;
+  if (only && fitsAsExpression) return inlinedExpression(source, context, fn, only, edits);
   return statement && canReplaceStatement(context, fn, returns)
     ? hoisted(source, statement, fn.body, edits)
     : undefined;

@@ -84,6 +84,8 @@ export function moved(source: Source, range: TSESTree.Range, to: string, edits: 
     at = edit.range[1];
   }
   pieces.push([at, range[1]]);
+
+  // Each line but the first trades the old indentation for the new one. Blank lines stay as they are.
   const from = indentAt(source, trimmed(source, range)[0]);
   const lines = pieces.flatMap((piece) => linesOf(source, piece));
   return lines.flatMap((line, index): Piece[] => {

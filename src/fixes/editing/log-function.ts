@@ -46,10 +46,10 @@ function hasKnownSignature(context: FixContext, logger: TSESTree.Node): boolean 
 /** Whether its function tests that a logger exists, as in `if (logger) logger.error(…)`. */
 const mayBeAbsent = (source: Source, logger: TSESTree.Node): boolean =>
   nodesIn(source, enclosingFunction(logger) ?? source.ast).some(
-    (one) =>
-      one.type === logger.type &&
-      (isTested(one) || one.parent?.type === T.LogicalExpression) &&
-      isSameCode(source, [one], [logger]),
+    (node) =>
+      node.type === logger.type &&
+      (isTested(node) || node.parent?.type === T.LogicalExpression) &&
+      isSameCode(source, [node], [logger]),
   );
 
 /**

@@ -22,12 +22,12 @@ import {
   withParentheses,
 } from './statements.js';
 
-const operandsOf = (test: TSESTree.Node | null): TSESTree.Node[] =>
-  test?.type === T.LogicalExpression && test.operator === '&&'
-    ? [test.left, test.right].flatMap(operandsOf)
-    : test
-      ? [test]
-      : [];
+/** Splits a condition at each `&&`. */
+function operandsOf(test: TSESTree.Node | null): TSESTree.Node[] {
+  if (!test) return [];
+  const isConjunction = test.type === T.LogicalExpression && test.operator === '&&';
+  return isConjunction ? [test.left, test.right].flatMap(operandsOf) : [test];
+}
 
 export const conditionsOf = (loop: LoopNode): TSESTree.Node[] =>
   'test' in loop ? operandsOf(loop.test) : [];
@@ -36,7 +36,7 @@ export const conditionsOf = (loop: LoopNode): TSESTree.Node[] =>
 export const headOf = (loop: LoopNode): TSESTree.Node[] =>
   'right' in loop
     ? [loop.right]
-    : [loop.test, 'update' in loop ? loop.update : null].filter((one) => one !== null);
+    : [loop.test, 'update' in loop ? loop.update : null].filter((part) => part !== null);
 
 export const isSinglePass = (node: TSESTree.Node | undefined): boolean =>
   node?.type === T.DoWhileStatement && isBoolean(node.test) && !node.test.value;
@@ -55,12 +55,8 @@ export function alwaysEnds(
 ): boolean {
   const runs = (node: TSESTree.Node): boolean => !handlers.some((handler) => contains(handler, node));
   const setsFlag = (statement: TSESTree.Node, test: TSESTree.Node): boolean => {
-    const flag = flagFalsifying(
-      source,
-      statement,
-      test,
-      handlers.some((handler) => contains(statement, handler)),
-    );
+    const succeeds = handlers.some((handler) => contains(statement, handler));
+    const flag = flagFalsifying(source, statement, test, succeeds);
     const later = statementsAfter(statement).filter((next) => contains(code, next));
     const overwrites = (use: TSESTree.Node): boolean =>
       isWritten(use) && runs(use) && later.some((next) => contains(next, use));
@@ -92,24 +88,23 @@ export function isControl(source: Source, loop: LoopNode, name: TSESTree.Node): 
 
 /** The conditions that other code controls, and that may skip the first pass: `while (tx.isActive())`. */
 export function entryConditionsOf(source: Source, loop: LoopNode): TSESTree.Node[] {
-  const isOwn = (test: TSESTree.Node): boolean =>
+  const isControlledByLoop = (test: TSESTree.Node): boolean =>
     test.type === T.Literal ||
     nodesIn(source, test).some(
-      (one) =>
-        isControl(source, loop, one) &&
-        (usesOf(source, one).some(isWritten) || constantOf(source, one) !== undefined),
+      (node) =>
+        isControl(source, loop, node) &&
+        (usesOf(source, node).some(isWritten) || constantOf(source, node) !== undefined),
     );
-  return loop.type === T.DoWhileStatement ? [] : conditionsOf(loop).filter((test) => !isOwn(test));
+  return loop.type === T.DoWhileStatement
+    ? []
+    : conditionsOf(loop).filter((test) => !isControlledByLoop(test));
 }
 
 /** Turns a retry loop into `do … while (false)`, under an `if` with its entry conditions. */
 export function singlePass(source: Source, loop: LoopNode): Change | undefined {
-  if (
-    !statementListOf(loop) ||
-    ('right' in loop && resolved(source, loop.right).type !== T.ArrayExpression)
-  ) {
-    return undefined;
-  }
+  const isOverUnknownList = 'right' in loop && resolved(source, loop.right).type !== T.ArrayExpression;
+  if (!statementListOf(loop) || isOverUnknownList) return undefined;
+
   const guard = entryConditionsOf(source, loop).flatMap((test, index) => [
     index === 0 ? 'if (' : ' && ',
     test.parent === loop ? test.range : withParentheses(source, test),
@@ -126,7 +121,9 @@ export function singlePass(source: Source, loop: LoopNode): Change | undefined {
           semicolon || separatorBefore(source, loop.init, source.getFirstToken(loop.body, { skip: 1 })),
         ]
       : [];
+
   const [open, close] = loop.body.range;
+  // Whether the body can stand between `do` and `while` without new braces.
   const isDelimited =
     loop.body.type === T.BlockStatement ||
     (init.length === 0 && loop.body.type === T.ExpressionStatement && semicolon !== '');

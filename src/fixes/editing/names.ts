@@ -11,7 +11,7 @@ import { inserted, replaced, type Change, type Edit } from './change.js';
 
 /** The names of all identifiers in a node. */
 export const namesIn = (source: Source, node: TSESTree.Node): Set<string> =>
-  new Set(nodesIn(source, node).flatMap((one) => (one.type === T.Identifier ? one.name : [])));
+  new Set(nodesIn(source, node).flatMap((part) => (part.type === T.Identifier ? part.name : [])));
 
 /** Replaces a use of a variable, also in a shorthand property. */
 export function substituted(use: TSESTree.Node, text: string): Edit {
@@ -51,6 +51,7 @@ export function errorNameOf(
 ): { readonly name: string; readonly binding: Change } | undefined {
   const isClause = handler.type === T.CatchClause;
   const param = isClause ? handler.param : parametersOf(handler)[0];
+  // `catch {` or `() => …`
   if (!param) {
     const name = freeErrorName(source, handler);
     const before = source.getFirstToken(handler, ({ value }) => isClause || value === '(');
@@ -64,8 +65,8 @@ export function errorNameOf(
     const free = freeErrorName(source, handler);
     return { name: free, binding: [replaced([param.range[0], param.range[0] + name.length], free)] };
   }
-  const isShadowed = (one: TSESTree.Node): boolean =>
-    one.type === T.VariableDeclarator && lastNameOf(one.id) === name;
+  const isShadowed = (node: TSESTree.Node): boolean =>
+    node.type === T.VariableDeclarator && lastNameOf(node.id) === name;
   const isChanged = usesOf(source, param).some(isWritten) || nodesIn(source, handler.body).some(isShadowed);
   return isChanged ? undefined : { name, binding: [] };
 }

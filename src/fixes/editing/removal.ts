@@ -36,6 +36,7 @@ export function deleted(source: Source, node: TSESTree.Node, extent = rangeWithC
  */
 export function hoisted(source: Source, node: TSESTree.Node, part: TSESTree.Node, edits?: Change): Edit {
   if (isEmptyBlock(part)) return deleted(source, node);
+  // The last statement of a block that can lose its braces.
   const last =
     part.type === T.BlockStatement &&
     statementListOf(node) &&
@@ -68,8 +69,11 @@ export function replacedByPart(source: Source, range: TSESTree.Range, part: TSES
   return needsParentheses ? replaced(range, `${separator}(`, part, ')') : replaced(range, separator, part);
 }
 
+/** Whether the declarations of a block can move to its `place`: no name clashes, and none is a `using`. */
 function isFreeOfNames(source: Source, block: TSESTree.BlockStatement, place: TSESTree.Node): boolean {
-  const names = block.body.flatMap((one) => source.getDeclaredVariables(one)).map(({ name }) => name);
+  const names = block.body
+    .flatMap((statement) => source.getDeclaredVariables(statement))
+    .map(({ name }) => name);
   const disposes = block.body.some(isUsing);
   const others = nodesIn(source, place.parent?.parent ?? source.ast).filter((node) => !contains(place, node));
   return !disposes && !others.some((node) => node.type === T.Identifier && names.includes(node.name));

@@ -107,9 +107,12 @@ export function removedWithLine(source: Source, [start, end]: TSESTree.Range): E
   }
   const [from, to] = [lineStart(source, start), Math.min(end + rest.length + 1, source.text.length)];
   // Also remove the blank line below if there is one above, or if it would become the first line of a block.
-  const isApart = /(?:^|[\n{]\r?\n)$/.test(source.text.slice(Math.max(0, from - 3), from));
-  return removed([from, to + ((isApart ? /^\r?\n/.exec(source.text.slice(to))?.[0].length : 0) ?? 0)]);
+  const followsGap = /(?:^|[\n{]\r?\n)$/.test(source.text.slice(Math.max(0, from - 3), from));
+  const blankLine = followsGap ? /^\r?\n/.exec(source.text.slice(to))?.[0] : undefined;
+  return removed([from, to + (blankLine?.length ?? 0)]);
 }
+
+const CONTINUES_EXPRESSION = /^[([`+\-/*.,]/;
 
 /** The semicolon that a statement needs so that the next token does not continue it. */
 export function separatorBefore(
@@ -120,13 +123,10 @@ export function separatorBefore(
   const last = source.getLastToken(statement);
   // The `}` of an object literal or a function expression does not end its statement.
   const closed = last?.value === '}' ? source.getNodeByRangeIndex(last.range[0]) : undefined;
-  const isBlock =
-    closed &&
-    !/^(?:Object|.*Function|Class)Expression$/.test(
-      (closed.type === T.ObjectExpression ? closed : (closed.parent ?? closed)).type,
-    );
+  const owner = closed?.type === T.ObjectExpression ? closed : (closed?.parent ?? closed);
+  const isBlock = owner && !/^(?:Object|.*Function|Class)Expression$/.test(owner.type);
   if (!last || last.value === ';' || isBlock) return '';
-  return next && /^[([`+\-/*.,]/.test(next.value) ? ';' : '';
+  return next && CONTINUES_EXPRESSION.test(next.value) ? ';' : '';
 }
 
 /** The lines of an `if` around one statement. */
@@ -158,20 +158,24 @@ export function prepended(
     }
     return [replaced([before[1], start], [' {', ...lines, ''].join(line + indent)), close];
   }
-  const text = isFirstOnLine(source, start)
-    ? [...lines, ''].join(newline + indentAt(source, start))
-    : `${lines
-        .map((line) => line.trim())
-        .join(' ')
-        .replace(/(?<![;}])$/, ';')} `;
-  return [inserted(rangeWithComments(source, next)[0], text)];
+
+  const [at] = rangeWithComments(source, next);
+  if (isFirstOnLine(source, start))
+    return [inserted(at, [...lines, ''].join(newline + indentAt(source, start)))];
+  // On a shared line, the new statement needs a semicolon whatever the file's style.
+  const joined = lines.map((line) => line.trim()).join(' ');
+  return [inserted(at, /[;}]$/.test(joined) ? `${joined} ` : `${joined}; `)];
 }
 
 /** A range of statements as a block, with some edits applied inside it. */
 export function inBlock(source: Source, range: TSESTree.Range, edits?: Change): Piece[] {
   const { newline, indent } = layoutOf(source);
-  const own = indentAt(source, range[0]);
-  return [`{${newline}${own}${indent}`, ...moved(source, range, own + indent, edits), `${newline}${own}}`];
+  const outer = indentAt(source, range[0]);
+  return [
+    `{${newline}${outer}${indent}`,
+    ...moved(source, range, outer + indent, edits),
+    `${newline}${outer}}`,
+  ];
 }
 
 /** Appends a statement to a block. */
@@ -257,7 +261,7 @@ export const bodyOf = (branch: TSESTree.Statement): StatementList =>
 /** Whether two pieces of code have the same tokens, apart from semicolons. */
 export function isSameCode(source: Source, ...both: (readonly TSESTree.Node[])[]): boolean {
   const [a, b] = both.map((code) =>
-    code.flatMap((one) => source.getTokens(one)).flatMap(({ value }) => (value === ';' ? [] : value)),
+    code.flatMap((node) => source.getTokens(node)).flatMap(({ value }) => (value === ';' ? [] : value)),
   );
   return a?.join(' ') === b?.join(' ');
 }

@@ -11,10 +11,13 @@ export function withCommentsOnOwnLines(source: Source, change: Change): Change {
     const [start] = comment.range;
     const brace = source.getTokenBefore(comment, { includeComments: true });
     if (brace?.value !== '}' || isFirstOnLine(source, start) || isKept(brace, change)) return [];
+
     const from = lineStart(source, start);
     const line = source.getTokensBefore(comment, ({ range }) => range[0] >= from);
-    const earlier = change.filter(({ range }) => range[1] <= start);
     if (line.some((token) => isKept(token, change)) || !isKept(comment, change)) return [];
+
+    // In the changed text, does any code stand before the comment on its line?
+    const earlier = change.filter(({ range }) => range[1] <= start);
     const { text } = new ChangedText(source.text.slice(0, start), earlier);
     const [, indent = '', code = ''] = /^([\t ]*)(.*)$/.exec(text.slice(text.lastIndexOf('\n') + 1)) ?? [];
     return code === '' ? [] : replaced([brace.range[1], start], layoutOf(source).newline + indent);
