@@ -15,10 +15,12 @@ import { announcesRetry } from '../preconditions/prose.js';
  */
 export function isBackoff(context: FixContext, node: TSESTree.Node, old: TSESTree.Node): boolean {
   const givesUp = siblingsAfter(old).some(
-    (one) => alwaysLeaves(one) && !isJump(one) && one.type !== T.ReturnStatement,
+    (next) => alwaysLeaves(next) && !isJump(next) && next.type !== T.ReturnStatement,
   );
   if (givesUp || !doesOnly(context, old, 'sleep', 'log')) return false;
   if (mayDo(context, old, 'sleep')) return true;
+
+  // The statement is inside a branch of the handler, or follows an exit for the other errors.
   const isForRetriedErrors =
     !isHandler(old.parent?.parent) || exitsOf(statementsBefore(old, old.parent.range[0])).length > 0;
   return (

@@ -13,33 +13,38 @@ import { substituted } from '../editing/names.js';
 import { enclosingStatement, statementListOf, siblingsAfter } from '../editing/statements.js';
 import type { Rewrite } from './rewrite.js';
 
+/** The target and the value of the statement `let flag = value` or `flag = value`. */
+function assignmentOf(node: TSESTree.Node): readonly [TSESTree.Node, TSESTree.Node | null] | undefined {
+  if (node.type === T.VariableDeclarator) return [node.id, node.init];
+  const isAssignment = node.type === T.AssignmentExpression && node.operator === '=' && discardOf(node);
+  return isAssignment ? [node.left, node.right] : undefined;
+}
+
 /** `canRetry = error.retriable && false; if (!canRetry) …` tests a constant. */
 export const foldFlag: Rewrite = (source, node, { isPure }) => {
-  const isAssignment = node.type === T.AssignmentExpression && node.operator === '=' && discardOf(node);
-  const [flag, value] =
-    node.type === T.VariableDeclarator ? [node.id, node.init] : isAssignment ? [node.left, node.right] : [];
+  const [flag, value] = assignmentOf(node) ?? [];
   if (!value || !node.parent || !statementListOf(node.parent)) return undefined;
-  const deciding =
-    value.type === T.LogicalExpression && value.operator !== '??'
-      ? [value.left, value.right]
-          .filter(isBoolean)
-          .find((operand) => operand.value === (value.operator === '||'))
-      : value;
-  if (!deciding || !isBoolean(deciding)) return undefined;
-  if (value.type === T.LogicalExpression) {
-    return (value.left === deciding || isPure(value.left)) && [replaced(value.range, deciding.range)];
+
+  // First `error.retriable && false` becomes `false`.
+  if (value.type === T.LogicalExpression && value.operator !== '??') {
+    const { left, right, operator } = value;
+    const deciding = [left, right].filter(isBoolean).find((operand) => operand.value === (operator === '||'));
+    if (!deciding) return undefined;
+    return (left === deciding || isPure(left)) && [replaced(value.range, deciding.range)];
   }
+
+  // A later step puts that constant into the tests of the flag.
+  if (!isBoolean(value)) return undefined;
   const uses = usesOf(source, flag);
   const [next] = siblingsAfter(node.parent);
   const isConstant = !uses.some(isWritten);
-  const isKnown = (use: TSESTree.Node): boolean =>
-    isConstant ||
-    (next?.type === T.IfStatement &&
-      enclosingStatement(use) === next &&
-      contains(next.test, use) &&
-      isPure(next.test));
-  const tests = uses.filter((use) => isTested(use) && isKnown(use));
-  return tests.length > 0 && tests.map(({ range }) => replaced(range, String(deciding.value)));
+  const isInNextTest = (use: TSESTree.Node): boolean =>
+    next?.type === T.IfStatement &&
+    enclosingStatement(use) === next &&
+    contains(next.test, use) &&
+    isPure(next.test);
+  const tests = uses.filter((use) => isTested(use) && (isConstant || isInNextTest(use)));
+  return tests.length > 0 && tests.map(({ range }) => replaced(range, String(value.value)));
 };
 
 /** How much `n++` or `n -= 1` adds. */
@@ -102,14 +107,8 @@ export const inlineCounter: Rewrite = (source, node, { onlyArgumentOf }) => {
   const initial = start.value;
   const uses = usesOf(source, counter);
   const writes = uses.filter(isWritten);
-  const edits = uses
-    .filter((use) => !isWritten(use))
-    .map((read) =>
-      withNumber(
-        source,
-        read,
-        writes.reduce((sum, write) => sum + addedBefore(source, counter, write, read), initial),
-      ),
-    );
+  const valueAt = (read: TSESTree.Node): number =>
+    writes.reduce((sum, write) => sum + addedBefore(source, counter, write, read), initial);
+  const edits = uses.filter((use) => !isWritten(use)).map((read) => withNumber(source, read, valueAt(read)));
   return edits.length > 0 && edits.every((edit) => edit !== undefined) && edits;
 };

@@ -47,7 +47,23 @@ export function originalOf(
   return node?.range[0] === start ? node : undefined;
 }
 
-/** The change that turns a range of the linted text into a range of a draft. */
+/** Adds a character to the pieces of an edit. If it continues the last piece, that piece grows. */
+function appendCharacter(pieces: Piece[], character: string, origin: number | undefined): void {
+  const last = pieces.at(-1);
+  if (origin === undefined) {
+    if (typeof last === 'string') pieces.splice(-1, 1, last + character);
+    else pieces.push(character);
+  } else if (typeof last === 'object' && last[1] === origin) {
+    last[1]++;
+  } else {
+    pieces.push([origin, origin + 1]);
+  }
+}
+
+/**
+ * The change that turns a range of the linted text into a range of a draft. Characters that are still in
+ * their old order need no edit. The new and moved ones between them become the pieces of one.
+ */
 export function changeOf(
   { source, origins }: Draft,
   [start, end]: TSESTree.Range,
@@ -55,19 +71,17 @@ export function changeOf(
 ): Change {
   const edits: Edit[] = [];
   let pieces: Piece[] = [];
-  for (let at = start, [next] = old; at <= end; at++) {
+  // The offset in the linted text after the last character that has stayed.
+  let [next] = old;
+  for (let at = start; at <= end; at++) {
     const origin = at === end ? old[1] : origins[at];
-    const last = pieces.at(-1);
-    if (origin !== undefined && origin >= next) {
-      if (origin > next || last) edits.push(replaced([next, origin], ...pieces));
-      [next, pieces] = [origin + 1, []];
-    } else if (origin === undefined && typeof last === 'string') {
-      pieces.splice(-1, 1, last + source.text.charAt(at));
-    } else if (typeof last === 'object' && last[1] === origin) {
-      last[1]++;
-    } else {
-      pieces.push(origin === undefined ? source.text.charAt(at) : [origin, origin + 1]);
+    if (origin === undefined || origin < next) {
+      appendCharacter(pieces, source.text.charAt(at), origin);
+      continue;
     }
+    if (origin > next || pieces.length > 0) edits.push(replaced([next, origin], ...pieces));
+    next = origin + 1;
+    pieces = [];
   }
   return edits;
 }

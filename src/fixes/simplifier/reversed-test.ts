@@ -90,6 +90,7 @@ export function reversesTest(context: FixContext, draft: Draft): boolean {
     const test = node.type === T.IfStatement ? source.getText(node.test) : undefined;
     return sidesOf(node)?.filter((_, index) => test !== (index === 0 ? `!${error}` : error));
   };
+  // The sides that have led to the retry in the linted text.
   const retrySides: typeof sidesOf = (node) => {
     const sides = sidesOf(node);
     const old = sides && originalOf(context, draft, node);
@@ -98,18 +99,17 @@ export function reversesTest(context: FixContext, draft: Draft): boolean {
     const leads = leadToRetry(oldSides, finding.node);
     return leads.includes(true) ? sides.filter((_, index) => leads[index]) : sides;
   };
+
   // Beside a branch that throws, one that only aborts is for abortable errors. Otherwise it gets fatal ones.
   const hadThrow =
     isHandler(finding.handler) &&
     exitsOf([finding.handler.body]).some(({ type }) => type === T.ThrowStatement);
   const escalates = (node: TSESTree.Node): boolean => {
+    const rejects = node.type === T.CallExpression && globalPathOf(source, node.callee) === 'Promise.reject';
+    if (node.type === T.ThrowStatement || rejects || isResponse(source, node, error)) return true;
     const old = originalOf(context, draft, node);
-    return (
-      node.type === T.ThrowStatement ||
-      (node.type === T.CallExpression && globalPathOf(source, node.callee) === 'Promise.reject') ||
-      isResponse(source, node, error) ||
-      (old !== undefined && (mayDo(context, old, 'exit') || (hadThrow && mayDo(context, old, 'abort'))))
-    );
+    if (!old) return false;
+    return mayDo(context, old, 'exit') || (hadThrow && mayDo(context, old, 'abort'));
   };
   const reacts = (node: TSESTree.Node): boolean => {
     const old = originalOf(context, draft, node);

@@ -74,7 +74,7 @@ const mergeExits: Rewrite = (source, node) => {
   const isCallback = fn && isFunction(fn) && !fn.async && 'arguments' in fn.parent && !isChainCall(fn.parent);
   const forms =
     isCallback && exit.type === T.ReturnStatement && exit.argument ? [exit, exit.argument] : [exit];
-  return forms.some((one) => isSameCode(source, [one], following)) && [deleted(source, exit)];
+  return forms.some((form) => isSameCode(source, [form], following)) && [deleted(source, exit)];
 };
 
 /** Removes a handler that only rethrows, or whose `try` is empty. */
@@ -99,13 +99,14 @@ const removeJump: Rewrite = (source, node) => {
   return isJump(node) && !node.label && isSinglePass(ownerEndedBy(node)) && [deleted(source, node)];
 };
 
+/** Turns a loop that always ends in its first pass into `do … while (false)`, and that into its body. */
 const removeLoop: Rewrite = (source, node, { isPure }) => {
   if (!isLoop(node)) return undefined;
   if (isSinglePass(node)) return !exitsOf([node.body]).some(isJump) && [hoisted(source, node, node.body)];
   if (!alwaysEnds(source, node, node.body)) return undefined;
   // The update of a `for` does not run if its body always leaves.
   const head = headOf(node).filter(
-    (one) => !('update' in node && one === node.update && alwaysLeaves(node.body)),
+    (part) => !('update' in node && part === node.update && alwaysLeaves(node.body)),
   );
   return head.every(isPure) && singlePass(source, node);
 };
@@ -115,7 +116,11 @@ const removeStores: Rewrite = (source, node, { isPure }) => {
   if (node.type !== T.VariableDeclarator || isUsing(node.parent)) return undefined;
   const uses = source.getDeclaredVariables(node).flatMap(({ identifiers }) => usesOf(source, identifiers[0]));
   const stores = uses.map((use) => (isWritten(use) && use.parent ? discardOf(use.parent) : undefined));
-  if (!statementListOf(node.parent) || !stores.every((one) => one !== undefined) || !isLocal(source, node)) {
+  if (
+    !statementListOf(node.parent) ||
+    !stores.every((store) => store !== undefined) ||
+    !isLocal(source, node)
+  ) {
     return undefined;
   }
   // `isSent = await send()` becomes `await send()`.
@@ -124,6 +129,8 @@ const removeStores: Rewrite = (source, node, { isPure }) => {
     const isAwaited = value.type === T.AwaitExpression && source.getTokenBefore(value)?.value === '=';
     return isAwaited ? removed([statement.range[0], value.range[0]]) : undefined;
   };
+
+  // In `let isSent, attempt = 0;`, only one declarator goes.
   const item = withoutItem(node.parent.declarations, node)?.change;
   if (!isPure(item ? node : node.id)) return undefined;
   const edits = [
@@ -140,13 +147,16 @@ const removeStores: Rewrite = (source, node, { isPure }) => {
 const isLocal = ({ ast }: Source, { parent }: TSESTree.VariableDeclarator): boolean =>
   parent.parent !== ast || ast.body.length > 1;
 
-const removeBinding: Rewrite = (source, node, { target: { syntax, isTyped } }) =>
-  node.type === T.CatchClause &&
-  node.param?.type === T.Identifier &&
-  (syntax >= 2019 || isTyped) &&
-  usesOf(source, node.param).length === 0 && [
-    replaced([node.range[0] + 'catch'.length, node.body.range[0]], ' '),
-  ];
+/** The first version of ECMAScript that allows `catch {`. */
+const OPTIONAL_CATCH_BINDING = 2019;
+
+/** `catch (error) {` becomes `catch {` if nothing uses the error. */
+const removeBinding: Rewrite = (source, node, { target: { syntax, isTyped } }) => {
+  if (node.type !== T.CatchClause || node.param?.type !== T.Identifier) return undefined;
+  const isAllowed = syntax >= OPTIONAL_CATCH_BINDING || isTyped;
+  if (!isAllowed || usesOf(source, node.param).length > 0) return undefined;
+  return [replaced([node.range[0] + 'catch'.length, node.body.range[0]], ' ')];
+};
 
 /** Removes a private method or constant that nothing uses. */
 const removeMember: Rewrite = (source, node) => {
@@ -154,11 +164,10 @@ const removeMember: Rewrite = (source, node) => {
   const { key, value, parent } = node;
   const isPrivate = key.type === T.PrivateIdentifier || node.accessibility === 'private';
   if (!isPrivate || !value || !(isFunction(value) || value.type === T.Literal)) return undefined;
-  const isUsed = nodesIn(source, parent).some(
-    (one) =>
-      (one.type === T.Decorator && one.parent === node) ||
-      (one !== key && one.type === key.type && isSameCode(source, [one], [key])),
-  );
+  const isUsed = nodesIn(source, parent).some((other) => {
+    if (other.type === T.Decorator) return other.parent === node;
+    return other !== key && other.type === key.type && isSameCode(source, [other], [key]);
+  });
   return !isUsed && [removedWithLine(source, rangeWithComments(source, node))];
 };
 

@@ -31,6 +31,25 @@ import { REWRITES } from './rewrites.js';
 
 const MAX_STEPS = 40;
 
+/** The top-level statements that can be parsed without the rest of their file. */
+const STANDALONE = [
+  T.FunctionDeclaration,
+  T.ClassDeclaration,
+  T.VariableDeclaration,
+  T.ExportNamedDeclaration,
+  T.ExportDefaultDeclaration,
+  T.ExpressionStatement,
+  ...TYPE_DECLARATIONS,
+];
+
+/** The range of the top-level declaration that holds all of an edit, if the edit starts in a function. */
+function declarationAround({ sourceCode }: FixContext, edit: Change): TSESTree.Range | undefined {
+  const [from, to] = spanOf(edit);
+  const fn = enclosingFunction(sourceCode.getNodeByRangeIndex(from) ?? sourceCode.ast);
+  const top = fn && topLevelOf(fn);
+  return top && hasType(top, STANDALONE) && to <= top.range[1] ? top.range : undefined;
+}
+
 /**
  * An edit together with the simplifications that it allows. Undefined if it leaves a constant condition, an
  * empty branch, a loop that runs once, or a test whose sense is reversed.
@@ -45,23 +64,12 @@ export function simplified(
 ): Change | undefined {
   const { sourceCode } = context;
   const { text, ast } = sourceCode;
-  const [from, to] = spanOf(edit);
-  const all = spanOf([ast.body[0] ?? ast, ast.body.at(-1) ?? ast]);
-  // Only the declaration that has the edit is parsed again.
-  const fn = enclosingFunction(sourceCode.getNodeByRangeIndex(from) ?? ast);
-  const top = fn && topLevelOf(fn);
-  const standsAlone = hasType(top, [
-    T.FunctionDeclaration,
-    T.ClassDeclaration,
-    T.VariableDeclaration,
-    T.ExportNamedDeclaration,
-    T.ExportDefaultDeclaration,
-    T.ExpressionStatement,
-    ...TYPE_DECLARATIONS,
-  ]);
-  const unit: TSESTree.Range = top && standsAlone && to <= top.range[1] ? top.range : [0, text.length];
-  const omitted = unit === top?.range ? [removed([all[0], unit[0]]), removed([unit[1], all[1]])] : [];
-  const [head, tail] = unit === top?.range ? [all[0], text.length - all[1]] : [0, 0];
+  const [codeStart, codeEnd] = spanOf([ast.body[0] ?? ast, ast.body.at(-1) ?? ast]);
+  // Only the declaration that has the edit is parsed again. The text before the file's first statement and
+  // after its last stays in the draft, and `head` and `tail` are the lengths of that text.
+  const unit = declarationAround(context, edit);
+  const omitted = unit ? [removed([codeStart, unit[0]]), removed([unit[1], codeEnd])] : [];
+  const [head, tail] = unit ? [codeStart, text.length - codeEnd] : [0, 0];
 
   let draft = edited(context, { source: sourceCode }, [...omitted, ...edit]);
   for (let step = 0; draft && step < MAX_STEPS; step++) {
@@ -70,15 +78,16 @@ export function simplified(
     const change = nextStep(context, draft, nodes, between, rewrites);
     if (change) {
       draft = edited(context, draft, withCommentsOnOwnLines(source, change));
-    } else if (hasLeftover(context, draft, nodes) || (between.length > 0 && reversesTest(context, draft))) {
-      break;
-    } else {
-      return changeOf(draft, [head, source.text.length - tail], unit);
+      continue;
     }
+    if (hasLeftover(context, draft, nodes)) return undefined;
+    if (between.length > 0 && reversesTest(context, draft)) return undefined;
+    return changeOf(draft, [head, source.text.length - tail], unit ?? [0, text.length]);
   }
   return undefined;
 }
 
+/** Deletes a statement that only prepared the next attempt, or else applies the first rewrite that is new. */
 function nextStep(
   context: FixContext,
   draft: Draft,
@@ -92,6 +101,7 @@ function nextStep(
       return [deleted(draft.source, node)];
     }
   }
+
   const wasPure = (old: TSESTree.Node | undefined): boolean => !old || doesOnly(context, old, 'compute');
   const before = { target: context.target, isPure: wasPure, onlyArgumentOf: () => undefined };
   const now = {
@@ -131,6 +141,7 @@ function onlyArgumentOf(
   return isOnlyOne && kept.length < all.length ? first : undefined;
 }
 
+/** Whether a draft has gained an empty branch, a constant test or a loop that runs once. */
 const hasLeftover = (context: FixContext, draft: Draft, nodes: readonly TSESTree.Node[]): boolean =>
   nodes.some((node) => {
     if (node.type === T.IfStatement && isEmptyBlock(node.consequent)) {
