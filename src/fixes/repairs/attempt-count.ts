@@ -26,7 +26,9 @@ import type { RetryLoop } from './retry-loop.js';
 export function lengthOf(source: Source, expression: TSESTree.Node): number | undefined {
   const array = resolved(source, expression);
   if (array.type !== T.ArrayExpression || usesOf(source, expression).some(isMutated)) return undefined;
-  return array.elements.some((one) => one?.type === T.SpreadElement) ? undefined : array.elements.length;
+  return array.elements.some((element) => element?.type === T.SpreadElement)
+    ? undefined
+    : array.elements.length;
 }
 
 /** The value of an expression when a loop starts, if that is a constant. */
@@ -48,6 +50,7 @@ export function initialValueOf(
       const definition = definitionOf(context, { source, node: name });
       return constantOf(definition.source, definition.node);
     }
+    // A counter or flag of the loop still has the value of its declaration.
     const declarator = isControl(source, loop, name) ? variableOf(source, name)?.defs[0]?.node : undefined;
     if (declarator?.type !== T.VariableDeclarator || declarator.range[1] > name.range[0]) return undefined;
     const { init } = declarator;
@@ -62,6 +65,7 @@ export function initialValueOf(
 export function safetyOfEntering(context: FixContext, loop: LoopNode, change: Change): Applicability {
   const { sourceCode: source } = context;
   if (loop.type === T.DoWhileStatement) return SAFE;
+  // `for (const delay of [100, 200])` runs at least once.
   if ('right' in loop) return lengthOf(source, loop.right) ? SAFE : ENTERS_LOOP;
   const valueOf = (node: TSESTree.Node): number | boolean | undefined => initialValueOf(context, loop, node);
   const safetyOf = (test: TSESTree.Node): Applicability => {

@@ -10,8 +10,8 @@ import type { Repair } from './repair.js';
 
 /** The truth value that a condition has for every error that reaches it. */
 function truthOf(node: TSESTree.Node, decisions: readonly Decision[]): boolean | undefined {
-  const own = decisions.find(({ test }) => test === node);
-  if (own) return own.isConstant ? own.side : undefined;
+  const decision = decisions.find(({ test }) => test === node);
+  if (decision) return decision.isConstant ? decision.side : undefined;
   if (node.type === T.ChainExpression) return truthOf(node.expression, decisions);
   if (node.type === T.UnaryExpression && node.operator === '!') {
     const operand = truthOf(node.argument, decisions);
@@ -19,8 +19,10 @@ function truthOf(node: TSESTree.Node, decisions: readonly Decision[]): boolean |
   }
   if (node.type !== T.LogicalExpression || node.operator === '??') return undefined;
   const operands = [node.left, node.right].map((operand) => truthOf(operand, decisions));
+  // One true operand decides `||`, and one false operand decides `&&`.
   const deciding = node.operator === '||';
-  return operands.includes(deciding) ? deciding : operands.includes(undefined) ? undefined : !deciding;
+  if (operands.includes(deciding)) return deciding;
+  return operands.includes(undefined) ? undefined : !deciding;
 }
 
 /**

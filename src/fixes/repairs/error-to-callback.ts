@@ -52,5 +52,5 @@ function acceptsError(source: Source, declared: TSESTree.TypeNode | undefined): 
   return type.params
     .slice(0, 1)
     .flatMap((first) => nodesIn(source, first))
-    .some((one) => /^(?:any|unknown|LibrdKafkaError)$/.test(source.getText(one)));
+    .some((node) => /^(?:any|unknown|LibrdKafkaError)$/.test(source.getText(node)));
 }

@@ -30,6 +30,7 @@ import {
   isSameCode,
   onlyExpression,
   statementsBefore,
+  type StatementList,
 } from '../editing/statements.js';
 import { directOperationsAt, localCallee, operationsIn } from '../calls.js';
 import { doesOnly, mayDo, onlyRecords, PASSIVE } from '../effects.js';
@@ -41,8 +42,24 @@ import type { Repair } from './repair.js';
 import { newExitOf } from './repair-safety.js';
 
 /**
+ * Whether the body of the second call's error handler, which only logs, would add nothing.
+ *
+ * @param body - Undefined for a handler such as `console.error`.
+ */
+function addsNothing(context: FixContext, body: TSESTree.Node | undefined, before: StatementList): boolean {
+  const isLogged = before.some((statement) => onlyRecords(context, statement));
+  if (!body) return isLogged;
+  const callsNothing = !nodesIn(context.sourceCode, body).some(isCalled);
+  return callsNothing || (isLogged && doesOnly(context, body, 'log'));
+}
+
+/**
  * Replaces the second call with the body of its own error handler, which now gets the first error. If that
  * handler would only log the error again, both are removed.
+ *
+ * @param first - The handler of the first call, whose error is called `name`.
+ * @param code - The second call, with its `try` or its `.catch()`.
+ * @param second - The handler of the second call.
  */
 function handled(
   context: FixContext,
@@ -57,34 +74,28 @@ function handled(
   const onlyLogs = body
     ? doesOnly(context, body, ...PASSIVE) && exitsOf([body]).length === 0
     : globalPathOf(sourceCode, second)?.startsWith('console.');
-  const isNeedless = (body && !nodesIn(sourceCode, body).some(isCalled)) ?? false;
-  const isLogged = statementsBefore(code, first.range[0]).some((one) => onlyRecords(context, one));
-  if (
-    onlyLogs &&
-    (isNeedless || (isLogged && (!body || doesOnly(context, body, 'log')))) &&
-    styleOf(context) !== 'callback' &&
-    statement &&
-    statement.type !== T.ReturnStatement
-  ) {
+  const isNeedless = onlyLogs && addsNothing(context, body, statementsBefore(code, first.range[0]));
+  if (isNeedless && styleOf(context) !== 'callback' && statement && statement.type !== T.ReturnStatement) {
     return deleted(sourceCode, statement);
   }
+
   const place = onlyLogs && code.parent?.type === T.AwaitExpression ? code.parent : code;
   if (!isHandler(second)) return replaced(place.range, second.range, `(${name})`);
   const uses = usesOf(sourceCode, errorOf(second));
-  if (
-    target.isTyped &&
-    first.type === T.CatchClause &&
-    uses.some(({ parent }) => parent?.type === T.MemberExpression)
-  ) {
-    return undefined;
-  }
+  // In TypeScript the error of a `catch` is `unknown`, so `error.message` would not compile.
+  const isUnknownType = target.isTyped && first.type === T.CatchClause;
+  if (isUnknownType && uses.some(({ parent }) => parent?.type === T.MemberExpression)) return undefined;
+
   const edits = uses.map((use) => (isTested(use) ? forced(use, true) : substituted(use, name)));
   return isFunction(second)
     ? inlined(sourceCode, place, second, edits)
     : hoisted(sourceCode, code, second.body, edits);
 }
 
-/** If the second call has its own `try`, `.catch()` or callback, returns that construct and its handler. */
+/**
+ * If the second call has its own `try`, `.catch()` or callback, returns that construct and its handler. The
+ * handler is missing if it cannot take the construct's place.
+ */
 function guardAround(
   context: FixContext,
   handler: Handler,
@@ -103,8 +114,8 @@ function guardAround(
   if (!attempt || !contains(handler, attempt)) return undefined;
   const isAlone =
     !attempt.finalizer &&
-    statementsBefore(call, attempt.range[0]).every((one) =>
-      doesOnly(context, one, 'log', 'sleep', 'compute', 'abort'),
+    statementsBefore(call, attempt.range[0]).every((statement) =>
+      doesOnly(context, statement, 'log', 'sleep', 'compute', 'abort'),
     );
   return [
     attempt,
@@ -112,6 +123,7 @@ function guardAround(
   ];
 }
 
+/** Replaces a call with `throw error`, or with `Promise.reject(error)` where its promise is used. */
 function thrown(context: FixContext, call: TSESTree.Node, name: string): Edit | undefined {
   const value = call.parent?.type === T.AwaitExpression ? call.parent : call;
   const stored = value !== call && assigneeOf(call)?.parent?.parent;
@@ -203,9 +215,8 @@ function asFailure(
 function withoutLoggedAbort(context: FixContext, handler: Handler, call: TSESTree.CallExpression): Repair[] {
   const statement = awaitingStatement(call);
   const isLogged = statementsBefore(call, handler.range[0]).some((node) => onlyRecords(context, node));
-  return context.finding.operation === 'abort' && isLogged && statement && newExitOf(handler)
-    ? [{ between: [handler], change: [deleted(context.sourceCode, statement)] }]
-    : [];
+  if (context.finding.operation !== 'abort' || !isLogged || !statement || !newExitOf(handler)) return [];
+  return [{ between: [handler], change: [deleted(context.sourceCode, statement)] }];
 }
 
 /** In a `catch` that rethrows, throwing the abort's error would replace the original one. */
@@ -238,8 +249,8 @@ export function withoutSecondCall(
   const failures: Repair[] = edit ? [{ ...base, change: [...error.binding, edit], raisesAt }] : [];
   const guards = forcedGuard(context, handler, call);
   const deletions = isGuarded ? [] : withoutLoggedAbort(context, handler, call);
-  const repairs =
-    !isGuarded && isPreferred(guards, handler) ? [...guards, ...failures] : [...failures, ...guards];
+  const prefersGuards = !isGuarded && isPreferred(guards, handler);
+  const repairs = prefersGuards ? [...guards, ...failures] : [...failures, ...guards];
   if (deletions.length > 0 && isInCleanUp(handler)) return [...deletions, ...repairs.map(asSuggestion)];
 
   // Without a limit, a recursion never passed the error on, so its repair changes what callers see.

@@ -31,34 +31,36 @@ interface Bypass {
   readonly code: readonly TSESTree.Node[];
 }
 
+/** Removes a case with all its labels, so that its errors take the default. */
+function bypassAtCase(context: FixContext, guard: TSESTree.SwitchCase): Bypass | undefined {
+  const { sourceCode } = context;
+  const { cases, discriminant } = guard.parent;
+  const previous = cases.findLastIndex(
+    (other) => other.range[0] < guard.range[0] && other.consequent.length > 0,
+  );
+  const labels = cases.slice(previous + 1, cases.indexOf(guard) + 1);
+  const isDefault = labels.some(({ test }) => !test);
+  const isFallenInto = cases[previous]?.consequent.some(alwaysLeaves) === false;
+  if (isDefault || isFallenInto || !canForce(context, discriminant)) return undefined;
+
+  const hasOtherCases = labels.length < cases.length;
+  const edit = hasOtherCases
+    ? removedWithLine(sourceCode, spanOf(labels))
+    : deleted(sourceCode, guard.parent);
+  return { change: [edit], code: statementsOfDefault(guard.parent) };
+}
+
 function bypassAt(context: FixContext, guard: TSESTree.Node, repetition: TSESTree.Node): Bypass | undefined {
-  if (guard.type === T.SwitchCase) {
-    // Without their labels, the errors of this case take the default.
-    const { cases } = guard.parent;
-    const start = cases.findLastIndex(
-      (other) => other.range[0] < guard.range[0] && other.consequent.length > 0,
-    );
-    const labels = cases.slice(start + 1, cases.indexOf(guard) + 1);
-    if (labels.some(({ test }) => !test) || cases[start]?.consequent.some(alwaysLeaves) === false) {
-      return undefined;
-    }
-    const { sourceCode } = context;
-    const edit =
-      labels.length < cases.length
-        ? removedWithLine(sourceCode, spanOf(labels))
-        : deleted(sourceCode, guard.parent);
-    return canForce(context, guard.parent.discriminant)
-      ? { change: [edit], code: statementsOfDefault(guard.parent) }
-      : undefined;
-  }
+  if (guard.type === T.SwitchCase) return bypassAtCase(context, guard);
   if (!isConditional(guard) || !canForce(context, guard.test)) return undefined;
+
+  // The value of the test that leads away from the retry.
   const value =
     guard === repetition ? alwaysLeaves(guard.consequent) : !contains(guard.consequent, repetition);
+  const change = [forced(guard.test, value)];
   const side = value ? guard.consequent : guard.alternate;
-  return {
-    change: [forced(guard.test, value)],
-    code: side?.type === T.BlockStatement ? side.body : side ? [side] : [],
-  };
+  if (!side) return { change, code: [] };
+  return { change, code: side.type === T.BlockStatement ? side.body : [side] };
 }
 
 const isConditional = (node: TSESTree.Node): node is TSESTree.IfStatement | TSESTree.ConditionalExpression =>
@@ -68,11 +70,11 @@ const isConditional = (node: TSESTree.Node): node is TSESTree.IfStatement | TSES
 export function forcedGuard(context: FixContext, handler: Handler, repetition: TSESTree.Node): Repair[] {
   const { sourceCode, finding } = context;
   const decisions = finding.decisions();
-  const decides = (node: TSESTree.Node): boolean =>
-    isConditional(node)
-      ? decisions.some(({ test }) => contains(node.test, test)) &&
-        (contains(node, repetition) || alwaysLeaves(node.consequent))
-      : node.type === T.SwitchCase && node.test !== null;
+  const decides = (node: TSESTree.Node): boolean => {
+    if (!isConditional(node)) return node.type === T.SwitchCase && node.test !== null;
+    const testsError = decisions.some(({ test }) => contains(node.test, test));
+    return testsError && (contains(node, repetition) || alwaysLeaves(node.consequent));
+  };
   const guard = [
     repetition,
     ...sourceCode.getAncestors(repetition),
@@ -82,31 +84,26 @@ export function forcedGuard(context: FixContext, handler: Handler, repetition: T
     .find((node) => contains(handler, node) && decides(node));
   const bypass = guard && bypassAt(context, guard, repetition);
   if (!bypass) return [];
+
   const rest = bypass.code.some(alwaysLeaves)
     ? []
-    : statementsAfter(guard).filter((one) => contains(handler, one));
+    : statementsAfter(guard).filter((statement) => contains(handler, statement));
   const code = [...bypass.code, ...rest];
   const rethrows = isRethrow(exitsOf(code), errorOf(handler)) && code.some(alwaysLeaves);
-  const isSameFailure = rethrows && code.every((one) => doesOnly(context, one, ...PASSIVE));
-  const closes = code.some((one) => operationsIn(context, one).includes('close'));
+  const isSameFailure = rethrows && code.every((statement) => doesOnly(context, statement, ...PASSIVE));
+  const closes = code.some((statement) => operationsIn(context, statement).includes('close'));
+  const errorName = lastNameOf(errorOf(handler) ?? handler) ?? '';
+  const exceptResponses = code.filter((statement) => !isCertainResponse(sourceCode, statement, errorName));
   return [
     {
       change: bypass.change,
       autofix: isSameFailure ? { is: 'remove-repeat', attempt: attemptOf(handler) } : undefined,
-      applicability: weakest(
-        safetyOfReaching(
-          context,
-          code.filter(
-            (one) => !isCertainResponse(sourceCode, one, lastNameOf(errorOf(handler) ?? handler) ?? ''),
-          ),
-        ),
-        closes ? RUNS_RECOVERY : SAFE,
-      ),
+      applicability: weakest(safetyOfReaching(context, exceptResponses), closes ? RUNS_RECOVERY : SAFE),
       between: [handler],
-      mayDrop: (one) =>
-        one.range[0] > repetition.range[1] ||
-        contains(one, finding.node) ||
-        doesOnly(context, one, ...PASSIVE, 'assign'),
+      mayDrop: (statement) =>
+        statement.range[0] > repetition.range[1] ||
+        contains(statement, finding.node) ||
+        doesOnly(context, statement, ...PASSIVE, 'assign'),
     },
   ];
 }
@@ -126,22 +123,22 @@ export function forcedDeadTest(context: FixContext): Repair[] {
   const { finding, analysis, sourceCode } = context;
   const isPure = (test: TSESTree.Node): boolean => doesOnly(context, test, 'compute');
   const { node } = finding;
-  const constant = sourceCode.getAncestors(node).findLast((one) => one.type === T.VariableDeclarator);
+  const constant = sourceCode
+    .getAncestors(node)
+    .findLast((ancestor) => ancestor.type === T.VariableDeclarator);
   const reads =
     constant && enclosingFunction(constant) === enclosingFunction(node)
       ? usesOf(sourceCode, constant.id)
       : [];
   const decision = finding
     .decisions()
-    .find(({ test, isConstant }) => isConstant && [node, ...reads].some((one) => contains(test, one)));
-  const removal =
-    (analysis.errorTests.get(node)?.canBeTrue === false
-      ? withoutTest(sourceCode, node, isPure)
-      : undefined) ??
-    (decision && isPure(decision.test)
-      ? decided(sourceCode, decision.test, decision.side, isPure)
-      : undefined);
-  return removal && !analysis.gapsAt(finding.node).has('cut')
-    ? [{ change: removal.change, autofix: { is: 'remove-branch', deadCode: removal.dropped ?? [] } }]
-    : [];
+    .find(({ test, isConstant }) => isConstant && [node, ...reads].some((part) => contains(test, part)));
+
+  const isNeverTrue = analysis.errorTests.get(node)?.canBeTrue === false;
+  let removal = isNeverTrue ? withoutTest(sourceCode, node, isPure) : undefined;
+  if (!removal && decision && isPure(decision.test)) {
+    removal = decided(sourceCode, decision.test, decision.side, isPure);
+  }
+  if (!removal || analysis.gapsAt(node).has('cut')) return [];
+  return [{ change: removal.change, autofix: { is: 'remove-branch', deadCode: removal.dropped ?? [] } }];
 }

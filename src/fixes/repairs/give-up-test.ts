@@ -47,7 +47,11 @@ function testsOutcome({ sourceCode, finding }: FixContext, test: TSESTree.Node):
     );
 }
 
-/** @param between - The code that ran between two attempts. */
+/**
+ * Whether a change keeps a test of a limit, such as a deadline, that a single attempt may not reach.
+ *
+ * @param between - The code that ran between two attempts.
+ */
 export function leavesGiveUpTest(
   context: FixContext,
   change: Change,
@@ -72,6 +76,7 @@ export function leavesGiveUpTest(
   if (guards.some((test) => isKept(test, change))) return true;
   if (!isLoop(retry)) return false;
 
+  // A test after the call may read what a removed limit has read, such as `deadline`.
   const inputs = [...guards, ...limitsOf(conditionsOf(retry))]
     .filter((test) => !isKept(test, change))
     .flatMap((test) => inputsOf(source, test));

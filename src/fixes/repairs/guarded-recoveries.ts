@@ -48,7 +48,7 @@ function widened(
   const seesSuccess =
     isOnError &&
     [parent.left, parent.right].some(
-      (one) => lastNameOf(one.type === T.UnaryExpression ? one.argument : one) === name,
+      (operand) => lastNameOf(operand.type === T.UnaryExpression ? operand.argument : operand) === name,
     ) &&
     !enclosingCatch(test);
   return isOnError && !seesSuccess ? widened(context, parent, value, name) : [wrapped(test), value];
@@ -60,14 +60,18 @@ function branchOf({ parent }: TSESTree.Node): Branch | undefined {
   return parent?.type === T.IfStatement || parent?.type === T.SwitchCase ? parent : undefined;
 }
 
+/** The statements that run if the condition of a branch has this value. */
 function statementsOf(branch: Branch, value: boolean): StatementList {
   if (branch.type === T.SwitchCase) {
     const { consequent = [] } =
-      branch.parent.cases.find((one) => one.range[0] >= branch.range[0] && one.consequent.length > 0) ?? {};
+      branch.parent.cases.find((other) => other.range[0] >= branch.range[0] && other.consequent.length > 0) ??
+      {};
     return value ? consequent.flatMap(bodyOf).filter(({ type }) => type !== T.BreakStatement) : [];
   }
   const side = value ? branch.consequent : branch.alternate;
-  return side ? bodyOf(side) : alwaysLeaves(branch.consequent) ? siblingsAfter(branch) : [];
+  if (side) return bodyOf(side);
+  // After `if (!isFenced(error)) return;`, the statements that follow serve as the `else`.
+  return alwaysLeaves(branch.consequent) ? siblingsAfter(branch) : [];
 }
 
 /** The findings for all the calls whose errors reach the reported handler. */
@@ -96,10 +100,11 @@ export function guardedRecoveriesOf(context: FixContext, handler: Handler): Guar
         isLocalFlag(sourceCode, test);
       const [condition, value] = widened(context, test, !side, error);
       const branch = isAboutFailure ? branchOf(condition) : undefined;
-      const code = branch ? statementsOf(branch, value) : [];
+      if (!branch) return [];
+
+      const code = statementsOf(branch, value);
       const mayReplace = code.some((statement) => !doesOnly(context, statement, ...PASSIVE, 'abort', 'exit'));
-      return branch && (mayReplace || code.some((statement) => mayDo(context, statement, 'exit')))
-        ? { owner, branch, condition, value, code, mayReplace, divertsRecoverable }
-        : [];
+      const mayRecover = mayReplace || code.some((statement) => mayDo(context, statement, 'exit'));
+      return mayRecover ? { owner, branch, condition, value, code, mayReplace, divertsRecoverable } : [];
     });
 }

@@ -26,26 +26,29 @@ function withoutLaterAbort(context: FixContext): Repair[] {
   if (kind !== 'abort-loop' || first?.type !== T.VariableDeclaration || !second) return [];
   // The same expression as the first does not throw either, and aborts nothing that the first has skipped.
   const isSame = first.declarations.some(({ init }) => init && isSameCode(sourceCode, [init], [second]));
-  return isSame &&
-    statementsBefore(second, first.range[0]).includes(first) &&
-    doesOnly(context, second, 'abort')
-    ? [{ change: [deleted(sourceCode, second)], between: [] }]
-    : [];
+  if (!isSame || !statementsBefore(second, first.range[0]).includes(first)) return [];
+  return doesOnly(context, second, 'abort') ? [{ change: [deleted(sourceCode, second)], between: [] }] : [];
 }
 
 /** `send().catch(send)` becomes `send()`. */
 function withoutOwnHandler({ sourceCode, finding: { node, handler } }: FixContext): Repair[] {
-  return nodesIn(sourceCode, enclosingStatement(handler ?? node)?.parent ?? sourceCode.ast).flatMap(
-    (chain) => {
-      const [name, method] = [rejectionHandlerOf(chain), calledMethod(chain)];
-      const fn = name && declaredFunction(sourceCode, name);
-      if (!fn || method?.name !== 'catch' || ![fn, chain].some((code) => contains(code, node))) return [];
-      const { receiver } = method;
-      return receiver.type === T.CallExpression && declaredFunction(sourceCode, receiver.callee) === fn
-        ? { change: [removed([receiver.range[1], chain.range[1]])], between: [] }
-        : [];
-    },
-  );
+  const block = enclosingStatement(handler ?? node)?.parent ?? sourceCode.ast;
+  const repairs: Repair[] = [];
+  for (const chain of nodesIn(sourceCode, block)) {
+    const method = calledMethod(chain);
+    const onFailure = rejectionHandlerOf(chain);
+    const fn = onFailure && declaredFunction(sourceCode, onFailure);
+    if (!fn || method?.name !== 'catch') continue;
+
+    const { receiver } = method;
+    const isReported = contains(fn, node) || contains(chain, node);
+    const callsSameFunction =
+      receiver.type === T.CallExpression && declaredFunction(sourceCode, receiver.callee) === fn;
+    if (isReported && callsSameFunction) {
+      repairs.push({ change: [removed([receiver.range[1], chain.range[1]])], between: [] });
+    }
+  }
+  return repairs;
 }
 
 export const withoutNeedlessCall = (context: FixContext): Repair[] => [

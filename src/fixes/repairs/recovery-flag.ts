@@ -37,15 +37,13 @@ export function withRecoveryFlag(context: FixContext): Unnamed[] {
     .filter((node) => node.type === T.AssignmentExpression)
     .filter(({ left }) => isLocal(sourceCode, left) && onlyGuardsRecovery(left))
     .find(({ right }) => testsOnlyError(context, right, error) && doesOnly(context, right, 'compute'))?.right;
+  if (!test) return [];
+
   const common = {
     recovery: 'replaces',
     applicability: weakest(RECONNECTS, IN_DOUBT),
     mayDrop: () => false,
   } as const;
-  return test
-    ? finished(
-        context,
-        [true, false].map((value) => ({ ...common, change: [forced(test, value)] })),
-      )
-    : [];
+  const repairs = [true, false].map((value) => ({ ...common, change: [forced(test, value)] }));
+  return finished(context, repairs);
 }

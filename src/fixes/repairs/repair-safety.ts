@@ -30,7 +30,8 @@ export function safetyOfRemovedLoops(context: FixContext, change: Change): Appli
   const loops = nodesTouchedBy(sourceCode, change)
     .filter(isLoop)
     .filter(
-      (loop) => !isKept(loop, change) && sourceCode.getTokens(loop.body).some((one) => isKept(one, change)),
+      (loop) =>
+        !isKept(loop, change) && sourceCode.getTokens(loop.body).some((token) => isKept(token, change)),
     );
   return weakest(...loops.map((loop) => safetyOfEntering(context, loop, change)));
 }
@@ -40,17 +41,17 @@ export function safetyOfRemovedLoops(context: FixContext, change: Change): Appli
  * it. No change rewords the user's text.
  */
 function leavesRetryProse({ sourceCode, finding: { node, handler } }: FixContext, change: Change): boolean {
-  const statements = [node, handler?.parent ?? node].flatMap((one) => enclosingStatement(one) ?? []);
-  const outer = statements.flatMap((one) => enclosingTry(one)?.handler ?? []);
+  const statements = [node, handler?.parent ?? node].flatMap((part) => enclosingStatement(part) ?? []);
+  const outer = statements.flatMap((statement) => enclosingTry(statement)?.handler ?? []);
   const endings = isLoop(node)
     ? siblingsAfter(node)
         .slice(0, 1)
-        .filter((one) => exitsOf([one]).length > 0)
+        .filter((statement) => exitsOf([statement]).length > 0)
     : [];
   return [...statements, ...endings, ...outer]
-    .flatMap((one) => [
-      ...sourceCode.getCommentsBefore(one),
-      ...sourceCode.getTokens(one, { includeComments: true }),
+    .flatMap((code) => [
+      ...sourceCode.getCommentsBefore(code),
+      ...sourceCode.getTokens(code, { includeComments: true }),
     ])
     .some((token) => isProse(token) && isKept(token, change) && announcesRetry(token.value));
 }

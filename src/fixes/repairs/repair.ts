@@ -40,9 +40,10 @@ function simplifiedRepair(
     between,
     REWRITES.filter((rewrite) => !isCountOff || rewrite !== inlineCounter),
   );
-  if (!full || !autofix || isSafeDeletion(context, full, deadCode) || !meetsConditions(context, autofix)) {
-    return full;
-  }
+  if (!full || !autofix) return full;
+  // It is an autofix as it is, or cannot become one.
+  if (isSafeDeletion(context, full, deadCode) || !meetsConditions(context, autofix)) return full;
+
   const onlyDeleting = simplified(context, change, between, DELETIONS);
   return onlyDeleting && isSafeDeletion(context, onlyDeleting, deadCode) ? onlyDeleting : full;
 }
@@ -56,9 +57,11 @@ export function finished(context: FixContext, repairs: readonly Repair[]): Unnam
   const byText = new Map<string, Unnamed>();
   for (const { between, mayDrop, ...repair } of repairs) {
     const edits = simplifiedRepair(context, repair, between);
-    if (!edits?.length || (mayDrop && !statementsDeletedBy(sourceCode, edits).every(mayDrop))) continue;
+    if (!edits?.length) continue;
+    if (mayDrop && !statementsDeletedBy(sourceCode, edits).every(mayDrop)) continue;
     if (losesCount(sourceCode, repair.change, edits)) continue;
     if (between && leavesGiveUpTest(context, edits, between)) continue;
+
     const { text } = new ChangedText(sourceCode.text, edits);
     const prose = safetyOfProse(context, edits, between !== undefined);
     const applicability = weakest(repair.applicability ?? SAFE, prose, safetyOfRemovedLoops(context, edits));

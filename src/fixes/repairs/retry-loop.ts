@@ -51,7 +51,7 @@ export function retryLoopOf(
   const { parent: attempt } = handler;
   const rest = siblingsAfter(attempt);
   const endsOnSuccess =
-    [attempt.block, ...rest].some((one) => alwaysEnds(source, loop, one)) ||
+    [attempt.block, ...rest].some((statement) => alwaysEnds(source, loop, statement)) ||
     alwaysEnds(source, loop, loop.body, [handler]);
   if (!bodyOf(loop.body).includes(attempt) || !endsOnSuccess || entryConditionsOf(source, loop).length > 0) {
     return undefined;
@@ -60,7 +60,8 @@ export function retryLoopOf(
   const afterFailure = alwaysLeaves(attempt.block) ? rest : [];
   const headLimits = [...limitsIn(source, conditionsOf(loop), steps).keys()];
   const failureLimits = limitsIn(source, [handler, ...afterFailure], steps);
-  const runsOut = 'right' in loop || headLimits.length > 0;
+  const isOverList = 'right' in loop;
+  const runsOut = isOverList || headLimits.length > 0;
   return {
     loop,
     handler,
@@ -82,12 +83,14 @@ function endingOf(
 ): Ending | undefined {
   const following = siblingsAfter(loop);
   const [next] = following;
+  // A success leaves the function, so only a failure gets past the loop.
   if (alwaysLeaves(block) && !exitsOf([block]).some(isJump)) {
     return following.some(alwaysLeaves) ? { statements: following, holders: following } : undefined;
   }
   if (next?.type !== T.IfStatement || next.alternate || !alwaysLeaves(next.consequent)) return undefined;
+  // `if (!isSent)`, `if (lastError)` or `if (attempt === 3)`
   const isFailure =
-    block.body.some((one) => flagFalsifying(source, one, next.test)) ||
+    block.body.some((statement) => flagFalsifying(source, statement, next.test)) ||
     copiesOf(source, param).includes(next.test) ||
     limitsIn(source, [next.test], steps).get(next.test);
   return isFailure ? { statements: bodyOf(next.consequent), holders: [next] } : undefined;
@@ -108,7 +111,7 @@ export const isAfterRetry = ({ loop, ending }: RetryLoop, node: TSESTree.Node): 
  * still counts.
  */
 export function testsCounterLater(source: Source, retry: RetryLoop): boolean {
-  const later = statementsAfter(retry.loop).filter((one) => isAfterRetry(retry, one));
+  const later = statementsAfter(retry.loop).filter((statement) => isAfterRetry(retry, statement));
   return limitsIn(source, [...retry.afterEither, ...later], retry.steps).size > 0;
 }
 
@@ -126,11 +129,11 @@ export function readsCounterOnSuccess(
   const isRead = (counter: TSESTree.Node): boolean => {
     const isInUpdate = 'update' in loop && loop.update !== null && contains(loop.update, counter);
     return usesOf(source, counter)
-      .filter((use) => !failureOnly.some((one) => contains(one, use)))
+      .filter((use) => !failureOnly.some((part) => contains(part, use)))
       .some((use) => !isInUpdate || (use.range[0] >= loop.range[1] && !successSkipsUpdate));
   };
   return headOf(loop)
-    .flatMap((one) => nodesIn(source, one))
+    .flatMap((part) => nodesIn(source, part))
     .filter(isWritten)
     .some(isRead);
 }

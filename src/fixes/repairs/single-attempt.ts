@@ -36,10 +36,12 @@ export function withoutLoop(context: FixContext, handler: TSESTree.CatchClause, 
   const retry = retryLoopOf(source, loop, handler);
   if (retry && testsCounterLater(source, retry)) return [];
 
+  // The place from which the handler starts the next attempt.
   const repetition = continuesIn(handler)[0] ?? handler.body.body.at(-1) ?? handler.body;
-  const guards = forcedGuard(context, handler, repetition).map((one) => ({ ...one, autofix: undefined }));
+  const guards = forcedGuard(context, handler, repetition).map((guard) => ({ ...guard, autofix: undefined }));
   const once = retry && asLastAttempt(context, retry);
   if (!once) return [...(retry ? [] : asLastPass(context, loop)), ...guards];
+  // The code that gives up after the loop, such as `throw lastError`, moves into the handler.
   if (retry.ending) {
     return [
       { ...once, change: [...once.change, ...endingInHandler(context, retry, retry.ending, error.name)] },
@@ -83,7 +85,7 @@ function asLastAttempt(context: FixContext, retry: RetryLoop): Repair | undefine
   const { loop, handler, afterFailure, failureLimits } = retry;
   const pass = singlePass(source, loop);
   if (!pass || readsCounterOnSuccess(source, retry)) return undefined;
-  if (![...headOf(loop), ...failureLimits.keys()].every((one) => canForce(context, one))) return undefined;
+  if (![...headOf(loop), ...failureLimits.keys()].every((test) => canForce(context, test))) return undefined;
   const hasLastAttempt = finding.kind === 'resend' ? hasConstantAttempts(context, retry) : retry.isBounded;
   return {
     change: [...pass, ...Array.from(failureLimits, ([test, value]) => forced(test, value))],
@@ -104,7 +106,9 @@ function canFallThrough({ finding, target }: FixContext, { loop, isBounded }: Re
 
 /** Whether a failure reaches statements after the `try` that a `throw` in the handler must not skip. */
 const hasCleanUp = (context: FixContext, { afterFailure, afterEither }: RetryLoop): boolean =>
-  ![...afterFailure, ...afterEither].every((one) => doesOnly(context, one, 'log', 'sleep', 'assign'));
+  ![...afterFailure, ...afterEither].every((statement) =>
+    doesOnly(context, statement, 'log', 'sleep', 'assign'),
+  );
 
 /**
  * An added `throw` must not bypass clean-up, or the retry's own way to give up, such as `break` or a fallback
@@ -112,10 +116,10 @@ const hasCleanUp = (context: FixContext, { afterFailure, afterEither }: RetryLoo
  */
 function canRethrow(context: FixContext, retry: RetryLoop, errorName: string): boolean {
   const { handler, failureLimits } = retry;
-  const givesUp = (one: TSESTree.Statement): boolean =>
-    one.type === T.IfStatement &&
-    !testsOnlyError(context, one.test, errorName) &&
-    exitsOf([one]).some((exit) => !isJump(exit) && !isThrowOf(exit, errorName));
+  const givesUp = (statement: TSESTree.Statement): boolean =>
+    statement.type === T.IfStatement &&
+    !testsOnlyError(context, statement.test, errorName) &&
+    exitsOf([statement]).some((exit) => !isJump(exit) && !isThrowOf(exit, errorName));
   const hasOwnEnding =
     jumpsIn(handler).some(({ type }) => type === T.BreakStatement) ||
     copiesOf(context.sourceCode, handler.param).some((use) => isAfterRetry(retry, use)) ||
@@ -139,7 +143,7 @@ function endingInHandler(
   // `lastError` is replaced by the caught error. In TypeScript that is `unknown`, so replace it only where
   // any type is accepted.
   const renames = copiesOf(source, handler.param)
-    .filter((use) => statements.some((one) => contains(one, use)))
+    .filter((use) => statements.some((statement) => contains(statement, use)))
     .map(wrapped)
     .filter(
       ({ parent }) => !target.isTyped || parent?.type === T.ThrowStatement || parent?.type === T.Property,
