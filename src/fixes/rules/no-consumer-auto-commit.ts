@@ -4,7 +4,7 @@ import { profileOf } from '../../clients/index.js';
 import { isDeclaredAsExport, resolved, variableOf } from '../../support/syntax/variables.js';
 import { NEEDS_ALL_OFFSETS } from '../applicability.js';
 import type { Candidate, FixContext } from '../candidate.js';
-import { replaced } from '../editing/change.js';
+import { replaced, type Edit } from '../editing/change.js';
 import { appendedProperty, propertyNamed } from '../editing/properties.js';
 
 const NATIVE_KEY = 'enable.auto.commit';
@@ -46,13 +46,12 @@ export function autoCommitOff({ finding, sourceCode }: FixContext): Candidate<'s
   const setIn = (object: TSESTree.ObjectExpression, key: string): Candidate<'switchOff'>[] => {
     const setting = switchedOff(key);
     const given = propertyNamed(object, key);
-    const change = !given
-      ? appendedProperty(sourceCode, object, setting)
-      : given.shorthand
-        ? [replaced(given.range, setting)]
-        : [replaced(given.value.range, 'false')];
+    const switchOff = ({ shorthand, range, value }: TSESTree.Property): Edit =>
+      shorthand ? replaced(range, setting) : replaced(value.range, 'false');
+    const change = given ? [switchOff(given)] : appendedProperty(sourceCode, object, setting);
     return [{ change, messageId: 'switchOff', data: { setting }, applicability: NEEDS_ALL_OFFSETS }];
   };
+
   const options = literalOf('arguments' in node ? node.arguments[0] : node);
   if (!options) return [];
   const [key, blockName] = settingOf(finding);

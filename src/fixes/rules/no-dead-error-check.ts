@@ -42,14 +42,9 @@ export function liveTest(context: FixContext, advised: Advised): Candidate<Messa
   const live = [...respelled(context), ...withoutTypo(context), ...testsNestedError(context)];
   // The branch will run for errors that have never reached it.
   const branch = live.length > 0 ? withoutDeadTest(context)?.dropped : [];
+  const ofBranch = safetyOfReaching(context, branch ?? [finding.handler ?? finding.node]);
   return [
-    ...limited(
-      live,
-      weakest(
-        safetyOfReaching(context, branch ?? [finding.handler ?? finding.node]),
-        safetyForOtherFiles(context),
-      ),
-    ),
+    ...limited(live, weakest(ofBranch, safetyForOtherFiles(context))),
     ...limited(removal(context), isDispensable(context, advised) ? SAFE : MAY_BE_INTENDED),
   ];
 }
@@ -74,9 +69,9 @@ function isDispensable(context: FixContext, advised: Advised): boolean {
     const jumps = [T.ContinueStatement, T.ReturnStatement];
     if (choice?.type === T.IfStatement) jumps.push(T.BreakStatement);
     else if (choice?.type !== T.SwitchStatement) return false;
-    return dropped.some((code) => has(code, [T.ThrowStatement]) && alwaysLeaves(code))
-      ? !has(branch, jumps)
-      : !has(choice, [...jumps, T.ThrowStatement, T.AssignmentExpression]);
+    const throws = dropped.some((code) => has(code, [T.ThrowStatement]) && alwaysLeaves(code));
+    if (throws) return !has(branch, jumps);
+    return !has(choice, [...jumps, T.ThrowStatement, T.AssignmentExpression]);
   };
   return dropped.length > 0 && dropped.every(isQuiet);
 }
@@ -85,8 +80,10 @@ function isDispensable(context: FixContext, advised: Advised): boolean {
  * The value that a test compares with. A finding is at a whole comparison, or at the value itself in a `case`
  * or a list.
  */
-const expectedIn = (test: TSESTree.Node): TSESTree.Node =>
-  test.type === T.BinaryExpression ? (test.left.type === T.Literal ? test.left : test.right) : test;
+function expectedIn(test: TSESTree.Node): TSESTree.Node {
+  if (test.type !== T.BinaryExpression) return test;
+  return test.left.type === T.Literal ? test.left : test.right;
+}
 
 /**
  * Removes a dead test, unless its branch recovers. That test should be corrected instead, because removing it
@@ -100,12 +97,13 @@ function removal(context: FixContext): Candidate<MessageIds>[] {
     : [];
 }
 
+/** The errors that can reach the reported test. */
 function arrivalsAt({ analysis, finding }: FixContext): readonly ErrorVariant[] {
   const sources = analysis.errorTests.get(finding.node)?.sources ?? [];
   const tables = new Set(
     sources.map(({ client, operation, style }) => variantTable(client, operation, style)),
   );
-  return [...tables].flatMap((one) => variantsIn(one, one.raised));
+  return [...tables].flatMap((table) => variantsIn(table, table.raised));
 }
 
 /** The row that a protocol code, a protocol name, a librdkafka constant or a Java class name stands for. */
@@ -115,6 +113,7 @@ export function rowNamed(value: unknown): RowId | undefined {
   return isRowId(value) ? value : rowByProtocolName(value.replace(/^ERR_/, ''))?.id;
 }
 
+/** @param layer - 0 for the error itself, and 1 for its cause. */
 const fieldAt = (variant: ErrorVariant, layer: number, name: string): string | number | boolean | undefined =>
   variant.layers[layer]?.fields[name];
 
@@ -126,13 +125,13 @@ function respelled(context: FixContext): Candidate<MessageIds>[] {
   if (node.type !== T.Literal || property === undefined) return [];
   const meant = rowNamed(node.value);
   const arrivals = arrivalsAt(context);
-  const own = meant && spellingOf(arrivals, meant, property, typeof node.value);
+  const exact = meant && spellingOf(arrivals, meant, property, typeof node.value);
   // kafkajs uses old protocol versions, in which a fenced producer gets INVALID_PRODUCER_EPOCH.
   const other =
     meant === 'ProducerFencedException'
       ? spellingOf(arrivals, 'InvalidProducerEpochException', property, typeof node.value)
       : undefined;
-  const spelling = own ?? other;
+  const spelling = exact ?? other;
   return spelling === undefined || spelling === node.value ? [] : spelled(node, spelling);
 }
 
@@ -164,12 +163,9 @@ export function nearSpelling(
 ): string | undefined {
   if (rowNamed(text)) return undefined;
   const values = new Set(variants.map(({ layers: [{ fields }] }) => fields[property]));
-  return values.has(text)
-    ? undefined
-    : closeNames(
-        text,
-        [...values].filter((value) => typeof value === 'string'),
-      )[0];
+  if (values.has(text)) return undefined;
+  const names = [...values].filter((value) => typeof value === 'string');
+  return closeNames(text, names)[0];
 }
 
 /** The one value of a property with which a row reaches a test. */
@@ -204,16 +200,20 @@ function testsNestedError(context: FixContext): Candidate<MessageIds>[] {
   if (node.type !== T.Literal || comparison?.type !== T.BinaryExpression || property === undefined) return [];
   const member = comparison.left === node ? comparison.right : comparison.left;
   if (member.type !== T.MemberExpression || memberName(member) !== property || member.computed) return [];
+
   const arrivals = arrivalsAt(context);
   // Keep the parentheses around the receiver.
   const dot = sourceCode.getTokenBefore(member.property);
   if (!dot) return [];
   const receiver: TSESTree.Range = [member.range[0], dot.range[1]];
+  // `error.code` becomes `error.cause?.code`.
   if (arrivals.some((arrival) => fieldAt(arrival, 1, property) === node.value)) {
     return [
       { change: [inserted(member.property.range[0], 'cause?.')], messageId: 'askCause', data: { property } },
     ];
   }
+
+  // `error.apiId === 'X'` becomes `error.findBy?.('apiId', 'X')`.
   const found = arrivals.filter((variant) =>
     variant.inner?.some(({ fields }) => fields[property] === node.value),
   );
@@ -235,10 +235,11 @@ function realTable(context: FixContext): Candidate<MessageIds>[] {
   // The analysis continues past the TypeError, so verification does not see the handler's other mistakes as
   // new.
   const hidden = context.analysis.allFindings.filter(
-    (one) => handler && one.handler === handler && one.kind !== 'dead-test',
+    (other) => handler && other.handler === handler && other.kind !== 'dead-test',
   );
   const isHarmful = hidden.some(({ kind }) => hasFixProperty(kind, 'corrupts-output'));
-  const uncovering = isHarmful ? UNRESOLVED : hidden.length > 0 ? UNCOVERS_MISTAKE : SAFE;
+  const ofHidden = isHarmful ? UNRESOLVED : UNCOVERS_MISTAKE;
+  const uncovering = hidden.length > 0 ? ofHidden : SAFE;
   return limited(
     named('table', withRealTable(context)),
     weakest(reaching, uncovering, safetyForOtherFiles(context)),

@@ -1,6 +1,6 @@
 import { enclosingCatch, enclosingFunction, enclosingTry } from '../../support/syntax/enclosing.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
-import { hasType, isFunction } from '../../support/syntax/node-kinds.js';
+import { hasType, isFunction, type FunctionNode } from '../../support/syntax/node-kinds.js';
 import {
   chainEnd,
   discardOf,
@@ -26,6 +26,12 @@ export const awaitFixes = (context: FixContext): Candidate<MessageIds>[] =>
     followUps: { 'left-open': 'waitThenAbort' },
   }));
 
+/** Whether a function or the top level can await. Only a callback of a promise chain may become async. */
+function canAwaitIn(fn: FunctionNode | undefined): boolean {
+  if (!fn) return true;
+  return !fn.generator && (fn.async || isChainCall(fn.parent));
+}
+
 function awaitCandidates(context: FixContext): Candidate<MessageIds>[] {
   const { node } = context.finding;
   const call = isFunction(node) && node.parent.type === T.CallExpression ? node.parent : node;
@@ -37,11 +43,11 @@ function awaitCandidates(context: FixContext): Candidate<MessageIds>[] {
   if (call.parent.type === T.VariableDeclarator && context.finding.operation === 'begin' && fn?.async) {
     return [{ change: [inserted(call.range[0], 'await ')], messageId: 'await' }];
   }
-  // Only a callback of a promise chain may become async.
-  if (!place || (fn && (fn.generator || !(fn.async || isChainCall(fn.parent))))) return [];
+  if (!place || !canAwaitIn(fn)) return [];
   const isGuarded = isAbort(context, call) || rejectionHandlerOf(whole) !== undefined;
   // Unless the error goes to a handler, it must not skip a response or the release of a resource.
   if (!isGuarded && !enclosingTry(whole)?.handler && skipsCleanup(context, whole)) return [];
+
   const candidate = awaiting(context, call, place);
   if (!candidate) return [];
   const applicability = weakest(candidate.applicability ?? SAFE, safetyOfAwait(context, place));

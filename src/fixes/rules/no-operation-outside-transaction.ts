@@ -20,7 +20,9 @@ export function insideTransaction({ finding, sourceCode, analysis }: FixContext)
   const handle = related && assigneeOf(related);
   if (callee.type !== T.MemberExpression || handle?.type !== T.Identifier) return [];
   const name = memberName(callee);
-  const isMethod = methodsOf(client, 'send').some((own) => own.on === 'transaction' && own.name === name);
+  const isMethod = methodsOf(client, 'send').some(
+    (method) => method.on === 'transaction' && method.name === name,
+  );
   if (!isMethod || variableOf(sourceCode, handle) !== variableNamed(sourceCode, handle.name, node)) return [];
   return [
     {

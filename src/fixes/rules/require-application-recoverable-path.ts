@@ -37,7 +37,9 @@ export function rethrowFixes(context: FixContext): Candidate<MessageIds>[] {
   if (detail === 'status') return [];
   if (detail === 'unawaited') return withAwait(context, node);
   // The default branch keeps its own statements, so it would both release and destroy a pool's producer.
-  const isPooled = context.analysis.allFindings.some((one) => one.detail === 'pooled' && one.error === error);
+  const isPooled = context.analysis.allFindings.some(
+    (other) => other.detail === 'pooled' && other.error === error,
+  );
   const defaults = [...(isPooled ? [] : defaultRecovery(context)), ...withRecoveryFlag(context)].flatMap(
     (fix) => named(fix.recovery === 'replaces' ? 'recoverByDefault' : 'makeDefault', [fix]),
   );

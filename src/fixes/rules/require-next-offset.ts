@@ -18,17 +18,14 @@ export function nextOffset(context: FixContext): Candidate<'addOne'>[] {
   const isNumber = profileOf(client).behaviour.offsets === 'number';
   const hasBigInt = target.syntax >= 2020 && target.builtIns >= 2020;
   const globals = hasBigInt ? ['BigInt'] : ['Number', 'String'];
-  if (isNumber ? !isNumeric(node.value) : !globals.every((name) => isGlobalName(sourceCode, name, node))) {
-    return [];
-  }
+  const canAdd = isNumber
+    ? isNumeric(node.value)
+    : globals.every((name) => isGlobalName(sourceCode, name, node));
+  if (!canAdd) return [];
+
   const from = detail === 'appended' ? appendedTo(node.value) : node.value;
   if (!from) return [];
-  // Without BigInt, the result is exact up to 2^53.
-  const next = isNumber
-    ? nextNumber(from)
-    : hasBigInt
-      ? nextDigits(from)
-      : ['String(Number(', from.range, ') + 1)'];
+  const next = isNumber ? nextNumber(from) : nextDigits(from, hasBigInt);
   const edit = node.shorthand ? inserted(node.range[1], ': ', ...next) : replaced(node.value.range, ...next);
   // Other code may read an object that is built outside the call, and a handler may intend to resume at the
   // failed record.
@@ -60,7 +57,7 @@ function isProcessed(context: FixContext, expression: TSESTree.Node): boolean {
   const isCurrent = isParameter(sourceCode, record) || declaration?.parent.parent?.type === T.ForOfStatement;
   const earlier = statementsBefore(finding.call, 0).filter(({ type }) => type !== T.IfStatement);
   const readsValue = (use: TSESTree.Node): boolean =>
-    lastNameOf(use.parent ?? use) === 'value' && earlier.some((one) => contains(one, use));
+    lastNameOf(use.parent ?? use) === 'value' && earlier.some((statement) => contains(statement, use));
   return (
     lastNameOf(node) === 'offset' &&
     (isConsumerCallback(sourceCode, declaration) ||
@@ -80,7 +77,9 @@ function appendedTo(node: TSESTree.Node): TSESTree.Node | undefined {
 const nextNumber = (value: TSESTree.Node): readonly Piece[] =>
   value === unwrapped(value) ? [value.range, ' + 1'] : ['(', value.range, ') + 1'];
 
-function nextDigits(value: TSESTree.Node): readonly Piece[] {
+function nextDigits(value: TSESTree.Node, hasBigInt: boolean): readonly Piece[] {
+  // Without BigInt, the result is exact up to 2^53.
+  if (!hasBigInt) return ['String(Number(', value.range, ') + 1)'];
   const isString = value.type === T.CallExpression && lastNameOf(value.callee) === 'String';
   const [argument] = isString ? value.arguments : [];
   const offset = argument ?? value;

@@ -3,6 +3,6 @@ import { rethrown } from '../editing/rethrow.js';
 
 /** Rethrows, so that the record is delivered again. */
 export const redelivered = (context: FixContext): Candidate<'rethrow'>[] =>
-  rethrown(context, context.finding.node).flatMap(({ messageId, ...one }) =>
-    messageId === 'rethrow' ? [{ ...one, messageId, followUps: {} }] : [],
+  rethrown(context, context.finding.node).flatMap(({ messageId, ...candidate }) =>
+    messageId === 'rethrow' ? [{ ...candidate, messageId, followUps: {} }] : [],
   );

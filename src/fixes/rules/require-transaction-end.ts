@@ -75,13 +75,9 @@ function beginningOf(context: FixContext): Beginning | undefined {
     statement === awaitingStatement(node) &&
     performs(context, node, 'begin');
   // The abort evaluates the receiver again, so that must not be a call such as `pool.take()`.
-  return producer && endsOnProducer && doesOnly(context, producer)
-    ? {
-        statement,
-        handle: undefined,
-        abort: `${context.sourceCode.text.slice(...withParentheses(context.sourceCode, producer))}.abort()`,
-      }
-    : undefined;
+  if (!producer || !endsOnProducer || !doesOnly(context, producer)) return undefined;
+  const receiver = context.sourceCode.text.slice(...withParentheses(context.sourceCode, producer));
+  return { statement, handle: undefined, abort: `${receiver}.abort()` };
 }
 
 /** Moves the begin before the `try` whose `catch` uses the transaction. */
@@ -119,12 +115,12 @@ function abortedBefore(
   );
   const ends = (code: TSESTree.Node): boolean =>
     handovers.some((use) => contains(code, use)) ||
-    operationsIn(context, code).some((one) => one === 'abort' || one === 'commit');
+    operationsIn(context, code).some((operation) => operation === 'abort' || operation === 'commit');
   const isOpenAt = (exit: Exit): boolean => ![...statementsBefore(exit, statement.range[1]), exit].some(ends);
   const isFailure = (exit: Exit): boolean => exit.type === T.ThrowStatement || !!enclosingCatch(exit);
   // A normal exit after a send may lack a commit rather than an abort.
   const following = siblingsAfter(statement);
-  const sent = following.find((one) => operationsIn(context, one).length > 0)?.range[0] ?? Infinity;
+  const sent = following.find((next) => operationsIn(context, next).length > 0)?.range[0] ?? Infinity;
   const exits = exitsOf(following).filter(
     (exit) => (isFailure(exit) || exit.range[0] < sent) && isOpenAt(exit) && !isCaught(exit),
   );
@@ -163,10 +159,10 @@ function wrappedInTry(context: FixContext, { statement, abort }: Beginning): Can
   const { newline, indent, semicolon } = layoutOf(sourceCode);
   const [start] = rangeWithComments(sourceCode, first);
   const [, stop] = rangeWithComments(sourceCode, last);
-  const own = indentAt(sourceCode, start);
+  const outer = indentAt(sourceCode, start);
   const guard = guardOf(context, first);
   if (guard === undefined) return [];
   const handler = [' catch (error) {', `await ${abort}${guard}${semicolon}`, `throw error${semicolon}`];
-  const pieces = ['try ', ...inBlock(sourceCode, [start, stop]), handler.join(newline + own + indent)];
-  return [{ change: [replaced([start, stop], ...pieces, `${newline}${own}}`)], messageId: 'wrap' }];
+  const pieces = ['try ', ...inBlock(sourceCode, [start, stop]), handler.join(newline + outer + indent)];
+  return [{ change: [replaced([start, stop], ...pieces, `${newline}${outer}}`)], messageId: 'wrap' }];
 }

@@ -9,7 +9,7 @@ export function ownMethod({ finding, analysis }: FixContext): Candidate<'rename'
   const { node, detail, client, operation } = finding;
   if (detail !== 'foreign-method' || node.type !== T.CallExpression) return [];
   const callee = unwrapped(node.callee);
-  const stray = analysis.calleesAt(node).find((one) => one.kind === 'client');
+  const stray = analysis.calleesAt(node).find((target) => target.kind === 'client');
   if (callee.type !== T.MemberExpression || callee.computed || !stray) return [];
   const { kind } = typeOf(stray.client, stray.type);
   const names = new Set(

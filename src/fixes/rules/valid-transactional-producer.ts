@@ -38,10 +38,12 @@ function isOptional(source: Source, expression: TSESTree.Node): boolean {
  * slow down or refuse.
  */
 function mayBePlain(source: Source, node: TSESTree.Node): boolean {
-  const options = [...source.getAncestors(node), node].filter((one) => one.type === T.ObjectExpression);
+  const options = [...source.getAncestors(node), node].filter((outer) => outer.type === T.ObjectExpression);
   const id = options.map((object) => propertyNamed(object, 'transactionalId')).findLast(Boolean);
-  const relaxesAcks = (one: TSESTree.Node): boolean =>
-    one.type === T.Property && lastNameOf(one.key) === 'acks' && Number(constantOf(source, one.value)) >= 0;
+  const relaxesAcks = (option: TSESTree.Node): boolean =>
+    option.type === T.Property &&
+    lastNameOf(option.key) === 'acks' &&
+    Number(constantOf(source, option.value)) >= 0;
   return !id || isOptional(source, id.value) || someNode(source.ast, source.visitorKeys, relaxesAcks);
 }
 
@@ -68,12 +70,15 @@ function allowsRetries(source: Source, creation: TSESTree.Node): boolean {
 export function requiredSetting({ finding, sourceCode, target }: FixContext): Candidate<MessageIds>[] {
   const { node, detail, quoted } = finding;
   if (mayBePlain(sourceCode, node)) return [];
+
+  // The finding lists several settings to add at once.
   const all = quoted?.['settings'];
   if (all !== undefined && node.type === T.ObjectExpression) {
     const settings = target.syntax >= 2020 ? all : all.replace(/(-?\d+)n\b/, 'BigInt($1)');
     const change = appendedProperty(sourceCode, node, ...settings.split(', '));
     return [{ change, messageId: 'setAll', data: { settings } }];
   }
+
   const setting = quoted?.['setting'];
   const value = quoted?.['value'];
   if (detail !== 'setting' || setting === undefined || value === undefined) return [];

@@ -58,6 +58,8 @@ export function abortConditionOf(context: FixContext, abort: TSESTree.Node): Abo
     const resumption = resumed(context, commit);
     return resumption && flagged(context, abort, commit, resumption);
   }
+
+  // The receiver is evaluated twice, so it must not contain a call. Its text ends with the `.` or `?.`.
   const callee = abort.type === T.CallExpression ? abort.callee : abort;
   const isPath =
     callee.type === T.MemberExpression &&
@@ -66,9 +68,10 @@ export function abortConditionOf(context: FixContext, abort: TSESTree.Node): Abo
   const receiver = isPath && sourceCode.text.slice(callee.range[0], callee.property.range[0]);
   // Unless the code shows the client, a change cannot rely on `isActive()`: Confluent's stays true.
   const isKnown = finding.client === clientOf(context);
-  return receiver && isKnown && directOperationsAt(context, abort).size > 0 && !hidesIsActive(sourceCode)
-    ? { test: `${receiver}isActive()`, change: [], resumes: false }
-    : flagged(context, abort, commit, []);
+  const canAsk =
+    receiver && isKnown && directOperationsAt(context, abort).size > 0 && !hidesIsActive(sourceCode);
+  if (!canAsk) return flagged(context, abort, commit, []);
+  return { test: `${receiver}isActive()`, change: [], resumes: false };
 }
 
 /** Whether a file has a type of its own for transactions, in which `isActive` may be missing. */

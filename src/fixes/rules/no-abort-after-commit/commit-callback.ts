@@ -33,7 +33,7 @@ export function abortIfRequired(context: FixContext, commit: TSESTree.Node): Can
   if (!hasAbortFlag(client) || error?.type !== T.Identifier || abort.type !== T.CallExpression) return [];
   // After a successful commit there is no error to test.
   const followsSuccess = analysis.allFindings.some(
-    (one) => one.kind === finding.kind && one.node === abort && one.error === undefined,
+    (other) => other.kind === finding.kind && other.node === abort && other.error === undefined,
   );
   const statement = discardOf(abort) ?? awaitingStatement(abort);
   if (followsSuccess || !statement || !endsFunction(statement)) return [];
@@ -75,9 +75,9 @@ function errorReportIn(
   const needsAbort =
     sharesVariables(sourceCode, [callback], [last]) ||
     mentionsRollback(sourceCode, [last]) ||
-    operationsIn(context, last).some((one) => one !== 'close');
+    operationsIn(context, last).some((operation) => operation !== 'close');
   const skipsOnlyLogs = statementsBefore(last, callback.range[0]).every(
-    (one) => onlyAbortsAndLogs(context, one) && !usesError(one),
+    (statement) => onlyAbortsAndLogs(context, statement) && !usesError(statement),
   );
   return usesError(last) && !needsAbort && skipsOnlyLogs ? last : undefined;
 }

@@ -148,6 +148,7 @@ export function skipping(source: Source, { statement, condition }: LateAbort, ed
   // A comment at the end of the line stays with the abort.
   const range: TSESTree.Range = [statement.range[0], endOfLineComments(source, statement.range[1])];
   const outer = (statementListOf(statement)?.length === 1 ? statement.parent : statement).parent;
+  // An abort that is alone in an `if` gets its condition added to that test.
   if (outer?.type === T.IfStatement && !outer.alternate) {
     const old = outer.test;
     const isLoose =
@@ -160,6 +161,7 @@ export function skipping(source: Source, { statement, condition }: LateAbort, ed
       replaced(old.range, ...(isLoose ? ['(', old.range, ')'] : [old.range]), ` && ${test}`),
     ];
   }
+
   const inside = edits.filter((edit) => range[0] < edit.range[0] && edit.range[1] <= range[1]);
   const isAlone =
     range[1] > statement.range[1] ||
@@ -192,13 +194,15 @@ export function conditionalAbort(
   // Where the commit is all that can fail, the abort could never run again.
   const { call, related: commit = call } = finding;
   const isCommitAlone =
-    handler?.parent.block.body.every((one) => one === awaitingStatement(commit)) ??
+    handler?.parent.block.body.every((statement) => statement === awaitingStatement(commit)) ??
     contains(chainEnd(commit), finding.node);
   if (isCommitAlone && !resumes) return [];
+
+  // In the unchanged code the abort throws after a failed commit, so the rest of the handler does not run.
   const endsHandler = handler && abort.mayThrow;
   const rest = [...new Set([abort.statement, finding.node].flatMap(restAfter))];
-  const assumesAbort = abort.mayThrow && mentionsRollback(sourceCode, rest);
-  const ofRest = endsHandler ? safetyOfRunning(context, handler, rest) : assumesAbort ? ASSUMES_ABORT : SAFE;
+  const ofWording = abort.mayThrow && mentionsRollback(sourceCode, rest) ? ASSUMES_ABORT : SAFE;
+  const ofRest = endsHandler ? safetyOfRunning(context, handler, rest) : ofWording;
   if (endsHandler && ofRest.tier === 'none') {
     return limited(
       throwing(context, abort, handler),

@@ -41,13 +41,15 @@ export function withoutLateAbort(context: FixContext): Candidate<MessageIds>[] {
   const simplest = profileOf(clientOf(context)).behaviour.stuckAfterFailedEnd
     ? commitAfterTry(context, commit)
     : abortIfRequired(context, commit);
+
+  // If a statement after the commit fails and the handler rethrows, the consumer gets the record again.
   const attempt = enclosingTry(commit);
-  const later = statementsAfter(commit).filter((one) => attempt && contains(attempt.block, one));
+  const later = statementsAfter(commit).filter((statement) => attempt && contains(attempt.block, statement));
   const isRedelivered =
     isInConsumer &&
     attempt?.handler &&
     alwaysThrows(attempt.handler.body) &&
-    later.some((one) => hasOtherFailures(context, one));
+    later.some((statement) => hasOtherFailures(context, statement));
   const changes = [...wholeHandler(context), ...simplest, ...conditionalAbort(context)];
   return limited(changes, isRedelivered ? DOUBLES_RECORD : safetyForCallers(context, attempt));
 }
@@ -59,12 +61,8 @@ export function withoutLateAbort(context: FixContext): Candidate<MessageIds>[] {
 function safetyForCallers(context: FixContext, attempt: TSESTree.Node | undefined): Applicability {
   if (!attempt || !isUnguarded(context.finding.node)) return SAFE;
   const mayRecover = [...context.analysis.errorTests].some(([test, { sources }]) => {
-    if (
-      !sources.some(({ node }) => contains(attempt, node)) ||
-      reaches(context, attempt, (node) => node === test)
-    ) {
-      return false;
-    }
+    const testsErrorOfAttempt = sources.some(({ node }) => contains(attempt, node));
+    if (!testsErrorOfAttempt || reaches(context, attempt, (node) => node === test)) return false;
     const handler = enclosingCatch(test);
     return !handler || safetyOfReaching(context, [handler.body]) !== SAFE;
   });
@@ -105,13 +103,10 @@ function commitAfterTry(context: FixContext, commit: TSESTree.Node): Candidate<M
   if (!statement || !attempt?.handler || attempt.finalizer || !statementListOf(attempt)) return [];
   const { block, handler } = attempt;
   const index = block.body.indexOf(statement);
-  if (
-    index < 1 ||
-    !onlyAborts(context, handler) ||
-    !doesOnly(context, commit, ...PASSIVE, 'abort', 'commit')
-  ) {
-    return [];
-  }
+  if (index < 1 || !onlyAborts(context, handler)) return [];
+  if (!doesOnly(context, commit, ...PASSIVE, 'abort', 'commit')) return [];
+
+  // The moved statements would leave the scope of what the block declares.
   const kept = block.body.slice(0, index);
   if (block.body.some(isUsing) || sharesVariables(context.sourceCode, kept, block.body.slice(index))) {
     return [];

@@ -17,19 +17,21 @@ export function wholeHandler(context: FixContext): Candidate<WholeHandlerIds>[] 
   const handler = finding.kind === 'swallowed' ? finding.node : handlerOf(finding);
   const swallowed = reported.find(({ kind, node }) => kind === 'swallowed' && node === handler);
   const late =
-    swallowed && reported.find((one) => one.kind === 'abort-after-commit' && handlerOf(one) === handler);
+    swallowed &&
+    reported.find((other) => other.kind === 'abort-after-commit' && handlerOf(other) === handler);
   const abort = late && lateAbortOf({ ...context, finding: late });
   if (!abort || (finding !== late && finding !== swallowed)) return [];
+
   const { test, resumes } = abort.condition;
   const assumesAbort = abort.mayThrow && mentionsRollback(sourceCode, restAfter(abort.statement));
   return limited(rethrown(context, swallowed.node), assumesAbort ? ASSUMES_ABORT : abort.applicability).map(
-    (one) => ({
-      ...one,
-      change: skipping(sourceCode, abort, one.change),
+    (rethrow) => ({
+      ...rethrow,
+      change: skipping(sourceCode, abort, rethrow.change),
       resolves: [swallowed, late],
       followUps: {},
       messageId: resumes ? 'resumeAndRethrow' : 'checkActiveAndRethrow',
-      data: { ...one.data, test },
+      data: { ...rethrow.data, test },
     }),
   );
 }
