@@ -48,7 +48,9 @@ function clientPackagesIn(folder: string): readonly string[] {
 
 /** The clients' packages in the nearest package.json that has any. */
 function clientPackagesAt(start: string): readonly string[] {
-  const folder = [...foldersUpTo(start, repositoryOf(start))].find((one) => clientPackagesIn(one).length > 0);
+  const folder = [...foldersUpTo(start, repositoryOf(start))].find(
+    (candidate) => clientPackagesIn(candidate).length > 0,
+  );
   return folder === undefined ? [] : clientPackagesIn(folder);
 }
 
@@ -70,13 +72,14 @@ function clientOf(
   );
   const [only, ...others] = matching;
   if (only !== undefined && others.length === 0) return only;
+
+  if (only !== undefined) {
+    const problem = `package.json has several Kafka clients: ${packages.join(', ')}.`;
+    throw new UsageError(`${problem} Pass --client ${matching.join('|')}.`);
+  }
   const problem =
-    asked !== undefined
-      ? `Unknown client '${asked}'.`
-      : only === undefined
-        ? 'Found no Kafka client in package.json.'
-        : `package.json has several Kafka clients: ${packages.join(', ')}.`;
-  throw new UsageError(`${problem} Pass --client ${(only === undefined ? offered : matching).join('|')}.`);
+    asked === undefined ? 'Found no Kafka client in package.json.' : `Unknown client '${asked}'.`;
+  throw new UsageError(`${problem} Pass --client ${offered.join('|')}.`);
 }
 
 /** @param offered - The clients for which the command has a module. */

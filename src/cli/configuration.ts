@@ -177,6 +177,7 @@ function fileConfigOf(
   const { unsafeFixes } = settingsOf(settings);
   const registered = Object.keys(plugins).filter((name) => plugins[name]?.meta?.name === manifest.name);
   const prefixes = registered.length > 0 ? registered : [NAMESPACE, ...aliases];
+
   // In a calculated configuration, each entry is an array that starts with a number. If a rule is on under
   // two prefixes, an error wins.
   const named = Object.entries(rules as Record<string, [number, ...unknown[]]>).filter(([id]) =>
@@ -231,12 +232,12 @@ async function configAsJavaScript(
   file: string,
   { configOf }: Configuration,
 ): Promise<FileConfig | undefined> {
-  const own = await configOf(file);
-  if (!own) return undefined;
+  const asTypeScript = await configOf(file);
+  if (!asTypeScript) return undefined;
   // An entry without `files` applies to any name. If it skips this one, that is due to its `ignores`.
-  if (!hasRules(own) && hasRules(await configOf(`${file}.cts`))) return undefined;
+  if (!hasRules(asTypeScript) && hasRules(await configOf(`${file}.cts`))) return undefined;
   // A project that compiles in place ignores `**/*.js`.
-  return (await configOf(file.replace(/tsx?$/, 'js'))) ?? own;
+  return (await configOf(file.replace(/tsx?$/, 'js'))) ?? asTypeScript;
 }
 
 /** @throws UsageError if `settings` are wrong, or there is no ESLint to read `config`. */
@@ -254,25 +255,33 @@ export async function loadConfiguration(options: ConfigurationOptions): Promise<
   const withDefaults = (): Promise<Configuration> =>
     (defaults ??= loadConfiguration({ ...options, needsRules: false, mayBeNested: true }));
 
+  async function lookUp(file: string, isWanted: boolean): Promise<FileConfig | undefined> {
+    const source = await eslint?.findConfigFile(file);
+    if (needsRules && source === undefined) {
+      throw new Error(`${NO_FLAT_CONFIG} None applies to ${relativePath(file, cwd)}.`);
+    }
+    const found =
+      source === undefined ? defaultsOf(file) : ((await eslint?.calculateConfigForFile(file)) as unknown);
+    if (!found && isOptional && isWanted) {
+      warnings.add('The defaults apply to the files that the ESLint configuration ignores.');
+      return fileConfigOf(defaultsOf(file), settings);
+    }
+
+    if (source !== undefined) sources.add(relativePath(source, cwd));
+    const fileConfig = found ? fileConfigOf(found, settings, options.aliases) : undefined;
+    if (!needsRules) return fileConfig;
+    if (!isTypeScript(file) || hasCustomParser(fileConfig))
+      return hasRules(fileConfig) ? fileConfig : undefined;
+    // ESLint has no parser for this TypeScript file, so `check` uses its own.
+    const substitute = fileConfig ?? (await configAsJavaScript(file, await withDefaults()));
+    return hasRules(substitute) ? withOwnParser(substitute) : undefined;
+  }
+
   async function configOf(file: string, isWanted = false): Promise<FileConfig | undefined> {
     try {
-      const source = await eslint?.findConfigFile(file);
-      if (needsRules && source === undefined) {
-        throw new Error(`${NO_FLAT_CONFIG} None applies to ${relativePath(file, cwd)}.`);
-      }
-      const found =
-        source === undefined ? defaultsOf(file) : ((await eslint?.calculateConfigForFile(file)) as unknown);
-      if (!found && isOptional && isWanted) {
-        warnings.add('The defaults apply to the files that the ESLint configuration ignores.');
-        return fileConfigOf(defaultsOf(file), settings);
-      }
-      if (source !== undefined) sources.add(relativePath(source, cwd));
-      const own = found ? fileConfigOf(found, settings, options.aliases) : undefined;
-      if (!needsRules) return own;
-      if (!isTypeScript(file) || hasCustomParser(own)) return hasRules(own) ? own : undefined;
-      const substitute = own ?? (await configAsJavaScript(file, await withDefaults()));
-      return hasRules(substitute) ? withOwnParser(substitute) : undefined;
+      return await lookUp(file, isWanted);
     } catch (error) {
+      // Unless the user has asked for the configuration, it gives way to the defaults if it lacks a package.
       if (config !== undefined || needsRules || !lacksPackage(error)) {
         throw new UsageError(reasonOf(error), { cause: error });
       }

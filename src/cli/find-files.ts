@@ -80,12 +80,9 @@ export function findFiles(
         const isFolder = entry.isDirectory();
         const isSource = SOURCE_FILE.test(entry.name);
         if (NOT_SOURCE.test(entry.name) || !(isFolder || isSource || isComponent(entry.name))) return [];
-        if (
-          !isWanted(path, isFolder) ||
-          [ignored, exclusions].some((all) => isIgnored(path, isFolder, all))
-        ) {
-          return [];
-        }
+        if (!isWanted(path, isFolder)) return [];
+        if (isIgnored(path, isFolder, ignored) || isIgnored(path, isFolder, exclusions)) return [];
+
         if (isFolder) return filesIn(path, isWanted, ignored);
         if (!isSource) components.add(path);
         return isSource && (entry.isFile() || statOf(path)?.isFile()) ? path : [];
@@ -107,7 +104,8 @@ export function findFiles(
       return isIgnored(path, false, exclusions) ? [] : [path];
     }
     const { folder, glob } = stats ? { folder: path, glob: undefined } : globOf(argument, cwd);
-    const isWanted: IsWanted = (one, isFolder) => glob?.match(relativePath(one, folder), isFolder) ?? true;
+    const isWanted: IsWanted = (entry, isFolder) =>
+      glob?.match(relativePath(entry, folder), isFolder) ?? true;
     const errorsBefore = errors.length;
     const files = statOf(folder)?.isDirectory() ? filesIn(folder, isWanted) : [];
     if (!mayBeEmpty && files.length === 0 && errors.length === errorsBefore) {

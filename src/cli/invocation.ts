@@ -36,9 +36,9 @@ function npxSourceOf(folder: string): string | undefined {
 
 const isInstalledAbove = (cwd: string, folder: string): boolean =>
   [...foldersUpTo(cwd)].some(
-    (one) =>
-      realPathOf(join(one, 'node_modules', manifest.name)) === realPathOf(folder) &&
-      isFile(join(one, 'node_modules/.bin', PROGRAM)),
+    (ancestor) =>
+      realPathOf(join(ancestor, 'node_modules', manifest.name)) === realPathOf(folder) &&
+      isFile(join(ancestor, 'node_modules/.bin', PROGRAM)),
   );
 
 /** The start of a command line that runs the package in `folder` from `cwd`. */

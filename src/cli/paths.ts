@@ -24,4 +24,4 @@ export function statOf(path: string): Stats | undefined {
 
 /** The root of the git repository that a folder is in. */
 export const repositoryOf = (folder: string): string | undefined =>
-  [...foldersUpTo(folder)].find((one) => existsSync(join(one, '.git')));
+  [...foldersUpTo(folder)].find((ancestor) => existsSync(join(ancestor, '.git')));

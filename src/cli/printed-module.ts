@@ -41,7 +41,8 @@ export function chooseModule(
   cwd: string,
 ): ModuleChoice {
   if (js && cjs) throw new UsageError('Choose one of --js and --cjs.');
-  return { ...chooseClient(client, offered, cwd), form: js ? 'js' : cjs ? 'cjs' : 'ts' };
+  const javaScript = cjs ? 'cjs' : 'js';
+  return { ...chooseClient(client, offered, cwd), form: js || cjs ? javaScript : 'ts' };
 }
 
 /**

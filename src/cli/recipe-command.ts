@@ -55,7 +55,9 @@ function pageText(choice: ModuleChoice): string {
   const shared = choice.imported ? ['\n', ...usage] : [];
   return [...sectionsOf(`recipes/${RECIPE_PAGES[choice.client]}`), ...shared]
     .map((section) => {
-      const name = CLIENT_RECIPE_NAMES.find((one) => section.startsWith(`## ${RECIPE_HEADINGS[one]}\n`));
+      const name = CLIENT_RECIPE_NAMES.find((recipe) =>
+        section.startsWith(`## ${RECIPE_HEADINGS[recipe]}\n`),
+      );
       return name
         ? section.replace(/^```ts\n[^]*?^(?=```$)/m, () => `\`\`\`${language}\n${recipeText(name, choice)}`)
         : section;
@@ -69,7 +71,7 @@ export function recipeCommand(args: readonly string[], io: Io): number {
   if (other !== undefined) {
     throw new UsageError(`Unexpected argument '${other}'. Name one recipe, and the client with --client.`);
   }
-  const name = RECIPE_NAMES.find((one) => one === given);
+  const name = RECIPE_NAMES.find((recipe) => recipe === given);
   if (given !== undefined && !name) {
     throw new UsageError(
       `There is no recipe '${given}'. The recipes are ${RECIPE_NAMES.join(', ')}. Name the client with --client.`,

@@ -23,30 +23,32 @@ const COMMANDS: Readonly<Record<string, (args: readonly string[], io: Io) => num
   taxonomy: taxonomyCommand,
 };
 
+/** Handles a command line that names no command, such as `--version`. Returns the exit code. */
+function runWithoutCommand(args: readonly string[], io: Io): number {
+  const [first] = args;
+  if (first !== undefined && !first.startsWith('-')) {
+    const names = new Intl.ListFormat('en-GB').format(Object.keys(COMMANDS));
+    throw new UsageError(`Unknown command '${first}'. The commands are ${names}.`);
+  }
+
+  const { values } = parsed(args, { version: { type: 'boolean', short: 'v' } });
+  if (!values.version && !values.help) {
+    io.stderr.write(HELP);
+    return 2;
+  }
+  io.stdout.write(values.version ? `${manifest.version}\n` : HELP);
+  return 0;
+}
+
 /**
  * Runs the command line. Returns the exit code: 0 if nothing is wrong, 1 if a rule reports an error, 2 for
  * invalid usage or an unreadable file.
  */
 export async function run(args: readonly string[], io: Io): Promise<number> {
-  const [first, ...rest] = args;
+  const [first = '', ...rest] = args;
+  const command = Object.hasOwn(COMMANDS, first) ? COMMANDS[first] : undefined;
   try {
-    const command = first !== undefined && Object.hasOwn(COMMANDS, first) ? COMMANDS[first] : undefined;
-    if (command) return await asOneRun(() => command(rest, io));
-    if (first !== undefined && !first.startsWith('-')) {
-      throw new UsageError(
-        `Unknown command '${first}'. The commands are ${new Intl.ListFormat('en-GB').format(Object.keys(COMMANDS))}.`,
-      );
-    }
-    const { values } = parsed(args, { version: { type: 'boolean', short: 'v' } });
-    if (values.version) {
-      io.stdout.write(`${manifest.version}\n`);
-    } else if (values.help) {
-      io.stdout.write(HELP);
-    } else {
-      io.stderr.write(HELP);
-      return 2;
-    }
-    return 0;
+    return command ? await asOneRun(() => command(rest, io)) : runWithoutCommand(args, io);
   } catch (error) {
     if (error instanceof HelpRequest) {
       io.stdout.write(error.message);
@@ -54,7 +56,7 @@ export async function run(args: readonly string[], io: Io): Promise<number> {
     }
     if (!(error instanceof UsageError)) throw error;
     writeMessages(`kafka-transactions: ${error.message}`.split('\n'), io);
-    const help = first !== undefined && Object.hasOwn(COMMANDS, first) ? `${first} --help` : '--help';
+    const help = command ? `${first} --help` : '--help';
     io.stderr.write(`Try: kafka-transactions ${help}\n`);
     return 2;
   }

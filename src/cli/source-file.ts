@@ -76,9 +76,11 @@ export interface LintedFile extends ParsedFile {
 /** The namespace and name of the rule that captures the parsed file. */
 const CAPTURE = 'kafka-transactions-capture';
 
+/** The encodings other than UTF-8, by their byte order marks. */
+const ENCODINGS: Readonly<Partial<Record<string, string>>> = { fffe: 'utf-16le', feff: 'utf-16be' };
+
 function decoded(bytes: Buffer): string {
-  const mark = bytes.subarray(0, 2).toString('hex');
-  const encoding = mark === 'fffe' ? 'utf-16le' : mark === 'feff' ? 'utf-16be' : undefined;
+  const encoding = ENCODINGS[bytes.subarray(0, 2).toString('hex')];
   return encoding ? new TextDecoder(encoding).decode(bytes) : bytes.toString();
 }
 
@@ -158,7 +160,10 @@ function lintWith(
     },
     rules: {
       ...Object.fromEntries(
-        Object.entries(severities).map(([name, one]) => [idOf(name), [one, ...(options?.[name] ?? [])]]),
+        Object.entries(severities).map(([name, severity]) => [
+          idOf(name),
+          [severity, ...(options?.[name] ?? [])],
+        ]),
       ),
       [`${CAPTURE}/${CAPTURE}`]: 'error',
     },

@@ -40,12 +40,13 @@ export function taxonomyCommand(args: readonly string[], io: Io): number {
   if (more.length > 0) throw new UsageError(`Expected one error, but got ${positionals.join(', ')}.`);
   const paint = painter(wantsColor(values.color, io));
   const width = Math.min(widthOf(io), 140);
+
   if (asked === undefined) {
     io.stdout.write(values.json ? jsonText(rows.map((row) => rowData(row))) : tableText(width, paint));
     return 0;
   }
   const called = rowsCalled(asked);
-  const ids = [...new Set(called.map((c) => c.row))];
+  const ids = [...new Set(called.map((match) => match.row))];
   if (ids.length === 0) {
     const close = closeNames(asked, knownNames());
     throw new UsageError(
@@ -95,10 +96,10 @@ function tableText(width: number, paint: Paint): string {
   for (const category of CATEGORIES) {
     out.push(
       paint('strong', HEADINGS[category]),
-      ...wrapped(categoryDoc(category).duty, width - 2).map((l) => `  ${l}`),
+      ...wrapped(categoryDoc(category).duty, width - 2).map((line) => `  ${line}`),
     );
     for (const row of rows) {
-      const found = categoriesOf(row).find((c) => c.category === category);
+      const found = categoriesOf(row).find((entry) => entry.category === category);
       if (!found) continue;
       const isAll = categoriesOf(row).length === 1;
       const after = isAll ? '' : `, after ${found.operations.join(', ')}`;
@@ -152,7 +153,9 @@ function operationsThatBreak(row: Row, client: ClientId): Operation[] {
     ...(reusableAfterFailedSend === 'always' ? [] : (['send'] as const)),
     ...(stuckAfterFailedEnd ? (['commit', 'abort'] as const) : []),
   ];
-  return breaking.filter((one) => raising.includes(one) && leavesProducerUsable(categoryOf(row.id, one)));
+  return breaking.filter(
+    (operation) => raising.includes(operation) && leavesProducerUsable(categoryOf(row.id, operation)),
+  );
 }
 
 /**
@@ -161,7 +164,7 @@ function operationsThatBreak(row: Row, client: ClientId): Operation[] {
  */
 function producerText(row: Row, operations: readonly Operation[], otherwise: string): string {
   const exceptions = profiles.flatMap(({ id, label }) => {
-    const breaking = operationsThatBreak(row, id).filter((one) => operations.includes(one));
+    const breaking = operationsThatBreak(row, id).filter((operation) => operations.includes(operation));
     return breaking.length > 0 ? `with ${label} after a failed ${anyOf(breaking)}` : [];
   });
   return exceptions.length > 0
@@ -169,6 +172,24 @@ function producerText(row: Row, operations: readonly Operation[], otherwise: str
     : otherwise;
 }
 
+/** How one client raises an error, and when its producer must be recreated. */
+function clientLines(row: Row, client: ClientId, width: number, paint: Paint): string[] {
+  const out: string[] = [];
+  const appearances = appearancesOf(row.id, client);
+  if (appearances.length === 0) out.push('  never raised by a producer');
+  for (const { operations, forms } of appearances) {
+    out.push(
+      ...wrapped(`after ${operations.join(', ')}`, width - 2).map((line) => paint('faint', `  ${line}`)),
+    );
+    for (const form of forms) out.push(...wrapped(formText(form, client), width - 6).map(hanging));
+  }
+  const breaking = operationsThatBreak(row, client);
+  const advice = `After a failed ${anyOf(breaking)}, recreate the producer with this client.`;
+  if (breaking.length > 0) out.push(...wrapped(advice, width - 2).map((line) => `  ${line}`));
+  return out;
+}
+
+/** The page of one error. */
 function rowText(row: Row, width: number, paint: Paint): string {
   const out: string[] = [];
   const item = (label: string, text: string): void => {
@@ -176,9 +197,10 @@ function rowText(row: Row, width: number, paint: Paint): string {
     const [first = '', ...rest] = wrapped(text, Math.max(20, width - indent));
     out.push(
       `${paint('faint', label.padEnd(indent))}${first}`,
-      ...rest.map((l) => `${' '.repeat(indent)}${l}`),
+      ...rest.map((line) => ' '.repeat(indent) + line),
     );
   };
+
   out.push(paint('strong', row.id));
   item('protocol', protocolOf(row));
   item('extends', supersOf(row.id).join(' > ') || '–');
@@ -190,27 +212,18 @@ function rowText(row: Row, width: number, paint: Paint): string {
     item('the producer', producerText(row, operations, producerAfter));
   }
   out.push('');
-  for (const { id, label } of profiles) {
-    out.push(paint('strong', label));
-    const appearances = appearancesOf(row.id, id);
-    if (appearances.length === 0) out.push('  never raised by a producer');
-    for (const { operations, forms } of appearances) {
-      out.push(...wrapped(`after ${operations.join(', ')}`, width - 2).map((l) => paint('faint', `  ${l}`)));
-      for (const form of forms) out.push(...wrapped(formText(form, id), width - 6).map(hanging));
-    }
-    const breaking = operationsThatBreak(row, id);
-    const advice = `After a failed ${anyOf(breaking)}, recreate the producer with this client.`;
-    if (breaking.length > 0) out.push(...wrapped(advice, width - 2).map((line) => `  ${line}`));
-  }
-  const before = [...new Set(Object.values(row.before).filter((b) => b !== null))];
+  for (const { id, label } of profiles)
+    out.push(paint('strong', label), ...clientLines(row, id, width, paint));
+
+  const before = [...new Set(Object.values(row.before).filter((earlier) => earlier !== null))];
   if (before.length > 0 || row.comment !== null) out.push('');
   if (before.length > 0) item('before', before.join('; '));
   if (row.comment !== null) item('note', row.comment);
   for (const issue of knownIssues) {
-    if (!issue.seenBy.some(({ effect }) => row.protocolName !== null && effect.includes(row.protocolName))) {
-      continue;
-    }
-    item(issue.id, `${issue.summary} (${issue.affects})`);
+    const namesError = issue.seenBy.some(
+      ({ effect }) => row.protocolName !== null && effect.includes(row.protocolName),
+    );
+    if (namesError) item(issue.id, `${issue.summary} (${issue.affects})`);
   }
   item('source', row.source);
   return `${out.join('\n')}\n`;
@@ -223,9 +236,9 @@ function severalText(
   width: number,
   paint: Paint,
 ): string {
-  const where = [...new Set(called.map((c) => c.as))].map((as) => {
-    const fields = new Set(called.flatMap((c) => (c.as === as ? (c.field ?? []) : [])));
-    const profile = profiles.find((p) => p.id === as);
+  const where = [...new Set(called.map((match) => match.as))].map((as) => {
+    const fields = new Set(called.flatMap((match) => (match.as === as ? (match.field ?? []) : [])));
+    const profile = profiles.find((candidate) => candidate.id === as);
     return profile ? `the ${[...fields].join(' or ')} in ${profile.label}` : `the ${as}`;
   });
   const out = wrapped(`${asked} (${where.join(', ')}) matches ${ids.length} errors:`, width);

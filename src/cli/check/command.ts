@@ -12,13 +12,14 @@ import { ruleNamed } from '../rule-pages.js';
 import type { Io } from '../terminal/io.js';
 import { UsageError } from '../usage-error.js';
 import { DEFAULT_LOCATION, readBaseline } from './baseline-file.js';
-import { applyBaseline } from './baseline.js';
+import { applyBaseline, type BaselineOptions } from './baseline.js';
 import { checkFiles, type CheckRun } from './check-files.js';
 import { baselineConflict, commentNotes } from './eslint-conflicts.js';
 import { eslintSetUpOf } from './eslint-set-up.js';
-import { fixFiles } from './fix-files.js';
+import { fixFiles, type FileChange } from './fix-files.js';
 import { patchOf, patchRootOf } from './formats/patch.js';
 import { FORMATS, printResult } from './formats/print-result.js';
+import type { CheckResult } from './result.js';
 import { PRESETS, severitiesOf } from './severities.js';
 import { countOf, uncheckedIn } from './formats/summary.js';
 
@@ -52,6 +53,48 @@ function warningLimit(value = '-1'): number {
   throw new UsageError(`--max-warnings is '${value}', but must be a whole number.`);
 }
 
+type Values = ReturnType<typeof parsed<typeof OPTIONS>>['values'];
+
+/** The command lines of `check --preset eslint` and of ESLint, each with the options of this run. */
+function commandLinesOf(values: Values, { invocation }: Io): BaselineOptions['commands'] {
+  const repeated = (name: 'config' | 'suppressions-location' | 'settings' | 'rule'): string[] =>
+    [values[name] ?? []].flat().map((value) => `--${name} ${quoted(value)}`);
+  const shared = [...repeated('config'), ...repeated('suppressions-location')];
+  const launcher = process.versions['pnp'] === undefined ? 'npx --no --' : 'yarn run';
+  return {
+    check: [
+      `${invocation} check --preset eslint`,
+      ...shared,
+      ...repeated('settings'),
+      ...repeated('rule'),
+    ].join(' '),
+    eslint: [`${launcher} eslint .`, ...shared].join(' '),
+  };
+}
+
+/** The patch that `--diff` prints. Tells the user if it must be applied in another folder. */
+async function preparePatch(changes: readonly FileChange[], io: Io): Promise<string> {
+  const root = patchRootOf(changes, io.cwd);
+  const patch = await patchOf(changes, root);
+  if (root !== io.cwd) {
+    const folder = relativePath(root, io.cwd);
+    writeMessages([`Some files are outside this folder. Apply the patch in '${folder}'.`], io);
+  }
+  return patch;
+}
+
+function exitCodeOf(result: CheckResult, values: Values, hasTooManyWarnings: boolean): number {
+  if (result.errors.length > 0) return 2;
+  if (values['error-on-unchecked'] && uncheckedIn(result) > 0) return 1;
+  return countOf(result.reports, 'error') > 0 || hasTooManyWarnings || result.pruneCommands ? 1 : 0;
+}
+
+/** The rules whose errors `--suppress-all` or `--suppress-rule` records. */
+function rulesToRecord(values: Values): string[] {
+  const names = values['suppress-all'] ? Object.keys(presets.strict) : (values['suppress-rule'] ?? []);
+  return names.map(ruleNamed);
+}
+
 /** `kafka-transactions check`: returns the exit code. */
 export async function checkCommand(args: readonly string[], io: Io): Promise<number> {
   const { values, positionals } = parsed(args, OPTIONS, CHECK_HELP);
@@ -70,15 +113,11 @@ export async function checkCommand(args: readonly string[], io: Io): Promise<num
     severitiesIn: severitiesOf(preset, values.rule),
     unsafeFixes: values['unsafe-fixes'],
   };
+
   const location = values['suppressions-location'];
-  const recorded = (
-    values['suppress-all'] ? Object.keys(presets.strict) : (values['suppress-rule'] ?? [])
-  ).map(ruleNamed);
-  const baseline = readBaseline(
-    location ?? DEFAULT_LOCATION,
-    io.cwd,
-    location !== undefined && recorded.length === 0,
-  );
+  const recorded = rulesToRecord(values);
+  const mustExist = location !== undefined && recorded.length === 0;
+  const baseline = readBaseline(location ?? DEFAULT_LOCATION, io.cwd, mustExist);
   const eslint = isESLint ? undefined : eslintSetUpOf(io.cwd);
   const configuration = await loadConfiguration({
     ...values,
@@ -87,33 +126,26 @@ export async function checkCommand(args: readonly string[], io: Io): Promise<num
     needsRules: isESLint,
     aliases: eslint?.aliases,
   });
+
   const progress = progressOn(io);
   const check = (): Promise<CheckRun> => checkFiles(options, configuration, progress).finally(progress.clear);
   // A commit hook passes --dependents. It cannot commit a pruned suppressions file, so it must not free an
   // entry.
   const isHook = values.dependents && !values['prune-suppressions'] && recorded.length === 0;
+  const kept = isHook ? baseline : undefined;
   const run =
     values.fix || values.diff
-      ? await fixFiles(check, options, values.diff, isHook ? baseline : undefined)
+      ? await fixFiles(check, options, values.diff, kept)
       : { ...(await check()), changes: [] };
 
   const hasSettings = (values.settings ?? values.config) !== undefined;
-  const repeated = (
-    ...names: readonly ('config' | 'suppressions-location' | 'settings' | 'rule')[]
-  ): string =>
-    names
-      .flatMap((name) => [values[name] ?? []].flat().map((value) => ` --${name} ${quoted(value)}`))
-      .join('');
   const applied = applyBaseline(run, baseline, {
     recorded,
     prunes: values['prune-suppressions'],
     isESLint,
     folders: options.paths.map((path) => argumentPathOf(path, io.cwd)),
     severities: options.severitiesIn(),
-    commands: {
-      check: `${io.invocation} check --preset eslint${repeated('config', 'suppressions-location', 'settings', 'rule')}`,
-      eslint: `${process.versions['pnp'] === undefined ? 'npx --no --' : 'yarn run'} eslint .${repeated('config', 'suppressions-location')}`,
-    },
+    commands: commandLinesOf(values, io),
     conflictOf: (changes) =>
       eslint && location === undefined
         ? baselineConflict(changes, eslint, { invocation: io.invocation, args, hasSettings })
@@ -123,23 +155,15 @@ export async function checkCommand(args: readonly string[], io: Io): Promise<num
     ...applied,
     notes: [...applied.notes, ...(eslint ? commentNotes(run, eslint) : [])],
   };
+
   const reports = result.reports.filter(({ severity }) => !values.quiet || severity === 'error');
   const hiddenWarnings = result.reports.length - reports.length;
-  const root = values.diff ? patchRootOf(run.changes, io.cwd) : io.cwd;
-  const patch = values.diff ? await patchOf(run.changes, root) : '';
-  if (root !== io.cwd) {
-    writeMessages(
-      [`Some files are outside this folder. Apply the patch in '${relativePath(root, io.cwd)}'.`],
-      io,
-    );
-  }
+  const patch = values.diff ? await preparePatch(run.changes, io) : '';
   printResult({ ...result, reports, hiddenWarnings }, { ...values, format, patch }, io);
   const warnings = countOf(result.reports, 'warning');
   if (warnings > maxWarnings) {
     writeMessages([`Found ${counted(warnings, 'warning')}, and --max-warnings allows ${maxWarnings}.`], io);
   }
 
-  if (result.errors.length > 0) return 2;
-  if (values['error-on-unchecked'] && uncheckedIn(result) > 0) return 1;
-  return countOf(reports, 'error') > 0 || warnings > maxWarnings || applied.pruneCommands ? 1 : 0;
+  return exitCodeOf(result, values, warnings > maxWarnings);
 }

@@ -48,7 +48,7 @@ function elementsOf(value: TSESTree.Node): readonly (TSESTree.Node | null)[] {
   return node.type === T.ArrayExpression ? node.elements : [node];
 }
 
-function keyOf(node: TSESTree.Node | undefined): string | undefined {
+function propertyNameOf(node: TSESTree.Node | undefined): string | undefined {
   return node?.type === T.Property ? staticName(node.key, node.computed) : undefined;
 }
 
@@ -92,18 +92,20 @@ function severityOf(entry: TSESTree.Node): RuleEntry['severity'] {
   return level === 'warn' || level === '1' ? 'warn' : 'off';
 }
 
-const isInPlugins = ({ ancestors }: ConfigNode): boolean => keyOf(ancestors.at(-2)) === 'plugins';
+const isInPlugins = ({ ancestors }: ConfigNode): boolean => propertyNameOf(ancestors.at(-2)) === 'plugins';
 
 const hasOnlyFingerprint = (settings: TSESTree.Node): boolean =>
   settings.type === T.ObjectExpression &&
-  settings.properties.every((field) => keyOf(field) === 'fingerprint');
+  settings.properties.every((field) => propertyNameOf(field) === 'fingerprint');
 
 export function contentsOf(nodes: readonly ConfigNode[]): ConfigContents {
   const variables = nodes.flatMap(({ node }) => pluginVariablesOf(node));
   const isPlugin = (node: TSESTree.Node): boolean =>
     node.type === T.Identifier ? variables.includes(node.name) : specifierOf(node) === manifest.name;
   const properties = nodes.flatMap((at) =>
-    at.node.type === T.Property ? { at, key: keyOf(at.node) ?? '', value: unwrapped(at.node.value) } : [],
+    at.node.type === T.Property
+      ? { at, key: propertyNameOf(at.node) ?? '', value: unwrapped(at.node.value) }
+      : [],
   );
   return {
     strings: nodes.flatMap(({ node }) => literalOf(node) ?? []),

@@ -7,7 +7,7 @@ import type { ConfigNode } from './config-syntax.js';
 
 function globsIn(node: TSESTree.Node): string[] | undefined {
   if (node.type !== T.ArrayExpression) return undefined;
-  const globs = node.elements.map((one) => (one?.type === T.Literal ? one.value : undefined));
+  const globs = node.elements.map((element) => (element?.type === T.Literal ? element.value : undefined));
   return globs.every((glob) => typeof glob === 'string') ? globs : undefined;
 }
 

@@ -31,21 +31,25 @@ interface Share {
 
 function sharesOf(file: AnalysedFile, lost: ReadonlySet<string>): Share[] {
   const { name, path, sources, footprint } = file;
-  const keyOf = ({ node: { range } }: ErrorSource): string =>
+  const locationOf = ({ node: { range } }: ErrorSource): string =>
     locationKey({ file: path, start: range[0], end: range[1] });
   return [...new Set(sources.map(({ client }) => nameOf(client, path)))].flatMap((client) => {
-    const own = sources.filter((source) => nameOf(source.client, path) === client);
-    const starts = own.filter(({ operation }) => operation === 'begin');
-    const kept = new Set(starts.filter(({ node }) => !lost.has(`${name}:${node.loc.start.line}`)).map(keyOf));
-    const inside = own.filter(({ operation }) => INSIDE_TRANSACTION.includes(operation)).map(keyOf);
+    const ofClient = sources.filter((source) => nameOf(source.client, path) === client);
+    const starts = ofClient.filter(({ operation }) => operation === 'begin');
+    const kept = new Set(
+      starts.filter(({ node }) => !lost.has(`${name}:${node.loc.start.line}`)).map(locationOf),
+    );
+    const inside = ofClient.filter(({ operation }) => INSIDE_TRANSACTION.includes(operation)).map(locationOf);
+    const isCovered = starts.length > 0 ? kept.size > 0 : inside.length > 0;
+    if (!isCovered) return [];
+
     const begins = footprint.begins
       .filter(
         ({ entry, calls }) =>
           kept.has(locationKey(entry)) || calls.some(({ at }) => kept.has(locationKey(at))),
       )
       .map(({ at }) => locationKey(at));
-    const isCovered = starts.length > 0 ? kept.size > 0 : inside.length > 0;
-    return isCovered ? { file, client, begins, calls: [...kept, ...inside] } : [];
+    return { file, client, begins, calls: [...kept, ...inside] };
   });
 }
 
@@ -65,6 +69,7 @@ export function coverageOf(files: readonly AnalysedFile[], lost: ReadonlySet<str
       if (!owner || rankOf(share, begin) > rankOf(owner, begin)) owners.set(begin, share);
     }
   }
+
   const isReached = ({ file, calls }: Share): boolean =>
     shares.some(
       (other) =>

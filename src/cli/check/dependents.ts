@@ -1,4 +1,4 @@
-/* `--dependents`. */
+/* `--dependents`: finds the files whose reports may change when the selected files do. */
 import { resolve } from 'node:path';
 import { dependentTests } from '../../analysis/index.js';
 import { realPathOf } from '../../analysis/project/file-system.js';

@@ -20,6 +20,22 @@ function commandWith({ invocation, args }: CommandLine, option: string, value: s
   return `\`${invocation} check ${[option, value, ...others].map(quoted).join(' ')}\``;
 }
 
+/** How ESLint's rules or settings may differ from this run's. Undefined if they agree on these entries. */
+function differenceOf(
+  changes: readonly CountChange[],
+  setUp: ESLintSetUp,
+  hasSettings: boolean,
+): string | undefined {
+  const { name, severitiesIn, mayHaveSettings } = setUp;
+  if (changes.some(({ file }) => !severitiesIn(file)))
+    return `${name} may choose other rules or settings than this run`;
+  const raised = changes.find(
+    ({ file, rule, before, after }) => after > before && severitiesIn(file)?.[rule] !== 'error',
+  );
+  if (raised) return `${name} does not make ${raised.rule} an error in ${raised.file}`;
+  return mayHaveSettings && !hasSettings ? `${name} has settings that this run lacks` : undefined;
+}
+
 /**
  * Why some changes of the default suppressions file could make ESLint fail, and what to run instead. ESLint
  * fails on a count that is too high, and so on any entry of a rule that it does not run as an error.
@@ -28,27 +44,20 @@ function commandWith({ invocation, args }: CommandLine, option: string, value: s
  */
 export function baselineConflict(
   changes: readonly CountChange[],
-  { name, canBePreset, severitiesIn, mayHaveSettings, readsSuppressions }: ESLintSetUp,
+  setUp: ESLintSetUp,
   { hasSettings, ...command }: CommandLine & { readonly hasSettings: boolean },
 ): string | undefined {
+  const { name, canBePreset, readsSuppressions } = setUp;
   const risky = changes.filter(({ isDeleted }) => !isDeleted);
   if (!readsSuppressions || risky.length === 0) return undefined;
-  const unknown = risky.find(
-    ({ file, rule, before, after }) => after > before && severitiesIn(file)?.[rule] !== 'error',
-  );
-  const reason = risky.some(({ file }) => !severitiesIn(file))
-    ? `${name} may choose other rules or settings than this run`
-    : unknown
-      ? `${name} does not make ${unknown.rule} an error in ${unknown.file}`
-      : mayHaveSettings && !hasSettings
-        ? `${name} has settings that this run lacks`
-        : undefined;
+  const reason = differenceOf(risky, setUp, hasSettings);
   if (reason === undefined) return undefined;
+
   const shared = `To take the rules and settings from ${name}, run ${commandWith(command, '--preset', 'eslint')}; --config can name another configuration. `;
-  const own = commandWith(command, '--suppressions-location', 'kafka-suppressions.json');
+  const separate = commandWith(command, '--suppressions-location', 'kafka-suppressions.json');
   return (
     `${DEFAULT_LOCATION}: The file is not changed, because ESLint reads it too and could fail on it: ${reason}. ` +
-    `${canBePreset ? shared : ''}To give check a file of its own, run ${own}, and pass that option to every later run.`
+    `${canBePreset ? shared : ''}To give check a file of its own, run ${separate}, and pass that option to every later run.`
   );
 }
 

@@ -53,8 +53,10 @@ function severitiesIn(
   if ([...presets, ...rules].some(({ at }) => applies(at) === undefined)) return undefined;
   const [preset, otherPreset] = new Set(presets.filter(({ at }) => applies(at)).map(({ name }) => name));
   if (otherPreset) return undefined;
-  const own = rules.filter(({ at }) => applies(at)).map(({ rule, severity }) => [rule, severity] as const);
-  return { ...(preset && severitiesOfPreset(preset)), ...Object.fromEntries(own) };
+  const explicit = rules
+    .filter(({ at }) => applies(at))
+    .map(({ rule, severity }) => [rule, severity] as const);
+  return { ...(preset && severitiesOfPreset(preset)), ...Object.fromEntries(explicit) };
 }
 
 /**
@@ -84,6 +86,7 @@ export function eslintSetUpOf(cwd: string): ESLintSetUp | undefined {
   );
   const [file] = files;
   if (!file) return undefined;
+
   const isFlat = file.pattern === FLAT_CONFIG;
   const nodes = configNodesIn(file.path);
   const contents = contentsOf(nodes ?? []);
@@ -97,6 +100,7 @@ export function eslintSetUpOf(cwd: string): ESLintSetUp | undefined {
       isFlat ? appliesTo(at, relative, contents) : legacyAnswer;
     return isComplete ? severitiesIn(contents, applies) : undefined;
   };
+
   const hasTypes = contents.presets.some(({ isTypeChecked }) => isTypeChecked);
   const mayHavePlugin = severities
     ? Object.keys(severities).length > 0

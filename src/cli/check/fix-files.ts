@@ -41,14 +41,18 @@ function changeOf(
     options: optionsIn(file, preset),
     fixes,
   };
+  // The ranges of ESLint do not count a byte order mark.
   const mark = file.text.startsWith('\uFEFF') ? 1 : 0;
-  for (let { text } = file; ;) {
+  let { text } = file;
+  for (;;) {
     const linted = lintSourceFile({ ...file, text }, ruleSet);
     if ('failure' in linted) return `${linted.message} (after a fix, which is not written)`;
     text = linted.output ?? text;
     const takesSuggestion = (unsafeFixes || file.config.unsafeFixes) && notes.length < MAX_SUGGESTIONS;
-    const reports = linted.messages.map((one) => reportOf(one, file, linted, invocation));
-    const report = reports.find((one) => takesSuggestion && fixes(one.rule) && unsafeFixOf(one));
+    const reports = linted.messages.map((message) => reportOf(message, file, linted, invocation));
+    const report = reports.find(
+      (candidate) => takesSuggestion && fixes(candidate.rule) && unsafeFixOf(candidate),
+    );
     const edit = report && unsafeFixOf(report);
     if (!edit) return { file, text, notes, remaining: reports };
     text = text.slice(0, mark + edit.range[0]) + edit.text + text.slice(mark + edit.range[1]);
@@ -123,9 +127,8 @@ export async function fixFiles(
       const changeWith = (fixes: (rule: string) => boolean): FileChange | string =>
         changeOf(file, options, isDryRun, fixes);
       const change = kept ? changeBeside(kept, file, run, changeWith) : changeWith(() => true);
-      return change === undefined || (typeof change !== 'string' && change.text === file.text)
-        ? []
-        : { name: file.name, change };
+      const isUnchanged = typeof change === 'object' && change.text === file.text;
+      return change === undefined || isUnchanged ? [] : { name: file.name, change };
     });
     for (const { name, change } of planned) {
       const outcome = isDryRun || typeof change === 'string' ? change : write(change);

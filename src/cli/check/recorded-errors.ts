@@ -34,11 +34,12 @@ export function lintWithRecordedRules(
   found: readonly Report[],
   allowed: ReadonlyMap<string, number>,
 ): RecordedErrors | undefined {
-  const own = countsOf(found);
-  const isAsRecorded = [...own.keys(), ...allowed.keys()].every(
-    (rule) => own.get(rule) === allowed.get(rule),
+  const reported = countsOf(found);
+  const isAsRecorded = [...reported.keys(), ...allowed.keys()].every(
+    (rule) => reported.get(rule) === allowed.get(rule),
   );
   if (!source || allowed.size === 0 || isAsRecorded) return undefined;
+
   const recommended = severitiesOfPreset('recommended');
   const rules = Object.keys(plugin.rules).filter(
     (rule) => allowed.has(rule) || (isOn(recommended, rule) && isOn(severities, rule)),
@@ -52,18 +53,20 @@ export function lintWithRecordedRules(
     ),
   });
   if ('failure' in linted) return undefined;
+
   const errors = linted.messages.map(({ ruleId, line, column }) => ({
     rule: nameInId(ruleId),
     line,
     column,
   }));
   const counts = countsOf(errors);
-  // Nothing else compares an error with its entry if only this second lint has it.
+  // An error that only this second lint finds is compared with its entry nowhere else. So if a rule exceeds
+  // its count here, nothing is hidden on its account.
   const hasGrown = rules
     .filter((rule) => allowed.has(rule) || severities[rule] !== 'warn')
-    .some((rule) => (counts.get(rule) ?? 0) > Math.max(allowed.get(rule) ?? 0, own.get(rule) ?? 0));
+    .some((rule) => (counts.get(rule) ?? 0) > Math.max(allowed.get(rule) ?? 0, reported.get(rule) ?? 0));
   const isSuperseded = ({ rule, line, column }: Report): boolean =>
     rules.includes(rule) &&
-    !errors.some((one) => one.rule === rule && one.line === line && one.column === column);
+    !errors.some((error) => error.rule === rule && error.line === line && error.column === column);
   return { counts, superseded: hasGrown ? [] : found.filter(isSuperseded) };
 }

@@ -8,8 +8,8 @@ import { projectRootOf } from '../../analysis/project/resolution/project-root.js
  * project.
  */
 function writablePathOf(path: string, cwd: string): string {
-  const own = projectRootOf(join(cwd, 'package.json'), cwd);
-  const root = isInside(own, path) ? own : projectRootOf(path, cwd);
+  const workingRoot = projectRootOf(join(cwd, 'package.json'), cwd);
+  const root = isInside(workingRoot, path) ? workingRoot : projectRootOf(path, cwd);
   const target = fs.realpathSync(path);
   if (!isInside(fs.realpathSync(root), target)) {
     throw new Error('It is a link to a file outside the project.');

@@ -3,8 +3,11 @@ import { parseSourceFile, type ParsedFile, type SourceFile } from '../source-fil
 
 /** A file as the analysis sees it. */
 export interface RunFile {
+  /** Relative to the working directory. */
   readonly name: string;
+  /** The real path. */
   readonly file: string;
+  /** The root of its project. */
   readonly root: string;
   readonly source: SourceFile;
   /** The file as it was analysed, if it was. */

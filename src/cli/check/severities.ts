@@ -36,14 +36,14 @@ export function severitiesOf(
   preset: Preset,
   rules: readonly string[] = [],
 ): (file?: SourceFile) => Severities {
-  const own = rules.map((rule) => {
+  const given = rules.map((rule) => {
     const [name = '', ...level] = rule.split(':');
     if (level.length === 0) {
       throw new UsageError(`--rule is '${rule}', but must be NAME:${LEVELS.join('|')}.`);
     }
     return [name.trim(), choice(`rule ${name}`, level.join(':').trim(), LEVELS)] as const;
   });
-  const overrides = byName(Object.fromEntries(own));
+  const overrides = byName(Object.fromEntries(given));
   const ofPreset = Object.entries(severitiesOfPreset(preset === 'eslint' ? 'strict' : preset));
   // Under a preset of `check`, notes take the place of the advisory rules.
   const isAdvisory = (name: string): boolean => ADVISORY_RULES.some((rule) => rule === name);

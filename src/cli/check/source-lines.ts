@@ -27,7 +27,9 @@ function excerptOf(source: string, columns: readonly number[], width: number): E
   const whole = shown(source).trim();
   if (whole.length <= width) return { code: whole, shift: 0 };
   const offsets = columns.map((column) => offsetOf(source, column));
-  const shift = Math.max(0, Math.min(Math.min(...offsets), Math.max(...offsets) - Math.floor(width / 2)) - 1);
+  // Start at the first column, or earlier if the last one then still lies in the left half of the excerpt.
+  const start = Math.min(Math.min(...offsets), Math.max(...offsets) - Math.floor(width / 2));
+  const shift = Math.max(0, start - '…'.length);
   const rest = shift > 0 ? `…${whole.slice(shift + 1)}` : whole;
   return { code: rest.length > width ? `${rest.slice(0, width - 1)}…` : rest, shift };
 }
@@ -56,10 +58,10 @@ function labelLines(
 /** The steps with equal keys, in the order of each key's first step. */
 function groupsOf(
   steps: readonly ReportStep[],
-  keyOf: (step: ReportStep) => string,
+  groupOf: (step: ReportStep) => string,
 ): [ReportStep, ...ReportStep[]][] {
   const groups = new Map<string, [ReportStep, ...ReportStep[]]>();
-  for (const step of steps) appendTo(groups, keyOf(step), step);
+  for (const step of steps) appendTo(groups, groupOf(step), step);
   return [...groups.values()];
 }
 
@@ -69,12 +71,15 @@ function groupsOf(
  */
 export function sourceLines(report: Report, width: number, paint: Paint): string[] {
   const trace = report.trace.map((step, index) => ({ ...step, message: `${index + 1}. ${step.message}` }));
-  const own = { ...report, message: '', ...(report.endLine > report.line && { endColumn: Infinity }) };
-  const primary = trace.findLast(({ file, line }) => file === report.file && line === report.line) ?? own;
-  const steps = primary === own ? [own, ...trace] : trace;
+  const reported = { ...report, message: '', ...(report.endLine > report.line && { endColumn: Infinity }) };
+  const primary =
+    trace.findLast(({ file, line }) => file === report.file && line === report.line) ?? reported;
+  const steps = primary === reported ? [reported, ...trace] : trace;
+
   const digits = Math.max(...steps.map(({ line }) => String(line).length));
   const gutter = (text: string): string => paint('faint', text.padStart(digits + 2));
   const room = Math.max(10, width - digits - 3);
+
   const lines: string[] = [];
   let { file } = report;
   for (const labels of groupsOf(steps, (step) => `${step.file}:${step.line}`)) {

@@ -47,6 +47,9 @@ export async function explainCommand(args: readonly string[], io: Io): Promise<n
     return 2;
   }
   writeResult(joinedLines([...explanationLines(explained), '', sourcesText(configuration)]), undefined, io);
-  const reports = [...explained.transactions.flatMap((one) => one.reports), ...explained.others];
+  const reports = [
+    ...explained.transactions.flatMap((transaction) => transaction.reports),
+    ...explained.others,
+  ];
   return reports.some(({ suppressed }) => !suppressed) ? 1 : 0;
 }

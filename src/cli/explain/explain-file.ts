@@ -81,21 +81,26 @@ function explain(
         kind: detail ? `${kind}/${detail}` : kind,
         ...(suppressed.has(report) && { suppressed: true }),
       }));
+
   const all = explanation.transactions;
-  const shown = all.filter((one) => line === undefined || concerns(one, { file: realFile, line }));
+  const shown = all.filter(
+    (transaction) => line === undefined || concerns(transaction, { file: realFile, line }),
+  );
   const isKafkaProject = hasClientDependency(realFile, projectRootOf(realFile, realPathOf(context.cwd)));
   return {
     name: file.name,
     line,
     skipped: skipReasonOf(sourceCode, context),
-    transactions: shown.map((one) => ({
-      ...one,
-      reports: reportsWhere((finding) => one.findings.includes(finding)),
+    transactions: shown.map((transaction) => ({
+      ...transaction,
+      reports: reportsWhere((finding) => transaction.findings.includes(finding)),
     })),
-    elsewhere: all.filter((one) => !shown.includes(one)).map(({ node }) => node.loc.start.line),
+    elsewhere: all
+      .filter((transaction) => !shown.includes(transaction))
+      .map(({ node }) => node.loc.start.line),
     others: reportsWhere(
       (finding) =>
-        !all.some((one) => one.findings.includes(finding)) &&
+        !all.some((transaction) => transaction.findings.includes(finding)) &&
         (line === undefined || covers(finding.node, line)),
     ),
     limits: (analysis?.limits ?? []).map((limit) => mapLimitOf(limit, realFile, nameOf)),

@@ -73,8 +73,11 @@ const reportText = (
 
 const indented = (lines: readonly string[]): string[] => lines.map((line) => `  ${line}`);
 
-const section = (heading: string, lines: readonly string[], otherwise?: string): string[] =>
-  lines.length > 0 ? [`${heading}:`, ...indented([...new Set(lines)])] : otherwise ? [otherwise] : [];
+/** A heading and its distinct lines. Without lines, only the text `otherwise`, if there is one. */
+function section(heading: string, lines: readonly string[], otherwise?: string): string[] {
+  if (lines.length > 0) return [`${heading}:`, ...indented([...new Set(lines)])];
+  return otherwise ? [otherwise] : [];
+}
 
 function transactionLines(
   { client, evidence, begin, node, reports, dropped, stops, entries }: ExplainedFile['transactions'][number],
@@ -83,7 +86,8 @@ function transactionLines(
   const place = `${file.name}:${node.loc.start.line}`;
   const within = functionNameAt(node);
   const begun = begin && file.lineTextOf(begin);
-  const origin = !begun ? ', begun by other code' : begun === place ? '' : `, begun at ${begun}`;
+  const beginner = begun ? `at ${begun}` : 'by other code';
+  const origin = begun === place ? '' : `, begun ${beginner}`;
   return [
     `${place}  Transaction${within === undefined ? '' : ` in \`${within}\``}${origin}`,
     ...indented([

@@ -32,6 +32,7 @@ export function handlingMapOf(sourceCode: Readonly<TSESLint.SourceCode>, context
     mapLimitOf(limit, realFile, nameOf),
   );
   const limits = [...new Map(reached.map((limit) => [JSON.stringify(limit), limit])).values()];
+
   const tables = transactions.map((transaction) =>
     tableOf(transaction, { isComplete: limits.length === 0, placeAt }),
   );

@@ -125,13 +125,16 @@ function guide(hasSuppressed: boolean): string {
   return `<details class="guide"><summary>How to read it</summary><dl>${marks}<dt>:23</dt><dd>the line of the step</dd>${categories}</dl></details>`;
 }
 
+/** A longer list of files starts collapsed. */
+const MAX_OPEN_FILES = 12;
+
 function contents(maps: readonly HandlingMap[]): string {
   if (maps.length < 2) return '';
   const items = maps.map((map, index) => {
     const wrong = totalsOf([map]).cells.wrong;
     return `<li><a href="#f${index + 1}">${escaped(map.file)}</a>${wrong > 0 ? ` <span>${MARKS.wrong} ${wrong}</span>` : ''}</li>`;
   });
-  return `<nav aria-label="Files"><details${maps.length <= 12 ? ' open' : ''}><summary>Files</summary><ul>${items.join('')}</ul></details></nav>`;
+  return `<nav aria-label="Files"><details${maps.length <= MAX_OPEN_FILES ? ' open' : ''}><summary>Files</summary><ul>${items.join('')}</ul></details></nav>`;
 }
 
 const isActive = (report: MapReport): boolean => report.suppressed !== true;
@@ -157,6 +160,15 @@ ${others}${note}
 </section>`;
 }
 
+/** The tag in a table's heading, which counts its reports. */
+function tagHtml({ reports }: TransactionTable): string {
+  const count = reports.filter(isActive).length;
+  if (count > 0) return `<span class="tag">${MARKS.wrong} ${counted(count, 'report')}</span>`;
+  if (reports.length > 0)
+    return `<span class="place">${MARKS.suppressed} ${reports.length} suppressed</span>`;
+  return `<span class="tag fine">${MARKS.right} no report</span>`;
+}
+
 /**
  * The roles are explicit because a narrow screen lays the table out as blocks, which removes the implicit
  * ones.
@@ -166,30 +178,24 @@ function article(table: TransactionTable, scope: Section): string {
   const otherFiles = otherFilesText(table);
   const title = titleOf(table);
   const columns = columnsOf(table);
-  const count = table.reports.filter(isActive).length;
-  const tag =
-    count > 0
-      ? `<span class="tag">${MARKS.wrong} ${counted(count, 'report')}</span>`
-      : table.reports.length > 0
-        ? `<span class="place">${MARKS.suppressed} ${table.reports.length} suppressed</span>`
-        : `<span class="tag fine">${MARKS.right} no report</span>`;
+
   const lines = table.operations.map((line) => {
     const cells = columns.map(({ heading, cellOf }) => {
       const cell = cellOf(line);
       return cell ? cellHtml(cell, heading, scope, table) : '<td role="cell"></td>';
     });
-    const isWrong = line.cells.some((c) => c.verdict === 'wrong');
+    const isWrong = line.cells.some((cell) => cell.verdict === 'wrong');
     return `<tr role="row" class="${isWrong ? 'has-wrong' : ''}"><th scope="row" role="rowheader"><b>${line.operation}</b> ${placeHtml(line.call, scope)}<code>${escaped(line.code)}</code></th>${cells.join('')}</tr>`;
   });
-  const own = table.own.map((line) => ownHtml(line, columns.length, scope, table));
-  return `<article class="${count > 0 ? 'has-wrong' : ''}" id="${anchor}">
-<h3 id="${anchor}h">${escaped(sentence(title))} <span class="place">${escaped(file)}:${lineOf(table)}</span> ${tag}</h3>
+  const otherLines = table.own.map((line) => ownHtml(line, columns.length, scope, table));
+  return `<article class="${table.reports.some(isActive) ? 'has-wrong' : ''}" id="${anchor}">
+<h3 id="${anchor}h">${escaped(sentence(title))} <span class="place">${escaped(file)}:${lineOf(table)}</span> ${tagHtml(table)}</h3>
 <div class="scroll" role="region" aria-labelledby="${anchor}h" tabindex="0">
 <table role="table">
 <caption class="hidden">What happens after each error of the ${escaped(title)}, line ${lineOf(table)}</caption>
-<thead role="rowgroup"><tr role="row"><th scope="col" role="columnheader">Operation</th>${columns.map((c) => `<th scope="col" role="columnheader">${escaped(c.heading)}</th>`).join('')}</tr></thead>
+<thead role="rowgroup"><tr role="row"><th scope="col" role="columnheader">Operation</th>${columns.map((column) => `<th scope="col" role="columnheader">${escaped(column.heading)}</th>`).join('')}</tr></thead>
 <tbody role="rowgroup">
-${[...lines, ...own].join('\n')}
+${[...lines, ...otherLines].join('\n')}
 </tbody>
 </table>
 </div>
@@ -209,15 +215,13 @@ function cellHtml(cell: Cell, heading: string, scope: Section, table: Transactio
       : entriesOf(cell)
           .map((entry) => entryHtml(entry, scope, table))
           .join('');
-  const rows =
-    cell.rows.length === 0
-      ? ''
-      : `<details class="rows"${scope.rows ? ' open' : ''}><summary>${counted(cell.rows.length, 'error')}${hidden(` of ${heading}`)}</summary><ul>${cell.rows
-          .map(
-            ({ row, verdict, ways }) =>
-              `<li class="group ${verdict}"><span class="mark" aria-hidden="true">${MARKS[verdict]}</span><span>${hidden(SPOKEN[verdict])}<span class="name">${row === 'unknown' ? 'an unknown error' : row}</span> ${pathsHtml(ways, scope)}</span></li>`,
-          )
-          .join('')}</ul></details>`;
+  const items = cell.rows.map(
+    ({ row, verdict, ways }) =>
+      `<li class="group ${verdict}"><span class="mark" aria-hidden="true">${MARKS[verdict]}</span><span>${hidden(SPOKEN[verdict])}<span class="name">${row === 'unknown' ? 'an unknown error' : row}</span> ${pathsHtml(ways, scope)}</span></li>`,
+  );
+  const summary = `<summary>${counted(items.length, 'error')}${hidden(` of ${heading}`)}</summary>`;
+  const details = `<details class="rows"${scope.rows ? ' open' : ''}>${summary}<ul>${items.join('')}</ul></details>`;
+  const rows = items.length > 0 ? details : '';
   return `<td role="cell" class="${cell.verdict}" data-head="${escaped(heading)}">${body}${rows}</td>`;
 }
 
@@ -227,7 +231,7 @@ function entryHtml(
   table: TransactionTable,
 ): string {
   const names = reports.map((number) => {
-    const report = table.reports.find((r) => r.number === number);
+    const report = table.reports.find((candidate) => candidate.number === number);
     return `<a class="rule" href="#${scope.anchor}r${number}">${number} <code>${report?.rule ?? ''}</code></a>`;
   });
   const of = label === undefined ? '' : `<span class="of">${escaped(label)}</span>`;

@@ -74,6 +74,7 @@ export function entriesOf(cell: Cell): readonly Entry[] {
   const { verdict, handling, reports } = cell;
   if (handling.length === 0) return [{ verdict, ways: [], reports }];
   const most = Math.max(...handling.map(({ rows }) => rows.length));
+  // The largest group is labelled "the others" if it has too many errors to name.
   const largest = handling.filter(({ rows }) => rows.length === most && most > MAX_NAMES).slice(0, 1);
   return [...handling.filter((group) => !largest.includes(group)), ...largest].map((group): Entry => {
     const { ways } = group;
@@ -115,21 +116,17 @@ export function columnsOf({ operations }: TransactionTable): readonly Column[] {
 
 /** `transaction begun in placeOrder (kafkajs)`. */
 export function titleOf({ of, within = 'the top level', begun, client }: TransactionTable): string {
-  const what =
-    of === 'producer'
-      ? 'producer initialised in'
-      : begun
-        ? 'transaction begun in'
-        : 'transaction received by';
+  const transaction = begun ? 'transaction begun in' : 'transaction received by';
+  const what = of === 'producer' ? 'producer initialised in' : transaction;
   return `${what} ${within} (${profileOf(client).label})`;
 }
 
 /** Names in full the other files that a table's cells abbreviate; undefined if there are none. */
-export function otherFilesText({ operations, own }: TransactionTable): string | undefined {
-  const paths = [...operations.flatMap(({ cells }) => cells.flatMap(({ handling }) => handling)), ...own];
+export function otherFilesText({ operations, own: otherLines }: TransactionTable): string | undefined {
+  const groups = operations.flatMap(({ cells }) => cells.flatMap(({ handling }) => handling));
   const places = [
     ...operations.map(({ call }) => call),
-    ...paths.flatMap(({ ways }) => ways.flat().map(({ place }) => place)),
+    ...[...groups, ...otherLines].flatMap(({ ways }) => ways.flat().map(({ place }) => place)),
   ];
   const files = [...new Set(places.flatMap(({ file }) => file ?? []))];
   return files.length > 0 ? `Steps in other files: ${files.sort().join(', ')}` : undefined;

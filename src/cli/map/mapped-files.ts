@@ -52,7 +52,11 @@ export async function mappedFiles(
   const errors: string[] = [];
   const skipped: string[] = [];
   for await (const file of selectedFiles({ paths }, configuration, progress)) {
-    const map = typeof file === 'string' ? { message: file } : 'kind' in file ? file : mapOf(file);
+    if (typeof file === 'string') {
+      errors.push(file);
+      continue;
+    }
+    const map = 'kind' in file ? file : mapOf(file);
     if ('kind' in map) (map.kind === 'ignored' ? errors : skipped).push(`${map.file}: ${map.message}`);
     else if ('message' in map) errors.push(map.message);
     else maps.push(map);

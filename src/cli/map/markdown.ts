@@ -23,7 +23,7 @@ import { LEGEND, legendVerdicts, MARKS, OWN_NAMES } from './words.js';
 const escaped = (text: string): string =>
   withVisibleControls(text).replaceAll(
     /[\\`*_[\]<>|#&~$@]|:(?=\/\/)|(?<=www)\./gi,
-    (c) => ENTITIES[c] ?? `\\${c}`,
+    (character) => ENTITIES[character] ?? `\\${character}`,
   );
 
 const ENTITIES: Readonly<Record<string, string>> = { '<': '&lt;', '>': '&gt;', '&': '&amp;' };
@@ -79,8 +79,8 @@ function tableLines(table: TransactionTable, rows: boolean): string[] {
         }),
       ]),
     ),
-    ...table.own.map((own) =>
-      line([`**${OWN_NAMES[own.of]}**`, entryMarkdown(own), ...columns.slice(1).map(() => '')]),
+    ...table.own.map((otherLine) =>
+      line([`**${OWN_NAMES[otherLine.of]}**`, entryMarkdown(otherLine), ...columns.slice(1).map(() => '')]),
     ),
   ];
 }

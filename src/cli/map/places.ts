@@ -9,11 +9,11 @@ export const startOf = ({ loc: { start } }: TSESTree.Node): Place => ({
 export const placeKey = ({ file = '', line }: Place): string => `${file}:${line}`;
 
 /** A place in a cell: `:23`, or `retry.ts:23` in another file. An index file keeps its folder. */
-export const shortPlace = ({ file = '', line }: Place): string =>
-  `${file
-    .split('/')
-    .slice(/(?:^|\/)index\.\w+$/.test(file) ? -2 : -1)
-    .join('/')}:${line}`;
+export function shortPlace({ file = '', line }: Place): string {
+  const isIndex = /(?:^|\/)index\.\w+$/.test(file);
+  const parts = file.split('/').slice(isIndex ? -2 : -1);
+  return `${parts.join('/')}:${line}`;
+}
 
 /** `src/orders.ts:23:5`, for a place in the map of `mapped`. */
 export const fullPlace = (mapped: string, { file = mapped, line, column }: Place): string =>

@@ -73,7 +73,9 @@ export function findingsIn({
 }
 
 const numbersOf = (coverage: Covered, { findings }: Context): number[] =>
-  findings.flatMap((finding, index) => (coverage.some((one) => one.finding === finding) ? [index + 1] : []));
+  findings.flatMap((finding, index) =>
+    coverage.some((covered) => covered.finding === finding) ? [index + 1] : [],
+  );
 
 /** One path for each finding, which names what the program does at the reported place. */
 function reportedPaths(coverage: Covered, kindOf: (kind: FindingKind) => MapStep['kind']): Path[] {
@@ -83,6 +85,7 @@ function reportedPaths(coverage: Covered, kindOf: (kind: FindingKind) => MapStep
   );
 }
 
+/** @param variants - The errors to assess, as a bit set over the variants of the failed call. */
 function assess(
   { timelines, coverage }: Handling<Finding>,
   variants: bigint,
@@ -99,9 +102,10 @@ function assess(
     isLeftOpen,
     placeAt: context.placeAt,
   });
+  if (reports.length > 0) return { verdict: 'wrong', ways: paths, reports };
   // A mistake without a report here is reported in the other file's own map.
   const isRight = isHandled && context.isComplete && mistakes.length === 0;
-  return { verdict: reports.length > 0 ? 'wrong' : isRight ? 'right' : 'open', ways: paths, reports };
+  return { verdict: isRight ? 'right' : 'open', ways: paths, reports };
 }
 
 /** The variants of each of a category's rows. */
@@ -125,7 +129,9 @@ function cellOf(call: RecordedCall<Finding>, category: Category, context: Contex
   const groups = new Map<string, { rows: ErrorName[]; ways: readonly Path[] }>();
   for (const { row, verdict, ways, reports } of rows) {
     const key = `${verdict} ${pathsKey(ways)} ${reports.join()}`;
-    if (!groups.get(key)?.rows.push(row)) groups.set(key, { rows: [row], ways });
+    const group = groups.get(key);
+    if (group) group.rows.push(row);
+    else groups.set(key, { rows: [row], ways });
   }
   // An abort raises no abortable error (KIP-1050), so a test for one is shown in the cell that would be
   // empty.

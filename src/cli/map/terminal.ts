@@ -28,6 +28,10 @@ export interface TerminalOptions {
 
 const MIN_CELL_WIDTH = 15;
 const MAX_WIDTH = 160;
+const MIN_OPERATION_WIDTH = 17;
+const MAX_OPERATION_WIDTH = 26;
+/** The bar between two cells, with a space on each side. */
+const GAP = ' │ '.length;
 
 /** One line of a grid's cell. */
 interface Line {
@@ -70,16 +74,16 @@ function columnWidths(table: TransactionTable, width: number): readonly number[]
   const names = table.operations.map((line) =>
     Math.max(line.code.length, line.operation.length + 7, operationName(line).length),
   );
-  const first = Math.min(26, Math.max(17, ...names));
-  const room = width - first - (columns + 1) * 3 + 1;
+  const first = Math.min(MAX_OPERATION_WIDTH, Math.max(MIN_OPERATION_WIDTH, ...names));
+  const room = width - first - (columns + 1) * GAP + 1;
   const widths = Array.from({ length: columns }, (_, index) => Math.floor((room - index) / columns));
-  return widths.every((one) => one >= MIN_CELL_WIDTH) ? [first, ...widths] : undefined;
+  return widths.every((cellWidth) => cellWidth >= MIN_CELL_WIDTH) ? [first, ...widths] : undefined;
 }
 
 function grid(table: TransactionTable, widths: readonly number[], { paint }: TerminalOptions): string[] {
   const [first = 0, ...rest] = widths;
   const columns = columnsOf(table).map((column, index) => ({ ...column, width: rest[index] ?? 0 }));
-  const spanned = rest.reduce((sum, width) => sum + width + 3, -3);
+  const spanned = rest.reduce((sum, width) => sum + width + GAP, -GAP);
   /** A horizontal rule, from its left end, its first junction, its other junctions and its right end. */
   const rule = ([left, junction, junctions, right]: string): string => {
     const [name, ...others] = widths.map((width) => '─'.repeat(width + 2));

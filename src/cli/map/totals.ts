@@ -16,8 +16,9 @@ export interface Totals {
 export function totalsOf(maps: readonly HandlingMap[]): Totals {
   const tables = maps.flatMap((map) => map.tables);
   const cells: Record<Verdict, number> = { right: 0, wrong: 0, suppressed: 0, open: 0, impossible: 0 };
-  for (const { operations, own } of tables) {
-    for (const { verdict } of [...operations.flatMap((line) => line.cells), ...own]) cells[verdict]++;
+  for (const table of tables) {
+    const ofOperations = table.operations.flatMap((line) => line.cells);
+    for (const { verdict } of [...ofOperations, ...table.own]) cells[verdict]++;
   }
   // Several tables can list the same report.
   const reports = new Set<string>();

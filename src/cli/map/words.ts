@@ -63,7 +63,8 @@ const REPEATS: Readonly<Partial<Record<Kind, Operation>>> = {
 /** What a step is called after an error of the `failed` operation. */
 export function stepWords(kind: Kind, failed: Operation | 'own'): string {
   if (kind === 'commits' && (failed === 'send' || failed === 'sendOffsets')) return 'commits without it';
-  return (kind === 'tries-again' || REPEATS[kind] === failed ? AGAIN[failed] : undefined) ?? WORDS[kind];
+  const isRepeat = kind === 'tries-again' || REPEATS[kind] === failed;
+  return (isRepeat ? AGAIN[failed] : undefined) ?? WORDS[kind];
 }
 
 /** The marks differ in shape, so that they need no colour. */

@@ -37,7 +37,7 @@ const isBreak = (word: string, at: number): boolean =>
 
 /** Where a word that is too long is best broken: after a slash, dot or hyphen. */
 function breakIn(word: string, width: number): number {
-  const at = Math.max(...['/', '.', '-'].map((c) => word.lastIndexOf(c, width - 1)));
+  const at = Math.max(...['/', '.', '-'].map((separator) => word.lastIndexOf(separator, width - 1)));
   if (at > width / 3) return at + 1;
   // A camel-case name is broken before a capital.
   const capital = word.slice(1, width).search(/[A-Z][a-z]*$/) + 1;

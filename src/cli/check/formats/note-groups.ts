@@ -17,8 +17,8 @@ interface NoteGroup {
 /** A note's place, with the details in which it differs from the printed message. */
 function placeWithDetails(note: Note, printed: string): string {
   const known = printed.match(DETAIL);
-  const own = note.message.match(DETAIL)?.filter((detail, index) => detail !== known?.[index]) ?? [];
-  return own.length > 0 ? `${notePlace(note)} (${own.join(', ')})` : notePlace(note);
+  const differing = note.message.match(DETAIL)?.filter((detail, index) => detail !== known?.[index]) ?? [];
+  return differing.length > 0 ? `${notePlace(note)} (${differing.join(', ')})` : notePlace(note);
 }
 
 export function noteGroups(notes: readonly Note[]): NoteGroup[] {

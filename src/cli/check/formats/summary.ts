@@ -52,7 +52,7 @@ function clientsText(coverage: readonly FileCoverage[]): string {
   const names = coverage.flatMap(({ client, transactions }) => (transactions > 0 ? client : []));
   const clients = [...new Set(names)].sort().map((client, _, all) => {
     const name = client === UNKNOWN_CLIENT ? 'an unidentified client' : client;
-    const count = transactionsIn(coverage.filter((one) => one.client === client));
+    const count = transactionsIn(coverage.filter((share) => share.client === client));
     return all.length === 1 ? name : `${name} (${count})`;
   });
   return new Intl.ListFormat('en-GB').format(clients);

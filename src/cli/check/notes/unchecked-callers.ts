@@ -57,16 +57,18 @@ function groupsOf<Call extends UncheckedCall>(
   });
 }
 
+function stepLimitText({ callee }: UncheckedCall, places: readonly string[]): string {
+  if (!callee) return 'This code is not fully checked, because it has more steps than the analysis follows.';
+  const target = `the transaction of \`${callee.name ?? ''}()\``;
+  return places.length === 1
+    ? `This code leads to ${target}, but has more steps than the analysis follows, so it is not fully checked.`
+    : `${places.length} calls that lead to ${target} are not fully checked, because they have more steps than the analysis follows: ${listed(places)}.`;
+}
+
 export const stepLimitNotes = (calls: readonly UncheckedCall[], files: CheckedFiles): CallerNote[] =>
-  groupsOf(calls, files).map(({ first: { callee, concern }, at, places }) => {
-    const target = callee && `the transaction of \`${callee.name ?? ''}()\``;
-    const problem =
-      target === undefined
-        ? 'This code is not fully checked, because it has more steps than the analysis follows.'
-        : places.length === 1
-          ? `This code leads to ${target}, but has more steps than the analysis follows, so it is not fully checked.`
-          : `${places.length} calls that lead to ${target} are not fully checked, because they have more steps than the analysis follows: ${listed(places)}.`;
-    return { at, cause: { reason: 'step-limit', message: `${problem} ${CHECKS[concern]}` } };
+  groupsOf(calls, files).map(({ first, at, places }) => {
+    const message = `${stepLimitText(first, places)} ${CHECKS[first.concern]}`;
+    return { at, cause: { reason: 'step-limit', message } };
   });
 
 /** @param isLinked - Whether an import already connects a call's file with the function's. */

@@ -72,13 +72,14 @@ export class UncheckedNotes {
     if (crossFile && isKafkaProject && !isComponent(name)) this.#importers.push(place);
     this.#places.set(file, place);
     if (analysis) this.#decorators.push(...decoratorNotes(place, linted.sourceCode, analysis));
+
     const parsed =
       linted ?? (mayHaveUntracedBegin(text, isKafkaProject) ? parseSourceFile(source) : undefined);
     const sourceCode = parsed && 'sourceCode' in parsed ? parsed.sourceCode : undefined;
-    const own = { ...examinedFileOf(contextOf(source), sourceCode, analysis), name };
-    this.files.set(file, own);
+    const examined = { ...examinedFileOf(contextOf(source), sourceCode, analysis), name };
+    this.files.set(file, examined);
     this.#untraced.push(
-      ...untracedIn(own).map((begin) => (isComponent(name) ? { ...begin, cause: COMPONENT } : begin)),
+      ...untracedIn(examined).map((begin) => (isComponent(name) ? { ...begin, cause: COMPONENT } : begin)),
     );
   }
 
@@ -125,9 +126,10 @@ export class UncheckedNotes {
     ]);
   }
 
+  /** All notes of the run. Call it after every file has been added. */
   notes(footprints: readonly Footprint[]): Note[] {
-    const begins = footprints.flatMap((one) => one.begins);
-    const followed = new Set(footprints.flatMap((one) => [...one.followed]));
+    const begins = footprints.flatMap((footprint) => footprint.begins);
+    const followed = new Set(footprints.flatMap((footprint) => [...footprint.followed]));
     const unreadable = unreadableWrapperNotes(this.#importers, footprints);
     const { found, lost } = uncheckedTransactionsIn(this.files, this.#untraced);
     for (const call of lost) this.lost.add(this.#spell(call));
@@ -137,6 +139,7 @@ export class UncheckedNotes {
       const asWarning = { rule: 'no-unchecked-transaction', column: at.column + 1 } as const;
       return this.#note(at, isOfOwnTransaction(cause) ? { ...cause, asWarning } : cause);
     });
+
     const cut = footprints.flatMap(({ unsearched }) => unsearched);
     notes.push(...this.#callerNotes(stepLimitNotes(cut, this.#checked)));
     if (begins.length > 0) {
@@ -149,9 +152,10 @@ export class UncheckedNotes {
     }
     notes.push(...this.#decorators, ...unsearchedImporterNotes(this.#importers));
     notes.push(...silentPackageNotes(this.#places, begins, followed, [...unreadable.values(), ...notes]));
+
     // The notes on a function's callers share its place, but each asks for another check.
-    const keyOf = (note: Note): string =>
+    const identityOf = (note: Note): string =>
       notePlace(note) + (note.reason === 'step-limit' ? note.message : '');
-    return [...unreadable.values(), ...new Map(notes.map((note) => [keyOf(note), note])).values()];
+    return [...unreadable.values(), ...new Map(notes.map((note) => [identityOf(note), note])).values()];
   }
 }

@@ -64,7 +64,8 @@ export function unreadableWrapperNotes(
     if (needed) return needed;
     return filesBehind(target.file).flatMap((inner) =>
       scanFile(inner).imports.flatMap(
-        (one) => (splitSpecifier(one.specifier) && unreadableFor(one.specifier, inner, root)) ?? [],
+        (imported) =>
+          (splitSpecifier(imported.specifier) && unreadableFor(imported.specifier, inner, root)) ?? [],
       ),
     )[0];
   }
@@ -76,12 +77,10 @@ export function unreadableWrapperNotes(
       if (name === undefined || notes.has(name)) continue;
       const { file, root, source } = place;
       const unreadable = unreadableFor(specifier, file, root);
-      if (
-        !unreadable ||
-        findWrapper(settingsOf(source.config.settings[SETTINGS_KEY]), specifier, file, contextOf(source).cwd)
-      ) {
-        continue;
-      }
+      if (!unreadable) continue;
+      // The settings describe this wrapper, so it need not be read.
+      const settings = settingsOf(source.config.settings[SETTINGS_KEY]);
+      if (findWrapper(settings, specifier, file, contextOf(source).cwd)) continue;
       notes.set(name, {
         kind: UNCHECKED,
         file: place.name,

@@ -57,13 +57,14 @@ function possibleTargetsOf(
   publishers: readonly Publisher[],
 ): Publisher[] {
   const name = splitSpecifier(specifier)?.name;
-  const isAbsent =
-    target.kind === 'package'
-      ? name !== undefined && !target.unread && !isBuiltin(specifier) && !isClientPackage(target.name)
-      : isMissing(target);
-  if (!isAbsent || specifier.startsWith('.')) return [];
+  if (specifier.startsWith('.')) return [];
   const members = publishers.filter(({ packageName }) => name !== undefined && packageName === name);
-  if (target.kind !== 'package' || name === undefined) return members.length > 0 ? members : [...publishers];
+  if (target.kind !== 'package') {
+    if (!isMissing(target)) return [];
+    return members.length > 0 ? members : [...publishers];
+  }
+
+  if (name === undefined || target.unread || isBuiltin(specifier) || isClientPackage(target.name)) return [];
   if (members.length === 0 && declaredRange(file, name) !== undefined) return [];
   if (installedFolderOf(name, dirname(file)) !== undefined) return [];
   // An alias such as `@app/kafka` looks like a package that nobody has declared.
@@ -82,14 +83,15 @@ function seemsToName(
 ): boolean {
   const { file, packageName, functions } = publisher;
   const [request, path] = [modulePathOf(specifier), modulePathOf(file)];
+  // `/server/orders` for `$lib/server/orders`. A request of one part, such as `#orders`, is a file's name.
   const afterAlias = /^[^./][^/]*(\/.+)/.exec(request)?.[1];
   const spellsPath = path.endsWith(afterAlias ?? request.replace(/^[@#~$]?/, '/'));
   const isNamed =
     spellsPath || specifier === packageName || names.some((name) => mentions(declaredExportsOf(file), name));
   if (!isNamed || file === place.file) return false;
-  if (splitSpecifier(specifier)?.name !== (packageName ?? '') && !areInRelatedPackages(place.file, file)) {
-    return false;
-  }
+
+  const namesPackage = splitSpecifier(specifier)?.name === (packageName ?? '');
+  if (!namesPackage && !areInRelatedPackages(place.file, file)) return false;
   if (spellsPath && afterAlias !== undefined && isMissing(target)) return true;
   const code = withoutCommentLines(place.source.text);
   return functions.some((name) => mayCall(code, name));
