@@ -263,7 +263,7 @@ export function resolve(
   if (target.kind !== 'closure') return undefined;
 
   const lifetime = lifetimeOf(interpreter, state, service, target);
-  // After a failure, it is unknown whether such a service is the old instance or a new one.
+  // Without a known lifetime, the service may be the old instance or a new one after a failure.
   if (!lifetime && (interpreter.previous ?? state.errors.length > 0)) return undefined;
   const site = from.child(service, from.at);
   if (lifetime === 'transient') return make(interpreter, state, service, target, site);

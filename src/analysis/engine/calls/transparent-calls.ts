@@ -60,7 +60,7 @@ export function isTransparent(
   const isOutcome = isCallersOutcome(code, frame.closure.fn);
   if (isTracer) return isOutcome || code.isAwaited || state.hasTransactionOrError;
 
-  // A scoped callback may have parameters, unlike those below.
+  // Such a callback is no listener, so it may have parameters, as in `db.transaction((manager) => …)`.
   const isScope = isScopedCallback(callee, callback, call, code);
   if (!state.hasTransactionOrError && isScope && hasOwnTransaction(interpreter, callback)) {
     return code.isAwaited || !code.isDiscarded;

@@ -196,7 +196,7 @@ export class EntryPoints {
     if (entry.isScheduled) interpreter.coverage.scheduled.add(fn);
 
     if (entry.kind === 'exported') {
-      // It is already queued, gets its arguments from a wiring file, or has been run by the top level.
+      // It is already queued, gets its arguments from a wiring file, or is a costly `main()` that has run.
       if (this.#kinds.has(key) || this.wiring.argumentsOf(fn) || costlyMainsOf(interpreter).has(fn)) return;
       const handler = this.#asHandler(entry, fn);
       if (handler) {

@@ -72,7 +72,10 @@ const isReplaced = (error: ErrorRecord): boolean => has(error, Status.Replaced);
 
 const hasReplaced = ({ errors }: Start): boolean => errors.some(isReplaced);
 
-/** Limits each kind of start separately, so that one kind cannot displace the others. */
+/**
+ * Limits three groups separately, so that none displaces another: the calls that are certain to follow,
+ * without and with a replaced producer, and those that may never happen.
+ */
 function withinLimit(starts: readonly Start[]): Start[] {
   const certain = starts.filter(({ lasting, errors }) => lasting.length > 0 || errors.length === 0);
   return [

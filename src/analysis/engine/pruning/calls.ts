@@ -39,7 +39,7 @@ const CHEAP_CALL = 60;
  * How often a costly call runs before paths with an error may end there. The paths of other failures get to a
  * retry first, so that of a failed commit needs more.
  */
-const MAX_CALLS = { withoutRecovery: 4, afterCommit: 32, unrecovered: 32 };
+const MAX_CALLS = { needsNoRecovery: 4, afterCommit: 32, unrecovered: 32 };
 
 /** Whether the executions of one call have together used up its steps, and are not cheap on average. */
 const isOverBudget = ({ steps, calls }: CallStatistics): boolean =>
@@ -126,7 +126,7 @@ function canSkip(
   if (isAffordable && mayBuildRecords(interpreter, fn, call)) return false;
   if (isProtected(call.state, statistics)) return false;
 
-  // A function that has been costly before is skipped even if this entry point is not costly yet.
+  // An unrelated function that has been costly before may be skipped, even if this entry point is not yet.
   const { hasTransactionOrError } = call.state;
   if (!hasTransactionOrError && pruning.costlyPlaces.has(fn.at) && !project.isRelevant(fn)) {
     return getsOnlyData(interpreter, call);
@@ -153,7 +153,7 @@ function canDrop(interpreter: Interpreter, { state, args }: Invocation, statisti
 
   // At the last stage, a path that needs no recovery ends despite its new trait, after enough calls.
   if (!pruning.hasReached(Stage.Exhausted) || !needsNoRecovery(state)) return false;
-  const maxCalls = hasFailedCommit(state) ? MAX_CALLS.afterCommit : MAX_CALLS.withoutRecovery;
+  const maxCalls = hasFailedCommit(state) ? MAX_CALLS.afterCommit : MAX_CALLS.needsNoRecovery;
   if (statistics.calls <= maxCalls) return false;
   pruning.noteGap('lost-errors');
   return true;
