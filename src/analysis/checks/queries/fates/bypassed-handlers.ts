@@ -43,13 +43,14 @@ export class BypassedHandlers {
 
   readonly bypassed: Required<Observer>['bypassed'] = (state, call, handler, runHandler) => {
     const error = soleError(state);
-    if (!error?.table || !isInTransaction(error) || has(error, Status.ClosedOrReplaced)) {
-      return;
-    }
-    const origins = error.origins.filter(({ site }) => !this.byOperation.has(site));
-    const kept = origins.length > 0 ? keptVariantsIn(runHandler(), error) : 0n;
-    for (const { site, mask } of origins) {
-      // Without steps, the paths of the handler end as if they had exited.
+    if (!error?.table || !isInTransaction(error) || has(error, Status.ClosedOrReplaced)) return;
+
+    const newOrigins = error.origins.filter(({ site }) => !this.byOperation.has(site));
+    if (newOrigins.length === 0) return;
+
+    const kept = keptVariantsIn(runHandler(), error);
+    for (const { site, mask } of newOrigins) {
+      // If the step budget is used up, the handler's paths just end, which would look like an exit.
       const recovers =
         this.interpreter.stepsLeft > 0 && (mask & unusableVariants(error.table) & ~kept) !== 0n;
       this.byOperation.set(site, recovers ? { call, handler } : undefined);

@@ -63,14 +63,8 @@ export class CloseWatchers {
   }
 
   readonly observer = {
-    called: ({
-      name,
-      producer,
-      invocation: {
-        site,
-        args: [event, listener],
-      },
-    }) => {
+    called: ({ name, producer, invocation: { site, args } }) => {
+      const [event, listener] = args;
       if ((name !== 'on' && name !== 'once') || !event || !listener) return;
       if (isConnectionEvent(event) && !isPassive(this.interpreter, listener)) {
         this.#listenedTo.set(producerKeyOf(producer), site);
@@ -95,19 +89,24 @@ export class CloseWatchers {
     return this.#listenedTo.get(producerKeyOf(producer));
   }
 
+  /** An unknown call or a shared write that follows a failure, and that may signal it. */
+  #signalAfter(origin: ErrorOrigin): Site | undefined {
+    const store = reactionsTo(this.interpreter, origin).find(({ kind }) => kind === 'store');
+    if (store) return store.site;
+
+    for (const [effect, mask] of this.#effects.get(origin.site) ?? []) {
+      if (overlap(mask, origin.mask) && !this.#ordinary.has(effect)) return effect;
+    }
+    return undefined;
+  }
+
   /** The place through which other code may notice the close. For an exported producer, its creation. */
   watcherOf(producer: Value, origin: ErrorOrigin): Site | Location | undefined {
-    const { interpreter } = this;
-    const signal =
-      reactionsTo(interpreter, origin).find(({ kind }) => kind === 'store')?.site ??
-      [...(this.#effects.get(origin.site) ?? [])].find(
-        ([effect, mask]) => overlap(mask, origin.mask) && !this.#ordinary.has(effect),
-      )?.[0];
-    const creation = (producer.kind === 'term' ? producer.site : undefined) ?? origin.site;
-    return (
-      signal ??
-      this.#heartbeat ??
-      (isExportedOrReturned(interpreter, producer) ? creation : this.#statusRead())
-    );
+    const signal = this.#signalAfter(origin) ?? this.#heartbeat;
+    if (signal) return signal;
+    if (!isExportedOrReturned(this.interpreter, producer)) return this.#statusRead();
+
+    const creation = producer.kind === 'term' ? producer.site : undefined;
+    return creation ?? origin.site;
   }
 }

@@ -26,13 +26,11 @@ export class FatalAborts implements Observer {
 
   constructor(private readonly coverage: Coverage) {}
 
-  /** If all paths from an abort's failure were dropped, they may have recovered. */
+  /** The verdict on an abort. If all paths from its failure were dropped, they may have recovered. */
   #holds(verdicts: ReadonlyMap<Site, boolean>, abort: Site | undefined): boolean {
-    const entry = abort && this.#failed.get(abort);
-    return (
-      abort !== undefined &&
-      (verdicts.get(abort) ?? (entry !== undefined && this.coverage.hasGap('pruned', entry)))
-    );
+    if (!abort) return false;
+    const entry = this.#failed.get(abort);
+    return verdicts.get(abort) ?? (entry !== undefined && this.coverage.hasGap('pruned', entry));
   }
 
   readonly raised: Required<Observer>['raised'] = (_, error) => {
@@ -40,9 +38,11 @@ export class FatalAborts implements Observer {
     for (const { site } of error.origins) this.#failed.set(site, this.coverage.current);
   };
 
-  #note(errors: readonly ErrorRecord[], isOver: boolean): void {
+  /** @param endsProgram - The path has exited or stopped. Otherwise it returns, throws or begins again. */
+  #note(errors: readonly ErrorRecord[], endsProgram: boolean): void {
     for (const error of errors) {
       if (!isRefusableAbort(error)) continue;
+      // A verdict stays true only while it holds on every path.
       const record = (verdicts: Map<Site, boolean>, holds: boolean): void => {
         // A path that continues counts only if it is certain. One behind an undecided test, such as
         // `if (isShuttingDown) return`, may be infeasible.
@@ -53,8 +53,8 @@ export class FatalAborts implements Observer {
           }
         }
       };
-      record(this.#isFatal, isOver);
-      record(this.#isRecovered, isOver || has(error, Status.Replaced));
+      record(this.#isFatal, endsProgram);
+      record(this.#isRecovered, endsProgram || has(error, Status.Replaced));
     }
   }
 

@@ -1,4 +1,4 @@
-/* What a single path has done about its error. */
+/* Tells what a single path has done about its error: its calls, its events, and a close or a replacement. */
 import { has, Status, type ErrorRecord, type ErrorOrigin, type Reaction } from '../../../domain/errors.js';
 import { contentsOf } from '../../../domain/heap.js';
 import { sharedAddresses } from '../../../domain/reachability.js';
@@ -34,10 +34,9 @@ export function holderCallsAfter(
 ): Reaction[] {
   const holders = [producer, ...ownersOf(untyped(producer))];
   return reactionsTo(interpreter, origin).filter(({ callee }) => {
+    if (!callee || fieldNameOf(callee) === undefined) return false;
     const [, receiver] = ownersOf(callee);
-    return (
-      callee && fieldNameOf(callee) !== undefined && receiver !== undefined && holders.includes(receiver)
-    );
+    return receiver !== undefined && holders.includes(receiver);
   });
 }
 

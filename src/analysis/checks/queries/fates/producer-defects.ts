@@ -9,6 +9,12 @@ import { unknownLocalVariants } from '../../../kafka/effects.js';
 import type { OperationEvent } from '../../../kafka/events.js';
 import { isRenewal } from '../../../kafka/transitions.js';
 
+/**
+ * - `closed`: the failed producer is closed, and used again.
+ * - `reconnected`: it is connected again, which does not make it a new one.
+ * - `stale`: it has been replaced, but the code still uses the old one.
+ * - `unconnected`: the new producer has not been connected.
+ */
 export type Defect = 'closed' | 'reconnected' | 'stale' | 'unconnected';
 
 /** Why the producer of a begin does not work after the recovery from an error. Undefined if it may work. */
@@ -17,9 +23,8 @@ export function defectAt(
   error: ErrorRecord,
 ): Defect | undefined {
   if (producer !== error.producer) {
-    return session.setup === 'new' && !session.isEscaped && profileOf(client).behaviour.needsConnect
-      ? 'unconnected'
-      : undefined;
+    const isUnconnected = session.setup === 'new' && !session.isEscaped;
+    return isUnconnected && profileOf(client).behaviour.needsConnect ? 'unconnected' : undefined;
   }
   if (has(error, Status.Replaced)) return 'stale';
   return has(error, Status.Reconnected) || !session.isClosed ? 'reconnected' : 'closed';
@@ -33,14 +38,8 @@ function hasAskedToStop({ marks, heap }: State, { loop }: ErrorRecord): boolean 
   if (marks & STOPPED) return true;
   if (!loop) return false;
   for (const [address, { kind, items }] of heap) {
-    if (
-      kind === 'deferred' &&
-      items.length > 0 &&
-      address.kind === 'object' &&
-      !isWithin(address.site, loop)
-    ) {
-      return true;
-    }
+    const isSettled = kind === 'deferred' && items.length > 0;
+    if (isSettled && address.kind === 'object' && !isWithin(address.site, loop)) return true;
   }
   return false;
 }
@@ -49,6 +48,7 @@ function hasAskedToStop({ marks, heap }: State, { loop }: ErrorRecord): boolean 
 export function mayBeRefusal(error: ErrorRecord): boolean {
   const { table } = error;
   if (!table) return false;
+  // Some clients notice that they are not connected only at the first send.
   const refused = profileOf(table.client).behaviour.needsConnect === 'send' ? 'send' : 'begin';
   return table.operation === refused && (variantsOf(error) & unknownLocalVariants(table)) !== 0n;
 }
@@ -64,5 +64,7 @@ export function completesRecovery(event: OperationEvent, error: ErrorRecord): bo
  * Whether a path ends so that it needs no other producer. Closing and throwing is a way to stop a consumer or
  * a job, whose crash listener may exit. A server just answers the request.
  */
-export const isGivingUp = ({ kind, entry }: Exit, error: ErrorRecord): boolean =>
-  kind === 'throw' ? entry.kind !== 'request' && !has(error, Status.Replaced) : kind !== 'return';
+export function isGivingUp({ kind, entry }: Exit, error: ErrorRecord): boolean {
+  if (kind === 'throw') return entry.kind !== 'request' && !has(error, Status.Replaced);
+  return kind !== 'return';
+}

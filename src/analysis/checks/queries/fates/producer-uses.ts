@@ -64,33 +64,45 @@ export class ProducerUses {
     this.#failureState = new FailureState(interpreter);
   }
 
+  /** Whether the running call follows a failed one. */
+  get #isSecondCall(): boolean {
+    return this.interpreter.previous !== undefined;
+  }
+
   /** The errors that a path follows, until another transaction begins. */
   #errorsOf({ errors }: State): readonly ErrorRecord[] {
-    return this.interpreter.previous
-      ? this.#previous
-      : errors.filter((error) => !has(error, Status.Restarted));
+    return this.#isSecondCall ? this.#previous : errors.filter((error) => !has(error, Status.Restarted));
+  }
+
+  #timeOf(error: ErrorRecord): ProducerUse['time'] {
+    if (this.#isSecondCall) return 'next-call';
+    return error.loop ? 'next-iteration' : 'at-once';
   }
 
   #add(state: State, error: ErrorRecord, kind: ProducerUse['kind'], site: Site): void {
-    const time = this.interpreter.previous ? 'next-call' : error.loop ? 'next-iteration' : 'at-once';
+    const time = this.#timeOf(error);
+    const branches = state.recoveryBranches;
     const readsFailureState = (state.marks & READS_FAILURE_STATE) !== 0;
     for (const origin of error.origins) {
-      const use = {
+      appendTo(this.#byOperation, origin.site, {
         kind,
         site,
         error,
         origin,
-        branches: state.recoveryBranches,
+        branches,
         time,
         readsFailureState,
-      } as const;
-      appendTo(this.#byOperation, origin.site, use);
+      });
     }
   }
 
+  /** Records a value that is written after a failure, and all that it holds, as failure state. */
   #noteWrite(state: State, value: Value): void {
-    const errors = this.interpreter.previous ? [] : this.#errorsOf(state);
-    for (const part of errors.length > 0 ? reachable(this.interpreter.values, state, [value], 'local') : []) {
+    if (this.#isSecondCall) return;
+    const errors = this.#errorsOf(state);
+    if (errors.length === 0) return;
+
+    for (const part of reachable(this.interpreter.values, state, [value], 'local')) {
       this.#failureState.add(errors, part);
     }
   }
@@ -102,27 +114,25 @@ export class ProducerUses {
     }
   }
 
+  /** What an operation does with the producer of an error, if that says anything about a recovery. */
   #useBy(event: OperationEvent, error: ErrorRecord): ProducerUse['kind'] | undefined {
     const { operation, producer, state } = event;
     if (producer !== error.producer) {
-      return operation === 'begin' && this.interpreter.previous ? 'replaces' : undefined;
+      return operation === 'begin' && this.#isSecondCall ? 'replaces' : undefined;
     }
-    if (isRenewal(event)) {
-      return 'replaces';
-    }
+    if (isRenewal(event)) return 'replaces';
     if (operation === 'close') {
       // A close after a loop is the shutdown, which follows the reuse.
-      return error.loop && !this.interpreter.previous ? undefined : 'closes';
+      return this.#timeOf(error) === 'next-iteration' ? undefined : 'closes';
     }
+
+    // Neither an abort nor a connect is a reuse, unless it is the connect that has failed.
     const isConnect = operation === 'init' && error.table?.operation !== 'init';
+    if (operation === 'abort' || isConnect) return undefined;
+
     // A new producer is the same value as the old one if the same line has created both.
-    const isNew = this.interpreter.previous ? (state.marks & IS_RENEWED) !== 0 : has(error, Status.Replaced);
-    if (operation === 'abort' || isConnect) {
-      return undefined;
-    }
-    if (isNew) {
-      return 'replaces';
-    }
+    const isNew = this.#isSecondCall ? (state.marks & IS_RENEWED) !== 0 : has(error, Status.Replaced);
+    if (isNew) return 'replaces';
     return error.loop && state.marks & STOPPED_BY_FAILURE ? 'stops' : 'reuses';
   }
 
@@ -130,41 +140,39 @@ export class ProducerUses {
     const { state, operation, producer } = event;
     for (const error of this.#errorsOf(state)) {
       const kind = this.#useBy(event, error);
-      if (kind) {
-        this.#add(state, error, kind, event.site);
-      }
+      if (kind) this.#add(state, error, kind, event.site);
     }
-    for (const error of this.interpreter.previous ??
-      state.errors.filter((caught) => has(caught, Status.Caught))) {
+
+    const caught = this.interpreter.previous ?? state.errors.filter((error) => has(error, Status.Caught));
+    for (const error of caught) {
       if (completesRecovery(event, error)) this.#add(state, error, 'completes', event.site);
     }
+
     // A close changes what `producer.closed` or `producer.isConnected()` gives.
-    if (operation === 'close') {
-      this.#noteWrite(state, producer);
-    }
-    if (this.interpreter.previous && isRenewal(event)) {
-      state.marks |= IS_RENEWED;
-    }
+    if (operation === 'close') this.#noteWrite(state, producer);
+    if (this.#isSecondCall && isRenewal(event)) state.marks |= IS_RENEWED;
   };
 
-  #noteRecovery({ errors: [error, other] }: State): void {
-    if (error && !other && mayBeRefusal(error)) this.#recoveredFromRefusal.add(producerKeyOf(error.producer));
+  /** Notes an exit or a replacement, if the path's only error may be the refusal of a closed producer. */
+  #noteRecovery({ errors: [error, secondError] }: State): void {
+    if (error && !secondError && mayBeRefusal(error))
+      this.#recoveredFromRefusal.add(producerKeyOf(error.producer));
   }
 
   readonly #noteExit = (exit: Exit): void => {
     const { state, kind } = exit;
-    const [first, other] = state.errors;
+    const [first, second] = state.errors;
     if (kind === 'exit') this.#noteRecovery(state);
-    if (first && !other && isGivingUp(exit, first)) this.#add(state, first, 'completes', exit.site);
+    if (first && !second && isGivingUp(exit, first)) this.#add(state, first, 'completes', exit.site);
+
     const isStopped = kind === 'exit' || (state.marks & STOPPED) !== 0;
     for (const error of this.#errorsOf(state)) {
-      if (!this.interpreter.previous) {
+      if (!this.#isSecondCall) {
         const isDueToFailure = (state.marks & STOPPED_BY_FAILURE) !== 0;
         this.#hasStopped.set(error, isDueToFailure && this.#hasStopped.get(error) !== false);
       }
-      if (isStopped || error.loop || this.interpreter.previous) {
-        this.#add(state, error, isStopped ? 'stops' : 'ends', exit.site);
-      }
+      if (isStopped) this.#add(state, error, 'stops', exit.site);
+      else if (error.loop || this.#isSecondCall) this.#add(state, error, 'ends', exit.site);
     }
   };
 
@@ -176,10 +184,10 @@ export class ProducerUses {
       this.#noteSharedWrite(state, value);
     },
     retained: (state, value, target, { at }) => {
-      if (state.errors.length > 0 && !isModelCode(at)) {
-        const kind = state.get(target)?.kind;
-        this.#noteWrite(state, kind === 'list' || kind === 'map' ? target : value);
-      }
+      if (state.errors.length === 0 || isModelCode(at)) return;
+      // A later test reads the collection after `failed.push(record)`, and the value after `job.id = id`.
+      const kind = state.get(target)?.kind;
+      this.#noteWrite(state, kind === 'list' || kind === 'map' ? target : value);
     },
     // A method such as `controller.abort()` or `breaker.open()` may change its object.
     calledUnknown: (callee, call) => {
@@ -214,13 +222,14 @@ export class ProducerUses {
       for (const error of state.errors) {
         if (error.producer === created) this.#add(state, error, 'completes', site);
       }
-      if (this.interpreter.previous && this.#previous.some(({ producer }) => producer === created)) {
+      if (this.#isSecondCall && this.#previous.some(({ producer }) => producer === created)) {
         state.marks |= IS_RENEWED;
       }
     },
     called: (call) => {
       const { name, producer, invocation } = call;
-      for (const error of this.interpreter.previous && name === 'connect' ? this.#previous : []) {
+      if (!this.#isSecondCall || name !== 'connect') return;
+      for (const error of this.#previous) {
         if (error.producer !== producer) continue;
         if (isRenewalByOwner(call)) invocation.state.marks |= IS_RENEWED;
         else this.#add(invocation.state, error, 'reconnects', invocation.site);

@@ -34,10 +34,11 @@ export class ReadinessFlags implements Observer {
 
   /** The assignment of a flag that a failed connect has skipped. */
   leftUnsetBy({ call, site: connect }: ErrorOrigin): Site | undefined {
-    const creation = call?.producer.kind === 'term' ? call.producer.site : undefined;
-    if (call?.table.operation !== 'init' || !creation || entrySiteOf(creation) !== entrySiteOf(connect)) {
-      return undefined;
-    }
+    if (call?.table.operation !== 'init') return undefined;
+    // Only an entry point that creates the producer itself can create another one on its next call.
+    const creation = call.producer.kind === 'term' ? call.producer.site : undefined;
+    if (!creation || entrySiteOf(creation) !== entrySiteOf(connect)) return undefined;
+
     return [...this.#onSuccessPath].find(
       (store) =>
         entrySiteOf(store) === entrySiteOf(connect) &&

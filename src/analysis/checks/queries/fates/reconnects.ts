@@ -1,6 +1,6 @@
 /*
- * Finds the exported functions that connect the same producer on every call. Their `disconnect()` also
- * follows a success, and no recovery:
+ * Finds the exported functions that connect the same producer on every call. Their `disconnect()` is no
+ * recovery, because it follows a success too:
  *
  *   export async function publish(record) {
  *     await producer.connect();
@@ -20,8 +20,8 @@ export class Reconnects {
   /** For each exported entry point, the producers that it connects and has not created. */
   readonly #producers = new Map<Site, Set<Value>>();
   /**
-   * The calls of `connect()` that the program is seen to reach. Those paths show whether there is a second
-   * call.
+   * The calls of `connect()` that are reached from the top level, a route or the like. The paths from there
+   * show whether a second call follows, so nothing has to be assumed.
    */
   readonly #reached = new Set<Location>();
 
@@ -31,25 +31,22 @@ export class Reconnects {
     // The other clients either refuse a second connect even after a success, or are renewed by it.
     if (name !== 'connect' || profileOf(client).behaviour.initialisedBy !== 'begin') return;
     if (this.interpreter.entry?.kind !== 'exported') this.#reached.add(site.at);
+    if (this.#reached.has(site.at) || !state.isOnSuccessPath) return;
+
     const creation = producer.kind === 'term' && producer.op === 'resource' ? producer.site : undefined;
     const entry = entrySiteOf(site);
-    if (
-      this.#reached.has(site.at) ||
-      !state.isOnSuccessPath ||
-      !creation ||
-      entrySiteOf(creation) === entry
-    ) {
-      return;
-    }
-    addTo(this.#producers, entry, producer);
+    if (creation && entrySiteOf(creation) !== entry) addTo(this.#producers, entry, producer);
   };
 
   /** The error as it will be after the next call's `connect()`. */
   afterNextConnect(error: ErrorRecord): ErrorRecord {
     const isOnlyClosed = has(error, Status.ClosedOrReplaced) && !has(error, Status.Replaced);
-    return isOnlyClosed &&
-      error.origins.some(({ site }) => this.#producers.get(entrySiteOf(site))?.has(error.producer))
-      ? { ...error, status: (error.status & ~Status.ClosedOrReplaced) | Status.Reconnected }
-      : error;
+    if (!isOnlyClosed) return error;
+
+    const isConnectedAgain = error.origins.some(({ site }) =>
+      this.#producers.get(entrySiteOf(site))?.has(error.producer),
+    );
+    if (!isConnectedAgain) return error;
+    return { ...error, status: (error.status & ~Status.ClosedOrReplaced) | Status.Reconnected };
   }
 }

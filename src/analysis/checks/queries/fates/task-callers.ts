@@ -9,6 +9,7 @@ import { allInstructionsOf, calleeNameOf, instructionsOf } from '../../../ir/use
 import { relevanceOf } from '../../../selection/relevance.js';
 import { STOPPING_METHODS } from '../../../domain/stopping-methods.js';
 
+/** The names of the calls that add a task to a queue. */
 const ADDING: readonly string[] = ['push', 'pushAsync', 'unshift', 'unshiftAsync'];
 
 /** The names of the calls that end the process or the queue, or that close or create a producer. */
@@ -29,7 +30,9 @@ const RECOVERING: readonly string[] = [
 export const recoveringTaskCallerIn = oncePer((module: IrModule): IrFunction | undefined => {
   const withCallers = (names: readonly string[]): Set<string> =>
     new Set([...names, ...relevanceOf(module, names).names]);
-  const [adding, recovering] = [withCallers(ADDING), withCallers(RECOVERING)];
+  const adding = withCallers(ADDING);
+  const recovering = withCallers(RECOVERING);
+
   const calls = instructionsOf(module.functions, 'call');
   const additions = calls.filter((call) => adding.has(calleeNameOf(call)));
   // The calls whose callbacks receive the error: `queue.push(task, callback)`,

@@ -1,0 +1,54 @@
+/*
+ * Finds the method of a base class that calls an entry point. It gets the errors, and may recover:
+ *
+ *   class Worker { async run() { try { await this.tick(); } catch { process.exit(1); } } }
+ *   export class Relay extends Worker { async tick() { await transact(record); } }
+ */
+import { contentsOf, type HeapObject } from '../../../domain/heap.js';
+import { capturedCells } from '../../../domain/reachability.js';
+import { State } from '../../../domain/state.js';
+import type { Value } from '../../../domain/values.js';
+import { functionsIn } from '../../../engine/calls/reached-code.js';
+import type { Entry, Interpreter } from '../../../engine/interpreter.js';
+import type { IrFunction } from '../../../ir/instructions.js';
+import { relevanceOf } from '../../../selection/relevance.js';
+
+/** The `this` of an entry point. An arrow function in a field has captured it. */
+function thisOf({ values, shared }: Interpreter, { receiver, callee }: Entry): Value | undefined {
+  if (callee.kind !== 'closure' || callee.fn.kind !== 'arrow') return receiver;
+  const index = [...callee.fn.captures].findIndex(({ name }) => name === 'this');
+  const cell = capturedCells(values, callee)[index];
+  return (cell && shared.get(cell)?.items[0]) ?? receiver;
+}
+
+export function callerInBaseClass(interpreter: Interpreter, entry: Entry): IrFunction | undefined {
+  const { kind, callee } = entry;
+  const receiver = thisOf(interpreter, entry);
+  if (kind !== 'exported' || callee.kind !== 'closure') return undefined;
+
+  const state = new State(interpreter.shared);
+  const parentOf = (object: HeapObject | undefined): HeapObject | undefined =>
+    object?.prototype && state.get(interpreter.force(state, object.prototype));
+  const instance = receiver && state.get(receiver);
+  // The arrow functions of a base class are fields of the instance.
+  const inherited = contentsOf(instance)
+    .flatMap(functionsIn)
+    .filter(({ at }) => at.file !== callee.fn.at.file);
+  // Unlike a method, an arrow function is an entry point even if another member calls it.
+  const names =
+    callee.fn.kind === 'arrow'
+      ? [...relevanceOf(interpreter.project.linted, [callee.fn.name ?? '']).names]
+      : [callee.fn.name ?? ''];
+  const isInUnseenCode = (fn: IrFunction): boolean =>
+    fn.at.file !== callee.fn.at.file || !interpreter.entered.has(fn);
+  const namesEntryPoint = (fn: IrFunction): boolean =>
+    names.some((name) => name !== 'constructor' && fn.names.has(name));
+
+  // The parent of the instance is the prototype of its own class, so the base classes start one further up.
+  for (let base = parentOf(parentOf(instance)); base; base = parentOf(base)) {
+    const methods = [...base.fields.values()].flatMap(functionsIn).concat(inherited);
+    const caller = methods.find((fn) => isInUnseenCode(fn) && namesEntryPoint(fn));
+    if (caller) return caller;
+  }
+  return undefined;
+}
