@@ -1,6 +1,7 @@
 /*
- * Identifies the aborts that only clean up, as in `catch (error) { await tx.abort(); await
- * producer.disconnect(); throw error; }`. Such an abort is not reported.
+ * Identifies the aborts that only clean up. Such an abort is not reported:
+ *
+ *   catch (error) { await tx.abort(); await producer.disconnect(); throw error; }
  */
 import { profileOf } from '../../../clients/index.js';
 import { has, Status, variantsOf, type ErrorRecord, type Reaction } from '../../domain/errors.js';
@@ -27,18 +28,21 @@ function needsAbort(error: ErrorRecord): boolean {
 
 /** Whether the abort was unguarded, so that its error has taken the place of this one in an outer handler. */
 function isReplacedByAbortError({ state, site }: Exit, error: ErrorRecord): boolean {
-  const ofAbort = state.errors.find(({ table }) => table?.operation === 'abort')?.origins[0]?.handler;
-  const own = error.origins[0]?.handler;
-  if (!ofAbort || (own && isWithin(ofAbort, own))) {
-    return false;
-  }
-  const staysInOwnHandler = own !== undefined && error.abort !== undefined && isWithin(error.abort, own);
-  return staysInOwnHandler || isWithin(site, ofAbort);
+  const abortErrorHandler = state.errors.find(({ table }) => table?.operation === 'abort')?.origins[0]
+    ?.handler;
+  const handler = error.origins[0]?.handler;
+  if (!abortErrorHandler) return false;
+  // The abort is guarded: its error is caught inside the handler of this one.
+  if (handler && isWithin(abortErrorHandler, handler)) return false;
+
+  const abortsInHandler =
+    handler !== undefined && error.abort !== undefined && isWithin(error.abort, handler);
+  return abortsInHandler || isWithin(site, abortErrorHandler);
 }
 
 /**
- * `producer = undefined` is a part of the recovery and reports nothing. `return false` claims that nothing
- * was written, although the commit may have succeeded.
+ * Whether an effect reports a failure. A falsy constant does not: `producer = undefined` is a part of the
+ * recovery, and `return false` claims that nothing was written, although the commit may have succeeded.
  */
 const isStatus = ({ kind, value }: Reaction): boolean =>
   kind === 'call' || value?.kind !== 'constant' || Boolean(value.value);

@@ -53,9 +53,9 @@ const repeatedBy = (event: OperationEvent): ErrorOrigin[] =>
   event.state.errors.flatMap((error) => {
     const relation = error.table ? relationOf(error, event) : 'unrelated';
     if (event.operation === 'abort') return relation === 'retry' ? error.origins : [];
-    return event.operation === 'send' && !error.abort && (relation === 'retry' || relation === 'continuation')
-      ? error.origins.filter((origin) => compareInTransaction(event, error, origin) === 'same')
-      : [];
+    if (event.operation !== 'send' || error.abort) return [];
+    if (relation !== 'retry' && relation !== 'continuation') return [];
+    return error.origins.filter((origin) => compareInTransaction(event, error, origin) === 'same');
   });
 
 /**
@@ -86,7 +86,8 @@ export function deadBranches(branches: DeadBranch[]): Observer {
   };
   const collect = ({ assumed, real }: Arrivals, action: DeadBranch['action']): void => {
     for (const origin of assumed) {
-      const [site, table] = [assumedBranchOf(origin), origin.call?.table];
+      const site = assumedBranchOf(origin);
+      const table = origin.call?.table;
       const others = real.get(origin.site) ?? 0n;
       // Skip a test that makes no difference to which errors reach the action, such as one that only chooses
       // a log message.

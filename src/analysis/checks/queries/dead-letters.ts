@@ -32,7 +32,8 @@ export class DeadLetters {
     }
     const open = method.membership === 'join' ? state.sessionOf(producer)?.begin : undefined;
     for (const { loop, abort, origins } of state.errors) {
-      for (const origin of loop ? [] : origins) {
+      if (loop) continue;
+      for (const origin of origins) {
         if (open && open === origin.begin && !abort) {
           this.#inFailedTransaction.set(open, origin);
         } else {

@@ -33,11 +33,12 @@ export class FurtherSends {
 
   /** Whether a send would also run if the failed call had succeeded. Final once all entry points have run. */
   alsoFollowsSuccess(send: Site, { loop, table }: ErrorRecord, { site }: ErrorOrigin): boolean {
-    if (table?.operation !== 'send') return !loop || this.#onSuccessPath.has(loop);
+    const iteratesOnSuccess = !loop || this.#onSuccessPath.has(loop);
+    if (table?.operation !== 'send') return iteratesOnSuccess;
+    // The failed send itself runs only after a failure, so there is no success to compare with.
     if (!this.#onSuccessPath.has(site)) return true;
-    if (send !== site) {
-      return this.#onSuccessPath.has(send) || (send.at === site.at && this.#repeatedCalls.has(site.at));
-    }
-    return this.#repeatedCalls.has(site.at) && (!loop || this.#onSuccessPath.has(loop));
+
+    if (send === site) return this.#repeatedCalls.has(site.at) && iteratesOnSuccess;
+    return this.#onSuccessPath.has(send) || (send.at === site.at && this.#repeatedCalls.has(site.at));
   }
 }

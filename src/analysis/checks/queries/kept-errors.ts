@@ -60,15 +60,13 @@ export class KeptErrors {
     },
     exit: (exit) => {
       const error = soleError(exit.state);
-      if (!error || has(error, Status.Replaced) || this.#kept.has(error) || exit.entry.isInTransaction) {
-        return;
-      }
-      if (this.fates.lifetimes.mayRunAgain(exit, error)) {
-        if (has(error, Status.ClosedOrReplaced) || !this.fates.lifetimes.isFoundAgain(exit, error)) {
-          this.#unconfirmed.add(error);
-        }
-        this.#kept.set(error, { error, isReused: false, isThrown: exit.kind === 'throw' });
-      }
+      if (!error || has(error, Status.Replaced) || this.#kept.has(error)) return;
+      const { lifetimes } = this.fates;
+      if (exit.entry.isInTransaction || !lifetimes.mayRunAgain(exit, error)) return;
+
+      if (has(error, Status.ClosedOrReplaced) || !lifetimes.isFoundAgain(exit, error))
+        this.#unconfirmed.add(error);
+      this.#kept.set(error, { error, isReused: false, isThrown: exit.kind === 'throw' });
     },
     nextCall: ({ operation, producer, runner }, errors) => {
       if (operation !== 'begin' || runner || behaviourOf(this.interpreter.entry).passesErrorsOn) {
@@ -93,7 +91,8 @@ export class KeptErrors {
     const cached = [...this.#unconfirmed].filter((error) =>
       error.origins.every((origin) => fates.isCached(error, origin)),
     );
-    // If one error of an operation leaves the producer cached, another that gets a new one has set a flag.
+    // If the producer stays cached after one error of an operation, and the next call replaces it after
+    // another, then that other error has set a flag.
     const caching = new Set(cached.flatMap(({ origins }) => origins.map(({ site }) => site)));
     const isFlagged = (error: ErrorRecord): boolean =>
       error.origins.some((origin) => caching.has(origin.site) && fates.isReplacedLater(error, origin));

@@ -16,17 +16,14 @@ function summarisedIn(object: HeapObject): readonly Value[] {
   const values = [...object.fields.values()];
   const isSingleEntry = values.length === 1 && hasConstantKeys({ ...object, isOpen: false });
   const isRecord = object.kind !== 'map' && hasConstantKeys(object);
-  return isSingleEntry || isRecord
-    ? values.filter((value, index) => values.includes(value, index + 1))
-    : values;
+  if (!isSingleEntry && !isRecord) return values;
+  // Each field is one value, unless several hold the same, as in `{ a: create(), b: create() }`.
+  return values.filter((value, index) => values.includes(value, index + 1));
 }
 
+/** Whether a producer's value may stand for several producers. */
 export function isOneOfSeveral(interpreter: Interpreter, state: State, producer: Value): boolean {
   const summarised = [...state.shared.values(), ...state.heap.values()].flatMap(summarisedIn);
-  return reachable(
-    interpreter.values,
-    state,
-    [...summarised, ...elementInstancesOf(interpreter)],
-    'data',
-  ).has(producer);
+  const starts = [...summarised, ...elementInstancesOf(interpreter)];
+  return reachable(interpreter.values, state, starts, 'data').has(producer);
 }

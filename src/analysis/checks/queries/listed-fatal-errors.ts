@@ -24,6 +24,9 @@ function namesFatalError({ term, holds }: Fact): boolean {
   return isRowId(name) ? categoryOf(name, 'commit') === FATAL : name === categoryDoc(FATAL).baseException;
 }
 
+const variantsOfAll = (origins: readonly ErrorOrigin[]): bigint =>
+  origins.reduce((all, { mask }) => all | mask, 0n);
+
 export class ListedFatalErrors {
   /** For each handler, the error origins for which it has thrown, closed or exited. */
   readonly #escalated = new Map<Site | undefined, ErrorOrigin[]>();
@@ -44,10 +47,9 @@ export class ListedFatalErrors {
     const unknown = mask & unknownVariants(call.table);
     const fatal = without(variantsOfMistake(call.table, SKIPPED_RECOVERY), shapelessVariants(call.table));
     const origins = this.#escalated.get(handler)?.filter((other) => other.site === site) ?? [];
-    const maskOf = (some: readonly ErrorOrigin[]): bigint =>
-      some.reduce((all, other) => all | other.mask, 0n);
+    const escalated = variantsOfAll(origins);
     // `if (error instanceof KafkaJSError) throw error` leaves only the application's own errors.
-    const coversClient = isSubset(fatal, maskOf(origins.filter(({ doubt }) => !doubt)));
-    return overlap(maskOf(origins), fatal) && !isSubset(unknown, maskOf(origins)) && !coversClient;
+    const coversClient = isSubset(fatal, variantsOfAll(origins.filter(({ doubt }) => !doubt)));
+    return overlap(escalated, fatal) && !isSubset(unknown, escalated) && !coversClient;
   }
 }

@@ -28,7 +28,7 @@ import {
   constantTextOf,
   type Value,
 } from '../../domain/values.js';
-import type { Entry, Interpreter } from '../../engine/interpreter.js';
+import type { Entry, Interpreter, Invocation } from '../../engine/interpreter.js';
 import { mayBeTested } from '../../ir/uses.js';
 import type { Observer } from '../../kafka/events.js';
 import { isLibraryModel } from '../../models/index.js';
@@ -53,31 +53,32 @@ const NO_PROMISES: ReadonlySet<TermOperator> = new Set([
   '+',
 ]);
 
-/**
- * Whether awaiting a value may wait for a lock: it is a promise that other code settles, or an unknown value
- * from the project's own code. After a caught exception, such a promise is taken to be the delay before a
- * retry. A real lock is also awaited on the path without the exception.
- */
-const isUnknownWait = (state: State, value: Value): boolean =>
-  !isRequestBody(value) &&
-  (value.kind === 'term'
-    ? libraryNameOf(value) === undefined && shapeOf(value)?.is !== 'promise' && !NO_PROMISES.has(value.op)
-    : state.get(value)?.kind === 'deferred' && !state.hasCaught);
+/** Whether awaiting a value may wait for a lock. */
+function isUnknownWait(state: State, value: Value): boolean {
+  if (isRequestBody(value)) return false;
+  // An unknown value from the project's own code.
+  if (value.kind === 'term') {
+    return (
+      libraryNameOf(value) === undefined && shapeOf(value)?.is !== 'promise' && !NO_PROMISES.has(value.op)
+    );
+  }
+  // A promise that other code settles. After a caught exception, it is taken to be the delay before a retry.
+  // A real lock is also awaited on the path without the exception.
+  return state.get(value)?.kind === 'deferred' && !state.hasCaught;
+}
 
 /**
  * Whether a wait follows a begin in the same invocation, so that it cannot hold back the begin of another.
  */
 const isAfterOwnBegin = ({ sessions, pending }: State, wait: Site): boolean =>
-  sessions.some(
-    ({ begin, phase }) =>
-      begin &&
-      isBefore(begin, wait) &&
-      // After a transaction has ended, a wait in the entry point itself (a call chain of length 1) may take
-      // the lock for the next one.
-      (phase === 'open' || divergence(begin, wait).chain.length > 1) &&
-      // In `publish(a); await publish(b)`, the first call is still running, so its begin is not our own.
-      !pending.some(({ site }) => isWithin(begin, site) && !isWithin(wait, site)),
-  );
+  sessions.some(({ begin, phase }) => {
+    if (!begin || !isBefore(begin, wait)) return false;
+    // After a transaction has ended, a wait in the entry point itself (a call chain of length 1) may take the
+    // lock for the next one.
+    if (phase !== 'open' && divergence(begin, wait).chain.length <= 1) return false;
+    // In `publish(a); await publish(b)`, the first call is still running, so its begin is not our own.
+    return !pending.some(({ site }) => isWithin(begin, site) && !isWithin(wait, site));
+  });
 
 /** Whether a value that is shared may be a lock: a flag or a promise. */
 const isLockLike = (state: State, value: Value): boolean =>
@@ -156,6 +157,24 @@ export class Locks {
     );
   }
 
+  /** Whether a call inside `db.transaction(…)` may take a row's lock, which it holds until the end. */
+  #mayLockRow(callee: Value, call: Invocation): boolean {
+    const path = call.code?.path ?? [];
+    const sql = constantTextOf(call.args[0]);
+    // A statement that updates a row, or selects it for an update.
+    if ([...path, sql ?? ''].some(looksLikeWriting)) return true;
+    // Any awaited call but a read or an insert, such as `increment()`, or a helper.
+    if (call.code?.isAwaited && (callee.kind === 'closure' || !looksLikeReadOrInsert(path, sql))) return true;
+    return this.#helpers.namesLock(call);
+  }
+
+  #noteLibraryCall(name: string, { state, site }: Invocation): void {
+    const calls = this.#libraryCalls.get(entrySiteOf(site)) ?? { before: new Map(), after: new Map() };
+    this.#libraryCalls.set(entrySiteOf(site), calls);
+    const hasEndedTransaction = state.sessions.some(({ end }) => end);
+    calls[hasEndedTransaction ? 'after' : 'before'].set(name, site);
+  }
+
   readonly observer: Observer = {
     branched: (state, test, { loopExit }, site) => {
       // A test of a shared or a local flag, as in `if (isBusy) return`.
@@ -191,20 +210,11 @@ export class Locks {
         this.#databaseTransactions.add(site);
         return;
       }
+
       if (isWrapper) this.#noteLock(state, site);
-      if (site.chain.some((outer) => this.#databaseTransactions.has(outer))) {
-        // A statement that updates a row, or selects it for an update, holds that row's lock until the end.
-        const updates = [...path, constantTextOf(call.args[0]) ?? ''].some(looksLikeWriting);
-        // So may any awaited call but a read or an insert, such as `increment()`, or a helper.
-        const isOther =
-          call.code?.isAwaited === true &&
-          (callee.kind === 'closure' || !looksLikeReadOrInsert(path, constantTextOf(call.args[0])));
-        if (updates || isOther || this.#helpers.namesLock(call)) this.#noteLock(state, site, 'lock-name');
-      }
-      if (name === undefined || isReading(name)) return;
-      const calls = this.#libraryCalls.get(entrySiteOf(site)) ?? { before: new Map(), after: new Map() };
-      this.#libraryCalls.set(entrySiteOf(site), calls);
-      calls[state.sessions.some(({ end }) => end) ? 'after' : 'before'].set(name, site);
+      const isInDatabaseTransaction = site.chain.some((outer) => this.#databaseTransactions.has(outer));
+      if (isInDatabaseTransaction && this.#mayLockRow(callee, call)) this.#noteLock(state, site, 'lock-name');
+      if (name !== undefined && !isReading(name)) this.#noteLibraryCall(name, call);
     },
   };
 
@@ -213,10 +223,8 @@ export class Locks {
     if (marks & MAY_HOLD_LOCK) {
       return this.#firstLocks.get(this.interpreter.entry) ?? silenceReasonAt(site, 'lock');
     }
-    return silenceReasonAt(
-      site.chain.find(({ at }) => isLibraryModel(at)),
-      'lock',
-    );
+    const libraryCall = site.chain.find(({ at }) => isLibraryModel(at));
+    return silenceReasonAt(libraryCall, 'lock');
   }
 
   /** A function of the project that an entry point has awaited so far, and that may be a lock. */

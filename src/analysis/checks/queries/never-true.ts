@@ -88,14 +88,19 @@ export function errorBranches(
   /** An imported function that runs and handles a whole transaction is judged in its own file. */
   const isImported = ({ site, begin, handler }: ErrorOrigin): boolean =>
     begin !== undefined &&
-    [userSite(site), handler].every((one) => one?.at.file !== interpreter.project.linted.file) &&
+    [userSite(site), handler].every((place) => place?.at.file !== interpreter.project.linted.file) &&
     interpreter.hasContract(begin);
+
   return {
     tested(state, condition, site, isBranch) {
-      if (!isBranch) return void computedAt.set(condition, site.at);
+      if (!isBranch) {
+        computedAt.set(condition, site.at);
+        return;
+      }
       const error = state.errors.find(({ bit }) => bit === condition.taint);
       if (!error?.table || condition.op === 'nullish' || error.origins.every(isImported)) return;
       if (isHandledForFramework(error, site)) return;
+
       const record = records.get(site) ?? {
         condition,
         tests: new Set(),
@@ -114,17 +119,20 @@ export function errorBranches(
       }
     },
     finish() {
-      const live = new Set([...records.values()].flatMap((one) => (one.canBeTrue ? [...one.tests] : [])));
+      const passable = [...records.values()].filter(({ canBeTrue }) => canBeTrue);
+      const liveTests = new Set(passable.flatMap((record) => [...record.tests]));
       for (const [site, { condition, tests: places, handlers, canBeTrue, followsSend }] of records) {
         // The analysis may have missed the error that passes the test.
         if (!hasFollowedErrorsTo(interpreter, site.at)) continue;
+
         const key = branchKey(site);
         const seesOtherErrors = [...handlers].some(
           (handler) => handler && interpreter.applicationErrorHandlers.has(handler),
         );
+        const isMeantForOtherContext = !followsSend && [...places].some((at) => liveTests.has(at));
         const isNeverTrue =
           !canBeTrue &&
-          (followsSend || ![...places].some((at) => live.has(at))) &&
+          !isMeantForOtherContext &&
           branches.get(key)?.isNeverTrue !== false &&
           alternativesOf(condition).some((test) => isMeantForKafka(interpreter, test, seesOtherErrors));
         branches.set(key, { tests: places, isNeverTrue });
@@ -133,28 +141,24 @@ export function errorBranches(
   };
 }
 
+/** Of the `named` variants, those that one test may be meant for. */
+function variantsMeantBy(test: Term, table: VariantTable, named: bigint): bigint {
+  const category = categoryAskedFor(test, table.operation);
+  if (!category) return named;
+  // Once the test is corrected, it is right to wait for a full queue.
+  if (category === 'before-send') return 0n;
+  if (!isRetriable(category)) return named & maskOf(table, category) || named;
+  // It is also right to resume an abort that has timed out.
+  if (table.operation === 'abort' && profileOf(table.client).behaviour.resumesAbort) return 0n;
+  return named & maskOf(table, ...RETRIABLE_CATEGORIES) || named;
+}
+
 /**
  * Of the variants in `mask`, those that a condition may be meant for. The unknown error is never among them.
  */
 function intendedVariants(condition: Term, table: VariantTable, mask: bigint): bigint {
   const named = mask & table.raised & ~unknownVariants(table) & ~table.beforeSend;
-  return alternativesOf(condition).reduce((all, test) => {
-    const category = categoryAskedFor(test, table.operation);
-    // Once the test is corrected, it is right to wait for a full queue, or to resume an abort that has timed
-    // out.
-    if (category === 'before-send') return all;
-    if (!category) return all | named;
-    if (
-      isRetriable(category) &&
-      table.operation === 'abort' &&
-      profileOf(table.client).behaviour.resumesAbort
-    ) {
-      return all;
-    }
-    return (
-      all | (named & maskOf(table, ...(isRetriable(category) ? RETRIABLE_CATEGORIES : [category])) || named)
-    );
-  }, 0n);
+  return alternativesOf(condition).reduce((all, test) => all | variantsMeantBy(test, table, named), 0n);
 }
 
 /** The never-true branch that an error origin was let through in the second run, if any. */

@@ -3,6 +3,7 @@ import { LIBRDKAFKA_CODES } from '../../../clients/codes/librdkafka.js';
 import { profileOf, type ClientId } from '../../../clients/index.js';
 import type { Question } from './questions.js';
 
+/** Parts of the names of those errors' classes, and of librdkafka's local codes for them. */
 const CLASSES =
   /Aggregate|Create|Delete|Alter|Group|Member|Offset|Assignment|Rebalance|Deserialization|PartialMessage/;
 const LOCAL_CODES = /PARTITION_EOF|ASSIGN|REVOKE|MAX_POLL|OFFSET|GROUP|DESERIALIZATION/;

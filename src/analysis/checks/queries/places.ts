@@ -61,20 +61,22 @@ function isImporterOfCaller({ project }: Interpreter, { at }: Site, caller: Site
  * `retry(() => tx.send(record))`. Otherwise it returns `step`.
  */
 export function outsideHelper(interpreter: Interpreter, step: Site, site: Site): Site {
-  const outer = step.chain.slice(0, -1);
-  const below = site.chain
-    .slice(outer.length)
-    .filter(({ at }) => !isModelCode(at) && outer.every((earlier) => earlier.at !== at));
-  const caller = outer.findLast(({ at }) => {
+  const outerCalls = step.chain.slice(0, -1);
+  const innerCalls = site.chain
+    .slice(outerCalls.length)
+    .filter(({ at }) => !isModelCode(at) && outerCalls.every((earlier) => earlier.at !== at));
+  // The function around such a call contains a later part of the path, which is the callback, but not `step`.
+  const caller = outerCalls.findLast(({ at }) => {
     const around = functionAround(interpreter, at);
-    return around && !contains(around, step.at) && below.some((inner) => contains(around, inner.at));
+    return around && !contains(around, step.at) && innerCalls.some((inner) => contains(around, inner.at));
   });
+  if (!caller) return step;
+
   // Keep `step` if the caller is itself library-like code: its file was entered after the file of `step`, or
   // is imported by it.
   const depthOf = ({ at: { file } }: Site): number => step.chain.findIndex(({ at }) => at.file === file);
-  return caller && depthOf(caller) <= depthOf(step) && !isImporterOfCaller(interpreter, step, caller)
-    ? caller
-    : step;
+  if (depthOf(caller) > depthOf(step) || isImporterOfCaller(interpreter, step, caller)) return step;
+  return caller;
 }
 
 /**
@@ -87,16 +89,15 @@ export function repetitionOf(
   origin: ErrorOrigin,
   site: Site,
 ): Site {
-  const isInHandler = origin.handler && isWithin(site, origin.handler);
+  const { loop } = error;
   // In `records.map(send)`, the loop is inside our model of `map`. If the resend comes after that call, it is
   // not an iteration of that loop.
-  const loop =
-    error.loop && isModelCode(error.loop.at) && !isWithin(site, error.loop) ? undefined : error.loop;
-  return outsideHelper(
-    interpreter,
-    loop ?? (isInHandler ? callFrom(origin.handler, site) : divergence(origin.site, site)),
-    site,
-  );
+  const isAfterLibraryLoop = loop && isModelCode(loop.at) && !isWithin(site, loop);
+  if (loop && !isAfterLibraryLoop) return outsideHelper(interpreter, loop, site);
+
+  const isInHandler = origin.handler && isWithin(site, origin.handler);
+  const step = isInHandler ? callFrom(origin.handler, site) : divergence(origin.site, site);
+  return outsideHelper(interpreter, step, site);
 }
 
 /** Records the operations of each transaction, to find the function that runs the transaction as a whole. */

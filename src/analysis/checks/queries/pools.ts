@@ -18,6 +18,7 @@ export class Pools {
 
   /** Notes that `value` is added to `target`, and returns the errors whose producer it holds. */
   add(state: State, value: Value, target: Value, site: Site): ErrorRecord[] {
+    // A field of a plain object is no collection.
     const isRecord = target.kind === 'object' && state.get(target)?.kind === 'record';
     if (isRecord || value.kind === 'constant' || state.sessions.length === 0) {
       return [];

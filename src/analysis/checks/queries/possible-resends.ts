@@ -30,7 +30,8 @@ export class PossibleResends {
    */
   noteSend({ state, site: send }: OperationEvent): void {
     for (const error of state.errors) {
-      for (const { site } of has(error, Status.Restarted) ? [] : error.origins) {
+      if (has(error, Status.Restarted)) continue;
+      for (const { site } of error.origins) {
         if (this.#stored.has(site) || (site === send && !hasAdvanced(error))) this.#resent.add(site);
       }
     }

@@ -53,20 +53,29 @@ function keepsAfterClientError({ table, keptVariants }: Suspect): boolean {
 export const recoveriesOf = ({ origin, recovered }: Suspect): Recovery[] =>
   [...(recovered?.bySite.values() ?? [])].filter(({ mask }) => isSubset(origin.mask, mask));
 
+/** Records the recoveries that the next call completes, and returns the other paths. */
+function withoutDeferredRecoveries(fates: Fates, all: readonly Kept[], recoveries: Recoveries): Kept[] {
+  const kept: Kept[] = [];
+  for (const path of all) {
+    const { error, isThrown } = path;
+    const deferred = error.origins.filter((origin) => fates.isReplacedLater(error, origin));
+    for (const origin of deferred) recoveries.addDeferred(origin, isThrown);
+    if (deferred.length === 0) kept.push(path);
+  }
+  return kept;
+}
+
 /**
  * The unknown errors of the paths that keep their producer. A recovery that a listener or the next call
  * completes is added first.
  */
 function suspectsAmong({ fates }: CheckContext, all: readonly Kept[], recoveries: Recoveries): Suspect[] {
-  const kept = all.filter(({ error, isThrown }) => {
-    const deferred = error.origins.filter((origin) => fates.isReplacedLater(error, origin));
-    for (const origin of deferred) {
-      recoveries.addDeferred(origin, isThrown);
-    }
-    return deferred.length === 0;
-  });
-  // A path that keeps its producer open is compared with those that close it, too.
-  const [keptOpen, keptClosed] = [new Map<Site, bigint>(), new Map<Site, bigint>()];
+  const kept = withoutDeferredRecoveries(fates, all, recoveries);
+
+  // For each operation, the variants after which the producer is kept. The paths that keep it open are
+  // counted separately, so that they can be compared with those that close it.
+  const keptOpen = new Map<Site, bigint>();
+  const keptClosed = new Map<Site, bigint>();
   const keptLike = (error: ErrorRecord): Map<Site, bigint> =>
     has(error, Status.ClosedOrReplaced) ? keptClosed : keptOpen;
   for (const { error } of kept) {
@@ -77,6 +86,7 @@ function suspectsAmong({ fates }: CheckContext, all: readonly Kept[], recoveries
       keptLike(error).set(site, mask | (keptLike(error).get(site) ?? 0n));
     }
   }
+
   return kept.flatMap((path) => {
     const { error } = path;
     const { table } = error;
@@ -138,9 +148,12 @@ class Suspects {
   #all: readonly Suspect[] | undefined;
 
   constructor(private readonly context: CheckContext) {
-    const { observer: recoveries } = (this.recoveries = new Recoveries(context.interpreter));
-    const { observer: kept } = (this.#keptErrors = new KeptErrors(context.interpreter, context.fates));
+    this.recoveries = new Recoveries(context.interpreter);
+    this.#keptErrors = new KeptErrors(context.interpreter, context.fates);
     this.bypasses = new BypassedHandlers(context.interpreter);
+
+    const recoveries = this.recoveries.observer;
+    const kept = this.#keptErrors.observer;
     this.observer = {
       ...kept,
       replacing: recoveries.replacing,

@@ -9,15 +9,18 @@ import { compareInTransaction } from '../../kafka/record-comparison.js';
 import { isModelCode } from '../../project/project.js';
 import { isBefore } from './places.js';
 
-/** `rows[i]` is another record after `i++`, unless the function also subtracts, as in `i = i - 1`. */
-function mayResend(send: OperationEvent, error: ErrorRecord, origin: ErrorOrigin): boolean {
-  const { payload, invocation, isOnSuccessPath } = send;
+/** Whether a send has the next record: `rows[i]` after `i++`, unless the function also subtracts. */
+function sendsNextRecord({ payload, invocation }: OperationEvent, error: ErrorRecord): boolean {
+  if (!payload?.freshTerms.some((term) => term.op === 'counter' && wasInvalidated(error, term))) return false;
   const operators = instructionsOf(invocation.frame ? [invocation.frame.closure.fn] : [], 'prim');
-  const isNext =
-    payload?.freshTerms.some((term) => term.op === 'counter' && wasInvalidated(error, term)) &&
-    operators.every(({ operator }) => operator !== '-');
+  return operators.every(({ operator }) => operator !== '-');
+}
+
+/** Whether a send may have the record that was refused with an error. */
+function mayResend(send: OperationEvent, error: ErrorRecord, origin: ErrorOrigin): boolean {
   const likeness = compareInTransaction(send, error, origin);
-  return !isOnSuccessPath || likeness === 'same' || (likeness === 'unknown' && !isNext);
+  if (!send.isOnSuccessPath || likeness === 'same') return true;
+  return likeness === 'unknown' && !sendsNextRecord(send, error);
 }
 
 export class RefusedRecords {
@@ -41,14 +44,17 @@ export class RefusedRecords {
 
   noteSend(send: OperationEvent): void {
     if (send.invocation.isInLoop) this.#inLoops.add(send.site);
-    for (const error of send.call.table.beforeSend === 0n ? [] : send.state.errors) {
+    // Only some clients can refuse a record before they send it.
+    if (send.call.table.beforeSend === 0n) return;
+    for (const error of send.state.errors) {
       for (const origin of error.origins) if (mayResend(send, error, origin)) this.#resent.add(origin.site);
     }
   }
 
-  /** A loop that stops at the record may leave the rest for later, and so may a caller that gets a status. */
+  /** Whether a commit follows, and nothing suggests that the refused record is sent later. */
   isLost(error: ErrorRecord, { site: send }: ErrorOrigin, commit: Site): boolean {
     const isTracked = [...this.#bookkeeping].some((site) => isBefore(send, site) && isBefore(site, commit));
+    // A loop that stops at the record may leave the rest for later, and so may a caller that gets a status.
     const hasStopped = (this.#inLoops.has(send) || has(error, Status.Returned)) && !error.loop;
     // As in `rows.filter((row) => !offer(row))`.
     const isFiltered = has(error, Status.Returned) && !!error.loop && isModelCode(error.loop.at);

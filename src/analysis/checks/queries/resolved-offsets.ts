@@ -27,6 +27,7 @@ export class ResolvedOffsets {
     const isOnly =
       !invocation.isInLoop && (!this.#onlyBegins.has(entrySite) || this.#onlyBegins.get(entrySite) === site);
     this.#onlyBegins.set(entrySite, isOnly ? site : undefined);
+    // The previous transaction has committed what was resolved so far.
     if (session.phase === 'committed') {
       state.marks &= ~RESOLVED;
     }

@@ -43,9 +43,8 @@ export function abortedOrigins(fates: Fates, state: State, error: ErrorRecord): 
     (has(error, Status.ClosedOrReplaced) &&
       !isInRunner(abort) &&
       state.sessions.every(({ isClosed }) => isClosed));
-  return !abort || isShutDown || has(error, Status.Reused) || state.errors.length > 1
-    ? []
-    : certainOrigins(error, error.table?.raised);
+  if (!abort || isShutDown || has(error, Status.Reused) || state.errors.length > 1) return [];
+  return certainOrigins(error, error.table?.raised);
 }
 
 export class Rewinds {
@@ -57,6 +56,7 @@ export class Rewinds {
   /** For each failed operation, a call on its paths that may rewind. */
   readonly #calls = new Map<Site, Site>();
 
+  /** Records a call that may rewind. It counts for the other paths too if it is a seek, or in the handler. */
   note(state: State, at: Site, isSeek: boolean): void {
     mark(state, caughtErrors(state), REWOUND);
     for (const { site, mask, handler } of state.errors.flatMap(({ origins }) => origins)) {

@@ -27,25 +27,23 @@ export function hasSecondAbort(
   const code = functions
     .filter(({ at }) => contains(at, handler.at) || contains(handler.at, at))
     .flatMap(allInstructionsOf);
-  const leadsTo = (site: Site | undefined, place: Location): boolean =>
-    site?.chain.some(({ at }) => at !== place && contains(place, at)) === true;
-  const calls = code.filter((one) => one.op === 'call');
-  const first = calls.filter((call) => abort.chain.some(({ at }) => at === call.at));
-  const names = [...ABORTS, ...first.flatMap(({ path }) => path.slice(-1))];
+
+  // The handler calls an abort, or the function through which the first abort was made.
+  const calls = code.filter((instruction) => instruction.op === 'call');
+  const callsToAbort = calls.filter((call) => abort.chain.some(({ at }) => at === call.at));
+  const names = [...ABORTS, ...callsToAbort.flatMap(({ path }) => path.slice(-1))];
+  if (calls.some(({ at, path }) => contains(handler.at, at) && names.includes(path.at(-1) ?? '')))
+    return true;
+
   const helpers = test.chain
     .slice(handler.chain.length)
     .map(({ at }) => project.moduleOf(at.file)?.functions.findLast((fn) => contains(fn.at, at)));
-  return (
-    calls.some(({ at, path }) => contains(handler.at, at) && names.includes(path.at(-1) ?? '')) ||
-    helpers.some((fn) => ABORTS.some((name) => fn?.names.has(name))) ||
-    code.some(
-      (one) =>
-        one.op === 'repeat' &&
-        contains(one.at, handler.at) &&
-        leadsTo(abort, one.at) &&
-        !leadsTo(begin, one.at),
-    )
-  );
+  if (helpers.some((fn) => ABORTS.some((name) => fn?.names.has(name)))) return true;
+
+  const leadsTo = (site: Site | undefined, place: Location): boolean =>
+    site?.chain.some(({ at }) => at !== place && contains(place, at)) === true;
+  const loops = code.filter((instruction) => instruction.op === 'repeat');
+  return loops.some(({ at }) => contains(at, handler.at) && leadsTo(abort, at) && !leadsTo(begin, at));
 }
 
 /**
@@ -55,7 +53,8 @@ export function hasSecondAbort(
 export function useOfCurriedHandler(interpreter: Interpreter, { handler }: ErrorOrigin): Site | undefined {
   const functions = handler && interpreter.project.moduleOf(handler.at.file)?.functions;
   if (!handler?.caller || !functions?.some(({ at }) => at === handler.at)) return undefined;
-  const [use, maker] = [userSite(handler.caller), functionAround(interpreter, handler.at)];
+  const use = userSite(handler.caller);
+  const maker = functionAround(interpreter, handler.at);
   return maker && !use.chain.some(({ at }) => contains(maker, at)) ? use : undefined;
 }
 
@@ -64,8 +63,7 @@ export function onlyThrows(interpreter: Interpreter, { instructions, terminator 
   const isQuiet = instructions.every(
     (code) => code.op !== 'call' || code.isThrown === true || isLogCall(interpreter, code),
   );
-  return (
-    isQuiet &&
-    (terminator.op === 'throw' || (terminator.op === 'jump' && onlyThrows(interpreter, terminator.target)))
-  );
+  if (!isQuiet) return false;
+  if (terminator.op === 'jump') return onlyThrows(interpreter, terminator.target);
+  return terminator.op === 'throw';
 }

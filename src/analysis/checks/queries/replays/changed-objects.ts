@@ -50,13 +50,12 @@ const hasNewContent = (before: HeapObject | undefined, now: HeapObject): boolean
 
 /** Whether one of the objects, or a part of one, has been assigned to since the heap was `earlier`. */
 export const hasChanged = (state: State, earlier: Heap, objects: ReadonlySet<Value>): boolean =>
-  [...state.heap].some(
-    ([address, now]) =>
-      (now.kind === 'patch' || earlier.has(address)) &&
-      !state.shared.has(address) &&
-      ownersOf(address).some((owner) => objects.has(owner)) &&
-      hasNewContent(earlier.get(address), now),
-  );
+  [...state.heap].some(([address, now]) => {
+    // A patch holds the fields of an unknown object, which existed even if it had no patch yet.
+    const hasExisted = now.kind === 'patch' || earlier.has(address);
+    if (!hasExisted || state.shared.has(address)) return false;
+    return ownersOf(address).some((owner) => objects.has(owner)) && hasNewContent(earlier.get(address), now);
+  });
 
 /** Whether records hold what has been stored in shared state since, as after `this.status = 'degraded'`. */
 export function hasNewSharedValue(state: State, earlier: Heap, sent: ReadonlySet<Value>): boolean {
@@ -78,7 +77,8 @@ export function hasNewSharedValue(state: State, earlier: Heap, sent: ReadonlySet
 const constantsIn = (values: readonly Value[]): number[] =>
   values
     .flatMap((value) => (value.kind === 'term' ? value.args : value))
-    .flatMap(({ kind, id }) => (kind === 'constant' ? id : []));
+    .filter(({ kind }) => kind === 'constant')
+    .map(({ id }) => id);
 
 /** Records the objects that unknown code may have changed after each failure. */
 export class UnknownChanges {
@@ -104,17 +104,17 @@ export class UnknownChanges {
     { state, receiver, args, code, site },
   ) => {
     const { interpreter } = this;
+    // Only a call that is made for its effect counts.
     if (!code?.isDiscarded) return;
     if (state.errors.length > 0 && callee.kind === 'closure' && hasWrites(interpreter, callee)) {
-      this.#add(
-        this.#likely,
-        state,
-        args.filter(({ kind }) => kind === 'object'),
-      );
+      const objects = args.filter(({ kind }) => kind === 'object');
+      this.#add(this.#likely, state, objects);
     }
+
     const key = constantsIn(args.map((arg) => structuralValueOf(interpreter.values, state, arg, 1))).join();
     if (state.isOnSuccessPath) addTo(this.#onSuccessPath, site.at, key);
     if (this.#onSuccessPath.get(site.at)?.has(key)) return;
+
     this.#add(this.#likely, state, ownersOf(receiver));
     this.#add(this.#receivers, state, [untyped(receiver)]);
     this.#add(this.#possible, state, args.slice(0, 1));
@@ -132,6 +132,7 @@ export class UnknownChanges {
     return owner !== undefined && this.#receivers.get(site)?.has(untyped(owner)) === true;
   }
 
+  /** Whether one of the objects has been the first argument of an unknown call since an error origin. */
   arePossible({ site }: ErrorOrigin, objects: ReadonlySet<Value>): boolean {
     return [...(this.#possible.get(site) ?? [])].some((object) => objects.has(object));
   }

@@ -61,6 +61,26 @@ function isReadAnew({ interpreter }: OperationEvent, error: ErrorRecord, source:
   return wasInvalidated(error, source) && !isEncoded(interpreter, source) && !looksLikeStamp(name);
 }
 
+/** Whether a send's records have a source that the first call may not have had. */
+function hasNewSource(
+  event: OperationEvent,
+  error: ErrorRecord,
+  call: Frame,
+  computed: readonly Term[],
+): boolean {
+  // `items[cursor.position++]`
+  const isKeptPosition = (freshTerm: Term): boolean =>
+    freshTerm.op === 'counter' &&
+    [...call.inherited.values()].some((object) => contentsOf(object).includes(freshTerm));
+  return (
+    computed.some((source) => isReadAnew(event, error, source)) ||
+    computed.some(
+      (source) => wasInvalidated(error, source) && isFetchedByEncoder(event.interpreter, source),
+    ) ||
+    computed.some((source) => isElement(source) && source.freshTerms.some(isKeptPosition))
+  );
+}
+
 /** Whether a send's records derive from the inputs of a repeated call, and from nothing that may be new. */
 export function isMadeFrom(
   event: OperationEvent,
@@ -70,8 +90,11 @@ export function isMadeFrom(
 ): boolean {
   const { interpreter, state, payload = interpreter.values.undefined } = event;
   if (sourcesOf(event, payload, data).some((source) => counters.has(source))) return false;
+
   const sources = sourcesOf(event, bodyOf(interpreter.values, event), data);
   const computed = sources.filter((source): source is Term => source.kind === 'term' && !data.has(source));
+  if (hasNewSource(event, error, call, computed)) return false;
+
   const outlivesCall = (value: Value): boolean =>
     data.has(value) ||
     interpreter.shared.has(value) ||
@@ -84,21 +107,12 @@ export function isMadeFrom(
     sources.includes(list) &&
     !isElement(list) &&
     ownersOf(list).some(outlivesCall);
-  // `items[cursor.position++]`
-  const isKeptPosition = (freshTerm: Term): boolean =>
-    freshTerm.op === 'counter' &&
-    [...call.inherited.values()].some((object) => contentsOf(object).includes(freshTerm));
-  return (
-    !computed.some((source) => isReadAnew(event, error, source)) &&
-    !computed.some((source) => wasInvalidated(error, source) && isFetchedByEncoder(interpreter, source)) &&
-    !computed.some((source) => isElement(source) && source.freshTerms.some(isKeptPosition)) &&
-    !error.invalidated.some(isDrained) &&
-    (sources.some((source) => data.has(source) && nameIn(source, 'library') === undefined) ||
-      // A join keeps only those sources that can change. If it has none, the inputs are what remains.
-      (data.size > 0 &&
-        computed.some(({ op }) => op === 'join' || op === 'deep') &&
-        !sources.some((source) => hasFlag(source, Flag.Shared))))
-  );
+  if (error.invalidated.some(isDrained)) return false;
+
+  if (sources.some((source) => data.has(source) && nameIn(source, 'library') === undefined)) return true;
+  // A join keeps only those sources that can change. If it has none, the inputs are what remains.
+  const hasJoin = computed.some(({ op }) => op === 'join' || op === 'deep');
+  return data.size > 0 && hasJoin && !sources.some((source) => hasFlag(source, Flag.Shared));
 }
 
 /**
@@ -115,9 +129,10 @@ export function isFetchedAgain(event: OperationEvent, error: ErrorRecord): boole
     ) &&
     !parts.some((part) => isElement(part) && ownersOf(part).some((owner) => interpreter.awaited.has(owner)));
   const isLibraryRetry = error.loop !== undefined && isModelCode(error.loop.at) && !addsToArgument;
-  return sourcesOf(event, body).some((source) =>
-    source.kind === 'term' && source.op === 'await'
-      ? isLibraryRetry && isReadAnew(event, error, source)
-      : recomputationsOf(interpreter).get(source) === true && isFetched(interpreter, source),
-  );
+
+  return sourcesOf(event, body).some((source) => {
+    if (source.kind === 'term' && source.op === 'await')
+      return isLibraryRetry && isReadAnew(event, error, source);
+    return recomputationsOf(interpreter).get(source) === true && isFetched(interpreter, source);
+  });
 }

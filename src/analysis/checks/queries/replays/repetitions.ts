@@ -48,14 +48,52 @@ interface Commit {
   readonly begin: Site | undefined;
 }
 
+/** A call whose commit has failed, and a later call of the same function. */
+interface CallPair {
+  readonly first: Frame;
+  readonly second: Frame;
+  /** The error as it was at the start of the second call. */
+  readonly atCall: ErrorRecord;
+}
+
 /** The doubts that a publisher's connection flag and its lock cause in any call. */
 const PUBLISHER_DOUBTS = DoubtReason.SharedFlag | DoubtReason.Unsettled;
+
+/** An error as it was at the start of a call, if a handler had caught it by then. */
+function caughtErrorAt({ errors }: Frame, error: ErrorRecord): ErrorRecord | undefined {
+  const atCall = errors.find(({ bit }) => bit === error.bit);
+  return atCall && has(atCall, Status.Caught) ? atCall : undefined;
+}
+
+/** Whether the second call has the unchanged inputs of the first, and a send's records are made from them. */
+function sendsSameInputs(
+  event: OperationEvent,
+  error: ErrorRecord,
+  commit: Commit,
+  { first, second, atCall }: CallPair,
+): boolean {
+  const { interpreter, state } = event;
+  const inputs = unchangedInputsOf(interpreter, first, second, atCall);
+  if (!inputs || !isMadeFrom(event, error, second, inputs)) return false;
+  return !hasChanged(state, commit.heap, wholeObjectsIn(interpreter, inputs.data));
+}
 
 /** Whether two calls differ as `move(job, 'done')` and `move(job, 'failed')` do. Their callees may not. */
 const hasOtherLiteralArguments = (first: Frame, second: Frame): boolean =>
   first.parameters.some(
     (value, index) => constantTextOf(value) !== undefined && value !== second.parameters[index],
   );
+
+/** Whether each set has a string that the other lacks. An added header alone changes nothing. */
+const hasReplacedString = (before: readonly string[], now: readonly string[]): boolean =>
+  before.some((text) => !now.includes(text)) && now.some((text) => !before.includes(text));
+
+/** Whether the place of each of an origin's doubts is known. A deeply nested doubt keeps only its reason. */
+function hasPlacesOfAllDoubts({ doubt }: ErrorOrigin): boolean {
+  let unplaced = (doubt?.reasons ?? 0) & ~PUBLISHER_DOUBTS;
+  for (const { reason } of nestingOf(doubt)) unplaced &= ~reason;
+  return unplaced === 0;
+}
 
 export class Repetitions {
   /** A failed commit is known by its call, and a successful one by its site. */
@@ -106,6 +144,7 @@ export class Repetitions {
       : origin.call && commit && this.#repeatedCall(event, error, origin, commit);
     if (!found || isFetchedAgain(event, error)) return undefined;
     if (commit && this.#wasMutatedSince(event, error, origin, commit)) return undefined;
+
     this.#guards.notePathTo(event);
     const send = repeatedSendOf(event, origin, hasSameRecords);
     return {
@@ -125,24 +164,27 @@ export class Repetitions {
     { heap, begin }: Commit,
   ): boolean {
     const { interpreter, state, payload = interpreter.values.undefined } = event;
-    // A path on which the publisher takes `JSON.stringify(job)` for null has it only in the call's arguments.
+    // If the path assumes that `JSON.stringify(job)` is null, only the call's arguments still have that term.
     const serialised = stackOf(event.invocation.frame)
-      .flatMap(({ args, errors }) => (errors.length > 0 ? args : []))
+      .filter(({ errors }) => errors.length > 0)
+      .flatMap(({ args }) => args)
       .flatMap((arg) => partsOf(structuralValueOf(interpreter.values, state, arg)))
       .filter((part) => nameIn(part, 'built-in') === 'JSON.stringify');
     const sent = wholeObjectsIn(interpreter, [payload, ...serialised]);
-    const [before, now] = [[...(this.#strings.get(begin) ?? [])], stringsSentBy(event)];
+    const stringsBefore = [...(this.#strings.get(begin) ?? [])];
+    const stringsNow = stringsSentBy(event);
     // Between the attempts of a retry loop, a call such as `row.save()` is taken for bookkeeping.
     const fields = error.loop || has(error, Status.Counted) ? [] : valuesReadSince(event, heap);
     return (
       hasChanged(state, heap, sent) ||
       this.#changes.areLikely(origin, sent) ||
       fields.some((value) => this.#changes.mayBeAssigned(origin, value)) ||
-      // `headers: { type: 'cancelled' }` has replaced `{ type: 'held' }`. An added header changes nothing.
-      (before.some((text) => !now.includes(text)) && now.some((text) => !before.includes(text)))
+      // `headers: { type: 'cancelled' }` has replaced `{ type: 'held' }`.
+      hasReplacedString(stringsBefore, stringsNow)
     );
   }
 
+  /** Finds a function that was on the stack of the failed commit, and is called again for the same work. */
   #repeatedCall(
     event: OperationEvent,
     error: ErrorRecord,
@@ -152,31 +194,37 @@ export class Repetitions {
     const { interpreter, state, site, payload, invocation } = event;
     if (!payload || !has(error, Status.Restarted) || !hasSameTopics(payload, origin)) return undefined;
     const sent = wholeObjectsIn(interpreter, [payload]);
-    if (this.#changes.arePossible(origin, sent) || hasNewSharedValue(state, commit.heap, sent)) {
-      return undefined;
-    }
-    const failed = stackOf(commit.frame);
-    const calls = stackOf(invocation.frame).filter((frame) => !failed.includes(frame));
-    for (const second of calls) {
-      const first = failed.findLast(({ closure }) => closure.fn === second.closure.fn);
-      if (first && hasOtherLiteralArguments(first, second)) return undefined;
-      const atCall = second.errors.find(({ bit }) => bit === error.bit);
-      if (!first || !atCall || !has(atCall, Status.Caught) || isInvalidated(payload, atCall)) continue;
+    const mayHaveChanged =
+      this.#changes.arePossible(origin, sent) || hasNewSharedValue(state, commit.heap, sent);
+    if (mayHaveChanged) return undefined;
+
+    const failedCalls = stackOf(commit.frame);
+    const newCalls = stackOf(invocation.frame).filter((frame) => !failedCalls.includes(frame));
+    for (const second of newCalls) {
+      const first = failedCalls.findLast(({ closure }) => closure.fn === second.closure.fn);
+      if (!first) continue;
+      if (hasOtherLiteralArguments(first, second)) return undefined;
+
+      const atCall = caughtErrorAt(second, error);
+      if (!atCall || isInvalidated(payload, atCall)) continue;
       if (this.#mayDependOnFailure(origin, atCall, [first.site, second.site])) continue;
-      const inputs = unchangedInputsOf(interpreter, first, second, atCall);
-      if (!inputs || !isMadeFrom(event, error, second, inputs)) continue;
-      if (hasChanged(state, commit.heap, wholeObjectsIn(interpreter, inputs.data))) continue;
+      if (!sendsSameInputs(event, error, commit, { first, second, atCall })) continue;
+
       const elements = sourcesOf(event, payload).filter(isElement);
-      if (calls.some((call) => elements.some((element) => this.#streamed.get(call.site)?.has(element)))) {
-        continue;
-      }
-      const isOnSuccessPath = (): boolean => isPeriodicCall(event, atCall, origin, elements.length > 0);
+      if (this.#isAnyStreamed(elements, newCalls)) continue;
+
+      const isPeriodic = (): boolean => isPeriodicCall(event, atCall, origin, elements.length > 0);
       return {
         error: atCall,
-        silenceReason: () => silenceReasonAt(isOnSuccessPath() && (atCall.loop ?? site), 'heartbeat'),
+        silenceReason: () => silenceReasonAt(isPeriodic() && (atCall.loop ?? site), 'heartbeat'),
       };
     }
     return undefined;
+  }
+
+  /** Whether one of the calls has got one of the elements from a `for await` loop. */
+  #isAnyStreamed(elements: readonly Value[], calls: readonly Frame[]): boolean {
+    return calls.some((call) => elements.some((element) => this.#streamed.get(call.site)?.has(element)));
   }
 
   /**
@@ -184,20 +232,17 @@ export class Repetitions {
    * repeated function does not if it is undecided without a failure too, as that of a batch's size is.
    */
   #mayDependOnFailure({ doubt, site }: ErrorOrigin, atCall: ErrorRecord, calls: readonly Site[]): boolean {
-    if ((doubt?.reasons ?? 0) & ~(PUBLISHER_DOUBTS | DoubtReason.Progress | DoubtReason.Escape)) return true;
-    const isHarmless = ({ reason, site: test }: Doubt): boolean =>
-      (reason & PUBLISHER_DOUBTS) !== 0 ||
-      (calls.some((call) => test.chain.includes(call)) &&
-        (reason === DoubtReason.Escape || this.#onSuccessPath.has(test.at)));
-    // A deeply nested doubt keeps its reasons, but not their places. Those before the call must be known.
-    const hasAllPlaces = ({ doubt: earlier }: ErrorOrigin): boolean =>
-      nestingOf(earlier).reduce(
-        (left, { reason }) => left & ~reason,
-        (earlier?.reasons ?? 0) & ~PUBLISHER_DOUBTS,
-      ) === 0;
-    return (
-      !nestingOf(doubt).every(isHarmless) ||
-      !atCall.origins.some((origin) => origin.site === site && hasAllPlaces(origin))
-    );
+    const mayBeHarmless = PUBLISHER_DOUBTS | DoubtReason.Progress | DoubtReason.Escape;
+    if ((doubt?.reasons ?? 0) & ~mayBeHarmless) return true;
+
+    const isHarmless = ({ reason, site: test }: Doubt): boolean => {
+      if (reason & PUBLISHER_DOUBTS) return true;
+      const isInRepeatedFunction = calls.some((call) => test.chain.includes(call));
+      return isInRepeatedFunction && (reason === DoubtReason.Escape || this.#onSuccessPath.has(test.at));
+    };
+    if (!nestingOf(doubt).every(isHarmless)) return true;
+
+    // A doubt from before the call cannot be judged without its place.
+    return !atCall.origins.some((origin) => origin.site === site && hasPlacesOfAllDoubts(origin));
   }
 }

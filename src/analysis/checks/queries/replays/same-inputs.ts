@@ -31,15 +31,19 @@ function unconverted(given: Value): Value {
     nameIn(value, 'built-in') === 'String' ||
     nameIn(value, 'method') === 'toString' ||
     value.op === 'template';
+  // A template has empty strings around its expression.
   const [operand, other] = value.args.filter((arg) => arg.kind !== 'constant' || (arg.value ?? '') !== '');
   return isConversion && operand && !other ? unconverted(operand) : value;
 }
 
-const isCounter = (term: Term): boolean =>
-  term.op === 'counter' ||
-  (term.op === 'join' && hasFlag(term, Flag.Counter)) ||
-  ((term.op === '+' || term.op === 'operator') &&
-    term.args.some((arg) => arg.kind === 'constant' && typeof arg.value === 'number'));
+function isCounter(term: Term): boolean {
+  if (term.op === 'join') return hasFlag(term, Flag.Counter);
+  // `attempt + 1` and `retries - 1`
+  if (term.op === '+' || term.op === 'operator') {
+    return term.args.some((arg) => arg.kind === 'constant' && typeof arg.value === 'number');
+  }
+  return term.op === 'counter';
+}
 
 /** Whether a term is equal only to itself, because its operator and arguments do not determine it. */
 function isSymbol(term: Term): boolean {
@@ -84,21 +88,30 @@ class Comparison implements Inputs {
     const pair = `${a.id} ${b.id}`;
     if (this.#visited.has(pair)) return true;
     this.#visited.add(pair);
+
     if (a.kind === 'closure' && b.kind === 'closure') return this.#areSameClosures(a, b);
     if (a.kind === 'object' && b.kind === 'object') return this.#areSameObjects(a, b);
     if (a.kind === 'promise' && b.kind === 'promise') return this.#areSame(a.value, b.value);
     if (a.kind === 'bound' && b.kind === 'bound') {
       return this.areSameLists([a.target, a.receiver, ...a.args], [b.target, b.receiver, ...b.args]);
     }
+    return this.#areSameData(a, b);
+  }
+
+  /** Compares constants and terms, and records a term as data or as a counter. */
+  #areSameData(a: Value, b: Value): boolean {
     // Another producer does not change the input, but a value that is derived from an error does.
     if (a.taint !== 0 || b.taint !== 0) return false;
     if ([a, b].some((value) => value.kind === 'term' && isClientOrFunction(value))) return true;
     if (b.kind !== 'term') return a === b;
+
     const isTimestamp = hasFlag(b, Flag.Volatile) && b.freshTerms.length === 0;
     if (a.kind === 'term' && this.#areComputedAlike(a, b) && (isTimestamp || !isInvalidated(b, this.error))) {
       if (!isTimestamp || b.args.length > 0) this.data.add(untyped(b));
       return true;
     }
+
+    // Of the terms that differ, only a counter leaves the inputs the same.
     this.counters.add(b);
     return isCounter(b);
   }
@@ -107,12 +120,11 @@ class Comparison implements Inputs {
     const [a, b] = [unconverted(left), right && unconverted(right)];
     if (a === b) return true;
     if (a.kind === 'object' && b?.kind === 'object') return this.#areSame(a, b);
+    if (a.kind !== 'term' || b?.kind !== 'term' || isSymbol(a) || a.op !== b.op) return false;
+
+    const { interpreter } = this;
+    if (a.name !== b.name && nameOrCodeOf(interpreter, a) !== nameOrCodeOf(interpreter, b)) return false;
     return (
-      a.kind === 'term' &&
-      b?.kind === 'term' &&
-      !isSymbol(a) &&
-      a.op === b.op &&
-      (a.name === b.name || nameOrCodeOf(this.interpreter, a) === nameOrCodeOf(this.interpreter, b)) &&
       a.args.length === b.args.length &&
       a.args.every((arg, index) => this.#areComputedAlike(arg, b.args[index]))
     );
@@ -125,7 +137,8 @@ class Comparison implements Inputs {
       capturedCells(interpreter.values, closure).map((cell) =>
         interpreter.shared.has(cell) ? undefined : inherited.get(cell)?.items[0],
       );
-    const [before, now] = [capturedBy(a, this.first), capturedBy(b, this.second)];
+    const before = capturedBy(a, this.first);
+    const now = capturedBy(b, this.second);
     return [...a.fn.captures].every(({ writeCount }, index) => {
       // `lastError`, and the variables of a retry library, belong to the attempt.
       const isOfAttempt = writeCount > 1 && (isModelCode(a.fn.at) || (now[index]?.taint ?? 0) !== 0);
@@ -148,11 +161,15 @@ class Comparison implements Inputs {
   }
 
   #areSameObjects(a: Value, b: Value): boolean {
-    const [before, now] = [this.first.inherited.get(a), this.second.inherited.get(b)];
+    const before = this.first.inherited.get(a);
+    const now = this.second.inherited.get(b);
+    // Where the contents are not known, only the same object is the same input.
     if (!before || !now || now.kind === 'patch') return a === b;
     if (before.kind !== now.kind || before.prototype !== now.prototype) return false;
     if (now.kind === 'deferred' || (a === b && this.#isService(now))) return true;
+    // Two lists or maps whose contents are only partly known may differ in the rest.
     if (now.isOpen && now.kind !== 'record' && a !== b) return false;
+
     if (!this.interpreter.shared.has(b)) this.data.add(b);
     return (
       this.areSameLists(before.items, now.items) &&
