@@ -24,13 +24,15 @@ function codeGuardedBy(handler: TSESTree.Node): TSESTree.Node | undefined {
 
 /** Whether a node belongs to a `try` statement inside `code` whose own handler does not end by throwing. */
 function isHandledWithin(code: TSESTree.Node, node: TSESTree.Node): boolean {
+  const innerCatch = enclosingCatch(node);
+  if (innerCatch && contains(code, innerCatch)) return true;
+
   const handler = enclosingTry(node)?.handler;
-  const rethrows = handler?.body.body.at(-1)?.type === T.ThrowStatement;
-  return [rethrows ? undefined : handler, enclosingCatch(node)].some(
-    (inner) => inner && contains(code, inner),
-  );
+  if (!handler || !contains(code, handler)) return false;
+  return handler.body.body.at(-1)?.type !== T.ThrowStatement;
 }
 
+/** Whether the code that a handler guards can throw because of a record: it parses, or has a `throw new`. */
 export function catchesBadRecords(
   handler: TSESTree.Node | undefined,
   nodes: ReadonlyMap<Location, TSESTree.Node>,

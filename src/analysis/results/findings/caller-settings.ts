@@ -18,6 +18,7 @@ import { isInProject, type ProjectScope } from '../../selection/scope.js';
 import { contractOf, settingMistakesIn, type SettingMistake } from '../runs/contracts.js';
 import type { Environment, Run } from '../runs/run-checks.js';
 
+/** The mistakes in a file's producer settings that the runs of its nearest importers find. */
 function mistakesSeenByImporters(file: string, scope: ProjectScope): SettingMistake[] {
   const importers: string[] = [];
   reachableFrom([file], (reached) => {
@@ -42,8 +43,8 @@ export function callerSettingReports(
   return mistakesSeenByImporters(project.linted.file, environment).flatMap(({ at, ...mistake }) => {
     // The importers have seen the saved file. An unsaved edit elsewhere moves the settings, but keeps their
     // length.
-    const alike = [...unknownSettings].filter(([{ start, end }]) => end - start === at.end - at.start);
-    const site = alike.find(([{ start }]) => alike.length === 1 || start === at.start)?.[1];
+    const sameLength = [...unknownSettings].filter(([{ start, end }]) => end - start === at.end - at.start);
+    const site = sameLength.find(([{ start }]) => sameLength.length === 1 || start === at.start)?.[1];
     return site ? { ...mistake, site, call: site, operation: 'create' } : [];
   });
 }

@@ -10,8 +10,8 @@ export const commitsIn = ({ operations }: Run): OperationCall[] =>
 
 /** The commits of the transaction that a report is about, as keys from line-key.ts. */
 export function commitLinesOf({ call }: Pick<CheckReport, 'call'>, run: Run): string[] {
-  const ownBegin = run.operations.get(call)?.begin ?? call;
+  const reportedBegin = run.operations.get(call)?.begin ?? call;
   return commitsIn(run)
-    .filter(({ site, begin }) => site === call || begin === ownBegin)
+    .filter(({ site, begin }) => site === call || begin === reportedBegin)
     .map(({ site }) => lineKeyOf(userSite(site).at));
 }

@@ -1,4 +1,4 @@
-/* The conditions on the path of an error, from which its repair starts. */
+/* Lists the tests on the path of an error, with the side that it takes. A fix starts from these. */
 import type { TSESTree } from '@typescript-eslint/utils';
 import type { ErrorOrigin } from '../../domain/errors.js';
 import { maskOf } from '../../domain/variants.js';
@@ -15,24 +15,29 @@ export function decisionsOf(
   if (!call) return [];
   const { table } = call;
   const unknown = table.variants.reduce(
-    (all, { row }, at) => (row === 'unknown' ? all | (1n << BigInt(at)) : all),
+    (all, { row }, index) => (row === 'unknown' ? all | (1n << BigInt(index)) : all),
     0n,
   );
-  const own = mask & unknown || mask;
-  return [...sides].flatMap(([at, both]) => {
+  // The variants whose path is followed: the unknown error if it is among them, or else all.
+  const followed = mask & unknown || mask;
+
+  const decisions: Decision[] = [];
+  for (const [at, bothSides] of sides) {
     const test = nodes.get(at);
-    const [yes = 0n, no = 0n] = both.map((side) => side.get(table));
-    if (!test || !((yes | no) & own)) return [];
+    const [ifTrue = 0n, ifFalse = 0n] = bothSides.map((side) => side.get(table));
+    if (!test || !((ifTrue | ifFalse) & followed)) continue;
     // An error-first callback also runs after a success.
-    if (table.style === 'callback' && successPathBranches.has(at) && !enclosingCatch(test)) return [];
-    const side = (no & own) === 0n;
-    const others = side ? no : yes;
-    return {
+    if (table.style === 'callback' && successPathBranches.has(at) && !enclosingCatch(test)) continue;
+
+    const side = (ifFalse & followed) === 0n;
+    const onOtherSide = side ? ifFalse : ifTrue;
+    const recoverableOnOtherSide = onOtherSide & ~followed & maskOf(table, 'application-recoverable');
+    decisions.push({
       test,
       side,
-      isConstant: both[side ? 1 : 0].size === 0,
-      divertsRecoverable:
-        (others & ~own & maskOf(table, 'application-recoverable')) !== 0n && (own & ~others) !== 0n,
-    };
-  });
+      isConstant: bothSides[side ? 1 : 0].size === 0,
+      divertsRecoverable: recoverableOnOtherSide !== 0n && (followed & ~onOtherSide) !== 0n,
+    });
+  }
+  return decisions;
 }

@@ -24,30 +24,33 @@ export function recreatesProducer({ fates, intended }: Run, { call }: CheckRepor
  * what the code around the transaction does.
  */
 function fatesAfter({ fates, operations }: Run, { call, operation, client }: CheckReport): FateRecord[] {
-  const own = fates.filter(({ origins }) => origins.some(({ site }) => site === call));
+  const ofCall = fates.filter(({ origins }) => origins.some(({ site }) => site === call));
+  if (operation !== 'abort') return ofCall;
   // With most clients, it is right to keep the producer after a successful abort.
-  if (operation !== 'abort' || (own.length > 0 && !breaksOnFailedSend(client))) return own;
+  if (ofCall.length > 0 && !breaksOnFailedSend(client)) return ofCall;
+
   const begin = operations.get(call)?.begin?.at;
   const ofTransaction = fates.filter(({ origins }) =>
     origins.some((origin) => begin && origin.begin?.at === begin),
   );
-  const aborted = [...own, ...ofTransaction.filter(({ isAborted }) => isAborted)];
-  return aborted.length > 0
-    ? aborted
-    : ofTransaction.filter(({ origins }) => origins[0]?.call?.table.operation === 'commit');
+  const aborted = [...ofCall, ...ofTransaction.filter(({ isAborted }) => isAborted)];
+  if (aborted.length > 0) return aborted;
+  return ofTransaction.filter(({ origins }) => origins[0]?.call?.table.operation === 'commit');
 }
 
-/** A closed client of NestJS gets a new producer from the `connect()` with which the next call starts. */
-const recovers = ({ contexts }: Run, { fate, origins, mayRecoverLater = false }: FateRecord): boolean =>
-  fate === 'replaced' ||
-  fate === 'exits' ||
-  mayRecoverLater ||
-  (fate === 'closed' && origins.every(({ site }) => contexts.get(site)?.connectsOwner));
+function recovers({ contexts }: Run, { fate, origins, mayRecoverLater = false }: FateRecord): boolean {
+  if (fate === 'replaced' || fate === 'exits' || mayRecoverLater) return true;
+  // A closed client of NestJS gets a new producer from the `connect()` with which the next call starts.
+  return fate === 'closed' && origins.every(({ site }) => contexts.get(site)?.connectsOwner);
+}
+
+/** Whether there are such paths, and each of them recovers. */
+const allRecover = (run: Run, records: readonly FateRecord[]): boolean =>
+  records.length > 0 && records.every((record) => recovers(run, record));
 
 /** Whether every path on which the call of a report fails leads to a new producer or an exit. */
 export function isRecovered(run: Run, report: CheckReport): boolean {
-  const own = fatesAfter(run, report);
-  return own.length > 0 && own.every((record) => recovers(run, record));
+  return allRecover(run, fatesAfter(run, report));
 }
 
 /** The paths on which any operation fails in the entry point of a report. */
@@ -62,7 +65,7 @@ export function recoversOnThrow(run: Run, report: CheckReport): boolean {
   const fates = fatesInEntry(run, report);
   const afterCommit = fates.filter((record) => isAfter('commit', record));
   const afterSend = fates.filter((record) => isAfter('send', record) && record.isFailure);
-  return [afterCommit, afterSend].every((some) => some.length > 0 && some.every((one) => recovers(run, one)));
+  return allRecover(run, afterCommit) && allRecover(run, afterSend);
 }
 
 /** Whether the entry point of a report creates its producer, and leaves it open after some error. */

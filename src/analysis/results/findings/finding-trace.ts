@@ -17,6 +17,7 @@ import { DESCRIPTORS } from './kind-descriptors.js';
 
 const CAUGHT = 'the error is caught here';
 
+/** One step of a trace. A step without a site is left out in the end. */
 type TracePoint = readonly [site: Site | undefined, message: string, role?: 'catch'];
 
 const SUBJECTS: Partial<Record<Operation, string>> = {
@@ -32,30 +33,29 @@ const subjectOf = ({ method, table: { operation } }: OperationCall): string =>
  * last.
  */
 function callsBetween(site: Site, handler: Site | undefined): TracePoint[] {
-  const calls = userSite(site)
-    .chain.slice(0, -1)
-    .filter(
-      (call) =>
-        !isModelCode(call.at) && !handler?.chain.includes(call) && !contains(call.at, userSite(site).at),
-    )
-    .reverse();
+  const place = userSite(site);
+  const isLeft = (call: Site): boolean =>
+    !isModelCode(call.at) && !handler?.chain.includes(call) && !contains(call.at, place.at);
+  const calls = place.chain.slice(0, -1).filter(isLeft).reverse();
   return calls
     .filter((_, index) => index === 0 || index === calls.length - 1)
     .map((call) => [call, 'the error comes out of this call']);
 }
 
 /**
- * The last choice that an error has made, of those that matter. A test does not if its other side leads to
+ * The last choice that has made a difference to an error's path. A test makes none if its other side leads to
  * the same place.
  */
 function decidingChoice({ choices, call }: ErrorOrigin, error: NamedError | undefined): Choice | undefined {
   const isTaken = ({ mask }: Choice): boolean =>
     !error || !call || variantsIn(call.table, mask).some(({ row }) => row === error.row);
-  const areAlternatives = (a: Choice, b: Choice): boolean =>
-    a !== b &&
-    (a.side === undefined
-      ? b.side === undefined && a.site.caller === b.site.caller && isTaken(b)
-      : a.site === b.site);
+  const areAlternatives = (a: Choice, b: Choice): boolean => {
+    if (a === b) return false;
+    // The two sides of one test.
+    if (a.side !== undefined) return a.site === b.site;
+    // Two `return` statements in one call of a classifier.
+    return b.side === undefined && a.site.caller === b.site.caller && isTaken(b);
+  };
   return choices.findLast(
     (choice) => isTaken(choice) && !choices.some((other) => areAlternatives(choice, other)),
   );
@@ -68,70 +68,88 @@ function defaultOf({ choices, call, mask }: ErrorOrigin, error: NamedError | und
   return variants.some(({ row }) => row === (error?.row ?? 'unknown')) ? fallback?.site : undefined;
 }
 
+/** The step that shows why the error takes its branch. */
+function choiceStep(
+  origin: ErrorOrigin,
+  choice: Choice | undefined,
+  error: NamedError | undefined,
+): TracePoint {
+  const fallback = defaultOf(origin, error);
+  if (fallback) return [fallback, 'the error gets this default'];
+  const isReturn = choice?.side === undefined;
+  return [choice?.site, isReturn ? 'the error is classified here' : 'this test chooses the branch'];
+}
+
+function describeFailure({ call }: ErrorOrigin, error: NamedError | undefined): string {
+  if (!call) return 'this throws';
+  return error ? `${subjectOf(call)} fails with ${error.name}` : `${subjectOf(call)} fails`;
+}
+
+const stepsToHandler = (from: Site, handler: Site | undefined): TracePoint[] => [
+  ...callsBetween(from, handler),
+  [handler, CAUGHT, 'catch'],
+];
+
 /**
  * From the failure to the last handler, and to the test that has chosen the branch. That test may be in an
  * earlier handler.
  */
 function failureSteps(origin: ErrorOrigin, error: NamedError | undefined): TracePoint[] {
-  const { site, call, handler } = origin;
+  const { site, handler } = origin;
   const neverTrue = origin.choices.find(({ site: test }) => test === assumedBranchOf(origin));
   const choice = neverTrue ?? decidingChoice(origin, error);
-  const subject = call && subjectOf(call);
-  const isEarlier =
+  const isChosenEarlier =
     choice?.handler && handler && choice.handler.at !== handler.at && !isWithin(handler, choice.handler);
-  const first = isEarlier ? choice.handler : handler;
-  const choosing =
-    choice?.side === undefined ? 'the error is classified here' : 'this test chooses the branch';
-  const fallback = neverTrue ? undefined : defaultOf(origin, error);
-  const catching = (from: Site, to: Site | undefined): TracePoint[] => [
-    ...callsBetween(from, to),
-    [to, CAUGHT, 'catch'],
-  ];
-  return [
-    [site, subject ? `${subject} fails${error ? ` with ${error.name}` : ''}` : 'this throws'],
-    ...catching(site, first),
-    fallback
-      ? [fallback, 'the error gets this default']
-      : [choice?.site, neverTrue ? 'this test is never true for that error' : choosing],
-    ...(first && first !== handler ? catching(first, handler) : []),
-  ];
+  const firstHandler = isChosenEarlier ? choice.handler : handler;
+
+  const steps: TracePoint[] = [[site, describeFailure(origin, error)], ...stepsToHandler(site, firstHandler)];
+  if (neverTrue) steps.push([neverTrue.site, 'this test is never true for that error']);
+  else steps.push(choiceStep(origin, choice, error));
+  if (firstHandler && firstHandler !== handler) steps.push(...stepsToHandler(firstHandler, handler));
+  return steps;
 }
 
+/** Whether the mistake is something that a handler fails to do. */
+const isOmission = ({ kind, detail }: CheckReport): boolean =>
+  kind === 'swallowed' ||
+  kind === 'missing-rewind' ||
+  detail === 'hidden-failure' ||
+  detail === 'hidden-doubt';
+
 /**
- * The steps up to the wrong action, where that is what a handler fails to do. The handler starts before its
- * tests and its abort.
+ * The steps for an omission. It has no place of its own, so it is added to the last step in the handler:
+ * "this test chooses the branch, and the handler keeps the producer".
  */
 function withOmission(
   steps: readonly TracePoint[],
   { kind, site, offender }: CheckReport,
   action: string,
 ): TracePoint[] {
-  const index = steps.findLastIndex(([, , role]) => role === 'catch');
-  const [before, inside] = index < 0 ? [steps, []] : [steps.slice(0, index), steps.slice(index + 1)];
-  const abort: TracePoint[] =
-    kind === 'missing-rewind' && offender ? [[offender, 'the transaction is aborted']] : [];
-  const isAbortFirst = offender !== undefined && isBefore(offender, site);
-  const after = [...inside, ...(isAbortFirst ? [] : abort)].filter(([place]) => place);
-  const [place, message] = after.at(-1) ?? [];
-  return [
-    ...before,
-    ...(isAbortFirst ? abort : []),
-    ...(place
-      ? [
-          [site, CAUGHT] as const,
-          ...after.slice(0, -1),
-          [place, `${message ?? ''}, and the handler ${action}`] as const,
-        ]
-      : [[site, `this handler ${action}`] as const]),
-  ];
+  const lastCatch = steps.findLastIndex(([, , role]) => role === 'catch');
+  const beforeHandler = lastCatch < 0 ? [...steps] : steps.slice(0, lastCatch);
+  const inHandler = lastCatch < 0 ? [] : steps.slice(lastCatch + 1).filter(([place]) => place);
+  if (kind === 'missing-rewind' && offender) {
+    const stepsAroundAbort = isBefore(offender, site) ? beforeHandler : inHandler;
+    stepsAroundAbort.push([offender, 'the transaction is aborted']);
+  }
+
+  const last = inHandler.pop();
+  if (!last) return [...beforeHandler, [site, `this handler ${action}`]];
+  const [place, message] = last;
+  return [...beforeHandler, [site, CAUGHT], ...inHandler, [place, `${message}, and the handler ${action}`]];
 }
 
 function stepsOf(report: CheckReport, error: NamedError | undefined): TracePoint[] {
   const { kind, detail, related, site, offender = site, earlier } = report;
   const action = valueFor(DESCRIPTORS[kind].lastStep, report);
   const origin = earlier ?? report.origin;
-  if (action === undefined || (!origin && detail !== 'done')) return [];
-  const failure = origin ? failureSteps(origin, earlier ? undefined : error) : [];
+  if (action === undefined) return [];
+  // Only the replay of a successful commit has a trace without an error.
+  if (!origin && detail !== 'done') return [];
+
+  // The error that the message names belongs to `report.origin`, and not to an earlier failure.
+  const named = earlier ? undefined : error;
+  const failure = origin ? failureSteps(origin, named) : [];
   if (detail === 'other-operation') return [...failure, [offender, action]];
   if (detail === 'unawaited') {
     return [
@@ -140,31 +158,34 @@ function stepsOf(report: CheckReport, error: NamedError | undefined): TracePoint
       [related, `this handler ${action}`],
     ];
   }
-  if (
-    kind === 'swallowed' ||
-    kind === 'missing-rewind' ||
-    detail === 'hidden-failure' ||
-    detail === 'hidden-doubt'
-  ) {
-    return withOmission(failure, report, action);
-  }
+  if (isOmission(report)) return withOmission(failure, report, action);
   if (detail === 'after-abort') {
     const abort: TracePoint[] = related === origin?.site ? [] : [[related, 'the transaction is aborted']];
     return [...failure, ...abort, [site, action]];
   }
+
+  return stepsToOffender(report, failure, action);
+}
+
+/** The steps for a wrong call, such as a second send, with the loop or the call that leads there. */
+function stepsToOffender(
+  { detail, related, site, offender = site }: CheckReport,
+  failure: readonly TracePoint[],
+  action: string,
+): TracePoint[] {
+  const commit: TracePoint[] = [];
+  if (detail === 'done') commit.push([related, 'the commit succeeds']);
+  if (detail === 'race') commit.push([related, 'the commit is slow, and may still succeed']);
+
   const isLoop = isWithin(offender, site) && !offender.chain.includes(site);
-  return [
-    [detail === 'done' ? related : undefined, 'the commit succeeds'],
-    [detail === 'race' ? related : undefined, 'the commit is slow, and may still succeed'],
-    ...failure,
-    [site, isLoop ? 'the loop runs again' : 'the path continues through this call'],
-    [offender, action],
-  ];
+  const continuation = isLoop ? 'the loop runs again' : 'the path continues through this call';
+  return [...commit, ...failure, [site, continuation], [offender, action]];
 }
 
 export function traceOf(report: CheckReport, error: NamedError | undefined): TraceStep[] {
   const steps = stepsOf(report, error);
   const placed = steps.flatMap(([site, message]) => (site ? { at: userSite(site).at, message } : []));
+  // Between the first and the last step, one is left out if it has the place of the previous or the last one.
   const isShown = ({ at }: { readonly at: Location }, index: number): boolean =>
     index === 0 || index === placed.length - 1 || (at !== placed[index - 1]?.at && at !== placed.at(-1)?.at);
   return placed.filter(isShown).map(({ at: { file, line, column, start, end }, message }) => ({

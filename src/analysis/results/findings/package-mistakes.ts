@@ -10,10 +10,11 @@ import type { Site } from '../../domain/sites.js';
 import { errorHookOf } from '../../engine/packages/error-hooks.js';
 import type { Interpreter } from '../../engine/interpreter.js';
 import { projectCallOf } from '../../engine/packages/package-calls.js';
+import { commitsIn } from './commits.js';
 import { DESCRIPTORS } from './kind-descriptors.js';
 import type { Run } from '../runs/run-checks.js';
 
-/** Whoever owns their kinds, the project has left out a step that only it can take. */
+/** With these details, the project has left out a step that only it can take, whoever owns the kind. */
 const OMISSIONS: ReadonlySet<CheckReport['detail']> = new Set([
   'next-call',
   'no-id',
@@ -22,6 +23,7 @@ const OMISSIONS: ReadonlySet<CheckReport['detail']> = new Set([
   'not-begun',
 ]);
 
+/** A call at the wrong time. It is the package's mistake only if the package makes all the calls involved. */
 const MISPLACED_CALLS: ReadonlySet<CheckReport['kind']> = new Set([
   'abort-loop',
   'outside',
@@ -48,40 +50,57 @@ export function atErrorHook(interpreter: Interpreter, report: CheckReport): Chec
   return hook ? { ...report, site: hook, isAtHook: true } : report;
 }
 
-export function isMistakeOfPackage(report: CheckReport, { project, operations }: Run): boolean {
-  const { kind, detail, site, related, origin } = report;
+/** Whether a report is at a place that only the package's authors can change. */
+export function isMistakeOfPackage(report: CheckReport, run: Run): boolean {
+  const { project } = run;
+  const { kind, detail, site, origin } = report;
+  // `atErrorHook` has moved it to the project's own code.
   if (report.isAtHook) return false;
-  const isInstalled = (one: Site | undefined): boolean =>
-    one !== undefined && project.isInstalled(userSite(one).at.file);
+
+  const isInstalled = (place: Site | undefined): boolean =>
+    place !== undefined && project.isInstalled(userSite(place).at.file);
   const call = projectCallOf(project, site);
   if (!call) return isInstalled(site);
-  const isUnderCall = (one: Site | undefined): boolean =>
-    isInstalled(one) && projectCallOf(project, one) === call;
+  /** Whether a place is in the package, and is reached through the same call of the project as the report. */
+  const isUnderCall = (place: Site | undefined): boolean =>
+    isInstalled(place) && projectCallOf(project, place) === call;
+
   // A report on a helper's loop or handler has been moved to its call. The project has chosen what
   // `retry(() => tx.send())` repeats, but not what a helper does with a transaction that it begins itself.
   if (!isInstalled(site)) {
-    return (
-      isUnderCall(origin?.begin) &&
-      isUnderCall(origin?.handler) &&
-      (kind === 'swallowed' || (REPETITIONS.has(kind) && report.offender?.chain.includes(call) === true))
-    );
+    if (!isUnderCall(origin?.begin) || !isUnderCall(origin?.handler)) return false;
+    if (kind === 'swallowed') return true;
+    return REPETITIONS.has(kind) && report.offender?.chain.includes(call) === true;
   }
   if (OMISSIONS.has(detail)) return false;
+
   // In `quietly(() => bus.run(work))`, the project has put its own transaction under the package's `catch`.
-  if (
-    kind === 'swallowed' &&
-    origin &&
-    !isUnderCall(origin.begin) &&
-    projectCallOf(project, origin.site) !== call
-  ) {
-    return !origin.site.chain.includes(call);
+  if (kind === 'swallowed' && origin) {
+    const isFromOtherCall = !isUnderCall(origin.begin) && projectCallOf(project, origin.site) !== call;
+    if (isFromOtherCall) return !origin.site.chain.includes(call);
   }
+
   const owner = valueFor(DESCRIPTORS[report.kind].owner, report);
   if (owner !== 'combination') return owner === 'package';
-  if (kind === 'left-open') {
-    return [...operations.values()].some((one) => one.table.operation === 'commit' && isUnderCall(one.site));
-  }
-  const parts = [report.call, related].filter((one) => one !== undefined);
+  return isCombinedByPackage(report, run, call, isUnderCall);
+}
+
+/**
+ * For a mistake that takes several calls, whether the package has put them together.
+ *
+ * @param call - The project's call into the package.
+ */
+function isCombinedByPackage(
+  report: CheckReport,
+  run: Run,
+  call: Site,
+  isUnderCall: (place: Site | undefined) => boolean,
+): boolean {
+  const { kind, related, origin } = report;
+  // The package has to end the transaction only if it also commits it.
+  if (kind === 'left-open') return commitsIn(run).some(({ site }) => isUnderCall(site));
+
+  const parts = [report.call, related].filter((place) => place !== undefined);
   if (MISPLACED_CALLS.has(kind)) return parts.every(isUnderCall);
   // A callback's send that fails is no mistake: what matters is who handles its error.
   return isUnderCall(origin?.handler) || parts.every(({ chain }) => chain.includes(call));

@@ -27,6 +27,7 @@ function isUncaught(handler: Site, nodes: Nodes, { fireAndForget }: Run): boolea
   for (const { at } of handler.chain.toReversed()) {
     const node = nodes.get(at);
     if (!node) continue;
+    // What the callback of `promise.catch(callback)` throws comes out of that call.
     const thrower = node.parent && rejectionHandlerOf(node.parent) === node ? node.parent : node;
     if (handlerOf(thrower)) return false;
     if (rejectionHandlerOf(thrower) && discardOf(chainEnd(thrower))) return true;
@@ -34,7 +35,10 @@ function isUncaught(handler: Site, nodes: Nodes, { fireAndForget }: Run): boolea
   return fireAndForget.has(entrySiteOf(handler));
 }
 
-/** A timer counts even if the report's own path is another, as with `await run(); setInterval(run)`. */
+/**
+ * Whether nothing would catch a rethrow. A timer counts even if the report's own path is another, as with
+ * `await run(); setInterval(run)`.
+ */
 export const isLastHandler = (handler: Site, nodes: Nodes, run: Run): boolean =>
   isUncaught(handler, nodes, run) ||
   run.reports.some(
@@ -56,7 +60,9 @@ export function isInRoute(handler: Site, { repeated }: Run): boolean {
  */
 export function isAbortUnguarded({ offender, origin }: CheckReport, nodes: Nodes, { reports }: Run): boolean {
   if (reports.some((other) => other.kind === 'unguarded-abort' && other.offender === offender)) return true;
-  const [abort, handler] = [offender, origin?.handler].map((site) => site && nodes.get(site.at));
+
+  const abort = offender && nodes.get(offender.at);
+  const handler = origin?.handler && nodes.get(origin.handler.at);
   if (abort?.parent?.type !== T.AwaitExpression || !handler || !contains(handler, abort)) return false;
   const guard = handlerOf(abort);
   if (guard && contains(handler, guard)) return false;

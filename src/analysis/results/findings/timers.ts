@@ -19,14 +19,15 @@ export function timerOverlapOf(
   run: Run,
 ): Finding['timerOverlap'] {
   const operation = run.operations.get(call);
-  const ownBegin = userSite(operation?.begin ?? call).at;
+  const reportedBegin = userSite(operation?.begin ?? call).at;
   // With `same-id`, the mistake is that different producers have one transactional id.
   const sharesProducer = ({ site, producer }: OperationCall): boolean =>
-    userSite(site).at === ownBegin || producer === operation?.producer || detail === 'same-id';
+    userSite(site).at === reportedBegin || producer === operation?.producer || detail === 'same-id';
   const repeatedBegins = [...run.operations.values()]
     .filter(({ table, site }) => table.operation === 'begin' && run.repeated.has(entrySiteOf(site)))
     .filter(sharesProducer)
     .map(({ site }) => site);
+
   const entryPoints = new Set(repeatedBegins.map(entrySiteOf));
   if (![...entryPoints].some((entry) => run.timers.has(entry))) return undefined;
   if (entryPoints.size > 1) return 'other-callers';

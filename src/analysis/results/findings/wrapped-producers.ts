@@ -11,14 +11,10 @@ const isCreated = (producer: Value): boolean =>
   ownersOf(producer).some((owner) => owner.kind === 'term' && owner.op === 'resource');
 
 /** The operations that, in some calling context, get a producer whose creation was not seen. */
-const callsOnUnseenProducers = oncePer(
-  ({ operations }: Run): ReadonlySet<Location> =>
-    new Set(
-      [...operations.values()].flatMap(({ producer, site }) =>
-        isCreated(producer) ? [] : userSite(site).at,
-      ),
-    ),
-);
+const callsOnUnseenProducers = oncePer(({ operations }: Run): ReadonlySet<Location> => {
+  const calls = [...operations.values()].filter(({ producer }) => !isCreated(producer));
+  return new Set(calls.map(({ site }) => userSite(site).at));
+});
 
 /**
  * Whether a wrapper may change the errors of a report's call. The KIP-1050 API is assumed to have the Java
