@@ -23,6 +23,7 @@ export function callRolesIn(module: IrModule, importers: readonly string[], scop
         typeof passed !== 'string' && exportersOfImport(passed, importer, scope.root).includes(file),
     ),
   );
+
   const parameters = new Set(functions.flatMap(({ parameterNames }) => parameterNames));
   const injectable = importers.map(injectableBy(scope));
   // A function may be passed on without being called, as in `retry(publish)`. Any other value is data then.
@@ -33,13 +34,15 @@ export function callRolesIn(module: IrModule, importers: readonly string[], scop
         (reachOf(importer, scope).names.get(name) ?? 0) & Access.Call ||
         reachOf(importer, scope).passed.has(name),
     );
-  const isInjectable = (name: string): boolean => injectable.some((names) => names.has(name));
-  const isInjected = (name: string): boolean =>
-    (getsFunction && parameters.has(name)) ||
-    (isInjectable(name) && (called.has(name) || (used.has(name) && isFunction(name))));
+  const isInjected = (name: string): boolean => {
+    if (getsFunction && parameters.has(name)) return true;
+    if (!injectable.some((names) => names.has(name))) return false;
+    return called.has(name) || (used.has(name) && isFunction(name));
+  };
   // The file may itself give a publisher to a service, and call that.
   const isOfRecipient = (name: string): boolean =>
     injectableBy(scope)(file).has(name) && !reachOf(file, scope).names.has(name);
+
   const names = [...main.names].filter(
     (name) => !looksLikeLogLevel(name) && name !== 'resolve' && name !== 'reject',
   );
@@ -49,6 +52,7 @@ export function callRolesIn(module: IrModule, importers: readonly string[], scop
     [...names.filter(isOfRecipient), ...recipientFunctionsIn(module, scope)],
     'any-owner',
   );
+
   const roles = new Map(importedAccess(scope)(module).calls);
   const isUnrelated = unrelatedCallTest(module, new Map([...roles, ...injected]), scope.root);
   for (const [call, role] of [...injected, ...[...ofRecipients].filter(([other]) => !isUnrelated(other))]) {

@@ -1,13 +1,22 @@
-/* What the user has to check where a caller has used up its steps. */
+/* Lists what the user has to check by hand where the step budget has cut the analysis of a caller. */
 import { isOfTransaction } from '../../domain/errors.js';
 import { contains, entrySiteOf, type Site } from '../../domain/sites.js';
 import type { IrFunction, Location } from '../../ir/instructions.js';
 import type { Concern, UncheckedCall } from '../../result.js';
 import { namesBegin } from '../../selection/relevance.js';
 import type { Run } from '../runs/run-checks.js';
-import { isWorthNoting } from './hazards.js';
+import { isWorthNoting, type Hazard } from './hazards.js';
 import type { Layer } from './layers.js';
 import { combined, Obligation, OPEN_ENDED } from './obligations.js';
+
+interface CutEntry {
+  readonly at: Location;
+  /** An operation of a transaction that it has reached before it was cut. */
+  readonly reached: Site | undefined;
+}
+
+const transactionSitesIn = ({ operations }: Run): Site[] =>
+  [...operations.values()].filter(isOfTransaction).map(({ site }) => site);
 
 /** The function through which a call enters the file that has an operation. */
 function publisherOf({ project }: Run, { at: { file }, chain }: Site): IrFunction | undefined {
@@ -28,6 +37,26 @@ function concernAt(sites: readonly Site[], layer: Layer): Concern | undefined {
   return left & Obligation.HandleErrors ? 'repeat' : undefined;
 }
 
+/** What is left unchecked of a hazard, because the entry point at `entry` was cut. */
+function cutCallAt(
+  { kind, use }: Hazard,
+  { at: entry, reached }: CutEntry,
+  layer: Layer,
+  run: Run,
+): UncheckedCall | undefined {
+  const { call } = use;
+  const sites = transactionSitesIn(run);
+  const site = contains(call.at, entry)
+    ? reached
+    : sites.find(({ chain }) => chain.some(({ at }) => at === call.at));
+  const known = [use, ...layer.callbackUsesOf(use)].flatMap((inner) => layer.publisherBehind(inner) ?? []);
+  const callee = known[0] ?? (site && publisherOf(run, site));
+  const concern = kind === 'recovery' && site ? concernAt(sites, layer) : kind;
+
+  const leadsToTransaction = callee !== undefined || site !== undefined;
+  return leadsToTransaction && concern ? { at: call.at, concern, callee } : undefined;
+}
+
 /**
  * The calls that can do harm, are known to lead to a transaction, and were not followed to their end.
  *
@@ -35,31 +64,30 @@ function concernAt(sites: readonly Site[], layer: Layer): Concern | undefined {
  */
 export function cutCallsOf(run: Run, entries: readonly Location[]): UncheckedCall[] {
   const { demand, coverage, consumers } = run;
-  const sites = [...run.operations.values()].filter(isOfTransaction).map(({ site }) => site);
+  const sites = transactionSitesIn(run);
   const reaches = [...coverage.entries].map(([{ at }, { calls }]) => ({ at, calls }));
   const isFinished = (fn: IrFunction): boolean => coverage.entries.has(fn) && !entries.includes(fn.at);
+
   return entries.flatMap((entry): UncheckedCall[] => {
     const reached = sites.find(
       (site) => entrySiteOf(site).at === entry || site.chain.some(({ at }) => at === entry),
     );
     const publisher = reached && publisherOf(run, reached);
     const hasTransaction = reached !== undefined || namesBegin(run.project.linted.main);
+    // Without a demand, the file is no mere caller, and has no hazards to go by.
     if (!demand) return hasTransaction ? [{ at: entry, concern: 'recovery', callee: publisher }] : [];
     if (reached && consumers.has(entrySiteOf(reached))) {
       return [{ at: entry, concern: 'offsets', callee: publisher }];
     }
+
     const executed = reaches.find(({ at }) => at === entry)?.calls;
-    return demand.hazards.filter(isWorthNoting).flatMap(({ kind, use }) => {
-      const { call, fn } = use;
-      const registers = contains(call.at, entry);
-      if (!registers && !(executed?.has(fn) && (kind === 'recovery' || !isFinished(fn)))) return [];
-      const site = registers ? reached : sites.find(({ chain }) => chain.some(({ at }) => at === call.at));
-      const known = [use, ...demand.layer.callbackUsesOf(use)].flatMap(
-        (inner) => demand.layer.publisherBehind(inner) ?? [],
-      );
-      const callee = known[0] ?? (site && publisherOf(run, site));
-      const concern = kind === 'recovery' && site ? concernAt(sites, demand.layer) : kind;
-      return (callee ?? site) && concern ? { at: call.at, concern, callee } : [];
-    });
+    const isCut = ({ kind, use: { call, fn } }: Hazard): boolean => {
+      // The call has registered the entry point, as in `setInterval(() => flush())`.
+      if (contains(call.at, entry)) return true;
+      return executed?.has(fn) === true && (kind === 'recovery' || !isFinished(fn));
+    };
+    return demand.hazards
+      .filter((hazard) => isWorthNoting(hazard) && isCut(hazard))
+      .flatMap((hazard) => cutCallAt(hazard, { at: entry, reached }, demand.layer, run) ?? []);
   });
 }

@@ -37,7 +37,8 @@ export interface Demand {
 /** Whether a module creates, configures, connects or closes a publisher that it imports. */
 function managesPublisher(layer: Layer): boolean {
   const { module, publishers, uses } = layer;
-  return instructionsOf(layer.importsPublisher ? module.functions : [], 'call').some((call) => {
+  if (!layer.importsPublisher) return false;
+  return instructionsOf(module.functions, 'call').some((call) => {
     const [first = '', member] = call.path;
     const file = layer.exportersOf(first).find((exporter) => publishers.has(exporter));
     const publisher = file === undefined ? undefined : publishers.moduleOf(file);
@@ -66,16 +67,19 @@ function isCalledByBase(layer: Layer, code: string): boolean {
 /** Whether a module may do harm in a way that its calls do not show. */
 function mayHaveOtherHazards(layer: Layer, code: string): boolean {
   const { operates, hasBoundary, begins, isDatabaseLike } = spellingOf(code);
-  return (
-    (begins && !isDatabaseLike) ||
-    (layer.uses.length === 0 && (layer.allObligations & OPEN_ENDED) !== 0) ||
-    ((operates || hasBoundary) && (layer.allObligations & Obligation.TakePart) !== 0) ||
-    (hasBoundary && !isDatabaseLike && layer.isUsedByPublisher()) ||
-    looksLikeClientCode(code) ||
-    (layer.uses.length > 0 && NAMES_KAFKA_ERROR.test(code)) ||
-    managesPublisher(layer) ||
-    isCalledByBase(layer, code)
-  );
+  const { uses, allObligations } = layer;
+  // It may begin a transaction of its own.
+  if (begins && !isDatabaseLike) return true;
+  // Its publishers leave much to their callers, but none of its calls was recognised.
+  if (uses.length === 0 && allObligations & OPEN_ENDED) return true;
+  // It may do a part of a publisher's transaction.
+  if ((operates || hasBoundary) && allObligations & Obligation.TakePart) return true;
+  if (hasBoundary && !isDatabaseLike && layer.isUsedByPublisher()) return true;
+  // It may use a client, or test for its errors.
+  if (looksLikeClientCode(code)) return true;
+  if (uses.length > 0 && NAMES_KAFKA_ERROR.test(code)) return true;
+
+  return managesPublisher(layer) || isCalledByBase(layer, code);
 }
 
 const demandsOf = oncePer((publishers: Publishers) =>
@@ -94,11 +98,9 @@ const demandsOf = oncePer((publishers: Publishers) =>
     ) {
       return { layer, hazards };
     }
-    const callers = relevanceOf(
-      module,
-      [],
-      hazards.map(({ use }) => use.fn),
-    ).functions;
+
+    const hazardous = hazards.map(({ use }) => use.fn);
+    const callers = relevanceOf(module, [], hazardous).functions;
     // A hazard such as `setInterval(flush)` may register any function.
     const isNeeded = (fn: IrFunction, isRegistered: boolean): boolean =>
       callers.has(fn) ||
@@ -133,16 +135,14 @@ export function hazardOfUntraced(
   const module = publishers.moduleOf(file);
   if (!module) return undefined;
   const uses = usesAmong(module.functions, callRolesOfNames(module, [name], 'any-owner'));
-  const own = uses.filter((use) => use.name === name && use.call.at.line === line);
-  const callers = relevanceOf(
-    module,
-    [],
-    own.map(({ fn }) => fn),
-  ).names;
+  const untraced = uses.filter((use) => use.name === name && use.call.at.line === line);
+  const enclosing = untraced.map(({ fn }) => fn);
+  const callers = relevanceOf(module, [], enclosing).names;
+
   const layer = new Layer(module, uses, [target, ...publishers.importsOf(file)], publishers);
   // If the callee leaves nothing to do, the hazards of the function around it are those of other calls.
-  if (own.every((use) => layer.obligationsOf(use) === 0)) return undefined;
+  if (untraced.every((use) => layer.obligationsOf(use) === 0)) return undefined;
   return hazardsOf(layer)
     .filter(isWorthNoting)
-    .find(({ use }) => callers.has(use.name) || own.some(({ call }) => contains(use.call.at, call.at)));
+    .find(({ use }) => callers.has(use.name) || untraced.some(({ call }) => contains(use.call.at, call.at)));
 }

@@ -1,8 +1,14 @@
 /* Finds the functions that may test which error they have caught. Such a test may never be true. */
-import type { IrFunction, IrModule } from '../../ir/instructions.js';
-import { Flow, keyName, methodOf } from '../../selection/flow.js';
+import type { Call, IrFunction, IrModule } from '../../ir/instructions.js';
+import { Flow, keyName, methodOf, type Code } from '../../selection/flow.js';
 
-const [ERROR, KIND] = [1, 2];
+/** The fact that a value may be a caught error. */
+const ERROR = 1;
+/** The fact that a value may say which error it is, as `error.code` and `classify(error)` do. */
+const KIND = 2;
+
+const EQUALITY = /^[!=]==?$/;
+const MEMBERSHIP_METHODS = /^(?:includes|has)$/;
 
 /** No rule judges a test of these. */
 const DESCRIPTIVE_FIELDS: ReadonlySet<string | undefined> = new Set([
@@ -13,39 +19,54 @@ const DESCRIPTIVE_FIELDS: ReadonlySet<string | undefined> = new Set([
   'response',
 ]);
 
+/** Passes the facts of a call's arguments to its callee, and an error to its handler. */
+function passArguments(flow: Flow, call: Call): void {
+  const method = methodOf(call);
+  // The last of several arguments may be an error-first callback, or the second one of `then`.
+  const handler = method === 'catch' ? call.args[0] : call.args.slice(1).at(-1);
+  if (handler && method !== undefined) flow.passTo(handler.value, ERROR, 0);
+  for (const [index, { value }] of call.args.entries()) flow.passTo(call.callee, flow.of(value), index);
+}
+
+/** @param given - The facts of the instruction's operands. */
+function factsOfResult(code: Code, given: number): number {
+  switch (code.op) {
+    case 'catch':
+      return code.isFinally ? 0 : ERROR;
+    case 'load':
+      return given && !DESCRIPTIVE_FIELDS.has(keyName(code.key)) ? KIND : 0;
+    case 'call':
+      return given && !code.isAwaited ? KIND : 0;
+    case 'prim':
+      return code.operator === 'nullish' ? 0 : given;
+    default:
+      return 0;
+  }
+}
+
 /** @param mayClassify - Whether the import of that name may test for Kafka's errors. */
 export function functionsTestingErrors(
   module: IrModule,
   mayClassify: (name: string) => boolean,
 ): Set<IrFunction> {
+  function testsError(code: Code, given: number): boolean {
+    const hasKind = (given & KIND) !== 0;
+    if (code.op === 'call') {
+      if (given && mayClassify(code.path[0] ?? '')) return true;
+      return hasKind && MEMBERSHIP_METHODS.test(methodOf(code) ?? '');
+    }
+    // A comparison need not decide a branch: `return { isTooLarge: error.code === 10 }`.
+    if (code.op === 'prim') return hasKind && EQUALITY.test(code.operator);
+    return hasKind && code.op === 'branch';
+  }
+
   const found = new Set<IrFunction>();
   const flow = new Flow(module);
   flow.solve((code, fn) => {
     const given = flow.ofOperands(code);
-    switch (code.op) {
-      case 'catch':
-        return code.isFinally ? 0 : ERROR;
-      case 'load':
-        return given && !DESCRIPTIVE_FIELDS.has(keyName(code.key)) ? KIND : 0;
-      case 'call': {
-        if (given && mayClassify(code.path[0] ?? '')) found.add(fn);
-        if (/^(?:includes|has)$/.test(methodOf(code) ?? '') && given & KIND) found.add(fn);
-        const handler = methodOf(code) === 'catch' ? code.args[0] : code.args.slice(1).at(-1);
-        // The last of several arguments may be an error-first callback, or the second one of `then`.
-        if (handler && methodOf(code) !== undefined) flow.passTo(handler.value, ERROR, 0);
-        for (const [index, { value }] of code.args.entries()) flow.passTo(code.callee, flow.of(value), index);
-        return given && !code.isAwaited ? KIND : 0;
-      }
-      case 'prim':
-        // A comparison need not decide a branch: `return { isTooLarge: error.code === 10 }`.
-        if (given & KIND && /^[!=]==?$/.test(code.operator)) found.add(fn);
-        return code.operator === 'nullish' ? 0 : given;
-      case 'branch':
-        if (given & KIND) found.add(fn);
-        return 0;
-      default:
-        return 0;
-    }
+    if (testsError(code, given)) found.add(fn);
+    if (code.op === 'call') passArguments(flow, code);
+    return factsOfResult(code, given);
   });
   return found;
 }

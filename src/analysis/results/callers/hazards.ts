@@ -32,14 +32,24 @@ function isHarmlessWrapper({ call, name, runs }: CallUse, layer: Layer): boolean
   return verdicts.length > 0 && !verdicts.includes(false);
 }
 
+/** Whether something can fail at or after a call, so that the code around it may retry. */
+function mayFailAround(use: CallUse, obligations: number, layer: Layer): boolean {
+  if (obligations & Obligation.HandleErrors || use.passes) return true;
+  // The file's own code may fail after the commit, and cause a retry too.
+  if (layer.calleesOf(use).some((callee) => callee.module === layer.module)) return true;
+  return callsAfter(use).some((later) => later.path.join() !== use.call.path.join() && !isLogging(later));
+}
+
 export function hazardsOf(layer: Layer): Hazard[] {
   const { module, uses } = layer;
   const sourcesOf = (name: string | undefined): string[] =>
     layer.exportersOf(name).map((file) => readSource(file) ?? '');
   const mayClassify = (name: string): boolean => sourcesOf(name).some((text) => NAMES_KAFKA_ERROR.test(text));
+  /** The functions that may test which error they have caught, and their callers. */
   const testing = lazy(
     () => relevanceOf(module, [], [...functionsTestingErrors(module, mayClassify)]).functions,
   );
+
   // A decorator of the project wraps its method by assigning the descriptor's `value`.
   const mayWrap = ({ specifier, name }: Decorator): boolean =>
     sourcesOf(name).length > 0
@@ -48,40 +58,38 @@ export function hazardsOf(layer: Layer): Hazard[] {
   const hasRegisteredClass = module.functions.some(
     ({ kind, decorators }) => kind === 'constructor' && decorators.some(({ name }) => name !== 'Injectable'),
   );
+
+  function mayBeRetried(use: CallUse): boolean {
+    const mayRecord = layer.calleesOf(use).some(({ fn }) => mayEndErrors(fn));
+    return mayBeRepeated(use, uses, mayRecord);
+  }
+
+  /** Whether a call is waited for, in a function that no decorator may register with a framework. */
+  function runsInTurn({ call, fn, passes }: CallUse): boolean {
+    if (passes || fn.decorators.length > 0 || hasRegisteredClass) return false;
+    return call.isAwaited || isReturnedAtOnce(call, fn);
+  }
+
+  /** Whether a call's error may be caught, by a `catch` or a callback, in a function that tests errors. */
+  function mayTestError({ call, block, fn, runs }: CallUse): boolean {
+    const mayCatch = block.handler !== undefined || (runs && !call.isAwaited);
+    return mayCatch && testing().has(fn);
+  }
+
   function kindOf(use: CallUse, obligations: number): Concern | undefined {
-    const { call, block, fn, passes, runs } = use;
-    const seesErrors = (obligations & Obligation.HandleErrors) !== 0;
-    // The file's own code may fail after the commit, and cause a retry too.
-    const mayFail =
-      seesErrors ||
-      passes ||
-      layer.calleesOf(use).some((callee) => callee.module === module) ||
-      callsAfter(use).some((later) => later.path.join() !== call.path.join() && !isLogging(later));
     if (obligations & OPEN_ENDED) return 'recovery';
-    if (
-      mayFail &&
-      mayBeRepeated(
-        use,
-        uses,
-        layer.calleesOf(use).some(({ fn: callee }) => mayEndErrors(callee)),
-      )
-    ) {
-      return 'repeat';
-    }
+
+    const { fn, runs } = use;
+    const mayFail = mayFailAround(use, obligations, layer);
+    if (mayFail && mayBeRetried(use)) return 'repeat';
     if (passesToUnknownCode(use) && !isHarmlessWrapper(use, layer)) return 'wrapper';
     if (mayFail && fn.decorators.some(mayWrap)) return 'wrapper';
-    const isInTurn =
-      !passes &&
-      fn.decorators.length === 0 &&
-      !hasRegisteredClass &&
-      (call.isAwaited || isReturnedAtOnce(call, fn));
-    if (obligations & Obligation.Serialise && !isInTurn) return 'overlap';
-    if (seesErrors && (block.handler !== undefined || (runs && !call.isAwaited)) && testing().has(fn)) {
-      return 'error-test';
-    }
+    if (obligations & Obligation.Serialise && !runsInTurn(use)) return 'overlap';
+    if (obligations & Obligation.HandleErrors && mayTestError(use)) return 'error-test';
     // A script may publish before it has connected.
     return runs && fn.depth === 0 && layer.importsPublisher ? 'start-up' : undefined;
   }
+
   return uses.flatMap((use) => {
     const obligations = layer.obligationsOf(use);
     const kind = kindOf(use, obligations);

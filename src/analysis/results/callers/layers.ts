@@ -10,7 +10,7 @@
 import { onceByKey, oncePer } from '../../../support/memoize.js';
 import { reachableFrom } from '../../../support/work-list.js';
 import { contains, type Site } from '../../domain/sites.js';
-import type { IrFunction, IrModule } from '../../ir/instructions.js';
+import type { IrFunction, IrModule, Location } from '../../ir/instructions.js';
 import { isModelCode } from '../../project/project.js';
 import { exportersOfImport } from '../../project/source-files.js';
 import { importedAccess } from '../../selection/reach.js';
@@ -81,8 +81,8 @@ export class Layer {
     if (imported) {
       return this.#nearestFunctions(member ? name : (imported.name ?? name), this.exportersOf(first));
     }
-    const own = isLocalCall(call) ? module.functions.filter((fn) => fn.name === name) : [];
-    return own.length > 0 ? own.map((fn) => ({ module, fn })) : this.#methodsNamed(name);
+    const local = isLocalCall(call) ? module.functions.filter((fn) => fn.name === name) : [];
+    return local.length > 0 ? local.map((fn) => ({ module, fn })) : this.#methodsNamed(name);
   });
 
   #usesIn({ at }: IrFunction): CallUse[] {
@@ -98,10 +98,16 @@ export class Layer {
     return module === this.module ? this : layersOf(this.publishers)(module);
   }
 
-  /** @param caller - The module whose hazards are being computed. */
+  /**
+   * What a call leaves to the function that makes it.
+   *
+   * @param caller - The module whose hazards are being computed.
+   */
   obligationsOf(use: CallUse, caller: Layer = this): number {
+    // `withSpan(() => publish(record))` leaves what the calls in its callback leave.
     const inner = use.runs ? [] : this.callbackUsesOf(use);
     if (inner.length > 0) return combined(inner.map((other) => this.obligationsOf(other, caller)));
+
     const callees = use.passes ? [] : this.calleesOf(use);
     const ofCallee = ({ module, fn }: Callee): number => {
       if (this.publishers.has(module.file)) return this.publishers.obligationsOfFunction(fn, module);
@@ -113,6 +119,7 @@ export class Layer {
     return callees.length > 0 ? combined(callees.map(ofCallee)) | inResult : this.allObligations;
   }
 
+  /** What a function of this module leaves to its callers. */
   #leftBy(fn: IrFunction, caller: Layer): number {
     const known = caller.#known;
     if (!known.has(fn)) {
@@ -134,15 +141,20 @@ export class Layer {
       // In a cycle, each of two runs would wait for the other.
       this.publishers.isAbove(caller.module.file, this.module.file) &&
       this.uses.some((use) => this.calleesOf(use).some(({ module }) => this.publishers.has(module.file)));
-    const own = mayDischarge ? this.publishers.contracts.obligationsOf(this.module) : undefined;
-    return inherited & (own?.get(fn.at.start) ?? ALL_OBLIGATIONS);
+    if (!mayDischarge) return inherited;
+    const ofOwnRun = this.publishers.contracts.obligationsOf(this.module)?.get(fn.at.start);
+    return inherited & (ofOwnRun ?? ALL_OBLIGATIONS);
+  }
+
+  #moduleAt(at: Location): IrModule | undefined {
+    if (at.file === this.module.file) return this.module;
+    return isModelCode(at) ? undefined : this.publishers.moduleOf(at.file);
   }
 
   /** The obligations that none of the functions on the way to an operation discharges. */
   readonly obligationsAlong = oncePer(({ chain }: Site): number =>
     chain.reduce((left, { at }) => {
-      const isOwn = at.file === this.module.file;
-      const module = isOwn ? this.module : isModelCode(at) ? undefined : this.publishers.moduleOf(at.file);
+      const module = this.#moduleAt(at);
       const layer = module && !this.publishers.has(at.file) ? this.#layerOf(module) : undefined;
       const use = layer?.uses.find(({ call }) => call.at.start === at.start && call.at.end === at.end);
       return layer && use ? left & layer.obligationsOf(use, this) : left;
@@ -155,8 +167,12 @@ export class Layer {
    */
   publisherBehind(use: CallUse, visited = new Set<IrFunction>()): IrFunction | undefined {
     const { path } = use.call;
-    const [callee, other] = path.length <= (path[0] === 'this' ? 3 : 2) ? this.calleesOf(use) : [];
-    if (!callee || other || visited.has(callee.fn)) return undefined;
+    // At most `service.publish()` or `this.service.publish()`.
+    const maxNames = path[0] === 'this' ? 3 : 2;
+    if (path.length > maxNames) return undefined;
+    const [callee, namesake] = this.calleesOf(use);
+    if (!callee || namesake || visited.has(callee.fn)) return undefined;
+
     const { module, fn } = callee;
     if (module !== this.module && !this.publishers.importsOf(this.module.file).includes(module.file)) {
       return undefined;

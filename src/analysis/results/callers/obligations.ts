@@ -4,8 +4,8 @@
  * queue, `Serialise`. Callers that cannot break any of these need not be executed (see hazards.ts).
  */
 import type { Fate } from '../../checks/queries/fates/fate.js';
-import { isOfTransaction } from '../../domain/errors.js';
-import { entrySiteOf } from '../../domain/sites.js';
+import { isOfTransaction, type OperationCall } from '../../domain/errors.js';
+import { entrySiteOf, type Site } from '../../domain/sites.js';
 import type { IrFunction } from '../../ir/instructions.js';
 import type { FateRecord } from '../runs/producer-fates.js';
 import type { Run } from '../runs/run-checks.js';
@@ -45,36 +45,47 @@ function obligationsAfter({ fate, origins }: FateRecord, { assumptions, contexts
   return Obligation.HandleErrors | (isRecovered ? 0 : Obligation.Recover);
 }
 
+/** The entry points that were cut, or that give their transaction or its errors to unknown code. */
+function incompleteEntriesIn({ unfinishedEntries, limits, escapes }: Run): ReadonlySet<Site> {
+  const incomplete = new Set([...unfinishedEntries, ...limits.map(({ site }) => entrySiteOf(site))]);
+  for (const [site, { isPassed, losesError }] of escapes) {
+    if (isPassed || losesError) incomplete.add(entrySiteOf(site));
+  }
+  return incomplete;
+}
+
 /**
  * The obligations of each entry point of a run. One that begins, sends and commits by itself has `Serialise`
  * unless it has a lock, and those that its failures add. Any other has all of them: it does only a part of
  * the transaction, sends its caller's offsets, or was not analysed to its end.
  */
 export function obligationsIn(run: Run): Obligations {
-  const { operations, contexts, continued, fates, limits, escapes, unfinishedEntries } = run;
-  const incomplete = new Set([
-    ...unfinishedEntries,
-    ...limits.map(({ site }) => entrySiteOf(site)),
-    ...[...escapes].flatMap(([site, { isPassed, losesError }]) =>
-      isPassed || losesError ? entrySiteOf(site) : [],
-    ),
-  ]);
+  const { operations, contexts, continued, fates } = run;
+  const incomplete = incompleteEntriesIn(run);
+
+  function obligationsAt(site: Site, call: OperationCall, mayBeSerialised: boolean): number {
+    const isBegin = call.table.operation === 'begin';
+    const steps = continued.get(isBegin ? site : (call.begin ?? site));
+    const isSelfContained = steps?.has('send') && steps.has('commit') && !steps.has('sendOffsets');
+    if (!isSelfContained || incomplete.has(entrySiteOf(site))) return ALL_OBLIGATIONS;
+    return isBegin && !mayBeSerialised ? Obligation.Serialise : 0;
+  }
+
   const found = new Map<IrFunction, number>();
   for (const [site, call] of operations) {
     const context = contexts.get(site);
     if (!context || !isOfTransaction(call)) continue;
-    const isBegin = call.table.operation === 'begin';
-    const steps = continued.get(isBegin ? site : (call.begin ?? site));
-    const isSelfContained = steps?.has('send') && steps.has('commit') && !steps.has('sendOffsets');
-    const overlap = isBegin && !context.mayBeSerialised ? Obligation.Serialise : 0;
-    const added = isSelfContained && !incomplete.has(entrySiteOf(site)) ? overlap : ALL_OBLIGATIONS;
+    const added = obligationsAt(site, call, context.mayBeSerialised);
     found.set(context.entry, (found.get(context.entry) ?? 0) | added);
   }
-  return new Map(
-    Array.from(found, ([entry, bits]) => {
-      const after = fates.flatMap((record) => (record.entry === entry ? obligationsAfter(record, run) : []));
-      // If no path carries an error to the end, it has gone where it was not followed.
-      return [entry.at.start, after.length === 0 ? ALL_OBLIGATIONS : bits | combined(after)];
-    }),
-  );
+
+  const obligations = new Map<number, number>();
+  for (const [entry, bits] of found) {
+    const after = fates
+      .filter((record) => record.entry === entry)
+      .map((record) => obligationsAfter(record, run));
+    // If no path carries an error to the end, it has gone where it was not followed.
+    obligations.set(entry.at.start, after.length === 0 ? ALL_OBLIGATIONS : bits | combined(after));
+  }
+  return obligations;
 }

@@ -10,9 +10,14 @@ import { callRolesOfNames } from '../../selection/access.js';
 import { keyName } from '../../selection/flow.js';
 import { callsAfter, callsIn, successorsWithHandlerOf, usesAmong, type CallUse } from './uses.js';
 
+/** The calls that may hand the work in again. Inside a loop, so may one that adds to the loop's list. */
+const REQUEUING = /^(?:emit|unshift)$/;
+const REQUEUING_IN_LOOP = /^(?:emit|unshift|push|concat|splice)$/;
+
 /** Whether a call gives a transacting function to code that may retry it, or run it for a consumer. */
 export function passesToUnknownCode({ call, fn, passes, runs, name }: CallUse): boolean {
-  if (!passes || runs) return passes;
+  if (!passes) return false;
+  if (runs) return true;
   // A consumer emits its records as 'data'.
   if (name === 'on' || name === 'once') {
     return /^(?:data|message)$/.test(keyName(call.args[0]?.value) ?? 'data');
@@ -24,6 +29,8 @@ export function passesToUnknownCode({ call, fn, passes, runs, name }: CallUse): 
 }
 
 /**
+ * Whether a failure may be followed by another call that sends the same records.
+ *
  * @param uses - All uses in the module.
  * @param mayRecord - The callee catches errors, and may record them where its caller looks.
  */
@@ -42,25 +49,26 @@ export function mayBeRepeated(use: CallUse, uses: readonly CallUse[], mayRecord 
   // A later statement may fail too, after the commit has succeeded.
   const handlers = [...reachableFrom([block], withSameWork)].flatMap(({ handler }) => handler ?? []);
   const afterFailure = callsIn(reachableFrom(handlers, withSameWork));
+
   const useOf = (other: Call): CallUse | undefined => uses.find((known) => known.call === other);
-  const requeues = (other: Call): boolean =>
-    (block.isInLoop ? /^(?:emit|unshift|push|concat|splice)$/ : /^(?:emit|unshift)$/).test(
-      calleeNameOf(other),
-    );
+  const requeuing = block.isInLoop ? REQUEUING_IN_LOOP : REQUEUING;
+  const requeues = (other: Call): boolean => requeuing.test(calleeNameOf(other));
   // Any two calls may send the same records, whatever their names and arguments. The engine compares them.
   const mayRetry = (other: Call): boolean =>
     useOf(other) !== undefined || (!afterSuccess.includes(other) && requeues(other));
   if (afterFailure.some(mayRetry)) return true;
+
   // The failure may be in a result, or in a promise that is awaited later.
   const isStored = !call.isAwaited && !call.isDiscarded && !isReturnedAtOnce(call, fn);
   if (isStored || isInspected(call, fn)) {
     return later.some((other) => useOf(other) !== undefined || requeues(other));
   }
-  // A loop or a callback may test it before the next call, or the callee may have recorded it.
-  return (
-    (!call.isDiscarded && later.some((other) => other === call || useOf(other)?.passes === true)) ||
-    (mayRecord && later.some((other) => useOf(other)?.name === name))
-  );
+
+  // A loop or a callback may test the result before the next call.
+  if (!call.isDiscarded && later.some((other) => other === call || useOf(other)?.passes === true))
+    return true;
+  // The callee may have recorded the failure for a later call of the same name.
+  return mayRecord && later.some((other) => useOf(other)?.name === name);
 }
 
 /** Whether a wrapper such as `withSpan(name, task)` calls a parameter, and never again after a failure. */

@@ -36,7 +36,8 @@ export const usesAmong = (functions: readonly IrFunction[], roles: CallRoles): C
     fn.blocks.flatMap((block) =>
       callsIn([block]).flatMap((call) => {
         const role = roles.get(call) ?? 0;
-        const [runs, passes] = [(role & CallRole.Runs) !== 0, (role & CallRole.Passes) !== 0];
+        const runs = (role & CallRole.Runs) !== 0;
+        const passes = (role & CallRole.Passes) !== 0;
         // The call that applies a decorator has no name. Decorators are judged at their methods.
         const isDecoration = !runs && call.path.join('') === '' && fn.depth === 0;
         return role === 0 || isDecoration ? [] : { call, block, fn, name: calleeNameOf(call), runs, passes };
@@ -82,23 +83,23 @@ export function hidesErrors({ call, block, fn }: CallUse, { functions }: IrModul
     const recordsSuccess = allInstructionsOf(fn).some(
       (code) => isVisibleWrite(code, fn) && code.at.start > call.at.start,
     );
+    // Only a loop leads back to an earlier block, so that is the next iteration and no part of the handler.
     const isQuiet = (next: Block): boolean => next.index <= block.index || onlyLogs(next, fn);
     return handling.length > 0 && handling.every(isQuiet) && !recordsSuccess;
   }
+
+  // `publish(record).catch(handler)`, with nothing chained after it.
   const chained = chainedTo(call, fn);
-  const handler =
-    chained && calleeNameOf(chained) === 'catch' && functions.find(({ at }) => at === chained.args[0]?.at);
-  return handler
-    ? handler.blocks.every((next) => onlyLogs(next, handler)) && chainedTo(chained, fn) === undefined
-    : false;
+  if (!chained || calleeNameOf(chained) !== 'catch') return false;
+  const handler = functions.find(({ at }) => at === chained.args[0]?.at);
+  if (!handler) return false;
+  return handler.blocks.every((next) => onlyLogs(next, handler)) && chainedTo(chained, fn) === undefined;
 }
 
 /** Whether a function may return normally after it has caught an error. */
-export const mayEndErrors = ({ names, blocks }: IrFunction): boolean =>
-  names.has('catch') ||
-  [
-    ...reachableFrom(
-      blocks.flatMap(({ handler }) => handler ?? []),
-      successorsWithHandlerOf,
-    ),
-  ].some(({ terminator }) => terminator.op === 'return');
+export function mayEndErrors({ names, blocks }: IrFunction): boolean {
+  if (names.has('catch')) return true;
+  const handlers = blocks.flatMap(({ handler }) => handler ?? []);
+  const afterCatch = [...reachableFrom(handlers, successorsWithHandlerOf)];
+  return afterCatch.some(({ terminator }) => terminator.op === 'return');
+}

@@ -18,12 +18,16 @@ import { savedKeyOf } from './saved-lines.js';
 
 const isLeftOpen = ({ kind, detail }: CheckReport): boolean => kind === 'left-open' && detail === 'throws';
 
+/** The list of names in `import { publish } from` and `const { publish } = require`. */
+const IMPORTED_NAMES = /\{[^{}]*\}\s*(?:from|=\s*require)/g;
+
 /** Whether each importer calls a function, and none passes it on, as in `subscribe('orders', publish)`. */
 function isOnlyCalled(name: string, { file, root }: ExaminedFile): boolean {
   if (root === undefined || !/^\w+$/.test(name) || isInPublishedPackage(file, root)) return false;
   return workspaceImportersOf(file, root).every((importer) => {
-    const code = readSource(importer)?.replace(/\{[^{}]*\}\s*(?:from|=\s*require)/g, '') ?? '';
-    return code.includes(`${name}(`) && !new RegExp(`\\b${name}\\b(?![('".])`).test(code);
+    const code = readSource(importer)?.replace(IMPORTED_NAMES, '') ?? '';
+    const mentionWithoutCall = new RegExp(`\\b${name}\\b(?![('".])`);
+    return code.includes(`${name}(`) && !mentionWithoutCall.test(code);
   });
 }
 
@@ -32,20 +36,27 @@ export function withoutTransactionsEndedByCallers(run: Run, linted: ExaminedFile
   const { footprints, isComplete } = importersOf(linted, new Map());
   const imported = footprints.flatMap(({ failures }) => failures);
   const { functions } = run.project.linted;
+  const nameOf = ({ entry }: FailureFate): string => functions.find(({ at }) => at === entry)?.name ?? '';
 
   function isEnded(report: CheckReport): boolean {
     const commits = commitLinesOf(report, run);
     const saved = commits.map((commit) => savedKeyOf(linted, commit));
-    const own = footprintOf(run).failures.filter((one) => one.commits.some((key) => commits.includes(key)));
-    const callers = imported.filter((one) => one.commits.some((key) => saved.includes(key)));
-    const nameOf = ({ entry }: FailureFate): string => functions.find(({ at }) => at === entry)?.name ?? '';
-    if (callers.length === 0 || !callers.every((one) => one.isEnded)) return false;
+    const inFile = footprintOf(run).failures.filter((failure) =>
+      failure.commits.some((key) => commits.includes(key)),
+    );
+    const inCallers = imported.filter((failure) => failure.commits.some((key) => saved.includes(key)));
+    if (inCallers.length === 0 || !inCallers.every((failure) => failure.isEnded)) return false;
+
     // A function that exits after a failed send shows nothing about what its callers do after other errors.
     const isOutermost = ({ entry }: FailureFate): boolean =>
-      !callers.some(({ executed }) => executed.includes(lineKeyOf(entry)));
-    if (callers.some((one) => one.isLeftOpen && isOutermost(one))) return false;
-    return own.every((one) => one.isEnded || (one.hasUnknownCallers && isOnlyCalled(nameOf(one), linted)));
+      !inCallers.some(({ executed }) => executed.includes(lineKeyOf(entry)));
+    if (inCallers.some((failure) => failure.isLeftOpen && isOutermost(failure))) return false;
+
+    const isLeftToImporters = (failure: FailureFate): boolean =>
+      failure.hasUnknownCallers && isOnlyCalled(nameOf(failure), linted);
+    return inFile.every((failure) => failure.isEnded || isLeftToImporters(failure));
   }
 
-  return { ...run, reports: run.reports.filter((one) => !(isComplete && isLeftOpen(one) && isEnded(one))) };
+  const isWithdrawn = (report: CheckReport): boolean => isComplete && isLeftOpen(report) && isEnded(report);
+  return { ...run, reports: run.reports.filter((report) => !isWithdrawn(report)) };
 }

@@ -30,9 +30,9 @@ export interface ExaminedFile extends AnalysisScope {
 export type ExaminedFiles = ReadonlyMap<string, ExaminedFile>;
 
 export interface Importers {
-  /** Those of the importers that are not among the linted files. */
+  /** The footprints of the importers that are not among the linted files. */
   readonly footprints: readonly Footprint[];
-  /** Those of `footprints` whose own lint skips them, so that their findings are never shown. */
+  /** Those of `footprints` whose files the lint skips, so that their findings are never shown. */
   readonly unlinted: readonly Footprint[];
   /** Whether there is one that is neither a test nor only exports the file again. */
   readonly exist: boolean;
@@ -66,26 +66,40 @@ export function importersOf(linted: ExaminedFile, files: ExaminedFiles): Importe
   const found: string[] = [];
   let visited = 0;
 
+  /** Adds the footprint of an importer. Returns false if it has none, or the limit is reached. */
+  function analyse(file: string, isUnlinted: boolean): boolean {
+    if (footprints.length >= MAX_ANALYSED_IMPORTERS) return false;
+    const footprint = savedFootprintOf(file, { ...linted, root });
+    if (!footprint) return false;
+
+    footprints.push(footprint);
+    if (isUnlinted) unlinted.push(footprint);
+    return true;
+  }
+
+  function visit(file: string, passesThroughSkipped: boolean): 'found' | 'ignored' | 'cut' {
+    if (seen.has(file)) return 'ignored';
+    seen.add(file);
+    const known = files.get(file);
+    if (!known && ++visited > MAX_VISITED_IMPORTERS) return 'cut';
+
+    const reason = known?.analysis ? undefined : linted.skipReasonOf(file);
+    // Without a client among the dependencies, no caller is selected, although it imports the file.
+    const isSkipped = reason !== undefined && reason !== 'no-client-dependency';
+    if (NOT_APPLICATION_CODE.includes(reason) || (isSkipped && !passesThroughSkipped)) return 'ignored';
+
+    found.push(file);
+    if (isSkipped || known?.analysis) return 'found';
+    return analyse(file, reason !== undefined) ? 'found' : 'cut';
+  }
+
   /** Returns false if the search is cut. */
   function search(start: readonly string[], passesThroughSkipped: boolean): boolean {
     const pending = new Set(start);
     for (const file of pending) {
-      if (seen.has(file)) continue;
-      seen.add(file);
-      const known = files.get(file);
-      if (!known && ++visited > MAX_VISITED_IMPORTERS) return false;
-      const reason = known?.analysis ? undefined : linted.skipReasonOf(file);
-      // Without a client among the dependencies, no caller is selected, although it imports the file.
-      const isSkipped = reason !== undefined && reason !== 'no-client-dependency';
-      if (NOT_APPLICATION_CODE.includes(reason) || (isSkipped && !passesThroughSkipped)) continue;
-      found.push(file);
-      if (!isSkipped && !known?.analysis) {
-        const footprint =
-          footprints.length < MAX_ANALYSED_IMPORTERS && savedFootprintOf(file, { ...linted, root });
-        if (!footprint) return false;
-        footprints.push(footprint);
-        if (reason) unlinted.push(footprint);
-      }
+      const outcome = visit(file, passesThroughSkipped);
+      if (outcome === 'cut') return false;
+      if (outcome === 'ignored') continue;
       for (const importer of workspaceImportersOf(file, root)) pending.add(importer);
     }
     return true;
@@ -95,12 +109,13 @@ export function importersOf(linted: ExaminedFile, files: ExaminedFiles): Importe
   if (!isIndexed(linted.file, root) || !search(direct, true)) {
     return { footprints, unlinted, exist: true, isComplete: false };
   }
-  const isReached = [
-    ...footprints,
-    ...found.flatMap((file) => files.get(file)?.analysis?.footprint ?? []),
-  ].some(({ begins }) => begins.some(({ calls }) => calls.some(({ at }) => at.file === linted.file)));
-  const injectors = direct.filter((file) => found.includes(file) && !isBarrel(file));
+
+  const all = [...footprints, ...found.flatMap((file) => files.get(file)?.analysis?.footprint ?? [])];
+  const isReached = all.some(({ begins }) =>
+    begins.some(({ calls }) => calls.some(({ at }) => at.file === linted.file)),
+  );
   const exist = found.some((file) => !isBarrel(file));
+  const injectors = direct.filter((file) => found.includes(file) && !isBarrel(file));
   const neighbours = injectors
     .flatMap((file) => importedFiles(file, root))
     .filter((file) => isOwnPath(file, root));

@@ -28,7 +28,7 @@ export function spelledName(expression: TSESTree.Node): string {
  * its callback.
  */
 function methodsAround(source: Source, call: TSESTree.CallExpression, receiver: TSESTree.Node): string[] {
-  const parameters = call.arguments.flatMap((one) => (isFunction(one) ? one.params.slice(0, 1) : []));
+  const parameters = call.arguments.flatMap((arg) => (isFunction(arg) ? arg.params.slice(0, 1) : []));
   const textOf = (node: TSESTree.Node): string =>
     node.type === T.Identifier ? node.name : source.getText(unwrapped(node));
   const holders = [receiver, assigneeOf(call) ?? receiver, ...parameters].map(textOf);
@@ -43,16 +43,17 @@ function methodsAround(source: Source, call: TSESTree.CallExpression, receiver: 
 export function looksLikeBegin(source: Source, call: TSESTree.CallExpression): boolean {
   const method = calledMethod(call);
   if (!method || !BEGINS.includes(method.name)) return false;
-  const specifier = importedFrom(source, method.receiver);
   const methods = methodsAround(source, call, method.receiver);
+  if (methods.some((name) => DATABASE_METHODS.includes(name))) return false;
+  if (methods.some((name) => SENDS.includes(name))) return true;
+
+  const specifier = importedFrom(source, method.receiver);
+  if (specifier !== undefined && !specifier.startsWith('.') && mentionsKafka(specifier)) return true;
+
   // A client's `transaction()` takes no arguments. A database's takes its work as a callback, and so may a
   // wrapper's.
   const hasWork = method.name === 'transaction' && call.arguments.length > 0;
-  const isNamedSo =
-    (specifier !== undefined && !specifier.startsWith('.') && mentionsKafka(specifier)) ||
-    (!hasWork && looksLikeProducer(spelledName(method.receiver)));
-  const isDatabase = methods.some((name) => DATABASE_METHODS.includes(name));
-  return !isDatabase && (isNamedSo || methods.some((name) => SENDS.includes(name)));
+  return !hasWork && looksLikeProducer(spelledName(method.receiver));
 }
 
 /**

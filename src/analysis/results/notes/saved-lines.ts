@@ -12,7 +12,8 @@ export function savedLineOf(file: string, source: Source, line: number): number 
   const wanted = source.lines[line - 1]?.trim();
   const placesIn = (lines: readonly string[]): number[] =>
     lines.flatMap((text, index) => (text.trim() === wanted ? index + 1 : []));
-  const [now, saved] = [placesIn(source.lines), placesIn(readSource(file)?.split(/\r\n|[\r\n]/) ?? [])];
+  const now = placesIn(source.lines);
+  const saved = placesIn(readSource(file)?.split(/\r\n|[\r\n]/) ?? []);
   return now.length === saved.length ? saved[now.indexOf(line)] : undefined;
 }
 

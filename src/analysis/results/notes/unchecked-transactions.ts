@@ -7,7 +7,7 @@ import { isInstalledFor } from '../../project/installed/installed-paths.js';
 import { hasClientDependency } from '../../project/resolution/packages.js';
 import { projectRootOf } from '../../project/resolution/project-root.js';
 import { resolveSpecifier } from '../../project/resolution/resolver.js';
-import type { FailureFate, Escape, Footprint } from '../../result.js';
+import type { Begin, FailureFate, Escape, Footprint } from '../../result.js';
 import { lineKeyOf, locationKey } from '../line-key.js';
 import {
   footprintsOf,
@@ -70,14 +70,42 @@ function causeOfEscape(
 ): Cause {
   if (losesError) return UNKNOWN_CALLBACK;
   if (wrapped) {
-    const own = commits.filter(({ entry }) => lineKeyOf(entry) === lineKeyOf(wrapped));
-    return unknownWrapper(own.length > 0 && !own.some(({ keeping }) => keeping));
+    const ofWrapped = commits.filter(({ entry }) => lineKeyOf(entry) === lineKeyOf(wrapped));
+    return unknownWrapper(ofWrapped.length > 0 && !ofWrapped.some(({ keeping }) => keeping));
   }
   const target =
     specifier === undefined ? undefined : resolveSpecifier(specifier, linted.file, projectRootFor(linted));
   return specifier !== undefined && target && isMissing(target)
     ? unresolvedImport('The transaction is not checked past this call into', specifier, target)
     : unknownWork(callee, specifier);
+}
+
+/** The lines of the begins after which some path reaches one of these operations. */
+function linesReaching(begins: readonly Begin[], wanted: readonly Operation[]): Set<string | undefined> {
+  const reaching = begins.filter(({ operations }) =>
+    wanted.some((operation) => operations.includes(operation)),
+  );
+  return new Set(reaching.map(({ at }) => lineKeyOf(at)));
+}
+
+/** The result for a begin whose work was not seen. Undefined if one of its escapes is listed instead. */
+function lostTransactionAt(
+  { at, entry, calls, isDiscarded }: Begin,
+  escaped: readonly Escape[],
+  files: ExaminedFiles,
+): UncheckedTransaction | undefined {
+  // A begin in a package is listed at the project's last call on the way there.
+  const caller = calls.findLast((call) => files.has(call.at.file))?.at;
+  if (caller && isInstalledFor(caller.file, at.file)) {
+    if (escaped.some((escape) => files.has(escape.at.file))) return undefined;
+    return { at: caller, cause: lostInPackage(at.file) };
+  }
+
+  // `valid-transaction-call` reports a discarded transaction.
+  const linted = files.get(at.file);
+  if (!linted || escaped.length > 0 || isDiscarded) return undefined;
+  const name = files.get(entry.file)?.name ?? relativePath(entry.file, linted.cwd);
+  return { at, cause: lostTransaction(`${name}:${entry.line}`) };
 }
 
 /**
@@ -95,49 +123,41 @@ function unfollowedWork(
   const commits = footprints
     .flatMap((footprint) => footprint.failures)
     .filter(({ operation }) => operation === 'commit');
+  const beginsTransaction = (fn: Location): boolean =>
+    begins.some(({ entry }) => locationKey(entry) === locationKey(fn));
   const escapes = footprints
     .flatMap((footprint) => footprint.escapes)
-    .filter(
-      ({ at, wrapped }) =>
-        !isFollowed(at) &&
-        (!wrapped || begins.some(({ entry }) => locationKey(entry) === locationKey(wrapped))),
-    );
-  const linesWith = (...wanted: Operation[]): Set<string | undefined> =>
-    new Set(
-      begins.flatMap(({ at, operations }) =>
-        wanted.some((operation) => operations.includes(operation)) ? lineKeyOf(at) : [],
-      ),
-    );
-  const working = linesWith('send', 'sendOffsets').add(undefined);
-  const ending = linesWith('commit', 'abort');
-  const unknown = escapes.filter(
-    ({ at, begin, specifier, isPassed, isFromCaller }) =>
-      (isPassed ||
-        (!working.has(begin) && !escapes.some((other) => other.isPassed && other.begin === begin))) &&
-      (!isFromCaller || specifier !== undefined || hasCallers(at.file)),
-  );
+    .filter(({ at, wrapped }) => !isFollowed(at) && (!wrapped || beginsTransaction(wrapped)));
+
+  // An escape whose begin was not seen counts as one from a transaction with sends.
+  const working = linesReaching(begins, ['send', 'sendOffsets']).add(undefined);
+  const ending = linesReaching(begins, ['commit', 'abort']);
+
+  /** Unknown code that does not get the transaction is suspected only if nothing else can do its sends. */
+  function mayDoWork({ begin, isPassed }: Escape): boolean {
+    if (isPassed) return true;
+    return !working.has(begin) && !escapes.some((other) => other.isPassed && other.begin === begin);
+  }
+  const isFromLibraryUser = ({ at, specifier, isFromCaller }: Escape): boolean =>
+    isFromCaller && specifier === undefined && !hasCallers(at.file);
+
+  const unknown = escapes.filter((escape) => mayDoWork(escape) && !isFromLibraryUser(escape));
   const found = unknown.flatMap((escape): UncheckedTransaction[] => {
     const { at, specifier } = escape;
     const linted = files.get(at.file);
     return linted ? [{ at, specifier, cause: causeOfEscape(escape, linted, commits) }] : [];
   });
+
   const lost: Location[] = [];
-  for (const { at, entry, calls, isDiscarded } of begins) {
-    const line = lineKeyOf(at);
-    const escaped = unknown.filter(({ begin }) => begin === line);
+  for (const begin of begins) {
+    const line = lineKeyOf(begin.at);
+    const escaped = unknown.filter((escape) => escape.begin === line);
     const isSeen = working.has(line) || (ending.has(line) && escaped.length === 0);
     if (isSeen && !escaped.some(({ losesError }) => losesError)) continue;
-    lost.push(...calls.map((call) => call.at));
-    const caller = calls.findLast((call) => files.has(call.at.file))?.at;
-    const linted = files.get(at.file);
-    if (caller && isInstalledFor(caller.file, at.file)) {
-      if (!escaped.some((escape) => files.has(escape.at.file))) {
-        found.push({ at: caller, cause: lostInPackage(at.file) });
-      }
-    } else if (linted && escaped.length === 0 && !isDiscarded) {
-      const name = files.get(entry.file)?.name ?? relativePath(entry.file, linted.cwd);
-      found.push({ at, cause: lostTransaction(`${name}:${entry.line}`) });
-    }
+
+    lost.push(...begin.calls.map((call) => call.at));
+    const unchecked = lostTransactionAt(begin, escaped, files);
+    if (unchecked) found.push(unchecked);
   }
   return { found, lost };
 }
@@ -166,9 +186,14 @@ export function uncheckedTransactionsIn(
     const { found, lost } = unfollowedWork(files, footprints, isFollowed, (file) => searchOf(file).exist);
     return { found: [...untraced.filter(({ at }) => !isFollowed(at)), ...found], lost };
   };
-  const own = footprintsOf(files);
-  const first = resultWith(own);
+
+  const examined = footprintsOf(files);
+  const first = resultWith(examined);
   const more = new Set(first.found.flatMap(({ at }) => searchOf(at.file).footprints));
-  const { found, lost } = more.size > 0 ? resultWith([...own, ...more]) : first;
-  return { found: found.map((one) => ({ ...one, isConfirmed: searchOf(one.at.file).isComplete })), lost };
+  const { found, lost } = more.size > 0 ? resultWith([...examined, ...more]) : first;
+  const confirmed = found.map((transaction) => ({
+    ...transaction,
+    isConfirmed: searchOf(transaction.at.file).isComplete,
+  }));
+  return { found: confirmed, lost };
 }

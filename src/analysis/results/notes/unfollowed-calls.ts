@@ -19,6 +19,7 @@ import { dependenciesIn, manifestIn, packageFolderOf } from '../../project/resol
 import { mayBeImported } from '../../project/package-index.js';
 import { resolveSpecifier } from '../../project/resolution/resolver.js';
 import { dependenciesOf } from '../../selection/transaction-files.js';
+import { appendTo } from '../../../support/multimap.js';
 import { reachableFrom } from '../../../support/work-list.js';
 import { locationKey } from '../line-key.js';
 import { isCommonName } from '../../selection/common-names.js';
@@ -49,6 +50,16 @@ export const modulePathOf = (path: string): string =>
   path.replaceAll('\\', '/').replace(/(?:\/index)?(?:\.[cm]?[jt]sx?)?$/, '');
 
 const lettersOf = (text: string): string => text.toLowerCase().replace(/[^a-z]/g, '');
+
+/** A name such as `create`, as opposed to `publishOrder`. */
+const isSingleWord = (name: string): boolean => !/[A-Z]/.test(name);
+
+/** How much of the text before a method's name is searched for its receiver. */
+const RECEIVER_CHARACTERS = 120;
+const RECEIVER_WORDS = 4;
+
+/** A name that is called or declared: `publish(`, `publish<`, `publish =` or `publish:`. */
+const CALLED_OR_DECLARED_NAME = /(?<![\w$])[\w$]+(?=\s*[(<=:])/g;
 
 /**
  * Whether a receiver such as `orders`, `get(OrderService)` or `resolve('orderService')` is named after a
@@ -90,14 +101,15 @@ function pointsTo(source: Source, call: TSESTree.CallExpression, file: string, t
  */
 function mayPointTo(text: string, offset: number, target: string): boolean {
   if (text[offset - 1] !== '.') return text.includes(`/${parse(modulePathOf(target)).base}`);
-  const words = text.slice(Math.max(0, offset - 120), offset).match(/[\w$-]+/g) ?? [];
-  return words.slice(-4).some((word) => /[Bb]us$/.test(word) || spellsFile(word, target));
+  const words = text.slice(Math.max(0, offset - RECEIVER_CHARACTERS), offset).match(/[\w$-]+/g) ?? [];
+  return words.slice(-RECEIVER_WORDS).some((word) => /[Bb]us$/.test(word) || spellsFile(word, target));
 }
 
 /** Whether a file is in the package of another, or in one that depends on it. */
 function mayUsePackageOf(file: string, other: string): boolean {
   const folderOf = (path: string): string => packageFolderOf(dirname(path), parse(path).root);
-  const [user, owner] = [folderOf(file), folderOf(other)];
+  const user = folderOf(file);
+  const owner = folderOf(other);
   return user === owner || dependenciesIn(user).has(String(manifestIn(owner)?.['name']));
 }
 
@@ -117,12 +129,13 @@ function mayProvide(specifier: string | undefined, file: string, target: string,
   );
 }
 
+/** The name of a function, or of the member or variable that it is assigned to. */
 function declaredName(node: TSESTree.Node): string | undefined {
   if (!isFunction(node)) return undefined;
+  if (node.id) return lastNameOf(node.id);
   const { parent } = node;
-  const id =
-    node.id ?? ('key' in parent ? parent.key : parent.type === T.VariableDeclarator ? parent.id : undefined);
-  return id && lastNameOf(id);
+  if ('key' in parent) return lastNameOf(parent.key);
+  return parent.type === T.VariableDeclarator ? lastNameOf(parent.id) : undefined;
 }
 
 type Files = ReadonlyMap<string, SearchedFile>;
@@ -146,6 +159,7 @@ function targetsOf(files: Files, begins: readonly Begin[]): Target[] {
 
 /** The names that may also mean another function: a library's, or a single word that is used elsewhere. */
 function ambiguousNamesOf(files: Files, begins: readonly Begin[], targets: readonly Target[]): string[] {
+  // The functions that an entry point calls on its way to a begin.
   const called = new Set(
     begins.flatMap(({ calls }) => calls.flatMap(({ caller }) => (caller === calls[0]?.caller ? [] : caller))),
   );
@@ -153,13 +167,51 @@ function ambiguousNamesOf(files: Files, begins: readonly Begin[], targets: reado
     targets.some(
       ({ at, caller }) => caller === name && isCommonName(name, at.file, files.get(at.file)?.root ?? ''),
     );
-  return targets
-    .flatMap(({ caller }) => caller ?? [])
-    .filter(
-      (name) =>
-        LIBRARY_METHODS.test(name) ||
-        (!/[A-Z]/.test(name) && (called.has(name) || looksLikeLogLevel(name) || isCommon(name))),
-    );
+  const isAmbiguous = (name: string): boolean => {
+    if (LIBRARY_METHODS.test(name)) return true;
+    return isSingleWord(name) && (called.has(name) || looksLikeLogLevel(name) || isCommon(name));
+  };
+  return targets.flatMap(({ caller }) => caller ?? []).filter(isAmbiguous);
+}
+
+/** A call that may be unfollowed. If it is not certain, it counts only if its name is not ambiguous. */
+type Candidate = UnfollowedCall & { readonly isCertain: boolean };
+
+interface ParsedFile {
+  readonly file: string;
+  readonly root: string;
+  readonly source: Source;
+}
+
+/** @param namesakes - The places where a function with the call's name leads to a begin. */
+function candidateAt(
+  call: TSESTree.CallExpression,
+  namesakes: readonly Location[],
+  { file, root, source }: ParsedFile,
+): Candidate | undefined {
+  const name = spelledName(call);
+  const at = { file, line: call.loc.start.line };
+  const { receiver } = calledMethod(call) ?? {};
+  if (receiver && TRANSACTIONAL_SEND.test(`${spelledName(receiver)}.${name}(`)) {
+    return { at, name, target: undefined, isCertain: true };
+  }
+
+  const related = namesakes.filter(
+    (target) =>
+      mayUsePackageOf(file, target.file) && mayProvide(importedFrom(source, call), file, target.file, root),
+  );
+  const named = related.find((target) => pointsTo(source, call, file, target.file));
+  if (named) return { at, name, target: named, isCertain: true };
+
+  // An imported function is known to be another one.
+  if (!receiver && importedFrom(source, call) !== undefined) return undefined;
+  // The `poll()` of a consumer is the client's.
+  if (receiver && looksLikeOtherClient(spelledName(receiver))) return undefined;
+  // `queue.poll()` is not the `poll()` of a file that nothing imports.
+  const isCoincidence = (target: Location): boolean =>
+    isSingleWord(name) && !mayBeImported(target.file, root);
+  const guessed = related.find((target) => target.file !== file && !isCoincidence(target));
+  return guessed && { at, name, target: guessed, isCertain: false };
 }
 
 /**
@@ -172,60 +224,54 @@ export function unfollowedCalls(
   followed: ReadonlySet<string>,
 ): UnfollowedCall[] {
   const targets = targetsOf(files, begins);
-  const names = new Set(targets.flatMap(({ caller }) => caller ?? []));
+  const placesByName = new Map<string, Location[]>();
+  for (const { at, caller } of targets) {
+    if (caller !== undefined) appendTo(placesByName, caller, at);
+  }
   // The search below adds each name that another file declares too.
   const ambiguous = new Set(ambiguousNamesOf(files, begins, targets));
-  const found: (UnfollowedCall & { readonly isCertain: boolean })[] = [];
+  const candidates: Candidate[] = [];
   /** A file that is seen to call a function makes its other calls of it on paths that were not explored. */
   const traced = new Set<string>();
-  for (const [file, searched] of files) {
-    const { text, root } = searched;
-    // Parsing is slow, so the text is searched first.
-    const mayHaveCall =
-      TRANSACTIONAL_SEND.test(text) ||
-      [...text.matchAll(/(?<![\w$])[\w$]+(?=\s*[(<=:])/g)].some(({ 0: name, index }) => {
-        if (!names.has(name)) return false;
-        const own = targets.flatMap(({ at, caller }) => (caller === name ? at.file : []));
-        return (
-          !ambiguous.has(name) || own.some((target) => target === file || mayPointTo(text, index, target))
-        );
-      });
-    const sourceCode = mayHaveCall ? searched.parse() : undefined;
-    if (!sourceCode) continue;
-    walk(sourceCode.ast, sourceCode.visitorKeys, (node) => {
-      const name = node.type === T.CallExpression ? spelledName(node) : (declaredName(node) ?? '');
-      const namesakes = names.has(name)
-        ? targets.flatMap(({ at, caller }) => (caller === name ? at : []))
-        : [];
-      if (isFunction(node) && !namesakes.some((at) => at.file === file)) ambiguous.add(name);
-      if (node.type !== T.CallExpression) return;
-      if (followed.has(locationKey({ file, start: node.range[0], end: node.range[1] }))) {
-        if (namesakes.length > 0) traced.add(`${file} ${name}`);
-        return;
-      }
-      const at = { file, line: node.loc.start.line };
-      const { receiver } = calledMethod(node) ?? {};
-      const related = namesakes.filter(
-        (target) =>
-          mayUsePackageOf(file, target.file) &&
-          mayProvide(importedFrom(sourceCode, node), file, target.file, root),
-      );
-      // `queue.poll()` is not the `poll()` of a file that nothing imports, and a consumer's is the client's.
-      const isCoincidence = (target: Location): boolean =>
-        (receiver !== undefined && looksLikeOtherClient(spelledName(receiver))) ||
-        (!/[A-Z]/.test(name) && !mayBeImported(target.file, root));
-      const others = related.filter((target) => target.file !== file && !isCoincidence(target));
-      const named = related.find((target) => pointsTo(sourceCode, node, file, target.file));
-      // An imported function is known to be another one.
-      const isUnresolved = receiver !== undefined || importedFrom(sourceCode, node) === undefined;
-      if (receiver && TRANSACTIONAL_SEND.test(`${spelledName(receiver)}.${name}(`)) {
-        found.push({ at, name, target: undefined, isCertain: true });
-      } else if (named ?? (isUnresolved && others[0])) {
-        found.push({ at, name, target: named ?? others[0], isCertain: named !== undefined });
-      }
+
+  /** Parsing is slow, so the text is searched first. */
+  function mayHaveCall(file: string, text: string): boolean {
+    if (TRANSACTIONAL_SEND.test(text)) return true;
+    return [...text.matchAll(CALLED_OR_DECLARED_NAME)].some(({ 0: name, index }) => {
+      const namesakes = placesByName.get(name);
+      if (!namesakes) return false;
+      if (!ambiguous.has(name)) return true;
+      return namesakes.some((target) => target.file === file || mayPointTo(text, index, target.file));
     });
   }
-  return found.filter(
+
+  function noteDeclaration(name: string, file: string): void {
+    const isTarget = placesByName.get(name)?.some((at) => at.file === file);
+    if (!isTarget) ambiguous.add(name);
+  }
+
+  function noteCall(call: TSESTree.CallExpression, parsed: ParsedFile): void {
+    const { file } = parsed;
+    const name = spelledName(call);
+    const namesakes = placesByName.get(name) ?? [];
+    if (followed.has(locationKey({ file, start: call.range[0], end: call.range[1] }))) {
+      if (namesakes.length > 0) traced.add(`${file} ${name}`);
+      return;
+    }
+    const candidate = candidateAt(call, namesakes, parsed);
+    if (candidate) candidates.push(candidate);
+  }
+
+  for (const [file, searched] of files) {
+    const source = mayHaveCall(file, searched.text) ? searched.parse() : undefined;
+    if (!source) continue;
+    walk(source.ast, source.visitorKeys, (node) => {
+      if (isFunction(node)) noteDeclaration(declaredName(node) ?? '', file);
+      else if (node.type === T.CallExpression) noteCall(node, { file, root: searched.root, source });
+    });
+  }
+
+  return candidates.filter(
     ({ at, name, isCertain }) => (isCertain || !ambiguous.has(name)) && !traced.has(`${at.file} ${name}`),
   );
 }

@@ -28,12 +28,8 @@ export function untracedBegins(
     const method = calledMethod(call);
     if (call.type !== T.CallExpression || !method) return;
     const callees = analysis?.calleesAt(call) ?? [];
-    if (
-      analysis?.operationsAt(call).size ||
-      callees.some(({ kind }) => kind === 'function' || kind === 'client')
-    ) {
-      return;
-    }
+    const isFollowed = callees.some(({ kind }) => kind === 'function' || kind === 'client');
+    if (isFollowed || analysis?.operationsAt(call).size) return;
     if (looksLikeBegin(source, call)) found.push({ call, specifier: importedFrom(source, method.receiver) });
   });
   return found;
