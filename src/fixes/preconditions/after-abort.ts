@@ -27,6 +27,7 @@ import { doesOnly, mayDo, onlyRecords, PASSIVE } from '../effects.js';
 import { mentionsRollback } from './prose.js';
 
 const RESPONSE_METHOD = /^(?:status|sendStatus|code|writeHead|send|json|end)$/;
+const HTTP_STATUS = /^[2-5]\d\d$/;
 
 /** The statements that follow an abort in its handler or its helper. */
 export function restAfter(abort: TSESTree.Node): StatementList {
@@ -39,7 +40,10 @@ export function isResponse(source: Source, statement: TSESTree.Node, error: stri
   const expression = statement.type === T.ExpressionStatement ? statement.expression : statement;
   const call = unwrapped(expression.type === T.AwaitExpression ? expression.argument : expression);
   if (call.type !== T.CallExpression || call.arguments.some(isFunction)) return false;
-  if (isParameter(source, call.callee)) return call.arguments.some((one) => lastNameOf(one) === error);
+  if (isParameter(source, call.callee)) {
+    return call.arguments.some((argument) => lastNameOf(argument) === error);
+  }
+
   let receiver: TSESTree.Node = call;
   for (let method = calledMethod(call); method; method = calledMethod(receiver)) {
     if (!RESPONSE_METHOD.test(method.name)) return false;
@@ -53,7 +57,7 @@ export function isCertainResponse(source: Source, statement: TSESTree.Node, erro
   const showsResponse = (node: TSESTree.Node): boolean =>
     node.type === T.CallExpression
       ? isParameter(source, node.callee)
-      : node.type === T.Literal && /^[2-5]\d\d$/.test(node.raw);
+      : node.type === T.Literal && HTTP_STATUS.test(node.raw);
   return isResponse(source, statement, error) && nodesIn(source, statement).some(showsResponse);
 }
 
@@ -72,7 +76,9 @@ function suitsFailedCommit(context: FixContext, statements: StatementList, error
         [statement.consequent, statement.alternate].every((branch) => !branch || bodyOf(branch).every(suits))
       );
     }
+    // The next iteration may send the records again.
     if (statement.type === T.ContinueStatement) return false;
+
     const hasError = namesIn(sourceCode, statement).has(error);
     // `throw new RetryLater()` may make the caller resend the records. Only a throw that includes the caught
     // error is accepted.
@@ -123,13 +129,14 @@ export function canBeGuarded(context: FixContext, abort: TSESTree.Node): boolean
   const handler = enclosingCatch(abort);
   const error = handler?.param?.type === T.Identifier ? handler.param.name : undefined;
   const rest = restAfter(abort);
-  const followsCommit =
+  const mayFollowCommit =
     handler &&
     reaches(context, handler.parent.block, (node) => context.analysis.operationsAt(node).has('commit')) &&
-    !statementsBefore(abort, handler.range[0]).some((one) =>
-      namesIn(context.sourceCode, one).has('isActive'),
+    !statementsBefore(abort, handler.range[0]).some((statement) =>
+      namesIn(context.sourceCode, statement).has('isActive'),
     );
-  return followsCommit
-    ? !mentionsRollback(context.sourceCode, rest) && suitsFailedCommit(context, rest, error)
-    : !exitsOf(rest).some(isJump);
+  if (!mayFollowCommit) return !exitsOf(rest).some(isJump);
+
+  // The commit may have succeeded, so the rest must not act as if the transaction had been aborted.
+  return !mentionsRollback(context.sourceCode, rest) && suitsFailedCommit(context, rest, error);
 }

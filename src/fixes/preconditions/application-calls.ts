@@ -36,9 +36,10 @@ function isLibraryMethod({ analysis, sourceCode }: FixContext, call: TSESTree.Ca
   const receiver = calledMethod(call)?.receiver;
   if (!receiver) return false;
   const specifier = importedFrom(sourceCode, receiver);
-  return specifier === undefined
-    ? globalPathOf(sourceCode, receiver) !== undefined
-    : /^@?\w/.test(specifier) && analysis.fileOf(specifier) === undefined;
+  if (specifier === undefined) return globalPathOf(sourceCode, receiver) !== undefined;
+
+  const isPackageName = /^@?\w/.test(specifier);
+  return isPackageName && analysis.fileOf(specifier) === undefined;
 }
 
 function isApplicationCall(context: FixContext, call: TSESTree.CallExpression): boolean {

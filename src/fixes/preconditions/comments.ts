@@ -36,5 +36,5 @@ export const orphansComment = (source: Source, change: Change): boolean =>
       !isKept(node, change) &&
       source
         .getCommentsBefore(node)
-        .some((one) => isFirstOnLine(source, one.range[0]) && isKept(one, change)),
+        .some((comment) => isFirstOnLine(source, comment.range[0]) && isKept(comment, change)),
   );

@@ -1,3 +1,4 @@
+/* Recognises the functions that a consumer calls with its records. */
 import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
 import { referencesTo } from '../../support/syntax/function-references.js';
 import { isFunction } from '../../support/syntax/node-kinds.js';

@@ -27,6 +27,8 @@ const testsUnexpectedCode = ({ analysis, finding }: FixContext): boolean =>
 function acceptsOtherProducer({ analysis, finding, sourceCode }: FixContext): boolean {
   if (profileOf(finding.client).isJavaPort) return false;
   const receivers = analysis.sources.flatMap(({ node }) => calledMethod(node)?.receiver ?? []).map(unwrapped);
+
+  /** Whether a value may be a parameter, or a field of one. */
   const isGiven = (value: TSESTree.Node): boolean => {
     const node = unwrapped(value);
     if (node.type === T.LogicalExpression) return [node.left, node.right].some(isGiven);
@@ -36,7 +38,7 @@ function acceptsOtherProducer({ analysis, finding, sourceCode }: FixContext): bo
     (node) =>
       node.type === T.AssignmentExpression &&
       isGiven(node.right) &&
-      receivers.some((one) => isSameCode(sourceCode, [one], [node.left])),
+      receivers.some((receiver) => isSameCode(sourceCode, [receiver], [node.left])),
   );
 }
 
@@ -44,9 +46,7 @@ function acceptsOtherProducer({ analysis, finding, sourceCode }: FixContext): bo
 export function safetyOfDeadBranch(context: FixContext): Applicability {
   if (testsUnexpectedCode(context)) return ANY_CODE;
   const { handler, mayBeWrapped } = context.finding;
-  if (mayBeWrapped || acceptsOtherProducer(context)) {
-    return MAY_BE_WRAPPED;
-  }
+  if (mayBeWrapped || acceptsOtherProducer(context)) return MAY_BE_WRAPPED;
   // Unknown code may use the producer too, as in `await work(producer)`, and throw what the test looks for.
   return isHandler(handler) && awaitsUnknownCode(context, attemptOf(handler)) ? OTHER_ERRORS : SAFE;
 }

@@ -17,9 +17,12 @@ import { errorOf } from './handlers.js';
 export function isErrorDiscarded(context: FixContext, origin: TSESTree.Node): boolean {
   const next = nextInChain(origin);
   const isThrown = origin.type === T.ThrowStatement || isAwaited(origin);
-  const handler = next ? rejectionHandlerOf(next) : isThrown ? enclosingTry(origin)?.handler : undefined;
+  const catchClause = isThrown ? enclosingTry(origin)?.handler : undefined;
+  const handler = next ? rejectionHandlerOf(next) : catchClause;
   if (handler && isHandler(handler)) return discardsError(context, handler);
+  // The handler is given by its name, as in `.catch(console.error)`.
   if (handler) return globalPathOf(context.sourceCode, handler)?.startsWith('console.') ?? false;
+
   // An error in a callback of a promise chain rejects that chain.
   const chain = next ?? enclosingFunction(origin)?.parent;
   return chain !== undefined && isChainCall(chain) && isErrorDiscarded(context, chain);
@@ -32,10 +35,13 @@ const isKnownLogCall = (context: FixContext, code: TSESTree.Node): boolean =>
 function discardsError(context: FixContext, handler: Handler): boolean {
   const { sourceCode } = context;
   const error = errorOf(handler);
+  // `catch {` cannot depend on the error, but `catch ({ code })` can.
   if (error?.type !== T.Identifier) return !error;
   return usesOf(sourceCode, error).every((use) =>
     use.parent?.type === T.ThrowStatement
       ? isErrorDiscarded(context, use.parent)
-      : sourceCode.getAncestors(use).some((one) => contains(handler, one) && isKnownLogCall(context, one)),
+      : sourceCode
+          .getAncestors(use)
+          .some((outer) => contains(handler, outer) && isKnownLogCall(context, outer)),
   );
 }

@@ -39,36 +39,49 @@ const SELF_CONTAINED = [
   T.ArrowFunctionExpression,
 ];
 
+/** Methods that return undefined if there is no such element. */
+const LOOK_UP_METHODS = ['find', 'get', 'at'];
+
+/** Whether a name, or each key of a pattern such as `{ topic, message }`, is one that a consumer passes. */
+function hasConsumerFieldName(node: TSESTree.Node): boolean {
+  const names =
+    node.type === T.ObjectPattern ? node.properties.map((part) => ('key' in part ? part.key : part)) : [node];
+  return names.every((name) => GIVEN.test(lastNameOf(name) ?? ''));
+}
+
 /** Whether a value cannot be null or undefined, whatever the input. */
 function isPresent(context: FixContext, expression: TSESTree.Node): boolean {
-  const { sourceCode, finding } = context;
   const node = unwrapped(expression);
-  const names =
-    node.type === T.ObjectPattern ? node.properties.map((one) => ('key' in one ? one.key : one)) : [node];
-  if (finding.isInConsumer && names.every((name) => GIVEN.test(lastNameOf(name) ?? ''))) return true;
+  if (context.finding.isInConsumer && hasConsumerFieldName(node)) return true;
+  // `value ?? fallback` and `value || fallback` are present if the fallback is.
   if (node.type === T.LogicalExpression) return node.operator !== '&&' && isPresent(context, node.right);
   if (node.type === T.CallExpression) {
-    return (
-      node === expression &&
-      !['find', 'get', 'at'].includes(calledMethod(node)?.name ?? '') &&
-      !mayDo(context, node, 'unknown')
-    );
+    // `order?.total()` or `total()!`
+    if (node !== expression) return false;
+    return !LOOK_UP_METHODS.includes(calledMethod(node)?.name ?? '') && !mayDo(context, node, 'unknown');
   }
+
   let base: TSESTree.Node = node;
   while (base.type === T.MemberExpression && !base.computed) base = unwrapped(base.object);
   if (base.type === T.ThisExpression) return true;
-  if (base.type !== T.Identifier) return base === node && hasType(node, SELF_CONTAINED);
-  const variable = variableOf(sourceCode, base);
+  if (base.type === T.Identifier) return isPresentInVariable(context, node, base);
+  return base === node && hasType(node, SELF_CONTAINED);
+}
+
+/** @param node - The variable `base` itself, or one of its fields, as in `base.a.b`. */
+function isPresentInVariable(context: FixContext, node: TSESTree.Node, base: TSESTree.Identifier): boolean {
+  const variable = variableOf(context.sourceCode, base);
   const [definition] = variable?.defs ?? [];
+  // Globals and the constants of the module do not depend on the input.
   if (!variable || !definition) return true;
   if (!enclosingFunction(definition.name) && !isReassigned(variable)) return true;
+  // Any field of another variable may be missing, as in `order.customer`.
+  if (base !== node) return false;
+
   const init = initialiserOf(variable);
-  return (
-    base === node &&
-    (init
-      ? init.range[1] <= node.range[0] && isPresent(context, init)
-      : definition.node.type === T.CatchClause || isConsumerCallback(sourceCode, definition.name.parent))
-  );
+  if (init) return init.range[1] <= node.range[0] && isPresent(context, init);
+  const isCaughtError = definition.node.type === T.CatchClause;
+  return isCaughtError || isConsumerCallback(context.sourceCode, definition.name.parent);
 }
 
 /**
@@ -86,40 +99,51 @@ function isReceiver(context: FixContext, node: TSESTree.Node): boolean {
   );
 }
 
+/** The client refuses a record without a value, so this returns the `text` of `{ value: text }`. */
+function requiredAsRecordValue({ sourceCode }: FixContext, property: TSESTree.Property): TSESTree.Node[] {
+  const { parent, key, value } = property;
+  if (parent.type !== T.ObjectExpression || lastNameOf(key) !== 'value') return [];
+
+  // A value that is only passed on, as in `{ value: message.value }`, does not count.
+  const isPassedOn = lastNameOf(resolved(sourceCode, value)) === 'value' || isParameter(sourceCode, value);
+  return isPassedOn ? [] : [value];
+}
+
 /** The operands that make a node throw if they are null or undefined, such as `a` in `a.b`. */
 function requiredBy(context: FixContext, node: TSESTree.Node): readonly TSESTree.Node[] {
-  if (node.type === T.MemberExpression) {
-    return node.optional || isReceiver(context, node) ? [] : [node.object];
+  switch (node.type) {
+    case T.MemberExpression:
+      return node.optional || isReceiver(context, node) ? [] : [node.object];
+    case T.Property:
+      return requiredAsRecordValue(context, node);
+    case T.ForOfStatement:
+      return [node.right];
+    case T.SpreadElement:
+      // `[...undefined]` throws, but `{ ...undefined }` does not.
+      return node.parent.type === T.ObjectExpression ? [] : [node.argument];
+    case T.ObjectPattern:
+    case T.ArrayPattern:
+      return [node.parent.type === T.VariableDeclarator ? (node.parent.init ?? node) : node];
+    case T.CallExpression:
+    case T.NewExpression: {
+      const global = globalPathOf(context.sourceCode, node.callee);
+      return global === undefined || acceptsMissingArguments(global) ? [] : node.arguments;
+    }
+    default:
+      return [];
   }
-  // The client refuses a record without a value.
-  if (
-    node.type === T.Property &&
-    node.parent.type === T.ObjectExpression &&
-    lastNameOf(node.key) === 'value'
-  ) {
-    return lastNameOf(resolved(context.sourceCode, node.value)) === 'value' ||
-      isParameter(context.sourceCode, node.value)
-      ? []
-      : [node.value];
-  }
-  if (node.type === T.ForOfStatement) return [node.right];
-  if (node.type === T.SpreadElement) return node.parent.type === T.ObjectExpression ? [] : [node.argument];
-  if (node.type === T.ObjectPattern || node.type === T.ArrayPattern) {
-    return [node.parent.type === T.VariableDeclarator ? (node.parent.init ?? node) : node];
-  }
-  if (node.type !== T.CallExpression && node.type !== T.NewExpression) return [];
-  const global = globalPathOf(context.sourceCode, node.callee);
-  return global === undefined || acceptsMissingArguments(global) ? [] : node.arguments;
 }
 
 /** Whether code throws, calls unknown code, or reads a value that may be missing. */
 export const hasOtherFailures = (context: FixContext, code: TSESTree.Node): boolean =>
   mayDo(context, code, 'unknown') ||
-  reaches(context, code, (node, tree) =>
-    node.type === T.ThrowStatement
-      ? !contains(tree, enclosingCatch(node) ?? context.sourceCode.ast)
-      : !requiredBy(context, node).every((one) => isPresent(context, one)),
-  );
+  reaches(context, code, (node, tree) => {
+    // A `throw` in a `catch` of this code only passes on a failure that is judged where it arises.
+    if (node.type === T.ThrowStatement) {
+      return !contains(tree, enclosingCatch(node) ?? context.sourceCode.ast);
+    }
+    return requiredBy(context, node).some((operand) => !isPresent(context, operand));
+  });
 
 /** Whether code awaits a call that the analysis does not follow, such as a callback or a database query. */
 export const awaitsUnknownCode = (context: FixContext, code: TSESTree.Node): boolean =>

@@ -35,8 +35,10 @@ import { explainsSwallowing } from './prose.js';
  * The code whose errors a handler receives: the `try` block, the promise before `.catch`, or the callee that
  * takes an error-first callback.
  */
-export const attemptOf = ({ parent }: Handler): TSESTree.Node =>
-  parent.type === T.TryStatement ? parent.block : parent.type === T.CallExpression ? parent.callee : parent;
+export function attemptOf({ parent }: Handler): TSESTree.Node {
+  if (parent.type === T.TryStatement) return parent.block;
+  return parent.type === T.CallExpression ? parent.callee : parent;
+}
 
 export const errorOf = (handler: Handler): TSESTree.Node | null | undefined =>
   handler.type === T.CatchClause ? handler.param : parametersOf(handler)[0];
@@ -46,7 +48,9 @@ export const alwaysThrows = (block: TSESTree.BlockStatement): boolean =>
 
 /** Whether a call is awaited in a handler or a helper, with no `try` of its own to catch its failure. */
 export function isUnguarded(call: TSESTree.Node): boolean {
-  const [attempt, handler] = [enclosingTry(call), enclosingCatch(call)];
+  const attempt = enclosingTry(call);
+  const handler = enclosingCatch(call);
+  // A `try` around the whole handler is not the call's own.
   const guard = attempt && (!handler || contains(handler, attempt)) ? attempt.handler : undefined;
   return isAwaited(call) && !guard;
 }
@@ -74,8 +78,10 @@ export function safetyOfPropagating(context: FixContext, handler: Handler): Appl
 
 /** The tier of a fix that makes some statements of a handler run for more errors than before. */
 export function safetyOfReaching(context: FixContext, code: readonly TSESTree.Node[]): Applicability {
-  if (code.some((one) => mayDo(context, one, 'exit'))) return NEEDS_RESTART;
-  return code.every((one) => doesOnly(context, one, ...PASSIVE, 'abort', 'close')) ? SAFE : RUNS_RECOVERY;
+  if (code.some((statement) => mayDo(context, statement, 'exit'))) return NEEDS_RESTART;
+  return code.every((statement) => doesOnly(context, statement, ...PASSIVE, 'abort', 'close'))
+    ? SAFE
+    : RUNS_RECOVERY;
 }
 
 /**
@@ -90,6 +96,7 @@ export function passesWorkOn(
   code: TSESTree.Node = handler.body,
 ): boolean {
   const { sourceCode } = context;
+  /** Whether a node is a parameter or a local variable that is declared outside the handler. */
   const isOuterVariable = (node: TSESTree.Node): boolean => {
     const name = variableOf(sourceCode, node)?.defs[0]?.name;
     return name !== undefined && !contains(handler, name) && enclosingFunction(name) !== undefined;
@@ -100,14 +107,17 @@ export function passesWorkOn(
         directOperationsAt(context, call).size > 0 &&
         variableOf(sourceCode, calledMethod(call)?.receiver ?? call) === variableOf(sourceCode, node),
     );
+
   return someNode(code, sourceCode.visitorKeys, (call) => {
     if (call.type !== T.CallExpression) return false;
     const operations = context.analysis.operationsAt(call);
     if (operations.size > 0) return operations.has('send');
+
     // In a branch that no error takes, the analysis has not resolved `producer.disconnect()` either.
     const isSend = /^(?:send|produce)/.test(calledMethod(call)?.name ?? '');
     const isCallersObject = (node: TSESTree.Node): boolean =>
       isOuterVariable(node) && isParameter(sourceCode, node) && (isSend || !isClient(node));
+    // `deadLetters.push(record)`, or `response.end()` on a parameter
     const takesWork =
       call.arguments.some((argument) => someNode(argument, sourceCode.visitorKeys, isOuterVariable)) ||
       someNode(call.callee, sourceCode.visitorKeys, isCallersObject);

@@ -16,17 +16,21 @@ import type { FixContext, Source } from '../candidate.js';
 import { statementsAfter } from '../editing/statements.js';
 import { mayDo } from '../effects.js';
 
+const CREATES_ARRAY = /^(?:Array\.from|Object\.(?:keys|values|entries))$/;
+
 /** Whether a value is an array that its function creates, as `[...buffer]` does, and passes nowhere. */
 function isPrivateArray(source: Source, expression: TSESTree.Node): boolean {
   const value = resolved(source, expression);
   const creator = value.type === T.CallExpression ? globalPathOf(source, value.callee) : undefined;
+  const isNewArray = value.type === T.ArrayExpression || CREATES_ARRAY.test(creator ?? '');
+  if (!isNewArray) return false;
+
   const uses = usesOf(source, unwrapped(expression));
-  return (
-    (value.type === T.ArrayExpression ||
-      /^(?:Array\.from|Object\.(?:keys|values|entries))$/.test(creator ?? '')) &&
-    uses.every((use) => enclosingFunction(use) === enclosingFunction(value)) &&
-    uses.every((use) => contains(expression, use) || use.parent?.type === T.MemberExpression)
+  const isCaptured = uses.some((use) => enclosingFunction(use) !== enclosingFunction(value));
+  const isPassedOn = uses.some(
+    (use) => !contains(expression, use) && use.parent?.type !== T.MemberExpression,
   );
+  return !isCaptured && !isPassedOn;
 }
 
 /**
@@ -48,17 +52,19 @@ export function safetyOfAwait(context: FixContext, node: TSESTree.Node): Applica
   const next = after.find(isAwaitStatement);
   // Without a further `await`, it may be the caller that resets the buffer.
   if (!next && finding.operation === 'send') return INPUT_MAY_CHANGE;
+
+  // The new `await` also delays the loops and `finally` blocks that end before the next one.
   const around = sourceCode
     .getAncestors(node)
-    .filter(
-      (outer) => enclosingFunction(outer) === enclosingFunction(node) && !(next && contains(outer, next)),
-    );
+    .filter((outer) => enclosingFunction(outer) === enclosingFunction(node))
+    .filter((outer) => !next || !contains(outer, next));
   const loops = around.filter(isLoop);
-  const delayed = [
-    ...(next ? after.slice(0, after.indexOf(next) + 1) : after),
-    ...loops,
-    ...around.flatMap((outer) => (outer.type === T.TryStatement ? (outer.finalizer ?? []) : [])),
-  ];
+  const finalizers = around.flatMap((outer) =>
+    outer.type === T.TryStatement ? (outer.finalizer ?? []) : [],
+  );
+  const upToNext = next ? after.slice(0, after.indexOf(next) + 1) : after;
+  const delayed = [...upToNext, ...loops, ...finalizers];
+
   const isStable =
     loops.every((loop) => loop.type === T.ForOfStatement && isPrivateArray(sourceCode, loop.right)) &&
     !delayed.some((code) => mayDo(context, code, 'write', 'assign', 'record', 'unknown'));

@@ -24,9 +24,12 @@ function isArrayType(type: TSESTree.TypeNode | undefined): boolean {
 function isKnownArray(source: Source, expression: TSESTree.Node): boolean {
   const name = variableOf(source, unwrapped(expression))?.identifiers[0];
   if (name?.parent.type === T.RestElement || isArrayType(name?.typeAnnotation?.typeAnnotation)) return true;
+
   const value = resolved(source, expression);
   if (value.type !== T.CallExpression) return value.type === T.ArrayExpression;
   if (ARRAY_FUNCTIONS.test(globalPathOf(source, value.callee) ?? '')) return true;
+
+  // `orders.map(…)` is an array if `orders` is one.
   const method = calledMethod(value);
   return (
     method !== undefined &&

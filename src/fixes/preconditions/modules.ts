@@ -1,3 +1,4 @@
+/* Whether loading a module has an effect, so that a fix must keep loading it even if its import is unused. */
 import { isBuiltin } from 'node:module';
 import { isClientPackage } from '../../clients/packages.js';
 import { LIBRARIES } from '../../analysis/models/libraries/index.js';
@@ -28,7 +29,9 @@ export const isCommonJsExport = (source: Source, statement: TSESTree.Node): bool
  */
 function onlyDeclares(source: Source, mayLoad: (specifier: string, isBare: boolean) => boolean): boolean {
   return nodesIn(source, source.ast).every((node) => {
+    // Code in a function does not run when the module loads.
     if (enclosingFunction(node)) return true;
+    // `import … from 'm'`, `export … from 'm'` or `import('m')`
     if ('source' in node && node.source) {
       const isBare = node.type === T.ImportDeclaration && node.specifiers.length === 0;
       return node.source.type === T.Literal && mayLoad(String(node.source.value), isBare);
@@ -36,6 +39,7 @@ function onlyDeclares(source: Source, mayLoad: (specifier: string, isBare: boole
     if (node.type === T.CallExpression && globalPathOf(source, node.callee) === 'require') {
       return mayLoad(importedFrom(source, node) ?? '', node.parent.type === T.ExpressionStatement);
     }
+    // Only calls that build a constant may run, as in `const CODES = new Set([…])`.
     if ('callee' in node) {
       return ['Set', 'Map', 'Object.freeze'].includes(globalPathOf(source, node.callee) ?? '');
     }

@@ -73,7 +73,10 @@ function isInferredResult(use: TSESTree.Node): boolean {
   return parent?.type === T.ReturnStatement && !enclosingFunction(use)?.returnType;
 }
 
-/** Whether an assignment is deleted, or stays in a handler that no longer leads to the same code. */
+/**
+ * Whether a change keeps an assignment from reaching the later code. It deletes the assignment, or changes
+ * where its handler leads: by a new `throw`, or by removing an `if` in the handler or a loop around it.
+ */
 function isCutOff(source: Source, target: TSESTree.Node, change: Change): boolean {
   if (!isKept(target, change)) return true;
   const handler = enclosingCatch(target);
@@ -86,7 +89,7 @@ function isCutOff(source: Source, target: TSESTree.Node, change: Change): boolea
   );
 }
 
-/** Whether code is in a handler, or gives up after the handler's loop, so that a fix moves it there. */
+/** Whether code is in a handler, or is the final `throw` after its loop, which a fix moves into it. */
 function endsUpIn(source: Source, handler: TSESTree.Node, code: TSESTree.Node): boolean {
   const loop = source.getAncestors(handler).findLast(isLoop);
   const rest = loop ? siblingsAfter(loop) : [];
@@ -94,27 +97,41 @@ function endsUpIn(source: Source, handler: TSESTree.Node, code: TSESTree.Node): 
   return [handler, ...givingUp].some((node) => contains(node, code));
 }
 
+/** What an expression refers to: its variable, or for a field its text, such as `'this.state'`. */
+const referentOf = (source: Source, node: TSESTree.Node): unknown =>
+  node.type === T.MemberExpression ? source.getText(node) : variableOf(source, node);
+
+/** Whether a definition that remains gives its variable a type that includes a lost value. */
+function coversValue(source: Source, remaining: Definition, lostValue: TSESTree.Node | null): boolean {
+  if (hasFixedType(remaining) || !isLiteralLike(remaining.value)) return true;
+  return !!lostValue && !!remaining.value && source.getText(remaining.value) === source.getText(lostValue);
+}
+
+/** Whether a variable or a field loses one of its values, and a remaining use needs the wider type. */
 function narrowsVariable(source: Source, nodes: readonly TSESTree.Node[], change: Change): boolean {
-  const keyOf = (node: TSESTree.Node): unknown =>
-    node.type === T.MemberExpression ? source.getText(node) : variableOf(source, node);
   const definitions = nodes.flatMap((node) => definitionAt(node) ?? []);
-  const lost = definitions.filter(({ target }) => keyOf(target) && isCutOff(source, target, change));
+  const lost = definitions.filter(
+    ({ target }) => referentOf(source, target) && isCutOff(source, target, change),
+  );
+
   return lost.some(({ target, value }) => {
     const isSame = (node: TSESTree.Node): boolean =>
-      node.type === target.type && keyOf(node) === keyOf(target);
-    const others = definitions.filter((other) => isSame(other.target) && !lost.includes(other));
-    const keepsType = (other: Definition): boolean =>
-      hasFixedType(other) ||
-      !isLiteralLike(other.value) ||
-      (!!value && !!other.value && source.getText(other.value) === source.getText(value));
-    if (others.length === 0 || others.some(keepsType)) return false;
-    const isUnassigned = others.every((other) => !other.value);
+      node.type === target.type && referentOf(source, node) === referentOf(source, target);
+    const remaining = definitions.filter((other) => isSame(other.target) && !lost.includes(other));
+    if (remaining.length === 0 || remaining.some((other) => coversValue(source, other, value))) return false;
+
+    // An assignment that stays in its handler still reaches the uses after it there.
     const handler = isKept(target, change) ? enclosingCatch(target) : undefined;
-    return nodes
+    const isStillReached = (use: TSESTree.Node): boolean =>
+      !!handler && use.range[0] > target.range[0] && endsUpIn(source, handler, use);
+    const reads = nodes
       .filter((node) => isSame(node) && isKept(node, change))
-      .filter((use) => !definitions.some((definition) => definition.target === use))
-      .filter((use) => !(handler && use.range[0] > target.range[0] && endsUpIn(source, handler, use)))
-      .some((use) => isUnassigned || needsWideType(use) || isInferredResult(use));
+      .filter((use) => !definitions.some((definition) => definition.target === use));
+
+    const isNeverAssigned = remaining.every((other) => !other.value);
+    return reads
+      .filter((use) => !isStillReached(use))
+      .some((use) => isNeverAssigned || needsWideType(use) || isInferredResult(use));
   });
 }
 

@@ -40,6 +40,7 @@ const alwaysBegins = (context: FixContext, node: TSESTree.Node): boolean =>
  */
 function choosesReceiver(source: Source, send: TSESTree.Node, fn: TSESTree.Node): boolean {
   const receiver = resolved(source, calledMethod(send)?.receiver ?? send);
+  // What the function assigns to the receiver before the send, apart from null and undefined.
   const values = (variableOf(source, receiver)?.references ?? [])
     .flatMap(({ writeExpr }) => writeExpr ?? [])
     .filter((value) => contains(fn, value) && value.range[1] <= send.range[0] && !isAbsentValue(value));

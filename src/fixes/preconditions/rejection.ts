@@ -43,11 +43,19 @@ interface Search extends FixContext {
   /** A handler on the way already rethrows some errors, so callers in other files must expect a rejection. */
   readonly isExpected?: boolean;
   /** The code can also throw errors that do not come from the client, and those propagate too. */
-  readonly hasOwnErrors: boolean;
+  readonly hasOtherErrors: boolean;
 }
 
 /** The functions whose callers are being checked. A recursive call adds no new caller. */
 type Callers = ReadonlySet<FunctionNode>;
+
+/** The code whose errors will propagate from a place: a `try` block, or the promise before a `.catch`. */
+function attemptAt({ finding }: FixContext, place: TSESTree.Node): TSESTree.Node {
+  const { node, handler = node } = finding;
+  if (isLoop(place) && isHandler(handler)) return attemptOf(handler);
+  if (place.type === T.TryStatement) return place.block;
+  return place.type === T.CallExpression ? place.callee : place;
+}
 
 /**
  * The tier of a fix that lets an error propagate where the program used to continue.
@@ -55,26 +63,30 @@ type Callers = ReadonlySet<FunctionNode>;
  * @param place - The statement that will throw, or the promise that will reject.
  */
 export function propagationFrom(context: FixContext, place: TSESTree.Node): Applicability {
-  const { node, handler = node } = context.finding;
-  const own =
-    place.type === T.TryStatement ? place.block : place.type === T.CallExpression ? place.callee : place;
-  const attempt = isLoop(place) && isHandler(handler) ? attemptOf(handler) : own;
-  const hasOwnErrors = hasOtherFailures(context, attempt);
-  if (hasOwnErrors && context.finding.isInConsumer) return STOPS;
+  const hasOtherErrors = hasOtherFailures(context, attemptAt(context, place));
+  // One malformed record would stop the consumer.
+  if (hasOtherErrors && context.finding.isInConsumer) return STOPS;
+
   const follow = place.type === T.CallExpression ? rejectionOf : throwAt;
-  const further = follow({ ...context, hasOwnErrors }, place, new Set());
-  return weakest(leaving(context, place, further), context.finding.isInConsumer ? STOPS_CONSUMER : SAFE);
+  const further = follow({ ...context, hasOtherErrors }, place, new Set());
+  return weakest(
+    unlessWorkIsSkipped(context, place, further),
+    context.finding.isInConsumer ? STOPS_CONSUMER : SAFE,
+  );
 }
 
 /**
  * Refuses the fix if the exception would skip clean-up or the rest of a loop. If it ends a script, the
  * script's later Kafka calls do not count.
  */
-const leaving = (context: FixContext, node: TSESTree.Node, further: Applicability): Applicability =>
-  skipsCleanup(context, node, further.reasons.length === 1 && hasReason(further, ENDS_SCRIPT)) ||
-  endsLoop(context, node)
-    ? SKIPS_WORK
-    : further;
+function unlessWorkIsSkipped(
+  context: FixContext,
+  node: TSESTree.Node,
+  further: Applicability,
+): Applicability {
+  const onlyEndsScript = further.reasons.length === 1 && hasReason(further, ENDS_SCRIPT);
+  return skipsCleanup(context, node, onlyEndsScript) || endsLoop(context, node) ? SKIPS_WORK : further;
+}
 
 /**
  * The tier for a handler that now receives more errors. Only the top-level handler of a script may exit the
@@ -83,37 +95,40 @@ const leaving = (context: FixContext, node: TSESTree.Node, further: Applicabilit
 function arrivalAt(context: Search, handler: TSESTree.Node | null | undefined): Applicability {
   const code = isHandler(handler) ? handler : handler && declaredFunction(context.sourceCode, handler);
   if (!code) return SAFE;
-  if (context.hasOwnErrors && enclosingFunction(handler ?? code) && mayDo(context, code, 'exit')) {
+  if (context.hasOtherErrors && enclosingFunction(handler ?? code) && mayDo(context, code, 'exit')) {
     return STOPS;
   }
+
   const error = lastNameOf(errorOf(code) ?? code) ?? '';
+  const suitsAnyError = (statement: TSESTree.Node): boolean =>
+    doesOnly(context, statement, ...PASSIVE, 'abort', 'close', 'exit') ||
+    isCertainResponse(context.sourceCode, statement, error);
   const statements = code.body.type === T.BlockStatement ? code.body.body : [code.body];
-  return statements.every(
-    (one) =>
-      doesOnly(context, one, ...PASSIVE, 'abort', 'close', 'exit') ||
-      isCertainResponse(context.sourceCode, one, error),
-  )
-    ? SAFE
-    : RUNS_RECOVERY;
+  return statements.every(suitsAnyError) ? SAFE : RUNS_RECOVERY;
 }
 
+/** Follows an exception that is thrown at a node. */
 function throwAt(context: Search, node: TSESTree.Node, callers: Callers): Applicability {
   const attempt = enclosingTry(node);
   if (!attempt) {
     const fn = enclosingFunction(node);
-    return fn ? (fn.async ? rejectionBy(context, fn, callers) : UNHANDLED) : ENDS_SCRIPT;
+    if (!fn) return ENDS_SCRIPT;
+    return fn.async ? rejectionBy(context, fn, callers) : UNHANDLED;
   }
+
   const { handler } = attempt;
   const arrival = arrivalAt(context, handler);
   if (handler && !mayRethrow(context, handler)) {
-    return exitsOf(handler.body.body).length > 0 ? leaving(context, attempt, arrival) : arrival;
+    // The error ends here, but a handler that leaves, as with `return`, skips the code after the `try`.
+    return exitsOf(handler.body.body).length > 0 ? unlessWorkIsSkipped(context, attempt, arrival) : arrival;
   }
   const further = throwAt(handler ? pastHandler(context) : context, attempt, callers);
-  return weakest(arrival, leaving(context, attempt, further));
+  return weakest(arrival, unlessWorkIsSkipped(context, attempt, further));
 }
 
 const pastHandler = (search: Search): Search => ({ ...search, isExpected: true });
 
+/** Follows the rejection of a promise, along its chain and then to the code that awaits or returns it. */
 function rejectionOf(context: Search, promise: TSESTree.Node, callers: Callers): Applicability {
   const next = nextInChain(promise);
   if (next) {
@@ -122,12 +137,13 @@ function rejectionOf(context: Search, promise: TSESTree.Node, callers: Callers):
     if (handler && !mayRethrow(context, handler)) return arrival;
     return weakest(arrival, rejectionOf(handler ? pastHandler(context) : context, next, callers));
   }
+
   const node = wrapped(promise);
   const { parent } = node;
   const fn = enclosingFunction(node);
   switch (parent?.type) {
     case T.AwaitExpression:
-      return leaving(context, parent, throwAt(context, parent, callers));
+      return unlessWorkIsSkipped(context, parent, throwAt(context, parent, callers));
     case T.ReturnStatement:
     case T.ArrowFunctionExpression:
       return fn ? rejectionBy(context, fn, callers) : UNHANDLED;
@@ -158,6 +174,7 @@ function mayRethrow(context: Search, handler: TSESTree.Node): boolean {
 /** Unknown callers expect a rejection if the function already rethrows some errors. */
 const rejectionToUnknown = ({ isExpected }: Search): Applicability => (isExpected ? SAFE : UNKNOWN_CALLERS);
 
+/** Follows the rejection of a function to each of its callers. */
 function rejectionBy(context: Search, fn: FunctionNode, callers: Callers): Applicability {
   if (callers.has(fn)) return SAFE;
   const references = fn.generator ? undefined : referencesTo(context.sourceCode, fn);
@@ -172,11 +189,8 @@ function rejectionAt(context: Search, reference: TSESTree.Node, callers: Callers
   const use = bound(reference);
   const { parent } = use;
   if (parent?.type !== T.CallExpression) {
-    return isGivenToConsumer(use)
-      ? context.hasOwnErrors
-        ? STOPS
-        : STOPS_CONSUMER
-      : rejectionToUnknown(context);
+    if (!isGivenToConsumer(use)) return rejectionToUnknown(context);
+    return context.hasOtherErrors ? STOPS : STOPS_CONSUMER;
   }
   if (parent.callee === use || isChainCall(parent)) return rejectionOf(context, parent, callers);
   // `withLock(task)`: if the analysis has seen the wrapper run the task, assume that it rejects when the task

@@ -53,6 +53,10 @@ const isGuard = (statement: TSESTree.Node | null): boolean =>
   alwaysLeaves(statement.consequent) &&
   (!statement.alternate || isGuard(statement.alternate));
 
+/** Whether a `switch` has a `default` above its last case. */
+const hasEarlyDefault = (choice: TSESTree.Node): boolean =>
+  choice.type === T.SwitchStatement && choice.cases.slice(0, -1).some(({ test }) => !test);
+
 /**
  * The last branch of a handler that only chooses among errors, and whose default at most logs. The default
  * must be reached by the unlisted errors alone, and no statement may follow it.
@@ -61,20 +65,21 @@ function lastBranchOf(context: FixContext, { body }: TSESTree.BlockStatement): B
   const choice = body.findLast((statement) => branchesOf(statement).length > 0);
   const last = choice && branchesOf(choice).at(-1);
   if (!choice || !last) return undefined;
-  const isPassedBy = (statement: TSESTree.Statement): boolean =>
+
+  const isGuardOrLog = (statement: TSESTree.Statement): boolean =>
     isGuard(statement) || (doesOnly(context, statement, 'log') && exitsOf([statement]).length === 0);
+  if (!body.slice(0, body.indexOf(choice)).every(isGuardOrLog)) return undefined;
+  // The listed errors would reach the statements after the choice too.
+  if (choice !== body.at(-1) && !isGuard(choice)) return undefined;
+
   const { statements } = defaultOf(context.sourceCode, last);
   const end = statements.at(-1);
   const hasExit = end !== undefined && isBareExit(end);
-  const fallsThrough =
-    fallsIntoDefault(choice) ||
-    (choice.type === T.SwitchStatement && !hasExit && choice.cases.slice(0, -1).some(({ test }) => !test));
-  const isPlain =
-    body.slice(0, body.indexOf(choice)).every(isPassedBy) &&
-    (choice === body.at(-1) || isGuard(choice)) &&
-    !fallsThrough &&
-    (hasExit ? statements.slice(0, -1) : statements).every((statement) => isLogLine(context, statement));
-  return isPlain ? last : undefined;
+  // A case falls through into the default, or the default into a case.
+  if (fallsIntoDefault(choice) || (!hasExit && hasEarlyDefault(choice))) return undefined;
+
+  const beforeExit = hasExit ? statements.slice(0, -1) : statements;
+  return beforeExit.every((statement) => isLogLine(context, statement)) ? last : undefined;
 }
 
 /** The statement that closes the producer, in a branch that does nothing else but log, and then rethrows. */
@@ -121,18 +126,17 @@ function holdsOnlyTransaction(context: FixContext, block: TSESTree.BlockStatemen
     node.arguments.every((argument) => doesOnly(context, argument, 'compute'));
   const throwsOwnError = (node: TSESTree.Node): boolean =>
     node.type === T.ThrowStatement && !contains(block, enclosingCatch(node) ?? sourceCode.ast);
+
+  const effects = [...effectsOf(context, block, sourceCode, buildsRecord)];
+  if (!effects.every((effect) => IN_TRANSACTION.includes(effect))) return false;
+  if (nodesIn(sourceCode, block).some(throwsOwnError)) return false;
+
   const begin = block.body.findIndex((statement) => performs(context, statement, 'begin'));
   const commit = block.body.findIndex((statement) => performs(context, statement, 'commit'));
   const alwaysCommits = hasType(block.body[commit], [T.ExpressionStatement, T.ReturnStatement]);
-  return (
-    [...effectsOf(context, block, sourceCode, buildsRecord)].every((effect) =>
-      IN_TRANSACTION.includes(effect),
-    ) &&
-    !nodesIn(sourceCode, block).some(throwsOwnError) &&
-    block.body.every(
-      (statement, index) =>
-        (alwaysCommits && begin < index && index < commit) || cannotFailByItself(context, statement),
-    )
+  const isInTransaction = (index: number): boolean => alwaysCommits && begin < index && index < commit;
+  return block.body.every(
+    (statement, index) => isInTransaction(index) || cannotFailByItself(context, statement),
   );
 }
 
@@ -175,6 +179,9 @@ function promisesToContinue(
     .some(({ value }) => announcesSurvival(value));
 }
 
+const testOf = (branch: Branch): TSESTree.Node =>
+  branch.type === T.IfStatement ? branch.test : branch.parent.discriminant;
+
 /** The default that `--fix` may add to the handler of a finding. Undefined if a condition does not hold. */
 export const safeDefaultOf = oncePer((context: FixContext): SafeDefault | undefined => {
   const { sourceCode, finding } = context;
@@ -182,22 +189,19 @@ export const safeDefaultOf = oncePer((context: FixContext): SafeDefault | undefi
   if (!profileOf(finding.client).isJavaPort || handler.type !== T.CatchClause) return undefined;
   const last = lastBranchOf(context, handler.body);
   if (!last || handler.param?.type !== T.Identifier) return undefined;
+
   const errorName = handler.param.name;
   const listed = handler.body.body.flatMap(branchesOf).filter(({ test }) => test);
   const close = listed.map((branch) => closeIn(context, branch, errorName)).findLast(Boolean);
-  // Any other call in the handler may be its recovery, which unknown errors would need too.
-  const hasDestination = close
+  // The default either copies the close, or only rethrows to the caller that owns the producer. In the second
+  // case, any other call in the handler may be its recovery, which unknown errors would need too.
+  const hasSuitableDefault = close
     ? !namesIn(sourceCode, close).has(errorName) && !mayBeRefusedAsBusy(context, handler.parent.block)
     : doesOnly(context, handler, 'log', 'abort', 'compute') && isGivenProducer(sourceCode, finding.call);
+  if (!hasSuitableDefault) return undefined;
+
   const isSafe =
-    hasDestination &&
-    listed.every((branch) =>
-      testsOnlyError(
-        context,
-        branch.type === T.IfStatement ? branch.test : branch.parent.discriminant,
-        errorName,
-      ),
-    ) &&
+    listed.every((branch) => testsOnlyError(context, testOf(branch), errorName)) &&
     !promisesToContinue(context, handler, listed) &&
     holdsOnlyTransaction(context, handler.parent.block) &&
     abortsAbortableErrors(context, handler.parent.block) &&

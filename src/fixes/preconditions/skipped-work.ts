@@ -23,6 +23,7 @@ export function skipsCleanup(context: FixContext, node: TSESTree.Node, isFinal =
   for (let at = node; at.parent && !isFunction(at); at = at.parent) {
     const { parent } = at;
     if (parent.type === T.TryStatement && parent.finalizer === at) return true;
+    // The exception stops at this `catch`.
     if (parent.type === T.TryStatement && parent.block === at && parent.handler) return false;
     if (siblingsAfter(at).some((next) => !isFunction(next) && matters(next))) return true;
   }

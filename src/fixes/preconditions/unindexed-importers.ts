@@ -22,6 +22,12 @@ const COMPUTED_IMPORT =
 /** Functions and packages that load all the files of a folder. */
 const FOLDER_IMPORT =
   /\b(?:require\.context|import\.meta\.glob)\b|['"](?:require-(?:all|dir|directory)|@fastify\/autoload)['"]/;
+/** The folder at the start of a relative path, as in `'./locales/' + name`. */
+const LEADING_FOLDER = /^['"`](\.[\w./-]*\/)/;
+const BUILD_FOLDER = /\/(?:dist|build|lib|out)\//;
+/** An argument that ends in `.json`, as in `name + '.json')`. */
+const JSON_PATH = /^[^)?]*\.json['"`]\s*\)/;
+const QUOTED_RELATIVE_PATH = /(?<=['"`])\.\.?\/[\w./-]+(?=['"`])/g;
 
 const mayBeCode = (file: string): boolean =>
   SOURCE_FILE.test(file) ||
@@ -47,13 +53,11 @@ const computedPathsIn = perSnapshot((file): readonly string[] => {
 
 /** False if a computed path starts with another folder, as `'./locales/' + name` does, or is of JSON. */
 function mayLeadTo(file: string, argument: string, loader: string): boolean {
-  const folder = /^['"`](\.[\w./-]*\/)/.exec(argument)?.[1];
+  const folder = LEADING_FOLDER.exec(argument)?.[1];
   // A build's output folder may hold the compiled file.
   const isElsewhere =
-    folder !== undefined &&
-    !/\/(?:dist|build|lib|out)\//.test(folder) &&
-    !isInside(resolve(dirname(loader), folder), file);
-  return !isElsewhere && !/^[^)?]*\.json['"`]\s*\)/.test(argument);
+    folder !== undefined && !BUILD_FOLDER.test(folder) && !isInside(resolve(dirname(loader), folder), file);
+  return !isElsewhere && !JSON_PATH.test(argument);
 }
 
 /**
@@ -62,7 +66,7 @@ function mayLeadTo(file: string, argument: string, loader: string): boolean {
  */
 function hasPathTo(name: string, other: string, root: string): boolean {
   const isNamesake = (path: string): boolean => parse(path).name === name || basename(path) === name;
-  const paths = readSource(other)?.match(/(?<=['"`])\.\.?\/[\w./-]+(?=['"`])/g) ?? [];
+  const paths = readSource(other)?.match(QUOTED_RELATIVE_PATH) ?? [];
   return (
     paths.some(isNamesake) &&
     !importedFiles(other, root).some((target) => isNamesake(target) && codeFilesIn(root).includes(target))
