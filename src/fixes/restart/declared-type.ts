@@ -17,7 +17,9 @@ import { parsedFiles, type Code } from '../calls.js';
 import type { FixContext } from '../candidate.js';
 import { fieldOf } from '../editing/fields.js';
 
+/** How many declarations are followed from the producer to its type, and how many re-exports of one name. */
 const MAX_DEPTH = 20;
+const MAX_RE_EXPORTS = 3;
 
 /** A node, with the path from which its file's imports are resolved. */
 interface Declaration extends Code {
@@ -30,9 +32,11 @@ export function typeAllowsAbort(context: FixContext, receiver: TSESTree.Node): b
   return found !== undefined && (found === 'any' || takesNoArguments(found.node));
 }
 
+/** Whether a member is a public method, or a field with a function, that can be called without arguments. */
 function takesNoArguments(member: TSESTree.Node): boolean {
   if ('accessibility' in member && member.accessibility && member.accessibility !== 'public') return false;
   if ('optional' in member && member.optional) return false;
+
   const annotation = 'typeAnnotation' in member ? member.typeAnnotation : undefined;
   const type = annotation?.type === T.TSTypeAnnotation ? annotation.typeAnnotation : undefined;
   const signature = type ?? ('value' in member ? (member.value as TSESTree.Node | null) : member);
@@ -51,10 +55,12 @@ function memberOf(
   const { node } = at;
   if (depth > MAX_DEPTH) return undefined;
   if (node.type === T.TSAnyKeyword || isUntypedParameter(node)) return 'any';
-  const own = membersIn(node).find(
+
+  const declared = membersIn(node).find(
     (member) => 'key' in member && 'computed' in member && staticName(member.key, member.computed) === name,
   );
-  if (own) return { ...at, node: own };
+  if (declared) return { ...at, node: declared };
+
   for (const next of meaningsOf(context, at, depth + 1)) {
     const found = next === 'any' ? next : memberOf(context, next, name, depth + 1);
     if (found) return found;
@@ -79,29 +85,48 @@ function membersIn(node: TSESTree.Node): readonly TSESTree.Node[] {
   return hasBody ? node.body.body : [];
 }
 
-/** What else may declare the members of a value or a type. */
+/** The declaration of a field of a value or a type, as a list of at most one. */
+function fieldIn(
+  context: FixContext,
+  owner: Declaration,
+  name: string | undefined,
+  depth: number,
+): (Declaration | 'any')[] {
+  const field = memberOf(context, owner, name ?? '', depth);
+  return field ? [field] : [];
+}
+
+/** Where to look next for the members of a value or a type: its annotation, its declaration or its parts. */
 function meaningsOf(context: FixContext, at: Declaration, depth: number): (Declaration | 'any')[] {
   const { node } = at;
   const annotation = 'typeAnnotation' in node ? node.typeAnnotation : undefined;
   if (annotation) return [{ ...at, node: annotation }];
-  const fieldIn = (owner: TSESTree.Node | null | undefined, name = ''): (Declaration | 'any')[] =>
-    [(owner && memberOf(context, { ...at, node: owner }, name, depth)) ?? []].flat();
-  if (node.type === T.MemberExpression) {
-    const field = fieldOf(node);
-    if (field) return [{ ...at, node: field }];
-    return fieldIn(
-      node.object.type === T.ThisExpression ? enclosingClass(node) : node.object,
-      memberName(node),
-    );
+  if (node.type === T.Identifier) return meaningsOfName(context, { ...at, node }, depth);
+  if (node.type !== T.MemberExpression) {
+    return partsOf(node).flatMap((part) => (part ? { ...at, node: part } : []));
   }
-  if (node.type !== T.Identifier) return partsOf(node).flatMap((part) => (part ? { ...at, node: part } : []));
 
+  const field = fieldOf(node);
+  if (field) return [{ ...at, node: field }];
+  const owner = node.object.type === T.ThisExpression ? enclosingClass(node) : node.object;
+  return owner ? fieldIn(context, { ...at, node: owner }, memberName(node), depth) : [];
+}
+
+function meaningsOfName(
+  context: FixContext,
+  at: Declaration & { readonly node: TSESTree.Identifier },
+  depth: number,
+): (Declaration | 'any')[] {
+  const { node } = at;
   const { parent } = node;
   // `function publish({ producer }: Options)` or `const { producer } = options`
   if (parent.type === T.Property && parent.parent.type === T.ObjectPattern) {
     const pattern = parent.parent;
     const init = pattern.parent.type === T.VariableDeclarator ? pattern.parent.init : undefined;
-    return fieldIn(pattern.typeAnnotation ?? init, staticName(parent.key, parent.computed));
+    const owner = pattern.typeAnnotation ?? init;
+    return owner
+      ? fieldIn(context, { ...at, node: owner }, staticName(parent.key, parent.computed), depth)
+      : [];
   }
   if (parent.type === T.VariableDeclarator && parent.id === node) {
     return parent.init ? [{ ...at, node: parent.init }] : [];
@@ -153,6 +178,7 @@ function declarationsNamed(context: FixContext, at: Declaration, name: string): 
   });
 }
 
+/** The declarations of what a module exports under a name. `from` is the file that imports it. */
 function exportsOf(
   context: FixContext,
   from: string,
@@ -160,22 +186,27 @@ function exportsOf(
   name = '',
   depth: number,
 ): Declaration[] {
-  const file = depth > 3 ? undefined : typesFileOf(context, from, specifier);
+  const file = depth > MAX_RE_EXPORTS ? undefined : typesFileOf(context, from, specifier);
   const source = file && parsedFiles(context.analysis, context.parse)(file);
   if (!source) return [];
+
   return source.ast.body.flatMap((statement) => {
     if (statement.type === T.ExportAllDeclaration) {
       return statement.exported ? [] : exportsOf(context, file, statement.source.value, name, depth + 1);
     }
     if (statement.type !== T.ExportNamedDeclaration) return [];
+
+    // `export { local as name }`, with or without `from`
     const listed = statement.specifiers.find(({ exported }) => lastNameOf(exported) === name);
     const local = listed && lastNameOf(listed.local);
     if (statement.source) {
       return local ? exportsOf(context, file, statement.source.value, local, depth + 1) : [];
     }
+
+    // `export interface Name { … }`
     const { declaration } = statement;
     const isDeclared =
-      declaration && source.getDeclaredVariables(declaration).some((one) => one.name === name);
+      declaration && source.getDeclaredVariables(declaration).some((variable) => variable.name === name);
     return (local ?? isDeclared)
       ? declarationsNamed(context, { source, file, node: statement }, local ?? name)
       : [];

@@ -12,10 +12,12 @@ import type { Retry } from './retry.js';
 
 /** Undefined if the restart cannot stand directly before the resend, or if a comment would be lost. */
 export function restartEdits(source: Source, { begin, resend, handler, points }: Retry): Change | undefined {
-  const callee = resend.callee;
+  const { callee } = resend;
+  // The producer is the text before `.send`. There is none to copy in `producer?.send`.
   const dot = source.getLastToken(callee, { skip: 1 });
   const end = dot?.value === '.' ? source.getTokenBefore(dot)?.range[1] : undefined;
   if (end === undefined) return undefined;
+
   const producer = source.text.slice(callee.range[0], end);
   const calls = [JAVA_ABORT, JAVA_BEGIN].map((method) => `await ${producer}.${method}()`);
   const changes = [
@@ -28,10 +30,12 @@ export function restartEdits(source: Source, { begin, resend, handler, points }:
     }),
   ];
   if (!changes.every((change) => change !== undefined)) return undefined;
+
   const change = changes.flat();
   return source.getAllComments().every((comment) => isKept(comment, change)) ? change : undefined;
 }
 
+/** Undefined if the callback declares a result that an `async` function cannot have. */
 function madeAsync(callback: FunctionNode): Change | undefined {
   if (callback.async) return [];
   const type = callback.returnType?.typeAnnotation;
@@ -39,6 +43,7 @@ function madeAsync(callback: FunctionNode): Change | undefined {
   return mayBeAsync ? [inserted(callback.range[0], 'async ')] : undefined;
 }
 
+/** Adds the calls at the end of a block. */
 function atEnd(source: Source, block: TSESTree.BlockStatement, calls: readonly string[]): Change {
   const { newline, semicolon } = layoutOf(source);
   const isOneLine = block.body.length > 0 && block.loc.start.line === block.loc.end.line;
@@ -47,6 +52,7 @@ function atEnd(source: Source, block: TSESTree.BlockStatement, calls: readonly s
   ];
 }
 
+/** Adds the calls before a statement. On a shared line they need a `;`, whatever the file's style. */
 function before(source: Source, statement: TSESTree.Node, calls: readonly string[]): Change {
   const sharesLine = statementListOf(statement) && !isFirstOnLine(source, statement.range[0]);
   const end = sharesLine ? ';' : layoutOf(source).semicolon;
@@ -57,17 +63,22 @@ function before(source: Source, statement: TSESTree.Node, calls: readonly string
   );
 }
 
+/** Adds the calls before the resend, which may be part of an expression. */
 function beforeResend(source: Source, resend: TSESTree.Node, calls: readonly string[]): Change | undefined {
   const awaited = wrapped(resend).parent?.type === T.AwaitExpression ? wrapped(resend).parent : undefined;
   const value = wrapped(awaited ?? resend);
   const result = value.parent?.type === T.ConditionalExpression ? value.parent : value;
   const { parent } = result;
+  // `(error) => producer.send(record)`
   if (parent?.type === T.ArrowFunctionExpression) return asBlock(source, parent, value, calls);
+
+  // `return isTimeout ? producer.send(record) : other` becomes an `if` with two returns.
   if (result !== value) {
-    const isInList = parent?.type === T.ReturnStatement && statementListOf(parent);
-    const lines = isInList && returning(source, result, value, calls, indentAt(source, parent.range[0]));
-    return lines ? [replaced(parent.range, ...lines)] : undefined;
+    if (parent?.type !== T.ReturnStatement || !statementListOf(parent)) return undefined;
+    const lines = returning(source, result, value, calls, indentAt(source, parent.range[0]));
+    return lines && [replaced(parent.range, ...lines)];
   }
+
   const statement = statementStartingWith(value);
   return statement && before(source, statement, calls);
 }

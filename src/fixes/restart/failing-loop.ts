@@ -45,25 +45,34 @@ class FailingLoop {
   /** Undefined unless every path throws within the limit. */
   restartPoints(): TSESTree.Node[] | undefined {
     const { loop, handler, afterFailure } = this.retry;
+    const lastBlock = afterFailure.length > 0 ? loop.body : handler.body;
+    const update = 'update' in loop ? loop.update : null;
     const points = new Set<TSESTree.Node>();
+
     const start = [{ values: this.#variables.initial }];
     let paths = loop.type === T.DoWhileStatement ? start : this.#entering(start, 0);
     for (let done = 1; paths?.length; done++) {
       if (done > MAX_ATTEMPTS || paths.length > MAX_PATHS) return undefined;
-      const ends = this.#run([loop.body], paths);
-      const repeating = ends.filter(({ exit }) => !exit || this.#jumps(exit, T.ContinueStatement));
-      const leaving = ends.filter((path) => !repeating.includes(path));
-      const breaks = leaving.every(({ exit }) => exit && this.#jumps(exit, T.BreakStatement));
-      if (!breaks || !this.#throwAfterLoop(leaving) || repeating.some((path) => !path.hasFailed)) {
-        return undefined;
-      }
-      for (const { exit } of repeating) {
-        points.add(exit ?? (afterFailure.length > 0 ? loop.body : handler.body));
-      }
-      const update = 'update' in loop ? loop.update : null;
+      const repeating = this.#iterate(paths);
+      if (!repeating) return undefined;
+
+      for (const { exit } of repeating) points.add(exit ?? lastBlock);
       paths = this.#entering(this.#evaluating(update, repeating), done);
     }
     return paths && points.size > 0 ? [...points] : undefined;
+  }
+
+  /** Runs the body once, and returns the paths that go on. Undefined if a path rules out a restart. */
+  #iterate(paths: readonly Path[]): Path[] | undefined {
+    const ends = this.#run([this.retry.loop.body], paths);
+    const repeating = ends.filter(({ exit }) => !exit || this.#jumps(exit, T.ContinueStatement));
+    const leaving = ends.filter((path) => !repeating.includes(path));
+
+    // No send has succeeded, so a path may leave only by a `break` that leads to a `throw`.
+    const allBreak = leaving.every(({ exit }) => exit && this.#jumps(exit, T.BreakStatement));
+    if (!allBreak || !this.#throwAfterLoop(leaving)) return undefined;
+    // A restart belongs only after a failed send.
+    return repeating.every((path) => path.hasFailed) ? repeating : undefined;
   }
 
   /**
@@ -73,15 +82,21 @@ class FailingLoop {
   #entering(paths: readonly Path[], done: number): Path[] | undefined {
     const { loop } = this.retry;
     let [staying, leaving] = this.#split('test' in loop ? loop.test : null, paths);
+    // `for (const delay of [100, 200])` ends with its list.
     if ('right' in loop) {
       const length = lengthOf(this.context.sourceCode, loop.right);
       if (length === undefined) return undefined;
       if (done >= length) [staying, leaving] = [[], staying];
     }
-    if ((staying.length > 0 && leaving.length > 0) || !this.#throwAfterLoop(leaving)) return undefined;
-    return [...new Map(staying.map(({ values }) => [String([...values.values()]), { values }])).values()];
+    if (staying.length > 0 && leaving.length > 0) return undefined;
+    if (!this.#throwAfterLoop(leaving)) return undefined;
+
+    // Paths with the same values count as one.
+    const byValues = new Map(staying.map(({ values }) => [String([...values.values()]), { values }]));
+    return [...byValues.values()];
   }
 
+  /** Whether all of some paths that have left the loop throw before they reach the commit. */
   #throwAfterLoop(paths: readonly Path[]): boolean {
     const { loop } = this.retry;
     const following = siblingsAfter(loop.parent.type === T.LabeledStatement ? loop.parent : loop);
@@ -145,8 +160,12 @@ class FailingLoop {
   /** Any case may be taken. */
   #switch({ discriminant, cases }: TSESTree.SwitchStatement, path: Path): Path[] {
     const start = this.#evaluating(discriminant, [path]);
+    // Each case falls through into the later ones. Without a `default`, a path may also skip them all.
     const bodies = cases.map((_, first) => cases.slice(first).flatMap(({ consequent }) => consequent));
-    return [...bodies, ...(cases.some(({ test }) => !test) ? [] : [[]])]
+    if (cases.every(({ test }) => test)) bodies.push([]);
+
+    // A `break` without a label ends only the `switch`.
+    return bodies
       .flatMap((body) => this.#run(body, start))
       .map((end) =>
         end.exit?.type === T.BreakStatement && !end.exit.label ? { ...end, exit: undefined } : end,
@@ -160,7 +179,9 @@ class FailingLoop {
     const failed = this.#run(before, [path]).map((end) => ({ ...end, hasFailed: !end.exit }));
     const handled = this.#run([this.retry.handler.body], failed);
     if (!finalizer) return handled;
+
     if (exitsOf([finalizer]).length > 0) return [{ ...path, exit: finalizer }];
+    // After the `finally`, a path leaves as its handler did.
     return handled.flatMap(({ exit, ...rest }) =>
       this.#step(finalizer, rest).map((end) => ({ exit, ...end })),
     );
@@ -196,18 +217,20 @@ export function restartPointsOf(context: FixContext, retry: RetryLoop): TSESTree
   const awaitsMore = nodesIn(sourceCode, block).some(
     (node) => node.type === T.AwaitExpression && node.range[0] > finding.call.range[1],
   );
-  const isUnconditional = block.body.some(
+  if (awaitsMore) return undefined;
+
+  const alwaysSends = block.body.some(
     (statement) =>
       contains(statement, finding.call) &&
       [T.ExpressionStatement, T.VariableDeclaration, T.ReturnStatement].includes(statement.type),
   );
+  if (!alwaysSends || enclosingFunction(block) !== enclosingFunction(retry.loop)) return undefined;
+
   // Code that follows both a success and a failure must not decide whether to retry: it follows the restart.
-  const isShared = retry.afterFailure.length === 0 && !alwaysLeaves(retry.handler.body);
-  const decidesLater = isShared && exitsOf(siblingsAfter(block.parent)).length > 0;
-  const isSameFunction = enclosingFunction(block) === enclosingFunction(retry.loop);
-  return isUnconditional && isSameFunction && !awaitsMore && !decidesLater
-    ? new FailingLoop(context, retry).restartPoints()
-    : undefined;
+  const isRestShared = retry.afterFailure.length === 0 && !alwaysLeaves(retry.handler.body);
+  if (isRestShared && exitsOf(siblingsAfter(block.parent)).length > 0) return undefined;
+
+  return new FailingLoop(context, retry).restartPoints();
 }
 
 export const isRejection = (source: Source, value: TSESTree.Node | null): boolean =>

@@ -29,33 +29,45 @@ const OTHER_METHODS = ['flush', 'partitionsFor', 'metrics'];
 const METHODS = [...Object.values(JAVA_METHODS).flat(), ...OTHER_METHODS];
 
 export function hasJavaApi(context: FixContext, retry: Retry): boolean {
-  const { sourceCode, target } = context;
+  const { sourceCode } = context;
   const { begin, resend, producer } = retry;
-  const calls = allNodesOf(sourceCode).flatMap((node) => {
-    const name = calledMethod(node)?.name;
-    const isOwn = name !== undefined && isSameReference(sourceCode, receiverOf(node), producer);
-    return isOwn && node.type === T.CallExpression ? { name, node } : [];
-  });
-  const fitsApi = calls.every(
-    ({ name, node }) =>
-      METHODS.includes(name) &&
-      !isRenamedAbort(name) &&
-      wrapped(node).type !== T.ChainExpression &&
-      (!BOUNDARIES.includes(name) || node.arguments.length === 0),
-  );
-  const callsAbort = calls.some(
-    ({ name, node }) => name === JAVA_ABORT && enclosingClass(node) === enclosingClass(producer),
-  );
-  const allowsAbort = target.isTyped ? typeAllowsAbort : jsDocAllowsAbort;
+  const calls = allNodesOf(sourceCode)
+    .filter((node) => node.type === T.CallExpression)
+    .filter((call) => calledMethod(call) && isSameReference(sourceCode, receiverOf(call), producer));
+  if (!calls.every(isJavaCall)) return false;
+  // The begin and the resend must be on the same producer as the send.
+  if (!calls.includes(begin) || !calls.includes(resend)) return false;
+
   return (
-    fitsApi &&
-    [begin, resend].every((call) => calls.some(({ node }) => node === call)) &&
     !suppressesTypeError(sourceCode, begin) &&
     isStable(context, producer) &&
     isVisibleAtRestart(sourceCode, retry) &&
-    (callsAbort || allowsAbort(context, calledMethod(resend)?.receiver ?? producer)) &&
+    hasAbort(context, retry, calls) &&
     !mayWrapOtherClient(context)
   );
+}
+
+/** False for `producer.release()`, `producer?.send(…)` and `producer.commitTransaction(5000)`. */
+function isJavaCall(call: TSESTree.CallExpression): boolean {
+  const name = calledMethod(call)?.name ?? '';
+  if (!METHODS.includes(name) || isRenamedAbort(name)) return false;
+  if (wrapped(call).type === T.ChainExpression) return false;
+  return !BOUNDARIES.includes(name) || call.arguments.length === 0;
+}
+
+/** Whether one of the producer's calls is `abortTransaction()`, or its type allows that call. */
+function hasAbort(
+  context: FixContext,
+  { producer, resend }: Retry,
+  calls: readonly TSESTree.Node[],
+): boolean {
+  // In another class, `this.producer` is another field.
+  const isAbort = (call: TSESTree.Node): boolean =>
+    calledMethod(call)?.name === JAVA_ABORT && enclosingClass(call) === enclosingClass(producer);
+  if (calls.some(isAbort)) return true;
+
+  const allowsAbort = context.target.isTyped ? typeAllowsAbort : jsDocAllowsAbort;
+  return allowsAbort(context, calledMethod(resend)?.receiver ?? producer);
 }
 
 /** The added calls would have the same type error as the begin, without its `@ts-expect-error`. */
@@ -67,12 +79,16 @@ function isStable(context: FixContext, expression: TSESTree.Node): boolean {
   const { sourceCode } = context;
   const node = unwrapped(expression);
   if (node.type === T.ThisExpression) return true;
-  const isReplaced = referencesLike(sourceCode, node).some(
-    (reference) =>
-      isAssigned(sourceCode, reference) && !(node.type === T.MemberExpression && isInConstructor(reference)),
-  );
-  if (isReplaced) return false;
-  if (node.type === T.MemberExpression) return !isGetter(sourceCode, node) && isStable(context, node.object);
+
+  const assignments = referencesLike(sourceCode, node).filter((use) => isAssigned(sourceCode, use));
+  if (node.type === T.MemberExpression) {
+    // A field may get its one value in the constructor.
+    return (
+      assignments.every(isInConstructor) && !isGetter(sourceCode, node) && isStable(context, node.object)
+    );
+  }
+  if (assignments.length > 0) return false;
+
   // `export let producer` in another file.
   const definition = definitionOf(context, { source: sourceCode, node });
   const declared =

@@ -15,10 +15,11 @@ import type { FixContext, Source } from '../candidate.js';
 import { fieldOf } from '../editing/fields.js';
 import { referencesLike } from './references.js';
 
-/** A JSDoc tag with a type that a producer can have. */
+/** A JSDoc tag with a type that a producer can have, unlike `{string}`, `{Promise<void>}` or `{*}`. */
 const JSDOC_TYPE =
   /@(?:arg|argument|extends|param|prop|property|returns?|this|type|typedef)\s*\{(?!\s*(?:(?:Promise<)?(?:string|number|boolean|void|unknown|any|Error)(?:\[\])?>?|\*)\s*\})/;
 const RETURN_TYPE = /@returns?\s*\{/;
+/** A `@typedef` with its `@property` tags. */
 const TYPEDEF = /@typedef[^@]*(?:@prop[^@]*)*/g;
 const TYPEDEF_NAME = /@typedef\s*(?:\{[^@]*\})?\s*([\w$]+)/g;
 
@@ -31,19 +32,23 @@ function originsOf({ source, node: start }: Code): Code[] {
   const next = (node: TSESTree.Node): (TSESTree.Node | undefined)[] => {
     if ('callee' in node) return [node.callee];
     if (node.type === T.ThisExpression) return [enclosingClass(node)];
+    // A field may have its comment at its declaration, or at an assignment such as `this.producer = link`.
     if (node.type === T.MemberExpression) {
       const uses = referencesLike(source, node).map(({ parent }) => parent);
       return [node.object, fieldOf(node), ...uses.filter((use) => use?.type === T.AssignmentExpression)];
     }
+
     const definitions = variableOf(source, node)?.defs ?? [];
     const parts = isFunction(node) || isClass(node) ? [] : childrenOf(node, source.visitorKeys);
     return [
       ...parts,
-      ...definitions.map((one) => (one.node.type === T.VariableDeclarator ? one.node : one.name)),
+      ...definitions.map((definition) =>
+        definition.node.type === T.VariableDeclarator ? definition.node : definition.name,
+      ),
     ];
   };
   return Array.from(
-    reachableFrom([start], (node) => next(node).flatMap((one) => one ?? [])),
+    reachableFrom([start], (node) => next(node).flatMap((origin) => origin ?? [])),
     (node) => ({ source, node }),
   );
 }
@@ -60,15 +65,15 @@ function commentsOf(source: Source, node: TSESTree.Node | undefined): string[] {
 }
 
 /** For a parameter, this leaves out what the comment says of the other parameters and of the result. */
-function ownCommentsOf({ source, node }: Code): string[] {
+function commentsAbout({ source, node }: Code): string[] {
   const isParameter =
     node.type === T.Identifier && isFunction(node.parent) && node.parent.params.includes(node);
-  const isOwn = (tag: string): boolean =>
+  const isAboutNode = (tag: string): boolean =>
     !isParameter || tag.includes(node.name) || !/^@(?:arg|param|return)/.test(tag);
   return commentsOf(source, node).map((comment) =>
     comment
       .split(/(?=@\w+\s)/)
-      .filter(isOwn)
+      .filter(isAboutNode)
       .join(''),
   );
 }
@@ -97,7 +102,13 @@ function fileBehindCall(context: FixContext, { source, node }: Code): Source | u
   return file ? parsedFiles(context.analysis, context.parse)(file) : undefined;
 }
 
-/** If `possible` has a type, each comment that describes a producer must show the abort, and one must. */
+/**
+ * Whether the comments that may give a producer its type allow an abort. They do if they have no type.
+ * Otherwise one of them, or a `@typedef` that they name, must describe a producer, and each that does must
+ * show the abort.
+ *
+ * @param all - The comments in which a `@typedef` is looked up.
+ */
 function allowAbort(possible: readonly string[], all: readonly string[]): boolean {
   const typedefsNamedIn = (text: string): string[] =>
     all.filter((comment) => [...comment.matchAll(TYPEDEF_NAME)].some(([, name = '']) => text.includes(name)));
@@ -118,7 +129,7 @@ export function jsDocAllowsAbort(context: FixContext, producer: TSESTree.Node): 
   const behindCalls = origins.flatMap((code) => fileBehindCall(context, code) ?? []);
   const files = new Set([...origins.map(({ source }) => source), ...behindCalls]);
   const comments = [...files].flatMap((source) => source.getAllComments().map(({ value }) => value));
-  if (!allowAbort(origins.flatMap(ownCommentsOf), comments)) return false;
+  if (!allowAbort(origins.flatMap(commentsAbout), comments)) return false;
 
   // If the producer's own comments need not have its type, any comment in these files may.
   const mayHaveOtherType = behindCalls.length > 0 || origins.some(isTypedElsewhere);

@@ -40,21 +40,23 @@ export function lastFailureRejects(context: FixContext, { send, resend, handler,
   // A caller that commits may also do so after a failure, in a `finally`.
   const following = [send, resend].flatMap(statementsAfter);
   if (!following.some((statement) => operationsIn(context, statement).includes('commit'))) return false;
-  const attempts = sourceCode
+
+  const tries = sourceCode
     .getAncestors(resend)
     .filter((node) => node.type === T.TryStatement)
     .filter((node) => contains(fn, node));
-  const handlers = attempts.flatMap((attempt) =>
-    attempt.handler && attempt.handler !== handler && contains(attempt.block, resend) ? attempt.handler : [],
-  );
-  const cleanUps = attempts.flatMap(({ finalizer }) => finalizer ?? []);
+  const outerHandlers = tries
+    .filter((statement) => statement.handler !== handler && contains(statement.block, resend))
+    .flatMap((statement) => statement.handler ?? []);
+  const finalizers = tries.flatMap(({ finalizer }) => finalizer ?? []);
   const sendsOrCommits = (node: TSESTree.Node): boolean =>
     operationsIn(context, node).some((operation) => operation === 'commit' || operation === 'send');
-  if ([...handlers, ...cleanUps].some(sendsOrCommits)) return false;
-  if (exitsOf(cleanUps).some(({ type }) => type !== T.ThrowStatement)) return false;
-  const catching = handlers.filter((clause) => !alwaysRejects(sourceCode, clause));
-  return (
-    catching.length === 0 ||
-    (catching.every((clause) => contains(clause.parent, code)) && rejectsUnlessAbortable(context, resend))
-  );
+  if ([...outerHandlers, ...finalizers].some(sendsOrCommits)) return false;
+  // `finally { return; }` would drop the error.
+  if (exitsOf(finalizers).some(({ type }) => type !== T.ThrowStatement)) return false;
+
+  const catching = outerHandlers.filter((clause) => !alwaysRejects(sourceCode, clause));
+  if (catching.length === 0) return true;
+  // A handler around the whole retry may end some errors. The analysis shows which.
+  return catching.every((clause) => contains(clause.parent, code)) && rejectsUnlessAbortable(context, resend);
 }

@@ -33,15 +33,20 @@ const OPERATORS: Readonly<Record<string, (a: number, b: number) => Value>> = {
   '!==': (a, b) => a !== b,
 };
 
+/** The result of a binary operator. Of values other than numbers, only the equality can be known. */
 function applied(operator: string, a: Value, b: Value): Value {
   if (typeof a === 'number' && typeof b === 'number') return OPERATORS[operator]?.(a, b) ?? 'unknown';
   const isComparable = a !== 'unknown' && b !== 'unknown' && typeof a === typeof b;
   if (!isComparable || !/^[=!]=/.test(operator)) return 'unknown';
+
   // `null === undefined` is false, and two errors may differ.
-  const isUndecided = a === b && (a === 'error' || (a === 'absent' && operator.length === 3));
-  return isUndecided ? 'unknown' : (a === b) === operator.startsWith('=');
+  const isStrict = operator === '===' || operator === '!==';
+  const isUndecided = a === b && (a === 'error' || (a === 'absent' && isStrict));
+  if (isUndecided) return 'unknown';
+  return operator.startsWith('=') ? a === b : a !== b;
 }
 
+/** Whether a value may be truthy, or with `truth` false, falsy. */
 const mayBe = (truth: boolean, value: Value): boolean =>
   value === 'unknown' || (value !== 'absent' && Boolean(value)) === truth;
 
@@ -56,23 +61,26 @@ export class LoopVariables {
     for (const node of nodesIn(context.sourceCode, retry.loop)) {
       const variable = variableOf(context.sourceCode, node);
       const declarator = variable?.defs[0]?.node;
-      if (variable && declarator?.type === T.VariableDeclarator && this.#isOwn(variable, declarator)) {
-        const isBefore = !contains(retry.loop.body, declarator);
-        const [first] = isBefore ? this.evaluate(declarator, new Map([[variable, 'unknown']])) : [];
+      if (variable && declarator?.type === T.VariableDeclarator && this.#isTrackable(variable, declarator)) {
+        // A variable of the body gets its value when an iteration declares it.
+        const isBeforeBody = !contains(retry.loop.body, declarator);
+        const [first] = isBeforeBody ? this.evaluate(declarator, new Map([[variable, 'unknown']])) : [];
         this.initial.set(variable, first?.values.get(variable) ?? 'unknown');
       }
     }
   }
 
   /** Whether a variable is new each time that the loop starts, and nothing but the loop assigns it. */
-  #isOwn({ references }: Variable, declarator: TSESTree.VariableDeclarator): boolean {
+  #isTrackable({ references }: Variable, declarator: TSESTree.VariableDeclarator): boolean {
     const { loop } = this.retry;
     const fn = enclosingFunction(loop);
     const outerLoops = this.context.sourceCode.getAncestors(loop).filter(isLoop);
     const writes = references.filter((use) => use.isWrite() && !use.init).map(({ identifier }) => identifier);
+    // `for (const delay of delays)`
+    const isElement = 'left' in (declarator.parent.parent as object);
     return (
       declarator.id.type === T.Identifier &&
-      !('left' in (declarator.parent.parent as object)) &&
+      !isElement &&
       enclosingFunction(declarator) === fn &&
       outerLoops.every((outer) => contains(outer.body, declarator)) &&
       writes.every((name) => contains(loop, name) && enclosingFunction(name) === fn)
@@ -147,14 +155,16 @@ export class LoopVariables {
   }
 
   #logical({ left, operator, right }: TSESTree.LogicalExpression, values: Values): Result[] {
+    // The right operand is skipped if the left one is true before `||`, or false before `&&`.
     const deciding = operator === '||';
-    return this.evaluate(left, values).flatMap((result) => [
-      ...(mayBe(deciding, result.value) ? [result] : []).map(({ value, values: after }) => ({
-        value: value === 'unknown' ? deciding : value,
-        values: after,
-      })),
-      ...(mayBe(!deciding, result.value) ? this.evaluate(right, result.values) : []),
-    ]);
+    const results: Result[] = [];
+    for (const { value, values: after } of this.evaluate(left, values)) {
+      if (mayBe(deciding, value)) {
+        results.push({ value: value === 'unknown' ? deciding : value, values: after });
+      }
+      if (mayBe(!deciding, value)) results.push(...this.evaluate(right, after));
+    }
+    return results;
   }
 
   /** Any other expression. A counter that it assigns, as `sleep(++attempt)` does, becomes unknown. */
@@ -178,7 +188,9 @@ export class LoopVariables {
     const tracked = variable && values.get(variable);
     if (tracked !== undefined) return tracked;
     if (variable?.defs[0]?.name === this.retry.handler.param) return 'error';
-    const isVarying = variable?.references.some((use) => use.isWrite() && !use.init);
-    return (isVarying ? undefined : initialValueOf(this.context, this.retry.loop, node)) ?? 'unknown';
+
+    // What remains can be known only if it is a constant, such as `MAX_ATTEMPTS`.
+    if (variable?.references.some((use) => use.isWrite() && !use.init)) return 'unknown';
+    return initialValueOf(this.context, this.retry.loop, node) ?? 'unknown';
   }
 }

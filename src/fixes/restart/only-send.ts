@@ -24,6 +24,7 @@ export function holdsOnlyThisSend(context: FixContext, retry: Retry): boolean {
   const { begin, send, resend, code } = retry;
   const end = send === resend ? code.range[1] : resend.range[1];
   const fn = enclosingFunction(send) ?? sourceCode.ast;
+  // The code that may run from the begin up to the last attempt.
   const between = nodesIn(sourceCode, fn).filter(
     (node) => begin.range[1] <= node.range[0] && node.range[1] <= end && !isOffPath(context, retry, node),
   );
@@ -38,21 +39,30 @@ export function holdsOnlyThisSend(context: FixContext, retry: Retry): boolean {
 /** Whether a node is in a branch of a handler from which no path leads to the restart. */
 function isOffPath({ sourceCode }: FixContext, { send, resend }: Retry, node: TSESTree.Node): boolean {
   const ancestors = [...sourceCode.getAncestors(node), node];
-  const own = ancestors.filter((ancestor) => !contains(ancestor, resend));
   const handler = ancestors.findLast((ancestor) => ancestor.type === T.CatchClause);
+  const isInCatch = handler !== undefined && !contains(handler, send);
   const isInCallback = enclosingFunction(resend) !== enclosingFunction(send) && node.range[0] > send.range[1];
-  if (!isInCallback && !(handler && !contains(handler, send))) return false;
-  const [branch] = own;
+  if (!isInCatch && !isInCallback) return false;
+
+  // The ancestors that the node does not share with the resend. The outermost is where the two part.
+  const unshared = ancestors.filter((ancestor) => !contains(ancestor, resend));
+  const [branch] = unshared;
   const fork = send === resend ? undefined : branch?.parent;
+  // `if (isFatal) { node } else { resend }`
   if (fork?.type === T.IfStatement && branch === fork.consequent) return true;
+  // `case 'fatal': node; break; case 'timeout': resend`. The test of an earlier case still runs.
   if (branch?.type === T.SwitchCase && fork && branch.consequent.some(alwaysLeaves)) {
-    return node.range[0] >= (branch.test ?? node).range[1] || !branch.test;
+    return !branch.test || node.range[0] >= branch.test.range[1];
   }
-  return own.slice(1).some((ancestor) => {
-    const rest = enclosingStatement(ancestor) === ancestor ? [ancestor, ...siblingsAfter(ancestor)] : [];
-    const isOwnFlow =
-      enclosingFunction(ancestor) === enclosingFunction(resend) && !isCaughtAgain(ancestor, own);
-    return isOwnFlow && rest.some(alwaysLeaves) && !exitsOf(rest).some(isJump);
+
+  // `if (isFatal) { node; throw error; }`. A `break` or a `continue` may still lead to the restart.
+  return unshared.slice(1).some((ancestor) => {
+    if (enclosingStatement(ancestor) !== ancestor) return false;
+    if (enclosingFunction(ancestor) !== enclosingFunction(resend)) return false;
+    if (isCaughtAgain(ancestor, unshared)) return false;
+
+    const rest = [ancestor, ...siblingsAfter(ancestor)];
+    return rest.some(alwaysLeaves) && !exitsOf(rest).some(isJump);
   });
 }
 
@@ -79,6 +89,7 @@ function mayUseProducer(context: FixContext, retry: Retry, node: TSESTree.Node):
   if (node.type !== T.CallExpression && node.type !== T.NewExpression) return false;
   if (node === send || node === resend || !mayDo(context, node, 'unknown')) return false;
   if (node.type === T.CallExpression && isPromiseCall(sourceCode, node)) return false;
+
   const references = [...aliasesOf(sourceCode, producer), ...holdersOf(context, producer, node)];
   return (
     references.some((reference) => contains(node, reference)) ||
@@ -93,7 +104,10 @@ function holdersOf(context: FixContext, producer: TSESTree.Node, call: TSESTree.
   return nodesIn(context.sourceCode, call).filter((node) => {
     if (!isSameReference(context.sourceCode, node, producer.object)) return false;
     const { parent } = wrapped(node);
-    return parent?.type !== T.MemberExpression || (!isFollowed && 'callee' in call && call.callee === parent);
+    // `audit(this)`
+    if (parent?.type !== T.MemberExpression) return true;
+    // `this.inherited()`
+    return !isFollowed && 'callee' in call && call.callee === parent;
   });
 }
 
@@ -117,14 +131,17 @@ function hasStraySend(context: FixContext, { send, resend, producer }: Retry): b
   const { sourceCode, analysis } = context;
   return allNodesOf(sourceCode).some((call) => {
     if (call.type !== T.CallExpression || call === send || call === resend) return false;
+
+    // The analysis may not have run this call, so its names count too.
     const receiver = resolved(sourceCode, receiverOf(call));
-    const isOnProducer =
+    const isSendByName =
       looksLikeSend(sourceCode.getText(receiver), calledMethod(call)?.name ?? '') &&
       [receiver, receiverOf(call)].some((node) => lastNameOf(node) === lastNameOf(producer));
     const operations = analysis.operationsAt(call);
     const sends = operations.has('send') || operations.has('sendOffsets');
-    const isSource = sends && !operations.has('begin') && analysis.sources.some(({ node }) => node === call);
-    return (isOnProducer || isSource) && !followsBegin(context, call);
+    const isKnownSend =
+      sends && !operations.has('begin') && analysis.sources.some(({ node }) => node === call);
+    return (isSendByName || isKnownSend) && !followsBegin(context, call);
   });
 }
 
@@ -150,10 +167,11 @@ function isLentOut(context: FixContext, { send, producer }: Retry): boolean {
     const value = wrapped(reference);
     const argument = value.parent?.type === T.Property ? value.parent.parent : value;
     const call = argument.parent;
-    if (!call || !('callee' in call) || call.callee === argument || !mayDo(context, call, 'unknown')) {
-      return false;
-    }
-    const isInOrder = enclosingFunction(call) === enclosingFunction(send) && isAwaited(call);
-    return !isInOrder && !(isAwaited(call) && followsBegin(context, call));
+    if (!call || !('callee' in call) || call.callee === argument) return false;
+    if (!mayDo(context, call, 'unknown')) return false;
+    if (!isAwaited(call)) return true;
+
+    // An awaited call cannot overlap the retry if it is in the same function, or has its own transaction.
+    return enclosingFunction(call) !== enclosingFunction(send) && !followsBegin(context, call);
   });
 }

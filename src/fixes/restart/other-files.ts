@@ -32,13 +32,14 @@ import { receiverOf, type Retry } from './retry.js';
 
 /** A file, and the project's files that a chain of imports connects with it, in either direction. */
 const connectedFiles = perProject((file, root): readonly string[] => {
-  const neighboursOf = (one: string): string[] => [
-    ...importedFiles(one, root).filter((imported) => isOwnPath(imported, root)),
-    ...workspaceImportersOf(one, root),
+  const neighboursOf = (path: string): string[] => [
+    ...importedFiles(path, root).filter((imported) => isOwnPath(imported, root)),
+    ...workspaceImportersOf(path, root),
   ];
   return [...reachableFrom([file], neighboursOf)];
 });
 
+/** A file whose text does not match is not parsed. */
 const MAY_USE_PRODUCER = /(?:begin|abort)Transaction|\.\s*(?:abort|rollback|cancel|send|produce(?!r))/;
 
 /** The tier of a restart, as far as the project's other code decides it. */
@@ -50,13 +51,16 @@ export function safetyForOtherCode(context: FixContext, { producer, begin }: Ret
     .map(parsedFiles(analysis, parse));
   const sources = [sourceCode, ...others].filter((source) => source !== undefined);
   if (sources.some((source) => callsRenamedAbort(source, lastNameOf(producer) ?? ''))) return OTHER_SHAPE;
+
   const isLiteral =
     definitionOf(context, { source: sourceCode, node: producer }).node.type === T.ObjectExpression;
   if (isLiteral || sources.some(implementsBegin)) return OWN_PRODUCER;
+
   // An importer can call this file's own helper, such as an exported `rollBack()`.
   const exportsStrayCall =
     workspaceImportersOf(file, root).length > 0 &&
     !strayCallsIn(sourceCode).every((call) => isInPrivateHelper(sourceCode, call));
+  // A file that cannot be parsed may have any call.
   const isAlone = others.every((source) => source && strayCallsIn(source).length === 0);
   if (!isIndexed(file, root) || !isAlone || exportsStrayCall) return SHARES_TRANSACTION;
   // An added `await` delays the send past a caller's next step, as in `publish(buffer); buffer.length = 0`.
@@ -66,6 +70,7 @@ export function safetyForOtherCode(context: FixContext, { producer, begin }: Ret
 /** The nodes that give a value another name: `import { a as b }`, `const b = a`, `this.b = a`, `{ b: a }`. */
 const RENAMING = /^(?:ImportSpecifier|VariableDeclarator|Assignment|Property)/;
 
+/** Whether a file has a call such as `producer.rollback()`, also under another name for the producer. */
 function callsRenamedAbort(source: Source, producer: string): boolean {
   const aliases = allNodesOf(source)
     .filter((node) => RENAMING.test(node.type))
@@ -80,14 +85,17 @@ function callsRenamedAbort(source: Source, producer: string): boolean {
 /** The sends and aborts that can run although their function has not begun a transaction. */
 function strayCallsIn(source: Source): TSESTree.Node[] {
   const nodes = allNodesOf(source);
-  const passed = nodes.flatMap((node) => ('arguments' in node ? node.arguments.map(lastNameOf) : []));
+  const argumentNames = nodes.flatMap((node) => ('arguments' in node ? node.arguments.map(lastNameOf) : []));
   return nodes.filter((method) => {
     if (method.type !== T.MemberExpression || isWritten(method)) return false;
     const name = memberName(method) ?? '';
     // After `publish(client)` or a begin, `client.rollback()` suggests that the client lacks Java's abort.
     if (isRenamedAbort(name)) {
-      return passed.includes(lastNameOf(method.object) ?? '') || beginsBefore(source, method).length > 0;
+      return (
+        argumentNames.includes(lastNameOf(method.object) ?? '') || beginsBefore(source, method).length > 0
+      );
     }
+
     const isSend = looksLikeSend(source.getText(method.object), name);
     if (!isSend && name !== JAVA_ABORT) return false;
     return !beginsBefore(source, method).some((begin) => alwaysPrecedes(begin, method.parent));
@@ -106,9 +114,9 @@ const beginsBefore = (source: Source, node: TSESTree.Node): TSESTree.Node[] =>
 /** Whether a begin has succeeded whenever a call runs. One under an `if` or in a `try` may not have. */
 function alwaysPrecedes(begin: TSESTree.Node, call: TSESTree.Node): boolean {
   const statement = begin.parent?.type === T.AwaitExpression ? begin.parent.parent : begin.parent;
-  const [own, other] = [begin, call].map(receiverOf).map(lastNameOf);
   const isInBlock = statement?.type === T.ExpressionStatement && statementListOf(statement) !== undefined;
-  return isInBlock && contains(statement.parent, call) && own === other;
+  const hasSameReceiver = lastNameOf(receiverOf(begin)) === lastNameOf(receiverOf(call));
+  return isInBlock && contains(statement.parent, call) && hasSameReceiver;
 }
 
 /**

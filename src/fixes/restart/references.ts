@@ -39,6 +39,8 @@ export const referencesLike = (source: Source, expression: TSESTree.Node): TSEST
 export function isAssigned(source: Source, reference: TSESTree.Node): boolean {
   const use = variableOf(source, reference)?.references.find(({ identifier }) => identifier === reference);
   if (use) return use.isWrite() && !use.init;
+
+  // A field, as in `this.producer = next` or `[this.producer] = pool`
   const { parent } = wrapped(reference);
   const isInPattern = [parent, parent?.parent].some(
     (node) => node?.type === T.ArrayPattern || node?.type === T.ObjectPattern,
@@ -57,6 +59,7 @@ export function isInConstructor(node: TSESTree.Node): boolean {
  */
 export function aliasesOf(source: Source, expression: TSESTree.Node): TSESTree.Node[] {
   const found = new Set(referencesLike(source, expression));
+  // The loop also visits the references that it adds.
   for (const reference of found) {
     const declarator = source.getAncestors(reference).findLast((node) => node.type === T.VariableDeclarator);
     const init = declarator?.init;

@@ -40,6 +40,7 @@ export function retryOf(context: FixContext): Retry | undefined {
     directOperationsAt(context, node).has('send');
   if (!profileOf(client).isJavaPort || (detail !== 'handler' && detail !== 'loop')) return undefined;
   if (!isSend(send) || !isSend(resend)) return undefined;
+
   const begin = beginOf(context, send);
   const shape = send === resend ? inLoop(context, send) : inHandler(context, send, resend);
   if (!begin || !shape || contains(shape.code, begin)) return undefined;
@@ -58,15 +59,16 @@ function beginOf(context: FixContext, send: TSESTree.Node): TSESTree.CallExpress
   const begin = statementsBefore(send, fn?.range[0] ?? 0)
     .flatMap((statement) => nodesIn(context.sourceCode, statement))
     .findLast((node) => directOperationsAt(context, node).has('begin'));
-  const isOwnStatement =
-    begin?.type === T.CallExpression &&
-    (begin.parent.type === T.AwaitExpression ? begin.parent : begin).parent.type === T.ExpressionStatement &&
-    enclosingFunction(begin) === fn;
-  return isOwnStatement && isAlwaysInOwnTransaction(context, send) ? begin : undefined;
+  if (begin?.type !== T.CallExpression || enclosingFunction(begin) !== fn) return undefined;
+
+  const expression = begin.parent.type === T.AwaitExpression ? begin.parent : begin;
+  const isWholeStatement = expression.parent.type === T.ExpressionStatement;
+  return isWholeStatement && isAlwaysInOwnTransaction(context, send) ? begin : undefined;
 }
 
 type Shape = Pick<Retry, 'handler' | 'code' | 'points'>;
 
+/** `for (…) { try { await send; break; } catch { … } }` */
 function inLoop(context: FixContext, send: TSESTree.CallExpression): Shape | undefined {
   const { sourceCode } = context;
   const handler = isAwaited(send) ? enclosingTry(send)?.handler : undefined;
@@ -76,13 +78,15 @@ function inLoop(context: FixContext, send: TSESTree.CallExpression): Shape | und
   return points ? { handler: retry.handler, code: retry.loop, points } : undefined;
 }
 
+/** `try { await send; } catch { await resend; }`, or `await send.catch(() => resend)`. */
 function inHandler(
   context: FixContext,
   send: TSESTree.CallExpression,
   resend: TSESTree.CallExpression,
 ): Shape | undefined {
   const handler = handlerOf(send);
-  if (!handler || !contains(handler, resend) || !isOutcome(resend)) return undefined;
+  if (!handler || !contains(handler, resend) || !isWaitedFor(resend)) return undefined;
+
   const code = handler.parent;
   const isDirect = enclosingFunction(resend) === enclosingFunction(handler.body);
   const repeats = [send, resend].some((call) => hasLoopAround(context, call, code));
@@ -98,7 +102,7 @@ function handlerOf(send: TSESTree.CallExpression): Handler | undefined {
 }
 
 /** Whether the handler waits for a resend, so that its failure is the handler's. */
-function isOutcome(resend: TSESTree.Node): boolean {
+function isWaitedFor(resend: TSESTree.Node): boolean {
   const value = resend.parent?.type === T.ConditionalExpression ? resend.parent : resend;
   const isBody = value.parent?.type === T.ArrowFunctionExpression;
   return isAwaited(resend) || isBody || awaitingStatement(value) !== undefined;

@@ -46,30 +46,15 @@ function keepsIterator(context: FixContext, call: TSESTree.Node): boolean {
 
 export function sendsSameRecords(context: FixContext, retry: Retry): boolean {
   const { sourceCode } = context;
-  const { send, resend, code } = retry;
-  const [first, second] = [inputsIn(sourceCode, send.arguments), inputsIn(sourceCode, resend.arguments)];
-  const isSame =
-    isSameCode(sourceCode, send.arguments, resend.arguments) &&
-    first.every(
-      (input, index) => variableOf(sourceCode, input) === variableOf(sourceCode, second[index] ?? send),
-    );
-  if (!isSame) return false;
+  if (!hasSameArguments(sourceCode, retry)) return false;
 
-  // Each attempt evaluates the arguments again, with the constants of the loop and the helpers behind them.
-  const evaluated = reachableFrom<TSESTree.Node>(send.arguments, (part) => [
-    ...inputsIn(sourceCode, [part])
-      .flatMap((input) => initialiserOf(sourceCode, input))
-      .filter((init) => contains(code, init)),
-    ...nodesIn(sourceCode, part).flatMap((node) =>
-      node.type === T.CallExpression ? (localCallee(context, node) ?? []) : [],
-    ),
-  ]);
+  const evaluated = evaluatedByEachAttempt(context, retry);
   const isRepeatable = (part: TSESTree.Node): boolean =>
     doesOnly(context, part, 'compute', 'log', 'record') &&
     !nodesIn(sourceCode, part).some((node) => mayDrainIterator(sourceCode, node));
-  if (![...evaluated].every(isRepeatable)) return false;
+  if (!evaluated.every(isRepeatable)) return false;
 
-  const inputs = inputsIn(sourceCode, [...evaluated]);
+  const inputs = inputsIn(sourceCode, evaluated);
   // After `const record = { messages }`, a change of `messages` changes the record.
   const parts = reachableFrom(inputs, (input) =>
     inputsIn(sourceCode, initialiserOf(sourceCode, input)).filter((part) => enclosingFunction(part)),
@@ -78,20 +63,42 @@ export function sendsSameRecords(context: FixContext, retry: Retry): boolean {
     .flatMap((part) => initialiserOf(sourceCode, part))
     .some((init) => nodesIn(sourceCode, init).some((node) => keepsIterator(context, node)));
   if (holdsIterator) return false;
-  const isHelpersOwn = (node: TSESTree.Node): boolean =>
-    [...evaluated].some(
-      (part) => isFunction(part) && contains(part, variableOf(sourceCode, node)?.identifiers[0] ?? send),
-    );
-  const during = (references: readonly TSESTree.Node[]): TSESTree.Node[] =>
-    references.filter((node) => !isHelpersOwn(node) && mayRunDuring(context, retry, node));
-  return (
-    !during(inputs.flatMap((input) => referencesLike(sourceCode, input))).some((node) =>
-      isAssigned(sourceCode, node),
-    ) &&
-    !during([...parts].flatMap((part) => aliasesOf(sourceCode, part))).some(
-      (node) => isMutated(node) || mayBeChangedByCallee(context, retry, node),
-    )
+
+  // The variables of a helper that builds the record are new in each attempt.
+  const isLocalToHelper = (node: TSESTree.Node): boolean => {
+    const declaration = variableOf(sourceCode, node)?.identifiers[0] ?? retry.send;
+    return evaluated.some((part) => isFunction(part) && contains(part, declaration));
+  };
+  const isDuringRetry = (node: TSESTree.Node): boolean =>
+    !isLocalToHelper(node) && mayRunDuring(context, retry, node);
+
+  const references = inputs.flatMap((input) => referencesLike(sourceCode, input)).filter(isDuringRetry);
+  if (references.some((node) => isAssigned(sourceCode, node))) return false;
+
+  const aliases = [...parts].flatMap((part) => aliasesOf(sourceCode, part)).filter(isDuringRetry);
+  return !aliases.some((node) => isMutated(node) || mayBeChangedByCallee(context, retry, node));
+}
+
+/** Whether the arguments of both sends are the same code, and their names refer to the same variables. */
+function hasSameArguments(source: Source, { send, resend }: Retry): boolean {
+  if (!isSameCode(source, send.arguments, resend.arguments)) return false;
+
+  const resent = inputsIn(source, resend.arguments);
+  return inputsIn(source, send.arguments).every(
+    (input, index) => variableOf(source, input) === variableOf(source, resent[index] ?? send),
   );
+}
+
+/** The arguments of the send, with the initialisers inside the retry and the helpers that they use. */
+function evaluatedByEachAttempt(context: FixContext, { send, code }: Retry): TSESTree.Node[] {
+  const { sourceCode } = context;
+  const usedBy = (part: TSESTree.Node): TSESTree.Node[] => {
+    const initialisers = inputsIn(sourceCode, [part]).flatMap((input) => initialiserOf(sourceCode, input));
+    const calls = nodesIn(sourceCode, part).filter((node) => node.type === T.CallExpression);
+    const helpers = calls.flatMap((call) => localCallee(context, call) ?? []);
+    return [...initialisers.filter((init) => contains(code, init)), ...helpers];
+  };
+  return [...reachableFrom<TSESTree.Node>(send.arguments, usedBy)];
 }
 
 /** Whether a reference is part of the retry, or of code that can run while the retry waits. */

@@ -14,9 +14,9 @@ import { forksOf } from '../../clients/forks.js';
 import { AST_TOKEN_TYPES } from '../../support/syntax/estree.js';
 import type { FixContext } from '../candidate.js';
 
-const PACKAGES = profiles.flatMap(({ id, label }) =>
-  breaksOnFailedSend(id) ? [label, ...forksOf(label)] : [],
-);
+const PACKAGES = profiles
+  .filter(({ id }) => breaksOnFailedSend(id))
+  .flatMap(({ label }) => [label, ...forksOf(label)]);
 /** Matches `node_modules/kafkajs` and `npm:kafkajs@2`, but not `instrumentation-kafkajs`. */
 const PACKAGE_NAME = new RegExp(`(?<![\\w.-])(?:${PACKAGES.join('|')})(?![\\w.-])`);
 const LOCK_FILES = [
@@ -35,6 +35,7 @@ function mayLockClient(file: string): boolean {
   return text === undefined ? isFile(file) : PACKAGE_NAME.test(text);
 }
 
+/** Whether a package.json or a lock file of the project names one of those packages. */
 const namesClient = perProject((folder, root): boolean => {
   const above = [...foldersUpTo(folder, root)];
   return (
