@@ -11,7 +11,13 @@ import { isEmptyBlock, isFunction, type FunctionNode } from '../support/syntax/n
 import { isChainCall } from '../support/syntax/promise-chain.js';
 import { calledMethod, lastNameOf } from '../support/syntax/static-name.js';
 import { isCalled } from '../support/syntax/usage.js';
-import { globalPathOf, isDeclaredAsExport, resolved, variableOf } from '../support/syntax/variables.js';
+import {
+  globalPathOf,
+  isDeclaredAsExport,
+  resolved,
+  variableOf,
+  type Variable,
+} from '../support/syntax/variables.js';
 import { childrenOf, nodesIn } from '../support/syntax/walk.js';
 import type { Operation } from '../taxonomy/index.js';
 import type { FixContext, Source } from './candidate.js';
@@ -61,11 +67,12 @@ export const operationsIn = ({ analysis, sourceCode }: FixContext, code: TSESTre
 /** Whether code has a direct call of one of some operations. */
 export const performs = (context: FixContext, code: TSESTree.Node, ...operations: Operation[]): boolean =>
   nodesIn(context.sourceCode, code).some((node) =>
-    operations.some((one) => operationsByCall(context.analysis).get(node)?.has(one)),
+    operations.some((operation) => operationsByCall(context.analysis).get(node)?.has(operation)),
   );
 
 /** Whether a call only chains a promise, settles one, or makes one of a callback. */
 export function isPromiseCall(source: Source, call: TSESTree.CallExpression): boolean {
+  // `resolve` and `reject` are parameters of the function in `new Promise(…)`.
   const executor = variableOf(source, call.callee)?.defs[0]?.node.parent;
   const settles = executor?.type === T.NewExpression && globalPathOf(source, executor.callee) === 'Promise';
   return settles || isChainCall(call) || ['bind', 'promisify'].includes(lastNameOf(call.callee) ?? '');
@@ -92,21 +99,32 @@ export const parsedFiles = oncePer((_analysis: Analysis, parse: FixContext['pars
   }),
 );
 
+/** The `name` that a variable imports, by `import { name as variable }` or `const { name: variable } = …`. */
+function importedNameOf(source: Source, variable: TSESTree.Node): TSESTree.Node | undefined {
+  const binding = variableOf(source, variable)?.identifiers[0]?.parent;
+  if (binding?.type === T.ImportSpecifier) return binding.imported;
+  const isDestructured = binding?.type === T.Property && binding.parent.parent.type === T.VariableDeclarator;
+  return isDestructured ? binding.key : undefined;
+}
+
+/** The declaration of a top-level variable that a file exports. */
+function exportNamed(source: Source, name: string): TSESTree.Node | undefined {
+  const topLevel = (source.scopeManager?.scopes ?? []).filter(({ block }) => block.type === T.Program);
+  const isExported = (variable: Variable): boolean =>
+    isDeclaredAsExport(variable) || variable.references.some(({ identifier }) => isExport(identifier));
+  return topLevel.flatMap(({ set }) => set.get(name) ?? []).find(isExported)?.identifiers[0];
+}
+
 /** The value of a constant. A name that the linted file imports is looked up in the file that exports it. */
 export function definitionOf({ analysis, sourceCode, parse }: FixContext, { source, node }: Code): Code {
   const local = { source, node: resolved(source, node) };
-  const binding = variableOf(source, local.node)?.identifiers[0]?.parent;
-  const isRequired = binding?.type === T.Property && binding.parent.parent.type === T.VariableDeclarator;
-  const name = binding?.type === T.ImportSpecifier ? binding.imported : isRequired ? binding.key : undefined;
-  const specifier = name && source === sourceCode ? importedFrom(source, local.node) : undefined;
+  const name = importedNameOf(source, local.node);
+  if (!name || source !== sourceCode) return local;
+
+  const specifier = importedFrom(source, local.node);
   const file = specifier && analysis.fileOf(specifier);
   const other = file ? parsedFiles(analysis, parse)(file) : undefined;
-  const variable = other?.scopeManager?.scopes
-    .flatMap(({ block, set }) =>
-      block.type === T.Program ? (set.get(lastNameOf(name ?? node) ?? '') ?? []) : [],
-    )
-    .find((one) => isDeclaredAsExport(one) || one.references.some(({ identifier }) => isExport(identifier)));
-  const [declared] = variable?.identifiers ?? [];
+  const declared = other && exportNamed(other, lastNameOf(name) ?? '');
   return other && declared ? { source: other, node: resolved(other, declared) } : local;
 }
 

@@ -38,7 +38,8 @@ export const SUPERSEDED: ReadonlyMap<Applicability, readonly Applicability[]> = 
 
 export function conditionsOf(applicability: Applicability): FixReason[] {
   const superseded = [...SUPERSEDED]
-    .flatMap(([reason, others]) => (hasReason(applicability, reason) ? others : []))
+    .filter(([reason]) => hasReason(applicability, reason))
+    .flatMap(([, others]) => others)
     .flatMap(({ reasons }) => reasons);
   return applicability.reasons.filter((reason) => !superseded.includes(reason));
 }

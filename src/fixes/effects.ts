@@ -114,10 +114,8 @@ function functionAt(context: FixContext, expression: TSESTree.Node, frame: Frame
   if (argument) return functionAt(context, ...argument);
   const found = functionOf(context, { source: frame.source, node: expression });
   // A callback sees the parameters of the function around it.
-  return (
-    found &&
-    (found.source === frame.source && contains(frame.node, found.node) ? { ...frame, ...found } : found)
-  );
+  const isCallback = found?.source === frame.source && contains(frame.node, found.node);
+  return isCallback ? { ...frame, ...found } : found;
 }
 
 /** @param asked - The code whose effects are wanted. Its own variables count as local. */
@@ -135,18 +133,22 @@ function effectsOfSyntax(asked: Code, node: TSESTree.Node, frame: Frame): Effect
     case T.AwaitExpression:
       // `await ready` waits for work that other code has started.
       return 'callee' in unwrapped(node.argument) ? [] : ['unknown'];
-    case T.NewExpression: {
-      const global = globalPathOf(frame.source, node.callee) ?? '';
-      if (isRemovableBuiltIn(global)) return [];
-      return global === 'Promise' || node.parent.type === T.ThrowStatement ? ['compute'] : ['unknown'];
-    }
+    case T.NewExpression:
+      return effectsOfNew(frame.source, node);
     default:
       return INERT_SYNTAX.has(node.type) ? [] : ['unknown'];
   }
 }
 
+function effectsOfNew(source: Source, node: TSESTree.NewExpression): Effect[] {
+  const global = globalPathOf(source, node.callee) ?? '';
+  if (isRemovableBuiltIn(global)) return [];
+  return global === 'Promise' || node.parent.type === T.ThrowStatement ? ['compute'] : ['unknown'];
+}
+
 function effectsOfWrite(asked: Code, target: TSESTree.Node, frame: Frame): Effect[] {
   const declaration = variableOf(frame.source, unwrapped(target))?.identifiers[0];
+  // No other code sees a variable that the visited code declares.
   if (declaration && contains(frame.node, declaration)) return [];
   const owner = declaration && frame.source === asked.source && enclosingFunction(declaration);
   return owner && owner === enclosingFunction(asked.node) ? ['assign'] : ['write'];
@@ -160,30 +162,35 @@ function effectsOfCall(
   frame: Frame,
 ): Effect[] {
   const global = globalPathOf(frame.source, call.callee) ?? '';
-  const { name = '', receiver } = calledMethod(call) ?? {};
   if (isRemovableBuiltIn(global) || isPromiseCall(frame.source, call)) return [];
-  if (global === 'Object.assign' && /^(?:Object|New)Expression$/.test(call.arguments[0]?.type ?? '')) {
+  // `Object.assign({}, …)` changes only a new object.
+  if (global === 'Object.assign' && hasType(call.arguments[0], [T.ObjectExpression, T.NewExpression])) {
     return [];
   }
   if (isProcessExit(call)) return ['exit'];
   if (isLogFunction(frame.source, call.callee)) return ['log'];
-  const callees = context.analysis.calleesAt(call);
-  if (
-    callees.length > 0 &&
-    callees.every(({ kind }) => kind === 'logger') &&
-    !CLEAN_UP_METHODS.test(name) &&
-    isTrustedLogger(context, call.callee)
-  ) {
-    return ['record'];
-  }
-  if (!receiver) return ['unknown'];
+  if (isRecordingCall(context, call)) return ['record'];
+
+  const method = calledMethod(call);
+  if (!method) return ['unknown'];
+  const { name, receiver } = method;
+  // `errors.push(error)`, after `const errors = []`
   if (isMutated(receiver) && resolved(frame.source, receiver).type === T.ArrayExpression) {
     return effectsOfWrite(asked, receiver, frame);
   }
   // `items.forEach((item) => …)` has the effects of its callback, which the caller visits.
   if (name === 'forEach' && call.arguments.every(isFunction)) return ['compute'];
-  if (!PURE_METHODS.test(name) || isAwaited(call) || discardOf(wrapped(call))) return ['unknown'];
+  if (!PURE_METHODS.test(name)) return ['unknown'];
+  // A call that is awaited or whose result is unused, as in `await cache.get(key)`, does more than compute.
+  if (isAwaited(call) || discardOf(wrapped(call))) return ['unknown'];
   return isBuiltInValue(context, receiver, frame) ? [] : ['compute'];
+}
+
+/** Whether a call goes to a logger, a metric or an error reporter. `span.end()` does not count. */
+function isRecordingCall(context: FixContext, call: TSESTree.CallExpression): boolean {
+  const callees = context.analysis.calleesAt(call);
+  if (callees.length === 0 || callees.some(({ kind }) => kind !== 'logger')) return false;
+  return !CLEAN_UP_METHODS.test(calledMethod(call)?.name ?? '') && isTrustedLogger(context, call.callee);
 }
 
 /**
@@ -198,7 +205,7 @@ function isBuiltInValue(context: FixContext, expression: TSESTree.Node, frame: F
     return /^(?:String|Set|Map|Object\.freeze)$/.test(globalPathOf(file, node.callee) ?? '');
   }
   if (node.type === T.LogicalExpression) {
-    return [node.left, node.right].every((one) => isBuiltInValue(context, one, frame));
+    return [node.left, node.right].every((operand) => isBuiltInValue(context, operand, frame));
   }
   if (node.type === T.MemberExpression) return isCaughtError(node.object, frame);
   return hasType(node, [T.Literal, T.TemplateLiteral, T.ArrayExpression]) || isCaughtError(node, frame);
@@ -232,12 +239,18 @@ export function effectsOf(
   function visit(node: TSESTree.Node, frame: Frame): void {
     // Defining a function has no effect. Its body counts only where it is called.
     if (isFunction(node) || isIgnored?.(node, frame.source)) return;
+
     const delay = delayOf(frame.source, node);
-    if (delay) effects.add('sleep');
-    else if (node.type === T.CallExpression) visitCall(node, frame);
+    if (delay) {
+      effects.add('sleep');
+      for (const part of delay) visit(part, frame);
+      return;
+    }
+
+    if (node.type === T.CallExpression) visitCall(node, frame);
     else for (const effect of effectsOfSyntax(asked, node, frame)) effects.add(effect);
-    if (!delay && node.type === T.NewExpression) enterCallbacks(node, frame);
-    for (const child of delay ?? childrenOf(node, frame.source.visitorKeys)) visit(child, frame);
+    if (node.type === T.NewExpression) enterCallbacks(node, frame);
+    for (const child of childrenOf(node, frame.source.visitorKeys)) visit(child, frame);
   }
 
   function visitCall(call: TSESTree.CallExpression, frame: Frame): void {
@@ -288,7 +301,7 @@ export const onlyRecords = (context: FixContext, code: TSESTree.Node): boolean =
 function argumentFor(name: TSESTree.Node, { source, caller }: Frame): [TSESTree.Node, Frame] | undefined {
   const [definition] = variableOf(source, unwrapped(name))?.defs ?? [];
   if (!caller || !definition || !isFunction(definition.node)) return undefined;
-  const position = parametersOf(definition.node).findIndex((one) => one === definition.name);
+  const position = parametersOf(definition.node).findIndex((parameter) => parameter === definition.name);
   const argument = definition.node === caller.fn ? caller.call.arguments[position] : undefined;
   return argument && [argument, caller.frame];
 }
@@ -307,12 +320,8 @@ function isLogFunction(source: Source, expression: TSESTree.Node): boolean {
   const node = unwrapped(expression);
   const use = loggingPackageOf(importedFrom(source, node))?.use;
   if (node.type === T.Identifier) return use === 'function';
-  return (
-    node.type === T.MemberExpression &&
-    !node.computed &&
-    LOG_LEVELS.test(node.property.name) &&
-    (globalPathOf(source, node.object) === 'console' || use === 'methods')
-  );
+  if (node.type !== T.MemberExpression || node.computed || !LOG_LEVELS.test(node.property.name)) return false;
+  return globalPathOf(source, node.object) === 'console' || use === 'methods';
 }
 
 /**
@@ -328,10 +337,12 @@ function delayOf(source: Source, node: TSESTree.Node): readonly TSESTree.Node[] 
   if (node.type !== T.NewExpression || globalPathOf(source, node.callee) !== 'Promise') return undefined;
   const [executor] = node.arguments;
   if (!executor || !isFunction(executor)) return undefined;
-  const [timer, [resolve]] = [onlyExpression(executor), executor.params];
+
+  const timer = onlyExpression(executor);
   if (timer?.type !== T.CallExpression || globalPathOf(source, timer.callee) !== 'setTimeout') {
     return undefined;
   }
+  const [resolve] = executor.params;
   const [callback, ...rest] = timer.arguments;
   return resolve && callback?.type === T.Identifier && callback.name === lastNameOf(resolve)
     ? rest

@@ -19,9 +19,11 @@ const MAX_DEPTH = 12;
 export function isTrustedLogger(context: FixContext, callee: TSESTree.Node): boolean {
   const { analysis, sourceCode: source } = context;
   const callees = analysis.calleesAt(callee.parent ?? callee);
+  const isKnown = callees.length > 0 && callees.every((target) => target.kind === 'logger' && target.isKnown);
+  if (isKnown) return true;
+
+  // The analysis does not run dead branches, and loads an imported logger only after a failure.
   return (
-    (callees.length > 0 && callees.every((one) => one.kind === 'logger' && one.isKnown)) ||
-    // The analysis does not run dead branches, and loads an imported logger only after a failure.
     analysis.isDeclaredLogger(pathOf(callee)) ||
     isFromLoggingPackage(context, { source, node: callee }) ||
     context.mayGuess()

@@ -37,44 +37,52 @@ import { outcomesIn } from './verification/recovery.js';
 
 /** A candidate together with its finding. */
 export type Option<MessageIds extends string> = Candidate<MessageIds> &
-  Proposal & { readonly of: FixContext; readonly applicability: Applicability; readonly cleanUp: Change };
+  Proposal & {
+    readonly fixContext: FixContext;
+    readonly applicability: Applicability;
+    readonly cleanUp: Change;
+  };
 
-export function optionOf<Ids extends string>(candidate: Candidate<Ids>, of: FixContext): Option<Ids> {
-  const { autofix, applicability: own = SAFE } = candidate;
-  const option = { resolves: [of.finding], ...candidate, of, cleanUp: [] };
-  if (own.tier === 'none') return { ...option, applicability: own };
-  const guess = of.finding.isGuessed ? GUESSES_NAMES : SAFE;
+export function optionOf<Ids extends string>(candidate: Candidate<Ids>, context: FixContext): Option<Ids> {
+  const { autofix, applicability: limit = SAFE } = candidate;
+  const option = { resolves: [context.finding], ...candidate, fixContext: context, cleanUp: [] };
+  if (limit.tier === 'none') return { ...option, applicability: limit };
+  const guess = context.finding.isGuessed ? GUESSES_NAMES : SAFE;
   // A restart deletes nothing, and gives the callers no new failure of a send.
   if (autofix?.is === 'restart') {
-    return { ...option, applicability: weakest(own, guess), restarted: [of.finding] };
+    return { ...option, applicability: weakest(limit, guess), restarted: [context.finding] };
   }
 
-  const change = withCommentsOnOwnLines(of.sourceCode, candidate.change);
-  const { cleanUp, leftovers } = withoutUnused(of, change);
-  const whole = [...change, ...cleanUp];
+  const change = withCommentsOnOwnLines(context.sourceCode, candidate.change);
+  const { cleanUp, leftovers } = withoutUnused(context, change);
+  const withCleanUp = [...change, ...cleanUp];
   const inFile = weakest(
-    own,
+    limit,
     guess,
-    outdatesComment(of.sourceCode, change) ? OUTDATES_COMMENT : SAFE,
-    isAutofix(of, candidate, whole) ? SAFE : safetyAsSuggestion(of, candidate),
-    of.finding.deadTest || autofix?.is === 'remove-branch' ? safetyOfDeadBranch(of) : SAFE,
-    losesDirective(of.sourceCode, whole) ? LOSES_DIRECTIVE : SAFE,
-    mayNarrowType(of, whole) ? NARROWS_TYPE : SAFE,
-    cleanUpKeepsSyntax(of, change, cleanUp) ? SAFE : UNRESOLVED,
+    outdatesComment(context.sourceCode, change) ? OUTDATES_COMMENT : SAFE,
+    isAutofix(context, candidate, withCleanUp) ? SAFE : safetyAsSuggestion(context, candidate),
+    context.finding.deadTest || autofix?.is === 'remove-branch' ? safetyOfDeadBranch(context) : SAFE,
+    losesDirective(context.sourceCode, withCleanUp) ? LOSES_DIRECTIVE : SAFE,
+    mayNarrowType(context, withCleanUp) ? NARROWS_TYPE : SAFE,
+    cleanUpKeepsSyntax(context, change, cleanUp) ? SAFE : UNRESOLVED,
     leftovers,
   );
-  const forCallers = withCallers(of, candidate, inFile);
-  const applicability = withConsumer(of, candidate, forCallers.applicability);
+  const forCallers = withCallers(context, candidate, inFile);
+  const applicability = withConsumer(context, candidate, forCallers.applicability);
   return { ...option, change, cleanUp, ...forCallers, applicability };
 }
 
-function isAutofix(of: FixContext, { autofix }: Candidate<string>, whole: Change): boolean {
+function isAutofix(context: FixContext, { autofix }: Candidate<string>, withCleanUp: Change): boolean {
   const deadCode = autofix?.is === 'remove-branch' ? autofix.deadCode : [];
-  return autofix !== undefined && meetsConditions(of, autofix) && isSafeDeletion(of, whole, deadCode);
+  return (
+    autofix !== undefined &&
+    meetsConditions(context, autofix) &&
+    isSafeDeletion(context, withCleanUp, deadCode)
+  );
 }
 
-const safetyAsSuggestion = (of: FixContext, { raisesAt }: Candidate<string>): Applicability =>
-  raisesAt ? weakest(NEEDS_REVIEW, propagationFrom(of, raisesAt)) : NEEDS_REVIEW;
+const safetyAsSuggestion = (context: FixContext, { raisesAt }: Candidate<string>): Applicability =>
+  raisesAt ? weakest(NEEDS_REVIEW, propagationFrom(context, raisesAt)) : NEEDS_REVIEW;
 
 /** Whether a candidate changes which errors leave its function. */
 const altersErrors = ({ finding: { kind } }: FixContext, { autofix, raisesAt }: Candidate<string>): boolean =>
@@ -85,41 +93,59 @@ const altersErrors = ({ finding: { kind } }: FixContext, { autofix, raisesAt }: 
  * A kafkajs consumer stops after one error of its handler, and delivers the record again after another. State
  * that the first delivery has left, such as a set of seen ids, can then make it skip the record.
  */
-function withConsumer(of: FixContext, candidate: Candidate<string>, found: Applicability): Applicability {
-  const { kind, node, call, deadTest, isInConsumer } = of.finding;
+function withConsumer(
+  context: FixContext,
+  candidate: Candidate<string>,
+  found: Applicability,
+): Applicability {
+  const { kind, deadTest, isInConsumer } = context.finding;
+  if (!isInConsumer || deadTest) return found;
+
   const correctsName =
     candidate.removesCrash ?? (kind === 'dead-test' && candidate.messageId !== 'removeTest');
-  if (!isInConsumer || deadTest || !(correctsName || altersErrors(of, candidate))) return found;
-  const outcomes =
-    kind === 'floating' || correctsName || candidate.raisesAt ? [] : outcomesIn(of.analysis, call);
-  const keepsError =
-    (kind === 'abort-loop' && found.tier === 'autofix') ||
-    (kind === 'abort-after-commit' && dropsOwnError(of.sourceCode, node)) ||
-    (outcomes.length > 0 && outcomes.every(({ isFailure, fate }) => !isFailure || fate === 'exits'));
+  if (!correctsName && !altersErrors(context, candidate)) return found;
+
+  const addsError = kind === 'floating' || correctsName || candidate.raisesAt !== undefined;
+  const keepsError = (!addsError && neverReachesConsumer(context)) || changesOnlyDroppedError(context, found);
   return keepsError || found.tier === 'editor' ? found : weakest(found, MAY_REDELIVER);
+}
+
+/** Whether each error of the finding's call is caught, or ends the process. */
+function neverReachesConsumer({ analysis, finding }: FixContext): boolean {
+  const outcomes = outcomesIn(analysis, finding.call);
+  return outcomes.length > 0 && outcomes.every(({ isFailure, fate }) => !isFailure || fate === 'exits');
+}
+
+/** Whether a fix concerns an abort whose error the function drops, as in `tx.abort().catch(log)`. */
+function changesOnlyDroppedError({ finding, sourceCode }: FixContext, { tier }: Applicability): boolean {
+  // That is a condition of the autofix that removes a second abort.
+  if (finding.kind === 'abort-loop') return tier === 'autofix';
+  return finding.kind === 'abort-after-commit' && dropsOwnError(sourceCode, finding.node);
 }
 
 /** Lowers the tier for the callers in other files, or leaves them to verification. */
 function withCallers(
-  of: FixContext,
+  context: FixContext,
   candidate: Candidate<string>,
   applicability: Applicability,
 ): Pick<Option<string>, 'applicability' | 'exposed'> {
   const { recovery, raisesAt } = candidate;
   const needsCheck =
-    altersErrors(of, candidate) &&
+    altersErrors(context, candidate) &&
     applicability.tier !== 'none' &&
     !hasReason(applicability, UNKNOWN_CALLERS);
-  const forCallers = needsCheck ? safetyForOtherFiles(of) : SAFE;
+  const forCallers = needsCheck ? safetyForOtherFiles(context) : SAFE;
   if (forCallers === SAFE) return { applicability };
+
   // A wider recovery that adds no `throw` gives the callers no new error.
   if (recovery && !raisesAt) {
-    return {
-      applicability: weakest(applicability, hasReason(applicability, RECONNECTS) ? SAFE : RUNS_RECOVERY),
-    };
+    // `RECONNECTS` includes the condition of `RUNS_RECOVERY`.
+    const forRecovery = hasReason(applicability, RECONNECTS) ? SAFE : RUNS_RECOVERY;
+    return { applicability: weakest(applicability, forRecovery) };
   }
+
   // Analysing the callers is costly, so it is not done for what is an editor fix anyway.
-  return hasFixProperty(of.finding.kind, 'removes-retry') && !raisesAt && applicability.tier !== 'editor'
-    ? { applicability, exposed: [of] }
+  return hasFixProperty(context.finding.kind, 'removes-retry') && !raisesAt && applicability.tier !== 'editor'
+    ? { applicability, exposed: [context] }
     : { applicability: weakest(applicability, forCallers) };
 }

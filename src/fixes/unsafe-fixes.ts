@@ -5,14 +5,14 @@ import type { Option } from './option.js';
 import { concernedBy } from './verification/scope.js';
 
 /**
- * An unsafe fix, widened so that ESLint applies it apart from the fixes that it was not verified with. ESLint
+ * An unsafe fix, widened so that ESLint does not apply it with fixes that it was not verified with. ESLint
  * skips a fix that overlaps an earlier one, and lints again. So the fix covers its function and the entry
  * points that run it. It starts one character into them, so that an autofix of the same function goes first.
  *
  * @param unit - The function around the change, or the program.
  */
 export function widenedUnsafeFix(option: Option<string>, unit: TSESTree.Node): Change {
-  const { analysis, sourceCode } = option.of;
+  const { analysis, sourceCode } = option.fixContext;
   const entryPoints = concernedBy(option, analysis, sourceCode) ?? analysis.entryPoints;
   const [start, end] = spanOf([unit, ...[...entryPoints].flatMap(({ node }) => node ?? [])]);
   const change = [...option.change, ...option.cleanUp];

@@ -27,40 +27,45 @@ export function compareFindings(
   const toOld: ToOld = (offset) => changed.oldPosition(offset);
   const old = originalFindings(before);
   const now = findingsByKey(after, toOld);
-  // Removing a retry or adding a rethrow can reveal that a broken producer was reused all along. That is not
-  // a new mistake. `safetyOfBreakages` detects the case in which the fix itself keeps the producer.
-  const mayUncoverReuse = resolved.every(({ kind }) => kind !== 'dead-test');
-  for (const [key, { kind }] of now) if (mayUncoverReuse && kind === 'defunct-reuse') now.delete(key);
-  // Once a dead test is corrected, its recovery runs, and the analysis sees that unknown errors skip it. They
-  // always did.
-  for (const one of mayUncoverReuse ? [] : after.allFindings) {
-    if (one.kind === 'swallowed' && one.detail === 'skipped') now.delete(keyOf(one, toOld));
-  }
-  // After a second abort is removed, the first one is reported as unguarded in its place. That is the same
-  // mistake, not a new one.
-  for (const { kind, call, node, offender } of resolved) {
-    if (kind === 'abort-loop' && node === offender) now.delete(`unguarded-abort ${call.range[0]}`);
-  }
+  for (const key of revealedMistakes(resolved, after, toOld)) now.delete(key);
+
   const isNew = (key: string): boolean => (old.get(key)?.nodes.size ?? 0) < (now.get(key)?.nodes.size ?? 0);
-  const targets = resolved.map((finding) => keyOf(finding, (offset) => offset));
+  // An outer handler that swallows already may now swallow the errors that an inner one rethrows.
+  const hasMoreErrors = (key: string, { kind, rows }: Group): boolean =>
+    kind !== 'swallowed' && [...rows].some((row) => !old.get(key)?.rows.has(row));
   // A retry must not turn into a commit without its records, even if its last attempt led to one.
-  const isIgnored = ({ kind, call, deadTest }: Finding): boolean =>
+  const commitsAfterFailure = ({ kind, call, deadTest }: Finding): boolean =>
     kind === 'resend' &&
     !deadTest &&
     after.allFindings.some(
-      (one) => one.kind === 'commit-after-failed-send' && toOld(one.call.range[0]) === call.range[0],
+      (other) => other.kind === 'commit-after-failed-send' && toOld(other.call.range[0]) === call.range[0],
     );
+
+  const targets = resolved.map((finding) => kindAndPlaceOf(finding, (offset) => offset));
+  const added = after.findings.filter((finding) => isNew(kindAndPlaceOf(finding, toOld)));
   return {
-    isResolved: !targets.some((key) => now.has(key)) && !resolved.some(isIgnored),
+    isResolved: !targets.some((key) => now.has(key)) && !resolved.some(commitsAfterFailure),
     wasSeen: targets.every((key) => old.has(key)),
-    isWorse: [...now].some(
-      ([key, { kind, rows }]) =>
-        isNew(key) ||
-        // An outer handler that swallows already may now swallow the errors that an inner one rethrows.
-        (kind !== 'swallowed' && [...rows].some((row) => !old.get(key)?.rows.has(row))),
-    ),
-    newKinds: new Set(after.findings.filter((one) => isNew(keyOf(one, toOld))).map(({ kind }) => kind)),
+    isWorse: [...now].some(([key, group]) => isNew(key) || hasMoreErrors(key, group)),
+    newKinds: new Set(added.map(({ kind }) => kind)),
   };
+}
+
+/** The keys of the findings that may look new after a change, although their mistakes were there before. */
+function revealedMistakes(resolved: readonly Finding[], after: Analysis, toOld: ToOld): string[] {
+  // Once a dead test is corrected, its recovery runs, and the analysis sees that unknown errors skip it.
+  // Removing a retry or adding a rethrow can reveal that a broken producer was reused all along.
+  // `safetyOfBreakages` detects the case in which the fix itself keeps the producer.
+  const correctsTest = resolved.some(({ kind }) => kind === 'dead-test');
+  const isRevealed = ({ kind, detail }: Finding): boolean =>
+    correctsTest ? kind === 'swallowed' && detail === 'skipped' : kind === 'defunct-reuse';
+  const keys = after.allFindings.filter(isRevealed).map((finding) => kindAndPlaceOf(finding, toOld));
+
+  // After a second abort is removed, the first one is reported as unguarded in its place.
+  for (const { kind, call, node, offender } of resolved) {
+    if (kind === 'abort-loop' && node === offender) keys.push(`unguarded-abort ${call.range[0]}`);
+  }
+  return keys;
 }
 
 /** The findings of one kind at one position of the old text. */
@@ -77,7 +82,7 @@ interface Group {
 function findingsByKey({ allFindings }: Analysis, toOld: ToOld): Map<string, Group> {
   const groups = new Map<string, Group>();
   for (const finding of allFindings) {
-    const key = keyOf(finding, toOld);
+    const key = kindAndPlaceOf(finding, toOld);
     let group = groups.get(key);
     if (!group) groups.set(key, (group = { kind: finding.kind, nodes: new Set(), rows: new Set() }));
     group.nodes.add(finding.node);
@@ -90,4 +95,5 @@ const originalFindings = oncePer((analysis: Analysis): ReadonlyMap<string, Group
   findingsByKey(analysis, (offset) => offset),
 );
 
-const keyOf = ({ kind, node }: Finding, toOld: ToOld): string => `${kind} ${toOld(node.range[0]) ?? 'new'}`;
+const kindAndPlaceOf = ({ kind, node }: Finding, toOld: ToOld): string =>
+  `${kind} ${toOld(node.range[0]) ?? 'new'}`;

@@ -12,12 +12,12 @@ import { KEPT_PRODUCER, RECOVERS_ELSEWHERE, SAFE, type Applicability } from '../
 import type { Source } from '../candidate.js';
 import { hasFixProperty, type FixProperty } from '../fix-properties.js';
 import { isConsumerCallback } from '../preconditions/consumers.js';
-import { breakagesOf, type Breakage } from './recovery.js';
+import { breakagesOf, type Breakage } from './breakages.js';
 
 const someHas = (findings: readonly Finding[], property: FixProperty): boolean =>
   findings.some(({ kind }) => hasFixProperty(kind, property));
 
-/** After any failed commit such a producer refuses every transaction. */
+/** The failed commits that leave a producer in use which then refuses every transaction. */
 const stuckCommitsOf = ({ outcomes }: EntryPoint): ErrorOutcome[] =>
   outcomes.filter(
     ({ operation, client, fate, isInjected, rows }) =>
@@ -31,12 +31,12 @@ const stuckCommitsOf = ({ outcomes }: EntryPoint): ErrorOutcome[] =>
 function belongsToCaller({ node }: EntryPoint, { sources }: Analysis, source: Source): boolean {
   const owner = node && enclosingClass(node);
   if (!owner || (node.parent && 'static' in node.parent && node.parent.static)) return false;
-  const isMade = (one: TSESTree.Node): boolean =>
-    one.type === T.NewExpression && lastNameOf(one.callee) === owner.id?.name;
-  const begins = sources.filter((one) => one.operation === 'begin' && contains(owner, one.node));
+  const createsInstance = (other: TSESTree.Node): boolean =>
+    other.type === T.NewExpression && lastNameOf(other.callee) === owner.id?.name;
+  const begins = sources.filter((begin) => begin.operation === 'begin' && contains(owner, begin.node));
   const isOfInstance =
-    begins.length > 0 && begins.every((one) => source.getFirstToken(one.node)?.value === 'this');
-  return isOfInstance && !someNode(source.ast, source.visitorKeys, isMade);
+    begins.length > 0 && begins.every((begin) => source.getFirstToken(begin.node)?.value === 'this');
+  return isOfInstance && !someNode(source.ast, source.visitorKeys, createsInstance);
 }
 
 /**
@@ -48,9 +48,12 @@ export function safetyOfKeptProducer(
   source: Source,
 ): Applicability {
   if (!someHas(resolved, 'needs-recovery') || someHas(after.allFindings, 'needs-recovery')) return SAFE;
+
   const consumers = after.entryPoints.filter(({ node }) => isConsumerCallback(source, node));
   const isResolved = ({ operation, rows }: Breakage): boolean =>
-    resolved.some((one) => one.operation === operation && [...one.rows].some((row) => rows.includes(row)));
+    resolved.some(
+      (finding) => finding.operation === operation && [...finding.rows].some((row) => rows.includes(row)),
+    );
   const inConsumers = breakagesOf(consumers, (offset) => offset).filter(
     (breakage) => breakage.fate === 'kept' && isResolved(breakage),
   );
@@ -59,6 +62,7 @@ export function safetyOfKeptProducer(
         stuckCommitsOf(entry).filter(() => !belongsToCaller(entry, after, source)),
       )
     : [];
+
   const kept = [...inConsumers, ...stuck];
   if (kept.length === 0) return SAFE;
   return kept.every(({ mayRecoverLater }) => mayRecoverLater) ? RECOVERS_ELSEWHERE : KEPT_PRODUCER;

@@ -22,6 +22,7 @@ function keptStretches(old: string, { segments, text }: ChangedText): Stretch[] 
   for (const { start, end, old: from } of segments) {
     if (text.slice(start, end).trim() === '') continue;
     const last = stretches.at(-1)?.at(-1)?.range[1] ?? Infinity;
+    // New text, or old text that has moved or has lost code before it, ends the stretch.
     if (from === undefined || from < last || old.slice(last, from).trim() !== '') stretches.push([]);
     if (from === undefined) continue;
     stretches.at(-1)?.push({ range: [from, from + end - start], shift: start - from });
@@ -32,6 +33,7 @@ function keptStretches(old: string, { segments, text }: ChangedText): Stretch[] 
 /** Whether some node that is kept whole is no longer a node of its type, with the same extent. */
 export function changesKeptCode(before: Source, after: Source, changed: ChangedText): boolean {
   const { tokens } = after.ast;
+
   /** Whether the next token extends a node on purpose, as a `;`, a new `.catch(…)` or a new `else` does. */
   const isSuffixed = (end: number): boolean => {
     const index = firstIndexWhere(tokens, ({ range }) => range[0] >= end);
@@ -39,10 +41,19 @@ export function changesKeptCode(before: Source, after: Source, changed: ChangedT
     const continues = next?.loc.start.line === last?.loc.end.line || /^(?:\.|else)$/.test(next?.value ?? '');
     return next?.value === ';' || (continues && changed.oldOffset(next?.range[0] ?? end) === undefined);
   };
+
+  /** `await ` may go before a statement or `async ` before a function, but `await a + b` splits the sum. */
+  const isPrefixed = (node: TSESTree.Node, start: number): boolean => {
+    const takesPrefix = isFunction(node) || !/Expression$|^Identifier$|Literal$/.test(node.type);
+    const followsCode = /\S ?$/.test(after.text.slice(Math.max(0, start - 2), start));
+    return takesPrefix && followsCode && changed.oldOffset(start - 1) === undefined;
+  };
+
   const isChanged = (node: TSESTree.Node, stretch: Stretch): boolean => {
     const [from, to] = node.range;
     const overlaps = stretch.some(({ range }) => range[0] < to && from < range[1]);
     if (!overlaps || node.type === T.EmptyStatement) return false;
+
     const hasChangedChild = (): boolean =>
       childrenOf(node, before.visitorKeys).some((child) => isChanged(child, stretch));
     const first = stretch.find(({ range }) => range[0] <= from && from < range[1]);
@@ -53,14 +64,12 @@ export function changesKeptCode(before: Source, after: Source, changed: ChangedT
     const [start, end] = [from + first.shift, to + last.shift];
     const alike = (nodesByStart(after).get(start) ?? []).filter(({ type }) => type === node.type);
     if (alike.some(({ range }) => range[1] === end)) return false;
-    // `await ` may go before a statement or `async ` before a function, but `await a + b` splits the sum.
-    const takesPrefix = isFunction(node) || !/Expression$|^Identifier$|Literal$/.test(node.type);
-    const prefix = after.text.slice(Math.max(0, start - 2), start);
-    const isExtended =
-      (isSuffixed(end) && alike.some(({ range }) => range[1] > end)) ||
-      (takesPrefix && /\S ?$/.test(prefix) && changed.oldOffset(start - 1) === undefined);
+
+    const endsLater = alike.some(({ range }) => range[1] > end);
+    const isExtended = (endsLater && isSuffixed(end)) || isPrefixed(node, start);
     return !isExtended || hasChangedChild();
   };
+
   return keptStretches(before.text, changed).some((stretch) => isChanged(before.ast, stretch));
 }
 
@@ -74,8 +83,8 @@ const nodesByStart = oncePer((source: Source): ReadonlyMap<number, readonly TSES
  * Verification leaves out the removal of unused declarations. That can only matter if the code after one can
  * continue the code before it, which a word or a brace cannot.
  */
-export function cleanUpKeepsSyntax(of: FixContext, change: Change, cleanUp: Change): boolean {
-  const { sourceCode, parse } = of;
+export function cleanUpKeepsSyntax(context: FixContext, change: Change, cleanUp: Change): boolean {
+  const { sourceCode, parse } = context;
   const whole = [...change, ...cleanUp];
   const mayJoin = cleanUp.some(({ range }) => !/^\s*(?:[\w$}]|$)/.test(sourceCode.text.slice(range[1])));
   // A file that the fixes cannot parse gets no autofix anyway.

@@ -7,7 +7,8 @@ import type { FixContext } from '../candidate.js';
 import type { ToOld } from '../editing/change.js';
 import { hasOneClient } from '../preconditions/possible-callers.js';
 import { isErrorDiscarded } from '../preconditions/discarded-error.js';
-import { mayNeedSecondAbort, NEVER_REUSED, outcomesOf } from './recovery.js';
+import { mayNeedSecondAbort } from './failure-safety.js';
+import { NEVER_REUSED, outcomesOf } from './recovery.js';
 
 /**
  * The tier of a repair that removes a retry and adds no exit.
@@ -16,6 +17,7 @@ import { mayNeedSecondAbort, NEVER_REUSED, outcomesOf } from './recovery.js';
  */
 export function safetyForCallers(context: FixContext, after: Analysis, toOld: ToOld): Applicability {
   const { finding } = context;
+  // No error has reached a retry behind a dead test, so the callers see no difference.
   if (finding.deadTest) return SAFE;
   if (finding.kind === 'abort-loop') {
     if (!endsAsBefore(context, after, toOld)) return OTHER_FILES_CALL;
@@ -32,21 +34,21 @@ export function safetyForCallers(context: FixContext, after: Analysis, toOld: To
 const isNeverReused = (outcomes: readonly ErrorOutcome[]): boolean =>
   outcomes.every(({ fate }) => NEVER_REUSED.includes(fate));
 
-const endingOf = ({ fate, isFailure }: ErrorOutcome): string =>
-  fate === 'exits' ? fate : isFailure ? 'throws' : 'returns';
+function endingOf({ fate, isFailure }: ErrorOutcome): 'exits' | 'throws' | 'returns' {
+  if (fate === 'exits') return 'exits';
+  return isFailure ? 'throws' : 'returns';
+}
 
 /** Whether, after a failed abort, the function throws, returns or exits only as it could with the retry. */
 function endsAsBefore(context: FixContext, after: Analysis, toOld: ToOld): boolean {
   const { finding, analysis } = context;
   // A caller may pass in the producer of another client, whose second abort can succeed.
   if (breaksOnFailedEnd(finding.client) && !hasOneClient(context)) {
-    const outer = outcomesOf(
-      finding,
-      { entryPoints: after.callers().flatMap(({ entryPoints }) => entryPoints) },
-      toOld,
-    );
+    const entryPoints = after.callers().flatMap((caller) => caller.entryPoints);
+    const outer = outcomesOf(finding, { entryPoints }, toOld);
     if (outer.some(({ client }) => !breaksOnFailedEnd(client))) return false;
   }
+
   // The error of the second abort took the place of the first one's.
   const before = analysis.entryPoints
     .flatMap(({ outcomes }) => outcomes)

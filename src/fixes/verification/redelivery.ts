@@ -2,10 +2,10 @@
  * Checks that a fix does not make a consumer lose or duplicate a record. If its callback throws, a consumer
  * delivers the record again, even if the transaction has committed its offset.
  */
-import type { EntryPoint, Finding } from '../../analysis/result.js';
+import type { EntryPoint, ErrorOutcome, Finding } from '../../analysis/result.js';
 import { breaksOnFailedSend } from '../../clients/derived-facts.js';
 import { enclosingTry } from '../../support/syntax/enclosing.js';
-import { AST_NODE_TYPES as T } from '../../support/syntax/estree.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
 import { DOUBLES_RECORD, safeIf, type Applicability } from '../applicability.js';
 import type { Source } from '../candidate.js';
 import type { ToOld } from '../editing/change.js';
@@ -24,30 +24,37 @@ interface Redeliveries {
   readonly doubled: (number | undefined)[];
 }
 
+const mayLoseRecord = ({ operation, client, fate }: ErrorOutcome): boolean =>
+  operation === 'send' && breaksOnFailedSend(client) && !NEVER_REUSED.includes(fate);
+
+function mayDoubleOutput({ operation, fate }: ErrorOutcome, sendsOffsets: boolean): boolean {
+  if (operation !== 'commit' || !NEVER_REUSED.includes(fate)) return false;
+  // A restarted consumer resumes from the offsets of the transaction, if that has committed.
+  return fate !== 'exits' || !sendsOffsets;
+}
+
 export function redeliveriesOf(
   entryPoints: readonly EntryPoint[],
   source: Source,
   toOld: ToOld,
 ): Redeliveries {
+  const offsetOf = ({ call }: ErrorOutcome): number | undefined => toOld(call.range[0]);
+  const sleeps = (code: TSESTree.Node): boolean =>
+    isSleep(source, code.type === T.AwaitExpression ? code.argument : code);
+
   const found: Redeliveries = { lost: [], doubled: [] };
   for (const { node, outcomes, lateFailures, isConsumer } of entryPoints) {
-    const sendsOffsets = outcomes.some(({ operation }) => operation === 'sendOffsets');
     const isCallback = isConsumerCallback(source, node);
     if (!isCallback && !(node && isConsumer)) continue;
-    for (const { call, client, operation, fate } of outcomes.filter(({ isFailure }) => isFailure)) {
-      if (!NEVER_REUSED.includes(fate)) {
-        if (isCallback && operation === 'send' && breaksOnFailedSend(client)) {
-          found.lost.push(toOld(call.range[0]));
-        }
-      } else if (operation === 'commit' && !(sendsOffsets && fate === 'exits')) {
-        found.doubled.push(toOld(call.range[0]));
-      }
-    }
-    for (const path of lateFailures) {
-      if (!path.some((code) => isSleep(source, code.type === T.AwaitExpression ? code.argument : code))) {
-        found.doubled.push(...path.flatMap(({ range }) => toOld(range[0]) ?? []));
-      }
-    }
+
+    const failures = outcomes.filter(({ isFailure }) => isFailure);
+    const sendsOffsets = outcomes.some(({ operation }) => operation === 'sendOffsets');
+    if (isCallback) found.lost.push(...failures.filter(mayLoseRecord).map(offsetOf));
+    found.doubled.push(...failures.filter((failure) => mayDoubleOutput(failure, sendsOffsets)).map(offsetOf));
+
+    // Any code that throws after the commit doubles the output too, but a sleep does not throw.
+    const throwing = lateFailures.filter((path) => !path.some(sleeps)).flat();
+    found.doubled.push(...throwing.flatMap(({ range }) => toOld(range[0]) ?? []));
   }
   return found;
 }
@@ -59,13 +66,12 @@ export function safetyOfRedeliveries(
 ): Applicability {
   // In the unchanged code, the abort after the commit fails and stops a kafkajs consumer. So errors in that
   // `try` caused no redelivery before the fix.
-  const blocks = resolved.flatMap(({ kind, call, handler }) =>
-    kind === 'abort-after-commit' ? [enclosingTry(call)?.block ?? call, handler?.parent ?? []].flat() : [],
-  );
-  const known = before.doubled.filter(
+  const blocks = resolved
+    .filter(({ kind }) => kind === 'abort-after-commit')
+    .flatMap(({ call, handler }) => [enclosingTry(call)?.block ?? call, handler?.parent ?? []].flat());
+  const doubledBefore = before.doubled.filter(
     (at = -1) => !blocks.some(({ range }) => range[0] <= at && at < range[1]),
   );
-  return after.doubled.every((at) => known.includes(at))
-    ? safeIf(after.lost.every((at) => before.lost.includes(at)))
-    : DOUBLES_RECORD;
+  if (after.doubled.some((at) => !doubledBefore.includes(at))) return DOUBLES_RECORD;
+  return safeIf(after.lost.every((at) => before.lost.includes(at)));
 }

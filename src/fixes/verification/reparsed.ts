@@ -1,3 +1,4 @@
+/* Parses the text that a fix would produce, so that it can be analysed. */
 import { extname } from 'node:path';
 import type { TSESLint } from '@typescript-eslint/utils';
 import { linterClasses } from '../../analysis/project/linter.js';

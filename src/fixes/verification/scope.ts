@@ -40,7 +40,7 @@ const TOP_LEVEL = undefined;
 type Place = TSESTree.Node | typeof TOP_LEVEL;
 
 /** The entry points of an analysis, by the functions that they execute, register and start at. */
-const indexOf = oncePer(({ entryPoints, errorTests }: Analysis) => {
+const entryPointIndexOf = oncePer(({ entryPoints, errorTests }: Analysis) => {
   const entriesBy = (placesOf: (entry: EntryPoint) => Iterable<Place>) => {
     const byPlace = new Map<Place, EntryPoint[]>();
     for (const entry of entryPoints) for (const place of placesOf(entry)) appendTo(byPlace, place, entry);
@@ -68,10 +68,12 @@ export function concernedBy(
   source: Source,
 ): ReadonlySet<EntryPoint> | undefined {
   if (!analysis.complete || resolves.some(({ kind }) => hasFixProperty(kind, 'whole-file'))) return undefined;
-  const { running, registering, startingAt, functionAround, functionsWithErrorTests } = indexOf(analysis);
+  const { running, registering, startingAt, functionAround, functionsWithErrorTests } =
+    entryPointIndexOf(analysis);
   const entriesRunning = (places: readonly Place[]): EntryPoint[] =>
     [...new Set(places)].flatMap((place) => running.get(place) ?? []);
 
+  // For each finding and each edit, the innermost executed function that holds all of it.
   const changedPlaces = [...resolves.map(({ node }) => node), ...change].map(({ range: [start, end] }) => {
     let fn = functionAround(source.getNodeByRangeIndex(start));
     while (fn && !(fn.range[0] < start && end < fn.range[1])) fn = functionAround(fn.parent);
@@ -82,6 +84,7 @@ export function concernedBy(
   if (changedPlaces.includes(TOP_LEVEL) || runningChange.some(({ node }) => node === TOP_LEVEL)) {
     return undefined;
   }
+
   const affected = reachableFrom(runningChange, ({ registers }) =>
     [...registers].flatMap((fn) => startingAt.get(fn) ?? []),
   );
@@ -100,12 +103,9 @@ export function scopeOf(proposal: Proposal, analysis: Analysis, source: Source):
   const selected = concernedBy(proposal, analysis, source);
   if (!selected) return wholeFile(analysis);
   const needed = new Set<Place>([...selected].flatMap(({ calls }) => [...calls]));
-  const idle = [...indexOf(analysis).running.keys()].flatMap((fn) =>
-    fn && !needed.has(fn) ? fn.range[0] : [],
-  );
-  const others = analysis.entryPoints.flatMap((entry) =>
-    selected.has(entry) ? [] : (entry.node?.range[0] ?? []),
-  );
+  const unneeded = [...entryPointIndexOf(analysis).running.keys()].filter((fn) => !needed.has(fn));
+  const others = analysis.entryPoints.filter((entry) => !selected.has(entry)).map(({ node }) => node);
   // Without its callers, a function that only the others execute would become an entry point.
-  return { entryPoints: [...selected], skipped: new Set([...others, ...idle]) };
+  const skipped = [...others, ...unneeded].flatMap((fn) => fn?.range[0] ?? []);
+  return { entryPoints: [...selected], skipped: new Set(skipped) };
 }

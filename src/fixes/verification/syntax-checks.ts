@@ -1,5 +1,5 @@
 /* Checks of a changed text that need no analysis. */
-import { AST_NODE_TYPES as T } from '../../support/syntax/estree.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
 import { oncePer } from '../../support/memoize.js';
 import { alwaysLeaves } from '../../support/syntax/exits.js';
 import { walk } from '../../support/syntax/walk.js';
@@ -12,14 +12,21 @@ import { changesKeptCode } from './kept-syntax.js';
 const addsUnreachableCode = (before: Source, after: Source, changed: ChangedText): boolean =>
   [...unreachableIn(after)].some((offset) => !unreachableIn(before).has(changed.oldOffset(offset) ?? -1));
 
+function statementsIn(node: TSESTree.Node): readonly TSESTree.Statement[] {
+  if (node.type === T.BlockStatement) return node.body;
+  return node.type === T.SwitchCase ? node.consequent : [];
+}
+
 /** The offsets of the statements that follow one which always leaves. */
 const unreachableIn = oncePer((source: Source): ReadonlySet<number> => {
   const offsets = new Set<number>();
   walk(source.ast, source.visitorKeys, (node) => {
-    const list =
-      node.type === T.BlockStatement ? node.body : node.type === T.SwitchCase ? node.consequent : [];
+    const list = statementsIn(node);
     const exit = list.slice(0, -1).findIndex(alwaysLeaves);
-    for (const { type, range } of exit < 0 ? [] : list.slice(exit + 1)) {
+    if (exit < 0) return;
+
+    for (const { type, range } of list.slice(exit + 1)) {
+      // A function declaration is hoisted.
       if (type !== T.FunctionDeclaration) offsets.add(range[0]);
     }
   });

@@ -1,5 +1,5 @@
 /* Judges a fix that runs the user's recovery for more errors. */
-import type { Analysis, ErrorOutcome } from '../../analysis/result.js';
+import type { Analysis, ErrorOutcome, Finding } from '../../analysis/result.js';
 import { breaksOnFailedSend } from '../../clients/derived-facts.js';
 import { REPLAYS_COMMIT, SAFE, UNRESOLVED, type Applicability } from '../applicability.js';
 import type { Proposal } from '../candidate.js';
@@ -11,9 +11,11 @@ import { outcomesOf } from './recovery.js';
  * connect. With librdkafka, an abort that succeeds shows that the old producer still works.
  */
 function getsNewProducer(outcomes: readonly ErrorOutcome[]): boolean {
+  const stillWorks = ({ fate, isAborted, client }: ErrorOutcome): boolean =>
+    fate === 'kept' && isAborted && !breaksOnFailedSend(client);
   const fates = outcomes
     .filter(({ rows }) => rows.has('unknown'))
-    .filter(({ fate, isAborted, client }) => fate !== 'kept' || !isAborted || breaksOnFailedSend(client))
+    .filter((outcome) => !stillWorks(outcome))
     .map(({ fate }) => fate);
   return fates.includes('replaced') && fates.every((fate) => fate === 'replaced' || fate === 'exits');
 }
@@ -23,12 +25,9 @@ export function safetyOfWiderRecovery(
   after: Analysis,
   toOld: ToOld,
 ): Applicability {
-  if (
-    recovery === 'replaces' &&
-    !resolves.every((finding) => getsNewProducer(outcomesOf(finding, after, toOld)))
-  ) {
-    return UNRESOLVED;
-  }
+  const isReplaced = (finding: Finding): boolean => getsNewProducer(outcomesOf(finding, after, toOld));
+  if (recovery === 'replaces' && !resolves.every(isReplaced)) return UNRESOLVED;
+
   // The broken producer refused to repeat a failed commit's records. A new one writes them again.
   const replays =
     after.allFindings.some(({ kind }) => kind === 'replay') ||

@@ -1,0 +1,94 @@
+/* Verifies options while their file has steps left for that, and caches the results. */
+import type { Analysis } from '../../analysis/result.js';
+import { CHECKS_INVARIANTS } from '../../support/invariant.js';
+import { oncePer } from '../../support/memoize.js';
+import { failureOf, type Applicability } from '../applicability.js';
+import type { Context, Proposal } from '../candidate.js';
+import type { Option } from '../option.js';
+import { bareVerification, expectedCost, verify, type Verification } from './verify.js';
+
+/**
+ * How many steps all rules together may spend on verifying suggestions in one file, besides parsing it
+ * `FREE_PARSES` times. Later findings get suggestions once the earlier ones are fixed.
+ */
+const MAX_SUGGESTION_STEPS = 30_000;
+const MAX_REPAIR_STEPS = 100_000;
+const FREE_PARSES = 3;
+
+/** The steps that verification has used in a file, and its cached results. */
+interface FileState {
+  steps: number;
+  suggestionSteps: number;
+  /** A change that several reports offer is verified once. */
+  readonly verifications: Map<string, Verification>;
+}
+
+const stateOf = oncePer<Analysis, [], FileState>(() => ({
+  steps: 0,
+  suggestionSteps: 0,
+  verifications: new Map(),
+}));
+
+export const isSafe = ({ applicability }: Pick<Verification, 'applicability'>): boolean =>
+  applicability.tier === 'autofix';
+
+/** Whether the command line may apply a fix. */
+export const isApplied = ({ applicability: { tier } }: Pick<Verification, 'applicability'>): boolean =>
+  tier === 'autofix' || tier === 'unsafe';
+
+/** A text that is equal for proposals that make the same change for the same findings. */
+export const identityOf = ({ change, resolves, recovery, exposed = [] }: Proposal): string =>
+  JSON.stringify([change, recovery, exposed.length, resolves.map(({ kind, node }) => [kind, node.range])]);
+
+export const isVerified = (proposal: Proposal, analysis: Analysis): boolean =>
+  stateOf(analysis).verifications.has(identityOf(proposal));
+
+/**
+ * If building a fix throws, the report is still made, without a fix. In the project's tests the exception is
+ * rethrown.
+ */
+export function orElse<Result>(build: () => Result, onFailure: (reason: Applicability) => Result): Result {
+  try {
+    return build();
+  } catch (error) {
+    if (CHECKS_INVARIANTS) throw error;
+    return onFailure(failureOf(error));
+  }
+}
+
+/** Verifies some options together. Undefined if the file has too few steps left. */
+export function verificationOf(
+  batch: readonly Option<string>[],
+  analysis: Analysis,
+  context: Context,
+): Verification | undefined {
+  const state = stateOf(analysis);
+  const proposal = {
+    change: batch.flatMap(({ change }) => change),
+    resolves: batch.flatMap(({ resolves }) => resolves),
+    exposed: batch.flatMap(({ exposed = [] }) => exposed),
+    restarted: batch.flatMap(({ restarted = [] }) => restarted),
+    recovery: batch.find(({ recovery }) => recovery)?.recovery,
+    rebinds: batch.every(({ rebinds }) => rebinds),
+  };
+  const known = state.verifications.get(identityOf(proposal));
+  if (known) return known;
+
+  // Autofixes may use all that is left of the file's budget. Suggestions also have a limit of their own.
+  const isSuggested = !batch.every(isSafe);
+  const steps = batch.every(({ isRepair }) => isRepair) ? MAX_REPAIR_STEPS : MAX_SUGGESTION_STEPS;
+  const limit = steps + FREE_PARSES * context.sourceCode.ast.tokens.length;
+  const allowed = isSuggested ? limit - state.suggestionSteps : Infinity;
+  const left = Math.min(allowed, analysis.budget.left - state.steps);
+  if (left <= 0 || expectedCost(proposal, analysis, context.sourceCode) > left) return undefined;
+
+  const verification = orElse(() => verify(proposal, analysis, context), bareVerification);
+  state.steps += verification.cost;
+  if (isSuggested) state.suggestionSteps += verification.cost;
+
+  // If suggestions pass together, the result counts for each. A failure does not tell which one caused it.
+  const holdsForEach = isSuggested && isApplied(verification) && verification.newKinds.size === 0;
+  const verified = holdsForEach ? batch : [proposal];
+  for (const part of verified) state.verifications.set(identityOf(part), verification);
+  return verification;
+}
