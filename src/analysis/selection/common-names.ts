@@ -8,7 +8,9 @@ import { relatedFilesNear, wordsOf } from './related-code.js';
 
 const fileCountsIn = oncePer((files: readonly string[]): ReadonlyMap<string, number> => {
   const counts = new Map<string, number>();
-  for (const file of files.length > MAX_FILES_WITH_NAME ? files : []) {
+  // No name can be common in so few files.
+  if (files.length <= MAX_FILES_WITH_NAME) return counts;
+  for (const file of files) {
     for (const word of wordsOf(file).distinct.split(' ')) {
       counts.set(word, (counts.get(word) ?? 0) + 1);
     }

@@ -47,12 +47,16 @@ export const isBulkData = (file: string, { root, parser }: ProjectScope): boolea
   !reachesKafka(file, root) &&
   (loadModule(file, parser)?.main.instructionCount ?? 0) > MAX_TOP_LEVEL_INSTRUCTIONS;
 
+/** A top level with more calls than this for each function of its file builds data. */
+const MAX_CALLS_PER_FUNCTION = 20;
+
 const isMostlyCalls = oncePer(
   ({ main, functions }: IrModule): boolean =>
-    instructionsOf([main], 'call').length > Math.max(MAX_TOP_LEVEL_CALLS, 20 * functions.length),
+    instructionsOf([main], 'call').length >
+    Math.max(MAX_TOP_LEVEL_CALLS, MAX_CALLS_PER_FUNCTION * functions.length),
 );
 
-/** Whether such a file has few functions, and builds its values with calls such as `Type.String()`. */
+/** Whether a file is bulk data with few functions, and builds its values with calls like `Type.String()`. */
 export function hasOnlySchemas(file: string, scope: ProjectScope): boolean {
   const module = isBulkData(file, scope) ? loadModule(file, scope.parser) : undefined;
   return module !== undefined && isMostlyCalls(module);
@@ -77,6 +81,7 @@ export const mayExportClient = perScope((scope) => {
   });
   return onceByKey((file: string): boolean => {
     if (!isInLargePackage(file, root) || importsClient(file, root)) return true;
+    // The file and its direct imports, and what those re-export.
     const near = reachableFrom([file], (at) => (at === file || isIndex(at) ? dependenciesOf(at, root) : []));
     return [...near].some(hasClient);
   });

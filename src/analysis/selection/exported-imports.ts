@@ -1,4 +1,4 @@
-/* Finds the imports whose objects a module hands on to its own importers. */
+/* Finds the imports whose objects a module exposes to its own importers. */
 import type { Import, IrModule } from '../ir/instructions.js';
 import { Flow, keyName } from './flow.js';
 
@@ -7,6 +7,7 @@ import { Flow, keyName } from './flow.js';
  * `export const orders = () => new Orders()`. The result of a method such as `orders.find()` does not count.
  */
 export function exportsImport(module: IrModule, isSelected: (imported: Import) => boolean): boolean {
+  // The only fact is 1: the value comes from a selected import.
   const flow = new Flow(module);
   flow.solve((code, fn) => {
     switch (code.op) {
@@ -28,12 +29,12 @@ export function exportsImport(module: IrModule, isSelected: (imported: Import) =
         return 0;
     }
   });
-  return (
-    flow.at('exports') !== 0 ||
-    [...module.exports.values(), 'exports'].some((binding) => {
-      if (typeof binding !== 'string') return isSelected(binding);
-      const imported = module.imports.get(binding);
-      return imported ? isSelected(imported) : flow.at(module.variables.get(binding)) !== 0;
-    })
-  );
+
+  const isExportedImport = (binding: string | Import): boolean => {
+    if (typeof binding !== 'string') return isSelected(binding);
+    const imported = module.imports.get(binding);
+    return imported ? isSelected(imported) : flow.at(module.variables.get(binding)) !== 0;
+  };
+  // In CommonJS, `exports` is both a property of `module` and a variable.
+  return flow.at('exports') !== 0 || [...module.exports.values(), 'exports'].some(isExportedImport);
 }

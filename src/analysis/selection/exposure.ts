@@ -1,6 +1,6 @@
 /* Finds the files from which other code can get a transaction without calling a function that begins one. */
 import { moduleShapeOf, profileOf } from '../../clients/index.js';
-import type { Call, IrModule } from '../ir/instructions.js';
+import type { Call, IrFunction, IrModule } from '../ir/instructions.js';
 import type { TypeExpression } from '../ir/type-expression.js';
 import { instructionsOf } from '../ir/uses.js';
 import { scanFile } from '../project/file-scan.js';
@@ -43,33 +43,47 @@ function exposureOf(module: IrModule, scope: ProjectScope): Exposure {
   const flow = new Flow(module);
   const seen = { begin: false, keeping: false, sharing: false };
 
-  function resultOf(call: Call): number {
-    const { path, args, callee, receiver } = call;
-    const name = path.at(-1) ?? '';
+  function isImportedFromProject({ path }: Call): boolean {
     const specifier = imports.get(path[0] ?? '')?.specifier;
-    const isImported =
-      specifier !== undefined && resolveSpecifier(specifier, file, scope.root).kind === 'file';
-    // An inline callback, as in `retry(() => tx.send(record))`, is assumed to be run and not stored, so it
-    // does not pass the transaction on.
-    const given = args.some(({ value }) => flow.of(value) & HOLDS && flow.makerOf(value)?.op !== 'closure')
-      ? HOLDS
-      : 0;
-    seen.keeping ||= given !== 0 && (isImported || KEEPING.has(methodOf(call)));
-    flow.passTo(callee, given);
-    const chained = CHAINING.has(methodOf(call)) ? flow.of(receiver) : 0;
+    return specifier !== undefined && resolveSpecifier(specifier, file, scope.root).kind === 'file';
+  }
+
+  // An inline callback, as in `retry(() => tx.send(record))`, is assumed to be run and not stored, so it
+  // does not pass the transaction on.
+  const passesTransaction = ({ args }: Call): boolean =>
+    args.some(({ value }) => flow.of(value) & HOLDS && flow.makerOf(value)?.op !== 'closure');
+
+  function mayReturnTransaction(call: Call, name: string, transacts: boolean): boolean {
+    if (BEGIN_METHODS.includes(name) || BEGIN_METHODS.includes(`${name}()`)) return true;
+    if ((flow.of(call.callee) | flow.at(methodOf(call))) & RETURNS) return true;
+    // The flow does not show what a function of another file returns.
+    return transacts && !functions.some((fn) => fn.name === name);
+  }
+
+  /** Whether the arguments go only to this module's code: to one of its functions, or along a promise. */
+  function keepsArgumentsLocal({ isMethod }: Call, name: string): boolean {
+    if (CHAINING.has(name)) return name !== 'bind';
+    return !isMethod && functionNamesIn(module).has(name);
+  }
+
+  function resultOf(call: Call): number {
+    const name = call.path.at(-1) ?? '';
+    const isImported = isImportedFromProject(call);
+    if (passesTransaction(call)) {
+      seen.keeping ||= isImported || KEEPING.has(methodOf(call));
+      flow.passTo(call.callee, HOLDS);
+    }
+
+    const chained = CHAINING.has(methodOf(call)) ? flow.of(call.receiver) : 0;
     const transacts = ((names.get(name) ?? 0) & DIRECT) !== 0;
-    const gives =
-      BEGIN_METHODS.includes(name) ||
-      BEGIN_METHODS.includes(`${name}()`) ||
-      ((flow.of(callee) | flow.at(methodOf(call))) & RETURNS) !== 0 ||
-      (transacts && !functions.some((fn) => fn.name === name));
-    for (const { value } of args) flow.passTo(value, gives || transacts ? HOLDS : chained & HOLDS);
-    seen.begin ||= gives;
-    const isLocal = CHAINING.has(name)
-      ? name !== 'bind'
-      : !call.isMethod && functionNamesIn(module).has(name);
-    seen.sharing ||= !isLocal && (flow.ofArguments(call) & HOLDS) !== 0;
-    return gives ? HOLDS : chained;
+    const returnsTransaction = mayReturnTransaction(call, name, transacts);
+    // A callback may get the transaction, as in `withTransaction((tx) => …)` or `begun.then((tx) => …)`.
+    const forCallbacks = returnsTransaction || transacts ? HOLDS : chained & HOLDS;
+    for (const { value } of call.args) flow.passTo(value, forCallbacks);
+
+    seen.begin ||= returnsTransaction;
+    seen.sharing ||= !keepsArgumentsLocal(call, name) && (flow.ofArguments(call) & HOLDS) !== 0;
+    return returnsTransaction ? HOLDS : chained;
   }
 
   flow.solve((code, fn) => {
@@ -84,12 +98,14 @@ function exposureOf(module: IrModule, scope: ProjectScope): Exposure {
         seen.sharing ||= flow.of(code.value) !== 0;
         flow.add(fn, flow.of(code.value) && RETURNS);
         return 0;
-      case 'write':
+      case 'write': {
+        const isOuterVariable = code.variable.depth < Math.max(1, fn.depth);
+        seen.keeping ||= isOuterVariable && (flow.of(code.from) & HOLDS) !== 0;
+        return 0;
+      }
       case 'store':
-        if (code.op === 'store' || code.variable.depth < Math.max(1, fn.depth)) {
-          seen.keeping ||= (flow.of(code.from) & HOLDS) !== 0;
-        }
-        if (code.op === 'store') flow.add(keyName(code.key), flow.of(code.from));
+        seen.keeping ||= (flow.of(code.from) & HOLDS) !== 0;
+        flow.add(keyName(code.key), flow.of(code.from));
         return 0;
       case 'object':
         for (const { key, value } of code.properties) flow.add(keyName(key), flow.of(value) & RETURNS);
@@ -111,16 +127,21 @@ function exposureOf(module: IrModule, scope: ProjectScope): Exposure {
 function declaresTransaction(module: IrModule, scope: ProjectScope): boolean {
   const { types, functions, imports, exports, reexports } = module;
   const { names } = reachOf(module.file, scope);
-  const unlisted = functions.filter(({ name }) => name !== undefined && !names.has(name));
+  // The named functions that lead to no transaction
+  const otherFunctions = functions.filter(({ name }) => name !== undefined && !names.has(name));
+  const exposedTypesOf = (fn: IrFunction): TypeExpression[] =>
+    instructionsOf([fn], 'hasType')
+      .filter(
+        ({ from }) =>
+          SEND_METHODS.includes(fn.name ?? '') || !fn.parameters.some((parameter) => parameter === from),
+      )
+      .map(({ type }) => type);
   const declared: TypeExpression[] = [
     ...types.values(),
-    ...instructionsOf(functions, 'object').flatMap((one) => [...(one.types?.values() ?? [])]),
-    ...unlisted.flatMap((fn) =>
-      instructionsOf([fn], 'hasType').flatMap(({ from, type }) =>
-        fn.parameters.some((one) => one === from) && !SEND_METHODS.includes(fn.name ?? '') ? [] : type,
-      ),
-    ),
+    ...instructionsOf(functions, 'object').flatMap((object) => [...(object.types?.values() ?? [])]),
+    ...otherFunctions.flatMap(exposedTypesOf),
   ];
+
   const forwarded = [...exports.values()].flatMap((binding) => {
     const { specifier, name = 'Transaction' } =
       (typeof binding === 'string' ? imports.get(binding) : binding) ?? {};
@@ -170,14 +191,15 @@ export const exposesTransaction = perScope((scope) => {
   const { root, parser } = scope;
   const next = (file: string): readonly string[] => dependenciesOf(file, root);
   return reachability(next, (file) => {
-    if (!mayExpose(file, root) && !(sharesTransaction(scope)(file) && runsTransaction(scope)(file))) {
-      return false;
-    }
-    // Importing such a client is not enough, since the producer may not be transactional. The file or an
-    // importer must also seem to use transactions.
+    const isCandidate =
+      mayExpose(file, root) || (sharesTransaction(scope)(file) && runsTransaction(scope)(file));
+    if (!isCandidate) return false;
+
+    // With a client that has no transaction object, the producer is the transaction. But it may not be
+    // transactional, so the file or an importer must also seem to use transactions.
     if (
       lacksHandles(scope)(file) &&
-      [file, ...importersOf(file, root)].some((one) => isTransactionFile(one, root))
+      [file, ...importersOf(file, root)].some((other) => isTransactionFile(other, root))
     ) {
       return true;
     }

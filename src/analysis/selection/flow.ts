@@ -67,11 +67,13 @@ export class Flow {
 
   constructor(protected readonly module: IrModule) {}
 
+  /** The facts of a place. The current function is visited again if they change. */
   at(place: FlowNode | undefined): number {
     if (place === undefined) return 0;
     const readers = this.#readers.get(place);
-    if (this.#current && readers?.at(-1) !== this.#current && !readers?.push(this.#current)) {
-      this.#readers.set(place, [this.#current]);
+    if (this.#current && readers?.at(-1) !== this.#current) {
+      if (readers) readers.push(this.#current);
+      else this.#readers.set(place, [this.#current]);
     }
     return this.facts.get(place) ?? 0;
   }
@@ -85,6 +87,7 @@ export class Flow {
     this.#readers.delete(place);
   }
 
+  /** The facts of an operand in the current function. A constant has none. */
   of(operand: Operand | undefined): number {
     return typeof operand === 'number' ? (this.#values[operand] ?? 0) : 0;
   }
@@ -97,6 +100,7 @@ export class Flow {
     return args.reduce((facts, { value }) => facts | this.of(value), 0);
   }
 
+  /** The instruction that has produced an operand's value. */
   makerOf(operand: Operand): Code | undefined {
     return typeof operand === 'number' ? this.#makers[operand] : undefined;
   }

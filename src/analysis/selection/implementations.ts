@@ -17,10 +17,10 @@ export interface Implementation {
 }
 
 /** The implementation of each exported type of a file that has one, by the type's name. */
-export const implementationsIn = perProject((port, root): ReadonlyMap<string, Implementation> => {
-  const types = isInstalledDeclaration(port) ? [] : scanFile(port).exportedTypes;
-  const classes = (types.length > 0 ? [port, ...importersOf(port, root)] : []).flatMap((file) =>
-    scanFile(file).derivedClasses.map((one) => ({ ...one, file })),
+export const implementationsIn = perProject((typeFile, root): ReadonlyMap<string, Implementation> => {
+  const types = isInstalledDeclaration(typeFile) ? [] : scanFile(typeFile).exportedTypes;
+  const classes = (types.length > 0 ? [typeFile, ...importersOf(typeFile, root)] : []).flatMap((file) =>
+    scanFile(file).derivedClasses.map((derived) => ({ ...derived, file })),
   );
   /**
    * Do not follow imports through the interface's own file: every implementation imports it, so it cannot
@@ -29,27 +29,29 @@ export const implementationsIn = perProject((port, root): ReadonlyMap<string, Im
    */
   const uses = ({ file, bases }: (typeof classes)[number], test: (used: string) => boolean): boolean => {
     const isSibling = (other: string): boolean =>
-      classes.some((one) => one.file === other && one.bases.some((base) => bases.includes(base)));
+      classes.some((derived) => derived.file === other && derived.bases.some((base) => bases.includes(base)));
     const importsOf = (at: string): string[] =>
-      exportersFor(at, root).filter((next) => next !== port && (at === file || !isSibling(next)));
+      exportersFor(at, root).filter((next) => next !== typeFile && (at === file || !isSibling(next)));
     return [...reachableFrom([file], importsOf)].some(test);
   };
-  const narrowings: ((one: (typeof classes)[number]) => boolean)[] = [
-    (one) => uses(one, (used) => importsClient(used, root)),
-    (one) => uses(one, (used) => scanFile(used).spelling.isKafkaLike),
+  /** The tests that choose among several implementations, in the order in which they are tried. */
+  const preferences: ((candidate: (typeof classes)[number]) => boolean)[] = [
+    (candidate) => uses(candidate, (used) => importsClient(used, root)),
+    (candidate) => uses(candidate, (used) => scanFile(used).spelling.isKafkaLike),
     // Classes in the same file have the same imports, so prefer those whose own code looks like Kafka's.
-    (one) => one.isKafkaLike || !classes.some(({ file, isKafkaLike }) => isKafkaLike && file === one.file),
+    ({ file, isKafkaLike }) =>
+      isKafkaLike || !classes.some((other) => other.isKafkaLike && other.file === file),
   ];
-  return new Map(
-    types.flatMap((type) => {
-      const [only, another] = narrowings.reduce(
-        (left, isKept) =>
-          left.length > 1 && left.length <= MAX_IMPLEMENTATIONS && left.some(isKept)
-            ? left.filter(isKept)
-            : left,
-        classes.filter(({ bases }) => bases.includes(type)),
-      );
-      return only && !another ? [[type, { file: only.file, name: only.name }] as const] : [];
-    }),
-  );
+
+  const implementations = new Map<string, Implementation>();
+  for (const type of types) {
+    let candidates = classes.filter(({ bases }) => bases.includes(type));
+    for (const isPreferred of preferences) {
+      const needsChoice = candidates.length > 1 && candidates.length <= MAX_IMPLEMENTATIONS;
+      if (needsChoice && candidates.some(isPreferred)) candidates = candidates.filter(isPreferred);
+    }
+    const [only, another] = candidates;
+    if (only && !another) implementations.set(type, { file: only.file, name: only.name });
+  }
+  return implementations;
 });

@@ -23,6 +23,8 @@ export const injectedNamesIn = oncePer((module: IrModule): InjectedNames => {
   const noteMember = (receiver: Operand, name: string | undefined, names = members): void => {
     if (name && flow.of(receiver) && !ownerOf(flow.makerOf(receiver), name, module)) names.add(name);
   };
+
+  // The only fact is 1: the value derives from a parameter or from `this`.
   for (const { parameters } of module.functions) flow.add(parameters, 1);
   flow.solve((code, fn) => {
     switch (code.op) {

@@ -66,9 +66,8 @@ export const inputsOf = (files: readonly string[], root: string): Set<string> =>
 
 /**
  * Returns a test of whether a file depends on one of the `changed` files: it imports one, directly or
- * indirectly, is injected with a value from one, or may have its error handler or a
- * listener there. `wiring` lists the
- * files that inject into it; without that, any importer is assumed to.
+ * indirectly, is injected with a value from one, or may have its error handler or a listener there.
+ * `wiring` lists the files that inject into it; without that, any importer is assumed to.
  */
 export function dependenceOn(
   changed: ReadonlySet<string>,
@@ -77,17 +76,21 @@ export function dependenceOn(
   const importsChanged = reachability(
     (file: string) => dependenciesOf(file, root),
     (file) =>
-      [file, ...importedFiles(file, root), ...barrelsBehind(file, root)].some((one) => changed.has(one)),
+      [file, ...importedFiles(file, root), ...barrelsBehind(file, root)].some((used) => changed.has(used)),
   );
   const mayInjectChanged = (file: string): boolean =>
     changed.has(file) ||
-    dependenciesOf(file, root).some((one) => reachesKafka(one, root) && importsChanged(one));
-  return (file, wiring) =>
-    importsChanged(file) ||
-    (reachesKafka(file, root) &&
-      [...errorHandlerFilesNear(file, root), ...listenerFilesOf(file, root)].some((one) =>
-        changed.has(one),
-      )) ||
-    (surroundingsOf(file, readSource(file) ?? '', root).importers.some(mayInjectChanged) &&
-      (wiring?.()?.some(mayInjectChanged) ?? true));
+    dependenciesOf(file, root).some((imported) => reachesKafka(imported, root) && importsChanged(imported));
+  const mayHaveChangedHandler = (file: string): boolean =>
+    reachesKafka(file, root) &&
+    [...errorHandlerFilesNear(file, root), ...listenerFilesOf(file, root)].some((other) =>
+      changed.has(other),
+    );
+
+  return (file, wiring) => {
+    if (importsChanged(file) || mayHaveChangedHandler(file)) return true;
+    // `wiring` may execute the importers, so the import graph is asked first.
+    const { importers } = surroundingsOf(file, readSource(file) ?? '', root);
+    return importers.some(mayInjectChanged) && (wiring?.()?.some(mayInjectChanged) ?? true);
+  };
 }

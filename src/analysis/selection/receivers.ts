@@ -19,6 +19,7 @@ const OPERATIONS: ReadonlySet<string | undefined> = new Set([...SEND_METHODS, ..
  * its declared type, from an import that `isSource` accepts.
  */
 function operatesOn(module: IrModule, isSource: (imported: Import) => boolean): boolean {
+  // The only fact is 1: the value derives from such an import.
   const flow = new Flow(module);
   const ofType = (type: TypeExpression): number =>
     Number(
@@ -51,7 +52,8 @@ function operatesOn(module: IrModule, isSource: (imported: Import) => boolean): 
         flow.add('this', flow.of(code.prototype));
         return flow.ofOperands(code);
       case 'call': {
-        const [method, args] = [methodOf(code), flow.ofArguments(code)];
+        const method = methodOf(code);
+        const args = flow.ofArguments(code);
         const callee = flow.of(code.callee) | flow.of(code.receiver) | flow.at(method);
         operates ||= OPERATIONS.has(method) && callee !== 0;
         flow.passTo(code.callee, args);

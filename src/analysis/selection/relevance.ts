@@ -100,9 +100,8 @@ const PROMISE_METHODS = ['then', 'catch', 'all', 'allSettled', 'any', 'race'];
 
 /** Whether a module does more than call a method: it has a handler or a callback on the way there. */
 export const mayHandleErrorsOf = (method: string, module: IrModule): boolean =>
-  [...relevanceOf(module, [method]).functions].some(
-    ({ depth, names, blocks }) =>
-      depth > 1 ||
-      (depth === 1 &&
-        (PROMISE_METHODS.some((name) => names.has(name)) || blocks.some(({ handler }) => handler))),
-  );
+  [...relevanceOf(module, [method]).functions].some(({ depth, names, blocks }) => {
+    // The top level does not count, and a nested function may be a callback.
+    if (depth !== 1) return depth > 1;
+    return PROMISE_METHODS.some((name) => names.has(name)) || blocks.some(({ handler }) => handler);
+  });

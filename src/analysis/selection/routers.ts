@@ -12,12 +12,17 @@ import { hasComputedImport } from '../project/scan.js';
 import { CREATES_CLIENT, isIndex } from './distance.js';
 import { dependenciesOf } from './transaction-files.js';
 
+const APPLICATION = /\bexpress\(\)|\bnew Koa\b/;
+/** Express's `(error, request, response, next)`, or Koa's `await next()`. */
+const ERROR_MIDDLEWARE = /\(\s*_?e(?:rr|rror)?\b[^()]*,[^()]*,[^()]*,|\bawait next\(/;
+
 /** Whether a file has a router, but no application, error handler, producer or import of a computed path. */
 const hasOnlyRouter = perSnapshot((file): boolean => {
   const text = readSource(file) ?? '';
   return (
     /\bRouter\(/.test(text) &&
-    !/\bexpress\(\)|\bnew Koa\b|\(\s*_?e(?:rr|rror)?\b[^()]*,[^()]*,[^()]*,|\bawait next\(/.test(text) &&
+    !APPLICATION.test(text) &&
+    !ERROR_MIDDLEWARE.test(text) &&
     !CREATES_CLIENT.test(text) &&
     !hasComputedImport(text)
   );

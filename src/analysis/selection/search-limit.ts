@@ -26,6 +26,8 @@ function distancesOf(files: readonly string[], root: string): Map<string, number
     for (const dependency of dependencies) appendTo(importers, dependency, file);
     return dependencies;
   });
+
+  // A breadth-first search: the loop also visits the entries that it adds.
   for (const [file, distance] of distances) {
     for (const importer of importers.get(file) ?? []) {
       if (!distances.has(importer)) distances.set(importer, distance + 1);

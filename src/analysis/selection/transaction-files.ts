@@ -24,8 +24,10 @@ export function isTransactionFile(file: string, root: string): boolean {
   const { isKafkaLike, hasBoundary, begins, mentionsTransaction, isDatabaseLike } = spelling;
   // A consumer has a `commit` too.
   if (hasBoundary && mentionsTransaction && importsClient(file, root)) return true;
+  if (isDatabaseLike) return false;
+
   const isFragment = hasBoundary && spelling.identifiesClient && !spelling.hasOnlySessions;
-  return !isDatabaseLike && (isKafkaLike || isFragment || (begins && reachesClient(file, root)));
+  return isKafkaLike || isFragment || (begins && reachesClient(file, root));
 }
 
 /**
@@ -34,12 +36,12 @@ export function isTransactionFile(file: string, root: string): boolean {
  */
 export function mayExpose(file: string, root: string): boolean {
   const { spelling, imports, stars, forwarded } = scanFile(file);
-  const withType = imports.filter(
-    ({ specifier, names }) =>
-      stars.includes(specifier) ||
-      forwarded.get('KafkaJS') === specifier ||
-      (spelling.namesType && (names?.some((name) => name === 'Transaction' || name === 'KafkaJS') ?? true)),
-  );
+  // The imports through which the file may get or re-export a client's `Transaction` type
+  const withType = imports.filter(({ specifier, names }) => {
+    if (stars.includes(specifier) || forwarded.get('KafkaJS') === specifier) return true;
+    const mayTakeType = names?.some((name) => name === 'Transaction' || name === 'KafkaJS') ?? true;
+    return spelling.namesType && mayTakeType;
+  });
   return (
     isTransactionFile(file, root) ||
     (spelling.declaresTransaction && reachesClient(file, root)) ||

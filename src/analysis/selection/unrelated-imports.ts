@@ -34,7 +34,11 @@ const escapingImportsOf = oncePer((module: IrModule): ReadonlySet<string> => {
   return specifiers;
 });
 
-/** @param roles - The module's calls that run or pass on a publisher, such as `orders.setBus(bus)`. */
+/**
+ * Returns a test of whether a call is of a method of an import that neither has nor gets a publisher.
+ *
+ * @param roles - The module's calls that run or pass on a publisher, such as `orders.setBus(bus)`.
+ */
 export function unrelatedCallTest(module: IrModule, roles: CallRoles, root: string): (call: Call) => boolean {
   const specifierWithoutKafka = ({ path: [local = ''] }: Call): string | undefined => {
     const imported = module.imports.get(local);

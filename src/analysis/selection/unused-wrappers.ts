@@ -19,7 +19,7 @@ import { mayExpose } from './transaction-files.js';
 /** A wrapper's class may call the methods of a subclass inside a transaction. */
 const mayExtendWrapper = (file: string, root: string): boolean =>
   scanFile(file).derivedClasses.length > 0 &&
-  exportersFor(file, root).some((one) => !isOwnPath(one, root)) &&
+  exportersFor(file, root).some((exporter) => !isOwnPath(exporter, root)) &&
   mentions(readSource(file) ?? '', 'extends');
 
 /**
@@ -35,13 +35,15 @@ const filesWithoutTransactions = perProject((folder, root): ReadonlySet<string> 
   ];
   const isWrapperCode = (file: string): boolean => !isOwnPath(file, root) && !isDeclaration(file);
   if (files.some((file) => !isWrapperCode(file) && mayExpose(file, root))) return new Set();
+
+  // Undefined if the wrappers' names do not tell which code begins a transaction.
   const names = transactingNamesIn(files.filter(isWrapperCode));
-  const own = files.filter((file) => isOwnPath(file, root));
+  const projectFiles = files.filter((file) => isOwnPath(file, root));
   const mayTransact = (file: string): boolean => {
     const code = withoutCommentLines(readSource(file) ?? '');
     return !names || names.some((name) => mentions(code, name)) || mayExtendWrapper(file, root);
   };
-  return new Set(own.some(mayTransact) ? [] : own);
+  return new Set(projectFiles.some(mayTransact) ? [] : projectFiles);
 });
 
 /**

@@ -93,6 +93,8 @@ export const wiringFilesOf = oncePer((subject: Subject, scope: ProjectScope): st
   const code = withoutCommentLines(text);
   const { imports, exporters, importers, decorators } = surroundingsOf(file, text, root);
   const { hasBoundary, operates, isKafkaLike, isDatabaseLike } = spellingOf(code);
+
+  // The text is tested first, which saves lowering most files.
   const usesAs = (kind: 'used' | 'members' | 'called', name: string): boolean => {
     const module = mayCall(code, name) ? lower() : undefined;
     return module !== undefined && injectedNamesIn(module)[kind].has(name);
@@ -106,30 +108,42 @@ export const wiringFilesOf = oncePer((subject: Subject, scope: ProjectScope): st
     return usesAs('members', name) ? accessOf(names, name) === Access.Result : !passed.has(name);
   };
   // A common name such as `update` counts only where it is called, or comes from a direct importer.
-  const mayGet = (name: string, other: string): boolean =>
-    hasSpread(reachOf(other, scope).names, name, Spread.Distinctive) || !isCommonName(name, file, root)
-      ? uses(name)
-      : !looksLikeLogLevel(name) && (dependenciesOf(other, root).includes(file) ? uses : calls)(name);
+  const mayGet = (name: string, other: string): boolean => {
+    const isDistinctive = hasSpread(reachOf(other, scope).names, name, Spread.Distinctive);
+    if (isDistinctive || !isCommonName(name, file, root)) return uses(name);
+    if (looksLikeLogLevel(name)) return false;
+    return dependenciesOf(other, root).includes(file) ? uses(name) : calls(name);
+  };
   // The file may pass an injected producer on to an imported helper that runs the transaction.
   const usesHelper = lazy(
     () =>
-      exporters.some((one) => reachOf(one, scope).whole & DIRECT) &&
+      exporters.some((exporter) => reachOf(exporter, scope).whole & DIRECT) &&
       mayUse(subject, imports, exporters, scope),
   );
-  const passesHelper = (other: string): boolean =>
+  /** Whether `other` passes a publisher to something that it imports from the file: `start(publish)`. */
+  const passesPublisher = (other: string): boolean =>
     [...reachOf(other, scope).passed].some(
-      (one) => typeof one !== 'string' && exportersOfImport(one, other, root).includes(file),
+      (recipient) =>
+        typeof recipient !== 'string' && exportersOfImport(recipient, other, root).includes(file),
     );
-  const mayWire = (other: string): boolean =>
-    (isKafkaLike && !isDatabaseLike) ||
-    decorators.some((one) => one === other || dependenciesOf(other, root).includes(one)) ||
-    (reachesTransactionFile(other, root) &&
-      ((hasBoundary && !isDatabaseLike) ||
-        injectableNames(scope)(other).some((name) => mayGet(name, other) && !isData(name, other)) ||
-        usesHelper() ||
-        passesHelper(other) ||
-        mayPassPublisherObject(other, subject, scope) ||
-        (operates && mayPassTransaction(other, subject, scope) && OPERATIONS.some(uses))));
+
+  function mayWire(other: string): boolean {
+    // The file's own text shows Kafka, so any importer may supply its producer.
+    if (isKafkaLike && !isDatabaseLike) return true;
+    const isOrImports = (target: string): boolean =>
+      target === other || dependenciesOf(other, root).includes(target);
+    if (decorators.some(isOrImports)) return true;
+
+    // In the remaining cases, the importer must have a transaction or a publisher to pass.
+    if (!reachesTransactionFile(other, root)) return false;
+    if (hasBoundary && !isDatabaseLike) return true;
+    if (injectableNames(scope)(other).some((name) => mayGet(name, other) && !isData(name, other))) {
+      return true;
+    }
+    if (usesHelper() || passesPublisher(other) || mayPassPublisherObject(other, subject, scope)) return true;
+    return operates && mayPassTransaction(other, subject, scope) && OPERATIONS.some(uses);
+  }
+
   const callers = possibleCallersOf(subject, decorators, root);
   return importers.filter((other) => callers.has(other) && mayWire(other));
 });
@@ -153,12 +167,12 @@ export function selectWiring(
     const { recipients, decorations = [] } = handoversOf(other) ?? {};
     const names = decorations.filter((name) => mentions(code, name));
     // Several importers may lead to the same injections. Keep only those that add a new one.
-    const added = [...(recipients?.get(file) ?? []), ...names].filter((one) => !seen.has(one));
-    for (const one of added) seen.add(one);
-    return (
-      added.length > 0 ||
-      (names.length > 0 && (decorators.includes(other) || !isInLargePackage(file, root))) ||
-      isUsingUnsavedFunction(other, subject, scope)
-    );
+    const added = [...(recipients?.get(file) ?? []), ...names].filter((injection) => !seen.has(injection));
+    for (const injection of added) seen.add(injection);
+    if (added.length > 0) return true;
+
+    // A repeated decoration counts too, but in a large package only from a file that attaches it itself.
+    if (names.length > 0 && (decorators.includes(other) || !isInLargePackage(file, root))) return true;
+    return isUsingUnsavedFunction(other, subject, scope);
   });
 }
